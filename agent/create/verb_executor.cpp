@@ -292,6 +292,7 @@ asio::awaitable<VerbReply> VerbExecutor::create_one(CreateOneVerb verb, TimePoin
     reply.body = with_members(reply.body, "\"load\":" + std::to_string(load));
     co_return reply;
   }
+  if (auto labels = check_entry_labels(verb.body); !labels) co_return failure(labels.error());
   auto judged = co_await guard_.judge(std::move(verb), deadline);
   if (!judged) co_return failure(judged.error());
   verb = std::move(judged->verb);

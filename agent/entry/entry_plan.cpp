@@ -82,7 +82,7 @@ class Planner {
   EntryPlan plan() {
     EntryPlan plan;
     for (auto& [port, candidates] : ports_) {
-      if (own_ports_.contains(port)) continue;
+      if (own_ports_.contains(port) || hides_names_of_others(port)) continue;
       auto targets =
           best_of(std::move(candidates), claims_.owner_of(text_of(port)), Fitness::not_ready);
       if (!targets.empty()) plan.ports.emplace(port, std::move(targets));
@@ -100,6 +100,15 @@ class Planner {
   }
 
  private:
+  /// An operator's port 80 or 443 would get the clients of everybody's names on the web.
+  bool hides_names_of_others(const EntryPort& port) const {
+    const std::string& owner = claims_.owner_of(text_of(port));
+    if (owner.empty() || (port.port != http_port && port.port != https_port)) return false;
+    return std::any_of(web_.begin(), web_.end(), [&](const auto& route) {
+      return claims_.owner_of(host_of(route.first)) != owner;
+    });
+  }
+
   /// The container's own address, if this host reaches it there.
   std::string direct_address(const NodeId& node, const ServedContainer& container) const {
     for (const NetworkAddress& each : container.addresses) {
@@ -130,6 +139,8 @@ class Planner {
       target.port = port_at_host(container);
     }
     for (const std::string& name : container.web) {
+      // A path alone is served at everybody's host names, so it is for admins.
+      if (host_of(name).empty() && !container.owner.empty()) continue;
       claims_.add(host_of(name), container);
       Candidates& candidates = web_[name];
       if (!target.address.empty()) candidates.push_back({fitness, target, container.owner});

@@ -13,6 +13,9 @@
 
 namespace dockherd::agent {
 
+inline constexpr std::uint16_t http_port = 80;
+inline constexpr std::uint16_t https_port = 443;
+
 struct EntryTarget {
   std::string container;  ///< Its id.
   std::string address;    ///< IPv4.
@@ -42,7 +45,7 @@ struct EntryPlan {
   bool operator==(const EntryPlan&) const = default;
 };
 
-/// `is_linked`: whether this host reaches containers of others in the network. `web_port`: where
+/// `is_linked`: whether this host reaches containers of others in the network. `own_port`: where
 /// the other hosts' entries take what is for the web.
 EntryPlan plan_entry(const ServedTable& table, const NodeId& self,
                      const std::function<bool(const std::string& network)>& is_linked,

@@ -22,6 +22,7 @@ constexpr std::uint16_t last_chosen = 32'767;
 
 /// A program of this host may have taken a port, or given one back.
 constexpr std::chrono::seconds compared_again{1};
+constexpr std::chrono::seconds planned_again{5};
 constexpr std::chrono::seconds tried_again{5};
 constexpr std::chrono::milliseconds looked_again{50};
 /// A client does not wait longer for the entry than this.
@@ -76,18 +77,23 @@ asio::awaitable<void> EntryService::wait_for_wake() {
   co_await wake_.async_receive(asio::use_awaitable);
 }
 
+void EntryService::make_plan() {
+  planned_ = herd_.clock.now();
+  table_.update(herd_.nodes, planned_);
+  const auto is_linked = [this](const std::string& name) { return networks_.is_linked(name); };
+  plan_ = plan_entry(table_, herd_.self(), is_linked, relay_->own_port());
+}
+
 asio::awaitable<void> EntryService::run() {
   bool has_served = false;
   for (;;) {
     const std::uint64_t changes = changes_;
-    table_.update(herd_.nodes, herd_.clock.now());
-    EntryPlan plan = plan_entry(
-        table_, herd_.self(), [this](const std::string& name) { return networks_.is_linked(name); },
-        relay_->own_port());
+    // Networks are connected without a word to this part.
+    if (served_ != changes || herd_.clock.now() - planned_ >= planned_again) make_plan();
     Duration pause = compared_again;
-    has_served = has_served || !plan.empty();
+    has_served = has_served || !plan_.empty();
     if (has_way() && has_served) {
-      const auto served = co_await relay_->serve(std::move(plan));
+      const auto served = co_await relay_->serve(plan_);
       const std::string failure = served ? "" : served.error().message;
       if (failure != failure_ && !served) {
         herd_.log->warn("other hosts' published ports do not answer here error={}",

@@ -56,6 +56,7 @@ class EntryService {
   bool has_way() const;
   void wake();
   asio::awaitable<void> run();
+  void make_plan();
   asio::awaitable<void> wait_for_wake();
   void tell(ServedNotice change);
   std::optional<std::uint16_t> choose_port(bool is_udp);
@@ -66,6 +67,8 @@ class EntryService {
   const NetworkService& networks_;
   EntryRelay* relay_ = nullptr;
   ServedTable table_;
+  EntryPlan plan_;  // As it was last made.
+  TimePoint planned_{};
   std::map<std::string, std::vector<std::uint16_t>> chosen_;  // By container, running or not.
   std::uint16_t next_port_ = 0;
   RecentIds expected_;

@@ -163,7 +163,7 @@ void HaproxyProcess::end() {
   reap();
   if (process_ != 0) former_.push_back(std::exchange(process_, 0));
   for (const pid_t process : former_) {
-    ::kill(process, SIGTERM);
+    ::kill(process, SIGKILL);
     ::waitpid(process, nullptr, 0);
   }
   former_.clear();

@@ -19,29 +19,27 @@ namespace {
 constexpr std::chrono::seconds certificates_look{5};
 /// For so long a name on the web is known after its last container, which may be replaced just now.
 constexpr std::chrono::minutes name_stays{5};
-constexpr std::uint16_t http_port = 80;
-constexpr std::uint16_t https_port = 443;
 
 bool has_ipv6() {
   const auto addresses = read_text_file("/proc/self/net/if_inet6", limits::json_bytes);
   return addresses && !addresses->empty();
 }
 
-/// What turns HAProxy's map from one into the other.
+/// What turns HAProxy's map from one into the other. New keys come first, so a port always has one.
 std::vector<std::string> map_changes(const std::string& map,
                                      const std::map<std::string, std::string>& before,
                                      const std::map<std::string, std::string>& after) {
   std::vector<std::string> commands;
-  for (const auto& [key, value] : before) {
-    if (after.contains(key)) continue;
-    std::string& command = commands.emplace_back("del map ");
-    command.append(map).append(" ").append(key);
-  }
   for (const auto& [key, value] : after) {
     const auto known = before.find(key);
     if (known != before.end() && known->second == value) continue;
     std::string& command = commands.emplace_back(known == before.end() ? "add map " : "set map ");
     command.append(map).append(" ").append(key).append(" ").append(value);
+  }
+  for (const auto& [key, value] : before) {
+    if (after.contains(key)) continue;
+    std::string& command = commands.emplace_back("del map ");
+    command.append(map).append(" ").append(key);
   }
   return commands;
 }
@@ -84,7 +82,7 @@ Result<void> HaproxyRelay::make_directory() {
 
 asio::awaitable<Result<void>> HaproxyRelay::serve(EntryPlan plan) {
   if (auto made = make_directory(); !made) co_return made;
-  keep_names(plan.web);
+  keep_names(plan);
   auto ports = co_await serve_ports(plan);
   auto web = co_await serve_web(plan);
   auto redirected = co_await redirect(plan);
@@ -93,11 +91,15 @@ asio::awaitable<Result<void>> HaproxyRelay::serve(EntryPlan plan) {
   co_return redirected;
 }
 
-void HaproxyRelay::keep_names(WebRoutes& web) {
+/// Names without containers cost little, and each change of the names a new process.
+void HaproxyRelay::keep_names(EntryPlan& plan) {
   const TimePoint now = clock_.now();
-  for (const auto& [name, targets] : web) names_seen_.insert_or_assign(name, now);
+  for (const auto& [name, targets] : plan.web) names_seen_.insert_or_assign(name, now);
   std::erase_if(names_seen_, [now](const auto& seen) { return now - seen.second > name_stays; });
-  for (const auto& [name, seen] : names_seen_) web.try_emplace(name);
+  for (const auto& [name, seen] : names_seen_) {
+    plan.web.try_emplace(name);
+    plan.own_web.try_emplace(name);
+  }
 }
 
 asio::awaitable<Result<void>> HaproxyRelay::serve_ports(const EntryPlan& plan) {

@@ -31,7 +31,7 @@ class HaproxyRelay final : public EntryRelay {
 
  private:
   Result<void> make_directory();
-  void keep_names(WebRoutes& web);
+  void keep_names(EntryPlan& plan);
   asio::awaitable<Result<void>> serve_ports(const EntryPlan& plan);
   asio::awaitable<Result<void>> serve_web(const EntryPlan& plan);
   bool certificates_have_changed();

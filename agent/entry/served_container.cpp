@@ -5,6 +5,7 @@
 
 #include "base/address.hpp"
 #include "base/object_text.hpp"
+#include "base/text.hpp"
 #include "engine_api/networks/asked.hpp"
 #include "engine_api/networks/published_ports.hpp"
 #include "trust/users.hpp"
@@ -14,6 +15,7 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::size_t longest_web_name = 1'024;
+constexpr std::string_view blanks = " \t\r\n";
 /// These mean something else in a URL, or would have to be escaped where names are written.
 constexpr std::string_view forbidden = "\"'\\?#%";
 
@@ -86,12 +88,37 @@ std::vector<std::string> read_web_names(const std::string& label) {
   return names;
 }
 
+Error wrong_label(std::string_view label, const std::string& expected, const std::string& got) {
+  return Error(errc::bad_request, "the label " + std::string(label) + " must be " + expected +
+                                      ", got " + quote_json(shortened(got, 80)))
+      .at_field("labels");
+}
+
 }  // namespace
 
+Result<void> check_entry_labels(const json& body) {
+  const json* labels = engine_api::object_in(&body, "Labels");
+  if (labels == nullptr) return {};
+  std::istringstream words(find_text(*labels, web_label));
+  for (std::string word; std::getline(words, word, ',');) {
+    if (word.find_first_not_of(blanks) == word.npos || web_name(word)) continue;
+    return wrong_label(web_label, "names as in shop.example.org,example.org/shop", word);
+  }
+  const std::string port = find_text(*labels, web_port_label);
+  if (!port.empty() && !parse_port(port)) {
+    return wrong_label(web_port_label, "a port from 1 to 65535", port);
+  }
+  const std::string proxy = find_text(*labels, engine_api::proxy_label);
+  for (const char* known : {"", "v1", "v2", "1", "2", "true", "false"}) {
+    if (proxy == known) return {};
+  }
+  return wrong_label(engine_api::proxy_label, "v1 or v2", proxy);
+}
+
 std::optional<std::string> web_name(std::string_view text) {
-  const std::size_t begin = text.find_first_not_of(" \t");
+  const std::size_t begin = text.find_first_not_of(blanks);
   if (begin == text.npos) return std::nullopt;
-  text = text.substr(begin, text.find_last_not_of(" \t") - begin + 1);
+  text = text.substr(begin, text.find_last_not_of(blanks) - begin + 1);
   const std::size_t slash = std::min(text.find('/'), text.size());
   std::string name(text.substr(0, slash));
   for (char& letter : name) {

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/json_reader.hpp"
 #include "docker_client/docker_types.hpp"
 
 namespace dockherd::agent {
@@ -52,6 +53,9 @@ struct ServedContainer {
 
 /// Nothing when it does not run or offers nothing.
 std::optional<ServedContainer> read_served(const docker_client::ContainerSummary& container);
+
+/// Refuses a create's body whose labels for the entry are not understood. Empty ones say nothing.
+Result<void> check_entry_labels(const json& body);
 
 /// "Shop.example.org/a" as "shop.example.org/a/". Nothing when it is no name for the web: "*.org",
 /// "a b", "http://shop".

@@ -1,6 +1,7 @@
 """A herd of real hosts with dockherd-net, so that networks lead from host to host."""
 
 import json
+import os
 import subprocess
 
 from docker_cli import Cli, on
@@ -9,6 +10,10 @@ from herdlab import Lab, until
 from herdlab.lab import herd_is_whole
 
 SERVE = "mkdir -p /w; echo $0 > /w/index.html; exec httpd -f -p 80 -h /w"
+# Options of `docker run` by which a container has the host's programs, with their glibc.
+HOSTS_PROGRAMS = ["-v=/usr:/usr:ro", "-v=/usr/lib:/lib:ro", "-v=/usr/lib64:/lib64:ro"]
+# Another kind of the lab's daemons runs the same tests on a newer Docker.
+DAEMON = os.environ.get("DOCKHERD_LAB_DAEMON", "dockerd")
 
 
 class LinkedHerd:
@@ -17,7 +22,7 @@ class LinkedHerd:
 
     def __init__(self, directory, count=3, key=False, conf=None):
         self.lab = Lab(linked=True)
-        self.hosts = self.lab.up(count)
+        self.hosts = self.lab.up(count, daemon=DAEMON)
         conf = {"networkPort": 7401, **(conf or {})}
         if key:
             file = directory / "herd.key"

@@ -3,18 +3,29 @@
 import json
 import os
 import signal
+import socket
 import subprocess
 
 import pytest
 
 from docker_cli import on
 from herdlab import until
-from linked_herd import SERVE, LinkedHerd
+from linked_herd import HOSTS_PROGRAMS, SERVE, LinkedHerd
 
 SEND = "import socket; s = socket.socket(2, 2); s.settimeout(2); s.sendto(b'ping', ('127.0.0.1', {})); " \
        "print(s.recv(99).decode())"
 ECHO = "import socket; s = socket.socket(2, 2); s.bind(('', 53))\n" \
        "while True: data, client = s.recvfrom(99); s.sendto(data + b' back', client)"
+
+# Accepts the handshake with the key of RFC 6455's example, then sends back what it gets.
+WEB_SOCKET = r"""
+while read -r line && [ ${#line} -gt 1 ]; do :; done
+printf 'HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n'
+printf 'Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n'
+exec cat
+"""
+HANDSHAKE = (b"GET / HTTP/1.1\r\nHost: chat.example.org\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
+             b"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n")
 
 
 @pytest.fixture(scope="module")
@@ -123,9 +134,7 @@ def test_an_inspection_shows_ports_as_they_were_asked_for(herd):
 
 
 def test_datagrams_are_passed_on_and_answered(herd):
-    hosts_python = [f"-v={source}:{target}:ro" for source, target in
-                    (("/usr", "/usr"), ("/usr/lib", "/lib"), ("/usr/lib64", "/lib64"))]
-    herd.docker("run", "-d", *on(herd.hosts[0]), "--name", "echo", "-p", "9053:53/udp", *hosts_python,
+    herd.docker("run", "-d", *on(herd.hosts[0]), "--name", "echo", "-p", "9053:53/udp", *HOSTS_PROGRAMS,
                 "busybox", "/usr/bin/python3", "-c", ECHO)
     for host in herd.hosts:
         until(lambda host=host: host.run("python3", "-c", SEND.format(9053),
@@ -170,6 +179,31 @@ def test_names_on_the_web_lead_to_all_healthy_containers(herd):
         "No container has this name."
     herd.docker("exec", "sick", "touch", "/well")
     until(lambda: pages(first, "http://localhost/", 24, *name) == {"one", "two", "sick"}, 20)
+
+
+def test_a_web_socket_stays_open_while_names_come(herd: LinkedHerd) -> None:
+    first, second, third = herd.hosts
+    herd.docker("network", "create", "shop")
+    herd.run(first, "chat", "-l", "dockherd.http=chat.example.org",
+             command=("nc", "-ll", "-p", "80", "-e", "sh", "-c", WEB_SOCKET))
+
+    def opened() -> socket.socket | None:
+        client = socket.create_connection((second.address, 80), 10)
+        client.sendall(HANDSHAKE)
+        return client if client.recv(4096).startswith(b"HTTP/1.1 101") else client.close()
+
+    with until(opened, 20) as client:
+        herd.serve(third, "help", "-l", "dockherd.http=chat.example.org/index.html")
+        until(lambda: get(second, "http://localhost/index.html", "-H", "Host: chat.example.org") == "help", 20,
+              what="the longer path is served")
+        frame = b"\x81\x82\0\0\0\0hi"
+        client.sendall(frame)
+        assert client.recv(99) == frame
+
+
+def test_a_name_that_cannot_be_served_is_refused(herd: LinkedHerd) -> None:
+    ended = herd.docker("create", "-l", "dockherd.http=https://shop.example.org", "busybox", check=False)
+    assert ended.code != 0 and "the label dockherd.http must be" in ended.err, ended
 
 
 def test_certificates_are_read_from_files_and_read_again(tmp_path):

@@ -178,5 +178,18 @@ TEST_F(EntryPlanTest, names_are_reached_by_the_other_host_where_no_network_leads
   EXPECT_EQ(plan().own_web.size(), 1u);
 }
 
+TEST_F(EntryPlanTest, an_operator_gets_no_clients_of_other_users_names) {
+  ServedContainer bobs = publishing('b', "10.77.160.2", 80);
+  bobs.owner = "bob";
+  bobs.web = {"/login/"};
+  put(third, {bobs});
+  EXPECT_THAT(plan().web, IsEmpty());
+  EXPECT_THAT(behind(80), ElementsAre("10.77.160.2:80"));
+  ServedContainer shop = served('a', "10.77.128.2");
+  shop.web = {"example.org/shop/"};
+  put(second, {shop});
+  EXPECT_THAT(plan().ports, IsEmpty());
+}
+
 }  // namespace
 }  // namespace dockherd::agent

@@ -103,5 +103,24 @@ TEST(WebName, is_a_host_a_path_or_both) {
   }
 }
 
+TEST(CheckEntryLabels, names_the_label_that_is_not_understood) {
+  const auto complaint = [](const char* label, const char* value) {
+    json body;
+    body["Labels"][label] = value;
+    const auto checked = check_entry_labels(body);
+    return checked ? "" : checked.error().message;
+  };
+  for (const char* good : {"", "Shop.example.org", "a.org, b.org/shop,", "a.org,\n/shop\n"}) {
+    EXPECT_EQ(complaint("dockherd.http", good), "");
+  }
+  for (const char* bad : {"http://shop", "*.example.org", "a.org b.org", "shop:8080"}) {
+    EXPECT_THAT(complaint("dockherd.http", bad), testing::HasSubstr(quote_json(bad)));
+  }
+  EXPECT_EQ(complaint("dockherd.http.port", "3000"), "");
+  EXPECT_THAT(complaint("dockherd.http.port", "web"), testing::HasSubstr("1 to 65535"));
+  EXPECT_EQ(complaint("dockherd.proxy-protocol", "v1"), "");
+  EXPECT_THAT(complaint("dockherd.proxy-protocol", "off"), testing::HasSubstr("v1 or v2"));
+}
+
 }  // namespace
 }  // namespace dockherd::agent
