@@ -343,6 +343,8 @@ asio::awaitable<CreateAnswer> DockerHerd::create(engine_api::CreateOrder order) 
                            engine_api::docker_message(grant.error().message));
   }
   plan.pull = false;  // The client pulls when it is told that no host has the image.
+  plan.preference = std::move(order.preference);
+  plan.reasons = order.reasons;
   plan.eligible.emplace();
   for (const std::string& id : order.eligible) {
     if (const auto node = NodeId::from_hex(id)) plan.eligible->insert(*node);

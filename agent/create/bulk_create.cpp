@@ -10,6 +10,7 @@
 #include "base/text.hpp"
 #include "docker_client/api_version.hpp"
 #include "placement/create_rules.hpp"
+#include "placement/placement_reason.hpp"
 #include "trust/ownership.hpp"
 
 namespace dockherd::agent {
@@ -257,6 +258,7 @@ asio::awaitable<void> BulkCreate::attempt(BulkItem& item, NodeId node) {
     co_return;
   }
   if (plan_.use) plan_.use->give(item.number, variables.hostname);
+  placement::put_reason(verb->body, reason_for(item, node));
   // An agent of 0.1.0 passes the API version on to its daemon unchanged.
   const NodeStatus* status = herd_.nodes.find(node);
   if (status != nullptr && !status->relays_builds) {
@@ -295,6 +297,13 @@ Result<CreateOneVerb> BulkCreate::verb_for(const BulkItem& item,
   verb.headers = plan_.headers;
   if (item.max_load) verb.max_load = *item.max_load;
   return verb;
+}
+
+std::string BulkCreate::reason_for(const BulkItem& item, const NodeId& node) const {
+  std::vector<std::string> refusals = plan_.reasons;
+  for (const auto& [text, status] : item.refusals) refusals.push_back(text);
+  return placement::placement_reason(
+      herd_.hostname_of(node), plan_.preferred.contains(node) ? plan_.preference : "", refusals);
 }
 
 /// An item that another host has refused keeps its claim on the name.

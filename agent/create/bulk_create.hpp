@@ -43,7 +43,9 @@ struct BulkPlan {
   std::optional<std::set<NodeId>> eligible;    ///< Only these hosts may get it.
   std::set<NodeId> preferred;                  ///< Other hosts only when none of these takes it.
   std::map<NodeId, std::string> not_eligible;  ///< Why the others may not, where known.
-  bool expand_body = false;  ///< It is a template: placeholders in it are replaced.
+  std::string preference;                      ///< Why `preferred` come first; may be empty.
+  std::vector<std::string> reasons;  ///< Why not other hosts, as "h1: why", for the label.
+  bool expand_body = false;          ///< It is a template: placeholders in it are replaced.
   TemplateOverrides overrides;
   TemplateVariables variables;  ///< template_name and bulk; n and hostname are set per item.
   std::uint32_t instances = 1;
@@ -108,6 +110,7 @@ class BulkCreate : public std::enable_shared_from_this<BulkCreate> {
   asio::awaitable<void> attempt(BulkItem& item, NodeId node);
   /// What is sent: body and name of the item for that host.
   Result<CreateOneVerb> verb_for(const BulkItem& item, const TemplateVariables& variables) const;
+  std::string reason_for(const BulkItem& item, const NodeId& node) const;
   asio::awaitable<Result<void>> claim_name(BulkItem& item, std::string name);
   /// Repeats the request as long as the node pulls the image.
   asio::awaitable<Result<bus::Reply>> ask(NodeId node, std::string verb);

@@ -31,7 +31,9 @@ asio::awaitable<Result<void>> HostChooser::choose(BulkPlan& plan, placement::Cre
   if (!choice) co_return choice.error();
   plan.eligible = nodes_in(choice->eligible);
   plan.preferred = nodes_in(choice->preferred);
+  plan.preference = choice->preference;
   for (const auto& refusal : choice->refusals) {
+    plan.reasons.push_back(refusal.host + ": " + refusal.reason);
     for (const NodeId& node : herd_.nodes.named(refusal.host)) {
       plan.not_eligible[node] = refusal.reason;
     }

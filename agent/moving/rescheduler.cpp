@@ -138,7 +138,7 @@ asio::awaitable<void> Rescheduler::act(std::size_t index) {
   const Specification specification = orphans_[index].specification;
   orphans_[index].ticket.reset();
   std::shared_ptr<NameClaims::Ticket> in_doubt_ticket;
-  const auto made = co_await make(specification, in_doubt_ticket);
+  const auto made = co_await make(specification, orphans_[index].hostname, in_doubt_ticket);
   Orphan& orphan = orphans_[index];
   orphan.ticket = std::move(in_doubt_ticket);
   if (made) {
@@ -205,8 +205,10 @@ asio::awaitable<Result<bool>> Rescheduler::begin_at(NodeId node, std::string id,
 /// Returns the host that has the container now. When the outcome is unknown, `in_doubt` gets the
 /// claim on its name.
 asio::awaitable<Result<std::string>> Rescheduler::make(
-    Specification specification, std::shared_ptr<NameClaims::Ticket>& in_doubt) {
+    Specification specification, std::string lost_host,
+    std::shared_ptr<NameClaims::Ticket>& in_doubt) {
   BulkPlan plan;
+  plan.reasons.push_back(lost_host + ": lost while the container ran there");
   auto body = parse_json(specification.body);
   if (!body) co_return Error(errc::declined, body.error().message);
   if (!body->is_object()) co_return Error(errc::declined, "what is kept of it is no create body");

@@ -52,7 +52,7 @@ class Rescheduler {
   asio::awaitable<void> act(std::size_t index);
   asio::awaitable<void> begin(std::size_t index);
   asio::awaitable<Result<bool>> begin_at(NodeId node, std::string id, std::string superseded);
-  asio::awaitable<Result<std::string>> make(Specification specification,
+  asio::awaitable<Result<std::string>> make(Specification specification, std::string lost_host,
                                             std::shared_ptr<NameClaims::Ticket>& in_doubt);
 
   Herd& herd_;

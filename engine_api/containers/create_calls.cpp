@@ -174,6 +174,7 @@ asio::awaitable<CreateAnswer> CreateCalls::place(ApiRequest& request, json body,
   if (!choice) co_return refused(choice.error());
   order.eligible = std::move(choice->eligible);
   order.preferred = std::move(choice->preferred);
+  order.preference = std::move(choice->preference);
   for (const auto& refusal : choice->refusals) {
     order.reasons.push_back(refusal.host + ": " + refusal.reason);
   }
@@ -182,6 +183,8 @@ asio::awaitable<CreateAnswer> CreateCalls::place(ApiRequest& request, json body,
     for (const placement::HostFacts& host : choice->facts) {
       const bool is_as_good = order.preferred.empty() || contains(order.preferred, host.id);
       if (host.name == former && is_as_good && contains(order.eligible, host.id)) {
+        const bool decides = order.preferred.size() != 1 && order.eligible.size() > 1;
+        if (decides) order.preference = "where the last container of its name was";
         order.preferred.assign(1, host.id);
       }
     }

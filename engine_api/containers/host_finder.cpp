@@ -10,6 +10,7 @@
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/needed_version.hpp"
 #include "engine_api/networks/herd_networks.hpp"
+#include "placement/placement_reason.hpp"
 
 namespace dockherd::engine_api {
 
@@ -70,6 +71,9 @@ asio::awaitable<Result<HostChoice>> HostFinder::find(placement::CreateRules rule
   }
   choice.eligible = ids_at(choice.facts, found->fitting);
   choice.preferred = ids_at(choice.facts, found->preferred);
+  if (!found->preferred.empty() && found->preferred.size() < found->fitting.size()) {
+    choice.preference = placement::preference_of(rules);
+  }
   if (!found->spare.empty() && choice.preferred.empty()) choice.preferred = choice.eligible;
   for (const std::size_t place : found->spare) choice.eligible.push_back(choice.facts[place].id);
   choice.refusals = std::move(found->refusals);
@@ -149,7 +153,9 @@ void HostFinder::prefer_linked_hosts(HostChoice& choice) const {
   std::erase_if(choice.preferred, [&linked](const std::string& id) {
     return std::find(linked.begin(), linked.end(), id) == linked.end();
   });
-  if (choice.preferred.empty()) choice.preferred = std::move(linked);
+  if (!choice.preferred.empty()) return;
+  choice.preferred = std::move(linked);
+  choice.preference = "on a host with dockherd-net";
 }
 
 /// Creates the networks on hosts that have joined after the networks were made. A host that cannot

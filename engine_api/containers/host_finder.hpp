@@ -18,6 +18,7 @@ namespace dockherd::engine_api {
 struct HostChoice {
   std::vector<std::string> eligible;   ///< Ids of the hosts that may have it; never empty.
   std::vector<std::string> preferred;  ///< Those of them that are asked first, if any.
+  std::string preference;              ///< Why these come first; may be empty.
   std::vector<placement::FilterOutcome::Refusal> refusals;  ///< Why each of the others may not.
   std::vector<placement::HostFacts> facts;
   std::set<std::string> linked_networks;  ///< Networks of the container that lead to all hosts.

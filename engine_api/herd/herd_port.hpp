@@ -102,6 +102,7 @@ struct CreateOrder {
   std::vector<std::string> eligible;
   /// Those of them that are asked first, if any.
   std::vector<std::string> preferred;
+  std::string preference;  ///< Why these come first; may be empty.
   /// Why each of the others may not, for the error when none can: "h1: out of the pool".
   std::vector<std::string> reasons;
   std::shared_ptr<void> use;  ///< From begin_once(); null: there is no idempotency key.

@@ -59,10 +59,29 @@ def hosts_of(linked, service):
             for _ in host.docker("ps", "-q", "--filter", f"label=com.docker.compose.service={service}").split()]
 
 
+def reason(linked: LinkedHerd, name: str) -> str:
+    return linked.docker("inspect", "-f", '{{index .Config.Labels "dockherd.placed"}}', name).text
+
+
+def test_a_project_goes_on_at_another_host_when_its_own_is_full(linked: LinkedHerd) -> None:
+    linked.strip()
+    linked.docker("network", "create", "big_default")
+    cpus = linked.hosts[0].docker("info", "-f", "{{.NCPU}}")
+    for service in ("db", "web"):
+        linked.docker("run", "-d", "--name", service, "--network", "big_default", "--cpus", cpus,
+                      "-l", "com.docker.compose.project=big", "-l", f"com.docker.compose.service={service}", "busybox")
+    (home,), (other,) = hosts_of(linked, "db"), hosts_of(linked, "web")
+    assert home != other
+    assert reason(linked, "db") == "near the rest of the project big"
+    assert reason(linked, "web").lower().startswith(f"not {linked.hosts[home].name}: cpus")
+
+
 def test_copies_of_a_service_go_to_all_hosts_and_are_one_name(linked, compose):
     compose("up", "-d", "--scale", "web=3")
     assert sorted(hosts_of(linked, "web")) == [0, 1, 2]
     assert hosts_of(linked, "db") == hosts_of(linked, "worker"), "what belongs together stays together"
+    assert reason(linked, "shop_web_2") == "apart from the other copies of web"
+    assert "volume shop_data is on" in reason(linked, "shop_db_1")
     worker = linked.docker("ps", "-q", "--filter", "label=com.docker.compose.service=worker").text
     until(lambda: len(linked.resolve(worker, "web")) == 3, 30)
     linked.finds(worker, "http://db/", "rows")
