@@ -6,15 +6,33 @@
 #include "base/limits.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
+#include "engine_api/networks/asked.hpp"
 #include "engine_api/networks/served_names.hpp"
 
 namespace dockherd::agent {
 
 namespace {
 
-const json* object_in(const json* outer, std::string_view key) {
-  const json* found = outer == nullptr ? nullptr : find_member(*outer, key);
-  return found != nullptr && found->is_object() ? found : nullptr;
+using engine_api::object_in;
+
+bool has_one_name_server(const json& inspection) {
+  const json* host_config = object_in(&inspection, "HostConfig");
+  const json* servers = host_config == nullptr ? nullptr : find_member(*host_config, "Dns");
+  return servers != nullptr && servers->size() == 1;
+}
+
+/// Questions for names outside would be a way out of internal networks.
+bool leads_outside(const json& inspection, const std::vector<OwnNetwork>& networks) {
+  const json* joined = object_in(object_in(&inspection, "NetworkSettings"), "Networks");
+  if (joined == nullptr) return false;
+  for (const auto& [name, endpoint] : joined->items()) {
+    bool is_internal = find_text(endpoint, "Gateway").empty();
+    for (const OwnNetwork& network : networks) {
+      if (network.name == name) is_internal = network.is_internal;
+    }
+    if (!is_internal) return true;
+  }
+  return false;
 }
 
 std::vector<Endpoint> endpoints_in(const json& inspection,
@@ -62,6 +80,7 @@ void EndpointWatcher::listed(const docker_client::ContainerSummary& container) {
 
 void EndpointWatcher::removed(const std::string& container) {
   changed_.erase(container);
+  asking_here_.erase(container);
   if (signatures_.erase(container) > 0) tell_(container, {});
 }
 
@@ -104,7 +123,12 @@ asio::awaitable<void> EndpointWatcher::look_up(std::string container) {
     co_return;
   }
   // It may have ended while the daemon answered.
-  if (signatures_.contains(container)) tell_(container, endpoints_in(*inspection, networks_));
+  if (!signatures_.contains(container)) co_return;
+  asking_here_.erase(container);
+  if (has_one_name_server(*inspection) && leads_outside(*inspection, networks_)) {
+    asking_here_.insert(container);
+  }
+  tell_(container, endpoints_in(*inspection, networks_));
 }
 
 }  // namespace dockherd::agent

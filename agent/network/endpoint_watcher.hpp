@@ -33,6 +33,11 @@ class EndpointWatcher {
   /// Looks at all containers anew: they were listed before their networks were known.
   void set_networks(std::vector<OwnNetwork> networks);
 
+  /// Whether the agent is the container's only name server, and a network of it leads outside.
+  bool asks_only_here(const std::string& container) const {
+    return asking_here_.contains(container);
+  }
+
  private:
   asio::awaitable<void> look_up_names();
   asio::awaitable<void> look_up(std::string container);
@@ -44,6 +49,7 @@ class EndpointWatcher {
   std::vector<OwnNetwork> networks_;
   std::map<std::string, std::string> signatures_;  // Of containers that are in a network.
   std::set<std::string> changed_;
+  std::set<std::string> asking_here_;
   bool all_changed_ = false;
   asio::experimental::channel<void(boost::system::error_code)> wake_;
 };

@@ -4,11 +4,10 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/asio/read.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/use_awaitable.hpp>
-#include <boost/asio/write.hpp>
 
+#include "agent/network/dns_stream.hpp"
 #include "base/counted.hpp"
 #include "base/with_deadline.hpp"
 #include "engine_api/networks/address_ranges.hpp"
@@ -17,7 +16,10 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr std::size_t longest_message = 65'535;
+constexpr std::size_t most_asking_outside = 256;
+/// A container may ask before the agent has heard of its start.
+constexpr std::chrono::seconds start_is_heard_in{1};
+constexpr std::chrono::milliseconds start_look{10};
 constexpr std::size_t most_connections = 64;
 constexpr std::chrono::seconds longest_connection{5};
 constexpr std::chrono::milliseconds after_failure{100};
@@ -97,16 +99,42 @@ asio::awaitable<bool> NameServer::open(LinkPort& port, OwnNetwork network) {
   co_return true;
 }
 
-std::string NameServer::answer(const Served& served, std::string_view message,
-                               const std::string& asker, std::size_t longest) {
+NameServer::Reply NameServer::answer(const Served& served, std::string_view message,
+                                     const std::string& asker, std::size_t longest) {
   const auto question = decode_question(message);
-  if (!question) return "";
+  if (!question) return {};
   DnsAnswer found;
   // Containers of other networks reach this address, too. They are told nothing.
-  found.is_refused = !is_within(served.network.subnet, asker);
-  if (!found.is_refused) found = answer_for(directory_, *question, served.network.vni, asker);
+  const bool is_member = is_within(served.network.subnet, asker);
+  found.is_refused = true;
+  if (is_member) found = answer_for(directory_, *question, served.network.vni, asker);
   std::shuffle(found.addresses.begin(), found.addresses.end(), herd_.random);
-  return encode_dns_answer(*question, found, longest);
+  return {encode_dns_answer(*question, found, longest),
+          is_member && found.is_refused && outside_.need_the_agent()};
+}
+
+/// Empty when there is no answer, or the container has other servers to ask.
+asio::awaitable<std::string> NameServer::ask_outside(std::uint32_t vni, std::string asker,
+                                                     std::string question, bool by_tcp) {
+  if (asking_outside_ >= most_asking_outside) co_return std::string();
+  const Counted asking(asking_outside_);
+  const TimePoint heard_by = herd_.clock.now() + start_is_heard_in;
+  while (!directory_.at_address(asker, vni) && herd_.clock.now() < heard_by) {
+    co_await herd_.clock.sleep_until(herd_.clock.now() + start_look);
+  }
+  const auto endpoint = directory_.at_address(asker, vni);
+  if (!endpoint || !endpoints_.asks_only_here(endpoint->container)) co_return std::string();
+  co_return co_await outside_.ask(std::move(question), by_tcp);
+}
+
+asio::awaitable<void> NameServer::answer_from_outside(std::shared_ptr<Served> served,
+                                                      asio::ip::udp::endpoint asker,
+                                                      std::string question, std::string refusal) {
+  std::string text = co_await ask_outside(served->network.vni, asker.address().to_string(),
+                                          std::move(question), false);
+  if (text.empty()) text = std::move(refusal);
+  boost::system::error_code ignored;
+  served->udp.send_to(asio::buffer(text), asker, 0, ignored);
 }
 
 asio::awaitable<void> NameServer::answer_datagrams(std::shared_ptr<Served> served) {
@@ -123,10 +151,15 @@ asio::awaitable<void> NameServer::answer_datagrams(std::shared_ptr<Served> serve
       co_await herd_.clock.sleep_until(herd_.clock.now() + after_failure);
       continue;
     }
-    const std::string text = answer(*served, std::string_view(message.data(), size),
-                                    asker.address().to_string(), dns_datagram_bytes);
-    // What cannot be sent at once is lost, as datagrams may be: the client asks again.
-    if (!text.empty()) served->udp.send_to(asio::buffer(text), asker, 0, failure);
+    const std::string_view question(message.data(), size);
+    Reply reply = answer(*served, question, asker.address().to_string(), dns_datagram_bytes);
+    if (reply.asks_outside) {
+      herd_.tasks.spawn("a name outside", answer_from_outside(served, asker, std::string(question),
+                                                              std::move(reply.message)));
+    } else if (!reply.message.empty()) {
+      // What cannot be sent at once is lost, as datagrams may be: the client asks again.
+      served->udp.send_to(asio::buffer(reply.message), asker, 0, failure);
+    }
   }
 }
 
@@ -153,25 +186,18 @@ asio::awaitable<void> NameServer::answer_connection(std::shared_ptr<Served> serv
   co_await with_deadline(herd_.clock, answer_once(*served, client), deadline);
 }
 
-/// One question and its answer, each with its length before it. Both arguments outlive it.
+/// One question and its answer. Both arguments outlive it.
 asio::awaitable<void> NameServer::answer_once(const Served& served, asio::ip::tcp::socket& client) {
+  const std::string question = co_await read_dns_message(client);
   boost::system::error_code failure;
-  std::array<unsigned char, 2> size{};
-  co_await asio::async_read(client, asio::buffer(size),
-                            asio::redirect_error(asio::use_awaitable, failure));
-  if (failure) co_return;
-  std::string message(static_cast<std::size_t>(size[0]) << 8 | size[1], '\0');
-  co_await asio::async_read(client, asio::buffer(message),
-                            asio::redirect_error(asio::use_awaitable, failure));
-  if (failure) co_return;
-  const auto asker = client.remote_endpoint(failure);
-  std::string text = answer(served, message, asker.address().to_string(), longest_message);
-  if (failure || text.empty()) co_return;
-  const std::string length{static_cast<char>(text.size() >> 8),
-                           static_cast<char>(text.size() & 0xff)};
-  text.insert(0, length);
-  co_await asio::async_write(client, asio::buffer(text),
-                             asio::redirect_error(asio::use_awaitable, failure));
+  const std::string asker = client.remote_endpoint(failure).address().to_string();
+  Reply reply = answer(served, question, asker, longest_dns_message);
+  if (failure || reply.message.empty()) co_return;
+  if (reply.asks_outside) {
+    std::string text = co_await ask_outside(served.network.vni, asker, question, true);
+    if (!text.empty()) reply.message = std::move(text);
+  }
+  co_await write_dns_message(client, std::move(reply.message));
 }
 
 }  // namespace dockherd::agent

@@ -1,6 +1,6 @@
 // Answers the names of the herd's containers, on the gateway of each network over several hosts.
 // dockerd asks here for what it does not know itself. Names that are not the herd's are refused,
-// and dockerd asks its next server.
+// and dockerd asks its next server; where there is none, see outside_names.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -13,8 +13,10 @@
 #include <vector>
 
 #include "agent/network/dns_message.hpp"
+#include "agent/network/endpoint_watcher.hpp"
 #include "agent/network/link_port.hpp"
 #include "agent/network/network_directory.hpp"
+#include "agent/network/outside_names.hpp"
 #include "agent/network/own_networks.hpp"
 #include "agent/state/herd.hpp"
 
@@ -27,7 +29,9 @@ DnsAnswer answer_for(const NetworkDirectory& directory, const DnsQuestion& quest
 /// One thread only.
 class NameServer {
  public:
-  NameServer(Herd& herd, const NetworkDirectory& directory) : herd_(herd), directory_(directory) {}
+  NameServer(Herd& herd, const NetworkDirectory& directory, const EndpointWatcher& endpoints,
+             OutsideNames& outside)
+      : herd_(herd), directory_(directory), endpoints_(endpoints), outside_(outside) {}
 
   /// Serves exactly these networks from now on.
   asio::awaitable<void> serve(LinkPort& port, std::vector<OwnNetwork> networks);
@@ -43,19 +47,32 @@ class NameServer {
     asio::ip::tcp::acceptor tcp;
   };
 
+  struct Reply {
+    std::string message;        ///< Empty: none is sent.
+    bool asks_outside = false;  ///< It is a refusal, and the host's own server may know better.
+  };
+
   asio::awaitable<bool> open(LinkPort& port, OwnNetwork network);
   asio::awaitable<void> answer_datagrams(std::shared_ptr<Served> served);
   asio::awaitable<void> accept_connections(std::shared_ptr<Served> served);
   asio::awaitable<void> answer_connection(std::shared_ptr<Served> served,
                                           asio::ip::tcp::socket client);
   asio::awaitable<void> answer_once(const Served& served, asio::ip::tcp::socket& client);
-  std::string answer(const Served& served, std::string_view message, const std::string& asker,
-                     std::size_t longest);
+  asio::awaitable<void> answer_from_outside(std::shared_ptr<Served> served,
+                                            asio::ip::udp::endpoint asker, std::string question,
+                                            std::string refusal);
+  asio::awaitable<std::string> ask_outside(std::uint32_t vni, std::string asker,
+                                           std::string question, bool by_tcp);
+  Reply answer(const Served& served, std::string_view message, const std::string& asker,
+               std::size_t longest);
 
   Herd& herd_;
   const NetworkDirectory& directory_;
+  const EndpointWatcher& endpoints_;
+  OutsideNames& outside_;
   std::map<std::string, std::shared_ptr<Served>> served_;  // By gateway.
   std::size_t connections_ = 0;
+  std::size_t asking_outside_ = 0;
 };
 
 }  // namespace dockherd::agent

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "agent/state/docker_watcher.hpp"
-#include "base/text_file.hpp"
 #include "engine_api/networks/asked.hpp"
 #include "engine_api/networks/served_names.hpp"
 
@@ -13,7 +12,6 @@ namespace {
 
 /// For this long no second request is sent: the answer to the first may be on its way.
 constexpr std::chrono::seconds ask_again_after{2};
-constexpr std::size_t longest_resolv_conf = 64u << 10;
 
 /// The networks that a create's body names, the one that the container is made on first.
 std::vector<std::string> networks_in(const json& body) {
@@ -29,17 +27,6 @@ std::vector<std::string> networks_in(const json& body) {
   return names;
 }
 
-/// systemd-resolved leaves its real servers in a file of its own.
-std::vector<std::string> outside_servers() {
-  for (const char* file : {"/etc/resolv.conf", "/run/systemd/resolve/resolv.conf"}) {
-    const auto text = read_text_file(file, longest_resolv_conf);
-    if (!text) continue;
-    auto servers = read_resolvers(*text).reachable;
-    if (!servers.empty()) return servers;
-  }
-  return {};
-}
-
 }  // namespace
 
 NetworkService::NetworkService(Herd& herd, docker_client::Docker& docker)
@@ -49,7 +36,8 @@ NetworkService::NetworkService(Herd& herd, docker_client::Docker& docker)
                  [this](const std::string& container, std::vector<Endpoint> endpoints) {
                    take_endpoints(container, std::move(endpoints));
                  }),
-      names_(herd, directory_),
+      outside_(herd.clock),
+      names_(herd, directory_, endpoints_, outside_),
       probe_(herd, linker_, directory_) {
   linker_.on_own_networks([this] { own_changed(); });
 }
@@ -171,7 +159,7 @@ asio::awaitable<void> NetworkService::prepare(json& body) {
     servers.networks.insert(std::move(name));
   }
   if (servers.own.empty()) co_return;
-  servers.outside = outside_servers();
+  servers.outside = outside_.servers().reachable;
   engine_api::use_name_servers(body, servers);
 }
 

@@ -72,6 +72,7 @@ class NetworkService {
   NetworkDirectory directory_;
   NetworkLinker linker_;
   EndpointWatcher endpoints_;
+  OutsideNames outside_;
   NameServer names_;
   LinkProbe probe_;
   std::map<std::string, std::set<std::uint32_t>>

@@ -44,6 +44,7 @@ Result<std::vector<OwnNetwork>> read_own_networks(std::string_view list) {
     network.id = string_of(object->find("Id")).value_or("");
     network.name = string_of(object->find("Name")).value_or("");
     network.vni = span->vni;
+    network.is_internal = object->find("Internal") == "true";
     const auto labels = ObjectText::sliced(object->find("Labels"));
     if (labels) network.owner = string_of(labels->find(trust::owner_label)).value_or("");
     read_addresses(object->find("IPAM"), network);
@@ -54,7 +55,9 @@ Result<std::vector<OwnNetwork>> read_own_networks(std::string_view list) {
 
 std::string endpoint_signature(std::string_view entry, const std::vector<OwnNetwork>& networks) {
   const auto object = ObjectText::sliced(entry);
-  if (!object || object->find("State") != "\"running\"") return "";
+  const std::string_view state = object ? object->find("State") : "";
+  // A paused container keeps its address and its names.
+  if (state != "\"running\"" && state != "\"paused\"") return "";
   const auto settings = ObjectText::sliced(object->find("NetworkSettings"));
   const auto joined = settings ? ObjectText::sliced(settings->find("Networks")) : std::nullopt;
   if (!joined) return "";
@@ -85,6 +88,17 @@ Resolvers read_resolvers(std::string_view resolv_conf) {
     (is_loopback(address) ? resolvers.loopback : resolvers.reachable).push_back(address);
   }
   return resolvers;
+}
+
+std::vector<std::string> read_daemons_resolvers(std::string_view daemon_json) {
+  std::vector<std::string> servers;
+  const auto settings = parse_json(daemon_json);
+  const json* list = settings ? find_member(*settings, "dns") : nullptr;
+  if (list == nullptr) return servers;
+  for (const json& server : *list) {
+    if (server.is_string()) servers.push_back(server.get<std::string>());
+  }
+  return servers;
 }
 
 std::vector<std::string> read_routes(std::string_view routes) {

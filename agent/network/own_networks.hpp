@@ -17,6 +17,7 @@ struct OwnNetwork {
   std::string gateway;     ///< Its IPv4 address on this host.
   std::string subnet;      ///< Of all hosts: "10.77.0.0/16".
   std::string owner = {};  ///< The herd's user whose it is; empty: nobody's.
+  bool is_internal = false;
 
   /// The kernel's name of its bridge.
   std::string bridge() const { return "br-" + id.substr(0, 12); }
@@ -36,6 +37,8 @@ struct Resolvers {
   std::vector<std::string> loopback;
 };
 Resolvers read_resolvers(std::string_view resolv_conf);
+/// The setting "dns" of a daemon.json.
+std::vector<std::string> read_daemons_resolvers(std::string_view daemon_json);
 
 /// The subnets in a /proc/self/net/route that do not belong to Docker's networks.
 std::vector<std::string> read_routes(std::string_view routes);

@@ -1,0 +1,115 @@
+"""Names in a network over all hosts, as the resolvers of different programs see them; and names outside."""
+
+import contextlib
+import os
+import pathlib
+import shutil
+import signal
+import subprocess
+import time
+from collections.abc import Iterator
+
+import pytest
+
+from herdlab import until
+from herdlab.host import Host
+from linked_herd import HOSTS_PROGRAMS, LinkedHerd
+
+# Asks for both kinds of address, as most programs do.
+LOOK_UP = """
+#include <netdb.h>
+#include <stdio.h>
+int main(int count, char** words) {
+  struct addrinfo* found;
+  char text[64];
+  if (count != 2 || getaddrinfo(words[1], 0, 0, &found) != 0) return 1;
+  getnameinfo(found->ai_addr, found->ai_addrlen, text, sizeof text, 0, 0, NI_NUMERICHOST);
+  puts(text);
+}
+"""
+OUTSIDE = "outside.example.org"
+
+
+@pytest.fixture(scope="module")
+def whole(tmp_path_factory: pytest.TempPathFactory) -> Iterator[LinkedHerd]:
+    herd = LinkedHerd(tmp_path_factory.mktemp("names"), 2)
+    yield herd
+    herd.close()
+
+
+@pytest.fixture
+def linked(whole: LinkedHerd) -> LinkedHerd:
+    whole.strip()
+    whole.docker("network", "create", "shop")
+    return whole
+
+
+@contextlib.contextmanager
+def name_server(host: Host, listens_at: str, answer: str) -> Iterator[None]:
+    """A server on the host that knows OUTSIDE, and asks nobody else."""
+    wrapper, pid = host.spawn("dnsmasq", "--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--no-hosts",
+                              "--bind-interfaces", f"--listen-address={listens_at}", f"--address=/{OUTSIDE}/{answer}",
+                              log=host.directory / "names.log")
+    try:
+        yield
+    finally:
+        os.kill(pid, signal.SIGTERM)
+        wrapper.wait(10)
+
+
+def test_programs_of_all_kinds_find_a_container_of_another_host(linked: LinkedHerd, tmp_path: pathlib.Path) -> None:
+    subprocess.run(["musl-gcc", "-static", "-x", "c", "-o", tmp_path / "musl", "-"], input=LOOK_UP, text=True, check=True)
+    node = pathlib.Path(shutil.which("node") or "node").resolve()
+    address = linked.run(linked.hosts[0], "db")
+    linked.run(linked.hosts[1], "client", *HOSTS_PROGRAMS, f"-v={tmp_path}/musl:/musl:ro", f"-v={node}:/node:ro")
+    until(lambda: linked.resolve("client", "db") == [address], 30)
+
+    def says(*command: str) -> str:
+        return linked.docker("exec", "client", *command).text
+
+    for name in ("db", "DB.shop"):
+        assert says("/musl", name) == address, "Alpine's C library"
+        assert says("/usr/bin/python3", "-c", f"import socket; print(socket.getaddrinfo('{name}', 80)[0][4][0])") == address
+        for call in ("lookup", "resolve4"):
+            assert says("/node", "-e", f"dns.{call}('{name}', (_, found) => console.log(String(found)))") == address
+    assert says("/usr/bin/getent", "hosts", address).split() == [address, "db.shop"]
+
+
+def test_containers_made_at_a_daemon_and_paused_ones_are_found(linked: LinkedHerd) -> None:
+    first, second = linked.hosts
+    linked.run(second, "client")
+    paused = linked.run(first, "paused")
+    linked.docker("pause", "paused")
+    first.docker("run", "-d", "--network", "shop", "--name", "by-hand", "busybox")
+    until(lambda: linked.resolve("client", "by-hand") == [linked.address("by-hand")], 30)
+    assert linked.resolve("client", "paused") == [paused]
+
+
+def test_a_name_server_on_the_hosts_loopback_is_asked(linked: LinkedHerd) -> None:
+    first, second = linked.hosts
+    linked.docker("network", "create", "--internal", "closed")
+    with name_server(first, "127.0.0.1", "192.0.2.1"), name_server(second, second.address, "192.0.2.2"):
+        linked.run(first, "plain")
+        linked.run(first, "own", "--dns", second.address)
+        linked.run(first, "inside", network="closed")
+        until(lambda: linked.resolve("plain", OUTSIDE) == ["192.0.2.1"], 30)
+        assert linked.resolve("own", OUTSIDE) == ["192.0.2.2"]
+        assert linked.resolve("inside", OUTSIDE) == []
+        linked.run(first, "by-tcp", "--dns-option", "use-vc", *HOSTS_PROGRAMS)
+        assert linked.docker("exec", "by-tcp", "/usr/bin/getent", "ahostsv4", OUTSIDE).text.startswith("192.0.2.1 ")
+
+
+def test_the_daemons_name_server_is_asked_also_while_the_agent_is_away(linked: LinkedHerd) -> None:
+    first, second = linked.hosts
+    settings = first.directory / "etc-docker" / "daemon.json"
+    settings.write_text(f'{{"dns": ["{second.address}"]}}')
+    time.sleep(1.1)  # For so long the agent keeps what it has read.
+    linked.run(first, "client")
+    settings.unlink()
+    with name_server(second, second.address, "192.0.2.2"):
+        until(lambda: linked.resolve("client", OUTSIDE) == ["192.0.2.2"], 30)
+        linked.agents[0].kill()
+        try:
+            until(lambda: "192.0.2.2" in first.docker("exec", "client", "nslookup", "-type=a", OUTSIDE, check=False), 60)
+        finally:
+            linked.agents[0].start()
