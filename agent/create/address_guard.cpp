@@ -8,6 +8,10 @@ namespace dockherd::agent {
 
 namespace {
 
+/// A claim lasts for some seconds after a start, also when that container has ended since.
+constexpr std::chrono::seconds last_claim_ends_in{6};
+constexpr std::chrono::milliseconds claim_again_after{200};
+
 Error address_in_use(const std::string& address, const std::string& by) {
   Error error(errc::docker_refused, "Address already in use: " + address + " " + by);
   error.docker_status = 403;
@@ -28,13 +32,20 @@ asio::awaitable<Result<AddressGuard::Ticket>> AddressGuard::claim(std::string ne
   const std::uint32_t vni = networks_.vni_of(network);
   if (vni == 0 || address.empty()) co_return Ticket();
   // No container's name has a space in it.
-  auto ticket = co_await claims_.claim("address " + std::to_string(vni) + " " + address);
-  if (!ticket) co_return address_in_use(address, "is being given to another container");
-  const auto holder = networks_.holder_of(vni, address);
-  if (holder && holder->container != container) {
-    co_return address_in_use(address, "is " + holder->names.front() + "'s");
+  const std::string subject = "address " + std::to_string(vni) + " " + address;
+  const TimePoint deadline = herd_.clock.now() + last_claim_ends_in;
+  for (;;) {
+    auto ticket = co_await claims_.claim(subject);
+    const auto holder = networks_.holder_of(vni, address);
+    if (holder && holder->container != container) {
+      co_return address_in_use(address, "is " + holder->names.front() + "'s");
+    }
+    if (ticket) co_return ticket;
+    if (holder) co_return Ticket();  // It is restarted, and has the address already.
+    if (herd_.clock.now() >= deadline) break;
+    co_await herd_.clock.sleep_until(herd_.clock.now() + claim_again_after);
   }
-  co_return ticket;
+  co_return address_in_use(address, "is being given to another container");
 }
 
 asio::awaitable<Result<AddressGuard::Tickets>> AddressGuard::before_start(std::string container) {

@@ -1,13 +1,16 @@
 #include "agent/privileged/programs.hpp"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <spawn.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <csignal>
 #include <cstdio>
 #include <cstring>
 #include <memory>
@@ -18,6 +21,7 @@ namespace {
 
 constexpr std::size_t longest_output = 1u << 20;
 constexpr std::size_t longest_complaint = 300;
+constexpr int longest_run_ms = 30'000;
 
 using File = std::unique_ptr<std::FILE, int (*)(std::FILE*)>;
 
@@ -35,6 +39,14 @@ std::string read_all(std::FILE* file) {
   std::rewind(file);
   text.resize(std::fread(text.data(), 1, text.size(), file));
   return text;
+}
+
+/// A program that hangs would hold up all later requests.
+void kill_unless_it_ends(pid_t child) {
+  pollfd process{static_cast<int>(::syscall(SYS_pidfd_open, child, 0)), POLLIN, 0};
+  if (process.fd < 0) return;
+  if (::poll(&process, 1, longest_run_ms) == 0) ::kill(child, SIGKILL);
+  ::close(process.fd);
 }
 
 /// Its exit code; -1: it did not run or was killed.
@@ -56,6 +68,7 @@ int run_with(std::vector<std::string>& command, std::FILE* input, std::FILE* out
     errno = error;
     return -1;
   }
+  kill_unless_it_ends(child);
   int status = 0;
   while (waitpid(child, &status, 0) < 0) {
     if (errno != EINTR) return -1;

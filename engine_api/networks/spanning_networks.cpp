@@ -55,7 +55,11 @@ Plan plan_network(const json& body, const std::vector<HerdNode>& hosts, KnownNet
   }
   const bool may_link = std::any_of(hosts.begin(), hosts.end(),
                                     [](const HerdNode& host) { return host.links_networks; });
-  if (!may_link || !why_no_span(body).empty()) return plan;
+  if (!why_no_span(body).empty()) return plan;
+  if (!may_link) {
+    if (hosts.size() > 1) plan.warning = "the network ends at each host: none has dockherd-net";
+    return plan;
+  }
   auto span = plan_span(body, names, known.subnets);
   if (!span) {
     plan.warning = "the network ends at each host: " + span.error().message;

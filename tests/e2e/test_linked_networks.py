@@ -48,6 +48,21 @@ def test_containers_reach_each_other_from_host_to_host(linked):
     assert linked.fetch("client", f"http://{address}/") == "web"
     assert linked.fetch("client", "http://web/") == "web"
     assert linked.fetch("client", "http://web.shop/") == "web"
+    members = {each["Name"]: each["IPv4Address"].split("/")[0] for each in inspected(linked)["Containers"].values()}
+    assert members == {"web": address, "client": linked.address("client")}
+
+
+def test_a_broadcast_reaches_all_hosts(linked: LinkedHerd) -> None:
+    linked.docker("network", "create", "--subnet", "10.201.7.0/24", "shop")
+    others = [linked.run(host, host.name, "--sysctl", "net.ipv4.icmp_echo_ignore_broadcasts=0")
+              for host in linked.hosts[1:]]
+    linked.run(linked.hosts[0], "caller")
+
+    def all_answer() -> bool:
+        said = linked.docker("exec", "caller", "ping", "-c", "2", "-w", "3", "10.201.7.255", check=False).out
+        return all(f"from {address}:" in said for address in others)
+
+    until(all_answer, 30)
 
 
 def test_a_container_may_publish_the_port_for_names(linked):
@@ -192,6 +207,7 @@ def test_published_ports_stay_as_before(linked):
 def test_a_set_address_is_one_containers_only(linked):
     linked.docker("network", "create", "--subnet", "10.201.7.0/24", "shop")
     assert linked.run(linked.hosts[0], "first", "--ip", "10.201.7.9") == "10.201.7.9"
+    linked.docker("restart", "-t", "0", "first")
     ended = linked.docker("run", "-d", *on(linked.hosts[1]), "--network", "shop", "--name", "second", "--ip",
                           "10.201.7.9", "busybox", "sleep", "3600", check=False)
     assert ended.code != 0 and "Address already in use" in ended.err, ended

@@ -4,9 +4,11 @@
 
 #include <set>
 
+#include <boost/asio/co_spawn.hpp>
 #include "agent/network/link_port.hpp"
 #include "base/hex.hpp"
 #include "base/log.hpp"
+#include "engine_api/herd/herd_port.hpp"
 #include "engine_api/networks/known_networks.hpp"
 #include "engine_api/networks/network_span.hpp"
 #include "tests/sim/sim_host.hpp"
@@ -78,6 +80,24 @@ class NetworkedHerd {
         if (i % 2 != j % 2) network_.cut(hosts_[i]->number(), hosts_[j]->number());
       }
     }
+  }
+
+  /// All hosts ask for the address at the same moment, each for a container of its own.
+  std::size_t hosts_that_get(const std::string& address) {
+    engine_api::HerdPort::Tickets given;
+    std::size_t answered = 0;
+    for (const auto& host : hosts_) {
+      SimProcess& process = host->process();
+      asio::co_spawn(process.executor(),
+                     process.node().docker_herd().claim_address("net0", address, host->hostname()),
+                     [&](const std::exception_ptr&, const auto& ticket) {
+                       ++answered;
+                       if (ticket) given.push_back(*ticket);
+                     });
+    }
+    EXPECT_TRUE(
+        time_.run_until([&] { return answered == hosts_.size(); }, time_.now() + minutes(1)));
+    return given.size();
   }
 
   /// Bytes that the hosts have sent on average.
@@ -154,6 +174,18 @@ TEST(HerdWithNetworks, is_whole_again_after_a_split_in_which_agents_start_anew) 
   herd.time().run_for(minutes(5));
   herd.network().heal_all();
   EXPECT_TRUE(herd.wait_until_connected(7, minutes(5)));
+}
+
+TEST(HerdWithNetworks, has_one_judge_of_an_address_on_each_side_of_a_split) {
+  NetworkedHerd herd(many_hosts, 2);
+  ASSERT_TRUE(herd.wait_until_connected(many_hosts - 1, seconds(60)));
+  EXPECT_EQ(herd.hosts_that_get("10.0.0.5"), 1u);
+  herd.split_in_halves();
+  herd.time().run_for(seconds(30));
+  EXPECT_EQ(herd.hosts_that_get("10.0.0.6"), 2u);
+  herd.network().heal_all();
+  herd.time().run_for(seconds(60));
+  EXPECT_EQ(herd.hosts_that_get("10.0.0.6"), 1u);
 }
 
 /// What a host sends until all is connected, beyond what it sends without networks.
