@@ -76,6 +76,11 @@ constexpr CommandEntry commands[] = {
      "dockherd images\n"
      "dockherd images --missing\n",
      &make_images_command},
+    {"network", herd_group, "Lists, creates and removes networks over all hosts.",
+     "dockherd network ls\n"
+     "dockherd network create shop\n"
+     "dockherd network rm shop\n",
+     &make_network_command},
     {"templates", herd_group, "Lists the templates that containers can be made from.",
      "dockherd templates\n", &make_templates_command},
     {"events", herd_group, "Tells what happens on all hosts.",

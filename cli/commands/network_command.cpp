@@ -1,0 +1,117 @@
+// `dockherd network`: lists, makes and removes networks, and says which lead to all hosts.
+#include <CLI/CLI.hpp>
+#include <set>
+
+#include "base/text.hpp"
+#include "cli/commands/commands.hpp"
+#include "cli/herd/herd_command.hpp"
+#include "cli/output/complaint.hpp"
+#include "cli/output/json_access.hpp"
+#include "cli/output/listing.hpp"
+#include "cli/output/terminal.hpp"
+#include "docker_client/docker_requests.hpp"
+#include "engine_api/networks/network_span.hpp"
+
+namespace dockherd::cli {
+
+namespace {
+
+json network_row(const json& network, bool is_linked) {
+  std::vector<std::string> subnets;
+  for (const json& pool : list_member(member(network, "IPAM"), "Config")) {
+    subnets.push_back(text_member(pool, "Subnet"));
+  }
+  return {{"Name", text_member(network, "Name")},
+          {"Driver", text_member(network, "Driver")},
+          {"Subnet", join(subnets)},
+          {"Connects", is_linked ? "all hosts" : "each host alone"},
+          {"Hosts", list_member(network, "Nodes")}};
+}
+
+class NetworkCommand final : public HerdCommand {
+ protected:
+  void declare_own(CLI::App& app) override {
+    app.add_option("ACTION", action_, "ls, create or rm; ls when nothing is said")
+        ->check(CLI::IsMember({"ls", "list", "create", "rm", "remove"}).description(""));
+    app.add_option("NAME", names_, "the networks to create or remove");
+    app.add_option("--subnet", subnet_, "create: its addresses, as 10.5.0.0/16")->type_name("CIDR");
+    app.add_flag("--internal", internal_, "create: without a way outside");
+    app.add_flag("--ipv6", ipv6_, "create: with IPv6, too");
+    add_listing_options(app, flags_, "names");
+  }
+
+  int ask(HerdClient& herd) override {
+    const bool lists = action_ == "ls" || action_ == "list";
+    if (lists != names_.empty()) {
+      return complain("network " + action_ + (lists ? " takes no NAME" : " needs a NAME"),
+                      exit_code::usage);
+    }
+    if (lists) return list(herd);
+    int code = exit_code::done;
+    for (const std::string& name : names_) {
+      const auto reply = herd.call(action_ == "create" ? creation(name) : removal(name));
+      if (!reply) return complain(reply.error());
+      if (reply->status >= 400) {
+        code = complain(refusal_of(*reply));
+        continue;
+      }
+      print(name + "\n");
+      const auto answer = parse_json(reply->body);
+      const std::string warning = answer ? text_member(*answer, "Warning") : "";
+      if (!warning.empty()) remark(warning);
+    }
+    return code;
+  }
+
+ private:
+  HerdRequest creation(const std::string& name) const {
+    json body{
+        {"Name", name}, {"CheckDuplicate", true}, {"Internal", internal_}, {"EnableIPv6", ipv6_}};
+    if (!subnet_.empty()) body["IPAM"]["Config"][0]["Subnet"] = subnet_;
+    return {"POST", "/networks/create", dump_json(body), {"Content-Type: application/json"}};
+  }
+
+  static HerdRequest removal(const std::string& name) {
+    return {"DELETE", "/networks/" + docker_client::url_encode(name), "", {}};
+  }
+
+  int list(HerdClient& herd) const {
+    const auto all = herd.get("/networks");
+    if (!all) return complain(all.error());
+    // Lists do not show the label, but daemons filter by it.
+    const json filters{{"label", json::array({std::string(engine_api::span_label)})}};
+    const auto linked =
+        herd.get("/networks?filters=" + docker_client::url_encode(dump_json(filters)));
+    if (!linked) return complain(linked.error());
+    std::set<std::string> linked_ids;
+    for (const json& network : *linked) linked_ids.insert(text_member(network, "Id"));
+    Listing listing;
+    listing.columns = {{"Name", "NETWORK"},
+                       {"Driver", "DRIVER"},
+                       {"Subnet", "SUBNET"},
+                       {"Connects", "CONNECTS"},
+                       {"Hosts", "ON", true, 1}};
+    listing.key = "Name";
+    for (const json& network : *all) {
+      listing.rows.push_back(network_row(network, linked_ids.contains(text_member(network, "Id"))));
+    }
+    std::sort(listing.rows.begin(), listing.rows.end(),
+              [](const json& a, const json& b) { return a.at("Name") < b.at("Name"); });
+    return show(listing, flags_);
+  }
+
+  std::string action_ = "ls";
+  std::vector<std::string> names_;
+  std::string subnet_;
+  bool internal_ = false;
+  bool ipv6_ = false;
+  ListingFlags flags_;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_network_command() {
+  return std::make_unique<NetworkCommand>();
+}
+
+}  // namespace dockherd::cli
