@@ -2,7 +2,6 @@
 is down, against Swarm mode of the same daemons on the same hosts."""
 
 import contextlib
-import json
 import threading
 import time
 

@@ -68,7 +68,7 @@ class NetworkCommand final : public HerdCommand {
     json body{
         {"Name", name}, {"CheckDuplicate", true}, {"Internal", internal_}, {"EnableIPv6", ipv6_}};
     if (!subnet_.empty()) body["IPAM"]["Config"][0]["Subnet"] = subnet_;
-    return {"POST", "/networks/create", dump_json(body), {"Content-Type: application/json"}};
+    return {"POST", "/networks/create", dump_json(body), {}};
   }
 
   static HerdRequest removal(const std::string& name) {

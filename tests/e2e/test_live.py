@@ -5,7 +5,6 @@ import socket
 import threading
 
 import pytest
-from docker_cli import on
 from herd import SLEEP
 from raw_http import RawClient
 from web_socket import Console

@@ -107,7 +107,7 @@ def test_any_two_hosts_may_die_at_once(five):
     hosts, agents = five
     names = [f"web-{number}" for number in range(10)]
     for name in names:
-        run(hosts[0], name, "-l", f"com.docker.swarm.reschedule-policies=[\"on-node-failure\"]")
+        run(hosts[0], name, "-l", "com.docker.swarm.reschedule-policies=[\"on-node-failure\"]")
     assert sum(where(agents[0], name)[0][0] in (hosts[1].name, hosts[2].name) for name in names) >= 2
     time.sleep(1)
     for host in hosts[1:3]:

@@ -3,7 +3,7 @@
 import re
 
 from herdlab import client, until
-from pages import commands_of, script
+from pages import commands_of
 
 
 def ask(host, path):

@@ -6,7 +6,7 @@ import textwrap
 import pytest
 
 import clang
-from tree import LIBRARIES, ROOT, read, sources
+from tree import LIBRARIES, read, sources
 
 STANDALONE = ["-std=c++20", "-DBOOST_ASIO_NO_DEPRECATED", "-DBOOST_ASIO_DISABLE_BOOST_COROUTINE"]
 

@@ -1,5 +1,6 @@
 """Checks that read the text alone. Each is shown to fail on a planted fault."""
 
+import pathlib
 import subprocess
 
 import pytest
@@ -161,7 +162,18 @@ def test_shellcheck_finds_a_planted_fault(tmp_path):
     assert shellcheck(script).returncode != 0
 
 
-def test_python_files_compile():
-    for path in project_files():
-        if path.suffix == ".py":
-            compile(read(path), str(path), "exec")
+def flake8(*paths: object) -> subprocess.CompletedProcess[str]:
+    """Faults, not layout. F811 is left out: it takes the use of an imported fixture for a mistake."""
+    return subprocess.run(["/usr/bin/python3", "-m", "flake8", "--select=E9,F", "--ignore=F811", *map(str, paths)],
+                          cwd=ROOT, capture_output=True, text=True, check=False)
+
+
+def test_python_files_pass_flake8() -> None:
+    result = flake8(*(path for path in project_files()
+                      if path.suffix == ".py" or read(path).startswith(("#!/usr/bin/python3", "#!/usr/bin/env python3"))))
+    assert result.returncode == 0, result.stdout + result.stderr
+
+
+def test_flake8_finds_a_planted_fault(tmp_path: pathlib.Path) -> None:
+    (tmp_path / "planted.py").write_text("print(unknown)\n")
+    assert "F821" in flake8(tmp_path / "planted.py").stdout
