@@ -5,14 +5,17 @@ import pathlib
 import time
 
 from herdlab import Lab, until
+from herdlab.host import Host
 from herdlab.lab import herd_is_whole
 
-from .bench import UNLIMITED
+from .bench import UNLIMITED, Bench
 from .report import Row, interleave, medians
 
 HAPROXY = "/usr/sbin/haproxy"
-PUBLISHED, BY_HAND = 9090, 9191
-NAME = "shop.example.org"
+PUBLISHED = 9090
+# What is asked for -> the entry's port, and that of the HAProxy by hand.
+PORTS = {"a published port": (PUBLISHED, 9191), "a name on the web": (80, 9192)}
+NAME = "localhost"  # What http_load asks for.
 # The host's own HAProxy answers in the container: a quick server that both ways share.
 HOSTS_PROGRAMS = ["/usr:/usr:ro", "/usr/lib:/lib:ro", "/usr/lib64:/lib64:ro"]
 SERVER = """
@@ -30,7 +33,15 @@ defaults
   timeout client 1m
   timeout server 1m
 listen front
-  bind :{port}
+  bind :9191
+  server container {address}:80
+frontend names
+  mode http
+  bind :9192
+  option forwardfor
+  use_backend shop if {{ req.hdr(host) -i localhost }}
+backend shop
+  mode http
   server container {address}:80
 """
 
@@ -65,20 +76,23 @@ def run(bench):
         directory = pathlib.Path(lab.directory)
         address = serve(agents[0], hosts[0], directory)
         front = directory / "front.cfg"
-        front.write_text(IN_FRONT.format(port=BY_HAND, address=address))
+        front.write_text(IN_FRONT.format(address=address))
         hosts[1].spawn(HAPROXY, "-db", "-f", front, log=directory / "front.log")
-        ways = {"entry": PUBLISHED, "by hand": BY_HAND}
-        for port in ways.values():
-            until(lambda port=port: hosts[1].run("curl", "-sf", f"http://localhost:{port}/",
-                                                 check=False).stdout == "answer", 30)
-        time.sleep(1)
-        requests = 5_000 if bench.quick else 50_000
-        results = interleave(bench.rounds, {
-            name: lambda port=port: bench.load.run("ask", [f"tcp:{hosts[1].address}:{port}"], "--path", "/",
-                                                   "--clients", 16, "--requests", requests, net=hosts[2].net)
-            for name, port in ways.items()})
-        speeds = {name: [each["per_second"] for each in rounds] for name, rounds in results.items()}
-        speed = medians(speeds)
-        bench.report.add(Row("requests to a container of another host", speed["entry"], speed["by hand"], "/s", 0.9,
-                             more_is_better=True, reference_name="HAProxy set up by hand on that host",
-                             rounds=speeds))
+        for what, (entry, by_hand) in PORTS.items():
+            compare(bench, hosts[1], hosts[2], what, {"entry": entry, "by hand": by_hand})
+
+
+def compare(bench: Bench, front: Host, client: Host, what: str, ways: dict[str, int]) -> None:
+    for port in ways.values():
+        until(lambda port=port: front.run("curl", "-sf", "-H", f"Host: {NAME}", f"http://localhost:{port}/",
+                                          check=False).stdout == "answer", 30)
+    time.sleep(1)
+    requests = 5_000 if bench.quick else 50_000
+    results = interleave(bench.rounds, {
+        name: lambda port=port: bench.load.run("ask", [f"tcp:{front.address}:{port}"], "--path", "/",
+                                               "--clients", 16, "--requests", requests, net=client.net)
+        for name, port in ways.items()})
+    speeds = {name: [each["per_second"] for each in rounds] for name, rounds in results.items()}
+    speed = medians(speeds)
+    bench.report.add(Row(f"requests to {what} of another host", speed["entry"], speed["by hand"], "/s", 0.9,
+                         more_is_better=True, reference_name="HAProxy set up by hand on that host", rounds=speeds))

@@ -39,9 +39,9 @@ class End:
         return json.loads(ended.stdout)
 
 
-def container(host, name, network):
+def container(host, name, network, **host_config):
     body = {"Image": "busybox", "Cmd": ["sleep", "3600"], "StopSignal": "SIGKILL",
-            "HostConfig": {"NetworkMode": network}}
+            "HostConfig": {"NetworkMode": network, **host_config}}
     identifier = call(host, "POST", f"/containers/create?name={name}", body)["Id"]
     call(host, "POST", f"/containers/{identifier}/start")
     return identifier
@@ -105,13 +105,20 @@ def compare_ways(bench, ways):
 
 
 def compare_names(bench, asker):
-    """A name on another host is asked of the agent by way of Docker's own server."""
+    """A name on another host is asked of the agent by way of Docker's own server. dnsmasq in the agent's
+    place shows what that way costs."""
+    host = asker.host
+    host.spawn("dnsmasq", "--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--bind-interfaces",
+               f"--listen-address={host.address}", "--host-record=far,192.0.2.1", log=host.directory / "names.log")
+    plain = End(host, container(host, "plain", "shop", Dns=[host.address]), "shop")
     times = interleave(bench.rounds, {
-        name: lambda wanted=wanted: asker.run("look", DOCKERS_NAMES, wanted, 200)["look_up"] * 1e3
-        for name, wanted in (("other", "shop-host2"), ("local", "shop-host1"))})
+        name: lambda end=end, wanted=wanted: end.run("look", DOCKERS_NAMES, wanted, 200)["look_up"] * 1e3
+        for name, end, wanted in (("other", asker, "shop-host2"), ("local", asker, "shop-host1"),
+                                  ("dnsmasq", plain, "far"))})
     middle = medians(times)
     bench.report.add(Row("a name of another host's container", middle["other"], middle["local"], "ms", 2,
-                         reference_name="Docker's own, of a container beside it", rounds=times))
+                         reference_name="Docker's own, of a container beside it", rounds=times,
+                         note=f"dnsmasq behind Docker's {middle['dnsmasq']:.3f} ms"))
 
 
 def until_found(bench, hosts, agents):
