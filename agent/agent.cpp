@@ -162,6 +162,7 @@ Result<void> Agent::build_http_apis() {
                              std::move(settings), get_logger("engine_api"), &users_));
   docker_api_->start();
   node_->find_hosts_with(docker_api_->host_finder());
+  node_->copy_images_by(docker_api_->context());
   node_->inspect_with(docker_api_->owner_inspection());
   herd_api::HerdApiContext context{node_->docker_herd(),
                                    *docker_api_,

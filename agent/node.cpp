@@ -182,6 +182,10 @@ void Node::find_hosts_with(engine_api::HostFinder& finder) {
   parts_->hosts.ask_hosts_with(finder);
 }
 
+void Node::copy_images_by(engine_api::ApiContext& context) {
+  parts_->executor.puller().copy_by(context);
+}
+
 void Node::link_networks_by(LinkPort& port) {
   parts_->networks.link_by(port);
 }

@@ -57,6 +57,9 @@ class Node final : public http_api::ClusterApi, public herd_api::FiguresPort {
   /// Lets verbs inspect other hosts' containers by HTTP, and by the bus only where that fails. Call
   /// it before start(); the simulation has the bus only.
   void inspect_with(engine_api::OwnerInspection& inspection);
+  /// Lets creates get a missing image from other hosts. Call it before start(); without it each
+  /// host pulls.
+  void copy_images_by(engine_api::ApiContext& context);
   /// Connects networks with those of other hosts. Call it before start(); without it they end here.
   void link_networks_by(LinkPort& port);
   /// Has this host answer for the published ports of all. Call it before start(); without it each

@@ -9,3 +9,5 @@ dockherd_folder(cli LINKS dockherd_cli_commands EXCLUDE main.cpp)
 add_executable(dockherd main.cpp)
 target_link_libraries(dockherd PRIVATE dockherd_cli)
 install(TARGETS dockherd RUNTIME DESTINATION bin)
+# Whoever builds the agent to run it needs both.
+add_dependencies(dockherd dockherd-net)

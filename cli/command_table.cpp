@@ -74,7 +74,8 @@ constexpr CommandEntry commands[] = {
      "dockherd forget host3\n", &make_forget_command},
     {"images", herd_group, "Lists images, and which hosts have them.",
      "dockherd images\n"
-     "dockherd images --missing\n",
+     "dockherd images --missing\n"
+     "dockherd images --missing --copy --filter 'reference=shop*'\n",
      &make_images_command},
     {"network", herd_group, "Lists, creates and removes networks over all hosts.",
      "dockherd network ls\n"

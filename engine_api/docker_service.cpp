@@ -8,6 +8,9 @@
 #include "engine_api/herd/access_guard.hpp"
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/host_scope.hpp"
+#include "engine_api/images/image_copy.hpp"
+#include "engine_api/images/image_spread.hpp"
+#include "engine_api/images/missing_image.hpp"
 
 namespace dockherd::engine_api {
 
@@ -53,7 +56,7 @@ DockerService::DockerService(ApiContext context)
       inspections_(context_),
       creates_(context_, hosts_),
       images_(context_),
-      spread_(context_),
+      layers_(context_),
       buildkit_(context_),
       builds_(context_, buildkit_),
       system_(context_),
@@ -177,6 +180,9 @@ asio::awaitable<void> DockerService::dispatch(ApiRequest& request) {
       co_return co_await answer_error(context_, request.exchange, usual ? 503 : 501,
                                       std::move(text));
     }
+    case Call::image_send:
+    case Call::image_chain:
+    case Call::image_layers:
     case Call::wrong_method:
     case Call::unknown:
       co_return co_await answer_error(context_, request.exchange, 404, "page not found");
@@ -220,9 +226,11 @@ asio::awaitable<void> DockerService::dispatch_things(ApiRequest& request) {
       co_return co_await images_.remove(request);
     case Call::image_create:
       if (query_value(request.query, "fromSrc")) co_return co_await builds_.serve(request);
-      co_return co_await spread_.serve(request);
+      co_return co_await spread_image(context_, request);
     case Call::image_load:
-      co_return co_await spread_.serve(request);
+      co_return co_await spread_image(context_, request);
+    case Call::image_copy:
+      co_return co_await serve_copy(context_, request);
     case Call::build:
       co_return co_await builds_.serve(request);
     case Call::buildkit:
@@ -245,6 +253,12 @@ asio::awaitable<void> DockerService::dispatch_here(ApiRequest& request) {
       co_return co_await networks_.connect_here(request);
     case Call::buildkit:
       co_return co_await buildkit_.serve_here(request);
+    case Call::image_send:
+      co_return co_await serve_send(context_, request);
+    case Call::image_chain:
+      co_return co_await serve_link(context_, request);
+    case Call::image_layers:
+      co_return co_await layers_.serve(request);
     case Call::events:
       if (request.exchange.header(kept_header).empty()) {
         co_return co_await containers_.serve_here(request);

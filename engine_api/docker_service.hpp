@@ -13,7 +13,7 @@
 #include "engine_api/images/build_calls.hpp"
 #include "engine_api/images/buildkit_calls.hpp"
 #include "engine_api/images/image_calls.hpp"
-#include "engine_api/images/image_spread.hpp"
+#include "engine_api/images/known_layers.hpp"
 #include "engine_api/networks/network_calls.hpp"
 #include "engine_api/system/system_calls.hpp"
 #include "engine_api/volumes/volume_calls.hpp"
@@ -57,7 +57,7 @@ class DockerService final : public http_api::DockerApi {
   OwnerInspection inspections_;
   CreateCalls creates_;
   ImageCalls images_;
-  ImageSpread spread_;
+  KnownLayers layers_;
   BuildKitCalls buildkit_;
   BuildCalls builds_;
   SystemCalls system_;

@@ -6,6 +6,7 @@
 #include "base/with_deadline.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
+#include "engine_api/images/missing_image.hpp"
 
 namespace dockherd::agent {
 
@@ -59,7 +60,7 @@ asio::awaitable<void> ImagePuller::run(std::string key, std::shared_ptr<Pull> pu
   // A cancelled pull must not leave callers waiting, nor keep the image from ever being pulled
   // again.
   const Ending ending(*this, std::move(key), pull);
-  pull->result = co_await ask_daemon(image, pull->headers);
+  pull->result = co_await fetch(image, pull->headers);
   if (*pull->result) {
     herd_.log->info("pulled image={}", image);
   } else {
@@ -72,6 +73,19 @@ ImagePuller::Ending::~Ending() {
   pull_->at = puller_.herd_.clock.now();
   pull_->end->come();
   if (*pull_->result) puller_.pulls_.erase(key_);
+}
+
+/// From another host if one has it, else from the registry.
+asio::awaitable<Result<void>> ImagePuller::fetch(std::string image,
+                                                 docker_client::Headers headers) {
+  engine_api::SoughtImage sought;
+  if (other_hosts_ != nullptr) sought = co_await engine_api::seek_image(*other_hosts_, image);
+  if (sought.is_in_herd) {
+    const TimePoint deadline = herd_.clock.now() + limits::docker_inspect_timeout;
+    const auto here = co_await docker_.call(docker_client::inspect_image_request(image, deadline));
+    if (here && here->ok()) co_return Result<void>();
+  }
+  co_return co_await ask_daemon(std::move(image), std::move(headers));
 }
 
 asio::awaitable<Result<void>> ImagePuller::ask_daemon(std::string image,

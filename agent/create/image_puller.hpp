@@ -12,6 +12,10 @@
 #include "base/shared_end.hpp"
 #include "docker_client/docker.hpp"
 
+namespace dockherd::engine_api {
+struct ApiContext;
+}
+
 namespace dockherd::agent {
 
 /// A pull runs in the herd's tasks with a deadline of its own, because Docker aborts a pull whose
@@ -19,6 +23,9 @@ namespace dockherd::agent {
 class ImagePuller {
  public:
   ImagePuller(Herd& herd, docker_client::Docker& docker) : herd_(herd), docker_(docker) {}
+
+  /// See Node::copy_images_by().
+  void copy_by(engine_api::ApiContext& context) { other_hosts_ = &context; }
 
   /// Success when the image was pulled. Fails with image_pulling when the pull still goes on at
   /// `until`, else with why there will be no image. No container is touched in any case.
@@ -55,11 +62,13 @@ class ImagePuller {
   std::shared_ptr<Pull> start(const std::string& key, std::string image,
                               docker_client::Headers headers);
   asio::awaitable<void> run(std::string key, std::shared_ptr<Pull> pull, std::string image);
+  asio::awaitable<Result<void>> fetch(std::string image, docker_client::Headers headers);
   asio::awaitable<Result<void>> ask_daemon(std::string image, docker_client::Headers headers);
   std::size_t running() const;
 
   Herd& herd_;
   docker_client::Docker& docker_;
+  engine_api::ApiContext* other_hosts_ = nullptr;
   Pulls pulls_;  // Running and failed pulls, by the target of the request.
 };
 

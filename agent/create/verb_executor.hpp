@@ -34,6 +34,8 @@ class VerbExecutor {
         guard_(herd, docker),
         puller_(herd, docker) {}
 
+  ImagePuller& puller() { return puller_; }
+
   /// Acts on one container, named by its full id or by anything that the daemon understands.
   /// Answers with one envelope.
   asio::awaitable<VerbReply> act(ContainerVerb verb, TimePoint deadline);

@@ -18,6 +18,7 @@
 #include "engine_api/herd/needed_version.hpp"
 #include "engine_api/herd/network_id.hpp"
 #include "engine_api/herd/owner_lookup.hpp"
+#include "engine_api/images/missing_image.hpp"
 #include "engine_api/networks/herd_networks.hpp"
 #include "placement/kept_together.hpp"
 #include "placement/volume_home.hpp"
@@ -191,13 +192,23 @@ asio::awaitable<CreateAnswer> CreateCalls::place(ApiRequest& request, json body,
   }
   order.body = std::move(body);
   order.caller = request.exchange.caller().principal;
-  CreateAnswer answer = co_await context_.herd.create(std::move(order));
+  CreateAnswer answer = co_await create_with_image(std::move(order));
   if (answer.status == 201 && *ticket) (*ticket)->used();
   if (answer.status == 201) {
     if (is_linked_host(answer.host)) rules.linked_networks = std::move(choice->linked_networks);
     add_warnings(answer, placement::out_of_reach(rules, choice->facts, answer.host));
   }
   co_return answer;
+}
+
+/// When all hosts that fit lack the image, another host may have it. Else the client pulls it.
+asio::awaitable<CreateAnswer> CreateCalls::create_with_image(CreateOrder order) {
+  CreateAnswer answer = co_await context_.herd.create(order);
+  const bool all_were_asked = order.eligible.size() == context_.herd.nodes().size();
+  if (answer.status != 404 || all_were_asked) co_return answer;
+  const SoughtImage sought = co_await seek_image(context_, find_text(order.body, "Image"));
+  if (!sought.is_in_herd) co_return answer;
+  co_return co_await context_.herd.create(std::move(order));
 }
 
 bool CreateCalls::is_linked_host(const std::string& hostname) const {

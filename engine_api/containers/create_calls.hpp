@@ -29,6 +29,7 @@ class CreateCalls {
   asio::awaitable<Result<RepeatedCreate>> begin_once(ApiRequest& request, const json& body,
                                                      CreateOrder& order);
   asio::awaitable<CreateAnswer> place(ApiRequest& request, json body, placement::CreateRules rules);
+  asio::awaitable<CreateAnswer> create_with_image(CreateOrder order);
 
   ApiContext& context_;
   HostFinder& hosts_;

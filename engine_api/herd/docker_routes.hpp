@@ -40,6 +40,10 @@ enum class Call {
   image_remove,  ///< The same.
   image_create,  ///< Pull or import: every host in the pool.
   image_load,
+  image_copy,  ///< The herd's own: to the hosts that lack it.
+  image_send,  ///< These three are between agents only.
+  image_chain,
+  image_layers,
   build,
   buildkit,  ///< The connection is taken over: BuildKit's own calls.
 

@@ -25,7 +25,22 @@ HostStreams::Host::Host(ApiContext& context, HerdNode asked)
 
 HostStreams::HostStreams(ApiContext& context, std::vector<HerdNode> nodes)
     : context_(context), pieces_(context.tasks.executor(), pieces_held) {
-  for (HerdNode& node : nodes) hosts_.push_back(std::make_unique<Host>(context, std::move(node)));
+  add(std::move(nodes));
+}
+
+void HostStreams::add(std::vector<HerdNode> nodes) {
+  for (HerdNode& node : nodes) hosts_.push_back(std::make_unique<Host>(context_, std::move(node)));
+}
+
+void HostStreams::add_ended(HerdNode node, const HostAnswer& answer) {
+  Host& host = *hosts_.emplace_back(std::make_unique<Host>(context_, std::move(node)));
+  host.ended = true;
+  if (answer.status >= 300) {
+    host.failure = failure_of(answer);
+    return;
+  }
+  host.lines.feed(answer.body);
+  host.lines.finish();
 }
 
 void HostStreams::note_failure(Host& host, const Error& error) {
@@ -37,6 +52,7 @@ asio::awaitable<void> HostStreams::open(std::shared_ptr<HostStreams> streams,
   const TimePoint deadline = streams->context_.clock.now() + limits::host_connect_timeout;
   IndexedTask each = [streams, head, deadline](std::size_t index) -> asio::awaitable<void> {
     Host& host = *streams->hosts_[index];
+    if (host.ended) co_return;
     http::RequestHead own = head;
     add_node_header(host.node, own.headers);
     const auto sent = co_await host.call.send(std::move(own), "", deadline);
@@ -146,6 +162,14 @@ std::string HostStreams::results() const {
     }
   }
   return text;
+}
+
+std::vector<HerdNode> HostStreams::succeeded() const {
+  std::vector<HerdNode> nodes;
+  for (const auto& host : hosts_) {
+    if (host->ended && !host->failure && !host->lines.failure()) nodes.push_back(host->node);
+  }
+  return nodes;
 }
 
 std::vector<HostFailure> HostStreams::failures() const {

@@ -26,6 +26,11 @@ class HostStreams {
   HostStreams(const HostStreams&) = delete;
   HostStreams& operator=(const HostStreams&) = delete;
 
+  /// Adds hosts after the others have ended; open() and follow() go on with these.
+  void add(std::vector<HerdNode> nodes);
+  /// Adds a host that was asked in another way, with its whole answer.
+  void add_ended(HerdNode node, const HostAnswer& answer);
+
   /// Connects to every host and sends the head. The caller sends the body.
   static asio::awaitable<void> open(std::shared_ptr<HostStreams> streams, http::RequestHead head);
   /// The connections to the hosts that were reached.
@@ -46,6 +51,7 @@ class HostStreams {
   const std::string& content_type() const { return content_type_; }
   /// The lines that name what the hosts have made, each once.
   std::string results() const;
+  std::vector<HerdNode> succeeded() const;
   std::vector<HostFailure> failures() const;
   /// The line of error that ends the stream; empty when no host has failed.
   std::string failure_line() const;

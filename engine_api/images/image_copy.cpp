@@ -1,43 +1,37 @@
 #include "engine_api/images/image_copy.hpp"
 
 #include <algorithm>
-#include <boost/beast/core/string.hpp>
-
+#include <ctime>
+#include <map>
 #include "base/limits.hpp"
-#include "base/parallel.hpp"
+#include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/images/build_progress.hpp"
-#include "engine_api/images/host_streams.hpp"
+#include "engine_api/images/known_layers.hpp"
 #include "engine_api/images/layerless_image.hpp"
-#include "engine_api/images/progress_lines.hpp"
 #include "http_api/responses.hpp"
 
 namespace dockherd::engine_api {
 
 namespace {
 
-constexpr std::size_t longest_answer = 1u << 20;
 constexpr std::chrono::seconds tag_timeout{30};
-/// A daemon unpacks the layers after it has got the last byte.
-constexpr std::chrono::minutes longest_unpacking{30};
+constexpr int most_chain_rounds = 3;
 
-/// The headers to pass the image on with: its type, and how its body is framed.
-http::HeaderList framing_of(const boost::beast::http::fields& headers) {
-  http::HeaderList framing{{"Content-Type", "application/x-tar"}};
-  for (const auto& field : headers) {
-    const std::string name(field.name_string().data(), field.name_string().size());
-    const bool frames = boost::beast::iequals(name, "Content-Length") ||
-                        boost::beast::iequals(name, "Transfer-Encoding");
-    if (frames) framing.emplace_back(name, std::string(field.value().data(), field.value().size()));
-  }
-  return framing;
+/// The start of 1970 on this host's clock, as Go writes times.
+std::string local_epoch() {
+  const std::time_t zero = 0;
+  std::tm parts{};
+  localtime_r(&zero, &parts);
+  std::string text(32, '\0');
+  text.resize(
+      std::strftime(text.data(), text.size(), parts.tm_gmtoff == 0 ? "%FT%TZ" : "%FT%T%z", &parts));
+  if (parts.tm_gmtoff != 0) text.insert(text.size() - 2, ":");
+  return text;
 }
 
 }  // namespace
-
-ImageCopy::Target::Target(ApiContext& context, HerdNode host)
-    : node(std::move(host)), load(context.upstreams, upstream_of(context, node)) {}
 
 ImageCopy::ImageCopy(ApiContext& context, HerdNode source, std::vector<HerdNode> targets,
                      std::string id, std::vector<std::string> names)
@@ -48,29 +42,104 @@ ImageCopy::ImageCopy(ApiContext& context, HerdNode source, std::vector<HerdNode>
       names_(std::move(names)) {}
 
 asio::awaitable<void> ImageCopy::run(std::shared_ptr<ImageCopy> copy) {
-  if (!copy->id_.empty()) co_await copy->tag_where_it_is();
+  copy->give_up_absent();
   if (copy->nodes_.empty()) co_return;
-  auto headers = co_await copy->open_source();
-  const bool is_sent = !headers && co_await send_layerless(copy);
-  if (is_sent) co_return;
-  if (!headers) {
-    for (const HerdNode& node : copy->nodes_) copy->fail(node, headers.error());
-    co_return;
-  }
-  co_await open_targets(copy, std::move(*headers));
-  co_await copy->pump();
-  co_await read_ends(copy);
+  if (!copy->source_.self && passes_images_on(copy->source_))
+    co_return co_await copy->leave_to_source();
+  if (!copy->id_.empty()) co_await copy->tag_where_it_is();
+  co_await copy->send_in_chains();
+  if (copy->is_closed_) copy->fail_all(Error(errc::canceled, "the copy was given up"));
+  copy->give_up_absent();
+  if (!copy->nodes_.empty()) co_await copy->send_directly();
 }
 
 void ImageCopy::close() {
-  if (save_ && save_->connected()) save_->connection()->close();
-  for (const auto& target : targets_) {
-    if (target->load.connected()) target->load.connection()->close();
+  is_closed_ = true;
+  if (order_ && order_->connected()) order_->connection()->close();
+  if (pass_) pass_->close();
+}
+
+std::vector<std::string> ImageCopy::images() const {
+  return names_.empty() ? std::vector<std::string>{id_} : names_;
+}
+
+void ImageCopy::note_answer(const HostAnswer& answer) {
+  if (auto failure = load_failure(answer)) {
+    failures_.push_back(*std::move(failure));
+  } else {
+    loaded_.push_back(answer.hostname);
   }
 }
 
-void ImageCopy::fail(const HerdNode& node, const Error& error) {
-  failures_.emplace_back(node.view.name, http_api::http_status(error), error.message);
+void ImageCopy::fail_all(const Error& error) {
+  for (const HerdNode& node : std::exchange(nodes_, {})) {
+    failures_.emplace_back(node.view.name, http_api::http_status(error), error.message);
+  }
+}
+
+/// Each try to reach a host that has left would take seconds.
+void ImageCopy::give_up_absent() {
+  std::set<std::string> present;
+  for (const HerdNode& node : context_.herd.nodes()) present.insert(node.view.id);
+  std::erase_if(nodes_, [&](const HerdNode& node) {
+    if (present.contains(node.view.id)) return false;
+    failures_.emplace_back(node.view.name, 503, "its agent has left the herd");
+    return true;
+  });
+}
+
+std::string copy_report(const std::vector<std::string>& loaded,
+                        const std::vector<HostFailure>& failures) {
+  json failed = json::object();
+  for (const HostFailure& failure : failures) failed[failure.hostname] = failure.message;
+  return dump_json(json{{"Loaded", loaded}, {"Failed", std::move(failed)}});
+}
+
+/// Only beside the source's daemon can layers be left out before they cross the network.
+asio::awaitable<void> ImageCopy::leave_to_source() {
+  Query fields{{"id", id_}};
+  for (const std::string& name : names_) fields.emplace_back("name", name);
+  for (const HerdNode& node : nodes_) fields.emplace_back("to", node.view.id);
+  const std::string body = format_query(fields);
+  http::RequestHead head("POST", "/images/send");
+  head.headers.emplace_back("Content-Length", std::to_string(body.size()));
+  add_node_header(source_, head.headers);
+  order_ = std::make_unique<http::UpstreamCall>(context_.upstreams, upstream_of(context_, source_));
+  auto done = co_await order_->send(std::move(head), body,
+                                    context_.clock.now() + limits::host_connect_timeout);
+  // The source has the deadlines, and its loss ends the connection.
+  if (done) done = co_await order_->read_final_head(TimePoint::max());
+  if (!done) co_return fail_all(done.error());
+  const auto answer = co_await order_->read_whole(limits::json_bytes, context_.task_deadline());
+  if (!answer) co_return fail_all(answer.error());
+  const auto told = parse_json(answer->body);
+  const json* loaded = told ? find_member(*told, "Loaded") : nullptr;
+  const json* failed = told ? find_member(*told, "Failed") : nullptr;
+  if (loaded == nullptr || failed == nullptr) {
+    co_return fail_all(Error(errc::declined, docker_client::error_message(answer->body)));
+  }
+  for (const std::string& host : names_of(nodes_)) {
+    if (failed->contains(host)) failures_.emplace_back(host, 500, find_text(*failed, host));
+    if (std::find(loaded->begin(), loaded->end(), host) != loaded->end()) loaded_.push_back(host);
+  }
+}
+
+asio::awaitable<void> serve_send(ApiContext& context, ApiRequest& request) {
+  const auto body = co_await request.exchange.read_body(limits::json_bytes);
+  if (!body) co_return co_await answer_error(context, request.exchange, body.error());
+  const Query fields = parse_query(*body);
+  std::vector<std::string> names;
+  for (const auto& [key, value] : fields) {
+    if (key == "name") names.push_back(value);
+  }
+  const auto copy =
+      std::make_shared<ImageCopy>(context, context.herd.self(), other_nodes(context, fields, "to"),
+                                  query_value(fields, "id").value_or(""), std::move(names));
+  request.exchange.on_client_gone([copy] { copy->close(); });
+  co_await ImageCopy::run(copy);
+  request.exchange.on_client_gone(nullptr);
+  co_await answer_json(context, request.exchange, 200,
+                       copy_report(copy->loaded(), copy->failures()));
 }
 
 /// Adds the names on hosts that have the image already, and removes those hosts from nodes_.
@@ -96,133 +165,90 @@ asio::awaitable<void> ImageCopy::tag_where_it_is() {
   }
 }
 
-/// Daemons refuse to save an image without layers, so its archive is made here. False: it is not
-/// such an image.
-asio::awaitable<bool> ImageCopy::send_layerless(std::shared_ptr<ImageCopy> copy) {
-  const std::string& image = copy->names_.empty() ? copy->id_ : copy->names_.front();
-  NodeCall inspect("GET", "/images/" + docker_client::url_encode(image) + "/json");
-  const HostAnswer found = co_await call_host(copy->context_, copy->source_, std::move(inspect),
-                                              copy->context_.task_deadline());
-  if (found.status != 200 || !has_no_layers(found.body)) co_return false;
-  NodeCall load("POST", "/images/load?quiet=1");
-  load.body = layerless_archive(found.body, copy->names_);
-  load.content_type = "application/x-tar";
-  const auto answers = co_await call_nodes(copy->context_, copy->nodes_, std::move(load),
-                                           copy->context_.clock.now() + tag_timeout);
-  for (std::size_t i = 0; i < answers.size(); ++i) {
-    copy->note_loaded(copy->nodes_[i], answers[i].status, answers[i].body);
-  }
-  co_return true;
+asio::awaitable<HostAnswer> ImageCopy::inspect_at_source() {
+  NodeCall inspect("GET", "/images/" + docker_client::url_encode(images().front()) + "/json");
+  return call_host(context_, source_, std::move(inspect), context_.task_deadline());
 }
 
-/// Starts to read the image. Returns the headers to pass it on with.
-asio::awaitable<Result<http::HeaderList>> ImageCopy::open_source() {
-  Query query;
-  for (const std::string& name : names_) query.emplace_back("names", name);
-  if (query.empty()) query.emplace_back("names", id_);
-  save_ = std::make_unique<http::UpstreamCall>(context_.upstreams, upstream_of(context_, source_));
-  http::RequestHead head("GET", "/images/get?" + format_query(query));
-  add_node_header(source_, head.headers);
-  auto sent = co_await save_->send(std::move(head), "",
-                                   context_.clock.now() + limits::host_connect_timeout);
-  if (!sent) co_return sent.error();
-  auto headed = co_await save_->read_final_head(TimePoint::max());
-  if (!headed) co_return headed.error();
-  if (save_->head().result_int() != 200) {
-    auto refusal = co_await save_->read_whole(longest_answer, context_.task_deadline());
-    if (!refusal) co_return refusal.error();
-    const HostAnswer answer{source_.view.name, refusal->status, std::move(refusal->body)};
-    co_return Error(errc::docker_refused, failure_of(answer).message).at_node(source_.view.name);
+/// Leaves in nodes_ the hosts that did not get it.
+asio::awaitable<void> ImageCopy::send_in_chains() {
+  std::vector<HerdNode> waiting;
+  for (HerdNode& node : std::exchange(nodes_, {})) {
+    (passes_images_on(node) && !node.self ? waiting : nodes_).push_back(std::move(node));
   }
-  if (save_->ends_with_connection()) {
-    co_return Error(errc::daemon_lost, source_.view.name + " does not say where the image ends");
+  for (int round = 0; round < most_chain_rounds && !waiting.empty() && !is_closed_; ++round) {
+    pass_ = std::make_shared<ImagePass>(context_, source_);
+    co_await add_chains(waiting);
+    const auto sent = co_await ImagePass::send(pass_, images());
+    if (!sent) break;
+    waiting.clear();
+    for (ImagePass::Way& way : pass_->ways()) {
+      const std::vector<HostAnswer> answers = co_await way.chain.answers();
+      // The first host that failed may have broken the chain: those behind it get one without it.
+      bool is_broken = false;
+      for (std::size_t i = 0; i < answers.size(); ++i) {
+        if (load_failure(answers[i])) {
+          (std::exchange(is_broken, true) ? waiting : nodes_).push_back(way.chain.hosts()[i]);
+        } else {
+          loaded_.push_back(answers[i].hostname);
+        }
+      }
+    }
   }
-  co_return framing_of(save_->head());
+  nodes_.insert(nodes_.end(), waiting.begin(), waiting.end());
 }
 
-asio::awaitable<void> ImageCopy::open_targets(std::shared_ptr<ImageCopy> copy,
-                                              http::HeaderList headers) {
-  for (HerdNode& node : copy->nodes_) {
-    copy->targets_.push_back(std::make_unique<Target>(copy->context_, std::move(node)));
+/// Hosts that lack the same layers are one chain.
+asio::awaitable<void> ImageCopy::add_chains(std::vector<HerdNode> hosts) {
+  Layers layers;
+  if (!id_.empty() || names_.size() == 1) {
+    const HostAnswer inspection = co_await inspect_at_source();
+    layers = layers_in(inspection.body);
   }
-  const TimePoint deadline = copy->context_.clock.now() + limits::host_connect_timeout;
-  IndexedTask each = [copy, headers, deadline](std::size_t index) -> asio::awaitable<void> {
-    Target& target = *copy->targets_[index];
-    http::RequestHead head("POST", "/images/load?quiet=1");
-    head.headers = headers;
-    add_node_header(target.node, head.headers);
-    const auto sent = co_await target.load.send(std::move(head), "", deadline);
-    target.open = sent.has_value();
-    if (sent) co_return;
-    copy->fail(target.node, sent.error());
-    target.load.give_up();
-  };
-  co_await for_each_index(copy->context_.tasks, "image to hosts", copy->targets_.size(),
-                          limits::hosts_at_once, std::move(each));
-}
-
-asio::awaitable<void> ImageCopy::pump() {
-  const auto is_open = [](const auto& target) { return target->open; };
-  for (;;) {
-    const std::string_view piece = co_await save_->read_raw();
-    if (piece.empty()) break;
-    co_await write_to_all(piece);
-    if (std::none_of(targets_.begin(), targets_.end(), is_open)) break;
+  const auto known = co_await ask_known_layers(context_, hosts, layers);
+  std::map<std::size_t, std::vector<std::vector<HerdNode>>> by_base;
+  for (std::size_t i = 0; i < hosts.size(); ++i) {
+    if (!known[i]) {  // A host that does not answer would hold up a chain.
+      pass_->add({hosts[i]}, {});
+      continue;
+    }
+    auto& chains = by_base[*known[i]];
+    if (chains.empty() || chains.back().size() == longest_chain) chains.emplace_back();
+    chains.back().push_back(hosts[i]);
   }
-  if (save_->complete()) co_return;
-  // Half an image must not be taken for a whole one.
-  for (const auto& target : targets_) {
-    if (target->open) target->load.connection()->close();
+  for (auto& [base, chains] : by_base) {
+    for (auto& chain : chains)
+      pass_->add(std::move(chain), layer_files(layers, base, local_epoch()));
   }
 }
 
-/// A host that takes no more bytes has refused the image, is gone, or hangs. It gets no more, so
-/// that the others need not wait; read_end() finds out the reason.
-asio::awaitable<void> ImageCopy::write_to_all(std::string_view piece) {
-  for (const auto& target : targets_) {
-    if (!target->open) continue;
-    target->open = co_await target->load.connection()->write(piece, "", limits::http_write_timeout);
-  }
-}
-
-asio::awaitable<void> ImageCopy::read_ends(std::shared_ptr<ImageCopy> copy) {
-  IndexedTask each = [copy](std::size_t index) -> asio::awaitable<void> {
-    co_await copy->read_end(*copy->targets_[index]);
-  };
-  co_await for_each_index(copy->context_.tasks, "image at hosts", copy->targets_.size(),
-                          limits::hosts_at_once, std::move(each));
-}
-
-asio::awaitable<void> ImageCopy::read_end(Target& target) {
-  if (!target.load.connected()) co_return;  // The failure has been noted already.
-  const TimePoint deadline = context_.clock.now() + longest_unpacking;
-  const auto headed = co_await target.load.read_final_head(deadline);
-  if (!headed) {
-    fail(target.node, headed.error());
+asio::awaitable<void> ImageCopy::send_directly() {
+  pass_ = std::make_shared<ImagePass>(context_, source_);
+  for (const HerdNode& node : nodes_) pass_->add({node}, {});
+  const auto sent = co_await ImagePass::send(pass_, images());
+  if (!sent) {
+    const bool is_layerless = co_await send_layerless();
+    if (!is_layerless) fail_all(sent.error());
     co_return;
   }
-  const auto answer = co_await target.load.read_whole(longest_answer, deadline);
-  if (!answer) {
-    fail(target.node, answer.error());
-  } else {
-    note_loaded(target.node, answer->status, answer->body);
+  for (ImagePass::Way& way : pass_->ways()) {
+    const std::vector<HostAnswer> answers = co_await way.chain.answers();
+    note_answer(answers.front());
   }
 }
 
-void ImageCopy::note_loaded(const HerdNode& node, int status, const std::string& body) {
-  if (status >= 400) {
-    const HostAnswer refusal{node.view.name, status, body};
-    failures_.push_back(failure_of(refusal));
-    return;
-  }
-  ProgressRelabel lines(node.view.name);
-  lines.feed(body);
-  lines.finish();
-  if (const auto& failure = lines.failure()) {
-    failures_.emplace_back(node.view.name, 500, failure->message);
-  } else {
-    loaded_.push_back(node.view.name);
-  }
+/// Daemons refuse to save an image without layers, so its archive is made here. False: it is not
+/// such an image.
+asio::awaitable<bool> ImageCopy::send_layerless() {
+  const HostAnswer found = co_await inspect_at_source();
+  if (found.status != 200 || !has_no_layers(found.body)) co_return false;
+  NodeCall load("POST", "/images/load?quiet=1");
+  load.body = layerless_archive(found.body, names_);
+  load.content_type = "application/x-tar";
+  const auto answers =
+      co_await call_nodes(context_, nodes_, std::move(load), context_.clock.now() + tag_timeout);
+  for (const HostAnswer& answer : answers) note_answer(answer);
+  co_return true;
 }
 
 }  // namespace dockherd::engine_api

@@ -8,14 +8,15 @@
 
 #include "engine_api/herd/api_context.hpp"
 #include "engine_api/herd/host_failures.hpp"
+#include "engine_api/images/image_pass.hpp"
 #include "http/upstream_call.hpp"
 
 namespace dockherd::engine_api {
 
-/// Purpose: reads the image once and writes it to all hosts that lack it; the slowest sets the
-/// pace. On a host that has the image already, it only adds the names.
-/// Lifecycle: construct, run() once, then read loaded() and failures(). Shared with the coroutines
-/// of its hosts. One thread only.
+/// Purpose: sends the image to all hosts that lack it, in chains and without the layers that they
+/// have. A host that does not get it that way is sent the whole of it directly. On a host that has
+/// the image already, it only adds the names. Lifecycle: construct, run() once, then read loaded()
+/// and failures(). One thread only.
 class ImageCopy {
  public:
   /// `names` include the tags. Without names, `id` must not be empty.
@@ -32,35 +33,35 @@ class ImageCopy {
   const std::vector<HostFailure>& failures() const { return failures_; }
 
  private:
-  struct Target {
-    Target(ApiContext& context, HerdNode host);
-
-    HerdNode node;
-    http::UpstreamCall load;
-    bool open = false;  ///< Takes more of the image.
-  };
-
+  asio::awaitable<void> leave_to_source();
   asio::awaitable<void> tag_where_it_is();
-  asio::awaitable<Result<http::HeaderList>> open_source();
-  static asio::awaitable<bool> send_layerless(std::shared_ptr<ImageCopy> copy);
-  void note_loaded(const HerdNode& node, int status, const std::string& body);
-  static asio::awaitable<void> open_targets(std::shared_ptr<ImageCopy> copy,
-                                            http::HeaderList headers);
-  asio::awaitable<void> pump();
-  asio::awaitable<void> write_to_all(std::string_view piece);
-  static asio::awaitable<void> read_ends(std::shared_ptr<ImageCopy> copy);
-  asio::awaitable<void> read_end(Target& target);
-  void fail(const HerdNode& node, const Error& error);
+  asio::awaitable<void> send_in_chains();
+  asio::awaitable<void> add_chains(std::vector<HerdNode> hosts);
+  asio::awaitable<void> send_directly();
+  asio::awaitable<bool> send_layerless();
+  asio::awaitable<HostAnswer> inspect_at_source();
+  std::vector<std::string> images() const;
+  void note_answer(const HostAnswer& answer);
+  void give_up_absent();
+  void fail_all(const Error& error);
 
   ApiContext& context_;
   HerdNode source_;
-  std::vector<HerdNode> nodes_;
+  std::vector<HerdNode> nodes_;  // They lack it still.
   std::string id_;
   std::vector<std::string> names_;
-  std::unique_ptr<http::UpstreamCall> save_;
-  std::vector<std::unique_ptr<Target>> targets_;
+  std::unique_ptr<http::UpstreamCall> order_;  // To the source's agent.
+  std::shared_ptr<ImagePass> pass_;
+  bool is_closed_ = false;
   std::vector<std::string> loaded_;
   std::vector<HostFailure> failures_;
 };
+
+/// {"Loaded": [HOST], "Failed": {HOST: why}}. Pure.
+std::string copy_report(const std::vector<std::string>& loaded,
+                        const std::vector<HostFailure>& failures);
+
+/// POST /images/send, by another agent: this node is the source of its copy.
+asio::awaitable<void> serve_send(ApiContext& context, ApiRequest& request);
 
 }  // namespace dockherd::engine_api

@@ -15,10 +15,6 @@ namespace {
 constexpr std::string_view line_end = "\r\n";
 constexpr std::size_t shown_of_garbage = 200;
 
-std::string status_line(const std::string& status) {
-  return "{\"status\":" + quote_json(status) + "}" + std::string(line_end);
-}
-
 bool is_digest(std::string_view text) {
   constexpr std::string_view algorithm = "sha256:";
   return text.size() == algorithm.size() + 64 && text.starts_with(algorithm) &&
@@ -55,6 +51,25 @@ ProgressFailure failure_of(ObjectText object, const std::string& hostname, std::
 }
 
 }  // namespace
+
+std::string status_line(const std::string& status) {
+  return "{\"status\":" + quote_json(status) + "}" + std::string(line_end);
+}
+
+std::vector<std::string> loaded_images(std::string_view lines) {
+  std::vector<std::string> images;
+  while (!lines.empty()) {
+    const std::string_view line = lines.substr(0, lines.find('\n'));
+    lines.remove_prefix(std::min(lines.size(), line.size() + 1));
+    const auto object = ObjectText::parsed(line);
+    const auto text =
+        object && is_result(*object) ? string_of(object->find("stream")) : std::nullopt;
+    if (!text) continue;
+    const std::size_t begin = text->find(": ") + 2;
+    images.push_back(text->substr(begin, text->find('\n') - begin));
+  }
+  return images;
+}
 
 std::string progress_failure_line(std::string_view hostname, std::string_view message) {
   return failure_of({}, std::string(hostname), std::string(message)).line;

@@ -21,6 +21,12 @@ struct ProgressFailure {
 /// {"errorDetail":{"message":"h1: …"},"error":"h1: …"}, for a host that failed in another way.
 std::string progress_failure_line(std::string_view hostname, std::string_view message);
 
+/// {"status":…} as a line of progress.
+std::string status_line(const std::string& status);
+
+/// The names or ids in the lines "Loaded image: …" of a load's answer.
+std::vector<std::string> loaded_images(std::string_view lines);
+
 /// One for each host. Takes its bytes in any pieces and gives whole lines.
 class ProgressRelabel {
  public:

@@ -17,14 +17,17 @@ version: "3.7"
 services:
   db:
     image: busybox
+    stop_signal: SIGKILL
     command: sh -c 'mkdir -p /w; echo rows > /w/index.html; exec httpd -f -p 80 -h /w'
     volumes: ["data:/data"]
   web:
     image: busybox
+    stop_signal: SIGKILL
     command: sh -c 'mkdir -p /w; hostname > /w/index.html; exec httpd -f -p 80 -h /w'
     depends_on: [db]
   worker:
     image: busybox
+    stop_signal: SIGKILL
     command: sleep 3600
 volumes:
   data: {}

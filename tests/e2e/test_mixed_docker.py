@@ -1,6 +1,7 @@
 """A herd of Debian 12's Docker, one that refuses old clients and one that keeps images by containerd, driven
 by Debian 13's docker command with buildx and compose: as one daemon would be."""
 
+import itertools
 import json
 import textwrap
 
@@ -9,7 +10,9 @@ import pytest
 from herd import Herd
 from herdlab import Lab, until
 from herdlab.daemon import ask
+from herdlab.image import busybox_tar, image_archive, random_layer
 from herdlab.recent import RecentClient
+from linked_herd import SERVE
 
 KINDS = ("dockerd", "strict", "containerd")
 COMPOSE = """
@@ -254,3 +257,22 @@ def test_a_network_leads_to_daemons_of_all_kinds(mixed, clients):
             until(lambda asker=asker, name=host.name: fetched(asker, f"on-{name}") == name, 30)
         found = mixed.hosts[asker].docker("exec", f"on-{mixed.hosts[asker].name}", "nslookup", "-type=a", "web")
         assert found.count("Address: ") == len(mixed.hosts), found
+
+
+def test_a_published_port_of_each_daemon_answers_on_all_hosts(mixed: Herd, clients: list[RecentClient]) -> None:
+    clients[0]("network", "create", "shop")
+    for host in mixed.hosts:
+        clients[1]("run", "-d", "-e", f"constraint:node=={host.name}", "--network", "shop", "-p", f"909{host.number}:80",
+                   "busybox", "sh", "-c", SERVE, host.name)
+    for host, entry in itertools.product(mixed.hosts, repeat=2):
+        url = f"http://{entry.address}:909{host.number}/"
+        until(lambda: mixed.hosts[0].run("curl", "-sm", "3", url, check=False).stdout.strip() == host.name, 30, what=url)
+
+
+def test_an_image_on_a_known_base_is_copied_from_daemons_of_all_kinds(mixed: Herd) -> None:
+    for source in mixed.hosts:
+        name = f"from-{source.name}:1"
+        source.daemon.load(image_archive(name, busybox_tar(), random_layer(100)))
+        reply = mixed[0].request("POST", f"/images/copy?name={name}", timeout=120)
+        assert len(reply.json["Loaded"]) == len(mixed.hosts) - 1, reply
+        assert len(set(image_on_each(mixed, name, "md5sum /data"))) == 1

@@ -5,6 +5,7 @@ import pathlib
 import signal
 
 from herdlab import processes, until
+from registry import digest, layer
 
 PROGRAM = pathlib.Path(__file__).with_name("registry.py")
 PORT = 5017
@@ -24,6 +25,12 @@ class Registry:
         probe = f"exec 3<>/dev/tcp/127.0.0.1/{PORT}"
         until(lambda: host.run("bash", "-c", probe, check=False).returncode == 0, 30,
               what="the registry listens")
+
+    def layer_downloads(self, name: str) -> int:
+        """How often all of them together were asked for the image's layer."""
+        blob = f"/blobs/{digest(layer(name)[1])} "
+        return sum(line.startswith("GET ") and blob in line for log in self._directory.glob("registry-*.log")
+                   for line in log.read_text().splitlines())
 
     def stop(self):
         for wrapper, pid in self._running:

@@ -110,6 +110,11 @@ class Dockerd(_Daemon):
         # Swarm mode must not wait for a registry that is not there.
         return {"DOCKER_SERVICE_PREFER_OFFLINE_IMAGE": "1"}
 
+    def load(self, archive: bytes) -> None:
+        status, body = ask(self._host.docker_socket, "POST", "/images/load?quiet=1", body=archive, timeout=120)
+        if status != 200 or b'"error"' in body:
+            raise RuntimeError(f"the image could not be loaded: {status} {body!r}")
+
     def import_busybox(self):
         socket_path = self._host.docker_socket
         if ask(socket_path, "GET", "/images/busybox:latest/json")[0] == 200:

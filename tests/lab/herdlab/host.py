@@ -123,6 +123,18 @@ class Host:
     def heal(self):
         self.lab.network.heal(self.number)
 
+    def limit(self, megabits: int | None) -> None:
+        """What the host may send in a second; None: as much as it can."""
+        self.run("tc", "qdisc", "del", "dev", "eth0", "root", check=False)
+        if megabits:
+            self.run("tc", "qdisc", "add", "dev", "eth0", "root", "tbf", "rate", f"{megabits}mbit",
+                     "burst", "128k", "latency", "50ms")
+
+    def sent(self) -> int:
+        """The bytes that it has sent so far."""
+        counters = pathlib.Path(f"/proc/{self.init}/net/dev").read_text(encoding="ascii")
+        return int(counters.partition("eth0:")[2].split()[8])
+
     def ignore(self, other):
         """A one-way partition: what `other` sends is dropped here."""
         self.run("iptables", "-I", "INPUT", "-s", other.address, "-j", "DROP")

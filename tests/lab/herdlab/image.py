@@ -1,7 +1,10 @@
-"""A busybox image from Debian's busybox-static, as a tar archive for `docker import`."""
+"""Images as archives: Debian's busybox-static for `docker import`, and any layers for `docker load`."""
 
 import functools
+import hashlib
 import io
+import json
+import os
 import subprocess
 import tarfile
 
@@ -35,3 +38,26 @@ def busybox_tar():
         _add(archive, "etc/passwd", b"root:x:0:0:root:/root:/bin/sh\n")
         _add(archive, "etc/group", b"root:x:0:\n")
     return buffer.getvalue()
+
+
+def _tar_of(files: dict[str, bytes]) -> bytes:
+    buffer = io.BytesIO()
+    with tarfile.open(fileobj=buffer, mode="w") as archive:
+        for name, content in files.items():
+            _add(archive, name, content)
+    return buffer.getvalue()
+
+
+def random_layer(size: int, name: str = "data") -> bytes:
+    """A layer with one file that cannot be compressed."""
+    return _tar_of({name: os.urandom(size)})
+
+
+def image_archive(name: str, *layers: bytes) -> bytes:
+    digests = [hashlib.sha256(layer).hexdigest() for layer in layers]
+    config = {"architecture": "amd64", "os": "linux", "created": "2026-01-01T00:00:00Z",
+              "config": {"Cmd": ["sleep", "3600"]},
+              "rootfs": {"type": "layers", "diff_ids": [f"sha256:{digest}" for digest in digests]}}
+    manifest = [{"Config": "config.json", "RepoTags": [name], "Layers": digests}]
+    return _tar_of({**dict(zip(digests, layers)), "config.json": json.dumps(config).encode(),
+                    "manifest.json": json.dumps(manifest).encode()})

@@ -1,0 +1,34 @@
+// How many of an image's layers a host has already.
+#pragma once
+
+#include <boost/asio/awaitable.hpp>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+#include "engine_api/herd/api_context.hpp"
+#include "engine_api/images/layer_filter.hpp"
+
+namespace dockherd::engine_api {
+
+/// Purpose: answers POST /images/layers for other agents. Docker tells an image's layers in its
+/// inspection only, so they are remembered for as long as the daemon has the image. One thread
+/// only.
+class KnownLayers {
+ public:
+  explicit KnownLayers(ApiContext& context) : context_(context) {}
+
+  asio::awaitable<void> serve(ApiRequest& request);
+
+ private:
+  asio::awaitable<bool> read_images();
+
+  ApiContext& context_;
+  std::map<std::string, Layers> images_;  // By id.
+};
+
+/// For each host how many of the layers it need not be sent; nothing when it does not answer.
+asio::awaitable<std::vector<std::optional<std::size_t>>> ask_known_layers(
+    ApiContext& context, std::vector<HerdNode> hosts, Layers layers);
+
+}  // namespace dockherd::engine_api

@@ -1,0 +1,104 @@
+#include "engine_api/images/layer_filter.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include "base/json_reader.hpp"
+#include "trust/token.hpp"
+
+namespace dockherd::engine_api {
+
+namespace {
+
+constexpr std::string_view sha256_prefix = "sha256:";
+
+// A ustar header (POSIX, pax).
+constexpr std::size_t block_bytes = 512;
+constexpr std::size_t name_bytes = 100;
+constexpr std::size_t size_at = 124;
+constexpr std::size_t size_bytes = 12;
+constexpr std::size_t type_at = 156;
+constexpr std::size_t name_prefix_at = 345;
+constexpr std::string_view plain_types = "0125";  // File, hard link, symbolic link, directory.
+
+/// Docker before 25 names a layer's folder by the hash of this document (moby,
+/// image/v1/imagev1.go).
+std::string legacy_id(const std::string& chain_id, const std::string& parent,
+                      std::string_view epoch) {
+  std::string text =
+      R"({"container_config":{"Hostname":"","Domainname":"","User":"","AttachStdin":false,)"
+      R"("AttachStdout":false,"AttachStderr":false,"Tty":false,"OpenStdin":false,)"
+      R"("StdinOnce":false,"Env":null,"Cmd":null,"Image":"","Volumes":null,"WorkingDir":"",)"
+      R"("Entrypoint":null,"OnBuild":null,"Labels":null},"created":)";
+  text += quote_json(epoch) + R"(,"layer_id":)" + quote_json(chain_id);
+  if (!parent.empty()) text += R"(,"parent":"sha256:)" + parent + '"';
+  return trust::hash_of(text + "}");
+}
+
+/// Names a layer together with all below it (OCI image specification, "Layer ChainID").
+std::string chain_id_of(const std::string& below, const std::string& layer) {
+  return below.empty() ? layer : std::string(sha256_prefix) + trust::hash_of(below + " " + layer);
+}
+
+}  // namespace
+
+Layers layers_in(std::string_view inspection) {
+  const auto image = parse_json(inspection);
+  const json* root = image ? find_member(*image, "RootFS") : nullptr;
+  if (root == nullptr) return {};
+  const auto reader = JsonReader::of(*root);
+  if (!reader) return {};
+  const auto layers = reader->strings("Layers", limits::ids_per_request);
+  return layers ? layers->value_or(Layers()) : Layers();
+}
+
+std::size_t common_base(const Layers& one, const Layers& other) {
+  const auto ends = std::mismatch(one.begin(), one.end(), other.begin(), other.end());
+  return static_cast<std::size_t>(ends.first - one.begin());
+}
+
+std::set<std::string> layer_files(const Layers& layers, std::size_t known, std::string_view epoch) {
+  const auto needed = layers.begin() + static_cast<std::ptrdiff_t>(std::min(known, layers.size()));
+  std::set<std::string> files;
+  std::string chain_id, folder;
+  for (auto layer = layers.begin(); layer != needed && layer->starts_with(sha256_prefix); ++layer) {
+    chain_id = chain_id_of(chain_id, *layer);
+    folder = legacy_id(chain_id, folder, epoch);
+    // A layer that comes again further up has one file for both places.
+    if (std::find(needed, layers.end(), *layer) != layers.end()) continue;
+    files.insert(folder + "/layer.tar");
+    files.insert("blobs/sha256/" + layer->substr(sha256_prefix.size()));
+  }
+  return files;
+}
+
+std::string TarFilter::feed(std::string_view bytes) {
+  std::string given;
+  while (!bytes.empty() && !left_out_.empty()) {
+    const auto piece = bytes.substr(0, rest_ > 0 ? rest_ : block_bytes - header_.size());
+    bytes.remove_prefix(piece.size());
+    if (rest_ > 0) {
+      rest_ -= piece.size();
+      if (!drops_) given += piece;
+    } else if (header_.append(piece).size() == block_bytes) {
+      read_header();
+      if (!drops_) given += header_;
+      header_.clear();
+    }
+  }
+  given += bytes;
+  return given;
+}
+
+void TarFilter::read_header() {
+  std::uint64_t size = 0;
+  const char* digits = header_.data() + size_at;
+  const bool has_size = std::from_chars(digits, digits + size_bytes, size, 8).ec == std::errc();
+  const char type = header_[type_at];
+  // An extended header may change the size of the next file.
+  if (!has_size || plain_types.find(type) == plain_types.npos) left_out_.clear();
+  const std::string name = header_.substr(0, std::min(header_.find('\0'), name_bytes));
+  drops_ = type == '0' && header_[name_prefix_at] == '\0' && left_out_.contains(name);
+  rest_ = (size + block_bytes - 1) / block_bytes * block_bytes;
+}
+
+}  // namespace dockherd::engine_api

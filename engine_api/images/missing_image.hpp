@@ -1,0 +1,23 @@
+// Brings an image that some host has to the hosts in the pool that lack it.
+#pragma once
+
+#include <boost/asio/awaitable.hpp>
+#include <memory>
+#include <string>
+#include "engine_api/herd/api_context.hpp"
+
+namespace dockherd::engine_api {
+
+/// POST /images/copy?name=IMAGE.
+asio::awaitable<void> serve_copy(ApiContext& context, ApiRequest& request);
+
+struct SoughtImage {
+  bool is_in_herd = false;  ///< A host had it, and it was sent to the others.
+  /// While this lives, others that seek the image wait: its holder is to pull it. May be null.
+  std::shared_ptr<HerdPort::NameTicket> turn;
+};
+
+/// For creates that lack an image. Many may ask at once, on any nodes: one of them copies or pulls.
+asio::awaitable<SoughtImage> seek_image(ApiContext& context, std::string image);
+
+}  // namespace dockherd::engine_api
