@@ -212,6 +212,7 @@ NodeSettings Agent::node_settings(const bus::NetworkInterface& interface) const 
 
 void Agent::run() {
   node_->start();
+  node_->move_by(docker_api_->context(), docker_api_->host_finder());
   log_->info("started version={} host={} id={} herd={} key={} http={} bus={} docker={}", version(),
              config_.hostname, id_.short_hex(), config_.herd, bus_keys_ ? bus_keys_->id() : "none",
              servers_->local_address(), transport_->endpoint(), config_.docker);

@@ -121,6 +121,9 @@ asio::awaitable<VerbReply> BusHandlers::answer(Verb verb, NodeId from, TimePoint
   if (auto* pool = std::get_if<PoolVerb>(&verb)) {
     co_return co_await cluster_.set_own_pool(pool->in_pool, deadline);
   }
+  if (auto* move = std::get_if<MoveVerb>(&verb)) {
+    co_return co_await cluster_.moves().serve_here(std::move(*move));
+  }
   if (const auto* claim = std::get_if<ClaimNameVerb>(&verb)) co_return claims_.judge(*claim);
   if (auto* claim = std::get_if<ClaimQuotaVerb>(&verb)) {
     co_return co_await quotas_.judge(std::move(*claim), deadline);

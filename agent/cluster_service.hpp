@@ -12,6 +12,7 @@
 #include "agent/create/create_preview.hpp"
 #include "agent/create/host_chooser.hpp"
 #include "agent/create/verb_executor.hpp"
+#include "agent/moving/move_service.hpp"
 #include "agent/state/herd.hpp"
 #include "agent/verbs/herd_client.hpp"
 #include "agent/verbs/herd_lists.hpp"
@@ -34,6 +35,7 @@ class ClusterService {
         hosts_(hosts),
         peers_(herd),
         containers_(herd, executor),
+        moves_(herd),
         preview_(herd, quotas),
         templates_(herd.settings.templates) {}
 
@@ -52,6 +54,8 @@ class ClusterService {
   void inspect_with(engine_api::OwnerInspection& inspection) {
     containers_.inspect_with(inspection);
   }
+
+  MoveService& moves() { return moves_; }
 
   /// Answers that this node gives without asking others.
   VerbReply whoami(const trust::Principal& caller) const;
@@ -84,6 +88,7 @@ class ClusterService {
   HostChooser& hosts_;
   HerdClient peers_;
   ContainerService containers_;
+  MoveService moves_;
   CreatePreview preview_;
   TemplateStore templates_;
   ListMemory lists_;

@@ -186,6 +186,10 @@ void Node::copy_images_by(engine_api::ApiContext& context) {
   parts_->executor.puller().copy_by(context);
 }
 
+void Node::move_by(engine_api::ApiContext& context, engine_api::HostFinder& hosts) {
+  parts_->cluster.moves().move_by(context, hosts);
+}
+
 void Node::link_networks_by(LinkPort& port) {
   parts_->networks.link_by(port);
 }

@@ -60,6 +60,9 @@ class Node final : public http_api::ClusterApi, public herd_api::FiguresPort {
   /// Lets creates get a missing image from other hosts. Call it before start(); without it each
   /// host pulls.
   void copy_images_by(engine_api::ApiContext& context);
+  /// Lets containers move, which takes HTTP between agents, and ends moves that were cut off. Call
+  /// it after start().
+  void move_by(engine_api::ApiContext& context, engine_api::HostFinder& hosts);
   /// Connects networks with those of other hosts. Call it before start(); without it they end here.
   void link_networks_by(LinkPort& port);
   /// Has this host answer for the published ports of all. Call it before start(); without it each

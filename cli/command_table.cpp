@@ -61,6 +61,12 @@ constexpr CommandEntry commands[] = {
      "dockherd rm --state exited\n"
      "dockherd rm -f --template web\n",
      &make_rm_command},
+    {"move", containers_group, "Moves containers to other hosts, with their files and volumes.",
+     "dockherd move web --to host2\n"
+     "dockherd move -l app=shop --dry-run\n",
+     &make_move_command},
+    {"moves", containers_group, "Lists the moves under way, and how the latest have ended.",
+     "dockherd moves\n", &make_moves_command},
 
     {"nodes", herd_group, "Lists the hosts and how they are.",
      "dockherd nodes\n"
@@ -70,6 +76,10 @@ constexpr CommandEntry commands[] = {
      "dockherd register host3\n", &make_register_command},
     {"unregister", herd_group, "Takes hosts out of the pool; what runs there runs on.",
      "dockherd unregister host3\n", &make_unregister_command},
+    {"drain", herd_group, "Takes a host out of the pool, and moves its containers away.",
+     "dockherd drain host3 --dry-run\n"
+     "dockherd drain host3 --wait\n",
+     &make_drain_command},
     {"forget", herd_group, "Frees the names that lost hosts had: they do not come back.",
      "dockherd forget host3\n", &make_forget_command},
     {"images", herd_group, "Lists images, and which hosts have them.",

@@ -15,6 +15,7 @@ std::string_view refused_to_operators(const Verb& verb) {
     return pool->in_pool ? "register" : "unregister";
   }
   if (std::holds_alternative<ForgetVerb>(verb)) return "forget";
+  if (const auto* move = std::get_if<MoveVerb>(&verb)) return action_name(move->action);
   return {};
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "agent/state/leaving_name.hpp"
 #include "base/address.hpp"
 #include "base/object_text.hpp"
 #include "base/text.hpp"
@@ -163,6 +164,8 @@ std::optional<ServedContainer> read_served(const docker_client::ContainerSummary
   const std::string_view status = entry->find("Status");
   served.is_ready =
       status.find("(unhealthy)") == status.npos && status.find("(health: starting)") == status.npos;
+  if (!container.names.empty() && is_leaving(container.names.front(), container.id))
+    served.is_ready = false;
   served.proxy = engine_api::proxy_version(label_of(container, engine_api::proxy_label));
   return served;
 }

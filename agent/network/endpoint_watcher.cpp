@@ -2,6 +2,7 @@
 
 #include <boost/asio/use_awaitable.hpp>
 
+#include "agent/state/leaving_name.hpp"
 #include "base/json_reader.hpp"
 #include "base/limits.hpp"
 #include "docker_client/docker_codec.hpp"
@@ -52,7 +53,8 @@ std::vector<Endpoint> endpoints_in(const json& inspection,
     endpoint.names = engine_api::names_in_network(inspection, network.name);
     endpoint.address = find_text(*settings, "IPAddress");
     endpoint.address6 = find_text(*settings, "GlobalIPv6Address");
-    endpoint.is_unhealthy = health != nullptr && find_text(*health, "Status") == "unhealthy";
+    endpoint.is_unhealthy = (health != nullptr && find_text(*health, "Status") == "unhealthy") ||
+                            is_leaving(find_text(inspection, "Name"), endpoint.container);
     if (!endpoint.address.empty()) endpoints.push_back(std::move(endpoint));
   }
   return endpoints;

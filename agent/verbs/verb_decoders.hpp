@@ -31,6 +31,8 @@ std::span<const VerbEntry> peer_verbs();
 /// The verbs about containers that exist.
 Result<Verb> decode_container(const JsonReader& request, std::string_view action);
 
+Result<Verb> decode_move(const JsonReader& request, std::string_view action);
+
 /// "FIELD is missing, expected …".
 Error missing_field(std::string_view field, std::string_view expected);
 

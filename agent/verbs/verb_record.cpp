@@ -31,6 +31,12 @@ struct RecordOf {
     record.node = verb.hostname;
     return record;
   }
+  http_api::AuditEntry operator()(const MoveVerb& verb) const {
+    http_api::AuditEntry record = question(action_name(verb.action));
+    (verb.action == MoveAction::move ? record.container : record.node) = verb.subject;
+    record.changes = verb.action != MoveAction::list && !verb.dry_run;
+    return record;
+  }
   http_api::AuditEntry operator()(const CreateOneVerb& verb) const {
     http_api::AuditEntry record = change("create-one");
     record.container = verb.name;

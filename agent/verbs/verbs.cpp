@@ -143,6 +143,9 @@ constexpr std::array client_verbs{
     VerbEntry{"register", decode_pool},
     VerbEntry{"unregister", decode_pool},
     VerbEntry{"forget", decode_forget},
+    VerbEntry{"move-container", decode_move},
+    VerbEntry{"drain", decode_move},
+    VerbEntry{"list-moves", decode_move},
 };
 
 std::vector<std::string_view> client_actions() {

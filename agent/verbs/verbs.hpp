@@ -103,6 +103,27 @@ struct ForgetVerb {
   std::string hostname;
 };
 
+/// Whether the new container starts before the old one stops.
+enum class MoveOrder { unsaid, start_first, stop_first };
+
+struct MoveOptions {
+  std::string to;  ///< A hostname; empty: the herd chooses.
+  MoveOrder order = MoveOrder::unsaid;
+  bool force = false;         ///< Also without what it has of its host.
+  std::int64_t parallel = 2;  ///< It begins when fewer containers are leaving its host.
+};
+
+enum class MoveAction { list, move, drain };
+
+/// list-moves, move-container, drain.
+struct MoveVerb {
+  MoveAction action = MoveAction::list;
+  std::string
+      subject;  ///< The container to move; else a hostname, or empty for a list of all hosts.
+  MoveOptions options;
+  bool dry_run = false;
+};
+
 /// Between agents only: creates one container on the node that gets it.
 struct CreateOneVerb {
   json body = json::object();  ///< Docker's create body.
@@ -164,10 +185,10 @@ struct FindKeyVerb {
   std::string user;
 };
 
-using Verb =
-    std::variant<CreateVerb, ContainerVerb, ListVerb, ListNodesVerb, ListTemplatesVerb, WhoamiVerb,
-                 PoolVerb, CreateOneVerb, NodeInfoVerb, HasImageVerb, RoomForVerb, StatusVerb,
-                 ClaimNameVerb, UsageVerb, ClaimQuotaVerb, ClaimKeyVerb, FindKeyVerb, ForgetVerb>;
+using Verb = std::variant<CreateVerb, ContainerVerb, ListVerb, ListNodesVerb, ListTemplatesVerb,
+                          WhoamiVerb, PoolVerb, CreateOneVerb, NodeInfoVerb, HasImageVerb,
+                          RoomForVerb, StatusVerb, ClaimNameVerb, UsageVerb, ClaimQuotaVerb,
+                          ClaimKeyVerb, FindKeyVerb, ForgetVerb, MoveVerb>;
 
 /// Who sent the verb. Clients cannot use the actions between agents.
 enum class VerbOrigin { client, agent };
@@ -180,6 +201,7 @@ Result<Verb> decode_verb(std::string_view text, VerbOrigin origin,
 std::string encode_verb(const ContainerVerb& verb);
 std::string encode_verb(const ListVerb& verb);
 std::string encode_verb(const PoolVerb& verb);
+std::string encode_verb(const MoveVerb& verb);
 std::string encode_verb(const CreateOneVerb& verb);
 std::string encode_verb(const NodeInfoVerb& verb);
 std::string encode_verb(const HasImageVerb& verb);
@@ -193,6 +215,7 @@ std::string encode_verb(const FindKeyVerb& verb);
 
 /// The action name of a container verb ("stop-container").
 std::string_view action_name(ContainerAction action);
+std::string_view action_name(MoveAction action);
 
 /// True for the names of verbs about containers that exist: those that take an `id`.
 bool is_container_action(std::string_view name);

@@ -43,4 +43,8 @@ CommandMaker make_pause_command;
 CommandMaker make_unpause_command;
 CommandMaker make_rm_command;
 
+CommandMaker make_move_command;
+CommandMaker make_drain_command;
+CommandMaker make_moves_command;
+
 }  // namespace dockherd::cli

@@ -1,24 +1,11 @@
 #include "engine_api/images/image_pass.hpp"
 
-#include <fmt/format.h>
 #include <algorithm>
 #include "base/parallel.hpp"
 #include "engine_api/herd/herd_calls.hpp"
+#include "engine_api/images/archive_stream.hpp"
 
 namespace dockherd::engine_api {
-
-namespace {
-
-/// An empty chunk ends the body. A host that takes no more bytes has refused the image, is gone, or
-/// hangs. It gets no more, so that the others need not wait; its answer has the reason.
-asio::awaitable<void> write_chunk(ImagePass::Way& way, std::string bytes) {
-  const std::string size = fmt::format("{:x}\r\n", bytes.size());
-  bytes += "\r\n";
-  const auto connection = way.chain.connection();
-  way.is_open = co_await connection->write(size, bytes, limits::http_write_timeout);
-}
-
-}  // namespace
 
 ImagePass::ImagePass(ApiContext& context, HerdNode source)
     : context_(context),
@@ -26,7 +13,9 @@ ImagePass::ImagePass(ApiContext& context, HerdNode source)
       save_(context.upstreams, upstream_of(context, source_)) {}
 
 void ImagePass::add(std::vector<HerdNode> hosts, std::set<std::string> left_out) {
-  ways_.push_back({ImageChain(context_, std::move(hosts)), TarFilter(std::move(left_out))});
+  TarFilter filter(
+      [files = std::move(left_out)](const std::string& name) { return !files.contains(name); });
+  ways_.push_back({ImageChain(context_, std::move(hosts)), std::move(filter)});
 }
 
 void ImagePass::close() {
@@ -53,24 +42,11 @@ asio::awaitable<Result<void>> ImagePass::send(std::shared_ptr<ImagePass> pass,
 asio::awaitable<Result<void>> ImagePass::open_source(std::vector<std::string> images) {
   Query query;
   for (std::string& image : images) query.emplace_back("names", std::move(image));
-  http::RequestHead head("GET", "/images/get?" + format_query(query));
-  add_node_header(source_, head.headers);
-  auto done =
-      co_await save_.send(std::move(head), "", context_.clock.now() + limits::host_connect_timeout);
-  if (done) done = co_await save_.read_final_head(TimePoint::max());
-  if (!done) co_return done;
-  if (save_.head().result_int() != 200) {
-    auto refusal = co_await save_.read_whole(limits::refusal_bytes, context_.task_deadline());
-    if (!refusal) co_return refusal.error();
-    const HostAnswer answer{source_.view.name, refusal->status, std::move(refusal->body)};
-    co_return Error(errc::docker_refused, failure_of(answer).message).at_node(source_.view.name);
-  }
-  if (save_.ends_with_connection()) {
-    co_return Error(errc::daemon_lost, source_.view.name + " does not say where the image ends");
-  }
-  co_return done;
+  return begin_download(context_, source_, save_, "/images/get?" + format_query(query));
 }
 
+/// A host that takes no more bytes has refused the image, is gone, or hangs. It gets no more, so
+/// that the others need not wait; its answer has the reason.
 asio::awaitable<void> ImagePass::pump() {
   std::string piece;
   save_.decode_into(&piece, limits::stream_piece_bytes);
@@ -79,14 +55,15 @@ asio::awaitable<void> ImagePass::pump() {
     if (raw.empty()) break;
     for (Way& way : ways_) {
       std::string kept = way.filter.feed(piece);
-      if (way.is_open && !kept.empty()) co_await write_chunk(way, std::move(kept));
+      if (way.is_open && !kept.empty())
+        way.is_open = co_await write_chunk(way.chain.connection(), std::move(kept));
     }
     piece.clear();
   }
   save_.decode_into(nullptr, 0);
   for (Way& way : ways_) {
     if (way.is_open && save_.complete()) {
-      co_await write_chunk(way, "");
+      co_await write_chunk(way.chain.connection(), "");
     } else if (way.is_open) {
       way.chain.close();  // Half an image must not be taken for a whole one.
     }

@@ -7,6 +7,7 @@
 #include <vector>
 #include "engine_api/images/image_chain.hpp"
 #include "engine_api/images/layer_filter.hpp"
+#include "engine_api/images/tar_filter.hpp"
 
 namespace dockherd::engine_api {
 

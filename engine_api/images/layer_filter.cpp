@@ -1,7 +1,6 @@
 #include "engine_api/images/layer_filter.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include "base/json_reader.hpp"
 #include "trust/token.hpp"
 
@@ -10,15 +9,6 @@ namespace dockherd::engine_api {
 namespace {
 
 constexpr std::string_view sha256_prefix = "sha256:";
-
-// A ustar header (POSIX, pax).
-constexpr std::size_t block_bytes = 512;
-constexpr std::size_t name_bytes = 100;
-constexpr std::size_t size_at = 124;
-constexpr std::size_t size_bytes = 12;
-constexpr std::size_t type_at = 156;
-constexpr std::size_t name_prefix_at = 345;
-constexpr std::string_view plain_types = "0125";  // File, hard link, symbolic link, directory.
 
 /// Docker before 25 names a layer's folder by the hash of this document (moby,
 /// image/v1/imagev1.go).
@@ -69,36 +59,6 @@ std::set<std::string> layer_files(const Layers& layers, std::size_t known, std::
     files.insert("blobs/sha256/" + layer->substr(sha256_prefix.size()));
   }
   return files;
-}
-
-std::string TarFilter::feed(std::string_view bytes) {
-  std::string given;
-  while (!bytes.empty() && !left_out_.empty()) {
-    const auto piece = bytes.substr(0, rest_ > 0 ? rest_ : block_bytes - header_.size());
-    bytes.remove_prefix(piece.size());
-    if (rest_ > 0) {
-      rest_ -= piece.size();
-      if (!drops_) given += piece;
-    } else if (header_.append(piece).size() == block_bytes) {
-      read_header();
-      if (!drops_) given += header_;
-      header_.clear();
-    }
-  }
-  given += bytes;
-  return given;
-}
-
-void TarFilter::read_header() {
-  std::uint64_t size = 0;
-  const char* digits = header_.data() + size_at;
-  const bool has_size = std::from_chars(digits, digits + size_bytes, size, 8).ec == std::errc();
-  const char type = header_[type_at];
-  // An extended header may change the size of the next file.
-  if (!has_size || plain_types.find(type) == plain_types.npos) left_out_.clear();
-  const std::string name = header_.substr(0, std::min(header_.find('\0'), name_bytes));
-  drops_ = type == '0' && header_[name_prefix_at] == '\0' && left_out_.contains(name);
-  rest_ = (size + block_bytes - 1) / block_bytes * block_bytes;
 }
 
 }  // namespace dockherd::engine_api

@@ -1,4 +1,4 @@
-// Leaves the layers that a host has out of an image's archive, in the stream. Pure.
+// Which files of an image's archive a host does not need, as it has these layers. Pure.
 //
 // Docker's classic image store looks a layer up by its place in the stack before it opens the
 // layer's file (moby, image/tarexport/load.go). So the files of a known base may be missing.
@@ -25,22 +25,5 @@ std::size_t common_base(const Layers& one, const Layers& other);
 /// own list comes last, so they are computed. `epoch` is the start of 1970 in the daemon's time
 /// zone, as "1970-01-01T00:00:00Z". A wrong name costs bytes only: that layer is sent.
 std::set<std::string> layer_files(const Layers& layers, std::size_t known, std::string_view epoch);
-
-/// Takes a tar archive in any pieces, and gives it without some files. From the first header on
-/// that it does not understand, it gives everything.
-class TarFilter {
- public:
-  explicit TarFilter(std::set<std::string> left_out) : left_out_(std::move(left_out)) {}
-
-  std::string feed(std::string_view bytes);
-
- private:
-  void read_header();
-
-  std::set<std::string> left_out_;
-  std::string header_;      // As much of the next one as has come.
-  std::uint64_t rest_ = 0;  // Bytes until the next header.
-  bool drops_ = false;
-};
 
 }  // namespace dockherd::engine_api

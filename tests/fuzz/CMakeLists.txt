@@ -10,7 +10,7 @@ set(DOCKHERD_FUZZ_RUNS 100000 CACHE STRING "Inputs of each short fuzz run")
 set(pure
          agent/state/container_directory.cpp agent/state/node_table.cpp agent/state/notice_codec.cpp
          agent/state/reschedule_rules.cpp
-         agent/verbs/container_verbs.cpp agent/verbs/key_labels.cpp agent/verbs/peer_verbs.cpp
+         agent/verbs/container_verbs.cpp agent/verbs/key_labels.cpp agent/verbs/move_verbs.cpp agent/verbs/peer_verbs.cpp
          agent/verbs/replies.cpp agent/verbs/run_options.cpp agent/verbs/template_render.cpp agent/verbs/verb_decoders.cpp
          agent/verbs/verb_encoding.cpp agent/verbs/verb_user.cpp agent/verbs/verbs.cpp
          agent/entry/entry_plan.cpp agent/entry/haproxy_files.cpp agent/entry/served_container.cpp

@@ -1,0 +1,20 @@
+// Finishes a move or takes it back, by its record. Every step may be repeated, also by an agent
+// that has started anew.
+#pragma once
+
+#include "agent/moving/host_daemon.hpp"
+#include "agent/moving/move_record.hpp"
+
+namespace dockherd::agent {
+
+struct MoveOutcome {
+  MoveEnding ending = MoveEnding::wait;
+  bool is_over = false;  ///< Nothing is left to do, and the record is gone. Else try again later.
+  std::string remark;    ///< What it waits for, or what was kept.
+};
+
+/// `has_failed`: see ending_of(). `record` is kept up to date, and outlives the call.
+asio::awaitable<MoveOutcome> end_move(engine_api::ApiContext& context, MoveRecord& record,
+                                      bool has_failed);
+
+}  // namespace dockherd::agent

@@ -1,0 +1,247 @@
+#include "agent/moving/move_plan.hpp"
+
+#include <algorithm>
+#include "agent/state/reschedule_rules.hpp"
+#include "base/object_text.hpp"
+#include "placement/create_rules.hpp"
+#include "placement/volume_home.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr std::int64_t deleted_kind = 2;
+
+bool is_in_folder(std::string_view path, std::string_view folder) {
+  return path.starts_with(folder) && (path.size() == folder.size() || path[folder.size()] == '/');
+}
+
+bool is_in_any(std::string_view path, const std::vector<std::string>& folders) {
+  return std::any_of(folders.begin(), folders.end(),
+                     [path](const auto& folder) { return is_in_folder(path, folder); });
+}
+
+std::vector<std::string> mount_points(const json& inspection) {
+  std::vector<std::string> points{"/.dockerenv",
+                                  "/dev",
+                                  "/proc",
+                                  "/sys",
+                                  "/etc/hostname",
+                                  "/etc/hosts",
+                                  "/etc/mtab",
+                                  "/etc/resolv.conf",
+                                  "/sbin/docker-init",
+                                  "/usr/sbin/docker-init"};
+  for (const json& mount : member_at(inspection, {"Mounts"})) {
+    const std::string point = find_text(mount, "Destination");
+    points.push_back(point);
+    // In most images /var/run is a link to /run.
+    if (is_in_folder(point, "/var/run")) points.push_back(point.substr(point.find("/run")));
+  }
+  for (const auto& [point, options] : member_at(inspection, {"HostConfig", "Tmpfs"}).items())
+    points.push_back(point);
+  return points;
+}
+
+bool is_shared(const json& volume) {
+  return placement::is_shared_volume(find_text(volume, "Scope"), find_member(volume, "Options"));
+}
+
+bool is_plain_volume(const json& volume) {
+  return find_text(volume, "Driver") == "local" && member_at(volume, {"Options"}).empty();
+}
+
+/// What another container of the host has to do with this one; empty: nothing that a move breaks.
+std::string tie_with(const json& other, const MovePlan& plan,
+                     const std::set<std::string>& own_networks) {
+  const json& names = member_at(other, {"Names"});
+  if (find_text(other, "Id") == plan.id)
+    return names.size() > 1 ? "another container is linked to it" : "";
+  const std::string name = names.empty() || !names.front().is_string()
+                               ? ""
+                               : names.front().get<std::string>().erase(0, 1);
+  const json& mode = member_at(other, {"HostConfig", "NetworkMode"});
+  if (mode == "container:" + plan.id || mode == "container:" + plan.name)
+    return name + " uses its network";
+  for (const json& mount : member_at(other, {"Mounts"})) {
+    const auto is_it = [&mount](const json& volume) {
+      return find_text(volume, "Name") == find_text(mount, "Name");
+    };
+    if (std::any_of(plan.copied_volumes.begin(), plan.copied_volumes.end(), is_it)) {
+      return name + " has its volume " + find_text(mount, "Name") + ", too";
+    }
+  }
+  const json& joined = member_at(other, {"NetworkSettings", "Networks"});
+  const auto shared =
+      std::find_if(own_networks.begin(), own_networks.end(),
+                   [&joined](const auto& network) { return joined.contains(network); });
+  if (shared == own_networks.end()) return "";
+  return "it would not reach " + name + ": the network " + *shared +
+         " ends at each host (force moves it)";
+}
+
+/// What the container has of its host; empty: nothing.
+std::string hosts_part(const MovePlan& plan) {
+  for (const json& mount : member_at(plan.inspection, {"Mounts"})) {
+    std::string source = find_text(mount, "Source");
+    if (find_text(mount, "Type") == "bind" && source != "/etc/localtime" &&
+        source != "/etc/timezone")
+      return source;
+  }
+  for (const char* devices : {"Devices", "DeviceRequests"}) {
+    if (!member_at(plan.body, {"HostConfig", devices}).empty()) return "a device";
+  }
+  const auto own =
+      std::find_if_not(plan.other_volumes.begin(), plan.other_volumes.end(), is_shared);
+  return own == plan.other_volumes.end() ? "" : "the volume " + find_text(*own, "Name");
+}
+
+std::string why_it_stays(const MovePlan& plan, const MoveFacts& facts, bool is_forced) {
+  const std::string status = find_text(member_at(plan.inspection, {"State"}), "Status");
+  if (status != "running" && status != "exited" && status != "created") return "it is " + status;
+  if (member_at(plan.body, {"HostConfig", "AutoRemove"}) == true)
+    return "it is removed when it stops (--rm)";
+  json body = plan.body;
+  const auto rules = placement::read_create_rules(body);
+  if (!rules) return rules.error().message;
+  if (!rules->dependencies.empty()) return "it needs the container " + rules->dependencies.front();
+  if (const std::string part = hosts_part(plan); !part.empty() && !is_forced) {
+    return "it uses " + part + " of its host, which is not copied (force moves it)";
+  }
+  std::set<std::string> own_networks;
+  for (const std::string& network : rules->networks) {
+    if (!is_forced && !facts.linked_networks.contains(network)) own_networks.insert(network);
+  }
+  const auto others = slice_json_array(facts.containers);
+  if (!others) return "its host's list of containers is not understood";
+  for (const std::string_view entry : *others) {
+    const auto other = parse_json(entry);
+    if (std::string tie = other ? tie_with(*other, plan, own_networks) : ""; !tie.empty())
+      return tie;
+  }
+  return "";
+}
+
+/// Why the old and the new container must not run at the same time.
+std::string why_it_stops(const MovePlan& plan, const FileChanges& changes, MoveOrder order) {
+  if (!plan.copied_volumes.empty())
+    return "its volume " + find_text(plan.copied_volumes.front(), "Name") + " is copied";
+  bool has_address = plan.body.contains("MacAddress");
+  for (const json& endpoint : member_at(plan.body, {"NetworkingConfig", "EndpointsConfig"})) {
+    const json& set = member_at(endpoint, {"IPAMConfig"});
+    has_address = has_address || !find_text(set, "IPv4Address").empty() ||
+                  !find_text(set, "IPv6Address").empty();
+  }
+  if (has_address) return "it has a fixed address";
+  if (order != MoveOrder::unsaid)
+    return order == MoveOrder::stop_first ? "stop-first was asked for" : "";
+  for (const json& mount : member_at(plan.inspection, {"Mounts"})) {
+    const std::string point = find_text(mount, "Destination");
+    if (member_at(mount, {"RW"}) == true && find_text(mount, "Type") != "tmpfs")
+      return "it may write to " + point;
+  }
+  return changes.data.empty() ? "" : "it has written " + changes.data;
+}
+
+/// The new container mounts the copies of anonymous volumes by their names, as it does after
+/// Compose has made it anew.
+void name_anonymous_volumes(json& host_config, const json& inspection) {
+  for (const json& mount : member_at(inspection, {"Mounts"})) {
+    if (find_text(mount, "Type") != "volume") continue;
+    const std::string name = find_text(mount, "Name"), point = find_text(mount, "Destination");
+    const auto is_there = [&point](const json& path) {
+      return path == point || path == point + "/";
+    };
+    bool is_named = false;
+    for (json& given : host_config["Mounts"]) {
+      if (is_there(member_at(given, {"Target"}))) given["Source"] = name;
+      is_named = is_named || find_text(given, "Source") == name;
+    }
+    std::string bind = name + ":";
+    json& binds = host_config["Binds"];
+    for (json& given : binds) {
+      if (is_there(given)) given = bind + point;
+      is_named = is_named || (given.is_string() && given.get<std::string>().starts_with(bind));
+    }
+    if (!is_named) binds.push_back(bind.append(point));
+  }
+}
+
+}  // namespace
+
+const json& member_at(const json& document, std::initializer_list<std::string_view> keys) {
+  static const json nothing;
+  const json* found = &document;
+  for (const std::string_view key : keys) {
+    found = find_member(*found, key);
+    if (found == nullptr) return nothing;
+  }
+  return *found;
+}
+
+Result<FileChanges> read_changes(std::string_view list, const json& inspection) {
+  FileChanges changes;
+  if (list.starts_with("null") || member_at(inspection, {"HostConfig", "ReadonlyRootfs"}) == true)
+    return changes;
+  const auto entries = slice_json_array(list);
+  if (!entries) return entries.error();
+  const std::vector<std::string> mounted = mount_points(inspection);
+  const std::vector<std::string> without_data{"/etc",     "/run",     "/tmp",    "/var/cache",
+                                              "/var/log", "/var/run", "/var/tmp"};
+  std::set<std::string> paths, folders;
+  for (const std::string_view text : *entries) {
+    const auto entry = ObjectText::sliced(text);
+    const std::string path = entry ? string_of(entry->find("Path")).value_or("") : "";
+    if (!path.starts_with('/'))
+      return Error(errc::daemon_lost, "the daemon's list of changes is not understood");
+    folders.insert(path.substr(0, path.rfind('/')));
+    if (is_in_any(path, mounted)) continue;
+    // Docker lists bytes that are not UTF-8 as U+FFFD, so such a file is not found by its name.
+    const bool is_misspelt = path.find("\xef\xbf\xbd") != path.npos;
+    changes.needs_commit =
+        changes.needs_commit || is_misspelt || integer_of(entry->find("Kind")) == deleted_kind;
+    paths.insert(path);
+  }
+  // A folder is listed for any change in it, also for a place to mount on.
+  bool has_own = false;
+  for (const std::string& path : paths) {
+    changes.written.insert(path.substr(1));
+    if (folders.contains(path)) continue;
+    has_own = true;
+    if (changes.data.empty() && !is_in_any(path, without_data)) changes.data = path;
+  }
+  if (!has_own) changes.written.clear();
+  return changes;
+}
+
+Result<MovePlan> plan_move(MoveFacts facts, const MoveOptions& options) {
+  const auto specification = specification_of(facts.inspection);
+  if (!specification) return specification.error();
+  auto body = parse_json(specification->body);
+  if (!body) return body.error();
+  MovePlan plan;
+  plan.id = specification->id;
+  plan.name = specification->name;
+  plan.runs = specification->runs;
+  plan.body = std::move(*body);
+  plan.inspection = facts.inspection;
+  for (const json& volume : facts.volumes) {
+    (is_plain_volume(volume) ? plan.copied_volumes : plan.other_volumes).push_back(volume);
+  }
+  if (std::string why = why_it_stays(plan, facts, options.force); !why.empty())
+    return Error(errc::declined, std::move(why));
+  const json& config = member_at(plan.inspection, {"Config"});
+  if (!find_text(config, "MacAddress").empty())
+    plan.body["MacAddress"] = find_text(config, "MacAddress");
+  if (plan.runs) plan.stops_because = why_it_stops(plan, facts.changes, options.order);
+  json& host_config = plan.body["HostConfig"];
+  name_anonymous_volumes(host_config, plan.inspection);
+  // Some programs file their data under the host name, even one that Docker has made up.
+  if (!plan.starts_first()) plan.body["Hostname"] = find_text(config, "Hostname");
+  if (find_text(host_config, "NetworkMode") == "host" ||
+      find_text(host_config, "UTSMode") == "host")
+    plan.body.erase("Hostname");
+  return plan;
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,72 @@
+// What must outlive the agent of a move, and how the move ends by that and by what the daemons say.
+// Pure.
+//
+// The record is the label of an empty volume on the old host. The old container's name is the point
+// of decision: until it is a leaving_name(), the move is taken back.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+#include "base/json_reader.hpp"
+
+namespace dockherd::agent {
+
+/// On the record's volume: the record. On the new container: its token.
+inline constexpr const char* move_label = "dockherd.move";
+
+struct MoveRecord {
+  std::string token;  ///< Hexadecimal digits, unique to this try.
+  std::string id;     ///< The old container's.
+  std::string name;
+  std::string to;    ///< A hostname.
+  std::string home;  ///< The home label of the volumes that this move makes there.
+  std::vector<std::string> volumes;
+  json restart_policy;
+  bool ran = false;
+  bool starts_first = false;
+  bool may_lose_files = false;   ///< Start-first was asked for.
+  bool was_handed_over = false;  ///< The old container was seen with a leaving_name().
+  bool is_taken_back = false;    ///< Only the new host is left to be cleared.
+
+  std::string volume_name() const {
+    return "dockherd-move-" + token + (is_taken_back ? "-back" : "");
+  }
+  std::string arriving_name() const { return name + "-arriving-" + token; }
+  std::string carrier_name() const { return "dockherd-carrier-" + token; }
+  std::string committed_image() const { return "dockherd-moved:" + token; }
+
+  bool operator==(const MoveRecord&) const = default;
+};
+
+/// The body of POST /volumes/create.
+json record_volume(const MoveRecord& record);
+/// Nothing for other volumes. One with any other label is no record: so no user's is.
+std::optional<MoveRecord> record_in(const json& volume);
+
+/// Whether a container of that name is only there for a move.
+bool serves_a_move(std::string_view name, const json& labels);
+
+struct SeenContainer {
+  std::string id;  ///< Empty: there is none.
+  std::string name;
+  bool runs = false;
+  bool has_run = false;
+  std::string health;  ///< Empty without a check.
+
+  bool is_ready() const { return runs && (health.empty() || health == "healthy"); }
+};
+SeenContainer seen_in(const json& inspection);
+
+enum class MoveEnding { finish, take_back, wait };
+
+/// `successor` is nothing while its host does not answer. `has_failed`: this agent has just seen
+/// the move fail.
+MoveEnding ending_of(const MoveRecord& record, const SeenContainer& old,
+                     const std::optional<SeenContainer>& successor, bool has_failed);
+
+/// Whether nothing is lost with what a move that is taken back has left on the new host.
+bool may_discard(const MoveRecord& record, const SeenContainer& old, const SeenContainer& successor,
+                 bool has_failed);
+
+}  // namespace dockherd::agent
