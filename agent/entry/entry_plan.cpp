@@ -43,6 +43,9 @@ class Claims {
   const std::string& owner_of(const std::string& what) const {
     return std::get<3>(claims_.at(what));
   }
+  bool comes_before(const std::string& one, const std::string& other) const {
+    return claims_.at(one) < claims_.at(other);
+  }
 
  private:
   using Claim = std::tuple<bool, std::int64_t, std::string, std::string>;  // The least one has it.
@@ -100,12 +103,14 @@ class Planner {
   }
 
  private:
-  /// An operator's port 80 or 443 would get the clients of everybody's names on the web.
+  /// An operator's port 80 or 443 would get the clients of names on the web that came before it.
   bool hides_names_of_others(const EntryPort& port) const {
     const std::string& owner = claims_.owner_of(text_of(port));
-    if (owner.empty() || (port.port != http_port && port.port != https_port)) return false;
+    if (owner.empty() || port.is_udp || (port.port != http_port && port.port != https_port))
+      return false;
     return std::any_of(web_.begin(), web_.end(), [&](const auto& route) {
-      return claims_.owner_of(host_of(route.first)) != owner;
+      const std::string name = host_of(route.first);
+      return claims_.owner_of(name) != owner && claims_.comes_before(name, text_of(port));
     });
   }
 

@@ -19,8 +19,8 @@ class OutsideNames {
   /// The servers that the daemon would give a container. Their files are read once a second at
   /// most.
   const Resolvers& servers();
-  /// Whether containers reach none of them.
-  bool need_the_agent() { return servers().reachable.empty() && !servers_.loopback.empty(); }
+  /// Whether containers may depend on the agent to ask one of them.
+  bool need_the_agent() { return !servers().loopback.empty(); }
 
   /// The answer of the first server on loopback that gives one; else empty.
   asio::awaitable<std::string> ask(std::string question, bool by_tcp);

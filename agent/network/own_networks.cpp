@@ -69,6 +69,8 @@ std::string endpoint_signature(std::string_view entry, const std::vector<OwnNetw
     signature.append(endpoint->find("IPAddress")).append(endpoint->find("GlobalIPv6Address"));
   }
   if (signature.empty()) return signature;
+  // Other networks decide whether it has a way outside.
+  for (const std::string_view name : joined->keys()) signature.append(name);
   const bool is_unhealthy = object->find("Status").find("(unhealthy)") != std::string_view::npos;
   return signature.append(object->find("Names")).append(is_unhealthy ? "-" : "+");
 }

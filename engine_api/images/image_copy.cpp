@@ -118,7 +118,10 @@ asio::awaitable<void> ImageCopy::leave_to_source() {
   if (loaded == nullptr || failed == nullptr) {
     co_return fail_all(Error(errc::declined, docker_client::error_message(answer->body)));
   }
-  for (const std::string& host : names_of(nodes_)) {
+  for (const HerdNode& node : nodes_) {
+    const std::string& host = node.view.name;
+    if (failed->contains(node.view.id))
+      failures_.emplace_back(host, 503, find_text(*failed, node.view.id));
     if (failed->contains(host)) failures_.emplace_back(host, 500, find_text(*failed, host));
     if (std::find(loaded->begin(), loaded->end(), host) != loaded->end()) loaded_.push_back(host);
   }
@@ -129,17 +132,23 @@ asio::awaitable<void> serve_send(ApiContext& context, ApiRequest& request) {
   if (!body) co_return co_await answer_error(context, request.exchange, body.error());
   const Query fields = parse_query(*body);
   std::vector<std::string> names;
+  const std::vector<HerdNode> targets = other_nodes(context, fields, "to");
+  std::set<std::string> known;
+  for (const HerdNode& node : targets) known.insert(node.view.id);
+  std::vector<HostFailure> failures;  // Unknown hosts are named by their ids.
   for (const auto& [key, value] : fields) {
     if (key == "name") names.push_back(value);
+    if (key == "to" && !known.contains(value))
+      failures.emplace_back(value, 503, "the host with the image does not reach it");
   }
   const auto copy =
-      std::make_shared<ImageCopy>(context, context.herd.self(), other_nodes(context, fields, "to"),
+      std::make_shared<ImageCopy>(context, context.herd.self(), targets,
                                   query_value(fields, "id").value_or(""), std::move(names));
   request.exchange.on_client_gone([copy] { copy->close(); });
   co_await ImageCopy::run(copy);
   request.exchange.on_client_gone(nullptr);
-  co_await answer_json(context, request.exchange, 200,
-                       copy_report(copy->loaded(), copy->failures()));
+  failures.insert(failures.end(), copy->failures().begin(), copy->failures().end());
+  co_await answer_json(context, request.exchange, 200, copy_report(copy->loaded(), failures));
 }
 
 /// Adds the names on hosts that have the image already, and removes those hosts from nodes_.

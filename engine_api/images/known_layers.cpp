@@ -5,7 +5,6 @@
 #include "base/object_text.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/herd_calls.hpp"
-#include "engine_api/images/image_ids.hpp"
 
 namespace dockherd::engine_api {
 
@@ -32,7 +31,8 @@ asio::awaitable<bool> KnownLayers::read_images() {
   std::erase_if(images_, [&ids](const auto& image) { return !ids.contains(image.first); });
   // containerd's store takes an archive that lacks layers, and may then be unable to save or push
   // the image: it keeps them compressed, and its API does not say how.
-  if (is_store_of_containerd(self.facts.storage_driver)) co_return true;
+  // Other names of drivers are those of its snapshotters, too.
+  if (self.facts.storage_driver != "overlay2" && self.facts.storage_driver != "vfs") co_return true;
   for (const std::string& id : ids) {
     if (images_.contains(id) || context_.clock.now() >= deadline) continue;
     NodeCall inspect("GET", "/images/" + docker_client::url_encode(id) + "/json");

@@ -2,6 +2,7 @@
 
 #include <map>
 #include "base/object_text.hpp"
+#include "base/with_deadline.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/images/build_progress.hpp"
@@ -13,8 +14,7 @@ namespace dockherd::engine_api {
 namespace {
 
 constexpr std::chrono::milliseconds turn_look{200};
-/// A turn ends after limits::longest_create. This is time for a pull and a copy.
-constexpr auto longest_turn_wait = 2 * limits::longest_create;
+constexpr std::chrono::minutes longest_seek{10};  // For the turn, and again for the copy.
 
 /// An archive has tags only, so a copy would not be found by the digest.
 bool is_by_digest(const std::string& image) {
@@ -23,8 +23,8 @@ bool is_by_digest(const std::string& image) {
 
 struct MissingImage {
   std::vector<std::shared_ptr<ImageCopy>>
-      copies;                            ///< One for each architecture that has the image.
-  std::vector<HerdNode> without_source;  ///< Hosts of other architectures.
+      copies;                         ///< One for each architecture that has the image.
+  std::vector<HostFailure> left_out;  ///< Hosts in the pool that no copy is for.
 };
 
 std::shared_ptr<ImageCopy> copy_from(ApiContext& context, const HerdNode& source,
@@ -50,19 +50,31 @@ asio::awaitable<MissingImage> find_missing(ApiContext& context, std::string imag
       co_await call_nodes(context, nodes, std::move(inspect), context.task_deadline());
   std::map<std::string, std::size_t> sources;  // By architecture.
   std::map<std::string, std::vector<HerdNode>> lacking;
+  MissingImage missing;
+  // A host that was away, or out of the pool, may have missed a pull.
+  const auto rank = [&](std::size_t i) {
+    const auto told = ObjectText::sliced(answers[i].body);
+    return std::pair(nodes[i].in_pool, told ? told->find("Created") : "");
+  };
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     const std::string& architecture = nodes[i].facts.architecture;
-    if (answers[i].status == 200) sources.try_emplace(architecture, i);
-    if (answers[i].status == 404 && nodes[i].in_pool) lacking[architecture].push_back(nodes[i]);
+    if (answers[i].status == 200) {
+      std::size_t& best = sources.try_emplace(architecture, i).first->second;
+      if (rank(i) > rank(best)) best = i;
+    } else if (nodes[i].in_pool && answers[i].status == 404) {
+      lacking[architecture].push_back(nodes[i]);
+    } else if (nodes[i].in_pool) {
+      missing.left_out.push_back(failure_of(answers[i]));
+    }
   }
-  MissingImage missing;
   for (const auto& [architecture, i] : sources) {
     missing.copies.push_back(
         copy_from(context, nodes[i], lacking[architecture], image, answers[i].body));
     lacking.erase(architecture);
   }
   for (const auto& [architecture, hosts] : lacking) {
-    missing.without_source.insert(missing.without_source.end(), hosts.begin(), hosts.end());
+    const std::string why = "no host of the architecture " + architecture + " has it";
+    for (const HerdNode& host : hosts) missing.left_out.emplace_back(host.view.name, 404, why);
   }
   co_return missing;
 }
@@ -72,6 +84,24 @@ asio::awaitable<bool> is_here(ApiContext& context, std::string image) {
   const HostAnswer answer =
       co_await call_host(context, context.herd.self(), std::move(inspect), context.task_deadline());
   co_return answer.status == 200;
+}
+
+using Ticket = std::shared_ptr<HerdPort::NameTicket>;
+
+/// A claim ends by itself, in case its agent has died. A pull or a copy may take longer than that.
+asio::awaitable<void> keep_turn(ApiContext& context, std::string subject,
+                                std::weak_ptr<Ticket> turn) {
+  TimePoint claimed = context.clock.now();
+  while (!turn.expired()) {
+    co_await context.clock.sleep_until(context.clock.now() + turn_look);
+    const auto held = turn.lock();
+    if (!held || context.clock.now() - claimed < limits::longest_create / 2) continue;
+    held->reset();
+    auto claim = co_await context.herd.claim_name(subject);
+    if (!claim) co_return;
+    *held = *std::move(claim);
+    claimed = context.clock.now();
+  }
 }
 
 }  // namespace
@@ -87,11 +117,7 @@ asio::awaitable<void> serve_copy(ApiContext& context, ApiRequest& request) {
   if (missing.copies.empty())
     co_return co_await answer_error(context, exchange, 404, "No such image: " + image);
   std::vector<std::string> loaded;
-  std::vector<HostFailure> failures;
-  for (const HerdNode& node : missing.without_source) {
-    failures.emplace_back(node.view.name, 404,
-                          "no host of the architecture " + node.facts.architecture + " has it");
-  }
+  std::vector<HostFailure> failures = missing.left_out;
   for (const auto& copy : missing.copies) {
     exchange.on_client_gone([copy] { copy->close(); });
     co_await ImageCopy::run(copy);
@@ -108,22 +134,26 @@ asio::awaitable<SoughtImage> seek_image(ApiContext& context, std::string image) 
   // No container's name has a space in it.
   const std::string subject = "image " + with_tag(image);
   const bool was_here = co_await is_here(context, image);
-  const TimePoint deadline = context.clock.now() + longest_turn_wait;
-  bool has_waited = false;
-  while (context.clock.now() < deadline) {
-    auto claim = co_await context.herd.claim_name(subject);
-    if (claim) sought.turn = *std::move(claim);
-    if (sought.turn) break;
-    has_waited = true;
+  const TimePoint deadline = context.clock.now() + longest_seek;
+  auto claim = co_await context.herd.claim_name(subject);
+  const bool has_waited = !claim;
+  while (!claim) {
     co_await context.clock.sleep_until(context.clock.now() + turn_look);
     if (!was_here) sought.is_in_herd = co_await is_here(context, image);
-    if (sought.is_in_herd) co_return sought;
+    if (sought.is_in_herd || context.clock.now() >= deadline) co_return sought;
+    claim = co_await context.herd.claim_name(subject);
   }
+  const auto turn = std::make_shared<Ticket>(std::exchange(*claim, nullptr));
+  context.tasks.spawn("turn for an image", keep_turn(context, subject, turn));
   const MissingImage missing = co_await find_missing(context, image);
-  for (const auto& copy : missing.copies) co_await ImageCopy::run(copy);
+  for (const auto& copy : missing.copies) {
+    const bool in_time = co_await with_deadline(context.clock, ImageCopy::run(copy),
+                                                context.clock.now() + longest_seek);
+    if (!in_time) copy->close();
+  }
   sought.is_in_herd = !missing.copies.empty();
   // After a pull that has failed, the hosts need not fail one after the other.
-  if (sought.is_in_herd || has_waited) sought.turn.reset();
+  if (!sought.is_in_herd && !has_waited) sought.turn = turn;
   co_return sought;
 }
 

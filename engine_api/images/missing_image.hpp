@@ -14,7 +14,7 @@ asio::awaitable<void> serve_copy(ApiContext& context, ApiRequest& request);
 struct SoughtImage {
   bool is_in_herd = false;  ///< A host had it, and it was sent to the others.
   /// While this lives, others that seek the image wait: its holder is to pull it. May be null.
-  std::shared_ptr<HerdPort::NameTicket> turn;
+  std::shared_ptr<void> turn;
 };
 
 /// For creates that lack an image. Many may ask at once, on any nodes: one of them copies or pulls.

@@ -189,6 +189,10 @@ TEST_F(EntryPlanTest, an_operator_gets_no_clients_of_other_users_names) {
   shop.web = {"example.org/shop/"};
   put(second, {shop});
   EXPECT_THAT(plan().ports, IsEmpty());
+  shop.owner = "ann";
+  shop.created = bobs.created + 1;
+  put(second, {shop});
+  EXPECT_THAT(behind(80), ElementsAre("10.77.160.2:80")) << "nor does a later name take his";
 }
 
 }  // namespace
