@@ -33,6 +33,8 @@ constexpr FieldFlag field_flags[] = {
     {"memory", "--memory"},
     {"name", "--name"},
     {"network", "--network"},
+    {"order", "--order"},
+    {"parallel", "--parallel"},
     {"ports", "--publish"},
     {"restart", "--restart"},
     {"select", ""},
@@ -45,6 +47,7 @@ constexpr FieldFlag field_flags[] = {
     {"since", "--since"},
     {"template", "--template"},
     {"timeout", "--time"},
+    {"to", "--to"},
     {"types", "--filter type"},
     {"volumes", "--volumes"},
 };

@@ -307,7 +307,9 @@ def test_images_nodes_and_prunes_are_for_admins(guarded):
                            ("POST", "/volumes/prune"), ("GET", "/images/busybox/get"),
                            ("POST", "/images/prune"), ("POST", "/networks/prune")]:
         assert ann(method, target).status == 403, target
-    assert ann.verb("unregister").status == 403
+    for action, fields in [("unregister", {}), ("drain", {"hostname": "x"}), ("move-container", {"id": "x"}),
+                           ("list-moves", {})]:
+        assert ann.verb(action, **fields).status == 403, action
     assert ann("POST", "/images/create?fromImage=a", **{
         "Content-Type": "application/x-www-form-urlencoded"}).status == 400
     assert ann("GET", "/containers/../info").status in (400, 404)

@@ -73,12 +73,6 @@ def test_a_host_is_sent_only_the_layers_that_it_lacks(chain: Herd) -> None:
                 for host in chain.hosts}) == 1
 
 
-def fill_disk(host: Host) -> None:
-    """dockerd unpacks an archive there. A daemon in a system of its own has mounts of its own."""
-    pid = host.run("pidof", "dockerd").stdout.strip()
-    host.run("nsenter", "-t", pid, "-m", "mount", "-t", "tmpfs", "-o", "size=1m", "full", host.directory / "data/tmp")
-
-
 FAULTS: dict[str, Callable[[Host], None]] = {
     "agent": lambda host: host.agents[0].kill(), "daemon": Host.crash_dockerd, "host": Host.off, "link": Host.cut}
 
@@ -106,7 +100,7 @@ def test_a_host_that_fails_in_the_middle_breaks_nobody_else(chain: Herd, call: s
 @pytest.mark.skipif(DAEMON == "containerd", reason="that store unpacks elsewhere")
 def test_a_host_with_a_full_disk_is_named(chain: Herd, tmp_path: pathlib.Path) -> None:
     chain.hosts[0].daemon.load(image_archive("shop:1", random_layer(SIZE)))
-    fill_disk(chain.hosts[1])
+    chain.hosts[1].daemon.fill_disk("tmp")
     try:
         ended = asking(chain[0], tmp_path)("images", "--copy", check=False)
         assert ended.code == 1 and "not on host2" in ended.err and "no space left" in ended.err, ended

@@ -16,6 +16,7 @@ std::optional<std::string> written(const Verb& verb) {
   }
   if (const auto* list = std::get_if<ListVerb>(&verb)) return encode_verb(*list);
   if (const auto* pool = std::get_if<PoolVerb>(&verb)) return encode_verb(*pool);
+  if (const auto* move = std::get_if<MoveVerb>(&verb)) return encode_verb(*move);
   if (const auto* create = std::get_if<CreateOneVerb>(&verb)) return encode_verb(*create);
   if (const auto* image = std::get_if<HasImageVerb>(&verb)) return encode_verb(*image);
   if (const auto* room = std::get_if<RoomForVerb>(&verb)) return encode_verb(*room);

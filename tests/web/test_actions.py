@@ -122,6 +122,23 @@ def test_a_host_is_taken_out_of_the_pool_and_put_back(breakable_herd, visit):
     assert herd[2].nodes()["host2"]["in_pool"] is True
 
 
+def test_a_host_is_drained_after_a_look_at_the_plan(breakable_herd, visit) -> None:
+    herd = breakable_herd
+    herd.create_on(0, "web")
+    herd.hosts[0].docker("run", "-d", "--rm", "--name", "brief", "busybox")
+    page = visit(herd[1], "hosts")
+    page.row("host1").first().get_by_text("2 running").wait_for()
+    page.button("Drain host1").click()
+    page.get_by_role("dialog").get_by_role("combobox").select_option("host3")
+    page.sees("goes to host3 without interruption")
+    page.sees("stays: it is removed when it stops")
+    assert herd.counts() == [2, 0, 0]
+    page.get_by_role("dialog").get_by_role("button", name="Drain").click()
+    page.button("Put back host1").wait_for()
+    page.sees("1 moved")
+    assert herd.counts() == [1, 0, 1]
+
+
 def test_an_image_is_pulled_onto_the_hosts_that_lack_it(herd, registry, visit):
     name = pulled("shop/cart:v1")
     for host in herd.hosts:

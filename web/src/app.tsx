@@ -4,6 +4,7 @@ import { AwayBanner } from "./parts/away_banner";
 import { ContainerMenu } from "./parts/container_menu";
 import { JobTray } from "./parts/job_tray";
 import { KeysDialog } from "./parts/keys_dialog";
+import { MoveDialog } from "./parts/move_dialog";
 import { QuestionDialog } from "./parts/question";
 import { SideBar } from "./parts/side_bar";
 import { connection, isStale } from "./herd/live";
@@ -52,6 +53,7 @@ export function App() {
       <JobTray />
       <ContainerMenu />
       <QuestionDialog />
+      <MoveDialog />
       <KeysDialog />
     </div>
   );

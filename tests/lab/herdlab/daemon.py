@@ -110,6 +110,12 @@ class Dockerd(_Daemon):
         # Swarm mode must not wait for a registry that is not there.
         return {"DOCKER_SERVICE_PREFER_OFFLINE_IMAGE": "1"}
 
+    def fill_disk(self, folder: str) -> None:
+        """Leaves 1 MB in a folder of its data, until the host goes off. It may have mounts of its own."""
+        pid = self._host.run("pidof", "dockerd").stdout.strip()
+        self._host.run("nsenter", "-t", pid, "-m", "mount", "-t", "tmpfs", "-o", "size=1m", "full",
+                       self._host.directory / "data" / folder)
+
     def load(self, archive: bytes) -> None:
         status, body = ask(self._host.docker_socket, "POST", "/images/load?quiet=1", body=archive, timeout=120)
         if status != 200 or b'"error"' in body:

@@ -8,6 +8,7 @@ import { writeRoute } from "../routes";
 import { may, ofUser } from "../session";
 import { Dialog } from "./dialog";
 import { Icon } from "./icon";
+import { requestMove } from "./move_dialog";
 import { requestAction } from "./question";
 import { StateMark } from "./state_mark";
 
@@ -56,6 +57,18 @@ export function ContainerMenu() {
               {action.label}
             </button>
           ))}
+          {may.value.manageHosts && (
+            <button
+              type="button"
+              onClick={() => {
+                close();
+                requestMove({ host: container.host, container });
+              }}
+            >
+              <Icon name="hosts" />
+              Move
+            </button>
+          )}
         </div>
       )}
     </Dialog>

@@ -9,6 +9,7 @@ import { isAway, troubleOf } from "../herd/herd_state";
 import { herd, loaded, refreshHosts } from "../herd/live";
 import type { Container, Host } from "../herd/types";
 import { sumUsage, type Usage } from "../herd/usage";
+import { requestMove } from "../parts/move_dialog";
 import { RoundTrips } from "../parts/round_trips";
 import { Screen } from "../parts/screen";
 import { useUsage } from "../parts/use_usage";
@@ -121,6 +122,11 @@ function HostRow({ host, containers, untold, usage }: HostRowProps) {
               onClick={() => void setInPool(host, isOut)}
             >
               {isOut ? "Put back" : "Take out"}
+            </button>
+          )}
+          {!isAway(host) && containers.length > 0 && (
+            <button type="button" class="button small" aria-label={`Drain ${host.name}`} title="Its containers move to other hosts" onClick={() => requestMove({ host: host.name })}>
+              Drain
             </button>
           )}
         </td>

@@ -74,8 +74,9 @@ TEST(EndpointSignature, is_the_same_as_long_as_nothing_changes_for_others) {
   json later = running_entry();
   later["Status"] = "Up 3 hours (healthy)";
   later["Labels"] = {{"a", "b"}};
-  later["NetworkSettings"]["Networks"].erase("back");
   EXPECT_EQ(signature_of(later), signature_of(running_entry()));
+  later["NetworkSettings"]["Networks"].erase("back");
+  EXPECT_NE(signature_of(later), signature_of(running_entry())) << "it may have been its way out";
 }
 
 TEST(EndpointSignature, differs_when_an_address_a_name_or_the_health_does) {

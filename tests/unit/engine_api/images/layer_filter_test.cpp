@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
+#include "engine_api/images/tar_filter.hpp"
 
 namespace dockherd::engine_api {
 namespace {
@@ -14,7 +15,7 @@ std::string tar_member(const std::string& name, std::size_t size, char type = '0
 }
 
 std::string without_base(std::string_view archive, std::size_t piece) {
-  TarFilter filter({"base"});
+  TarFilter filter([](const std::string& name) { return name != "base"; });
   std::string given;
   for (std::size_t at = 0; at < archive.size(); at += piece)
     given += filter.feed(archive.substr(at, piece));
@@ -30,10 +31,26 @@ TEST(TarFilter, leaves_out_a_file_however_the_archive_is_cut) {
 }
 
 TEST(TarFilter, keeps_everything_after_a_header_that_it_does_not_understand) {
-  for (const std::string& odd : {tar_member("extended", 20, 'x'), std::string(512, 'z')}) {
+  for (const std::string& odd : {tar_member("sparse", 20, 'S'), std::string(512, 'z')}) {
     const std::string archive = odd + tar_member("base", 5);
     EXPECT_EQ(without_base(archive, 100), archive);
   }
+}
+
+TEST(TarFilter, takes_name_and_size_from_an_extended_header) {
+  const std::string records = "13 path=base\n12 size=600\n";
+  const std::string extended =
+      tar_member("x", records.size(), 'x').replace(512, records.size(), records);
+  const std::string top = tar_member("top", 1);
+  EXPECT_EQ(without_base(extended + tar_member("ba", 0) + std::string(1024, 'b') + top, 7), top);
+}
+
+TEST(TarFilter, knows_an_archive_that_was_cut_off) {
+  TarFilter filter([](const std::string&) { return true; });
+  filter.feed(tar_member("one", 5));
+  EXPECT_FALSE(filter.is_whole());
+  filter.feed(std::string(1024, '\0'));
+  EXPECT_TRUE(filter.is_whole());
 }
 
 TEST(LayerFiles, are_those_of_the_base_that_do_not_come_again_above_it) {

@@ -1,0 +1,105 @@
+"""Moves that break: one container runs in the end, with its data, and two never write at once."""
+
+import pytest
+
+from herdlab import throughout, until
+from moving_herd import Moving, containers, moving, three  # noqa: F401
+from test_image_chain import FAULTS
+
+# Healthy when the test says so: /dev/shm is not copied.
+GATED = ("--health-cmd", "test -e /dev/shm/well", "--health-interval", "300ms", "--health-start-period", "1h")
+FILES = "md5sum /data/rows"
+
+
+def database(moving: Moving, *options: str) -> str:
+    moving.run("db", "-v", "data:/data", "--restart", "always", *options)
+    return moving.shell("db", f"head -c 12000000 /dev/urandom > /data/rows; sync; {FILES}")
+
+
+def begin(moving: Moving) -> None:
+    assert moving.herd[2].verb("move-container", id="db", to="host2").status == 200
+
+
+def until_successor_runs(moving: Moving) -> None:
+    until(lambda: any(each.endswith(" running") for each in containers(moving.new)), 60)
+
+
+def is_as_before(moving: Moving, files: str) -> None:
+    moving.comes_to(["db running"], [], [])
+    assert moving.old.docker("exec", "db", *FILES.split()) == files
+    assert moving.old.docker("inspect", "-f", "{{.HostConfig.RestartPolicy.Name}}", "db") == "always"
+    assert moving.new.docker("volume", "ls", "-q") == ""
+
+
+@pytest.mark.parametrize("side", ["old", "new"])
+@pytest.mark.parametrize("fault", FAULTS)
+def test_a_fault_while_volumes_are_copied_leaves_the_old_one_running(moving: Moving, side: str, fault: str) -> None:
+    files = database(moving)
+    moving.old.limit(8)
+    begin(moving)
+    until(lambda: moving.row("db")["bytes"] > 0, 60)
+    FAULTS[fault](getattr(moving, side))
+    if side == "new" or fault == "link":
+        until(lambda: containers(moving.old) == ["db running"], 60, what="it runs before the other host is back")
+    moving.herd.repair()
+    moving.old.limit(None)
+    is_as_before(moving, files)
+
+
+def test_a_full_disk_at_the_new_host_leaves_the_old_one_running(moving: Moving) -> None:
+    files = database(moving)
+    moving.new.daemon.fill_disk("volumes")
+    try:
+        assert "no space left" in moving.dockherd("move", "db", "--to", "host2", check=False).err
+        is_as_before(moving, files)
+    finally:
+        moving.new.off()
+
+
+def test_a_successor_that_is_not_healthy_is_taken_back(moving: Moving) -> None:
+    files = database(moving, *GATED[:4])
+    assert "did not become healthy on host2" in moving.dockherd("move", "db", "--to", "host2", check=False).err
+    is_as_before(moving, files)
+
+
+@pytest.mark.parametrize("side, fault", [("old", "agent"), ("old", "host"), ("new", "link"), ("new", "daemon")])
+def test_a_move_is_finished_when_a_fault_comes_after_the_start(moving: Moving, side: str, fault: str) -> None:
+    files = database(moving, *GATED)
+    begin(moving)
+    until_successor_runs(moving)
+    moving.new.docker("exec", "db", "touch", "/data/newer")
+    FAULTS[fault](getattr(moving, side))
+    if side == "new":
+        until(lambda: moving.row("db")["state"] == "undecided", 60)
+    moving.herd.repair()
+    throughout(lambda: moving.old.docker("ps", "-q") == "", 2, what="the old one stands still")
+    until_successor_runs(moving)
+    moving.new.docker("exec", "db", "touch", "/dev/shm/well")
+    moving.comes_to([], ["db running"], [])
+    assert moving.shell("db", f"test -e /data/newer; {FILES}") == files
+
+
+def test_starting_the_old_one_takes_an_undecided_move_back(moving: Moving) -> None:
+    files = database(moving, *GATED)
+    old = moving.inspect("db")["Id"]
+    begin(moving)
+    until_successor_runs(moving)
+    new = moving.new.docker("ps", "-q")
+    moving.new.off()
+    until(lambda: f"starting db-leaving-{old[:12]} takes the move back" in moving.dockherd("moves").out, 60)
+    moving.docker("start", old)
+    until(lambda: containers(moving.old) == ["db running"], 60)
+    moving.herd.repair()
+    moving.comes_to(["db running"], [f"db-superseded-{new} exited"], [])
+    assert moving.shell("db", FILES) == files and moving.new.docker("volume", "ls", "-q") == "data"
+
+
+def test_a_start_first_whose_agent_dies_leaves_the_old_one_alone(moving: Moving) -> None:
+    moving.run("db", *GATED)
+    started = moving.inspect("db")["State"]["StartedAt"]
+    begin(moving)
+    until_successor_runs(moving)
+    moving.herd[0].kill()
+    moving.herd.repair()
+    moving.comes_to(["db running"], [], [])
+    assert moving.inspect("db")["State"]["StartedAt"] == started
