@@ -24,6 +24,7 @@ constexpr std::chrono::seconds tried_again{1};
 constexpr std::chrono::seconds looked_for_again{15};  // dockherd-net, where it is not there.
 constexpr std::chrono::seconds longest_wait{2};
 constexpr std::chrono::milliseconds look_again{2};
+constexpr std::size_t most_addresses_remembered = 100'000;
 
 }  // namespace
 
@@ -71,6 +72,16 @@ void NetworkLinker::note(const Result<void>& done) {
 
 void NetworkLinker::daemon_came_back() {
   all_anew_ = true;
+  wake();
+}
+
+/// Docker before 28 makes the MAC address of the IP address, and does not announce it: frames for a
+/// container that has moved would go on to its old host for half a minute.
+void NetworkLinker::note_endpoint(const NodeId& node, const Endpoint& endpoint) {
+  if (last_hosts_.size() >= most_addresses_remembered) last_hosts_.clear();
+  NodeId& last = last_hosts_.try_emplace({endpoint.vni, endpoint.address}, node).first->second;
+  if (std::exchange(last, node) == node || !connected_.contains(endpoint.vni)) return;
+  to_learn_anew_.insert(endpoint.vni);
   wake();
 }
 
@@ -136,7 +147,7 @@ asio::awaitable<Result<void>> NetworkLinker::bring_in_line() {
   if (done) done = co_await close_agents_ports();
   if (!done) co_return done;
   for (const OwnNetwork& network : std::vector<OwnNetwork>(own_)) {
-    if (is_linked(network) && !all_anew_) continue;
+    if (is_linked(network) && !all_anew_ && !to_learn_anew_.contains(network.vni)) continue;
     done = co_await connect(network);
     if (!done) co_return done;
   }
@@ -272,7 +283,10 @@ ConnectBridge NetworkLinker::wanted_for(const OwnNetwork& network) const {
 
 asio::awaitable<Result<void>> NetworkLinker::connect(OwnNetwork network) {
   ConnectBridge wanted = wanted_for(network);
-  const auto answer = co_await port_->ask(NetRequest(wanted));
+  ConnectBridge asked = wanted;
+  if (to_learn_anew_.erase(network.vni) > 0)
+    asked.gone.insert(asked.gone.end(), asked.others.begin(), asked.others.end());
+  const auto answer = co_await port_->ask(NetRequest(std::move(asked)));
   if (!answer) co_return answer.error();
   connected_.insert_or_assign(network.vni, std::move(wanted));
   co_return Result<void>();

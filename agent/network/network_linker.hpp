@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include <set>
 #include "agent/network/link_port.hpp"
 #include "agent/network/linked_hosts.hpp"
 #include "agent/network/network_directory.hpp"
@@ -33,6 +34,9 @@ class NetworkLinker {
   void wake();
   /// dockerd may have made its bridges anew.
   void daemon_came_back();
+  /// A container runs on that host. If its address was on another before, the kernel learns its way
+  /// anew.
+  void note_endpoint(const NodeId& node, const Endpoint& endpoint);
 
   const std::vector<OwnNetwork>& own() const { return own_; }
   const OwnNetwork* own(const std::string& name) const;
@@ -68,6 +72,8 @@ class NetworkLinker {
   std::string told_hosts_;                            // The last request that told them.
   std::string told_closed_;                           // The same for close_agents_ports().
   std::map<std::uint32_t, ConnectBridge> connected_;  // By VNI, as last asked for.
+  std::map<std::pair<std::uint32_t, std::string>, NodeId> last_hosts_;  // By VNI and address.
+  std::set<std::uint32_t> to_learn_anew_;
   bool all_anew_ = true;  // Do everything again, also what seems to be done.
   std::string failure_;   // Why networks end at this host; empty: they do not.
   asio::experimental::channel<void(boost::system::error_code)> wake_;

@@ -58,6 +58,7 @@ void NetworkService::start() {
 void NetworkService::tell(NetworksNotice change) {
   if (change.changes_nothing()) return;
   directory_.apply(herd_.self(), change);
+  for (const Endpoint& endpoint : change.endpoints) linker_.note_endpoint(herd_.self(), endpoint);
   change.sum = directory_.sum(herd_.self());
   herd_.bus.notify_all(std::string(topic_networks), encode_networks(change));
 }
@@ -119,6 +120,7 @@ Result<void> NetworkService::take(const NodeId& from, const std::string& notice)
   const auto change = decode_networks(notice);
   if (!change) return change.error();
   directory_.apply(from, *change);
+  for (const Endpoint& endpoint : change->endpoints) linker_.note_endpoint(from, endpoint);
   if (change->all || !change->networks.empty() || !change->gone.empty()) linker_.wake();
   if (change->sum == directory_.sum(from)) return {};
   TimePoint& asked = asked_[from];

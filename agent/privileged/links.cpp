@@ -174,6 +174,8 @@ Result<void> Links::lead_to(std::uint32_t port, const ConnectBridge& wanted) {
       change_neighbour(RTM_DELNEIGH, 0, port, known);
     } else if (known.card == everybody) {
       missing.erase(known.host);
+    } else if (gone.contains(known.host)) {
+      change_neighbour(RTM_DELNEIGH, 0, port, known);
     }
   }
   for (const IpAddress& host : missing) {

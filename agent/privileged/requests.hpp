@@ -40,7 +40,8 @@ struct ConnectBridge {
   std::uint16_t port = 0;  ///< UDP, of all hosts.
   IpAddress self;          ///< All addresses are of one version.
   std::vector<IpAddress> others;
-  std::vector<IpAddress> gone;  ///< Removed in any case, with all that was behind them.
+  std::vector<IpAddress>
+      gone;  ///< What was behind them is forgotten; so are they, unless among `others`.
   Unnamed unnamed = Unnamed::removed;
 
   bool operator==(const ConnectBridge&) const = default;
