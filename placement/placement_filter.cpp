@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "base/hex.hpp"
+#include "base/move_names.hpp"
 #include "base/text.hpp"
 #include "placement/container_places.hpp"
 #include "placement/kept_together.hpp"
@@ -64,6 +65,22 @@ bool leads_elsewhere(const VolumePlaces& volume, const std::vector<Bond>& contai
          });
 }
 
+/// One of the container's volumes that is being copied to another host; empty: none.
+std::string moving_volume(const CreateRules& rules, std::span<const HostFacts> hosts) {
+  if (rules.volumes.empty()) return "";
+  for (const HostFacts& host : hosts) {
+    for (const ContainerFacts& container : host.containers) {
+      if (container.names.empty() ||
+          !without(container.names.front(), "/").starts_with(carrier_prefix))
+        continue;
+      for (const std::string& volume : rules.volumes) {
+        if (container.volumes.contains(volume)) return volume;
+      }
+    }
+  }
+  return "";
+}
+
 std::vector<Bond> bonds_of(const CreateRules& rules, std::span<const HostFacts> hosts) {
   std::vector<Bond> bonds;
   std::vector<std::string> names = rules.dependencies;
@@ -78,6 +95,9 @@ std::vector<Bond> bonds_of(const CreateRules& rules, std::span<const HostFacts> 
   for (const std::string& name : rules.dependencies) add_container(name, false);
   for (const std::string& name : rules.soft_dependencies) add_container(name, true);
   const std::vector<Bond> containers = bonds;
+  if (const std::string volume = moving_volume(rules, hosts); !volume.empty()) {
+    bonds.push_back({"volume " + volume + " is being moved", {}, false});
+  }
   for (VolumePlaces& kept : places_of_volumes(rules, hosts)) {
     if (leads_elsewhere(kept, containers)) continue;
     const std::string where =

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/move_names.hpp"
 #include "trust/host_paths.hpp"
 #include "trust/judges.hpp"
 #include "trust/log_options.hpp"
@@ -238,6 +239,8 @@ Result<void> Policy::judge_volume_options(Text place, const json& options) {
                            if (labels.is_object() && labels.contains(std::string(owner_label))) {
                              return refused(inner, "the owner's label is set by the herd");
                            }
+                           if (labels.contains(move_label))
+                             return refused(inner, "a move's label is set by the herd");
                            return judge_labels(inner, labels);
                          }},
                         {"DriverConfig", [](Text inner, const json& value) {

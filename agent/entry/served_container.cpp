@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <sstream>
 
-#include "agent/state/leaving_name.hpp"
 #include "base/address.hpp"
+#include "base/move_names.hpp"
 #include "base/object_text.hpp"
 #include "base/text.hpp"
 #include "engine_api/networks/asked.hpp"

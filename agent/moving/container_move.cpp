@@ -1,11 +1,12 @@
 #include "agent/moving/container_move.hpp"
 
 #include "agent/moving/volume_copy.hpp"
-#include "agent/state/leaving_name.hpp"
+#include "base/move_names.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/images/build_progress.hpp"
 #include "engine_api/images/image_copy.hpp"
+#include "placement/volume_home.hpp"
 
 namespace dockherd::agent {
 
@@ -52,13 +53,9 @@ asio::awaitable<Result<MovePlan>> read_plan(const HostDaemon& from, std::string 
   const auto inspection = co_await from.inspect(container);
   if (!inspection) co_return inspection.error();
   if (inspection->is_null()) co_return Error(errc::not_found, "it was removed");
-  const std::string name = find_text(*inspection, "Name");
-  if (is_leaving(name, container) ||
-      serves_a_move(name, member_at(*inspection, {"Config", "Labels"}))) {
-    co_return Error(errc::declined, "it is part of another move");
-  }
   MoveFacts facts;
   facts.inspection = *inspection;
+  for (const auto& lost : from.context().herd.lost_containers()) facts.lost.insert(lost.id);
   auto changes = co_await changes_of(from, *inspection);
   if (!changes) co_return changes.error();
   facts.changes = std::move(*changes);
@@ -146,9 +143,13 @@ asio::awaitable<Result<void>> ContainerMove::create_successor(bool with_volumes)
   order.name = record_.arriving_name();
   order.body = plan_.body;
   order.body["Image"] = image_;
-  order.body["Labels"][move_label] = record_.token;
-  if (!with_volumes)
+  if (!with_volumes) {
+    // Neither Compose nor a person is to run this one.
     order.body["HostConfig"]["Binds"] = order.body["HostConfig"]["Mounts"] = json();
+    order.body["Labels"].erase(std::string(placement::project_label));
+    order.body["Entrypoint"] = json::array({"never-run"});
+  }
+  order.body["Labels"][move_label] = record_.token;
   order.eligible.push_back(to_.node().view.id);
   order.preferred = order.eligible;
   order.preference = "moved from " + from_.name();
@@ -194,6 +195,7 @@ asio::awaitable<Result<void>> ContainerMove::copy_files() {
     if (done) done = co_await to_.discard(successor_);
     if (done) context_.herd.removed({to_.node(), successor_, successor_});
     if (done) done = co_await create_successor(true);
+    if (done) done = co_await check_copies(to_, record_);
   }
   if (!done || changes->needs_commit || changes->written.empty()) co_return done;
   engine_api::TarFilter::Keeps is_written = [&changes](const std::string& name) {
@@ -212,6 +214,9 @@ asio::awaitable<Result<void>> ContainerMove::start_successor() {
     co_await context_.clock.sleep_until(context_.clock.now() + successor_look);
     const auto inspection = co_await to_.inspect(successor_);
     if (!inspection) co_return inspection.error();
+    const auto old = co_await from_.inspect(plan_.id);
+    if (old && seen_in(*old).runs && !plan_.starts_first())
+      co_return Error(errc::canceled, "somebody has started the old one");
     const SeenContainer seen = seen_in(*inspection);
     const Duration waited = context_.clock.now() - started;
     if (!seen.runs || member_at(*inspection, {"RestartCount"}) > 0) {

@@ -2,8 +2,8 @@
 
 #include "agent/moving/container_move.hpp"
 #include "agent/moving/volume_copy.hpp"
-#include "agent/state/leaving_name.hpp"
 #include "agent/state/reschedule_rules.hpp"
+#include "base/move_names.hpp"
 #include "placement/volume_home.hpp"
 
 namespace dockherd::agent {
@@ -13,8 +13,10 @@ namespace {
 /// By then all hosts' entries and name servers lead to the new container.
 constexpr std::chrono::milliseconds clients_follow_in{1500};
 
-std::string home_of_volume(const json& volume) {
-  return find_text(member_at(volume, {"Labels"}), placement::home_label);
+asio::awaitable<Result<void>> stop_for_good(const HostDaemon& host, std::string id) {
+  auto done = co_await host.tell(id, "update", never_restarting());
+  if (done) done = co_await host.tell(id, "stop");
+  co_return done;
 }
 
 /// One try.
@@ -39,6 +41,7 @@ class EndOfMove {
   asio::awaitable<Result<void>> take_back();
   asio::awaitable<Result<void>> restore_old();
   asio::awaitable<Result<void>> clear_new_host(bool discards);
+  asio::awaitable<Result<void>> remove_copy(std::string name);
   asio::awaitable<Result<void>> retire(const HostDaemon& host, SeenContainer container);
 
   engine_api::ApiContext& context_;
@@ -68,9 +71,11 @@ asio::awaitable<MoveOutcome> EndOfMove::run() {
     if (!old_.id.empty()) outcome_.remark += "; starting " + old_.name + " takes the move back";
     co_return outcome_;
   }
-  auto done = co_await from_.discard(record_.carrier_name());
+  const auto freed = co_await from_.discard(record_.carrier_name());
+  Result<void> done = freed;
+  if (ending == MoveEnding::take_back) done = co_await take_back();
+  if (done) done = freed;
   if (done && ending == MoveEnding::finish) done = co_await finish(*inspection);
-  if (done && ending == MoveEnding::take_back) done = co_await take_back();
   co_await from_.remove("/images/" + record_.committed_image() + "?noprune=1");
   if (done) done = co_await from_.remove("/volumes/" + record_.volume_name());
   if (done || record_.is_taken_back) outcome_.ending = ending;
@@ -138,20 +143,18 @@ asio::awaitable<Result<void>> EndOfMove::empty_old_volume(std::string name) {
 asio::awaitable<Result<void>> EndOfMove::take_back() {
   const bool discards = successor_ && may_discard(record_, old_, *successor_, has_failed_);
   Result<void> cleared = Error(errc::not_sent, record_.to + " is cleared when it answers");
-  const bool both_might_write = record_.was_handed_over && !record_.starts_first && !old_.runs;
-  if (both_might_write && successor_) {
-    cleared = co_await clear_new_host(discards);
-    if (!cleared) co_return cleared;
-  }
-  if (!record_.is_taken_back) {
-    auto restored = co_await restore_old();
-    if (!restored) co_return restored;
-  }
-  if (successor_ && !cleared) cleared = co_await clear_new_host(discards);
+  Result<void> done;
+  const bool both_might_write = record_.was_handed_over && !record_.starts_first;
+  if (both_might_write && successor_ && !successor_->id.empty())
+    done = co_await stop_for_good(*to_, successor_->id);
+  if (done && !record_.is_taken_back) done = co_await restore_old();
+  if (!done) co_return done;
+  if (successor_) cleared = co_await clear_new_host(discards);
   if (cleared || record_.is_taken_back) co_return cleared;
   MoveRecord rest = record_;
   rest.is_taken_back = true;
-  auto done = co_await from_.post("/volumes/create", record_volume(rest));
+  if (discards) rest.was_handed_over = false;
+  done = co_await from_.post("/volumes/create", record_volume(rest));
   if (done) done = co_await from_.remove("/volumes/" + record_.volume_name());
   if (!done) co_return done;
   record_ = std::move(rest);
@@ -164,8 +167,10 @@ asio::awaitable<Result<void>> EndOfMove::restore_old() {
   if (is_leaving(old_.name, old_.id)) {
     // While this agent was away, the new container may have been replaced, or moved on.
     const auto holder = co_await context_.herd.find(record_.name);
-    if (holder && successor_ && holder->id != successor_->id && holder->id != old_.id)
-      co_return co_await retire(from_, old_);
+    const bool is_replaced =
+        holder && holder->id != old_.id &&
+        (successor_ ? holder->id != successor_->id : holder->node.view.name != record_.to);
+    if (is_replaced) co_return co_await retire(from_, old_);
     done = co_await from_.tell(old_.id, "rename?name=" + record_.name);
   }
   if (done && !record_.starts_first)
@@ -181,20 +186,31 @@ asio::awaitable<Result<void>> EndOfMove::clear_new_host(bool discards) {
   if (!done || !discards) co_return done;
   if (!successor_->id.empty()) done = co_await to_->discard(successor_->id);
   for (const std::string& name : record_.volumes) {
-    const auto volume = co_await to_->find("/volumes/" + name);
-    if (!volume) co_return volume.error();
-    if (done && home_of_volume(*volume) == record_.home)
-      done = co_await to_->remove("/volumes/" + name);
+    if (done) done = co_await remove_copy(name);
   }
   co_await to_->remove("/images/" + record_.committed_image() + "?noprune=1");
   co_return done;
 }
 
+/// A copy stays when the original is gone, as after a prune, or when somebody has begun to use it.
+asio::awaitable<Result<void>> EndOfMove::remove_copy(std::string name) {
+  const auto copy = co_await to_->find("/volumes/" + name);
+  if (!copy) co_return copy.error();
+  if (home_of_volume(*copy) != record_.home) co_return Result<void>();
+  const auto original = co_await from_.find("/volumes/" + name);
+  if (!original) co_return original.error();
+  if (!original->is_null()) {
+    auto removed = co_await to_->remove("/volumes/" + name);
+    if (removed || removed.error().docker_status != 409) co_return removed;
+  }
+  outcome_.remark = "what was copied of the volume " + name + " is kept on " + record_.to;
+  co_return Result<void>();
+}
+
 /// Keeps a container, stopped and under another name: it may have files that the other one lacks.
 asio::awaitable<Result<void>> EndOfMove::retire(const HostDaemon& host, SeenContainer container) {
   const std::string name = record_.name + std::string(retired_mark) + container.id.substr(0, 12);
-  auto done = co_await host.tell(container.id, "update", never_restarting());
-  if (done) done = co_await host.tell(container.id, "stop");
+  auto done = co_await stop_for_good(host, container.id);
   if (done) done = co_await host.tell(container.id, "rename?name=" + name);
   outcome_.remark = name + " is kept on " + host.name() + ": it may have written files meanwhile";
   co_return done;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include "agent/state/reschedule_rules.hpp"
+#include "base/move_names.hpp"
 #include "base/object_text.hpp"
 #include "placement/create_rules.hpp"
 #include "placement/volume_home.hpp"
@@ -98,6 +99,14 @@ std::string hosts_part(const MovePlan& plan) {
 
 std::string why_it_stays(const MovePlan& plan, const MoveFacts& facts, bool is_forced) {
   const std::string status = find_text(member_at(plan.inspection, {"State"}), "Status");
+  const json& labels = member_at(plan.inspection, {"Config", "Labels"});
+  if (is_leaving(plan.name, plan.id) || serves_a_move(plan.name, find_text(labels, move_label)))
+    return "it is part of another move";
+  // Its volumes would become the newest.
+  if (plan.name.find(retired_mark) != plan.name.npos) return "it is superseded: remove it";
+  for (const std::string& id : superseded_ids(find_text(labels, supersedes_label))) {
+    if (facts.lost.contains(id)) return "it stands in for a container of a lost host";
+  }
   if (status != "running" && status != "exited" && status != "created") return "it is " + status;
   if (member_at(plan.body, {"HostConfig", "AutoRemove"}) == true)
     return "it is removed when it stops (--rm)";

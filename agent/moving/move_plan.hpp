@@ -31,6 +31,7 @@ struct MoveFacts {
   std::vector<json> volumes;      ///< The inspections of those that it mounts.
   std::string containers = "[]";  ///< The host's list of all.
   std::set<std::string> linked_networks;
+  std::set<std::string> lost;  ///< The ids of lost hosts' containers.
 };
 
 struct MovePlan {

@@ -1,8 +1,8 @@
 #include "agent/moving/move_record.hpp"
 
 #include "agent/moving/move_plan.hpp"
-#include "agent/state/leaving_name.hpp"
 #include "base/hex.hpp"
+#include "base/move_names.hpp"
 
 namespace dockherd::agent {
 
@@ -46,11 +46,6 @@ std::optional<MoveRecord> record_in(const json& volume) {
   return record;
 }
 
-bool serves_a_move(std::string_view name, const json& labels) {
-  const std::string token = find_text(labels, move_label);
-  return !token.empty() && name.ends_with(token);
-}
-
 SeenContainer seen_in(const json& inspection) {
   const json& state = member_at(inspection, {"State"});
   SeenContainer seen;
@@ -82,7 +77,7 @@ MoveEnding ending_of(const MoveRecord& record, const SeenContainer& old,
 bool may_discard(const MoveRecord& record, const SeenContainer& old, const SeenContainer& successor,
                  bool has_failed) {
   if (has_failed || successor.name == record.arriving_name()) return true;
-  if (!successor.id.empty()) return record.starts_first || !successor.has_run;
+  if (!successor.id.empty()) return !successor.has_run;
   // Somebody may have removed a new container that had run, and still want its volumes.
   return !record.was_handed_over && (record.is_taken_back || !old.id.empty());
 }

@@ -9,11 +9,9 @@
 #include <string>
 #include <vector>
 #include "base/json_reader.hpp"
+#include "base/move_names.hpp"
 
 namespace dockherd::agent {
-
-/// On the record's volume: the record. On the new container: its token.
-inline constexpr const char* move_label = "dockherd.move";
 
 struct MoveRecord {
   std::string token;  ///< Hexadecimal digits, unique to this try.
@@ -33,7 +31,7 @@ struct MoveRecord {
     return "dockherd-move-" + token + (is_taken_back ? "-back" : "");
   }
   std::string arriving_name() const { return name + "-arriving-" + token; }
-  std::string carrier_name() const { return "dockherd-carrier-" + token; }
+  std::string carrier_name() const { return carrier_prefix + token; }
   std::string committed_image() const { return "dockherd-moved:" + token; }
 
   bool operator==(const MoveRecord&) const = default;
@@ -43,9 +41,6 @@ struct MoveRecord {
 json record_volume(const MoveRecord& record);
 /// Nothing for other volumes. One with any other label is no record: so no user's is.
 std::optional<MoveRecord> record_in(const json& volume);
-
-/// Whether a container of that name is only there for a move.
-bool serves_a_move(std::string_view name, const json& labels);
 
 struct SeenContainer {
   std::string id;  ///< Empty: there is none.

@@ -1,6 +1,7 @@
 #include "agent/moving/mover.hpp"
 
 #include <algorithm>
+#include "agent/moving/volume_copy.hpp"
 #include "base/hex.hpp"
 #include "base/object_text.hpp"
 #include "docker_client/docker_requests.hpp"
@@ -53,8 +54,7 @@ MoveRecord record_for(const MovePlan& plan, const std::string& to, std::string t
   for (const json& volume : plan.copied_volumes) {
     record.volumes.push_back(find_text(volume, "Name"));
     // The newest label counts, and the last one may be of a host whose clock is ahead.
-    const auto last =
-        placement::read_home(find_text(member_at(volume, {"Labels"}), placement::home_label));
+    const auto last = placement::read_home(home_of_volume(volume));
     home.chosen_when = std::max(home.chosen_when, last.chosen_when + "1");
   }
   record.home = home.label();
@@ -96,7 +96,7 @@ asio::awaitable<void> Mover::recover() {
       std::erase_if(moves_, [&move](const auto& asked) { return asked->id == move->id; });
       moves_.push_back(move);
     }
-    herd_.tasks.spawn("end of a move", end_later(move, *std::move(record)));
+    herd_.tasks.spawn("end of a move", resume(move, *std::move(record)));
   }
   has_recovered_ = true;
   begin_next();
@@ -289,11 +289,27 @@ asio::awaitable<bool> Mover::try_host(std::shared_ptr<Move> move, const MovePlan
   if (done) done = co_await steps.hand_over();
   if (!done) move->error += (move->error.empty() ? "" : "; ") + done.error().message;
   move->progress.step = done ? "removing the old one" : "taking it back";
-  const MoveOutcome outcome = co_await end_move(context_, record, !done);
+  // A call that broke off says nothing about the new container.
+  const bool has_failed = !done && done.error().code == errc::declined;
+  const MoveOutcome outcome = co_await end_move(context_, record, has_failed);
   const bool tries_next = is_untouched && outcome.ending == MoveEnding::take_back;
   if (!tries_next) note(*move, outcome);
   if (!outcome.is_over) herd_.tasks.spawn("end of a move", end_later(move, record));
   co_return tries_next;
+}
+
+/// The daemon goes on with a stop whose caller has died, and takes no start meanwhile.
+asio::awaitable<void> Mover::resume(std::shared_ptr<Move> move, MoveRecord record) {
+  const HostDaemon own(context_, context_.herd.self());
+  const TimePoint begun = herd_.clock.now();
+  bool may_stop = record.ran && !record.is_taken_back;
+  while (may_stop) {
+    const auto old = co_await own.inspect(record.id);
+    may_stop = old && !record.starts_first && seen_in(*old).runs &&
+               herd_.clock.now() - begun < stop_timeout_of(*old) + 2 * end_again_after;
+    if (may_stop) co_await herd_.clock.sleep_until(herd_.clock.now() + end_again_after);
+  }
+  co_await end_later(std::move(move), std::move(record));
 }
 
 asio::awaitable<void> Mover::end_later(std::shared_ptr<Move> move, MoveRecord record) {

@@ -54,6 +54,7 @@ class Mover {
   asio::awaitable<void> wait_for_other_copies(Move& move, const MovePlan& plan);
   asio::awaitable<bool> try_host(std::shared_ptr<Move> move, const MovePlan& plan,
                                  engine_api::HerdNode host);
+  asio::awaitable<void> resume(std::shared_ptr<Move> move, MoveRecord record);
   asio::awaitable<void> end_later(std::shared_ptr<Move> move, MoveRecord record);
   void note(Move& move, const MoveOutcome& outcome);
 

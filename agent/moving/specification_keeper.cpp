@@ -4,6 +4,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "base/limits.hpp"
+#include "base/move_names.hpp"
 #include "docker_client/docker_requests.hpp"
 
 namespace dockherd::agent {
@@ -17,6 +18,14 @@ std::string listed_as(const docker_client::ContainerSummary& summary) {
   std::string text = summary.state;
   for (const std::string& name : summary.names) text += "/" + name;
   return text;
+}
+
+/// Made anew under such a name, it would stay beside the container that has the real one.
+bool has_passing_name(const docker_client::ContainerSummary& summary) {
+  if (summary.names.empty()) return false;
+  const auto token = summary.labels.find(move_label);
+  return is_leaving(summary.names.front(), summary.id) ||
+         (token != summary.labels.end() && serves_a_move(summary.names.front(), token->second));
 }
 
 std::size_t size_of(const Specification& specification) {
@@ -40,7 +49,7 @@ void SpecificationKeeper::wake() {
 // --- as the owner --------------------------------------------------------------------------------
 
 void SpecificationKeeper::listed(const docker_client::ContainerSummary& summary) {
-  if (!asks_for_rescheduling(summary.labels)) {
+  if (!asks_for_rescheduling(summary.labels) || has_passing_name(summary)) {
     if (own_.contains(summary.id)) removed(summary.id);
     return;
   }

@@ -118,4 +118,18 @@ asio::awaitable<Result<void>> copy_volumes(const HostDaemon& from, const HostDae
       bytes);
 }
 
+asio::awaitable<Result<void>> check_copies(const HostDaemon& to, const MoveRecord& record) {
+  for (const std::string& name : record.volumes) {
+    const auto volume = co_await to.find("/volumes/" + name);
+    if (!volume) co_return volume.error();
+    if (home_of_volume(*volume) != record.home)
+      co_return Error(errc::declined, "the copy of " + name + " was removed on " + to.name());
+  }
+  co_return Result<void>();
+}
+
+std::string home_of_volume(const json& volume) {
+  return find_text(member_at(volume, {"Labels"}), placement::home_label);
+}
+
 }  // namespace dockherd::agent

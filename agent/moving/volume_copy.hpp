@@ -20,4 +20,10 @@ asio::awaitable<Result<void>> prepare_volumes(const HostDaemon& from, const Host
 asio::awaitable<Result<void>> copy_volumes(const HostDaemon& from, const HostDaemon& to,
                                            const MoveRecord& record, std::uint64_t& bytes);
 
+/// Fails when a prune has taken a copy, and Docker has made an empty volume in its place.
+asio::awaitable<Result<void>> check_copies(const HostDaemon& to, const MoveRecord& record);
+
+/// The home label in a volume's inspection.
+std::string home_of_volume(const json& volume);
+
 }  // namespace dockherd::agent

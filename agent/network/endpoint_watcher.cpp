@@ -2,9 +2,9 @@
 
 #include <boost/asio/use_awaitable.hpp>
 
-#include "agent/state/leaving_name.hpp"
 #include "base/json_reader.hpp"
 #include "base/limits.hpp"
+#include "base/move_names.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/networks/asked.hpp"

@@ -103,3 +103,27 @@ def test_a_start_first_whose_agent_dies_leaves_the_old_one_alone(moving: Moving)
     moving.herd.repair()
     moving.comes_to(["db running"], [], [])
     assert moving.inspect("db")["State"]["StartedAt"] == started
+
+
+def test_a_container_runs_again_whose_agent_dies_while_it_stops(moving: Moving) -> None:
+    files = database(moving, "--stop-signal", "TERM", "--stop-timeout", "8")
+    begin(moving)
+    until(lambda: moving.old.docker("events", "--since", "1m", "--until", "0s", "--filter", "event=kill",
+                                    "--filter", f"container={moving.inspect('db')['Id']}"), 60)
+    started = moving.inspect("db")["State"]["StartedAt"]
+    moving.herd[0].kill()
+    moving.herd.repair()
+    is_as_before(moving, files)
+    assert moving.inspect("db")["State"]["StartedAt"] != started
+
+
+def test_nobody_gets_a_volume_that_is_half_copied(moving: Moving) -> None:
+    files = database(moving)
+    moving.old.limit(8)
+    begin(moving)
+    until(lambda: moving.row("db")["bytes"] > 0, 60)
+    assert "volume data is being moved" in moving.docker("create", "-v", "data:/data", "busybox", check=False).err
+    moving.docker("rm", "db")
+    moving.old.limit(None)
+    moving.comes_to([], [], [])
+    assert moving.docker("run", "--rm", "-v", "data:/data", "busybox", *FILES.split()).text == files

@@ -1,0 +1,31 @@
+// The label and the names by which all parts know the containers of a move (agent/moving). Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace dockherd {
+
+/// On the record's volume: the record. On the new container: its token.
+inline constexpr const char* move_label = "dockherd.move";
+
+/// Before the token, in the name of a container that holds volumes while they are copied.
+inline constexpr const char* carrier_prefix = "dockherd-carrier-";
+
+/// Whether it is a carrier, or a new container that does not have its name yet. `token`: its
+/// move_label.
+inline bool serves_a_move(std::string_view name, std::string_view token) {
+  return !token.empty() && name.ends_with(token);
+}
+
+/// The old container's, once the new one is to have its name.
+inline std::string leaving_name(std::string_view name, std::string_view id) {
+  return std::string(name).append("-leaving-").append(id.substr(0, 12));
+}
+
+/// Such a container gets no new clients while there are others.
+inline bool is_leaving(std::string_view name, std::string_view id) {
+  return name.ends_with(leaving_name("", id));
+}
+
+}  // namespace dockherd
