@@ -75,6 +75,15 @@ PortsAnswer ports_answer(const ApiContext& context, const ApiRequest& request) {
                                                            : PortsAnswer::at_own_host;
 }
 
+/// Whoever has started a container expects its ports and names to answer here at once.
+void wait_for_entry(ApiContext& context, const ApiRequest& request, const std::string& id,
+                    http_api::RelayOrder& order) {
+  if (request.route.rest != "/start") return;
+  order.before_answer = [&context, id](unsigned status) {
+    return context.herd.wait_for_ports(status == 204 ? id : std::string());
+  };
+}
+
 }  // namespace
 
 bool is_brief(const DockerRoute& route) {
@@ -164,11 +173,7 @@ asio::awaitable<void> ContainerCalls::pass_to(ApiRequest& request, FoundContaine
       if (status == 204) context_.herd.removed(container);
     };
   }
-  if (request.route.rest == "/start") {
-    order.before_answer = [this, &container](unsigned status) {
-      return context_.herd.wait_for_ports(status == 204 ? container.id : std::string());
-    };
-  }
+  wait_for_entry(context_, request, container.id, order);
   if (request.route.call == Call::container_exec) {
     order.reword = [this, &container](unsigned status, std::string body) {
       if (status == 201) remember_exec(body, container.node.view.id);
@@ -232,6 +237,7 @@ asio::awaitable<void> ContainerCalls::pass_to_daemon(ApiRequest& request, std::s
       context_.herd.changed(id, status < 400 ? change_of(request) : ContainerChange::touched);
     };
   }
+  wait_for_entry(context_, request, id, order);
   if (request.route.call == Call::container_inspect && !wants_unchanged(request)) {
     const PortsAnswer ports = ports_answer(context_, request);
     order.reword = [this, &self, ports](unsigned status, std::string body) {
