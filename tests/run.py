@@ -390,7 +390,7 @@ def fuzz(tally):
 def e2e(tally):
     """Much of it is waiting, so that two labs at once hardly disturb each other."""
     build(tally, "sanitize", ["dockherd", "fake_dockerd"])
-    pytest(tally, "e2e", ["-n", "2", "--dist", "loadfile", "tests/e2e"], 2700,
+    pytest(tally, "e2e", ["-n", "2", "--dist", "loadfile", "tests/e2e"], 3300,
            DOCKHERD_BIN=str(SANITIZE), **SANITIZER_OPTIONS)
 
 

@@ -1,6 +1,8 @@
 #include "agent/moving/host_daemon.hpp"
 
+#include <algorithm>
 #include "agent/verbs/verbs.hpp"
+#include "base/run_both.hpp"
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/host_failures.hpp"
 #include "engine_api/images/archive_stream.hpp"
@@ -11,12 +13,29 @@ namespace {
 
 /// A stop waits for the container's grace time; other calls may walk the disk.
 constexpr auto longest_change = longest_grace + engine_api::longest_walk;
+constexpr std::chrono::milliseconds presence_look{500};
 
 Error refusal_by(const std::string& host, http::WholeResponse response) {
   const engine_api::HostAnswer answer{host, response.status, std::move(response.body)};
   Error error(errc::docker_refused, host + ": " + engine_api::failure_of(answer).message);
   error.docker_status = answer.status;
   return error;
+}
+
+/// A host's loss ends the connections to it, but not a try to connect.
+asio::awaitable<void> until_it_has_left(engine_api::ApiContext& context, std::string id) {
+  for (;;) {
+    co_await context.clock.sleep_until(context.clock.now() + presence_look);
+    const auto nodes = context.herd.nodes();
+    if (std::none_of(nodes.begin(), nodes.end(),
+                     [&id](const auto& node) { return node.view.id == id; }))
+      co_return;
+  }
+}
+
+asio::awaitable<void> keep_response(asio::awaitable<Result<http::WholeResponse>> call,
+                                    Result<http::WholeResponse>& response) {
+  response = co_await std::move(call);
 }
 
 }  // namespace
@@ -32,8 +51,11 @@ asio::awaitable<Result<std::string>> HostDaemon::call(std::string method, std::s
       target.ends_with("/stop") ? Duration(longest_change) : Duration(engine_api::longest_walk);
   engine_api::NodeCall request(std::move(method), std::move(target));
   if (!body.is_null()) request.body = dump_json(body);
-  auto response = co_await engine_api::call_node(*context_, node_, std::move(request),
-                                                 context_->clock.now() + limit);
+  auto calling =
+      engine_api::call_node(*context_, node_, std::move(request), context_->clock.now() + limit);
+  Result<http::WholeResponse> response = Error(errc::peer_lost, "its agent has left the herd");
+  co_await until_one_ends(keep_response(std::move(calling), response),
+                          until_it_has_left(*context_, node_.view.id));
   if (!response) co_return named(response.error());
   if (!response->ok()) co_return refusal_by(name(), std::move(*response));
   co_return std::move(response->body);
