@@ -50,7 +50,7 @@ def call(agent, method, target, body=None):
     reply = agent.request(method, target, body and json.dumps(body), {"Content-Type": "application/json"})
     if reply.status >= 300:
         raise RuntimeError(f"{method} {target}: {reply}")
-    return reply.json if reply.body else None
+    return reply.json if reply.text else None
 
 
 def serve(agent, host, directory):

@@ -4,6 +4,8 @@ import json
 import os
 import subprocess
 
+import pytest
+
 from docker_cli import Cli, on
 from herd import strip
 from herdlab import Lab, until
@@ -14,6 +16,7 @@ SERVE = "mkdir -p /w; echo $0 > /w/index.html; exec httpd -f -p 80 -h /w"
 HOSTS_PROGRAMS = ["-v=/usr:/usr:ro", "-v=/usr/lib:/lib:ro", "-v=/usr/lib64:/lib64:ro"]
 # Another kind of the lab's daemons runs the same tests on a newer Docker.
 DAEMON = os.environ.get("DOCKHERD_LAB_DAEMON", "dockerd")
+with_hosts_programs = pytest.mark.skipif(DAEMON != "dockerd", reason="a daemon in a system of its own lacks them")
 
 
 class LinkedHerd:

@@ -10,7 +10,7 @@ import pytest
 
 from docker_cli import on
 from herdlab import until
-from linked_herd import HOSTS_PROGRAMS, SERVE, LinkedHerd
+from linked_herd import HOSTS_PROGRAMS, SERVE, LinkedHerd, with_hosts_programs
 
 SEND = "import socket; s = socket.socket(2, 2); s.settimeout(2); s.sendto(b'ping', ('127.0.0.1', {})); " \
        "print(s.recv(99).decode())"
@@ -133,6 +133,7 @@ def test_an_inspection_shows_ports_as_they_were_asked_for(herd):
     assert herd.docker("port", "web").text == f"80/tcp -> {herd.hosts[0].address}:9090", "for people who connect"
 
 
+@with_hosts_programs
 def test_datagrams_are_passed_on_and_answered(herd):
     herd.docker("run", "-d", *on(herd.hosts[0]), "--name", "echo", "-p", "9053:53/udp", *HOSTS_PROGRAMS,
                 "busybox", "/usr/bin/python3", "-c", ECHO)

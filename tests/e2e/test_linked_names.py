@@ -13,7 +13,7 @@ import pytest
 
 from herdlab import until
 from herdlab.host import Host
-from linked_herd import HOSTS_PROGRAMS, LinkedHerd
+from linked_herd import HOSTS_PROGRAMS, LinkedHerd, with_hosts_programs
 
 # Asks for both kinds of address, as most programs do.
 LOOK_UP = """
@@ -57,6 +57,7 @@ def name_server(host: Host, listens_at: str, answer: str) -> Iterator[None]:
         wrapper.wait(10)
 
 
+@with_hosts_programs
 def test_programs_of_all_kinds_find_a_container_of_another_host(linked: LinkedHerd, tmp_path: pathlib.Path) -> None:
     subprocess.run(["musl-gcc", "-static", "-x", "c", "-o", tmp_path / "musl", "-"], input=LOOK_UP, text=True, check=True)
     node = pathlib.Path(shutil.which("node") or "node").resolve()

@@ -44,6 +44,7 @@ class Image:
 def handler_for(images):
     class Handler(http.server.BaseHTTPRequestHandler):
         protocol_version = "HTTP/1.1"
+        default_request_version = "HTTP/1.0"  # containerd tries TLS first, and looks for a status line.
 
         def _answer(self, status, content_type, body):
             self.send_response(status)
