@@ -46,7 +46,7 @@ function Plan({ leaving }: { leaving: Leaving }) {
   return (
     <Dialog title={`${word} ${leaving.container?.name ?? leaving.host}?`} onClose={close}>
       <div class="move-plan">
-        {!leaving.container && <p>It takes no new containers until you put it back.</p>}
+        {!leaving.container && <p>It takes no new containers until you put it back or its agent restarts.</p>}
         <label>
           To{" "}
           <select value={to} onChange={(event) => setTo(event.currentTarget.value)}>
