@@ -13,9 +13,13 @@ ImagePass::ImagePass(ApiContext& context, HerdNode source)
       save_(context.upstreams, upstream_of(context, source_)) {}
 
 void ImagePass::add(std::vector<HerdNode> hosts, std::set<std::string> left_out) {
-  TarFilter filter(
-      [files = std::move(left_out)](const std::string& name) { return !files.contains(name); });
-  ways_.push_back({ImageChain(context_, std::move(hosts)), std::move(filter)});
+  TarFilter::Keeps keeps;
+  if (!left_out.empty()) {
+    keeps = [files = std::move(left_out)](const std::string& name) {
+      return !files.contains(name);
+    };
+  }
+  ways_.push_back({ImageChain(context_, std::move(hosts)), TarFilter(std::move(keeps))});
 }
 
 void ImagePass::close() {

@@ -48,7 +48,7 @@ std::optional<std::string_view> extended_value(std::string_view records, std::st
 
 std::string TarFilter::feed(std::string_view bytes) {
   std::string given;
-  while (!bytes.empty() && (at_ == At::headers || at_ == At::content)) {
+  while (keeps_ && !bytes.empty() && (at_ == At::headers || at_ == At::content)) {
     const std::string_view piece = bytes.substr(0, rest_);
     bytes.remove_prefix(piece.size());
     rest_ -= piece.size();

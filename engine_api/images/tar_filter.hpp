@@ -12,7 +12,7 @@ namespace dockherd::engine_api {
 /// gives everything.
 class TarFilter {
  public:
-  /// Gets each entry's name, without a slash at its end.
+  /// Gets each entry's name, without a slash at its end. Null: all bytes pass unread.
   using Keeps = std::function<bool(const std::string& name)>;
 
   explicit TarFilter(Keeps keeps) : keeps_(std::move(keeps)) {}
