@@ -159,6 +159,8 @@ def ask_net(machine, *requests, user="dockherd"):
 @pytest.fixture
 def connected(machine):
     """A network is connected with another host, by all that there is for it. Returns the answers."""
+    # udev does this on real hosts. The node is the container's own, unless it is mounted from outside.
+    machine.run("mountpoint -q /dev/net/tun || chmod 666 /dev/net/tun")
     machine.run(f"ip link add {BRIDGE} type bridge && ip address add 192.0.2.129/25 dev {BRIDGE}")
     yield ask_net(machine, *REQUESTS)
     machine.run(f"ip link delete {BRIDGE}")
