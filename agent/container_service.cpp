@@ -237,7 +237,7 @@ asio::awaitable<std::optional<VerbReply>> ContainerService::inspect_by_http(Node
                                                                             TimePoint deadline) {
   const NodeStatus* status = herd_.nodes.find(node);
   // An agent of 0.1.0 would answer with the herd's changes, not with the daemon's own text.
-  const bool may_ask = inspections_ != nullptr && status != nullptr && status->relays_builds;
+  const bool may_ask = inspections_ != nullptr && status != nullptr && status->is_after_0_1;
   if (!may_ask) co_return std::nullopt;
   trust::Principal caller = verb.user.value_or(trust::Principal());
   const auto response =

@@ -97,7 +97,7 @@ HerdNode DockerHerd::node_of(const NodeId& id, const NodeStatus& status) const {
   node.daemon_error = status.daemon_error;
   node.api_version = status.docker_api_version;
   node.docker_version = status.docker_version;
-  node.relays_builds = status.relays_builds;
+  node.is_after_0_1 = status.is_after_0_1;
   node.links_networks = !status.link_address.empty();
   node.subnets = status.subnets;
   return node;

@@ -131,7 +131,7 @@ void Node::start() {
   status.agents_address = herd.settings.agents_address;
   status.version = version();
   status.insecure = herd.settings.insecure;
-  status.relays_builds = true;
+  status.is_after_0_1 = true;
   herd.nodes.put(herd.self(), std::move(status));
 
   herd.bus.serve(
@@ -274,7 +274,7 @@ std::string Node::target_for(const std::string& address, const std::string& targ
   bool is_old = false;
   docker_client::ApiVersion lowest = docker_client::newest_known_api_version();
   for (const auto& [id, status] : parts_->herd.nodes.nodes()) {
-    is_old = is_old || (!status.relays_builds && status.called_at() == address);
+    is_old = is_old || (!status.is_after_0_1 && status.called_at() == address);
     const auto spoken = docker_client::ApiVersion::parse(status.docker_api_version);
     if (spoken) lowest = std::min(lowest, *spoken);
   }

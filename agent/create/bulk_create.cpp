@@ -261,7 +261,7 @@ asio::awaitable<void> BulkCreate::attempt(BulkItem& item, NodeId node) {
   placement::put_reason(verb->body, reason_for(item, node));
   // An agent of 0.1.0 passes the API version on to its daemon unchanged.
   const NodeStatus* status = herd_.nodes.find(node);
-  if (status != nullptr && !status->relays_builds) {
+  if (status != nullptr && !status->is_after_0_1) {
     verb->api_version = docker_client::older_version(verb->api_version, status->docker_api_version);
   }
   const auto answer = co_await ask(node, encode_verb(*verb));

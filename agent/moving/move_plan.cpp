@@ -178,16 +178,6 @@ void name_anonymous_volumes(json& host_config, const json& inspection) {
 
 }  // namespace
 
-const json& member_at(const json& document, std::initializer_list<std::string_view> keys) {
-  static const json nothing;
-  const json* found = &document;
-  for (const std::string_view key : keys) {
-    found = find_member(*found, key);
-    if (found == nullptr) return nothing;
-  }
-  return *found;
-}
-
 Result<FileChanges> read_changes(std::string_view list, const json& inspection) {
   FileChanges changes;
   if (list.starts_with("null") || member_at(inspection, {"HostConfig", "ReadonlyRootfs"}) == true)

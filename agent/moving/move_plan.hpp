@@ -5,12 +5,9 @@
 #include <string>
 #include <vector>
 #include "agent/verbs/verbs.hpp"
-#include "base/json_reader.hpp"
+#include "base/json_path.hpp"
 
 namespace dockherd::agent {
-
-/// The member at the end of these keys; null when there is none.
-const json& member_at(const json& document, std::initializer_list<std::string_view> keys);
 
 /// What a container has changed in its image's files.
 struct FileChanges {

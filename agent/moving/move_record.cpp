@@ -1,7 +1,7 @@
 #include "agent/moving/move_record.hpp"
 
-#include "agent/moving/move_plan.hpp"
 #include "base/hex.hpp"
+#include "base/json_path.hpp"
 #include "base/move_names.hpp"
 
 namespace dockherd::agent {

@@ -55,7 +55,7 @@ asio::awaitable<VerbReply> MoveService::pass_on(MoveVerb verb) {
   if (!node) co_return http_api::error_reply(node.error());
   const std::string hostname = herd_.hostname_of(*node);
   const NodeStatus* status = herd_.nodes.find(*node);
-  if (status != nullptr && !status->relays_builds) co_return cannot_move(hostname);
+  if (status != nullptr && !status->is_after_0_1) co_return cannot_move(hostname);
   if (verb.action == MoveAction::drain && !verb.dry_run) {
     PoolVerb leave;
     leave.in_pool = false;

@@ -32,7 +32,7 @@ struct NodeStatus {
   std::string docker_version;
   std::string docker_api_version;
   bool insecure = false;
-  bool relays_builds = false;  ///< Takes BuildKit's calls; version 0.1.0 does not.
+  bool is_after_0_1 = false;  ///< Its agent is newer than 0.1.0. On the bus: "relays_builds".
   /// Where other hosts send what containers in common networks say to each other; empty: this host
   /// has no dockherd-net.
   std::string link_address;

@@ -42,7 +42,7 @@ struct HerdNode {
   std::string daemon_error;  ///< Why it is not up.
   std::string api_version;   ///< Between its agent and its daemon; empty: not known yet.
   std::string docker_version;
-  bool relays_builds = false;  ///< Its agent takes BuildKit's calls.
+  bool is_after_0_1 = false;  ///< Its agent knows BuildKit, chains of images and moves.
   /// It has dockherd-net, which connects its networks with those of other hosts.
   bool links_networks = false;
   /// Subnets that it reaches by other ways than Docker's networks: "192.168.1.0/24".

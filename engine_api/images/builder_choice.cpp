@@ -44,7 +44,7 @@ Result<HerdNode> choose_builder(const std::vector<HerdNode>& nodes,
   auto hosts = hosts_meeting(nodes, constraints);
   if (!hosts) return hosts.error();
   std::erase_if(*hosts, [](const HerdNode& node) {
-    return !node.relays_builds || api_of(node) < first_with_buildkit;
+    return !node.is_after_0_1 || api_of(node) < first_with_buildkit;
   });
   if (hosts->empty()) {
     return refused(

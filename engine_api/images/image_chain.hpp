@@ -18,7 +18,7 @@ inline constexpr std::size_t longest_chain = 300;
 
 /// Agents of 0.1.0 take images for their own daemon only.
 inline bool passes_images_on(const HerdNode& node) {
-  return node.relays_builds;
+  return node.is_after_0_1;
 }
 
 /// Why a daemon has not loaded an image, by its answer; nothing when it has. Pure.

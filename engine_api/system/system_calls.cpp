@@ -76,7 +76,7 @@ bool has_buildkit_by_default(const HerdPort& herd) {
   const std::vector<HerdNode> nodes = herd.nodes();
   return std::any_of(nodes.begin(), nodes.end(), [](const HerdNode& node) {
     const auto api = docker_client::ApiVersion::parse(node.api_version);
-    return node.relays_builds && api && *api >= docker_client::ApiVersion{1, 42};
+    return node.is_after_0_1 && api && *api >= docker_client::ApiVersion{1, 42};
   });
 }
 

@@ -10,13 +10,13 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-HerdNode host(const std::string& name, const std::string& api, bool relays_builds = true) {
+HerdNode host(const std::string& name, const std::string& api, bool is_after_0_1 = true) {
   HerdNode node;
   node.view.id = "id-of-" + name;
   node.view.name = name;
   node.view.labels["disk"] = name == "h3" ? "ssd" : "hdd";
   node.api_version = api;
-  node.relays_builds = relays_builds;
+  node.is_after_0_1 = is_after_0_1;
   node.daemon_up = true;
   return node;
 }
