@@ -215,19 +215,20 @@ asio::awaitable<void> ImageCopy::add_chains(std::vector<HerdNode> hosts) {
     layers = layers_in(inspection.body);
   }
   const auto known = co_await ask_known_layers(context_, hosts, layers);
-  std::map<std::size_t, std::vector<std::vector<HerdNode>>> by_base;
+  std::map<std::set<std::string>, std::vector<std::vector<HerdNode>>> by_base;
   for (std::size_t i = 0; i < hosts.size(); ++i) {
     if (!known[i]) {  // A host that does not answer would hold up a chain.
       pass_->add({hosts[i]}, {});
       continue;
     }
-    auto& chains = by_base[*known[i]];
+    std::set<std::string> left_out = layer_files(layers, known[i]->layers, local_epoch());
+    left_out.insert(known[i]->files.begin(), known[i]->files.end());
+    auto& chains = by_base[left_out];
     if (chains.empty() || chains.back().size() == longest_chain) chains.emplace_back();
     chains.back().push_back(hosts[i]);
   }
   for (auto& [base, chains] : by_base) {
-    for (auto& chain : chains)
-      pass_->add(std::move(chain), layer_files(layers, base, local_epoch()));
+    for (auto& chain : chains) pass_->add(std::move(chain), base);
   }
 }
 

@@ -27,8 +27,15 @@ class KnownLayers {
   std::map<std::string, Layers> images_;  // By id.
 };
 
-/// For each host how many of the layers it need not be sent; nothing when it does not answer.
-asio::awaitable<std::vector<std::optional<std::size_t>>> ask_known_layers(
-    ApiContext& context, std::vector<HerdNode> hosts, Layers layers);
+/// What a host need not be sent.
+struct KnownBase {
+  std::size_t layers = 0;          ///< From the bottom up, with the classic image store.
+  std::vector<std::string> files;  ///< Of the archive, with containerd's.
+};
+
+/// For each host; nothing when it does not answer.
+asio::awaitable<std::vector<std::optional<KnownBase>>> ask_known_layers(ApiContext& context,
+                                                                        std::vector<HerdNode> hosts,
+                                                                        Layers layers);
 
 }  // namespace dockherd::engine_api

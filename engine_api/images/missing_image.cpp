@@ -5,6 +5,7 @@
 #include "base/with_deadline.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/herd_calls.hpp"
+#include "engine_api/herd/herd_turn.hpp"
 #include "engine_api/images/build_progress.hpp"
 #include "engine_api/images/image_copy.hpp"
 #include "engine_api/images/image_ids.hpp"
@@ -13,7 +14,6 @@ namespace dockherd::engine_api {
 
 namespace {
 
-constexpr std::chrono::milliseconds turn_look{200};
 constexpr std::chrono::minutes longest_seek{10};  // For the turn, and again for the copy.
 
 /// An archive has tags only, so a copy would not be found by the digest.
@@ -86,24 +86,6 @@ asio::awaitable<bool> is_here(ApiContext& context, std::string image) {
   co_return answer.status == 200;
 }
 
-using Ticket = std::shared_ptr<HerdPort::NameTicket>;
-
-/// A claim ends by itself, in case its agent has died. A pull or a copy may take longer than that.
-asio::awaitable<void> keep_turn(ApiContext& context, std::string subject,
-                                std::weak_ptr<Ticket> turn) {
-  TimePoint claimed = context.clock.now();
-  while (!turn.expired()) {
-    co_await context.clock.sleep_until(context.clock.now() + turn_look);
-    const auto held = turn.lock();
-    if (!held || context.clock.now() - claimed < limits::longest_create / 2) continue;
-    held->reset();
-    auto claim = co_await context.herd.claim_name(subject);
-    if (!claim) co_return;
-    *held = *std::move(claim);
-    claimed = context.clock.now();
-  }
-}
-
 }  // namespace
 
 asio::awaitable<void> serve_copy(ApiContext& context, ApiRequest& request) {
@@ -131,20 +113,17 @@ asio::awaitable<void> serve_copy(ApiContext& context, ApiRequest& request) {
 asio::awaitable<SoughtImage> seek_image(ApiContext& context, std::string image) {
   SoughtImage sought;
   if (image.empty() || is_by_digest(image) || context.herd.nodes().size() == 1) co_return sought;
-  // No container's name has a space in it.
   const std::string subject = "image " + with_tag(image);
   const bool was_here = co_await is_here(context, image);
   const TimePoint deadline = context.clock.now() + longest_seek;
-  auto claim = co_await context.herd.claim_name(subject);
-  const bool has_waited = !claim;
-  while (!claim) {
+  auto turn = co_await try_turn(context.herd, context.clock, context.tasks, subject);
+  const bool has_waited = !turn;
+  while (!turn) {
     co_await context.clock.sleep_until(context.clock.now() + turn_look);
     if (!was_here) sought.is_in_herd = co_await is_here(context, image);
     if (sought.is_in_herd || context.clock.now() >= deadline) co_return sought;
-    claim = co_await context.herd.claim_name(subject);
+    turn = co_await try_turn(context.herd, context.clock, context.tasks, subject);
   }
-  const auto turn = std::make_shared<Ticket>(std::exchange(*claim, nullptr));
-  context.tasks.spawn("turn for an image", keep_turn(context, subject, turn));
   const MissingImage missing = co_await find_missing(context, image);
   for (const auto& copy : missing.copies) {
     const bool in_time = co_await with_deadline(context.clock, ImageCopy::run(copy),

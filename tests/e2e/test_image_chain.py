@@ -9,6 +9,7 @@ import pytest
 from docker_cli import Cli, on
 from herd import Herd
 from herdlab import Lab, until
+from herdlab.daemon import ask
 from herdlab.host import Host
 from herdlab.image import busybox_tar, image_archive, random_layer
 from linked_herd import DAEMON
@@ -60,7 +61,6 @@ def test_a_load_goes_along_the_chain(chain: Herd, tmp_path: pathlib.Path) -> Non
     assert all(have(chain.hosts, "shop:1"))
 
 
-@pytest.mark.skipif(DAEMON == "containerd", reason="that store is sent whole images")
 def test_a_host_is_sent_only_the_layers_that_it_lacks(chain: Herd) -> None:
     twice = random_layer(10, "twice")
     base = [busybox_tar(), twice, random_layer(3 * SIZE, "base")]
@@ -71,6 +71,7 @@ def test_a_host_is_sent_only_the_layers_that_it_lacks(chain: Herd) -> None:
     assert sent_by(chain, lambda: chain[3].request("POST", "/images/copy?name=shop:2", timeout=120)) == [5, 1, 0, 0]
     assert len({host.docker("run", "--rm", "--network", "none", "shop:2", "md5sum", "/base", "/twice", "/data")
                 for host in chain.hosts}) == 1
+    assert len(ask(chain.hosts[2].docker_socket, "GET", "/images/shop:2/get")[1]) > 4 * SIZE
 
 
 FAULTS: dict[str, Callable[[Host], None]] = {
