@@ -19,4 +19,10 @@ inline const json& member_at(const json& document, std::initializer_list<std::st
   return *found;
 }
 
+/// The same for a count or a size; 0 when it is anything else, as Docker's -1 for "not known".
+inline std::uint64_t amount_at(const json& document, std::initializer_list<std::string_view> keys) {
+  const json& amount = member_at(document, keys);
+  return amount.is_number_integer() && amount > 0 ? amount.get<std::uint64_t>() : 0;
+}
+
 }  // namespace dockherd

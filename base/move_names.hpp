@@ -6,7 +6,7 @@
 
 namespace dockherd {
 
-/// On the record's volume: the record. On the new container: its token.
+/// On a volume: a move's record, or that its host is off. On the new container: its token.
 inline constexpr const char* move_label = "dockherd.move";
 
 /// Before the token, in the name of a container that holds volumes while they are copied.

@@ -1,1 +1,1 @@
-dockherd_folder(placement LINKS dockherd_base)
+dockherd_folder(placement LINKS dockherd_trust)

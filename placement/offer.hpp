@@ -1,0 +1,53 @@
+// How much of itself a host gives to the herd, and what its containers have of that. Pure.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "placement/care_labels.hpp"
+#include "placement/cpu_set.hpp"
+
+namespace dockherd::placement {
+
+/// 0: no limit.
+struct Offer {
+  std::int64_t nano_cpus = 0;
+  std::int64_t memory_bytes = 0;
+  std::int64_t disk_bytes = 0;
+};
+
+/// What one container has.
+struct Share {
+  Offer limits;  ///< Those that it cannot go beyond.
+  std::string cpuset;
+  bool has_own_cpus = false;
+  bool is_resident = false;
+};
+
+Share share_of(const json& labels, const json& host_config);
+
+class ShareLedger {
+ public:
+  ShareLedger(Offer offer, std::vector<Core> cores) : offer_(offer), cores_(std::move(cores)) {}
+
+  void put(const std::string& id, Share share) { shares_[id] = std::move(share); }
+  bool has(const std::string& id) const { return shares_.contains(id); }
+  void remove(const std::string& id) { shares_.erase(id); }
+
+  /// Fails with why it does not fit. Else the share, with the CPUs that it gets for itself.
+  /// `replaced`: the beginning of the id of a container that makes room; or empty.
+  Result<Share> admit(Share asked, std::string_view replaced = {}) const;
+
+  /// The cpusets to be set, by id, so that no container runs on another one's own CPUs.
+  std::map<std::string, std::string> cpusets_due() const;
+
+ private:
+  CpuSet all_but(const CpuSet& cpus) const;
+
+  Offer offer_;
+  std::vector<Core> cores_;
+  std::map<std::string, Share> shares_;
+};
+
+}  // namespace dockherd::placement
