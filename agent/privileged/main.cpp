@@ -14,8 +14,8 @@
 
 namespace {
 
+using dockherd::OwnedDescriptor;
 using dockherd::Result;
-using dockherd::agent::OwnedDescriptor;
 
 constexpr int first_passed_descriptor = 3;  // systemd's sd_listen_fds(3).
 constexpr std::string_view usage =

@@ -40,10 +40,6 @@ Result<void> lead_questions_to(const IpAddress& address) {
 
 }  // namespace
 
-OwnedDescriptor::~OwnedDescriptor() {
-  if (descriptor_ >= 0) ::close(descriptor_);
-}
-
 void NameSockets::close_all() {
   sockets_.clear();
   run_program({"nft", "-f", "-"},

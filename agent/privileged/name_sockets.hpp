@@ -8,27 +8,9 @@
 
 #include "agent/privileged/links.hpp"
 #include "agent/privileged/requests.hpp"
+#include "base/owned_descriptor.hpp"
 
 namespace dockherd::agent {
-
-/// Closes a file descriptor at its end.
-class OwnedDescriptor {
- public:
-  explicit OwnedDescriptor(int descriptor = -1) : descriptor_(descriptor) {}
-  ~OwnedDescriptor();
-  OwnedDescriptor(OwnedDescriptor&& other) noexcept
-      : descriptor_(std::exchange(other.descriptor_, -1)) {}
-  OwnedDescriptor& operator=(OwnedDescriptor&& other) noexcept {
-    std::swap(descriptor_, other.descriptor_);
-    return *this;
-  }
-
-  int get() const { return descriptor_; }
-  bool is_open() const { return descriptor_ >= 0; }
-
- private:
-  int descriptor_;
-};
 
 /// Where questions to port 53 are answered.
 inline constexpr std::uint16_t names_port = 7453;

@@ -162,4 +162,8 @@ NetServer::Answer NetServer::carry_out(const RedirectPorts& request) {
   return {redirects_.set(request)};
 }
 
+NetServer::Answer NetServer::carry_out(const LimitRates& request) {
+  return {done_or_why(limit_rates(request))};
+}
+
 }  // namespace dockherd::agent

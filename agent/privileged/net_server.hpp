@@ -39,6 +39,7 @@ class NetServer {
   Answer carry_out(const BindNames& request);
   Answer carry_out(const RedirectPorts& request);
   Answer carry_out(const CloseToBridges& request);
+  Answer carry_out(const LimitRates& request);
 
   Links links_;
   OwnedDescriptor listener_;

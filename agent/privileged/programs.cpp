@@ -115,6 +115,23 @@ Result<void> set_rules(Unnamed unnamed, const std::string& table) {
   return {};
 }
 
+/// For one direction.
+std::string rate_rules(const LimitRates& wanted, const char* hook, const char* side) {
+  std::string limits, rules;
+  int number = 0;
+  for (const RateLimit& limit : wanted.limits) {
+    const std::string name = hook + std::to_string(++number);
+    limits += "  limit " + name + " { rate over " +
+              std::to_string(std::uint64_t{limit.kilobits} * 125) + " bytes/second; }\n";
+    for (const IpAddress& address : limit.addresses) {
+      rules += std::string(address.is_v4() ? "    ip " : "    ip6 ") + side + " " +
+               text_of(address) + " limit name " + text_of(name) + " drop\n";
+    }
+  }
+  return "table bridge dockherd_rates {\n" + limits + "  chain " + hook +
+         " {\n    type filter hook " + hook + " priority -200;\n" + rules + "  }\n}\n";
+}
+
 }  // namespace
 
 Result<std::string> run_program(std::vector<std::string> command, const std::string& input) {
@@ -176,6 +193,15 @@ Result<void> close_to_bridges(const CloseToBridges& wanted) {
     if (!hosts.empty()) text += refused + "ip daddr { " + hosts + " } reject with tcp reset\n";
     text += "  }\n}\n";
   }
+  auto done = run_program({"nft", "-f", "-"}, text);
+  if (!done) return done.error();
+  return {};
+}
+
+Result<void> limit_rates(const LimitRates& wanted) {
+  std::string text = "table bridge dockherd_rates { }\ndelete table bridge dockherd_rates\n";
+  if (!wanted.limits.empty())
+    text += rate_rules(wanted, "prerouting", "saddr") + rate_rules(wanted, "postrouting", "daddr");
   auto done = run_program({"nft", "-f", "-"}, text);
   if (!done) return done.error();
   return {};

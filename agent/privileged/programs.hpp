@@ -21,4 +21,7 @@ Result<void> take_only_from_tunnel(std::uint16_t port);
 /// Refuses what comes from the bridges for these ports.
 Result<void> close_to_bridges(const CloseToBridges& wanted);
 
+/// Drops the packets beyond each limit. The kernel allows a burst of one second.
+Result<void> limit_rates(const LimitRates& wanted);
+
 }  // namespace dockherd::agent

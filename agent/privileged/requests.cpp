@@ -221,6 +221,30 @@ std::string encoded(const CloseToBridges& request) {
   return text;
 }
 
+std::string encoded(const LimitRates& request) {
+  std::string text = "rates";
+  for (const RateLimit& limit : request.limits) {
+    add_word(text, limit.kilobits);
+    for (const IpAddress& address : limit.addresses) add_word(text, address.to_string());
+  }
+  return text;
+}
+
+Result<NetRequest> read_rates(Words& words) {
+  LimitRates request;
+  while (!words.empty()) {
+    const std::string_view word = words.next();
+    if (const auto kilobits = number_of(word); kilobits > 0u) {
+      request.limits.push_back({*kilobits, {}});
+    } else if (const auto address = plain_address(word); address && !request.limits.empty()) {
+      request.limits.back().addresses.push_back(*address);
+    } else {
+      words.fail(word, "kilobits a second, then addresses");
+    }
+  }
+  return words.done(std::move(request));
+}
+
 /// Ports, bridges and hosts are told apart by their form.
 Result<NetRequest> read_close(Words& words) {
   CloseToBridges request;
@@ -357,9 +381,11 @@ Result<NetRequest> decode_request(std::string_view text) {
   if (what == "tunnel") return words.done(OpenTunnel{words.port()});
   if (what == "names") return read_names(words);
   if (what == "redirect") return read_redirects(words);
+  if (what == "rates") return read_rates(words);
   if (what == "close") return read_close(words);
-  return wrong(
-      what, "connect, disconnect, list, only-from, tunnel, tunnel-hosts, names, redirect or close");
+  return wrong(what,
+               "connect, disconnect, list, only-from, tunnel, tunnel-hosts, names, redirect, rates "
+               "or close");
 }
 
 std::string encode_answer(const Result<std::vector<std::string>>& answer) {
@@ -403,6 +429,13 @@ std::optional<std::uint32_t> vni_of_vxlan(std::string_view name) {
   const auto [rest, failure] = std::from_chars(name.data() + 2, end, vni, 16);
   if (failure != std::errc() || rest != end || vni < first_vni) return std::nullopt;
   return vni;
+}
+
+std::optional<IpAddress> plain_address(std::string_view word) {
+  boost::system::error_code failure;
+  IpAddress address = boost::asio::ip::make_address(word, failure);
+  if (failure || word.find('%') != word.npos) return std::nullopt;
+  return address;
 }
 
 }  // namespace dockherd::agent

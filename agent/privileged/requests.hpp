@@ -130,8 +130,28 @@ struct CloseToBridges {
   bool operator==(const CloseToBridges&) const = default;
 };
 
-using NetRequest = std::variant<ConnectBridge, Disconnect, ListConnected, TakeOnlyFrom, OpenTunnel,
-                                SetTunnelHosts, BindNames, RedirectPorts, CloseToBridges>;
+/// What one container may send, and receive, on this host's bridges.
+struct RateLimit {
+  std::uint32_t kilobits = 0;  ///< A second.
+  std::vector<IpAddress>
+      addresses;  ///< Not its MAC address: a user may choose another container's.
+
+  bool operator==(const RateLimit&) const = default;
+};
+
+/// Nothing for other text, and for an address with a scope.
+std::optional<IpAddress> plain_address(std::string_view word);
+
+/// From now on these limits hold, and no others.
+struct LimitRates {
+  std::vector<RateLimit> limits;
+
+  bool operator==(const LimitRates&) const = default;
+};
+
+using NetRequest =
+    std::variant<ConnectBridge, Disconnect, ListConnected, TakeOnlyFrom, OpenTunnel, SetTunnelHosts,
+                 BindNames, RedirectPorts, CloseToBridges, LimitRates>;
 
 std::string encode_request(const NetRequest& request);
 /// Fails with bad_request, which names the word at fault.

@@ -212,5 +212,13 @@ TEST(NetAnswers, that_are_not_understood_are_errors) {
   EXPECT_EQ(decode_answer("error").error().message, "");
 }
 
+TEST(RateRequests, have_numbers_and_addresses_only) {
+  const std::string text = "rates 8000 10.0.0.2 fd00::2 1000 10.0.0.3";
+  EXPECT_EQ(encode_request(decode_request(text).value()), text);
+  for (const char* wrong :
+       {"rates 10.0.0.2", "rates 0", "rates 1 fe80::1%lo", "rates 1 10.0.0.2;flush"})
+    EXPECT_FALSE(decode_request(wrong)) << wrong;
+}
+
 }  // namespace
 }  // namespace dockherd::agent
