@@ -7,11 +7,29 @@ target_link_libraries(dockherd-net PRIVATE dockherd_agent_privileged PkgConfig::
 dockherd_quick_to_compile(dockherd-net)
 install(TARGETS dockherd-net RUNTIME DESTINATION libexec/dockherd)
 
+# dockherd-carrier runs in containers that have nothing else, so it is static, and has no sanitizers.
+# Tests run dockherd-carrier-checked, which has them.
+dockherd_folder(agent/carrier LINKS dockherd_base xxhash EXCLUDE main.cpp)
+add_executable(dockherd-carrier-checked EXCLUDE_FROM_ALL carrier/main.cpp)
+target_link_libraries(dockherd-carrier-checked PRIVATE dockherd_agent_carrier)
+get_target_property(carrier_sources dockherd_agent_carrier SOURCES)
+add_executable(dockherd-carrier carrier/main.cpp ${carrier_sources})
+target_include_directories(dockherd-carrier PRIVATE ${CMAKE_SOURCE_DIR})
+target_compile_options(dockherd-carrier PRIVATE -O2 -D_FILE_OFFSET_BITS=64 -ffile-prefix-map=${CMAKE_SOURCE_DIR}=.)
+target_link_libraries(dockherd-carrier PRIVATE xxhash -static -s -Wl,--gc-sections)
+configure_file(carrier/program.c.in carrier_program.c)
+add_library(dockherd_carrier_program STATIC ${CMAKE_CURRENT_BINARY_DIR}/carrier_program.c)
+set_target_properties(dockherd_carrier_program PROPERTIES UNITY_BUILD OFF)
+set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/carrier_program.c
+                            PROPERTIES OBJECT_DEPENDS ${CMAKE_BINARY_DIR}/dockherd-carrier)
+add_dependencies(dockherd_carrier_program dockherd-carrier)
+
 dockherd_folder(agent/state LINKS dockherd_config dockherd_engine_api)
 dockherd_folder(agent/network LINKS dockherd_agent_privileged dockherd_agent_state)
 dockherd_folder(agent/entry LINKS dockherd_agent_network)
 dockherd_folder(agent/verbs LINKS dockherd_agent_state)
 dockherd_folder(agent/claims LINKS dockherd_agent_verbs)
 dockherd_folder(agent/create LINKS dockherd_agent_claims dockherd_agent_entry)
-dockherd_folder(agent/moving LINKS dockherd_agent_create)
-dockherd_folder(agent LINKS dockherd_agent_moving dockherd_herd_api)
+dockherd_folder(agent/moving LINKS dockherd_agent_create dockherd_carrier_program)
+dockherd_folder(agent/care LINKS dockherd_agent_moving)
+dockherd_folder(agent LINKS dockherd_agent_care dockherd_herd_api)

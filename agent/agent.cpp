@@ -12,9 +12,12 @@
 #include <exception>
 #include <memory>
 
+#include "agent/care/cpu_keeper.hpp"
 #include "agent/entry/haproxy_relay.hpp"
 #include "agent/gatekeeper.hpp"
 #include "agent/http_servers.hpp"
+#include "agent/moving/http_move_port.hpp"
+#include "agent/moving/move_service.hpp"
 #include "agent/network/link_socket.hpp"
 #include "agent/network_plan.hpp"
 #include "agent/node.hpp"
@@ -88,6 +91,7 @@ class Agent {
   std::unique_ptr<http::UpstreamPool> upstreams_;
   std::unique_ptr<engine_api::DockerService> docker_api_;
   std::unique_ptr<herd_api::HerdService> herd_api_;  // Gets each request before docker_api_.
+  std::unique_ptr<HttpMovePort> moves_;
   http_api::RequestMeter requests_;
   std::unique_ptr<HttpServers> servers_;
 };
@@ -207,12 +211,14 @@ NodeSettings Agent::node_settings(const bus::NetworkInterface& interface) const 
   settings.tls = config_.tls.has_value();
   settings.insecure = config_.lets_everybody_in();
   settings.random_seed = seed_;
+  if (config_.docker.starts_with("unix:")) settings.cores = read_cores("/sys/devices/system/cpu");
   return settings;
 }
 
 void Agent::run() {
   node_->start();
-  node_->move_by(docker_api_->context(), docker_api_->host_finder());
+  moves_ = std::make_unique<HttpMovePort>(docker_api_->context());
+  node_->move_by(*moves_, links_.get());
   log_->info("started version={} host={} id={} herd={} key={} http={} bus={} docker={}", version(),
              config_.hostname, id_.short_hex(), config_.herd, bus_keys_ ? bus_keys_->id() : "none",
              servers_->local_address(), transport_->endpoint(), config_.docker);
@@ -240,6 +246,10 @@ asio::awaitable<void> Agent::run_until_signalled() {
   hangups_.cancel();
   std::signal(SIGINT, SIG_DFL);
   std::signal(SIGTERM, SIG_DFL);
+  if (config_.drain_on_stop.count() > 0) {
+    notifier_.stop_takes(config_.drain_on_stop + longest_wind_down + 2 * limits::drain);
+    co_await node_->drain(clock_.now() + config_.drain_on_stop);
+  }
   co_await stop();
 }
 

@@ -92,8 +92,10 @@ asio::awaitable<VerbReply> ClusterService::carry_out(Verb verb, std::string requ
     co_return co_await list(std::move(*lists));
   }
   if (auto* pool = std::get_if<PoolVerb>(&verb)) co_return co_await set_pool(std::move(*pool));
-  if (auto* move = std::get_if<MoveVerb>(&verb))
+  if (auto* move = std::get_if<MoveVerb>(&verb)) {
+    if (!caller.name.empty()) move->user = caller;
     co_return co_await moves_.pass_on(std::move(*move));
+  }
   if (const auto* lost = std::get_if<ForgetVerb>(&verb)) co_return forget(*lost);
   if (std::holds_alternative<WhoamiVerb>(verb)) co_return whoami(caller);
   if (std::holds_alternative<ListTemplatesVerb>(verb)) co_return list_templates();
@@ -388,8 +390,8 @@ VerbReply ClusterService::forget(const ForgetVerb& verb) {
 }
 
 asio::awaitable<VerbReply> ClusterService::set_own_pool(bool in_pool, TimePoint deadline) {
-  if (in_pool && !herd_.own_status().in_pool) moves_.entered_pool();
-  herd_.own_status().in_pool = in_pool;
+  const bool was_out = !std::exchange(herd_.own_status().in_pool, in_pool);
+  if (in_pool) co_await moves_.entered_pool(was_out);
   herd_.log->info("this host {} the pool", in_pool ? "enters" : "leaves");
   StatusVerb notice;
   notice.status = encode_status(herd_.own_status());

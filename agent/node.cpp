@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "agent/bus_handlers.hpp"
+#include "agent/care/care_service.hpp"
 #include "agent/claims/create_keys.hpp"
 #include "agent/claims/name_claims.hpp"
 #include "agent/cluster_service.hpp"
@@ -74,12 +75,15 @@ struct Node::Parts {
         handlers(herd, cluster, executor, peer_watcher, claims, quotas, keys),
         specifications(herd, ports.docker),
         rescheduler(herd, claims, specifications, hosts),
-        superseded(herd, ports.docker, docker_watcher) {
+        superseded(herd, ports.docker, docker_watcher),
+        docker(ports.docker),
+        wards(herd) {
     docker_watcher.on_listed([this](const ContainerSummary& summary) {
       specifications.listed(summary);
       superseded.listed(summary);
       networks.listed(summary);
       entry.listed(summary);
+      wards.listed(summary);
     });
     docker_watcher.on_networks([this] { networks.networks_changed(); },
                                [this] { networks.daemon_came_back(); });
@@ -89,7 +93,9 @@ struct Node::Parts {
       superseded.removed(id);
       networks.removed(id);
       entry.removed(id);
+      wards.removed(id);
     });
+    docker_watcher.on_signalled([this](const std::string& id) { wards.signalled(id); });
     peer_watcher.reschedule_with({specifications, rescheduler, superseded});
     peer_watcher.tell_of_networks(networks, entry);
   }
@@ -113,6 +119,10 @@ struct Node::Parts {
   SpecificationKeeper specifications;
   Rescheduler rescheduler;
   SupersededWatcher superseded;
+  docker_client::Docker& docker;
+  Wards wards;
+  std::optional<MoveParts> moving;
+  std::optional<CareService> care;
   std::size_t verbs_running = 0;
   TimePoint stop_begun{};
 };
@@ -186,8 +196,16 @@ void Node::copy_images_by(engine_api::ApiContext& context) {
   parts_->executor.puller().copy_by(context);
 }
 
-void Node::move_by(engine_api::ApiContext& context, engine_api::HostFinder& hosts) {
-  parts_->cluster.moves().move_by(context, hosts);
+void Node::move_by(MovePort& port, LinkPort* links) {
+  Parts& own = *parts_;
+  own.moving.emplace(
+      MoveParts{own.herd, own.docker_herd, own.docker, own.executor, own.hosts, own.quotas, port});
+  Mover& mover = own.cluster.moves().start(*own.moving);
+  own.care.emplace(*own.moving, own.wards, mover, own.reservations.shares(), links);
+}
+
+asio::awaitable<void> Node::drain(TimePoint deadline) {
+  return parts_->cluster.moves().drain_before_stop(deadline);
 }
 
 void Node::link_networks_by(LinkPort& port) {

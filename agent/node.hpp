@@ -25,6 +25,8 @@
 
 namespace dockherd::agent {
 
+class MovePort;
+
 /// Purpose: owns all parts of a node and wires them to each other.
 /// Lifecycle: construct, start(), begin_stop(), co_await stop(). execute_verb() may be called
 /// between start and stop.
@@ -60,9 +62,11 @@ class Node final : public http_api::ClusterApi, public herd_api::FiguresPort {
   /// Lets creates get a missing image from other hosts. Call it before start(); without it each
   /// host pulls.
   void copy_images_by(engine_api::ApiContext& context);
-  /// Lets containers move, which takes HTTP between agents, and ends moves that were cut off. Call
-  /// it after start().
-  void move_by(engine_api::ApiContext& context, engine_api::HostFinder& hosts);
+  /// Lets containers move, ends moves that were cut off, and begins to look after containers
+  /// (agent/care). `links` may be null.
+  void move_by(MovePort& port, LinkPort* links);
+  /// Moves the guests away before a stop. Needs move_by().
+  asio::awaitable<void> drain(TimePoint deadline);
   /// Connects networks with those of other hosts. Call it before start(); without it they end here.
   void link_networks_by(LinkPort& port);
   /// Has this host answer for the published ports of all. Call it before start(); without it each

@@ -98,6 +98,10 @@ void ServiceNotifier::reload_ended() {
   if (told_ready_) told_ready_ = send("READY=1");
 }
 
+void ServiceNotifier::stop_takes(std::chrono::microseconds time) {
+  if (!supervisor_.socket.empty()) send("EXTEND_TIMEOUT_USEC=" + std::to_string(time.count()));
+}
+
 asio::awaitable<void> ServiceNotifier::stop() {
   if (!supervisor_.socket.empty()) send("STOPPING=1");
   co_await tasks_.close();

@@ -42,6 +42,8 @@ class ServiceNotifier {
   /// Call these before and after a reload, so that `systemctl reload` returns when it is done.
   void reload_begins();
   void reload_ended();
+  /// Asks systemd to wait this long for the stop.
+  void stop_takes(std::chrono::microseconds time);
   asio::awaitable<void> stop();
 
  private:

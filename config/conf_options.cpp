@@ -3,6 +3,7 @@
 #include <cmath>
 #include <optional>
 
+#include "base/quantity.hpp"
 #include "base/text.hpp"
 
 namespace dockherd::config {
@@ -29,6 +30,8 @@ constexpr TimeOption time_options[] = {
     {"newContainerTimeout", 1'000, one_hour, &NodeOptions::new_container_timeout, "create"},
     {"pullTimeout", 1'000, one_hour, &NodeOptions::pull_timeout, "pull of an image"},
     {"rescheduleAfter", 0, one_hour, &NodeOptions::reschedule_after, ""},
+    {"diskInterval", 100, one_day, &NodeOptions::disk_interval, ""},
+    {"drainOnStop", 0, one_day, &NodeOptions::drain_on_stop, ""},
 };
 
 Result<void> read_overcommit(const JsonReader& conf, std::string_view key, NodeOptions& options) {
@@ -95,6 +98,55 @@ Result<void> read_web_certificates(const JsonReader& conf, std::string_view key,
   return {};
 }
 
+Result<void> read_unhealthy(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  const auto word = conf.string(key);
+  if (!word) return word.error();
+  const auto cure = placement::cure_of(word->value_or("ignore"));
+  if (!cure) return conf.wrong(key, placement::cure_words);
+  options.unhealthy = *cure;
+  return {};
+}
+
+Result<void> read_offered_size(const JsonReader& offer, std::string_view key, std::int64_t& bytes) {
+  const json* given = offer.any(key);
+  if (given == nullptr || given->is_null()) return {};
+  bytes = bytes_of(given->is_string() ? given->get<std::string>() : dump_json(*given)).value_or(0);
+  if (bytes == 0) return offer.wrong(key, R"(a size as "8g")");
+  return {};
+}
+
+Result<void> read_offer(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  const auto given = conf.object(key);
+  if (!given) return given.error();
+  if (*given == nullptr) return {};
+  const auto offer = JsonReader::of(**given, "offer.");
+  if (auto known = offer->only({"cpus", "memory", "disk", "owner"}); !known) return known;
+  if (const json* cpus = offer->any("cpus"); cpus != nullptr && !cpus->is_null()) {
+    if (!cpus->is_number() || *cpus < 0.01 || *cpus > 10'000)
+      return offer->wrong("cpus", "a number from 0.01 to 10000");
+    options.offer.nano_cpus = std::llround(cpus->get<double>() * 1e9);
+  }
+  const auto owner = offer->string("owner");
+  if (!owner) return owner.error();
+  options.host_owner = owner->value_or("");
+  if (auto read = read_offered_size(*offer, "memory", options.offer.memory_bytes); !read)
+    return read;
+  return read_offered_size(*offer, "disk", options.offer.disk_bytes);
+}
+
+Result<void> read_rebalance(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  const auto given = conf.object(key);
+  if (!given) return given.error();
+  if (*given == nullptr) return {};
+  const auto reader = JsonReader::of(**given, "rebalance.");
+  if (auto known = reader->only({"interval", "moves", "tolerance", "interrupt"}); !known)
+    return known;
+  const auto interval = reader->integer("interval", 1'000, one_day);
+  if (!interval) return interval.error();
+  options.rebalance_interval = milliseconds(interval->value_or(one_hour / 6));
+  return read_rebalancing(*reader, options.rebalance);
+}
+
 struct OtherOption {
   std::string_view key;
   Result<void> (*read)(const JsonReader& conf, std::string_view key, NodeOptions& options);
@@ -104,7 +156,8 @@ constexpr OtherOption other_options[] = {
     {"overcommitPercent", read_overcommit}, {"superseded", read_superseded},
     {"networkPort", read_network_port},     {"networkSocket", read_network_socket},
     {"entryPort", read_entry_port},         {"httpCertificates", read_web_certificates},
-    {"plainNames", read_plain_names},
+    {"plainNames", read_plain_names},       {"offer", read_offer},
+    {"rebalance", read_rebalance},          {"unhealthy", read_unhealthy},
 };
 
 }  // namespace

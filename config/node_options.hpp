@@ -7,7 +7,9 @@
 #include <string>
 
 #include "bus/event_bus.hpp"
+#include "config/rebalancing.hpp"
 #include "engine_api/herd/node_view.hpp"
+#include "placement/offer.hpp"
 #include "placement/strategy.hpp"
 
 namespace dockherd::config {
@@ -36,6 +38,14 @@ struct NodeOptions {
   std::filesystem::path web_certificates;  ///< `httpCertificates`: a folder.
   bool remove_superseded = false;          ///< `superseded` is "remove", not "stop".
   engine_api::NameStyle name_style = engine_api::NameStyle::node_prefixed;  ///< `plainNames`
+
+  placement::Offer offer;  ///< `offer`
+  std::string host_owner;  ///< `offer.owner`: a user who may switch this host off and on.
+  Rebalancing rebalance;   ///< `rebalance`
+  std::chrono::milliseconds rebalance_interval{0};      ///< `rebalance.interval`; 0: never.
+  placement::Cure unhealthy = placement::Cure::ignore;  ///< `unhealthy`
+  std::chrono::milliseconds disk_interval{30'000};      ///< `diskInterval`
+  std::chrono::milliseconds drain_on_stop{0};           ///< `drainOnStop`: for so long at most.
 };
 
 }  // namespace dockherd::config

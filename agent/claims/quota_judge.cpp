@@ -155,6 +155,13 @@ asio::awaitable<Result<void>> QuotaJudge::would_grant(trust::Principal user, jso
   co_return weigh(user.name, *used, {}, usage_by(body, instances));
 }
 
+asio::awaitable<Result<void>> QuotaJudge::is_within(std::string user, trust::Quota quota) {
+  const auto found = co_await usage_in_herd(user, herd_.clock.now() + herd_.settings.task_timeout);
+  if (!found) co_return found.error();
+  if (why_beyond(quota, Resources(), found->used).empty()) co_return Result<void>();
+  co_return trust::forbidden(user + " has more than the quota permits: remove containers first");
+}
+
 asio::awaitable<Result<QuotaJudge::InHerd>> QuotaJudge::usage_in_herd(std::string user,
                                                                       TimePoint deadline) {
   UsageVerb verb;

@@ -47,6 +47,9 @@ class QuotaJudge {
   asio::awaitable<Result<void>> would_grant(trust::Principal user, json body,
                                             std::uint32_t instances);
 
+  /// Fails when the user has more than the quota already.
+  asio::awaitable<Result<void>> is_within(std::string user, trust::Quota quota);
+
   /// As the judge.
   asio::awaitable<VerbReply> judge(ClaimQuotaVerb verb, TimePoint deadline);
   Result<void> released(const std::string& notice);

@@ -15,7 +15,10 @@ std::string_view refused_to_operators(const Verb& verb) {
     return pool->in_pool ? "register" : "unregister";
   }
   if (std::holds_alternative<ForgetVerb>(verb)) return "forget";
-  if (const auto* move = std::get_if<MoveVerb>(&verb)) return action_name(move->action);
+  const auto* move = std::get_if<MoveVerb>(&verb);
+  if (move != nullptr &&
+      (move->action == MoveAction::drain || move->action == MoveAction::rebalance))
+    return action_name(move->action);
   return {};
 }
 
@@ -24,6 +27,8 @@ std::string_view refused_to_viewers(const Verb& verb) {
   if (const auto* act = std::get_if<ContainerVerb>(&verb)) {
     if (act->action != ContainerAction::inspect) return action_name(act->action);
   }
+  const auto* move = std::get_if<MoveVerb>(&verb);
+  if (move != nullptr && !move->lists()) return action_name(move->action);
   return refused_to_operators(verb);
 }
 

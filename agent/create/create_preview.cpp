@@ -32,6 +32,7 @@ json host_config_of_each(const BulkPlan& plan, const json& first) {
   const json* others = compared == nullptr ? nullptr : find_member(*compared, ports);
   if (own != nullptr && (others == nullptr || *own != *others))
     host_config.erase(std::string(ports));
+  if (const json* labels = find_member(first, "Labels")) host_config["Labels"] = *labels;
   // With --net=host the exposed ports are the host's, too.
   if (const json* exposed = find_member(first, "ExposedPorts"); exposed != nullptr) {
     host_config["ExposedPorts"] = *exposed;

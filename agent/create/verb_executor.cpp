@@ -278,6 +278,11 @@ VerbReply VerbExecutor::with_image(VerbReply reply, const std::string& missing_i
 
 asio::awaitable<VerbReply> VerbExecutor::create_one(CreateOneVerb verb, TimePoint deadline) {
   const NodeStatus& status = herd_.own_status();
+  const TimePoint known_by = end_of_wait(herd_.clock.now(), deadline);
+  while (status.daemon_up && herd_.clock.now() < known_by &&
+         (herd_.may_be_off || reservations_.lacks_shares_for(verb.body))) {
+    co_await herd_.clock.sleep_until(herd_.clock.now() + first_answer_look);
+  }
   // A node that was asked before (`again`) may be making the container, and counts its resources as
   // promised already. So it must not decline, but find out.
   if (!status.in_pool && !verb.again) {
@@ -293,6 +298,8 @@ asio::awaitable<VerbReply> VerbExecutor::create_one(CreateOneVerb verb, TimePoin
     co_return reply;
   }
   if (auto labels = check_entry_labels(verb.body); !labels) co_return failure(labels.error());
+  if (auto labels = placement::check_care_labels(verb.body); !labels)
+    co_return failure(labels.error());
   auto judged = co_await guard_.judge(std::move(verb), deadline);
   if (!judged) co_return failure(judged.error());
   verb = std::move(judged->verb);
@@ -304,6 +311,7 @@ asio::awaitable<VerbReply> VerbExecutor::create_one(CreateOneVerb verb, TimePoin
     if (lacking) co_return docker_reply(herd_.settings.hostname, *lacking);
     co_return failure(Error(errc::declined, *why));
   }
+  reservations_.choose_cpus(verb.name, verb.body);
   std::string missing_image;
   const auto response =
       co_await create_counted(verb, std::move(judged->volumes), missing_image, deadline);

@@ -1,24 +1,15 @@
-// Makes a container's successor on another host, until it runs there. move_ending does the rest,
-// also after a failure.
+// Makes a container's successor on another host or beside it, until it runs. move_ending does the
+// rest, also after a failure.
 #pragma once
 
-#include "agent/moving/host_daemon.hpp"
-#include "agent/moving/move_plan.hpp"
-#include "agent/moving/move_record.hpp"
+#include "agent/moving/volume_copy.hpp"
 
 namespace dockherd::agent {
 
-struct MoveProgress {
-  std::string step;         ///< "copying its volumes".
-  std::uint64_t bytes = 0;  ///< Files and volumes, so far.
-};
+/// A container without a health check counts as started when it still runs after this.
+inline constexpr std::chrono::seconds runs_for{2};
 
-/// Asks the container's daemon for the facts, and plans.
-asio::awaitable<Result<MovePlan>> read_plan(const HostDaemon& from, std::string container,
-                                            MoveOptions options);
-asio::awaitable<Result<FileChanges>> changes_of(const HostDaemon& from, const json& inspection);
-
-/// Lifecycle: prepare(), then hand_over(), each once. The arguments outlive it. One thread only.
+/// Lifecycle: the calls in their order here. The arguments outlive it. One thread only.
 class ContainerMove {
  public:
   ContainerMove(const HostDaemon& from, const HostDaemon& to, const MovePlan& plan,
@@ -28,15 +19,22 @@ class ContainerMove {
         plan_(plan),
         record_(record),
         progress_(progress),
-        context_(from.context()) {}
+        parts_(from.parts()),
+        volumes_(from, to, record, progress) {}
 
-  /// All that leaves the old container alone. After a failure another host may be tried.
+  /// After a failure another host may be tried.
   asio::awaitable<Result<void>> prepare();
+  /// May be left out.
+  asio::awaitable<Result<void>> copy_ahead();
+  asio::awaitable<Result<void>> check_unchanged();
+  /// The only one that touches the old container.
   asio::awaitable<Result<void>> hand_over();
 
  private:
   asio::awaitable<Result<void>> bring_image();
   asio::awaitable<Result<void>> send_image();
+  json successors_body() const;
+  asio::awaitable<Result<void>> create_beside();
   asio::awaitable<Result<void>> create_successor(bool with_volumes);
   asio::awaitable<Result<void>> copy_files();
   asio::awaitable<Result<void>> stop_and_copy();
@@ -47,7 +45,9 @@ class ContainerMove {
   const MovePlan& plan_;
   const MoveRecord& record_;
   MoveProgress& progress_;
-  engine_api::ApiContext& context_;
+  const MoveParts& parts_;
+  VolumeCopy volumes_;
+  std::optional<TimePoint> stopped_;
   std::string image_;      // As the new host knows it.
   std::string successor_;  // Its id.
 };

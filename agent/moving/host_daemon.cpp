@@ -1,11 +1,11 @@
 #include "agent/moving/host_daemon.hpp"
 
-#include <algorithm>
 #include "agent/verbs/verbs.hpp"
+#include "base/json_path.hpp"
+#include "base/object_text.hpp"
 #include "base/run_both.hpp"
-#include "engine_api/herd/herd_calls.hpp"
+#include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/host_failures.hpp"
-#include "engine_api/images/archive_stream.hpp"
 
 namespace dockherd::agent {
 
@@ -15,22 +15,20 @@ namespace {
 constexpr auto longest_change = longest_grace + engine_api::longest_walk;
 constexpr std::chrono::milliseconds presence_look{500};
 
-Error refusal_by(const std::string& host, http::WholeResponse response) {
-  const engine_api::HostAnswer answer{host, response.status, std::move(response.body)};
-  Error error(errc::docker_refused, host + ": " + engine_api::failure_of(answer).message);
-  error.docker_status = answer.status;
-  return error;
+/// A host's loss ends the connections to it, but not a try to connect.
+asio::awaitable<void> until_it_has_left(const MoveParts& parts, NodeId host) {
+  while (parts.herd.nodes.find(host) != nullptr) co_await parts.pause(presence_look);
 }
 
-/// A host's loss ends the connections to it, but not a try to connect.
-asio::awaitable<void> until_it_has_left(engine_api::ApiContext& context, std::string id) {
-  for (;;) {
-    co_await context.clock.sleep_until(context.clock.now() + presence_look);
-    const auto nodes = context.herd.nodes();
-    if (std::none_of(nodes.begin(), nodes.end(),
-                     [&id](const auto& node) { return node.view.id == id; }))
-      co_return;
+/// The entries of "Volumes" in a daemon's answer.
+std::vector<json> volumes_in(std::string_view answer) {
+  std::vector<json> volumes;
+  const auto object = ObjectText::sliced(answer);
+  const auto entries = object ? elements_of(object->find("Volumes")) : std::nullopt;
+  for (const std::string_view entry : entries.value_or(std::vector<std::string_view>())) {
+    if (auto volume = parse_json(entry)) volumes.push_back(std::move(*volume));
   }
+  return volumes;
 }
 
 asio::awaitable<void> keep_response(asio::awaitable<Result<http::WholeResponse>> call,
@@ -40,23 +38,33 @@ asio::awaitable<void> keep_response(asio::awaitable<Result<http::WholeResponse>>
 
 }  // namespace
 
-Error HostDaemon::named(Error error) const {
-  error.message = name() + ": " + error.message;
+Error refusal_by(const std::string& host, http::WholeResponse response) {
+  const engine_api::HostAnswer answer{host, response.status, std::move(response.body)};
+  Error error(errc::docker_refused, host + ": " + engine_api::failure_of(answer).message);
+  error.docker_status = answer.status;
+  return error;
+}
+
+Error of_host(const std::string& host, Error error) {
+  error.message = host + ": " + error.message;
   return error;
 }
 
 asio::awaitable<Result<std::string>> HostDaemon::call(std::string method, std::string target,
                                                       json body) const {
-  const Duration limit =
-      target.ends_with("/stop") ? Duration(longest_change) : Duration(engine_api::longest_walk);
   engine_api::NodeCall request(std::move(method), std::move(target));
   if (!body.is_null()) request.body = dump_json(body);
-  auto calling =
-      engine_api::call_node(*context_, node_, std::move(request), context_->clock.now() + limit);
+  return call(std::move(request));
+}
+
+asio::awaitable<Result<std::string>> HostDaemon::call(engine_api::NodeCall request) const {
+  const Duration limit = request.target.ends_with("/stop") ? Duration(longest_change)
+                                                           : Duration(engine_api::longest_walk);
+  auto calling = parts_->port.call(node_, std::move(request), parts_->herd.clock.now() + limit);
   Result<http::WholeResponse> response = Error(errc::peer_lost, "its agent has left the herd");
   co_await until_one_ends(keep_response(std::move(calling), response),
-                          until_it_has_left(*context_, node_.view.id));
-  if (!response) co_return named(response.error());
+                          until_it_has_left(*parts_, id_of(node_)));
+  if (!response) co_return of_host(name(), response.error());
   if (!response->ok()) co_return refusal_by(name(), std::move(*response));
   co_return std::move(response->body);
 }
@@ -84,47 +92,25 @@ asio::awaitable<Result<void>> HostDaemon::remove(std::string target) const {
   co_return Result<void>();
 }
 
-asio::awaitable<Result<void>> HostDaemon::copy_archive(std::string source, const HostDaemon& to,
-                                                       std::string container,
-                                                       engine_api::TarFilter::Keeps keeps,
-                                                       std::uint64_t& bytes) const {
-  engine_api::ApiContext& context = *context_;
-  http::UpstreamCall download(context.upstreams, engine_api::upstream_of(context, node_));
-  http::UpstreamCall upload(context.upstreams, engine_api::upstream_of(context, to.node_));
-  auto done = co_await engine_api::begin_download(context, node_, download, std::move(source));
-  if (!done) co_return named(done.error());
-  http::RequestHead head("PUT", "/containers/" + container + "/archive?path=/");
-  head.headers = {{"Content-Type", "application/x-tar"}, {"Transfer-Encoding", "chunked"}};
-  engine_api::add_node_header(to.node_, head.headers);
-  done =
-      co_await upload.send(std::move(head), "", context.clock.now() + limits::host_connect_timeout);
-  if (!done) co_return to.named(done.error());
-  engine_api::TarFilter filter(std::move(keeps));
-  std::string piece;
-  download.decode_into(&piece, limits::stream_piece_bytes);
-  bool is_taken = true;
-  while (is_taken) {
-    download.connection()->arm(engine_api::longest_walk);
-    const std::string_view raw = co_await download.read_raw();
-    std::string kept = filter.feed(piece);
-    piece.clear();
-    if (raw.empty() || filter.is_garbled()) break;
-    bytes += kept.size();
-    if (!kept.empty())
-      is_taken = co_await engine_api::write_chunk(upload.connection(), std::move(kept));
-  }
-  download.connection()->disarm();
-  const Error incomplete = named(Error(errc::daemon_lost, "its files were not read to their end"));
-  if (is_taken && !filter.is_whole()) co_return incomplete;
-  if (is_taken) co_await engine_api::write_chunk(upload.connection(), "");
-  done = co_await upload.read_final_head(context.clock.now() + engine_api::longest_walk);
-  if (!done) co_return to.named(done.error());
-  auto answer = co_await upload.read_whole(limits::refusal_bytes,
-                                           context.clock.now() + limits::refusal_timeout);
-  if (!answer) co_return to.named(answer.error());
-  if (!answer->ok()) co_return refusal_by(to.name(), std::move(*answer));
-  if (!filter.is_whole()) co_return incomplete;
-  co_return done;
+asio::awaitable<Result<json>> HostDaemon::inspect_image(const std::string& image) const {
+  return find("/images/" + docker_client::url_encode(image) + "/json");
+}
+
+asio::awaitable<Result<std::vector<json>>> HostDaemon::volumes_with(std::string label) const {
+  const json filters{{"label", json::array({label})}};
+  const auto list =
+      co_await get("/volumes?filters=" + docker_client::url_encode(dump_json(filters)));
+  if (!list && list.error().docker_status != 404) co_return list.error();
+  co_return volumes_in(list ? *list : "");
+}
+
+asio::awaitable<Result<VolumeSizes>> HostDaemon::volume_sizes() const {
+  const auto usage = co_await get("/system/df?type=volume");
+  if (!usage) co_return usage.error();
+  VolumeSizes sizes;
+  for (const json& volume : volumes_in(*usage))
+    sizes[find_text(volume, "Name")] = amount_at(volume, {"UsageData", "Size"});
+  co_return sizes;
 }
 
 }  // namespace dockherd::agent

@@ -4,22 +4,33 @@
 #include <boost/asio/awaitable.hpp>
 #include <cstdint>
 #include <string>
-#include "engine_api/herd/api_context.hpp"
-#include "engine_api/images/tar_filter.hpp"
+#include "agent/moving/move_parts.hpp"
 
 namespace dockherd::agent {
+
+inline NodeId id_of(const engine_api::HerdNode& node) {
+  return NodeId::from_hex(node.view.id).value();
+}
+
+Error of_host(const std::string& host, Error error);
+Error refusal_by(const std::string& host, http::WholeResponse response);
+
+using VolumeSizes = std::map<std::string, std::uint64_t>;
 
 /// Cheap to copy; must outlive its calls. One thread only.
 class HostDaemon {
  public:
-  HostDaemon(engine_api::ApiContext& context, engine_api::HerdNode node)
-      : context_(&context), node_(std::move(node)) {}
+  HostDaemon(const MoveParts& parts, engine_api::HerdNode node)
+      : parts_(&parts), node_(std::move(node)) {}
+  /// This host's.
+  explicit HostDaemon(const MoveParts& parts) : HostDaemon(parts, parts.hosts.self()) {}
 
-  engine_api::ApiContext& context() const { return *context_; }
+  const MoveParts& parts() const { return *parts_; }
   const engine_api::HerdNode& node() const { return node_; }
   const std::string& name() const { return node_.view.name; }
 
   /// The answer's body. A status from 400 on is docker_refused.
+  asio::awaitable<Result<std::string>> call(engine_api::NodeCall request) const;
   asio::awaitable<Result<std::string>> get(std::string target) const;
   /// The same as JSON; null when there is no such thing.
   asio::awaitable<Result<json>> find(std::string target) const;
@@ -39,19 +50,16 @@ class HostDaemon {
     return remove("/containers/" + container + "?force=1&v=1");
   }
 
-  /// Unpacks the archive at `source` of this daemon into the root of a container of `to`. Counts
-  /// what it sends in `bytes`. Fails unless the whole archive has arrived.
-  asio::awaitable<Result<void>> copy_archive(std::string source, const HostDaemon& to,
-                                             std::string container,
-                                             engine_api::TarFilter::Keeps keeps,
-                                             std::uint64_t& bytes) const;
+  asio::awaitable<Result<json>> inspect_image(const std::string& image) const;
+  asio::awaitable<Result<std::vector<json>>> volumes_with(std::string label) const;
+  /// The daemon walks all volumes for it, and before Docker 23 all containers, too.
+  asio::awaitable<Result<VolumeSizes>> volume_sizes() const;
 
  private:
   asio::awaitable<Result<std::string>> call(std::string method, std::string target,
                                             json body) const;
-  Error named(Error error) const;
 
-  engine_api::ApiContext* context_;
+  const MoveParts* parts_;
   engine_api::HerdNode node_;
 };
 

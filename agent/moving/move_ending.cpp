@@ -1,9 +1,11 @@
 #include "agent/moving/move_ending.hpp"
 
 #include "agent/moving/container_move.hpp"
+#include "agent/moving/plan_reader.hpp"
 #include "agent/moving/volume_copy.hpp"
 #include "agent/state/reschedule_rules.hpp"
 #include "base/move_names.hpp"
+#include "base/text.hpp"
 #include "placement/volume_home.hpp"
 
 namespace dockherd::agent {
@@ -22,13 +24,10 @@ asio::awaitable<Result<void>> stop_for_good(const HostDaemon& host, std::string 
 /// One try.
 class EndOfMove {
  public:
-  EndOfMove(engine_api::ApiContext& context, MoveRecord& record, bool has_failed)
-      : context_(context),
-        record_(record),
-        has_failed_(has_failed),
-        from_(context, context.herd.self()) {
-    for (engine_api::HerdNode& node : context.herd.nodes()) {
-      if (node.view.name == record.to && node.daemon_up) to_.emplace(context, std::move(node));
+  EndOfMove(const MoveParts& parts, MoveRecord& record, bool has_failed)
+      : parts_(parts), record_(record), has_failed_(has_failed), from_(parts) {
+    for (engine_api::HerdNode& node : parts.hosts.nodes()) {
+      if (node.view.name == record.to && node.daemon_up) to_.emplace(parts, std::move(node));
     }
   }
 
@@ -44,7 +43,7 @@ class EndOfMove {
   asio::awaitable<Result<void>> remove_copy(std::string name);
   asio::awaitable<Result<void>> retire(const HostDaemon& host, SeenContainer container);
 
-  engine_api::ApiContext& context_;
+  const MoveParts& parts_;
   MoveRecord& record_;
   bool has_failed_;
   HostDaemon from_;
@@ -71,7 +70,7 @@ asio::awaitable<MoveOutcome> EndOfMove::run() {
     if (!old_.id.empty()) outcome_.remark += "; starting " + old_.name + " takes the move back";
     co_return outcome_;
   }
-  const auto freed = co_await from_.discard(record_.carrier_name());
+  const auto freed = co_await remove_carrier(from_, record_);
   Result<void> done = freed;
   if (ending == MoveEnding::take_back) done = co_await take_back();
   if (done) done = freed;
@@ -85,22 +84,36 @@ asio::awaitable<MoveOutcome> EndOfMove::run() {
 }
 
 asio::awaitable<void> EndOfMove::find_successor() {
-  if (!to_) co_return;
+  if (!to_) {
+    const Herd& herd = parts_.herd;
+    for (const LostNode& lost : herd.nodes.lost(herd.clock.now(), NodeTable::Forgotten::included)) {
+      if (lost.forgotten && lost.hostname == record_.to) successor_ = SeenContainer();
+    }
+    co_return;
+  }
   const std::vector<std::string> names{record_.arriving_name(), record_.name};
   for (const std::string& name : names) {
     const auto found = co_await to_->inspect(name);
     if (!found) co_return;
     if (member_at(*found, {"Config", "Labels", move_label}) != record_.token) continue;
-    successor_ = seen_in(*found);
+    const json restarts = member_at(*found, {"RestartCount"});
+    Result<json> later = found;
+    if (restarts > 0 && !has_failed_) {  // One that crashes again and again runs now and then.
+      co_await parts_.pause(runs_for);
+      later = co_await to_->inspect(name);
+    }
+    if (!later) co_return;
+    successor_ = seen_in(*later);
+    if (member_at(*later, {"RestartCount"}) != restarts) successor_->runs = false;
     co_return;
   }
   successor_ = SeenContainer();
 }
 
 asio::awaitable<Result<void>> EndOfMove::finish(json inspection) {
-  auto done = co_await to_->discard(record_.carrier_name());
+  auto done = co_await remove_carrier(*to_, record_);
   if (done && old_.runs) {
-    co_await context_.clock.sleep_until(context_.clock.now() + clients_follow_in);
+    co_await parts_.pause(clients_follow_in);
     done = co_await from_.tell(old_.id, "stop");
   }
   if (done && !old_.id.empty() && record_.starts_first && !record_.may_lose_files) {
@@ -144,6 +157,13 @@ asio::awaitable<Result<void>> EndOfMove::take_back() {
   const bool discards = successor_ && may_discard(record_, old_, *successor_, has_failed_);
   Result<void> cleared = Error(errc::not_sent, record_.to + " is cleared when it answers");
   Result<void> done;
+  if (record_.stays) {  // The new one may have the name.
+    if (!successor_) co_return cleared;
+    if (successor_->has_run) done = co_await stop_for_good(*to_, successor_->id);
+    if (done) done = co_await clear_new_host(discards);
+    if (done) done = co_await restore_old();
+    co_return done;
+  }
   const bool both_might_write = record_.was_handed_over && !record_.starts_first;
   if (both_might_write && successor_ && !successor_->id.empty())
     done = co_await stop_for_good(*to_, successor_->id);
@@ -166,7 +186,7 @@ asio::awaitable<Result<void>> EndOfMove::restore_old() {
   if (old_.id.empty()) co_return done;
   if (is_leaving(old_.name, old_.id)) {
     // While this agent was away, the new container may have been replaced, or moved on.
-    const auto holder = co_await context_.herd.find(record_.name);
+    const auto holder = co_await parts_.hosts.find(record_.name);
     const bool is_replaced =
         holder && holder->id != old_.id &&
         (successor_ ? holder->id != successor_->id : holder->node.view.name != record_.to);
@@ -181,8 +201,14 @@ asio::awaitable<Result<void>> EndOfMove::restore_old() {
 }
 
 asio::awaitable<Result<void>> EndOfMove::clear_new_host(bool discards) {
-  auto done = co_await to_->discard(record_.carrier_name());
+  if (!to_) co_return Result<void>();  // It is forgotten.
+  auto done = co_await remove_carrier(*to_, record_);
   if (done && !successor_->id.empty() && !discards) done = co_await retire(*to_, *successor_);
+  if (!discards && !record_.volumes.empty()) {
+    outcome_.remark += std::string(outcome_.remark.empty() ? "" : "; ") +
+                       "new containers get the volumes " + join(record_.volumes) + " of " +
+                       record_.to + " until you remove them there";
+  }
   if (!done || !discards) co_return done;
   if (!successor_->id.empty()) done = co_await to_->discard(successor_->id);
   for (const std::string& name : record_.volumes) {
@@ -218,9 +244,8 @@ asio::awaitable<Result<void>> EndOfMove::retire(const HostDaemon& host, SeenCont
 
 }  // namespace
 
-asio::awaitable<MoveOutcome> end_move(engine_api::ApiContext& context, MoveRecord& record,
-                                      bool has_failed) {
-  EndOfMove end(context, record, has_failed);
+asio::awaitable<MoveOutcome> end_move(const MoveParts& parts, MoveRecord& record, bool has_failed) {
+  EndOfMove end(parts, record, has_failed);
   co_return co_await end.run();
 }
 

@@ -14,7 +14,6 @@ struct MoveOutcome {
 };
 
 /// `has_failed`: see ending_of(). `record` is kept up to date, and outlives the call.
-asio::awaitable<MoveOutcome> end_move(engine_api::ApiContext& context, MoveRecord& record,
-                                      bool has_failed);
+asio::awaitable<MoveOutcome> end_move(const MoveParts& parts, MoveRecord& record, bool has_failed);
 
 }  // namespace dockherd::agent

@@ -1,9 +1,13 @@
 #include "agent/moving/move_plan.hpp"
 
 #include <algorithm>
+#include "agent/moving/update_body.hpp"
 #include "agent/state/reschedule_rules.hpp"
+#include "base/hex.hpp"
 #include "base/move_names.hpp"
 #include "base/object_text.hpp"
+#include "docker_client/docker_status.hpp"
+#include "placement/care_labels.hpp"
 #include "placement/create_rules.hpp"
 #include "placement/volume_home.hpp"
 
@@ -110,10 +114,15 @@ std::string why_it_stays(const MovePlan& plan, const MoveFacts& facts, bool is_f
   if (status != "running" && status != "exited" && status != "created") return "it is " + status;
   if (member_at(plan.body, {"HostConfig", "AutoRemove"}) == true)
     return "it is removed when it stops (--rm)";
+  if (placement::is_herds_program(find_text(plan.inspection, "Path")))
+    return "it is a part of the herd's agent";
+  if (!plan.stays && placement::read_care_labels(labels).is_resident)
+    return "it is a resident of its host";
   json body = plan.body;
   const auto rules = placement::read_create_rules(body);
   if (!rules) return rules.error().message;
-  if (!rules->dependencies.empty()) return "it needs the container " + rules->dependencies.front();
+  if (!plan.stays && !rules->dependencies.empty())
+    return "it needs the container " + rules->dependencies.front();
   if (const std::string part = hosts_part(plan); !part.empty() && !is_forced) {
     return "it uses " + part + " of its host, which is not copied (force moves it)";
   }
@@ -123,7 +132,15 @@ std::string why_it_stays(const MovePlan& plan, const MoveFacts& facts, bool is_f
   }
   const auto others = slice_json_array(facts.containers);
   if (!others) return "its host's list of containers is not understood";
+  std::vector<std::string> marks{plan.id, "container:"};
+  marks.insert(marks.end(), own_networks.begin(), own_networks.end());
+  for (const json& volume : plan.copied_volumes) marks.push_back(find_text(volume, "Name"));
   for (const std::string_view entry : *others) {
+    const auto is_in_entry = [entry](const std::string& mark) {
+      return entry.find(mark) != entry.npos;
+    };
+    if (std::none_of(marks.begin(), marks.end(), is_in_entry))
+      continue;  // Parsing takes far longer.
     const auto other = parse_json(entry);
     if (std::string tie = other ? tie_with(*other, plan, own_networks) : ""; !tie.empty())
       return tie;
@@ -131,10 +148,52 @@ std::string why_it_stays(const MovePlan& plan, const MoveFacts& facts, bool is_f
   return "";
 }
 
+/// What two containers of one host cannot both have; empty: nothing.
+std::string held_on_host(const json& host_config) {
+  const std::string network = find_text(host_config, "NetworkMode");
+  if (network == "host" || network.starts_with("container:"))
+    return "it shares its ports with its successor";
+  if (!member_at(host_config, {"Devices"}).empty()) return "it has a device";
+  for (const placement::PortClaim& port : placement::reservation_of(host_config).ports) {
+    if (port.first == port.last) return "it has its host's port " + std::to_string(port.first);
+  }
+  return "";
+}
+
+MoveOrder order_of(const json& labels, MoveOrder asked) {
+  const std::string said = find_text(labels, placement::order_label);
+  if (asked != MoveOrder::unsaid || said.empty()) return asked;
+  return said == "start-first" ? MoveOrder::start_first : MoveOrder::stop_first;
+}
+
+void plan_update(MovePlan& plan, const MoveFacts& facts, const MoveOptions& options) {
+  const std::string image = image_wanted(facts.origin, options);
+  plan.updates = true;
+  plan.image_id = find_text(facts.new_image, "Id");
+  plan.dropped = facts.changes.data;
+  const auto built = [](const json& each) {
+    return docker_client::parse_docker_time(find_text(each, "Created"));
+  };
+  // After a move the tag may mean an older image on this host.
+  const bool is_behind = find_text(plan.body, "Image").starts_with(moved_image_prefix) &&
+                         built(facts.new_image) <= built(facts.origin);
+  const bool is_same =
+      image == find_text(facts.origin, "Name") && plan.image_id == find_text(facts.origin, "Id");
+  plan.is_current = is_same || (options.image->empty() && (plan.image_id.empty() || is_behind));
+  leave_out_inherited(plan.body, member_at(facts.origin, {"Config"}));
+  plan.body["Image"] = image;
+  plan.origin = origin_named(image, facts.new_image);
+  // Compose compares this with its service's image.
+  if (json* used = find_member(plan.body["Labels"], "com.docker.compose.image"))
+    *used = plan.image_id;
+}
+
 /// Why the old and the new container must not run at the same time.
 std::string why_it_stops(const MovePlan& plan, const FileChanges& changes, MoveOrder order) {
-  if (!plan.copied_volumes.empty())
-    return "its volume " + find_text(plan.copied_volumes.front(), "Name") + " is copied";
+  if (!plan.copied_volumes.empty()) {
+    const std::string name = find_text(plan.copied_volumes.front(), "Name");
+    return "its volume " + (is_hex(name) ? name.substr(0, 12) : name) + " is copied";
+  }
   bool has_address = plan.body.contains("MacAddress");
   for (const json& endpoint : member_at(plan.body, {"NetworkingConfig", "EndpointsConfig"})) {
     const json& set = member_at(endpoint, {"IPAMConfig"});
@@ -142,6 +201,8 @@ std::string why_it_stops(const MovePlan& plan, const FileChanges& changes, MoveO
                   !find_text(set, "IPv6Address").empty();
   }
   if (has_address) return "it has a fixed address";
+  if (std::string held = held_on_host(plan.body.at("HostConfig")); plan.stays && !held.empty())
+    return held;
   if (order != MoveOrder::unsaid)
     return order == MoveOrder::stop_first ? "stop-first was asked for" : "";
   for (const json& mount : member_at(plan.inspection, {"Mounts"})) {
@@ -149,7 +210,7 @@ std::string why_it_stops(const MovePlan& plan, const FileChanges& changes, MoveO
     if (member_at(mount, {"RW"}) == true && find_text(mount, "Type") != "tmpfs")
       return "it may write to " + point;
   }
-  return changes.data.empty() ? "" : "it has written " + changes.data;
+  return changes.data.empty() || plan.updates ? "" : "it has written " + changes.data;
 }
 
 /// The new container mounts the copies of anonymous volumes by their names, as it does after
@@ -172,7 +233,8 @@ void name_anonymous_volumes(json& host_config, const json& inspection) {
       if (is_there(given)) given = bind + point;
       is_named = is_named || (given.is_string() && given.get<std::string>().starts_with(bind));
     }
-    if (!is_named) binds.push_back(bind.append(point));
+    if (!is_named)
+      binds.push_back(bind.append(point).append(member_at(mount, {"RW"}) == false ? ":ro" : ""));
   }
 }
 
@@ -213,6 +275,10 @@ Result<FileChanges> read_changes(std::string_view list, const json& inspection) 
   return changes;
 }
 
+std::string image_wanted(const json& origin, const MoveOptions& options) {
+  return options.image->empty() ? find_text(origin, "Name") : *options.image;
+}
+
 Result<MovePlan> plan_move(MoveFacts facts, const MoveOptions& options) {
   const auto specification = specification_of(facts.inspection);
   if (!specification) return specification.error();
@@ -224,20 +290,32 @@ Result<MovePlan> plan_move(MoveFacts facts, const MoveOptions& options) {
   plan.runs = specification->runs;
   plan.body = std::move(*body);
   plan.inspection = facts.inspection;
+  plan.origin = facts.origin;
+  plan.image_id = find_text(facts.inspection, "Image");
+  plan.stays = options.stays();
+  drop_supersedes(plan.body);
+  if (options.image) plan_update(plan, facts, options);
+  if (plan.is_current) return plan;
+  if (plan.stays) facts.volumes.clear();
   for (const json& volume : facts.volumes) {
     (is_plain_volume(volume) ? plan.copied_volumes : plan.other_volumes).push_back(volume);
   }
-  if (std::string why = why_it_stays(plan, facts, options.force); !why.empty())
+  if (std::string why = why_it_stays(plan, facts, options.force || plan.stays); !why.empty())
     return Error(errc::declined, std::move(why));
   const json& config = member_at(plan.inspection, {"Config"});
   if (!find_text(config, "MacAddress").empty())
     plan.body["MacAddress"] = find_text(config, "MacAddress");
-  if (plan.runs) plan.stops_because = why_it_stops(plan, facts.changes, options.order);
+  const MoveOrder order = order_of(plan.body["Labels"], options.order);
+  plan.may_lose_files = plan.updates || order == MoveOrder::start_first;
+  if (plan.runs) plan.stops_because = why_it_stops(plan, facts.changes, order);
+  if (!plan.stops_because.empty() && !options.interrupts)
+    return Error(errc::declined, "it would stand still: " + plan.stops_because);
   json& host_config = plan.body["HostConfig"];
   name_anonymous_volumes(host_config, plan.inspection);
   // Some programs file their data under the host name, even one that Docker has made up.
   if (!plan.starts_first()) plan.body["Hostname"] = find_text(config, "Hostname");
-  if (find_text(host_config, "NetworkMode") == "host" ||
+  const std::string network = find_text(host_config, "NetworkMode");
+  if (network == "host" || network.starts_with("container:") ||
       find_text(host_config, "UTSMode") == "host")
     plan.body.erase("Hostname");
   return plan;

@@ -25,8 +25,10 @@ Result<FileChanges> read_changes(std::string_view list, const json& inspection);
 struct MoveFacts {
   json inspection;
   FileChanges changes;
-  std::vector<json> volumes;      ///< The inspections of those that it mounts.
-  std::string containers = "[]";  ///< The host's list of all.
+  json origin;                ///< See origin_of().
+  json new_image;             ///< The inspection of an update's; null when the host lacks it.
+  std::vector<json> volumes;  ///< The inspections of those that it mounts.
+  std::string_view containers = "[]";  ///< The host's list of all.
   std::set<std::string> linked_networks;
   std::set<std::string> lost;  ///< The ids of lost hosts' containers.
 };
@@ -36,6 +38,13 @@ struct MovePlan {
   std::string name;
   json inspection;
   json body;  ///< To create it anew.
+  json origin;
+  std::string image_id;     ///< Of the new container, on this host.
+  bool updates = false;     ///< Changed files are not copied.
+  bool stays = false;       ///< On its host.
+  bool is_current = false;  ///< An update has nothing to do.
+  std::string dropped;      ///< A file with data that an update leaves behind.
+  bool may_lose_files = false;
   bool runs = false;
   std::string
       stops_because;  ///< "its volume data is copied"; empty: it starts first, or does not run.
@@ -44,6 +53,9 @@ struct MovePlan {
 
   bool starts_first() const { return runs && stops_because.empty(); }
 };
+
+/// The name of the image that an update is to use.
+std::string image_wanted(const json& origin, const MoveOptions& options);
 
 /// Fails with `declined` and the reason when the container has to stay.
 Result<MovePlan> plan_move(MoveFacts facts, const MoveOptions& options);

@@ -10,11 +10,13 @@ json record_volume(const MoveRecord& record) {
   const json fields{{"token", record.token},
                     {"id", record.id},
                     {"name", record.name},
+                    {"owner", record.owner},
                     {"to", record.to},
                     {"home", record.home},
                     {"volumes", record.volumes},
                     {"restart_policy", record.restart_policy},
                     {"ran", record.ran},
+                    {"stays", record.stays},
                     {"starts_first", record.starts_first},
                     {"may_lose_files", record.may_lose_files},
                     {"was_handed_over", record.was_handed_over},
@@ -30,12 +32,14 @@ std::optional<MoveRecord> record_in(const json& volume) {
   record.token = find_text(*fields, "token");
   record.id = find_text(*fields, "id");
   record.name = find_text(*fields, "name");
+  record.owner = find_text(*fields, "owner");
   record.to = find_text(*fields, "to");
   record.home = find_text(*fields, "home");
   for (const json& name : member_at(*fields, {"volumes"})) {
     if (name.is_string()) record.volumes.push_back(name.get<std::string>());
   }
   record.restart_policy = member_at(*fields, {"restart_policy"});
+  record.stays = member_at(*fields, {"stays"}) == true;
   record.ran = member_at(*fields, {"ran"}) == true;
   record.starts_first = member_at(*fields, {"starts_first"}) == true;
   record.may_lose_files = member_at(*fields, {"may_lose_files"}) == true;
@@ -71,6 +75,8 @@ MoveEnding ending_of(const MoveRecord& record, const SeenContainer& old,
   if (!successor) return wait;
   if (!has_the_name) return take_back;
   if (!record.ran || (successor->is_ready() && !has_failed)) return finish;
+  // On one host both have the same volumes, so nothing is lost with the new one.
+  if (record.stays && (!successor->runs || successor->health == "unhealthy")) return take_back;
   return has_failed || !successor->has_run ? take_back : wait;
 }
 

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 #include <vector>
-#include "base/json_reader.hpp"
+#include "agent/moving/update_body.hpp"
 #include "base/move_names.hpp"
 
 namespace dockherd::agent {
@@ -17,13 +17,15 @@ struct MoveRecord {
   std::string token;  ///< Hexadecimal digits, unique to this try.
   std::string id;     ///< The old container's.
   std::string name;
+  std::string owner;
   std::string to;    ///< A hostname.
   std::string home;  ///< The home label of the volumes that this move makes there.
   std::vector<std::string> volumes;
   json restart_policy;
   bool ran = false;
   bool starts_first = false;
-  bool may_lose_files = false;   ///< Start-first was asked for.
+  bool may_lose_files = false;   ///< It is an update, or start-first was asked for.
+  bool stays = false;            ///< An update: both containers are on this host.
   bool was_handed_over = false;  ///< The old container was seen with a leaving_name().
   bool is_taken_back = false;    ///< Only the new host is left to be cleared.
 
@@ -32,7 +34,7 @@ struct MoveRecord {
   }
   std::string arriving_name() const { return name + "-arriving-" + token; }
   std::string carrier_name() const { return carrier_prefix + token; }
-  std::string committed_image() const { return "dockherd-moved:" + token; }
+  std::string committed_image() const { return moved_image_prefix + token; }
 
   bool operator==(const MoveRecord&) const = default;
 };

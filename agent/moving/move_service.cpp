@@ -1,22 +1,53 @@
 #include "agent/moving/move_service.hpp"
 
+#include "agent/claims/user_rules.hpp"
+#include "agent/moving/guests.hpp"
+#include "agent/moving/host_switch.hpp"
+#include "agent/moving/move_lists.hpp"
+#include "agent/moving/move_preview.hpp"
 #include "agent/moving/mover.hpp"
+#include "agent/moving/rebalancer.hpp"
+#include "engine_api/herd/owned_view.hpp"
 #include "http_api/responses.hpp"
+#include "trust/ownership.hpp"
 
 namespace dockherd::agent {
 
 namespace {
 
-/// A dry run looks at each container, and has the daemon measure its volumes.
-constexpr std::chrono::seconds longest_preview{55};
-
-VerbReply reply_with(json moves, json missing = json::array()) {
-  return {200, dump_json(json{{"moves", std::move(moves)}, {"missing", std::move(missing)}})};
-}
+constexpr std::chrono::milliseconds drained_look{100};
 
 VerbReply cannot_move(const std::string& hostname) {
   return http_api::error_reply(
       Error(errc::declined, "the agent of " + hostname + " moves no containers: upgrade it"));
+}
+
+Error unknown_container(const std::string& reference) {
+  return {errc::not_found, engine_api::no_such_container(reference)};
+}
+
+json own_rows(const Herd& herd, const Mover& mover, MoveAction action,
+              const trust::Principal& user) {
+  const bool sees_all =
+      user.role != trust::Role::operator_ || user.name == herd.settings.host_owner;
+  json rows = json::array();
+  if (action == MoveAction::list) {
+    for (const MoveStatus& move : mover.list()) {
+      if (sees_all || move.owner == user.name) rows.push_back(move.row(herd.clock.now()));
+    }
+    return rows;
+  }
+  for (const auto& [id, warnings] : herd.warnings) {
+    if (!sees_all && warnings.owner != user.name) continue;
+    const std::string name = herd.name_of(id);
+    for (const auto& [kind, text] : warnings.by_kind)
+      rows.push_back({{"id", id},
+                      {"name", name},
+                      {"host", herd.settings.hostname},
+                      {"kind", kind},
+                      {"text", text}});
+  }
+  return rows;
 }
 
 }  // namespace
@@ -25,14 +56,30 @@ MoveService::MoveService(Herd& herd) : herd_(herd), peers_(herd) {}
 
 MoveService::~MoveService() = default;
 
-void MoveService::move_by(engine_api::ApiContext& context, engine_api::HostFinder& hosts) {
-  port_ = &context.herd;
-  mover_ = std::make_unique<Mover>(herd_, context, hosts);
+Mover& MoveService::start(const MoveParts& parts) {
+  parts_ = &parts;
+  mover_ = std::make_unique<Mover>(parts);
   mover_->start();
+  switch_ = std::make_unique<HostSwitch>(parts);
+  switch_->start();
+  if (herd_.settings.rebalance_interval.count() > 0)
+    herd_.tasks.spawn("rebalance", rebalance_at_intervals(parts));
+  return *mover_;
 }
 
-void MoveService::entered_pool() {
-  if (mover_) mover_->cancel_waiting();
+asio::awaitable<void> MoveService::entered_pool(bool was_out) {
+  if (!mover_) co_return;
+  if (was_out) mover_->cancel_waiting();
+  co_await switch_->switch_on();
+}
+
+asio::awaitable<void> MoveService::drain_before_stop(TimePoint deadline) {
+  MoveVerb drain;
+  drain.action = MoveAction::drain;
+  co_await set_pool(false);
+  co_await begin(drain, trust::Principal());
+  while (mover_->is_busy() && herd_.clock.now() < deadline) co_await parts_->pause(drained_look);
+  co_await mover_->wind_down(deadline + longest_wind_down);
 }
 
 /// Puts the container's full id into the verb.
@@ -41,72 +88,116 @@ asio::awaitable<Result<NodeId>> MoveService::host_concerned(MoveVerb& verb) {
     if (const auto to = peers_.node_named(verb.options.to); !to)
       co_return Error(to.error()).at_field("to");
   }
-  if (verb.action != MoveAction::move) co_return peers_.node_named(verb.subject);
-  const auto found = co_await port_->find(verb.subject);
-  if (!found) co_return found.error();
+  if (!verb.is_about_a_container()) co_return peers_.node_named(verb.subject);
+  const auto found = co_await parts_->hosts.find(verb.subject);
+  // Other errors name containers, which may be other users'.
+  if (!found)
+    co_return verb.user && !verb.user->is_admin() ? unknown_container(verb.subject) : found.error();
   verb.subject = found->id;
-  co_return NodeId::from_hex(found->node.view.id).value();
+  co_return id_of(found->node);
 }
 
 asio::awaitable<VerbReply> MoveService::pass_on(MoveVerb verb) {
   if (!mover_) co_return cannot_move(herd_.settings.hostname);
-  if (verb.subject.empty()) co_return co_await list_all();
+  if (verb.action == MoveAction::rebalance && verb.subject.empty())
+    co_return co_await serve_here(std::move(verb));
+  if (verb.subject.empty()) {
+    const json all = co_await list_of_all(herd_, verb);
+    co_return VerbReply(200, dump_json(all));
+  }
+  const std::string given = verb.subject;
   const auto node = co_await host_concerned(verb);
   if (!node) co_return http_api::error_reply(node.error());
   const std::string hostname = herd_.hostname_of(*node);
   const NodeStatus* status = herd_.nodes.find(*node);
   if (status != nullptr && !status->is_after_0_1) co_return cannot_move(hostname);
-  if (verb.action == MoveAction::drain && !verb.dry_run) {
-    PoolVerb leave;
-    leave.in_pool = false;
-    const auto left = co_await peers_.ask(*node, encode_verb(leave), peers_.task_deadline());
-    if (!left || left->status != 200) co_return to_reply(left, hostname);
-  }
   const TimePoint deadline =
-      verb.dry_run ? herd_.clock.now() + longest_preview : peers_.task_deadline();
+      verb.lists() ? peers_.task_deadline() : herd_.clock.now() + longest_preview;
   const auto answer = co_await peers_.ask(*node, encode_verb(verb), deadline);
+  if (answer && answer->status == 404 && verb.is_about_a_container())
+    co_return http_api::error_reply(unknown_container(given));
   co_return to_reply(answer, hostname);
 }
 
-asio::awaitable<VerbReply> MoveService::list_all() {
-  const MoveVerb question;
-  const auto answers = co_await peers_.ask_all(encode_verb(question), peers_.task_deadline());
-  json moves = json::array(), missing = json::array();
-  for (const NodeAnswer& answer : answers) {
-    const Result<json> told = answer.reply ? parse_json(answer.reply->body) : answer.reply.error();
-    if (told) {
-      for (const json& move : member_at(*told, {"moves"})) moves.push_back(move);
-    } else {
-      missing.push_back({{"dockerInstance", answer.hostname}, {"error", told.error().message}});
-    }
-  }
-  co_return reply_with(std::move(moves), std::move(missing));
+asio::awaitable<VerbReply> MoveService::serve_here(MoveVerb verb) {
+  if (!mover_) co_return cannot_move(herd_.settings.hostname);
+  auto rows = co_await rows_for(verb);
+  if (!rows) co_return http_api::error_reply(rows.error());
+  const json answer{{rows_key(verb), *std::move(rows)}, {"missing", json::array()}};
+  co_return VerbReply(200, dump_json(answer));
 }
 
-asio::awaitable<VerbReply> MoveService::serve_here(MoveVerb verb) {
-  const std::string& hostname = herd_.settings.hostname;
-  if (!mover_) co_return cannot_move(hostname);
-  if (verb.action == MoveAction::list) co_return reply_with(mover_->list());
-  if (!herd_.own_status().daemon_up) {
-    co_return http_api::error_reply(
-        Error(errc::daemon_down, "the Docker daemon of " + hostname + " cannot be reached"));
+asio::awaitable<Result<json>> MoveService::rows_for(MoveVerb verb) {
+  const auto user = users_of(herd_).vouched_for(verb.user.value_or(trust::Principal()));
+  if (!user) co_return user.error();
+  if (auto may = may_ask(*user, verb); !may) co_return may.error();
+  if (verb.action == MoveAction::rebalance && verb.subject.empty())
+    co_return co_await rebalance(*parts_, verb.bounds, verb.dry_run, true);
+  if (verb.lists()) co_return own_rows(herd_, *mover_, verb.action, *user);
+  if (verb.is_about_a_container()) co_return co_await begin(verb, *user);
+  if (verb.subject != herd_.settings.hostname)
+    co_return Error(errc::not_found, quote_json(verb.subject) + " is not here");
+  if (verb.action == MoveAction::rebalance) co_return co_await begin(verb, *user);
+  if (!verb.dry_run) {
+    if (auto switched = co_await switch_host(verb, *user); !switched) co_return switched.error();
   }
-  const bool drains = verb.action == MoveAction::drain;
-  if (drains ? verb.subject != hostname : !herd_.directory.has(herd_.self(), verb.subject)) {
-    co_return http_api::error_reply(
-        Error(errc::not_found, quote_json(verb.subject) + " is not here"));
-  }
-  std::vector<std::string> containers;
-  if (drains) {
-    for (const auto& [id, owner] : herd_.directory.owners()) {
-      if (owner == herd_.self()) containers.push_back(id);
-    }
+  if (verb.guests != Guests::move) co_return json::array();
+  co_return co_await begin(verb, trust::Principal());
+}
+
+asio::awaitable<Result<void>> MoveService::switch_host(const MoveVerb& verb,
+                                                       const trust::Principal& user) {
+  if (!user.is_admin() && user.name != herd_.settings.host_owner)
+    co_return trust::forbidden("only admins and the owner of " + verb.subject + " may switch it");
+  const bool is_on = verb.action == MoveAction::switch_on;
+  auto done = co_await set_pool(is_on);
+  if (done && !is_on && !herd_.own_status().in_pool)
+    co_await switch_->switch_off(verb.guests == Guests::stop);
+  co_return done;
+}
+
+asio::awaitable<Result<void>> MoveService::set_pool(bool in_pool) {
+  PoolVerb verb;
+  verb.in_pool = in_pool;
+  const auto answer = co_await peers_.ask(herd_.self(), encode_verb(verb), peers_.task_deadline());
+  if (!answer) co_return answer.error();
+  co_return Result<void>();
+}
+
+asio::awaitable<Result<json>> MoveService::begin(const MoveVerb& verb,
+                                                 const trust::Principal& user) {
+  const bool is_rebalance = verb.action == MoveAction::rebalance;
+  std::vector<MoveStatus> wishes;
+  if (verb.is_about_a_container()) {
+    if (!herd_.directory.has(herd_.self(), verb.subject)) co_return unknown_container(verb.subject);
+    const HostDaemon own(*parts_);
+    const auto inspection = co_await own.inspect(verb.subject);
+    if (!inspection) co_return inspection.error();
+    const auto owner = trust::owner_in(member_at(*inspection, {"Config"}));
+    wishes.push_back(mover_->wish(verb.subject, owner ? owner->value_or("") : ""));
+    if (!user.is_admin() && wishes.front().owner != user.name)
+      co_return unknown_container(verb.subject);
   } else {
-    containers.push_back(verb.subject);
+    const auto containers = co_await own_containers(*parts_);
+    if (!containers)
+      co_return of_host("the Docker daemon of " + herd_.settings.hostname, containers.error());
+    for (const OwnContainer& each : *containers) {
+      if (each.is_guest && (each.runs || !is_rebalance))
+        wishes.push_back(mover_->wish(each.id, each.owner));
+    }
   }
-  if (!verb.dry_run) co_return reply_with(mover_->begin(containers, verb.options));
-  json rows = co_await mover_->preview(std::move(containers), verb.options);
-  co_return reply_with(std::move(rows));
+  for (MoveStatus& wish : wishes) {
+    wish.options = verb.options;
+    wish.to = verb.options.to;
+    wish.image = verb.options.image.value_or("");
+    wish.user = user;
+    if (!user.is_admin())
+      wish.options.parallel = std::min(verb.options.parallel, MoveOptions().parallel);
+  }
+  if (!verb.dry_run) co_return mover_->begin(std::move(wishes));
+  // Some more, to choose the cheapest from.
+  const std::int64_t enough = is_rebalance ? verb.bounds.moves + 10 : std::ssize(wishes);
+  co_return co_await preview_moves(*parts_, std::move(wishes), enough);
 }
 
 }  // namespace dockherd::agent

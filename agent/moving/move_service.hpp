@@ -1,16 +1,22 @@
-// The verbs move-container, drain and list-moves: the agent beside the container carries them out.
+// The verbs that move and update containers, and switch hosts. The agent beside the container
+// carries them out.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
 #include <memory>
+
 #include "agent/state/herd.hpp"
 #include "agent/verbs/herd_client.hpp"
 #include "agent/verbs/verbs.hpp"
-#include "engine_api/containers/host_finder.hpp"
 
 namespace dockherd::agent {
 
+class HostSwitch;
 class Mover;
+struct MoveParts;
+
+/// After drainOnStop, for containers that stand still.
+inline constexpr std::chrono::minutes longest_wind_down{10};
 
 /// Owned by ClusterService. One thread only.
 class MoveService {
@@ -18,24 +24,30 @@ class MoveService {
   explicit MoveService(Herd& herd);
   ~MoveService();
 
-  /// See Node::move_by().
-  void move_by(engine_api::ApiContext& context, engine_api::HostFinder& hosts);
+  /// Until then the verbs are refused.
+  Mover& start(const MoveParts& parts);
 
   /// For a client: asks the hosts concerned.
   asio::awaitable<VerbReply> pass_on(MoveVerb verb);
-  /// For another agent, or this one: about this host's containers.
+  /// For another agent, or this one: about this host.
   asio::awaitable<VerbReply> serve_here(MoveVerb verb);
-  /// This host takes containers again, so a drain ends.
-  void entered_pool();
+  /// This host takes containers again, so a drain ends and stopped guests run.
+  asio::awaitable<void> entered_pool(bool was_out);
+  /// Moves the guests away, and waits for that. The next agent is in the pool again.
+  asio::awaitable<void> drain_before_stop(TimePoint deadline);
 
  private:
-  asio::awaitable<VerbReply> list_all();
   asio::awaitable<Result<NodeId>> host_concerned(MoveVerb& verb);
+  asio::awaitable<Result<json>> rows_for(MoveVerb verb);
+  asio::awaitable<Result<void>> switch_host(const MoveVerb& verb, const trust::Principal& user);
+  asio::awaitable<Result<void>> set_pool(bool in_pool);
+  asio::awaitable<Result<json>> begin(const MoveVerb& verb, const trust::Principal& user);
 
   Herd& herd_;
   HerdClient peers_;
-  engine_api::HerdPort* port_ = nullptr;
+  const MoveParts* parts_ = nullptr;
   std::unique_ptr<Mover> mover_;
+  std::unique_ptr<HostSwitch> switch_;
 };
 
 }  // namespace dockherd::agent

@@ -1,68 +1,64 @@
-// Moves this host's containers to others: which goes where and when, and what became of each.
+// Moves and updates this host's containers: which goes where and when, and what became of each.
 #pragma once
 
 #include <list>
-#include <map>
 #include <memory>
-#include "agent/moving/container_move.hpp"
+
 #include "agent/moving/move_ending.hpp"
-#include "agent/state/herd.hpp"
-#include "engine_api/containers/host_finder.hpp"
+#include "agent/moving/move_plan.hpp"
+#include "agent/moving/move_status.hpp"
 
 namespace dockherd::agent {
 
 /// Lifecycle: its work runs in herd.tasks. One thread only.
 class Mover {
  public:
-  Mover(Herd& herd, engine_api::ApiContext& context, engine_api::HostFinder& hosts)
-      : herd_(herd), context_(context), hosts_(hosts) {}
+  explicit Mover(const MoveParts& parts) : parts_(parts), herd_(parts.herd) {}
 
   /// Ends the moves that an earlier run of this agent has left.
   void start();
 
-  /// Each returns a list with a row for each container (docs/moving.md).
-  json begin(const std::vector<std::string>& containers, const MoveOptions& options);
-  asio::awaitable<json> preview(std::vector<std::string> containers, MoveOptions options);
-  json list() const;
+  /// A move of one of this host's containers, to be filled in and begun.
+  MoveStatus wish(const std::string& id, std::string owner) const;
+  /// Returns their rows. A container that moves already goes on with that.
+  json begin(std::vector<MoveStatus> wishes);
+  /// The latest of each container, oldest first.
+  std::vector<MoveStatus> list() const;
+  /// Whether the container waits or moves; without an id, whether any does.
+  bool is_busy(std::string_view id = {}) const;
 
   /// Gives up the moves that have not begun.
   void cancel_waiting();
+  /// Stops no more containers, and waits for the moves that have stopped or started one.
+  asio::awaitable<void> wind_down(TimePoint deadline);
 
  private:
-  enum class State { planned, waiting, moving, undecided, moved, failed };
-  struct Move {
-    std::string id, name, to;
-    MoveOptions options;
-    State state = State::waiting;
-    MoveProgress progress;
-    std::string stops_because, error, remark;
-    std::string stopped_service;  ///< No other copy of it is stopped meanwhile.
-    bool is_arriving = false;     ///< It is not among the new host's containers yet.
+  struct Move : MoveStatus {
+    explicit Move(MoveStatus status) : MoveStatus(std::move(status)) {}
 
-    bool has_ended() const { return state == State::moved || state == State::failed; }
+    std::string stopped_image;  ///< No other container of it is stopped meanwhile.
+    std::string arriving_name;  ///< Until it is among the new host's containers.
+    bool is_handed_over = false;
   };
-  using Loads = std::map<std::string, std::size_t>;  // Containers on their way, by hostname.
 
-  std::shared_ptr<Move> make_move(const std::string& id, const MoveOptions& options) const;
-  json row_of(const Move& move) const;
   void begin_next();
   asio::awaitable<void> recover();
   asio::awaitable<void> run(std::shared_ptr<Move> move);
-  asio::awaitable<Result<std::vector<engine_api::HerdNode>>> fitting_hosts(const MovePlan& plan,
-                                                                           std::string named,
-                                                                           const Loads* planned);
-  asio::awaitable<void> wait_for_other_copies(Move& move, const MovePlan& plan);
+  asio::awaitable<Result<void>> carry_out(std::shared_ptr<Move> move);
+  asio::awaitable<Result<std::shared_ptr<void>>> wait_for_quota(Move& move);
+  asio::awaitable<Result<void>> fetch_image(Move& move);
+  asio::awaitable<Result<MovePlan>> plan_when_its_turn(Move& move);
   asio::awaitable<bool> try_host(std::shared_ptr<Move> move, const MovePlan& plan,
                                  engine_api::HerdNode host);
   asio::awaitable<void> resume(std::shared_ptr<Move> move, MoveRecord record);
   asio::awaitable<void> end_later(std::shared_ptr<Move> move, MoveRecord record);
   void note(Move& move, const MoveOutcome& outcome);
 
+  const MoveParts& parts_;
   Herd& herd_;
-  engine_api::ApiContext& context_;
-  engine_api::HostFinder& hosts_;
-  std::list<std::shared_ptr<Move>> moves_;  // The latest of each container, oldest first.
+  std::list<std::shared_ptr<Move>> moves_;
   bool has_recovered_ = false;
+  bool winds_down_ = false;
 };
 
 }  // namespace dockherd::agent

@@ -1,71 +1,13 @@
 #include "agent/moving/volume_copy.hpp"
 
-#include "engine_api/herd/herd_calls.hpp"
-#include "engine_api/images/archive_stream.hpp"
+#include "base/run_both.hpp"
 #include "placement/volume_home.hpp"
 
 namespace dockherd::agent {
 
 namespace {
 
-constexpr const char* carried_at = "/dockherd-volumes";
-constexpr std::size_t longest_empty_archive = 16u << 10;
-
-asio::awaitable<Result<void>> make_carrier(const HostDaemon& host, const MoveRecord& record,
-                                           const std::string& image,
-                                           const std::vector<std::string>& volumes) {
-  json mounts = json::array();
-  for (const std::string& volume : volumes) {
-    mounts.push_back({{"Type", "volume"},
-                      {"Source", volume},
-                      {"Target", std::string(carried_at) + "/" + volume},
-                      {"VolumeOptions", {{"NoCopy", true}}}});
-  }
-  json body{{"Image", image},
-            {"Entrypoint", json::array({"never-run"})},
-            {"Labels", {{move_label, record.token}}},
-            {"HostConfig", {{"NetworkMode", "none"}, {"Mounts", std::move(mounts)}}}};
-  return host.post("/containers/create?name=" + record.carrier_name(), std::move(body));
-}
-
-std::string carriers_archive(const MoveRecord& record) {
-  return "/containers/" + record.carrier_name() + "/archive?path=" + carried_at;
-}
-
-/// Whether the carrier's one volume is empty: its archive has two folders then.
-asio::awaitable<Result<bool>> carries_nothing(const HostDaemon& host, const MoveRecord& record) {
-  engine_api::ApiContext& context = host.context();
-  http::UpstreamCall call(context.upstreams, engine_api::upstream_of(context, host.node()));
-  const auto begun =
-      co_await engine_api::begin_download(context, host.node(), call, carriers_archive(record));
-  if (!begun) co_return begun.error();
-  const auto archive = co_await call.read_whole(longest_empty_archive,
-                                                context.clock.now() + limits::refusal_timeout);
-  if (!archive && archive.error().code == errc::too_large) co_return false;
-  if (!archive) co_return archive.error();
-  int entries = 0;
-  engine_api::TarFilter counting([&entries](const std::string&) { return ++entries > 0; });
-  counting.feed(archive->body);
-  co_return counting.is_whole() && entries == 2;
-}
-
-/// The herd makes a volume on all hosts, and the labels of one that exists cannot be changed.
-asio::awaitable<Result<void>> remove_if_empty(const HostDaemon& host, const MoveRecord& record,
-                                              std::string image, std::string volume) {
-  const auto there = co_await host.find("/volumes/" + volume);
-  if (!there) co_return there.error();
-  if (there->is_null()) co_return Result<void>();
-  const std::vector<std::string> only{volume};
-  auto done = co_await make_carrier(host, record, image, only);
-  if (!done) co_return done;
-  const auto is_empty = co_await carries_nothing(host, record);
-  if (!is_empty) co_return is_empty.error();
-  if (!*is_empty)
-    co_return Error(errc::declined, host.name() + " has other files in its volume " + volume);
-  done = co_await host.discard(record.carrier_name());
-  if (done) done = co_await host.remove("/volumes/" + volume);
-  co_return done;
-}
+constexpr std::uint64_t short_round_bytes = 1u << 20;
 
 /// Docker answers a create with the volume that is there, whatever was asked for.
 asio::awaitable<Result<void>> make_volume(const HostDaemon& host, json wanted) {
@@ -93,29 +35,87 @@ json volume_like(const json& volume, const std::string& home) {
   return body;
 }
 
-asio::awaitable<Result<void>> prepare_volumes(const HostDaemon& from, const HostDaemon& to,
-                                              const MovePlan& plan, const MoveRecord& record,
-                                              std::string image) {
-  Result<void> done;
-  for (const json& volume : plan.other_volumes) {
-    if (done) done = co_await make_volume(to, volume_like(volume, ""));
-  }
-  for (const json& volume : plan.copied_volumes) {
-    if (done) done = co_await remove_if_empty(to, record, image, find_text(volume, "Name"));
-    if (done) done = co_await make_volume(to, volume_like(volume, record.home));
-  }
-  if (record.volumes.empty()) co_return done;
-  if (done) done = co_await make_carrier(to, record, image, record.volumes);
-  if (done)
-    done = co_await make_carrier(from, record, find_text(plan.inspection, "Image"), record.volumes);
+/// The herd makes a volume on all hosts, and the labels of one that exists cannot be changed.
+asio::awaitable<Result<void>> VolumeCopy::remove_if_empty(const json& volume,
+                                                          const json& host_config) {
+  const std::string name = find_text(volume, "Name");
+  const auto there = co_await to_.find("/volumes/" + name);
+  if (!there) co_return there.error();
+  if (there->is_null()) co_return Result<void>();
+  const auto owner = [](const json& each) {
+    return member_at(each, {"Labels", trust::owner_label});
+  };
+  if (owner(*there) != owner(volume))
+    co_return Error(errc::declined, to_.name() + " has another user's volume " + name);
+  Carrier counter(to_);
+  auto done = co_await counter.start(record_, "count", std::vector(1, name), host_config);
+  if (!done) co_return done;
+  const auto entries = co_await counter.answer();
+  if (!entries) co_return entries.error();
+  if (*entries > 0)
+    co_return Error(errc::declined, to_.name() + " has other files in its volume " + name);
+  done = co_await to_.discard(record_.carrier_name());
+  if (done) done = co_await to_.remove("/volumes/" + name);
   co_return done;
 }
 
-asio::awaitable<Result<void>> copy_volumes(const HostDaemon& from, const HostDaemon& to,
-                                           const MoveRecord& record, std::uint64_t& bytes) {
-  return from.copy_archive(
-      carriers_archive(record), to, record.carrier_name(), [](const std::string&) { return true; },
-      bytes);
+asio::awaitable<Result<void>> VolumeCopy::prepare(const MovePlan& plan) {
+  Result<void> done;
+  for (const json& volume : plan.other_volumes) {
+    if (done) done = co_await make_volume(to_, volume_like(volume, ""));
+  }
+  if (!done || record_.volumes.empty()) co_return done;
+  const json& host_config = plan.body.at("HostConfig");
+  done = co_await import_carrier(to_, record_);
+  for (const json& volume : plan.copied_volumes) {
+    if (done) done = co_await remove_if_empty(volume, host_config);
+    if (done) done = co_await make_volume(to_, volume_like(volume, record_.home));
+  }
+  if (done) done = co_await receiver_.start(record_, "receive", record_.volumes, host_config);
+  if (done) done = co_await check_copies(to_, record_);
+  if (done) done = co_await import_carrier(from_, record_);
+  if (done) done = co_await sender_.start(record_, "send", record_.volumes, host_config);
+  if (done) done = co_await sender_.write("m");
+  if (!done) co_return done;
+  const auto size = co_await sender_.answer();
+  if (!size) co_return size.error();
+  progress_.total_bytes = *size;
+  co_return done;
+}
+
+asio::awaitable<Result<void>> VolumeCopy::copy_ahead() {
+  for (std::uint64_t last = UINT64_MAX;;) {
+    const std::uint64_t before = progress_.bytes;
+    auto done = co_await copy_round("r");
+    const std::uint64_t sent = progress_.bytes - before;
+    if (!done || sent < short_round_bytes || sent > last / 4 * 3) co_return done;
+    last = sent;
+  }
+}
+
+asio::awaitable<Result<void>> VolumeCopy::copy_round(std::string_view order) {
+  if (progress_.bytes == 0) progress_.copying_since = from_.parts().herd.clock.now();
+  auto done = co_await sender_.write(order);
+  receiver_.expect_answer(false);
+  if (done) co_await until_both_end(send(done), receive(done));
+  co_return done;
+}
+
+asio::awaitable<void> VolumeCopy::send(Result<void>& done) {
+  const auto sent = co_await sender_.pass_round_to(receiver_, progress_.bytes);
+  receiver_.expect_answer(true);
+  if (!sent) fail(done, sent.error());
+}
+
+asio::awaitable<void> VolumeCopy::receive(Result<void>& done) {
+  const auto received = co_await receiver_.answer();
+  if (!received) fail(done, received.error());
+}
+
+void VolumeCopy::fail(Result<void>& done, const Error& error) {
+  if (done) done = error;
+  sender_.close();
+  receiver_.close();
 }
 
 asio::awaitable<Result<void>> check_copies(const HostDaemon& to, const MoveRecord& record) {

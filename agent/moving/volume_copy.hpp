@@ -1,29 +1,46 @@
-// Copies a moving container's volumes. Docker reads and writes volumes only through a container, so
-// each side has a carrier: one that mounts them all side by side, and never runs.
+// Copies a moving container's volumes, from a carrier on the old host to one on the new.
 #pragma once
 
-#include "agent/moving/host_daemon.hpp"
+#include "agent/moving/carrier.hpp"
 #include "agent/moving/move_plan.hpp"
-#include "agent/moving/move_record.hpp"
+#include "agent/moving/move_status.hpp"
 
 namespace dockherd::agent {
 
 /// The body that makes a volume like this one. `home` replaces its home label, unless it is empty.
 json volume_like(const json& volume, const std::string& home);
-
-/// Makes the volumes on the new host, and both carriers. An empty volume of the same name there is
-/// replaced; any other is an error. `image`: the container's, as the new host knows it.
-asio::awaitable<Result<void>> prepare_volumes(const HostDaemon& from, const HostDaemon& to,
-                                              const MovePlan& plan, const MoveRecord& record,
-                                              std::string image);
-
-asio::awaitable<Result<void>> copy_volumes(const HostDaemon& from, const HostDaemon& to,
-                                           const MoveRecord& record, std::uint64_t& bytes);
-
-/// Fails when a prune has taken a copy, and Docker has made an empty volume in its place.
-asio::awaitable<Result<void>> check_copies(const HostDaemon& to, const MoveRecord& record);
-
 /// The home label in a volume's inspection.
 std::string home_of_volume(const json& volume);
+
+/// Lifecycle: the calls in their order here. The arguments outlive it. One thread only.
+class VolumeCopy {
+ public:
+  VolumeCopy(const HostDaemon& from, const HostDaemon& to, const MoveRecord& record,
+             MoveProgress& progress)
+      : from_(from), to_(to), record_(record), progress_(progress), sender_(from), receiver_(to) {}
+
+  /// Makes the volumes on the new host. An empty volume of the same name there is replaced; any
+  /// other is an error.
+  asio::awaitable<Result<void>> prepare(const MovePlan& plan);
+  /// While the container runs: round after round, as long as they become shorter. May be left out.
+  asio::awaitable<Result<void>> copy_ahead();
+  asio::awaitable<Result<void>> copy_rest() { return copy_round("l"); }
+
+ private:
+  asio::awaitable<Result<void>> remove_if_empty(const json& volume, const json& host_config);
+  asio::awaitable<Result<void>> copy_round(std::string_view order);
+  asio::awaitable<void> send(Result<void>& done);
+  asio::awaitable<void> receive(Result<void>& done);
+  void fail(Result<void>& done, const Error& error);
+
+  const HostDaemon& from_;
+  const HostDaemon& to_;
+  const MoveRecord& record_;
+  MoveProgress& progress_;
+  Carrier sender_, receiver_;
+};
+
+/// Fails when somebody has removed a copy, and Docker has made an empty volume in its place.
+asio::awaitable<Result<void>> check_copies(const HostDaemon& to, const MoveRecord& record);
 
 }  // namespace dockherd::agent

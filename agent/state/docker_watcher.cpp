@@ -266,6 +266,7 @@ void DockerWatcher::on_event(std::string_view line) {
     freshness_.started(event->id);
     wake();
   } else {
+    if (event->action == "kill" && on_signalled_) on_signalled_(event->id);
     if (event->action == "update") {
       reservations_.changed(event->id);
       if (on_updated_) on_updated_(event->id);

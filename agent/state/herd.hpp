@@ -51,6 +51,12 @@ struct HerdCounters {
   std::uint64_t rescheduled = 0;
 };
 
+/// What agent/care has to say about a container.
+struct ContainerWarnings {
+  std::string owner;
+  std::map<std::string, std::string> by_kind;
+};
+
 /// Owned by Node; outlives every service. One thread only.
 struct Herd {
   Herd(const NodePorts& ports, NodeSettings node_settings, bus::BusSettings bus_settings)
@@ -86,6 +92,12 @@ struct Herd {
   std::string hostname_of(const NodeId& node) const {
     const NodeStatus* status = nodes.find(node);
     return status != nullptr ? status->hostname : node.short_hex();
+  }
+
+  /// The name of a container of this node, or the first digits of its id.
+  std::string name_of(const std::string& container) const {
+    const auto names = directory.names_of(self(), container);
+    return names.empty() ? container.substr(0, 12) : names.front();
   }
 
   /// The sum that other nodes get when what they know of this one is right.
@@ -150,8 +162,10 @@ struct Herd {
       on_node_change;
   CreatesUnderWay creating_here;  ///< By this node's own daemon, for any caller.
   HerdCounters counters;
+  std::map<std::string, ContainerWarnings> warnings;  ///< Of this node, by id.
   TimePoint started{};
-  bool stopping = false;  ///< Takes no more work for peers.
+  bool may_be_off = false;  ///< The daemon has yet to say whether this host was switched off.
+  bool stopping = false;    ///< Takes no more work for peers.
 
  private:
   std::map<NodeId, CreatesUnderWay> assigned_;  // Creates that this node has sent.

@@ -38,8 +38,9 @@ struct NodeSettings : config::NodeOptions {
   bool encrypts_links = false;  ///< The herd has a key.
   /// How long a daemon that is up may take for a start, a removal and the like.
   std::chrono::milliseconds longest_act{600'000};
-  bool insecure = false;          ///< Listens beyond loopback without keys; list-nodes says so.
-  std::uint64_t random_seed = 0;  ///< For every random choice of the node.
+  bool insecure = false;  ///< Listens beyond loopback without keys; list-nodes says so.
+  std::vector<placement::Core> cores;  ///< This machine's.
+  std::uint64_t random_seed = 0;       ///< For every random choice of the node.
 };
 
 }  // namespace dockherd::agent

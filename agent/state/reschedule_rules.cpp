@@ -4,6 +4,7 @@
 
 #include "base/fnv1a.hpp"
 #include "base/hex.hpp"
+#include "placement/cpu_set.hpp"
 #include "trust/users.hpp"
 
 namespace dockherd::agent {
@@ -109,6 +110,9 @@ Result<Specification> specification_of(const json& inspection) {
   json body = object_in(inspection, "Config");
   if (specification.id.starts_with(text_in(body, "Hostname"))) body.erase("Hostname");
   body.erase("MacAddress");
+  // `--entrypoint ""` is shown as null, and with that a create would take the image's.
+  if (body.contains("Entrypoint") && body["Entrypoint"].is_null())
+    body["Entrypoint"] = json::array({""});
   json labels = object_in(body, "Labels");
   labels[supersedes_label] = superseding(labels, specification.id);
   body["Labels"] = std::move(labels);
@@ -120,6 +124,7 @@ Result<Specification> specification_of(const json& inspection) {
       text_in(host_config, "CgroupnsMode") == "host") {
     host_config.erase("CgroupnsMode");
   }
+  if (placement::is_leftover(text_in(host_config, "CpusetCpus"))) host_config.erase("CpusetCpus");
   // A list here is the daemon's own, unless the user has emptied it.
   for (const char* paths : {"MaskedPaths", "ReadonlyPaths"}) {
     const auto found = host_config.find(paths);

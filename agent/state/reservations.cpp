@@ -5,7 +5,7 @@
 
 #include "agent/state/reschedule_rules.hpp"
 #include "base/address.hpp"
-#include "base/json_reader.hpp"
+#include "base/json_path.hpp"
 #include "base/limits.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "docker_client/docker_status.hpp"
@@ -25,6 +25,11 @@ placement::Reservation reservation_in(const json& create_body) {
       labels != nullptr && labels->is_object() && labels->contains(supersedes_label);
   if (runs_again) reservation.exposed.clear();
   return reservation;
+}
+
+placement::Share share_in(const json& create_body) {
+  return placement::share_of(member_at(create_body, {"Labels"}),
+                             member_at(create_body, {"HostConfig"}));
 }
 
 std::string owner_in(const json& create_body) {
@@ -54,7 +59,10 @@ std::vector<placement::PortClaim> own_ports(const Herd& herd) {
 }  // namespace
 
 Reservations::Reservations(Herd& herd, docker_client::Docker& docker)
-    : herd_(herd), docker_(docker), wake_(herd.tasks.executor(), 1) {
+    : herd_(herd),
+      docker_(docker),
+      shares_(herd.settings.offer, herd.settings.cores),
+      wake_(herd.tasks.executor(), 1) {
   ledger_.keep(own_ports(herd));
 }
 
@@ -85,6 +93,7 @@ void Reservations::changed(const std::string& id) {
 
 void Reservations::removed(const std::string& id) {
   states_.erase(id);
+  shares_.remove(id);
   owners_.erase(id);
   known_.erase(id);
   unknown_.erase(id);
@@ -103,12 +112,45 @@ std::optional<std::string> Reservations::why_not(const placement::ReservationLed
 
 std::optional<std::string> Reservations::why_not(std::string_view name, const json& body) const {
   const placement::Reservation asked = reservation_in(body);
-  const std::string replaced = placement::replaced_container(body, name);
-  const auto old = replaced.empty() ? known_.end() : known_.lower_bound(replaced);
-  if (old == known_.end() || !old->first.starts_with(replaced)) return why_not(ledger_, asked);
+  const std::string replaced = replaced_by(name, body);
+  if (lacks_shares_for(body)) return "it has not counted its containers yet";
+  if (const auto share = shares_.admit(share_in(body), replaced); !share)
+    return share.error().message;
+  if (placement::read_care_labels(member_at(body, {"Labels"})).kilobits > 0 &&
+      herd_.own_status().link_address.empty())
+    return "it has no dockherd-net, which limits bandwidth";
+  if (replaced.empty()) return why_not(ledger_, asked);
   placement::ReservationLedger without = ledger_;
-  without.remove(old->first);
+  without.remove(replaced);
   return why_not(without, asked);
+}
+
+/// The id of the container whose place the new one takes; empty: none, or another user's.
+std::string Reservations::replaced_by(std::string_view name, const json& body) const {
+  const std::string digits = placement::replaced_container(body, name), owner = owner_in(body);
+  const auto old = known_.lower_bound(digits);
+  if (digits.empty() || old == known_.end() || !old->first.starts_with(digits)) return "";
+  const auto its_owner = owners_.find(old->first);
+  return herd_.is_admins(owner) || (its_owner != owners_.end() && its_owner->second == owner)
+             ? old->first
+             : "";
+}
+
+void Reservations::choose_cpus(std::string_view name, json& body) const {
+  json* host_config = find_member(body, "HostConfig");
+  placement::Share asked = share_in(body);
+  if (placement::is_leftover(asked.cpuset)) host_config->erase("CpusetCpus");  // Of another host.
+  if (!asked.has_own_cpus) return;
+  const auto share = shares_.admit(std::move(asked), replaced_by(name, body));
+  if (share) (*host_config)["CpusetCpus"] = share->cpuset;
+}
+
+bool Reservations::lacks_shares_for(const json& body) const {
+  const placement::Offer& offer = herd_.settings.offer;
+  if (offer.nano_cpus + offer.memory_bytes + offer.disk_bytes == 0 && !share_in(body).has_own_cpus)
+    return false;
+  return std::any_of(states_.begin(), states_.end(),
+                     [this](const auto& each) { return !shares_.has(each.first); });
 }
 
 Reservations::Room Reservations::room_for(const json& host_config, std::uint32_t most) const {
@@ -117,12 +159,17 @@ Reservations::Room Reservations::room_for(const json& host_config, std::uint32_t
     body["ExposedPorts"] = *exposed;
   placement::Reservation asked = placement::reservation_of_create(body);
   placement::ReservationLedger ledger = ledger_;
+  placement::ShareLedger shares = shares_;
+  const placement::Share wanted =
+      placement::share_of(member_at(host_config, {"Labels"}), host_config);
   Room room;
   for (; room.containers < most; ++room.containers) {
     // If the second container gets its ports, so does every other: they need no further check.
     if (room.containers == 2) asked.ports.clear();
-    room.reason = why_not(ledger, asked);
+    const auto share = shares.admit(wanted);
+    room.reason = share ? why_not(ledger, asked) : share.error().message;
     if (room.reason) break;
+    shares.put(std::to_string(room.containers), *share);
     ledger.put("one more, " + std::to_string(room.containers), asked, true);
   }
   return room;
@@ -132,13 +179,16 @@ Reservations::Promise::Promise(Reservations& keeper, const json& create_body)
     : keeper_(keeper),
       key_("create " + std::to_string(++keeper.promises_ever_)),
       reservation_(reservation_in(create_body)),
+      share_(share_in(create_body)),
       owner_(owner_in(create_body)) {
   if (!owner_.empty()) keeper_.being_made_[key_] = {owner_, reservation_};
   keeper_.ledger_.put(key_, reservation_, true);
+  keeper_.shares_.put(key_, share_);
 }
 
 Reservations::Promise::~Promise() {
   keeper_.ledger_.remove(key_);
+  keeper_.shares_.remove(key_);
   keeper_.being_made_.erase(key_);
 }
 
@@ -148,6 +198,7 @@ void Reservations::Promise::made(const std::string& id) {
   keeper_.being_made_.erase(key_);
   keeper_.unknown_.erase(id);
   keeper_.ledger_.put(id, reservation_, true);
+  keeper_.shares_.put(id, share_);
 }
 
 std::optional<Resources> Reservations::usage_of(const std::string& owner) const {
@@ -223,6 +274,8 @@ asio::awaitable<void> Reservations::look_at(std::string id) {
     if (!states_.contains(id)) co_return;  // Removed meanwhile.
   }
   known_[id] = std::move(reservation);
+  shares_.put(id, placement::share_of(member_at(*inspection, {"Config", "Labels"}),
+                                      member_at(*inspection, {"HostConfig"})));
   const std::string listed_state = states_[id];
   const std::string owner = owners_.contains(id) ? owners_[id] : std::string();
   const auto created = inspection->find("Created");

@@ -41,6 +41,13 @@ class Reservations {
   /// If the new container replaces an old one, what the old one has counts as free.
   std::optional<std::string> why_not(std::string_view name, const json& create_body) const;
 
+  /// Gives it the CPUs of its own that it asks for. Its Promise follows without a wait.
+  void choose_cpus(std::string_view name, json& create_body) const;
+  const placement::ShareLedger& shares() const { return shares_; }
+  /// Whether why_not() might be wrong about an offer or about free cores, until more containers are
+  /// inspected.
+  bool lacks_shares_for(const json& create_body) const;
+
   /// How many containers with this HostConfig this host could take now, and why not one more; at
   /// most `most`, and then without a reason.
   struct Room {
@@ -64,6 +71,7 @@ class Reservations {
     Reservations& keeper_;
     std::string key_;
     placement::Reservation reservation_;
+    placement::Share share_;
     const std::string owner_;
   };
 
@@ -78,6 +86,7 @@ class Reservations {
  private:
   std::optional<std::string> why_not(const placement::ReservationLedger& ledger,
                                      const placement::Reservation& asked) const;
+  std::string replaced_by(std::string_view name, const json& body) const;
   asio::awaitable<void> learn();
   asio::awaitable<void> look_at(std::string id);
   asio::awaitable<void> leave_out_ports_of_image(std::string image,
@@ -86,6 +95,7 @@ class Reservations {
   Herd& herd_;
   docker_client::Docker& docker_;
   placement::ReservationLedger ledger_;
+  placement::ShareLedger shares_;
   std::map<std::string, placement::Reservation> known_;
   std::map<std::string, std::string> states_;  // As last listed.
   std::map<std::string, std::string> owners_;  // By container, where it has an owner.

@@ -33,8 +33,8 @@ struct RecordOf {
   }
   http_api::AuditEntry operator()(const MoveVerb& verb) const {
     http_api::AuditEntry record = question(action_name(verb.action));
-    (verb.action == MoveAction::move ? record.container : record.node) = verb.subject;
-    record.changes = verb.action != MoveAction::list && !verb.dry_run;
+    (verb.is_about_a_container() ? record.container : record.node) = verb.subject;
+    record.changes = !verb.lists() && !verb.dry_run;
     return record;
   }
   http_api::AuditEntry operator()(const CreateOneVerb& verb) const {

@@ -146,6 +146,11 @@ constexpr std::array client_verbs{
     VerbEntry{"move-container", decode_move},
     VerbEntry{"drain", decode_move},
     VerbEntry{"list-moves", decode_move},
+    VerbEntry{"update-container", decode_move},
+    VerbEntry{"rebalance", decode_move},
+    VerbEntry{"switch-off", decode_move},
+    VerbEntry{"switch-on", decode_move},
+    VerbEntry{"list-warnings", decode_move},
 };
 
 std::vector<std::string_view> client_actions() {

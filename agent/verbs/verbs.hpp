@@ -14,6 +14,7 @@
 #include "base/error.hpp"
 #include "base/json_reader.hpp"
 #include "base/resources.hpp"
+#include "config/rebalancing.hpp"
 #include "trust/principal.hpp"
 
 namespace dockherd::agent {
@@ -111,17 +112,34 @@ struct MoveOptions {
   MoveOrder order = MoveOrder::unsaid;
   bool force = false;         ///< Also without what it has of its host.
   std::int64_t parallel = 2;  ///< It begins when fewer containers are leaving its host.
+  bool interrupts = true;     ///< It may stand still.
+  bool precopies = true;      ///< Volumes are copied while it runs, too.
+  /// An update, to this image; empty: to what its tag means now. It stays on its host unless `to`
+  /// is set.
+  std::optional<std::string> image;
+
+  bool stays() const { return image && to.empty(); }
 };
 
-enum class MoveAction { list, move, drain };
+/// What becomes of the containers of a host that is switched off.
+enum class Guests { keep, stop, move };
 
-/// list-moves, move-container, drain.
+enum class MoveAction { list, move, drain, update, rebalance, switch_off, switch_on, warnings };
+
+/// The verbs of docs/moving.md and docs/resources.md.
 struct MoveVerb {
   MoveAction action = MoveAction::list;
-  std::string
-      subject;  ///< The container to move; else a hostname, or empty for a list of all hosts.
+  std::string subject;  ///< A container or a hostname; empty: all hosts.
   MoveOptions options;
+  config::Rebalancing bounds;
+  Guests guests = Guests::keep;
   bool dry_run = false;
+  std::optional<trust::Principal> user;  ///< For whom it is done; clients cannot set it.
+
+  bool is_about_a_container() const {
+    return action == MoveAction::move || action == MoveAction::update;
+  }
+  bool lists() const { return action == MoveAction::list || action == MoveAction::warnings; }
 };
 
 /// Between agents only: creates one container on the node that gets it.

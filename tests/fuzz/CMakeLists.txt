@@ -23,7 +23,7 @@ set(pure
          base/text.cpp base/text_encoding.cpp base/text_file.cpp base/time_parts.cpp base/words.cpp
          bus/beacon_codec.cpp bus/envelope.cpp bus/gossip_codec.cpp bus/zre_codec.cpp
          config/cluster_file.cpp config/conf_file.cpp config/conf_limits.cpp config/conf_options.cpp
-         config/resolve_config.cpp
+         config/rebalancing.cpp config/resolve_config.cpp
          config/tls_conf.cpp config/yaml_reader.cpp
          docker_client/api_version.cpp docker_client/container_stats.cpp docker_client/create_body.cpp
          docker_client/docker.cpp docker_client/docker_codec.cpp docker_client/docker_requests.cpp docker_client/docker_status.cpp
@@ -50,7 +50,7 @@ set(pure
          http_api/routes.cpp
          placement/container_places.cpp placement/create_rules.cpp placement/kept_together.cpp
          placement/placement_filter.cpp placement/reservation.cpp placement/rule_expression.cpp
-         placement/rule_judge.cpp placement/volume_home.cpp
+         placement/care_labels.cpp placement/cpu_set.cpp placement/rule_judge.cpp placement/volume_home.cpp
          trust/atomic_file.cpp trust/call_policy.cpp trust/create_policy.cpp trust/herd_key.cpp trust/herd_tls.cpp
          trust/host_paths.cpp trust/judges.cpp trust/log_options.cpp trust/members.cpp trust/ownership.cpp
          trust/principal.cpp trust/ssl_error.cpp trust/token.cpp trust/user_book.cpp trust/users.cpp

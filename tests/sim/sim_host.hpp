@@ -41,6 +41,7 @@ class SimProcess {
 
   agent::Node& node() { return *node_; }
   fakes::FakeDocker& docker() { return docker_; }
+  Clock& clock() { return clock_; }
   asio::io_context& context() { return context_; }
   /// For what is to run in this process.
   asio::any_io_executor executor() { return executor_; }

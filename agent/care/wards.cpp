@@ -1,0 +1,60 @@
+#include "agent/care/wards.hpp"
+
+#include "base/json_path.hpp"
+#include "base/move_names.hpp"
+
+namespace dockherd::agent {
+
+void Wards::listed(const docker_client::ContainerSummary& summary) {
+  const auto has = [&summary](const char* label) { return summary.labels.contains(label); };
+  const bool may_be_cured = herd_.settings.unhealthy != placement::Cure::ignore &&
+                            summary.raw.find("health") != std::string::npos;
+  if (!may_be_cured && !has(placement::unhealthy_label) && !has(placement::disk_label) &&
+      !has(placement::bandwidth_label) && !wards_.contains(summary.id))
+    return;
+  const auto entry = parse_json(summary.raw);
+  if (!entry) return;
+  const json& labels = member_at(*entry, {"Labels"});
+  Ward& ward = wards_[summary.id];
+  ward.owner = find_text(labels, trust::owner_label);
+  ward.care = placement::read_care_labels(labels);
+  if (!ward.care.cure)
+    ward.care.cure = ward.care.is_resident ? placement::Cure::ignore : herd_.settings.unhealthy;
+  ward.runs = summary.state == "running";
+  ward.is_healthy = find_text(*entry, "Status").ends_with("(healthy)");
+  ward.is_unhealthy = find_text(*entry, "Status").ends_with("(unhealthy)");
+  ward.serves_a_move =
+      !summary.names.empty() && serves_a_move(summary.names.front(), find_text(labels, move_label));
+  ward.addresses.clear();
+  for (const json& network : member_at(*entry, {"NetworkSettings", "Networks"})) {
+    for (const char* key : {"IPAddress", "GlobalIPv6Address"}) {
+      if (const auto address = plain_address(find_text(network, key)))
+        ward.addresses.push_back(*address);
+    }
+  }
+  if (ward.care.error) warn(summary.id, "label", ward.care.error->message);
+}
+
+void Wards::signalled(const std::string& id) {
+  if (const auto ward = wards_.find(id); ward != wards_.end())
+    ward->second.signalled = herd_.clock.now();
+}
+
+void Wards::removed(const std::string& id) {
+  wards_.erase(id);
+  herd_.warnings.erase(id);
+}
+
+void Wards::warn(const std::string& id, const std::string& kind, const std::string& text) {
+  if (!wards_.contains(id)) return;
+  ContainerWarnings& warnings = herd_.warnings[id];
+  warnings.owner = wards_.at(id).owner;
+  if (text.empty()) {
+    warnings.by_kind.erase(kind);
+  } else if (std::exchange(warnings.by_kind[kind], text) != text) {
+    herd_.log->warn("container warning name={} kind={} text={}", herd_.name_of(id), kind,
+                    loggable(text, 512));
+  }
+}
+
+}  // namespace dockherd::agent

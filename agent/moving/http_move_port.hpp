@@ -1,0 +1,28 @@
+// Reaches daemons by HTTP, other hosts' through their agents.
+#pragma once
+
+#include "agent/moving/move_port.hpp"
+
+namespace dockherd::agent {
+
+class HttpMovePort final : public MovePort {
+ public:
+  explicit HttpMovePort(engine_api::ApiContext& context) : context_(context) {}
+
+  asio::awaitable<Result<http::WholeResponse>> call(HerdNode host, engine_api::NodeCall request,
+                                                    TimePoint deadline) override {
+    return engine_api::call_node(context_, std::move(host), std::move(request), deadline);
+  }
+  asio::awaitable<Result<void>> copy_image(HerdNode from, HerdNode to, std::string image) override;
+  asio::awaitable<Result<void>> copy_files(engine_api::FoundContainer from,
+                                           engine_api::FoundContainer to,
+                                           engine_api::TarFilter::Keeps keeps,
+                                           std::uint64_t& bytes) override;
+  asio::awaitable<Result<std::shared_ptr<http::UpstreamCall>>> attach(
+      HerdNode host, std::string container) override;
+
+ private:
+  engine_api::ApiContext& context_;
+};
+
+}  // namespace dockherd::agent

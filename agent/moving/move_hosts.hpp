@@ -1,0 +1,25 @@
+// Finds the hosts to which a container can move.
+#pragma once
+
+#include "agent/moving/host_daemon.hpp"
+#include "agent/moving/move_plan.hpp"
+
+namespace dockherd::agent {
+
+struct FittingHost {
+  engine_api::HerdNode node;
+  bool is_preferred = false;  ///< None of the container's wishes speaks against it.
+};
+
+/// Containers on their way, by hostname.
+using Arrivals = std::map<std::string, std::size_t>;
+
+/// The best first, one to sixteen. `named`: only this host, unless it is empty.
+asio::awaitable<Result<std::vector<FittingHost>>> fitting_hosts(const MoveParts& parts,
+                                                                const MovePlan& plan,
+                                                                std::string named,
+                                                                const Arrivals& arrivals);
+
+void rank_hosts(std::vector<FittingHost>& hosts, const Herd& herd, const Arrivals& arrivals);
+
+}  // namespace dockherd::agent

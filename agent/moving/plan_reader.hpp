@@ -1,0 +1,19 @@
+// Asks this host's daemon for the facts of a move, and plans it.
+#pragma once
+
+#include "agent/moving/host_daemon.hpp"
+#include "agent/moving/move_plan.hpp"
+#include "agent/moving/move_status.hpp"
+
+namespace dockherd::agent {
+
+asio::awaitable<Result<FileChanges>> changes_of(const HostDaemon& from, const json& inspection);
+
+/// Fails, too, when the move's user could not create such a container. `containers`: the host's
+/// list of all.
+asio::awaitable<Result<MovePlan>> read_plan(const HostDaemon& from, const MoveStatus& move,
+                                            std::string_view containers);
+
+void note_plan(MoveStatus& move, const MovePlan& plan);
+
+}  // namespace dockherd::agent

@@ -1,0 +1,25 @@
+// The body that creates a container anew on another image. Pure.
+#pragma once
+
+#include <string>
+
+#include "base/json_path.hpp"
+
+namespace dockherd::agent {
+
+/// Before the tag of an image that a move had to make or to rename.
+inline constexpr const char* moved_image_prefix = "dockherd-moved:";
+/// On a container of such an image: origin_of() the one that it was made from.
+inline constexpr const char* origin_label = "dockherd.image";
+
+/// What an update needs of an image's inspection, and its "Name".
+json origin_named(const std::string& name, const json& image);
+/// The same for the image that a user has made the container from. `image`: the one that it runs
+/// on.
+json origin_of(const json& inspection, const json& image);
+
+/// Docker does not say which settings a container has from its image. Those that equal the old
+/// image's are left out, so that the new image's hold.
+void leave_out_inherited(json& body, const json& image_config);
+
+}  // namespace dockherd::agent

@@ -1,0 +1,172 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/sim/seeds.hpp"
+#include "tests/sim/sim_move_port.hpp"
+
+namespace dockherd::sim {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+/// Containers are moved, updated, drained and rebalanced while agents, daemons and links fail.
+/// Those named db… must never run twice, those named web… always.
+class MoveSimulation {
+ public:
+  explicit MoveSimulation(std::uint64_t seed) : world(seed) {
+    LogSettings logging;
+    logging.level = number_from_environment("DOCKHERD_SIM_TRACE", 0) != 0 ? "info" : "off";
+    configure_logging(logging).value();
+    for (int left = world.random.between(3, 4); left > 0; --left) world.add_host();
+    for (const std::string& name : services_) {
+      json body{{"Image", "busybox"}, {"Labels", {{"service", name}}}};
+      if (name.starts_with("db")) body["Labels"]["dockherd.order"] = "stop-first";
+      fakes::DaemonModel& daemon = any_host().daemon();
+      daemon.handle("POST", "/containers/create?name=" + name, body.dump(), {});
+      daemon.start(name, {});
+    }
+    world.time.run_for(5s);
+  }
+
+  std::set<std::string> run() {
+    world.loss = world.random.chance(0.5) ? 0.02 : 0;
+    for (int step = 0; step < 40; ++step) {
+      ask_something();
+      watch(world.random.between(0s, 3s));
+      if (world.random.chance(0.4)) break_something();
+      watch(world.random.between(0s, 1s));
+      if (world.random.chance(0.4)) heal();
+    }
+    world.loss = 0;
+    heal();
+    watch(90s);
+    for (const std::string& service : services_) {
+      const auto names = running(service);
+      if (names != std::vector{service})
+        complaints_.insert(service + " runs in the end as " + json(names).dump());
+    }
+    for (const auto& host : world.hosts) check_tidy(*host);
+    return complaints_;
+  }
+
+  MovingWorld world;
+  int successors = 0;  ///< That run in the end.
+
+ private:
+  SimHost& any_host() { return *world.random.pick(world.hosts); }
+
+  std::vector<std::string> running(const std::string& service) const {
+    std::vector<std::string> names;
+    for (const auto& host : world.hosts) {
+      for (const auto& [id, each] : host->daemon().containers()) {
+        if (each.state == fakes::ContainerState::running && each.labels.at("service") == service)
+          names.push_back(each.name);
+      }
+    }
+    return names;
+  }
+
+  void watch(Duration time) {
+    const auto look = [this] {
+      for (const std::string& service : services_) {
+        const std::size_t count = running(service).size();
+        if (service.starts_with("db") ? count > 1 : count == 0)
+          complaints_.insert(service + " has run " + std::to_string(count) + " times at once");
+      }
+      return false;
+    };
+    world.time.run_until(look, world.time.now() + time);
+  }
+
+  void check_tidy(SimHost& host) {
+    for (const auto& [name, volume] : world.volumes[host.hostname()]) {
+      if (name.starts_with("dockherd-move"))
+        complaints_.insert("a record is left: " + volume.dump());
+    }
+    for (const auto& [id, each] : host.daemon().containers()) {
+      if (each.state == fakes::ContainerState::running) {
+        successors += each.labels.contains("dockherd.move");
+      } else if (each.name.find("-superseded-") == std::string::npos) {
+        complaints_.insert(each.name + " is left on " + host.hostname());
+      }
+    }
+  }
+
+  void ask_something() {
+    const std::string service = world.random.pick(services_), host = any_host().hostname();
+    const json move{{"action", "move-container"}, {"id", service}},
+        back{{"action", "register"}, {"hostname", host}};
+    const std::vector<json> verbs{
+        move,
+        move,
+        move,
+        back,
+        back,
+        back,
+        {{"action", "drain"}, {"hostname", host}},
+        {{"action", "rebalance"}, {"interrupt", true}},
+        {{"action", "update-container"}, {"id", service}, {"image", "shop:2"}},
+        {{"action", "update-container"}, {"id", service}, {"image", "busybox"}}};
+    SimHost& asked = any_host();
+    if (!asked.alive()) return;
+    asio::co_spawn(asked.process().executor(),
+                   send(asked.process().node(), world.random.pick(verbs).dump()),
+                   [](std::exception_ptr failure) { EXPECT_FALSE(failure); });
+    world.time.touch_all();
+  }
+
+  static asio::awaitable<void> send(agent::Node& node, std::string verb) {
+    const http_api::Caller admin;
+    co_await node.execute_verb(std::move(verb), admin);
+  }
+
+  void break_something() {
+    SimHost &host = any_host(), &other = any_host();
+    const int kind = world.random.between(1, 4);
+    if (kind <= 2) host.end_agent(kind == 1 ? Ending::killed : Ending::power_off);
+    if (kind == 3) host.set_daemon_up(false);
+    if (kind == 4 && &host != &other) {
+      world.network.cut(host.number(), other.number());
+      world.network.cut(other.number(), host.number());
+    }
+  }
+
+  void heal() {
+    world.network.heal_all();
+    for (const auto& host : world.hosts) {
+      if (!host->daemon_up()) host->set_daemon_up(true);
+      if (!host->alive()) host->start_agent();
+    }
+  }
+
+  const std::vector<std::string> services_{"db-1", "db-2", "web-1", "web-2"};
+  std::set<std::string> complaints_;
+};
+
+TEST(MovingHerd, one_of_each_runs_for_many_seeds) {
+  int successors = 0;
+  const auto seeds = seeds_to_run(4, 1);
+  for (const std::uint64_t seed : seeds) {
+    MoveSimulation simulation(seed);
+    EXPECT_THAT(simulation.run(), testing::IsEmpty()) << "seed " << seed;
+    successors += simulation.successors;
+  }
+  EXPECT_GE(successors, std::ssize(seeds));
+}
+
+TEST(MovingHerd, a_second_one_and_a_missing_one_are_found) {
+  MoveSimulation simulation(1);
+  for (const auto& host : simulation.world.hosts) host->daemon().remove("web-1", {});
+  fakes::DaemonModel& daemon = simulation.world.hosts.front()->daemon();
+  daemon.handle("POST", "/containers/create?name=twin",
+                R"({"Image":"busybox","Labels":{"service":"db-1"}})", {});
+  daemon.start("twin", {});
+  EXPECT_THAT(simulation.run(), testing::IsSupersetOf({"db-1 has run 2 times at once",
+                                                       "web-1 has run 0 times at once",
+                                                       "web-1 runs in the end as []"}));
+}
+
+}  // namespace
+
+}  // namespace dockherd::sim
