@@ -65,8 +65,15 @@ constexpr CommandEntry commands[] = {
      "dockherd move web --to host2\n"
      "dockherd move -l app=shop --dry-run\n",
      &make_move_command},
+    {"update", containers_group,
+     "Replaces containers by ones of a newer image, one after the other.",
+     "dockherd update web --image shop:2\n"
+     "dockherd update --all --dry-run\n",
+     &make_update_command},
     {"moves", containers_group, "Lists the moves under way, and how the latest have ended.",
      "dockherd moves\n", &make_moves_command},
+    {"warnings", containers_group, "Lists containers that were unhealthy, or are at their limits.",
+     "dockherd warnings\n", &make_warnings_command},
 
     {"nodes", herd_group, "Lists the hosts and how they are.",
      "dockherd nodes\n"
@@ -80,6 +87,14 @@ constexpr CommandEntry commands[] = {
      "dockherd drain host3 --dry-run\n"
      "dockherd drain host3 --wait\n",
      &make_drain_command},
+    {"rebalance", herd_group, "Moves containers from the fullest hosts to the emptiest.",
+     "dockherd rebalance --dry-run\n"
+     "dockherd rebalance --moves 10\n",
+     &make_rebalance_command},
+    {"off", herd_group, "Takes a host back from the herd, until it is switched on.",
+     "dockherd off host3 --guests stop\n", &make_off_command},
+    {"on", herd_group, "Offers a host again, and starts the guests that were stopped.",
+     "dockherd on host3\n", &make_on_command},
     {"forget", herd_group, "Frees the names that lost hosts had: they do not come back.",
      "dockherd forget host3\n", &make_forget_command},
     {"images", herd_group, "Lists images, and which hosts have them.",

@@ -46,5 +46,10 @@ CommandMaker make_rm_command;
 CommandMaker make_move_command;
 CommandMaker make_drain_command;
 CommandMaker make_moves_command;
+CommandMaker make_update_command;
+CommandMaker make_rebalance_command;
+CommandMaker make_off_command;
+CommandMaker make_on_command;
+CommandMaker make_warnings_command;
 
 }  // namespace dockherd::cli

@@ -1,206 +1,252 @@
-// `dockherd move`, `drain` and `moves`: containers go to other hosts.
+// `dockherd move`, `update`, `drain`, `rebalance` and `moves`: containers get successors.
 #include <CLI/CLI.hpp>
-#include <cmath>
-#include <map>
+#include <set>
+
 #include "cli/commands/commands.hpp"
+#include "cli/commands/move_watch.hpp"
 #include "cli/containers/chosen_containers.hpp"
 #include "cli/herd/herd_command.hpp"
-#include "cli/herd/interrupt.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/listing.hpp"
 #include "cli/output/terminal.hpp"
-#include "engine_api/system/node_rows.hpp"
 
 namespace dockherd::cli {
 
 namespace {
 
-constexpr std::chrono::milliseconds moves_look{250};
-constexpr double bytes_a_line = 256 << 20;  // Progress is told again after so many.
-constexpr double assumed_bytes_a_second = 100e6;
-
-std::string bytes_text(const json& move) {
-  return engine_api::size_text(static_cast<std::int64_t>(number_member(move, "bytes")));
+Error without_subject(Error error) {
+  if (error.field == "id" || error.field == "hostname") error.field.clear();
+  return error;
 }
 
-/// What a move is doing, will do or has met.
-std::string move_note(const json& move) {
-  const std::string state = text_member(move, "state"), stops = text_member(move, "stops_because");
-  const double bytes = number_member(move, "bytes");
-  if (state == "moving")
-    return text_member(move, "step") + (bytes >= bytes_a_line ? ", " + bytes_text(move) : "");
-  if (state == "planned" && stops.empty()) return "not interrupted";
-  if (state == "planned" && bytes < assumed_bytes_a_second) return "stops and starts: " + stops;
-  if (state == "planned") {
-    return "stops for " + bytes_text(move) + ", " +
-           std::to_string(std::lround(bytes / assumed_bytes_a_second)) + " s at 100 MB/s: " + stops;
-  }
-  const std::string error = text_member(move, "error"), more = text_member(move, "remark");
-  return error + (error.empty() || more.empty() ? "" : "; ") + more;
+/// Adds the moves that the request begins. Returns the exit code.
+int ask_to_move(HerdClient& herd, const json& request, json& moves) {
+  const auto answer = herd.verb(request);
+  if (!answer) return complain(without_subject(answer.error()));
+  for (const json& each : list_member(*answer, "moves")) moves.push_back(each);
+  return exit_code::done;
 }
 
-int show_moves(const json& moves, const ListingFlags& flags) {
-  Listing listing;
-  listing.columns = {
-      {"Name", "NAME"}, {"From", "FROM"}, {"To", "TO"}, {"State", "STATE"}, {"Note", "NOTE"}};
-  listing.key = "Name";
-  for (const json& move : moves) {
-    listing.rows.push_back({{"Name", text_member(move, "name")},
-                            {"From", text_member(move, "from")},
-                            {"To", text_member(move, "to")},
-                            {"State", text_member(move, "state")},
-                            {"Note", move_note(move)}});
-  }
-  return show(listing, flags);
-}
+/// What `move`, `update` and `drain` have in common.
+struct MoveFlags {
+  std::string to, order;
+  std::optional<int> parallel;
+  bool force = false, never_stops = false, copies_stopped = false, dry_run = false;
 
-/// Tells each step of some moves, until all have ended.
-class MoveWatch {
- public:
-  explicit MoveWatch(const json& moves) {
-    for (const json& move : moves)
-      open_[text_member(move, "from")].try_emplace(text_member(move, "id"));
-  }
-
-  int follow(HerdClient& herd) {
-    const InterruptWatch watch;
-    while (!open_.empty()) {
-      herd.pause(moves_look);
-      for (auto& [host, told] : open_) {
-        const auto answer = herd.verb(json{{"action", "list-moves"}, {"hostname", host}});
-        if (interrupted())
-          return complain("the moves go on: see dockherd moves", exit_code::interrupted);
-        if (!answer)
-          return complain(answer.error().message + "; see dockherd moves later", exit_code::failed);
-        take(host, list_member(*answer, "moves"), told);
-      }
-      std::erase_if(open_, [](const auto& host) { return host.second.empty(); });
-    }
-    return code_;
-  }
-
- private:
-  using Told =
-      std::map<std::string, std::pair<std::string, int>>;  // By id: the step, and how far it was.
-
-  void take(const std::string& host, const json& moves, Told& told) {
-    Told open;
-    for (const json& move : moves) {
-      auto before = told.extract(text_member(move, "id"));
-      if (before.empty()) continue;
-      const std::string state = text_member(move, "state"), name = text_member(move, "name") + ": ";
-      const std::string note = printable(move_note(move));
-      if (state == "moved") {
-        print(name + "moved to " + text_member(move, "to") + "\n");
-        if (!note.empty()) remark(note);
-      } else if (state == "failed" || state == "undecided") {
-        code_ = complain(std::string(name)
-                             .append(state == "failed" ? "not moved: " : "undecided: ")
-                             .append(note),
-                         exit_code::failed);
-      } else {
-        const std::pair now(text_member(move, "step"),
-                            static_cast<int>(number_member(move, "bytes") / bytes_a_line));
-        if (now != before.mapped()) remark(name + note);
-        open.emplace(before.key(), now);
-      }
-    }
-    if (!told.empty())
-      code_ = complain("the agent of " + host + " has started anew: ask again", exit_code::failed);
-    told = std::move(open);
-  }
-
-  std::map<std::string, Told> open_;  // By host.
-  int code_ = exit_code::done;
-};
-
-/// What `move` and `drain` have in common.
-class MovingCommand : public HerdCommand {
- protected:
-  void declare_how(CLI::App& app) {
-    app.add_option("--to", to_, "the new host; without it the herd chooses")->type_name("HOST");
-    app.add_option("--order", order_,
+  void declare(CLI::App& app, const char* without_host) {
+    app.add_option("--to", to, std::string("the new host; without it ") + without_host)
+        ->type_name("HOST");
+    app.add_option("--order", order,
                    "start-first or stop-first; without it start-first where no data is at stake")
         ->type_name("ORDER");
-    app.add_option("--parallel", parallel_, "how many leave a host at a time (2)")->type_name("N");
-    app.add_flag("--force", force_,
+    app.add_flag("--no-interrupt", never_stops, "refuse those that would stand still");
+    app.add_flag("--dry-run", dry_run,
+                 "only say what would be done, what stops for how long, and what is refused");
+  }
+
+  void declare_for_leaving(CLI::App& app) {
+    declare(app, "the herd chooses");
+    app.add_option("--parallel", parallel, "how many leave a host at a time (2)")->type_name("N");
+    app.add_flag("--force", force,
                  "also those that lose folders, devices or neighbours of their host");
-    app.add_flag("--dry-run", dry_run_,
-                 "only say what would go where, what stops, and what cannot move");
+    app.add_flag("--no-precopy", copies_stopped, "copy volumes only after the stop");
   }
 
-  /// Asks for one container or host after the other.
-  int move(HerdClient& herd, const char* action, const char* field,
-           const std::vector<std::string>& subjects, bool waits) {
-    json request{{"action", action}, {"to", to_}, {"force", force_}};
-    if (!order_.empty()) request["order"] = order_;
-    if (parallel_) request["parallel"] = *parallel_;
-    if (dry_run_) request["dry_run"] = true;
-    json moves = json::array();
-    int code = exit_code::done;
-    for (const std::string& subject : subjects) {
-      request[field] = subject;
-      const auto answer = herd.verb(request);
-      if (!answer) {
-        const bool is_of_a_flag = answer.error().field != field && !answer.error().field.empty();
-        code = complain(Error(answer.error()).at_field(is_of_a_flag ? answer.error().field : ""));
-        break;
-      }
-      for (const json& each : list_member(*answer, "moves")) moves.push_back(each);
-    }
-    if (moves.empty() && code == exit_code::done) remark("there is nothing to move");
-    if (moves.empty()) return code;
-    if (waits && !dry_run_) return std::max(code, MoveWatch(moves).follow(herd));
-    show_moves(moves, ListingFlags());
-    if (!dry_run_) remark("dockherd moves shows how far they are");
-    const bool any_stays = std::any_of(moves.begin(), moves.end(), [](const json& each) {
-      return text_member(each, "state") == "failed";
-    });
-    return any_stays ? exit_code::failed : code;
+  json request(const char* action, const char* field, const std::string& subject) const {
+    json verb{{"action", action},
+              {field, subject},
+              {"to", to},
+              {"order", order},
+              {"force", force},
+              {"interrupt", !never_stops},
+              {"precopy", !copies_stopped}};
+    if (parallel) verb["parallel"] = *parallel;
+    if (dry_run) verb["dry_run"] = true;
+    return verb;
   }
-
- private:
-  std::string to_;
-  std::string order_;
-  std::optional<int> parallel_;
-  bool force_ = false;
-  bool dry_run_ = false;
 };
 
-class MoveCommand final : public MovingCommand {
+class MoveCommand final : public HerdCommand {
  protected:
   void declare_own(CLI::App& app) override {
     add_selection_options(app, selection_);
-    declare_how(app);
+    flags_.declare_for_leaving(app);
   }
 
   int ask(HerdClient& herd) override {
     const auto chosen = find_chosen(herd, selection_);
     if (!chosen) return complain(chosen.error());
-    std::vector<std::string> ids;
-    for (const ChosenContainer& container : chosen->found) ids.push_back(container.id);
-    const int code = move(herd, "move-container", "id", ids, true);
+    json moves = json::array();
+    int code = exit_code::done;
+    for (const ChosenContainer& container : chosen->found) {
+      if (code == exit_code::done)
+        code = ask_to_move(herd, flags_.request("move-container", "id", container.id), moves);
+    }
+    if (!moves.empty())
+      code = std::max(code, flags_.dry_run ? show_plan(moves) : follow_moves(herd, moves));
     return code == exit_code::done && !chosen->all ? exit_code::failed : code;
   }
 
  private:
   SelectionFlags selection_;
+  MoveFlags flags_;
 };
 
-class DrainCommand final : public MovingCommand {
+class UpdateCommand final : public HerdCommand {
+ protected:
+  void declare_own(CLI::App& app) override {
+    add_selection_options(app, selection_);
+    auto* image =
+        app.add_option("--image", image_, "the new image; without it what each one's tag means now")
+            ->type_name("IMAGE");
+    app.add_flag("-a,--all", all_, "all that run an image whose tag has moved")->excludes(image);
+    flags_.declare(app, "each stays where it is");
+    app.add_flag("-y,--yes", yes_, "do not ask first when containers are selected");
+  }
+
+  int ask(HerdClient& herd) override {
+    if (all_ && !selection_.state) selection_.state = "running";
+    const auto chosen = find_chosen(herd, selection_);
+    if (!chosen) return complain(chosen.error());
+    json plan = json::array();
+    for (const ChosenContainer& container : chosen->found) {
+      json request = request_for(container.id);
+      request["dry_run"] = true;
+      if (const int code = ask_to_move(herd, request, plan); code != exit_code::done) return code;
+      if (all_ && !plan.empty() && text_member(plan.back(), "state") == "current")
+        plan.erase(plan.size() - 1);
+    }
+    int code = chosen->all ? exit_code::done : exit_code::failed;
+    if (plan.empty()) {
+      remark("all have their current images; docker pull fetches newer ones");
+      return code;
+    }
+    if (selection_.selects() && !flags_.dry_run && !yes_ && somebody_watches()) {
+      show_plan(plan);
+      if (!confirm("Update them?")) return exit_code::failed;
+    }
+    return std::max(code, flags_.dry_run ? show_plan(plan) : update_in_turn(herd, plan));
+  }
+
+ private:
+  json request_for(const std::string& id) const {
+    json request = flags_.request("update-container", "id", id);
+    request["image"] = image_;
+    return request;
+  }
+
+  /// An image that has failed once is given to no further container.
+  int update_in_turn(HerdClient& herd, const json& plan) const {
+    std::set<std::string> failed;
+    int worst = exit_code::done;
+    for (const json& row : plan) {
+      const std::string image = text_member(row, "image");
+      int code = exit_code::done;
+      if (text_member(row, "state") != "planned") {
+        code = follow_moves(herd, json::array({row}));
+      } else if (failed.contains(image)) {
+        remark(text_member(row, "name") + ": left as it is");
+      } else {
+        json begun = json::array();
+        code = ask_to_move(herd, request_for(text_member(row, "id")), begun);
+        if (code == exit_code::done) code = follow_moves(herd, begun);
+        if (code != exit_code::done) failed.insert(image);
+      }
+      if (code == exit_code::interrupted) return code;
+      worst = std::max(worst, code);
+    }
+    return worst;
+  }
+
+  SelectionFlags selection_;
+  MoveFlags flags_;
+  std::string image_;
+  bool all_ = false, yes_ = false;
+};
+
+class DrainCommand final : public HerdCommand {
  protected:
   void declare_own(CLI::App& app) override {
     app.add_option("HOST", host_, "the host to be emptied")->required();
     app.add_flag("--wait", waits_, "end when all have moved; fail when any has to stay");
-    declare_how(app);
+    flags_.declare_for_leaving(app);
   }
 
-  int ask(HerdClient& herd) override { return move(herd, "drain", "hostname", {host_}, waits_); }
+  int ask(HerdClient& herd) override {
+    json moves = json::array();
+    int code = ask_to_move(herd, flags_.request("drain", "hostname", host_), moves);
+    if (moves.empty() && code == exit_code::done) remark("there is nothing to move");
+    if (moves.empty()) return code;
+    if (waits_ && !flags_.dry_run) {
+      code = follow_moves(herd, moves);
+      return code == exit_code::done ? move_latecomers(herd, moves) : code;
+    }
+    code = show_plan(moves);
+    if (!flags_.dry_run) remark("dockherd moves shows how far they are");
+    return code;
+  }
 
  private:
+  /// Those whose create or move was under way when the drain began.
+  int move_latecomers(HerdClient& herd, const json& known) const {
+    std::set<std::string> ids;
+    for (const json& row : known) ids.insert(text_member(row, "id"));
+    json question = flags_.request("drain", "hostname", host_), left = json::array(),
+         moves = json::array();
+    question["dry_run"] = true;
+    int code = ask_to_move(herd, question, left);
+    for (const json& row : left) {
+      const std::string id = text_member(row, "id");
+      if (!ids.contains(id))
+        code = std::max(code, ask_to_move(herd, flags_.request("move-container", "id", id), moves));
+    }
+    return std::max(code, follow_moves(herd, moves));
+  }
+
   std::string host_;
+  MoveFlags flags_;
   bool waits_ = false;
+};
+
+class RebalanceCommand final : public HerdCommand {
+ protected:
+  void declare_own(CLI::App& app) override {
+    app.add_option("--moves", moves_, "at most so many (100)")->type_name("N");
+    app.add_option("--tolerance", tolerance_, "hosts may differ by so many containers (1)")
+        ->type_name("N");
+    app.add_flag("--interrupt", interrupts_, "also containers that stand still when they move");
+    app.add_flag("--dry-run", dry_run_, "only show the plan");
+    app.add_flag("-y,--yes", yes_, "do not ask first");
+  }
+
+  int ask(HerdClient& herd) override {
+    json question{{"action", "rebalance"}, {"interrupt", interrupts_}, {"dry_run", true}};
+    if (moves_) question["moves"] = *moves_;
+    if (tolerance_) question["tolerance"] = *tolerance_;
+    json plan = json::array();
+    int code = ask_to_move(herd, question, plan);
+    if (plan.empty() && code == exit_code::done)
+      remark(std::string("no move would make the hosts more even") +
+             (interrupts_ ? "" : ", without --interrupt"));
+    if (plan.empty()) return code;
+    show_plan(plan);
+    if (dry_run_) return code;
+    if (!yes_ && somebody_watches() && !confirm("Move them?")) return exit_code::failed;
+    json begun = json::array();
+    for (const json& row : plan) {
+      const json request{{"action", "move-container"},
+                         {"id", member(row, "id")},
+                         {"to", member(row, "to")},
+                         {"interrupt", interrupts_}};
+      code = std::max(code, ask_to_move(herd, request, begun));
+    }
+    return std::max(code, follow_moves(herd, begun));
+  }
+
+ private:
+  std::optional<int> moves_, tolerance_;
+  bool interrupts_ = false, dry_run_ = false, yes_ = false;
 };
 
 class MovesCommand final : public HerdCommand {
@@ -231,6 +277,14 @@ std::unique_ptr<Command> make_drain_command() {
 
 std::unique_ptr<Command> make_moves_command() {
   return std::make_unique<MovesCommand>();
+}
+
+std::unique_ptr<Command> make_update_command() {
+  return std::make_unique<UpdateCommand>();
+}
+
+std::unique_ptr<Command> make_rebalance_command() {
+  return std::make_unique<RebalanceCommand>();
 }
 
 }  // namespace dockherd::cli

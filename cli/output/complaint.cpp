@@ -22,6 +22,7 @@ constexpr FieldFlag field_flags[] = {
     {"env", "--env"},
     {"filters", "--filter"},
     {"force", "--force"},
+    {"guests", "--guests"},
     {"host", "--host"},
     {"hostname", "--host"},
     {"id", ""},
@@ -31,6 +32,7 @@ constexpr FieldFlag field_flags[] = {
     {"key", "--key"},
     {"labels", "--label"},
     {"memory", "--memory"},
+    {"moves", "--moves"},
     {"name", "--name"},
     {"network", "--network"},
     {"order", "--order"},
@@ -48,6 +50,7 @@ constexpr FieldFlag field_flags[] = {
     {"template", "--template"},
     {"timeout", "--time"},
     {"to", "--to"},
+    {"tolerance", "--tolerance"},
     {"types", "--filter type"},
     {"volumes", "--volumes"},
 };
