@@ -139,6 +139,32 @@ def test_a_host_is_drained_after_a_look_at_the_plan(breakable_herd, visit) -> No
     assert herd.counts() == [1, 0, 1]
 
 
+def test_the_herd_is_rebalanced_and_a_container_updated(herd, visit):
+    for name in ("web", "api"):
+        herd.create_on(0, name)
+    page = visit(herd[1], "hosts")
+    page.row("host1").first().get_by_text("2 running").wait_for()
+    page.button("Rebalance").click()
+    page.sees("goes to host2 without interruption")
+    page.get_by_role("dialog").get_by_role("button", name="Rebalance").click()
+    page.sees("1 moved")
+    assert herd.counts() == [1, 1, 0]
+    page.go("containers")
+    page.button("Actions for web").click()
+    page.button("Update").click()
+    page.sees("has the current busybox")
+    page.get_by_role("dialog").get_by_role("textbox").fill("busybox:latest")
+    page.sees("gets busybox:latest without interruption")
+    page.get_by_role("dialog").get_by_role("button", name="Update").click()
+    page.sees("1 updated")
+    assert herd[1].get("/containers/web/json").json["Config"]["Image"] == "busybox:latest"
+
+
+def test_a_containers_page_has_its_warnings(herd, visit):
+    made = herd.hosts[0].docker("create", "-l", "dockherd.disk=much", "busybox")
+    visit(herd[1], f"container/{made}").sees("dockherd.disk must be a size")
+
+
 def test_an_image_is_pulled_onto_the_hosts_that_lack_it(herd, registry, visit):
     name = pulled("shop/cart:v1")
     for host in herd.hosts:

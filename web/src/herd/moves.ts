@@ -1,4 +1,4 @@
-// Moves containers to other hosts, and follows the moves as a job.
+// Moves and updates containers, and follows that as a job.
 import { verb } from "../api/http";
 import type { JobItem, Outcome } from "./job";
 import { beginJob, endJob, isWanted, replaceItems } from "./jobs";
@@ -8,41 +8,51 @@ export interface Move {
   name: string;
   from: string;
   to: string;
-  state: "planned" | "waiting" | "moving" | "undecided" | "moved" | "failed";
-  bytes: number;
+  image: string;
+  state: "planned" | "waiting" | "moving" | "undecided" | "moved" | "updated" | "current" | "failed";
+  total_bytes: number;
+  standstill_seconds: number;
   stops_because: string;
   error: string;
   remark: string;
 }
 
-/** One container of a host, or all of them. */
-export interface Leaving {
+const kinds = {
+  Move: { action: "move-container", doing: "Moving", done: "moved" },
+  Update: { action: "update-container", doing: "Updating", done: "updated" },
+  Drain: { action: "drain", doing: "Draining", done: "moved" },
+  Rebalance: { action: "rebalance", doing: "Rebalancing", done: "moved" },
+} as const;
+
+export interface MoveWish {
+  kind: keyof typeof kinds;
+  /** Of the container or the host. */
+  name: string;
+  /** Where the containers are; empty: anywhere. */
   host: string;
-  container?: { id: string; name: string };
+  fields: { id?: string; hostname?: string; to?: string; image?: string; interrupt?: boolean };
 }
 
 const lookMs = 500;
-const outcomes: Partial<Record<Move["state"], Outcome>> = { moved: "done", failed: "failed", undecided: "unknown" };
+const outcomes: Partial<Record<Move["state"], Outcome>> = { moved: "done", updated: "done", current: "done", failed: "failed", undecided: "unknown" };
 
-/** `to` is empty for the herd's own choice. */
-export async function askToMove({ host, container }: Leaving, to: string, dryRun: boolean): Promise<Move[]> {
-  const what = container ? { id: container.id } : { hostname: host };
-  return (await verb<{ moves: Move[] }>(container ? "move-container" : "drain", { ...what, to, dry_run: dryRun })).moves;
+export async function askToMove({ kind, fields }: MoveWish, dryRun: boolean): Promise<Move[]> {
+  return (await verb<{ moves: Move[] }>(kinds[kind].action, { ...fields, dry_run: dryRun })).moves;
 }
 
 function itemOf({ id, name, from, state, error, remark }: Move): JobItem {
   return { id, name, host: from, outcome: outcomes[state] ?? "waiting", why: [error, remark].filter(Boolean).join("; ") };
 }
 
-export async function followMoves({ host, container }: Leaving, begun: readonly Move[]): Promise<void> {
+export async function followMoves({ kind, name, host }: MoveWish, begun: readonly Move[]): Promise<void> {
   let items = begun.map(itemOf);
-  const number = beginJob(container ? `Moving ${container.name}` : `Draining ${host}`, "moved", items);
+  const number = beginJob(`${kinds[kind].doing} ${name}`, kinds[kind].done, items);
   while (isWanted(number) && items.some((item) => item.outcome === "waiting")) {
     await new Promise((resolve) => setTimeout(resolve, lookMs));
     const { moves } = await verb<{ moves: Move[] }>("list-moves", { hostname: host }).catch(() => ({ moves: [] }));
     const told = new Map(moves.map((move) => [move.id, itemOf(move)]));
     items = items.map((item) =>
-      item.outcome === "waiting" ? (told.get(item.id) ?? { ...item, outcome: "unknown", why: `${host} does not tell of it` }) : item,
+      item.outcome === "waiting" ? (told.get(item.id) ?? { ...item, outcome: "unknown", why: `${item.host} does not tell of it` }) : item,
     );
     replaceItems(number, items);
   }

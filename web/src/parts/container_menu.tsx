@@ -57,18 +57,19 @@ export function ContainerMenu() {
               {action.label}
             </button>
           ))}
-          {may.value.manageHosts && (
+          {may.value.change && (["Move", "Update"] as const).map((kind) => (
             <button
+              key={kind}
               type="button"
               onClick={() => {
                 close();
-                requestMove({ host: container.host, container });
+                requestMove({ kind, name: container.name, host: container.host, fields: { id: container.id } });
               }}
             >
-              <Icon name="hosts" />
-              Move
+              <Icon name={kind === "Move" ? "hosts" : "images"} />
+              {kind}
             </button>
-          )}
+          ))}
         </div>
       )}
     </Dialog>

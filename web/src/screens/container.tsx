@@ -15,6 +15,7 @@ import { Overview } from "../parts/overview";
 import { requestAction } from "../parts/question";
 import { Empty, Screen } from "../parts/screen";
 import { StateMark } from "../parts/state_mark";
+import { Warnings } from "../parts/warnings";
 import { writeRoute } from "../routes";
 import { may } from "../session";
 
@@ -115,6 +116,7 @@ export function ContainerScreen() {
       }
     >
       {problem && <p class="problem" role="alert">{problem}</p>}
+      {tab === "" && <Warnings container={container} />}
       {tab === "" && <Overview container={container} inspection={inspection} />}
       {tab === "logs" && <LogsPart container={container} />}
       {tab === "console" && may.value.change && <ConsolePart key={container.id} container={container} />}

@@ -125,7 +125,7 @@ function HostRow({ host, containers, untold, usage }: HostRowProps) {
             </button>
           )}
           {!isAway(host) && containers.length > 0 && (
-            <button type="button" class="button small" aria-label={`Drain ${host.name}`} title="Its containers move to other hosts" onClick={() => requestMove({ host: host.name })}>
+            <button type="button" class="button small" aria-label={`Drain ${host.name}`} title="Its containers move to other hosts" onClick={() => requestMove({ kind: "Drain", name: host.name, host: host.name, fields: { hostname: host.name } })}>
               Drain
             </button>
           )}
@@ -153,6 +153,7 @@ export function HostsScreen() {
   return (
     <Screen
       title="Hosts"
+      tools={may.value.manageHosts && <button type="button" class="button" onClick={() => requestMove({ kind: "Rebalance", name: "the herd", host: "", fields: {} })}>Rebalance</button>}
       facts={loaded.value && `${count(all.length, "host")}, ${inPool} in the pool${there.length < all.length ? `, ${all.length - there.length} not answering` : ""}`}
     >
       {problem.value && <p class="problem" role="alert">{problem.value}</p>}
