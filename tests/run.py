@@ -5,6 +5,7 @@ A program that crashed, did not end or was not built counts as one failed test.
 
 import contextlib
 import json
+import math
 import os
 import pathlib
 import re
@@ -133,7 +134,8 @@ def started(command, output=None, **environment):
 def exit_code(process, limit):
     """None when it did not end within `limit` seconds."""
     try:
-        return process.wait(limit)
+        # With a limit Python polls. Without one, a signal just before the wait is handled only after it.
+        return process.wait(limit or math.inf)
     except subprocess.TimeoutExpired:
         return None
 
@@ -389,7 +391,7 @@ def fuzz(tally):
 
 def e2e(tally):
     """Much of it is waiting, so that two labs at once hardly disturb each other."""
-    build(tally, "sanitize", ["dockherd", "fake_dockerd"])
+    build(tally, "sanitize", ["dockherd", "fake_dockerd", "dockherd-carrier-checked"])
     pytest(tally, "e2e", ["-n", "2", "--dist", "loadfile", "tests/e2e"], 3300,
            DOCKHERD_BIN=str(SANITIZE), **SANITIZER_OPTIONS)
 

@@ -1,5 +1,6 @@
 """A herd in which containers move, and what tests look at afterwards."""
 
+import contextlib
 import json
 import pathlib
 from collections.abc import Iterator
@@ -38,6 +39,22 @@ class Moving:
         rows = self.herd[0].verb("list-moves", hostname=self.old.name).json["moves"]
         return {row["name"]: row for row in rows}[name]
 
+    def warnings(self) -> dict[str, str]:
+        return dict(line.split(" ", 1) for line in self.dockherd("warnings", "--format", "{{.Name}} {{.Text}}").lines)
+
+    @contextlib.contextmanager
+    def settings(self, **conf: object) -> Iterator[None]:
+        """The old host's agent has them meanwhile."""
+        agent, before = self.herd[0], self.herd[0].conf
+        assert agent.stop() == 0
+        agent.conf = {**before, **conf}
+        try:
+            self.herd.repair()
+            yield
+        finally:
+            agent.conf = before
+            assert not agent.stop()
+
     def comes_to(self, *wanted: list[str]) -> None:
         """Waits until no move has a record, and compares each host's containers."""
         until(lambda: not any("dockherd-move" in host.docker("volume", "ls", "-q") for host in self.herd.hosts), 90,
@@ -52,7 +69,7 @@ def containers(host: Host) -> list[str]:
 @pytest.fixture(scope="module")
 def three() -> Iterator[Herd]:
     with Lab(linked=True) as lab:
-        herd = Herd(lab, lab.up(3, daemon=DAEMON))
+        herd = Herd(lab, lab.up(3, daemon=DAEMON), conf={"diskInterval": 1000})
         yield herd
         herd.stop()
 

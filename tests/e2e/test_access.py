@@ -307,8 +307,7 @@ def test_images_nodes_and_prunes_are_for_admins(guarded):
                            ("POST", "/volumes/prune"), ("GET", "/images/busybox/get"),
                            ("POST", "/images/prune"), ("POST", "/networks/prune")]:
         assert ann(method, target).status == 403, target
-    for action, fields in [("unregister", {}), ("drain", {"hostname": "x"}), ("move-container", {"id": "x"}),
-                           ("list-moves", {})]:
+    for action, fields in [("unregister", {}), ("drain", {"hostname": "x"}), ("rebalance", {})]:
         assert ann.verb(action, **fields).status == 403, action
     assert ann("POST", "/images/create?fromImage=a", **{
         "Content-Type": "application/x-www-form-urlencoded"}).status == 400

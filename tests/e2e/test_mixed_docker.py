@@ -3,6 +3,7 @@ by Debian 13's docker command with buildx and compose: as one daemon would be.""
 
 import itertools
 import json
+import pathlib
 import textwrap
 
 import pytest
@@ -13,6 +14,7 @@ from herdlab.daemon import ask
 from herdlab.image import busybox_tar, image_archive, random_layer
 from herdlab.recent import RecentClient
 from linked_herd import SERVE
+from test_cli import asking
 
 KINDS = ("dockerd", "strict", "containerd")
 COMPOSE = """
@@ -276,3 +278,18 @@ def test_an_image_on_a_known_base_is_copied_from_daemons_of_all_kinds(mixed: Her
         reply = mixed[0].request("POST", f"/images/copy?name={name}", timeout=120)
         assert len(reply.json["Loaded"]) == len(mixed.hosts) - 1, reply
         assert len(set(image_on_each(mixed, name, "md5sum /data"))) == 1
+
+
+def test_a_container_moves_through_all_kinds_of_daemons_and_is_updated(mixed_herd: Herd, tmp_path: pathlib.Path) -> None:
+    mixed_herd.strip()
+    first = mixed_herd.hosts[0]
+    for release in (1, 2):
+        first.daemon.load(image_archive(f"tool:{release}", busybox_tar(), Env=[f"RELEASE={release}"]))
+    first.docker("run", "-d", "--name", "db", "-v", "rows:/data", "--stop-signal", "KILL", "tool:1")
+    first.docker("exec", "db", "sh", "-c", "echo kept > /data/note")
+    dockherd = asking(mixed_herd[0], tmp_path)
+    dockherd("move", "db", "--to", "host2")
+    dockherd("move", "db", "--to", "host3")
+    dockherd("update", "db", "--image", "tool:2")
+    dockherd("move", "db", "--to", "host1")
+    assert first.docker("exec", "db", "sh", "-c", "echo $RELEASE $(cat /data/note)") == "2 kept"

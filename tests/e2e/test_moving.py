@@ -43,6 +43,22 @@ def test_a_container_moves_with_its_files_and_volumes_and_back(moving: Moving) -
     assert moving.docker("run", "--rm", "-v", "data:/data", "busybox", "cat", "/data/hard").text == "rows"
 
 
+def test_volumes_are_copied_while_it_writes_and_nothing_is_lost(moving: Moving) -> None:
+    counts = "touch /data/log; while usleep 20000; do wc -l < /data/log | tee -a /data/log; done"
+    moving.run("db", "-v", "data:/data", script=counts)
+    files = moving.shell("db", "head -c 12000000 /dev/urandom > /data/rows; md5sum /data/rows")
+    moving.old.limit(24)
+    before = moving.old.sent()
+    moving.herd[2].verb("move-container", id="db", to="host2")
+    until(lambda: moving.old.sent() - before > 3_000_000, 60)
+    assert "db running" in containers(moving.old)
+    last = int(moving.old.docker("logs", "-f", "db").split()[-1])
+    assert moving.old.sent() - before > 12_000_000
+    moving.comes_to([], ["db running"], [])
+    assert moving.row("db")["bytes"] < 13_000_000 and moving.shell("db", "md5sum /data/rows") == files
+    assert int(moving.new.docker("logs", "db").split()[0]) in (last, last + 1, last + 2)
+
+
 def test_deleted_files_stay_deleted(moving: Moving) -> None:
     moving.run("work")
     moving.shell("work", "rm /bin/vi; echo kept > /note")
@@ -59,15 +75,16 @@ def test_a_file_whose_name_is_not_utf8_comes_along(moving: Moving) -> None:
 
 def test_a_stopped_container_stays_stopped_and_keeps_its_image(moving: Moving) -> None:
     for host, file in ((moving.old, "mine"), (moving.third, "other")):
-        host.daemon.load(image_archive("tool:1", busybox_tar(), random_layer(1, file)))
-    moving.old.docker("create", "--name", "job", "tool:1", "ls", "/mine")
+        host.daemon.load(image_archive("tool:1", busybox_tar(), random_layer(1, file), Entrypoint=["false"]))
+    moving.old.docker("create", "--name", "job", "--entrypoint=", "tool:1", "ls", "/mine")
     until(lambda: moving.docker("inspect", "job", check=False).code == 0, 10)
     moving.dockherd("move", "job", "--to", "host2")
     assert moving.inspect("job")["Config"]["Image"] == "tool:1"
     moving.dockherd("move", "job", "--to", "host3")
+    assert moving.dockherd("update", "job").text == "job: has the current tool:1"
     moving.comes_to([], [], ["job created"])
     assert moving.docker("start", "-a", "job").text == "/mine"
-    assert moving.third.docker("run", "--rm", "tool:1", "ls", "/other") == "/other"
+    assert moving.third.docker("run", "--rm", "--entrypoint=", "tool:1", "ls", "/other") == "/other"
 
 
 def test_a_container_keeps_its_address_and_its_names(moving: Moving) -> None:

@@ -16,12 +16,12 @@ def database(moving: Moving, *options: str) -> str:
     return moving.shell("db", f"head -c 12000000 /dev/urandom > /data/rows; sync; {FILES}")
 
 
-def begin(moving: Moving) -> None:
-    assert moving.herd[2].verb("move-container", id="db", to="host2").status == 200
+def begin(moving: Moving, precopy: bool = False) -> None:
+    assert moving.herd[2].verb("move-container", id="db", to="host2", precopy=precopy).status == 200
 
 
 def until_successor_runs(moving: Moving) -> None:
-    until(lambda: any(each.endswith(" running") for each in containers(moving.new)), 60)
+    until(lambda: any(each.startswith("db") and each.endswith(" running") for each in containers(moving.new)), 60)
 
 
 def is_as_before(moving: Moving, files: str) -> None:
@@ -29,6 +29,7 @@ def is_as_before(moving: Moving, files: str) -> None:
     assert moving.old.docker("exec", "db", *FILES.split()) == files
     assert moving.old.docker("inspect", "-f", "{{.HostConfig.RestartPolicy.Name}}", "db") == "always"
     assert moving.new.docker("volume", "ls", "-q") == ""
+    assert not any("dockherd" in host.docker("images") for host in moving.herd.hosts)
 
 
 @pytest.mark.parametrize("side", ["old", "new"])
@@ -46,11 +47,59 @@ def test_a_fault_while_volumes_are_copied_leaves_the_old_one_running(moving: Mov
     is_as_before(moving, files)
 
 
+@pytest.mark.parametrize("side, fault", [("old", "agent"), ("new", "host")])
+def test_a_fault_before_the_stop_interrupts_nothing(moving: Moving, side: str, fault: str) -> None:
+    files = database(moving, "--stop-timeout", "1")
+    started = moving.inspect("db")["State"]["StartedAt"]
+    moving.old.limit(8)
+    begin(moving, precopy=True)
+    until(lambda: moving.row("db")["seconds_left"], 60)
+    FAULTS[fault](getattr(moving, side))
+    moving.herd.repair()
+    is_as_before(moving, files)
+    assert moving.inspect("db")["State"]["StartedAt"] == started
+
+
+@pytest.mark.parametrize("command, left", [("stop db", ["db exited"]), ("update --cpu-shares 512 db", ["db running"]),
+                                           ("create --name other -v data:/data busybox", ["db running", "other created"])])
+def test_what_somebody_does_during_the_copy_is_not_undone(moving: Moving, command: str, left: list[str]) -> None:
+    database(moving)
+    moving.old.limit(8)
+    begin(moving, precopy=True)
+    until(lambda: moving.row("db")["bytes"] > 0, 60)
+    moving.old.docker(*command.split())
+    moving.old.limit(None)
+    moving.comes_to(left, [], [])
+
+
+def test_a_successor_that_somebody_stops_keeps_what_it_has_written(moving: Moving) -> None:
+    database(moving, *GATED)
+    moving.run("second", "-v", "/data")
+    begin(moving)
+    until_successor_runs(moving)
+    moving.new.docker("exec", "db", "sh", "-c", "touch /data/newer; sleep 3")
+    moving.new.docker("stop", "db")
+    assert "db, which has the same image, is undecided" in moving.dockherd("move", "second", check=False).err
+    moving.new.docker("start", "db")
+    moving.new.docker("exec", "db", "cp", "/data/newer", "/dev/shm/well")
+    moving.comes_to(["second running"], ["db running"], [])
+
+
+def test_forgetting_the_new_host_ends_an_undecided_move(moving: Moving) -> None:
+    database(moving, *GATED)
+    begin(moving)
+    until_successor_runs(moving)
+    moving.new.off()
+    until(lambda: moving.row("db")["state"] == "undecided", 60)
+    moving.dockherd("forget", "host2")
+    until(lambda: (containers(moving.old), moving.old.docker("volume", "ls", "-q")) == (["db running"], "data"), 60)
+
+
 def test_a_full_disk_at_the_new_host_leaves_the_old_one_running(moving: Moving) -> None:
     files = database(moving)
     moving.new.daemon.fill_disk("volumes")
     try:
-        assert "no space left" in moving.dockherd("move", "db", "--to", "host2", check=False).err
+        assert "No space left" in moving.dockherd("move", "db", "--to", "host2", check=False).err
         is_as_before(moving, files)
     finally:
         moving.new.off()
@@ -72,7 +121,7 @@ def test_a_move_is_finished_when_a_fault_comes_after_the_start(moving: Moving, s
     if side == "new":
         until(lambda: moving.row("db")["state"] == "undecided", 60)
     moving.herd.repair()
-    throughout(lambda: moving.old.docker("ps", "-q") == "", 2, what="the old one stands still")
+    throughout(lambda: moving.old.docker("ps", "-q", "--filter", "name=^db") == "", 2, what="the old one stands still")
     until_successor_runs(moving)
     moving.new.docker("exec", "db", "touch", "/dev/shm/well")
     moving.comes_to([], ["db running"], [])
@@ -84,7 +133,7 @@ def test_starting_the_old_one_takes_an_undecided_move_back(moving: Moving) -> No
     old = moving.inspect("db")["Id"]
     begin(moving)
     until_successor_runs(moving)
-    new = moving.new.docker("ps", "-q")
+    new = moving.new.docker("ps", "-q", "--filter", "name=^db$")
     moving.new.off()
     until(lambda: f"starting db-leaving-{old[:12]} takes the move back" in moving.dockherd("moves").out, 60)
     moving.docker("start", old)

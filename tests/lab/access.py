@@ -48,7 +48,7 @@ class Asked:
 
 
 class GuardedHerd:
-    def __init__(self, lab, hosts):
+    def __init__(self, lab, hosts, **conf):
         self.hosts = hosts
         self.tokens = {}
         directory = pathlib.Path(hosts[0].directory)
@@ -63,7 +63,7 @@ class GuardedHerd:
         self.agents = [
             host.agent(name=f"{host.name}-guarded", port=PORT, cluster="herd: guarded\n",
                        conf={"key": str(self.key), "users": str(self.users), "plainNames": True,
-                             "limits": {"requestsPerSecond": 100, "burst": 400}})
+                             "limits": {"requestsPerSecond": 100, "burst": 400}, **conf})
             for host in hosts]
         for agent in self.agents:
             agent.begin()

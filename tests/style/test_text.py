@@ -174,6 +174,14 @@ def test_python_files_pass_flake8() -> None:
     assert result.returncode == 0, result.stdout + result.stderr
 
 
+def test_the_python_programs_pass_mypy() -> None:
+    programs = ("packaging/make-image", "packaging/make-manual", "scripts/reference", "docs/examples/herd_client.py")
+    result = subprocess.run(["/usr/bin/python3", "-m", "mypy", "--cache-dir=/dev/null", "--scripts-are-modules",
+                             "--check-untyped-defs", "--follow-imports=skip", *programs],
+                            cwd=ROOT, capture_output=True, text=True, check=False)
+    assert result.returncode == 0, result.stdout + result.stderr
+
+
 def test_flake8_finds_a_planted_fault(tmp_path: pathlib.Path) -> None:
     (tmp_path / "planted.py").write_text("print(unknown)\n")
     assert "F821" in flake8(tmp_path / "planted.py").stdout

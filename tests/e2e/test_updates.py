@@ -1,0 +1,103 @@
+"""Containers get newer images, one after the other, and keep the old one when the new one fails."""
+
+import pathlib
+import time
+
+import pytest
+
+from herdlab import until
+from herdlab.image import busybox_tar, image_archive
+from moving_herd import Moving, containers, moving, three  # noqa: F401
+from test_linked_shop import Asking
+
+SHOP = "echo shop > /tmp/index.html; exec httpd -f -p 80 -h /tmp"
+
+
+def release(moving: Moving, tag: str, number: int, script: str = SHOP, **settings: object) -> None:
+    archive = image_archive(tag, busybox_tar(), Cmd=["sh", "-c", script], Env=[f"RELEASE={number}", "STAGE=none"],
+                            StopSignal="SIGKILL", day=number, **settings)
+    assert moving.herd[2].request("POST", "/images/load", archive).status == 200
+
+
+def shop(moving: Moving, name: str, *options: str, image: str = "shop:1") -> None:
+    moving.docker("run", "-d", "--name", name, "-l", "app=shop", "-e", "constraint:node==~host1", "-e", "STAGE=test",
+                  *options, image)
+
+
+def test_a_web_server_is_updated_without_a_lost_request(moving: Moving, tmp_path: pathlib.Path) -> None:
+    release(moving, "shop:1", 1)
+    release(moving, "shop:2", 2)
+    moving.old.docker("rmi", "shop:2")
+    for network in ("front", "back"):
+        moving.docker("network", "create", network)
+    shop(moving, "web", "--network", "front", "-l", "dockherd.http=shop.example.org")
+    moving.docker("network", "connect", "back", "web")
+    asking = Asking(moving.third, tmp_path)
+    try:
+        until(lambda: asking.during(0, time.time())[0] > 20, 20)
+        began = time.time()
+        assert moving.dockherd("update", "web", "--image", "shop:2").text == "web: updated to shop:2"
+        answered, lost = asking.during(began, time.time())
+    finally:
+        asking.stop()
+    assert answered > 20 and lost == []
+    assert moving.shell("web", "echo $RELEASE $STAGE") == "2 test"
+    assert set(moving.inspect("web")["NetworkSettings"]["Networks"]) == {"front", "back"}
+    moving.comes_to(["web running"], [], [])
+
+
+def test_all_whose_tag_has_moved_are_updated_with_their_volumes_and_ports(moving: Moving) -> None:
+    release(moving, "shop:1", 1, Volumes={"/data": {}})
+    shop(moving, "db", "-p", "9400:80", "--restart", "always")
+    shop(moving, "moved")
+    moving.run("other")
+    moving.shell("db", "echo kept > /data/note")
+    moving.shell("moved", "rm /bin/vi")
+    moving.dockherd("move", "moved", "--to", "host2")
+    assert "all have their current images" in moving.dockherd("update", "--all").err
+    release(moving, "shop:1", 2, Volumes={"/data": {}})
+    assert "its host's port 9400" in moving.dockherd("update", "--all", "--dry-run").out
+    moving.shell("db", "touch /loose")
+    ended = moving.dockherd("update", "--all")
+    assert "db: it stood still for" in ended.err and "are dropped, as /loose" in ended.err
+    assert sorted(ended.lines) == ["db: updated to shop:1", "moved: updated to shop:1"]
+    assert moving.shell("db", "echo $RELEASE $(cat /data/note)") == "2 kept"
+    assert moving.shell("moved", "echo $RELEASE $STAGE") == "2 test"
+    assert moving.inspect("db")["HostConfig"]["RestartPolicy"]["Name"] == "always"
+    assert moving.dockherd("update", "db").text == "db: has the current shop:1"
+
+
+@pytest.mark.parametrize("order", ["start-first", "stop-first"])
+def test_an_image_that_fails_is_taken_back_and_goes_no_further(moving: Moving, order: str) -> None:
+    release(moving, "shop:1", 1)
+    release(moving, "shop:2", 2, Healthcheck={"Test": ["CMD", "false"], "Interval": 10**8})
+    for name in ("one", "two"):
+        shop(moving, name, "-v", "/data", "-l", f"dockherd.order={order}")
+    moving.shell("one", "echo kept > /data/note")
+    ended = moving.dockherd("update", "one", "two", "--image", "shop:2", check=False)
+    assert ended.code == 1 and "one: not updated: it did not become healthy" in ended.err and "two: left as it is" in ended.err
+    moving.comes_to(["one running", "two running"], [], [])
+    assert moving.shell("one", "echo $RELEASE $(cat /data/note)") == "1 kept"
+
+
+def test_a_failing_update_is_taken_back_by_the_next_agent(moving: Moving) -> None:
+    release(moving, "shop:1", 1)
+    release(moving, "shop:2", 2, Healthcheck={"Test": ["CMD", "false"], "StartPeriod": 10**12})
+    shop(moving, "db", "-v", "data:/data")
+    moving.herd[2].verb("update-container", id="db", image="shop:2")
+    new = until(lambda: moving.old.docker("ps", "-q", "--filter", "ancestor=shop:2"), 60)
+    moving.herd[0].kill()
+    moving.old.docker("kill", new)
+    moving.herd.repair()
+    moving.comes_to(["db running", f"db-superseded-{new} exited"], [], [])
+    assert moving.shell("db", "echo $RELEASE") == "1"
+
+
+def test_an_update_onto_another_host_keeps_a_published_port_served(moving: Moving) -> None:
+    release(moving, "shop:1", 1)
+    release(moving, "shop:2", 2)
+    shop(moving, "web", "-p", "9400:80")
+    update = ("update", "web", "--image", "shop:2", "--no-interrupt")
+    assert "it would stand still" in moving.dockherd(*update, check=False).err
+    moving.dockherd(*update, "--to", "host2")
+    assert containers(moving.new) == ["web running"] and moving.shell("web", "echo $RELEASE") == "2"
