@@ -52,6 +52,8 @@ json never_restarting() {
 
 asio::awaitable<Result<void>> ContainerMove::prepare() {
   image_ = find_text(plan_.body, "Image");
+  const json mark{{"Name", arrival_mark(record_.token)}};
+  if (auto marked = co_await to_.post("/volumes/create", mark); !marked) co_return marked;
   if (plan_.stays) co_return co_await create_beside();
   progress_.step = "copying its image";
   auto done = co_await bring_image();

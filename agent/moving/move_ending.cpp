@@ -35,6 +35,7 @@ class EndOfMove {
 
  private:
   asio::awaitable<void> find_successor();
+  asio::awaitable<Result<void>> remove_records();
   asio::awaitable<Result<void>> finish(json inspection);
   asio::awaitable<Result<void>> empty_old_volume(std::string name);
   asio::awaitable<Result<void>> take_back();
@@ -76,11 +77,23 @@ asio::awaitable<MoveOutcome> EndOfMove::run() {
   if (done) done = freed;
   if (done && ending == MoveEnding::finish) done = co_await finish(*inspection);
   co_await from_.remove("/images/" + record_.committed_image() + "?noprune=1");
-  if (done) done = co_await from_.remove("/volumes/" + record_.volume_name());
+  if (done) done = co_await remove_records();
   if (done || record_.is_taken_back) outcome_.ending = ending;
   if (!done) outcome_.remark = done.error().message;
   outcome_.is_over = done.has_value();
   co_return outcome_;
+}
+
+/// The record of a take-back may be there although the call that made it has failed.
+asio::awaitable<Result<void>> EndOfMove::remove_records() {
+  MoveRecord back = record_;
+  back.is_taken_back = true;
+  Result<void> done;
+  if (to_) done = co_await to_->remove("/volumes/" + arrival_mark(record_.token));
+  if (done && !record_.is_taken_back)
+    done = co_await from_.remove("/volumes/" + back.volume_name());
+  if (done) done = co_await from_.remove("/volumes/" + record_.volume_name());
+  co_return done;
 }
 
 asio::awaitable<void> EndOfMove::find_successor() {
@@ -121,7 +134,7 @@ asio::awaitable<Result<void>> EndOfMove::finish(json inspection) {
     if (!changes) co_return changes.error();
     if (!changes->data.empty()) {
       // Without its leaving name the record would say that the move is to be taken back.
-      done = co_await from_.remove("/volumes/" + record_.volume_name());
+      done = co_await remove_records();
       if (done) done = co_await retire(from_, old_);
       co_return done;
     }

@@ -13,6 +13,12 @@
 
 namespace dockherd::agent {
 
+/// An empty volume on the new host, until the move has ended. The new container does not move on
+/// meanwhile: the old host would not find it, and start the old one again.
+inline std::string arrival_mark(const std::string& token) {
+  return "dockherd-move-" + token + "-arrives";
+}
+
 struct MoveRecord {
   std::string token;  ///< Hexadecimal digits, unique to this try.
   std::string id;     ///< The old container's.

@@ -19,6 +19,7 @@ namespace {
 constexpr std::size_t most_hosts_tried = 5;
 constexpr std::size_t most_moves_kept = 1000;
 constexpr std::chrono::seconds end_again_after{1};
+constexpr int looks_at_last_move = 60;
 constexpr std::chrono::milliseconds other_copy_look{100};
 
 MoveRecord record_for(const MovePlan& plan, const std::string& to, std::string token,
@@ -165,6 +166,7 @@ asio::awaitable<void> Mover::run(std::shared_ptr<Move> move) {
 
 /// Fails when no host was tried.
 asio::awaitable<Result<void>> Mover::carry_out(std::shared_ptr<Move> move) {
+  if (auto ended = co_await wait_for_last_move(*move); !ended) co_return ended;
   if (auto fetched = co_await fetch_image(*move); !fetched) co_return fetched;
   const auto turn = co_await wait_for_quota(*move);
   if (!turn) co_return turn.error();
@@ -184,6 +186,25 @@ asio::awaitable<Result<void>> Mover::carry_out(std::shared_ptr<Move> move) {
   for (std::size_t i = 0; tries_next && i < std::min(hosts->size(), most_hosts_tried); ++i)
     tries_next = co_await try_host(move, *plan, (*hosts)[i].node);
   co_return Result<void>();
+}
+
+asio::awaitable<Result<void>> Mover::wait_for_last_move(Move& move) {
+  const HostDaemon own(parts_);
+  const auto inspection = co_await own.inspect(move.id);
+  if (!inspection) co_return inspection.error();
+  const std::string token = find_text(member_at(*inspection, {"Config", "Labels"}), move_label);
+  if (token.empty() || !is_hex(token)) co_return Result<void>();
+  for (int look = 0; look < looks_at_last_move; ++look) {
+    const auto mark = co_await own.find("/volumes/" + arrival_mark(token));
+    if (!mark) co_return mark.error();
+    if (mark->is_null()) co_return Result<void>();
+    move.progress.step = "waiting for the end of its last move";
+    co_await parts_.pause(end_again_after);
+  }
+  co_return Error(
+      errc::declined,
+      "its last move has not ended; if its old host is gone for good: docker volume rm " +
+          arrival_mark(token));
 }
 
 asio::awaitable<Result<void>> Mover::fetch_image(Move& move) {

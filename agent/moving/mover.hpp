@@ -46,6 +46,7 @@ class Mover {
   asio::awaitable<void> run(std::shared_ptr<Move> move);
   asio::awaitable<Result<void>> carry_out(std::shared_ptr<Move> move);
   asio::awaitable<Result<std::shared_ptr<void>>> wait_for_quota(Move& move);
+  asio::awaitable<Result<void>> wait_for_last_move(Move& move);
   asio::awaitable<Result<void>> fetch_image(Move& move);
   asio::awaitable<Result<MovePlan>> plan_when_its_turn(Move& move);
   asio::awaitable<bool> try_host(std::shared_ptr<Move> move, const MovePlan& plan,
