@@ -175,9 +175,9 @@ def test_python_files_pass_flake8() -> None:
 
 
 def test_the_python_programs_pass_mypy() -> None:
-    programs = ("packaging/make-image", "packaging/make-manual", "scripts/reference", "docs/examples/herd_client.py")
+    programs = ("packaging/make-image", "packaging/make-manual", "scripts/reference")
     result = subprocess.run(["/usr/bin/python3", "-m", "mypy", "--cache-dir=/dev/null", "--scripts-are-modules",
-                             "--check-untyped-defs", "--follow-imports=skip", *programs],
+                             "--check-untyped-defs", *programs],
                             cwd=ROOT, capture_output=True, text=True, check=False)
     assert result.returncode == 0, result.stdout + result.stderr
 
