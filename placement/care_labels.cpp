@@ -55,7 +55,8 @@ CareLabels read_care_labels(const json& labels) {
   care.cure = cure_of(text(unhealthy_label));
   expect(unhealthy_label, care.cure.has_value(), cure_words);
   care.disk_bytes = bytes_of(text(disk_label)).value_or(0);
-  expect(disk_label, care.disk_bytes > 0, "a size as 10g");
+  if (care.disk_bytes < 1 << 20) care.disk_bytes = 0;  // The unit was forgotten.
+  expect(disk_label, care.disk_bytes > 0, "a size of at least 1m, as 10g");
   care.only_warns = text(disk_action_label) == "warn";
   expect(disk_action_label, care.only_warns || text(disk_action_label) == "stop", "stop or warn");
   care.kilobits = kilobits_of(text(bandwidth_label));

@@ -204,7 +204,7 @@ asio::awaitable<Result<void>> ContainerMove::stop_and_copy() {
 }
 
 asio::awaitable<Result<void>> ContainerMove::copy_files() {
-  progress_.step = "copying its files";
+  if (!plan_.updates) progress_.step = "copying its files";
   Result<FileChanges> changes = FileChanges();
   if (!plan_.updates) changes = co_await changes_of(from_, plan_.inspection);
   if (!changes) co_return changes.error();

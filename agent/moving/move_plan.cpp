@@ -183,7 +183,9 @@ void plan_update(MovePlan& plan, const MoveFacts& facts, const MoveOptions& opti
   leave_out_inherited(plan.body, member_at(facts.origin, {"Config"}));
   plan.body["Image"] = image;
   plan.origin = origin_named(image, facts.new_image);
-  // Compose compares this with its service's image.
+  // Compose compares these with its file. Version 1 looks at the first only.
+  json* hash = find_member(plan.body["Labels"], "com.docker.compose.config-hash");
+  if (hash != nullptr && image != find_text(facts.origin, "Name")) *hash = "updated";
   if (json* used = find_member(plan.body["Labels"], "com.docker.compose.image"))
     *used = plan.image_id;
 }

@@ -113,7 +113,8 @@ json Mover::begin(std::vector<MoveStatus> wishes) {
   json rows = json::array();
   for (MoveStatus& wished : wishes) {
     auto& move = under_way[wished.id];
-    if (move && move->options.image != wished.options.image) {
+    if (move && (move->options.image != wished.options.image ||
+                 (!wished.to.empty() && wished.to != move->to))) {
       wished.state = MoveState::failed;
       wished.error = "another move or update of it is under way";
       rows.push_back(wished.row(herd_.clock.now()));

@@ -77,6 +77,8 @@ class MoveCommand final : public HerdCommand {
   int ask(HerdClient& herd) override {
     const auto chosen = find_chosen(herd, selection_);
     if (!chosen) return complain(chosen.error());
+    if (!chosen->all && !selection_.selects())
+      return complain("nothing was moved; a host is named by --to", exit_code::failed);
     json moves = json::array();
     int code = exit_code::done;
     for (const ChosenContainer& container : chosen->found) {
@@ -109,6 +111,8 @@ class UpdateCommand final : public HerdCommand {
     if (all_ && !selection_.state) selection_.state = "running";
     const auto chosen = find_chosen(herd, selection_);
     if (!chosen) return complain(chosen.error());
+    if (!chosen->all && !selection_.selects())
+      return complain("nothing was updated; an image is named by --image", exit_code::failed);
     json plan = json::array();
     for (const ChosenContainer& container : chosen->found) {
       json request = request_for(container.id);
@@ -153,7 +157,8 @@ class UpdateCommand final : public HerdCommand {
         if (code == exit_code::done) code = follow_moves(herd, begun);
         if (code != exit_code::done) failed.insert(image);
       }
-      if (code == exit_code::interrupted) return code;
+      if (code == exit_code::interrupted)
+        return complain("no container after " + text_member(row, "name") + " is updated", code);
       worst = std::max(worst, code);
     }
     return worst;
@@ -228,7 +233,7 @@ class RebalanceCommand final : public HerdCommand {
     int code = ask_to_move(herd, question, plan);
     if (plan.empty() && code == exit_code::done)
       remark(std::string("no move would make the hosts more even") +
-             (interrupts_ ? "" : ", without --interrupt"));
+             (interrupts_ ? "" : "; those that would stand still move only with --interrupt"));
     if (plan.empty()) return code;
     show_plan(plan);
     if (dry_run_) return code;

@@ -1,6 +1,7 @@
 #include "cli/commands/move_watch.hpp"
 
 #include <cmath>
+#include <cstdio>
 #include <map>
 
 #include "base/text.hpp"
@@ -140,6 +141,7 @@ int show_moves(const json& moves, const ListingFlags& flags) {
 
 int show_plan(const json& moves) {
   show_moves(moves, ListingFlags());
+  std::fflush(stdout);  // Before the progress on standard error.
   return std::any_of(moves.begin(), moves.end(), has_failed) ? exit_code::failed : exit_code::done;
 }
 

@@ -27,6 +27,7 @@ def test_a_container_moves_with_its_files_and_volumes_and_back(moving: Moving) -
     moving.shell("db", "rm /etc/group")  # Docker would put it into an empty volume again.
     look = LOOK.format("/data /srv") + "; ls /etc; hostname; echo $STAGE"
     before = moving.shell("db", look)
+    assert "nothing was moved" in moving.dockherd("move", "db", "host2", check=False).err
     assert "its volume" in moving.dockherd("move", "db", "--dry-run").out
     assert moving.dockherd("move", "db", "--to", "host2").text == "db: moved to host2"
     moving.comes_to([], ["db running"], [])
@@ -52,6 +53,7 @@ def test_volumes_are_copied_while_it_writes_and_nothing_is_lost(moving: Moving) 
     moving.herd[2].verb("move-container", id="db", to="host2")
     until(lambda: moving.old.sent() - before > 3_000_000, 60)
     assert "db running" in containers(moving.old)
+    assert "is under way" in moving.herd[2].verb("move-container", id="db", to="host3").text
     last = int(moving.old.docker("logs", "-f", "db").split()[-1])
     assert moving.old.sent() - before > 12_000_000
     moving.comes_to([], ["db running"], [])

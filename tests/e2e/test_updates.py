@@ -5,10 +5,12 @@ import time
 
 import pytest
 
+from docker_cli import Cli
 from herdlab import until
 from herdlab.image import busybox_tar, image_archive
+from linked_herd import DAEMON
 from moving_herd import Moving, containers, moving, three  # noqa: F401
-from test_linked_shop import Asking
+from test_linked_shop import COMPOSE, Asking
 
 SHOP = "echo shop > /tmp/index.html; exec httpd -f -p 80 -h /tmp"
 
@@ -101,3 +103,16 @@ def test_an_update_onto_another_host_keeps_a_published_port_served(moving: Movin
     assert "it would stand still" in moving.dockherd(*update, check=False).err
     moving.dockherd(*update, "--to", "host2")
     assert containers(moving.new) == ["web running"] and moving.shell("web", "echo $RELEASE") == "2"
+
+
+@pytest.mark.skipif(DAEMON != "dockerd" or not pathlib.Path(COMPOSE).exists(), reason="needs Compose 1 and an old daemon")
+def test_compose_goes_back_to_the_image_in_its_file(moving: Moving, tmp_path: pathlib.Path) -> None:
+    release(moving, "shop:1", 1)
+    release(moving, "shop:2", 2)
+    file = tmp_path / "compose.yml"
+    file.write_text("services: {web: {image: 'shop:1', container_name: web}}")
+    compose = Cli(moving.herd[2], tmp_path, COMPOSE)
+    compose("-f", file, "up", "-d")
+    moving.dockherd("update", "web", "--image", "shop:2")
+    compose("-f", file, "up", "-d")
+    assert moving.shell("web", "echo $RELEASE") == "1"
