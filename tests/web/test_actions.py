@@ -147,7 +147,7 @@ def test_the_herd_is_rebalanced_and_a_container_updated(herd, visit):
     page.button("Rebalance").click()
     page.sees("goes to host2 without interruption")
     page.get_by_role("dialog").get_by_role("button", name="Rebalance").click()
-    page.sees("1 moved")
+    page.get_by_text("moved", exact=True).wait_for()
     assert herd.counts() == [1, 1, 0]
     page.go("containers")
     page.button("Actions for web").click()
@@ -156,7 +156,7 @@ def test_the_herd_is_rebalanced_and_a_container_updated(herd, visit):
     page.get_by_role("dialog").get_by_role("textbox").fill("busybox:latest")
     page.sees("gets busybox:latest without interruption")
     page.get_by_role("dialog").get_by_role("button", name="Update").click()
-    page.sees("1 updated")
+    page.get_by_text("updated", exact=True).wait_for()
     assert herd[1].get("/containers/web/json").json["Config"]["Image"] == "busybox:latest"
 
 

@@ -73,7 +73,7 @@ function Plan({ wish }: { wish: MoveWish }) {
         {problem && <p class="problem" role="alert">{problem}</p>}
         {!plan && !problem && <p>Making a plan…</p>}
         {plan?.length === 0 && <p>There is nothing to move.</p>}
-        <ul>{plan?.map((move) => <li key={move.id}><strong>{move.name}</strong> {sentenceOf(move)}</li>)}</ul>
+        <ul>{plan?.map((move) => <li key={move.id}><strong>{move.name}</strong> {!wish.host && `of ${move.from} `}{sentenceOf(move)}</li>)}</ul>
       </div>
       <div class="dialog-foot">
         <button type="button" class="button" onClick={close}>Cancel</button>
