@@ -1,8 +1,6 @@
 """Moves: how long a container stands still, the requests that a drain loses against Swarm mode's, and a hundred moves."""
 
 import itertools
-import os
-import signal
 import time
 from collections.abc import Callable
 from typing import Any
@@ -26,7 +24,7 @@ while usleep 48000; do
 done
 """
 SERVER = ("busybox", "sh", "-c", "echo shop > /tmp/index.html; exec httpd -f -p 80 -h /tmp")
-CLIENT = "for i in $(seq 20000); do curl -sm 2 http://{}/ || echo lost; sleep 0.01; done"
+CLIENT = "for i in $(seq 20000); do timeout 2 wget -qO- http://web/ 2>/dev/null || echo lost; usleep 10000; done"
 
 
 def carry_out(agent: Agent, action: str, **fields: Any) -> None:
@@ -79,17 +77,17 @@ def hundred(bench: Bench, agents: list[Agent]) -> None:
     bench.report.add(Row("difference of the hosts' counts after them", max(counts) - min(counts), unit="", target=1))
 
 
-def lost_during(host: Host, port: int, drain: Callable[[], object]) -> int:
-    log = host.directory / f"asked-{time.monotonic_ns()}"
-    _, client = host.spawn("sh", "-c", CLIENT.format(f"{host.address}:{port}"), log=log)
-    try:
-        until(lambda: log.read_text().endswith("shop\n" * 50), 60, "all copies answer")
-        before = len(log.read_text())
-        drain()
-        time.sleep(3)
-        return sum(line != "shop" for line in log.read_text()[before:].splitlines())
-    finally:
-        os.kill(client, signal.SIGTERM)
+def lost_during(host: Host, daemon: str, network: str, drain: Callable[[], object]) -> int:
+    """A container asks the copies by their common name. Swarm mode's virtual addresses would need the kernel's IPVS."""
+    client = host.run("docker", "-H", daemon, "run", "-d", "--init", "-e", f"constraint:node=={host.name}", "--network", network,
+                      "busybox", "sh", "-c", CLIENT).stdout.strip()
+    until(lambda: host.docker("logs", client).split()[-50:] == ["shop"] * 50, 60, "all copies answer", interval=0.5)
+    before = len(host.docker("logs", client).split())
+    drain()
+    time.sleep(3)
+    answers = host.docker("logs", client).split()[before:]
+    host.docker("rm", "-f", client)
+    return answers.count("lost")
 
 
 def drain_by_herd(agents: list[Agent]) -> int:
@@ -97,8 +95,9 @@ def drain_by_herd(agents: list[Agent]) -> int:
     drained.verb("register")
     asked.request("POST", "/networks/create", '{"Name": "shop"}', {"Content-Type": "application/json"})
     for _ in range(10):
-        drained.host.docker("run", "-d", "--init", "--network", "shop", "-l", f"dockherd.http={asked.address}", *SERVER)
-    lost = lost_during(asked.host, 80, lambda: carry_out(asked, "drain", hostname=drained.name))
+        drained.host.docker("run", "-d", "--init", "--network", "shop", "--network-alias", "web", *SERVER)
+    lost = lost_during(asked.host, f"tcp://{asked.address}:{asked.port}", "shop",
+                       lambda: carry_out(asked, "drain", hostname=drained.name))
     for agent in agents:
         agent.host.remove_containers()
     return lost
@@ -112,7 +111,7 @@ def drain_by_swarm(hosts: list[Host]) -> int:
             manager.docker("node", "update", "--availability", availability, call(host, "GET", "/info")["Swarm"]["NodeID"])
 
     def running(*which: Host) -> int:
-        return sum(len(call(host, "GET", "/containers/json")) for host in which)
+        return sum(len(host.docker("ps", "-q", "--filter", "name=web").split()) for host in which)
 
     def drain() -> None:
         make("drain", drained)
@@ -120,28 +119,36 @@ def drain_by_swarm(hosts: list[Host]) -> int:
 
     make("active", drained)
     make("pause", manager, asked)
-    manager.docker("service", "create", "--name", "shop", "--replicas", 10, "--init", "--update-order", "start-first",
-                   "-p", "9500:80", *SERVER, timeout=120)
+    manager.docker("service", "create", "--name", "web", "--replicas", 10, "--init", "--update-order", "start-first",
+                   "--network", "mesh", "--endpoint-mode", "dnsrr", *SERVER, timeout=120)
     make("active", manager, asked)
-    lost = lost_during(asked, 9500, drain)
-    manager.docker("service", "rm", "shop")
+    lost = lost_during(asked, f"unix://{asked.docker_socket}", "mesh", drain)
+    manager.docker("service", "rm", "web")
     until(lambda: running(*hosts) == 0, 60)
     return lost
 
 
 def run(bench: Bench) -> None:
     with Lab(binaries=bench.binaries, linked=True) as lab:
-        hosts = lab.up(3)
+        lab.up(3)
         agents = lab.start_agents()
         herd_is_whole(agents)
         standstill(bench, agents)
         hundred(bench, agents)
+
+
+def drains(bench: Bench) -> None:
+    with Lab(binaries=bench.binaries, linked=True) as lab:
+        hosts = lab.up(3)
+        agents = lab.start_agents()
+        herd_is_whole(agents)
         lost = {"herd": [drain_by_herd(agents) for _ in range(bench.rounds)]}
         what = "requests lost while a host with ten web servers is drained"
         bench.report.add(Row(f"{what}, in all rounds", sum(lost["herd"]), unit="", target=0))
         for agent in agents:
             agent.stop()
         Swarm(hosts)
+        hosts[0].docker("network", "create", "-d", "overlay", "--attachable", "mesh")
         lost["swarm"] = [drain_by_swarm(hosts) for _ in range(bench.rounds)]
         bench.report.add(Row(what, medians(lost)["herd"], medians(lost)["swarm"], "", 0,
                              reference_name="Swarm mode's drain", rounds=lost))
