@@ -16,7 +16,7 @@ constexpr std::chrono::hours longest_carrier_silence{1};
 }  // namespace
 
 asio::awaitable<Result<void>> import_carrier(const HostDaemon& host, const MoveRecord& record) {
-  engine_api::NodeCall request("POST", "/images/create?fromSrc=-&repo=" + record.carrier_name());
+  engine_api::NodeCall request("POST", "/images/create?fromSrc=-&repo=" + record.carrier_image());
   request.content_type = "application/x-tar";
   request.body = engine_api::archive_of(
       {{"carrier", std::string(dockherd_carrier_begin, dockherd_carrier_end)}});
@@ -28,8 +28,8 @@ asio::awaitable<Result<void>> import_carrier(const HostDaemon& host, const MoveR
 
 asio::awaitable<Result<void>> remove_carrier(const HostDaemon& host, const MoveRecord& record) {
   if (record.volumes.empty()) co_return Result<void>();
-  auto done = co_await host.discard(record.carrier_name());
-  if (done) co_await host.remove("/images/" + record.carrier_name());
+  auto done = co_await host.discard(record.carrier_name(host.node().self));
+  if (done) co_await host.remove("/images/" + record.carrier_image());
   co_return done;
 }
 
@@ -44,8 +44,8 @@ asio::awaitable<Result<void>> Carrier::start(const MoveRecord& record, std::stri
                       {"ReadOnly", job != "receive"},
                       {"VolumeOptions", {{"NoCopy", true}}}});
   }
-  const std::string name = record.carrier_name();
-  json body{{"Image", name},
+  const std::string name = record.carrier_name(host_.node().self);
+  json body{{"Image", record.carrier_image()},
             {"Entrypoint", json::array({"/carrier", job, "/volumes", seconds_until_settled})},
             {"OpenStdin", true},
             {"StdinOnce", true},

@@ -54,7 +54,7 @@ asio::awaitable<Result<void>> VolumeCopy::remove_if_empty(const json& volume,
   if (!entries) co_return entries.error();
   if (*entries > 0)
     co_return Error(errc::declined, to_.name() + " has other files in its volume " + name);
-  done = co_await to_.discard(record_.carrier_name());
+  done = co_await to_.discard(record_.carrier_name(false));
   if (done) done = co_await to_.remove("/volumes/" + name);
   co_return done;
 }

@@ -57,6 +57,7 @@ def test_volumes_are_copied_while_it_writes_and_nothing_is_lost(moving: Moving) 
     last = int(moving.old.docker("logs", "-f", "db").split()[-1])
     assert moving.old.sent() - before > 12_000_000
     moving.comes_to([], ["db running"], [])
+    assert "same name name=dockherd-carrier" not in moving.herd[2].log_text()
     assert moving.row("db")["bytes"] < 13_000_000 and moving.shell("db", "md5sum /data/rows") == files
     assert int(moving.new.docker("logs", "db").split()[0]) in (last, last + 1, last + 2)
 
