@@ -18,7 +18,8 @@ BOTH = pytest.mark.parametrize("through", [OWNER, OTHER], ids=["owner", "other"]
 
 @pytest.fixture(scope="module")
 def guarded_herd(lab, shared_herd):
-    herd = GuardedHerd(lab, shared_herd.hosts[:2])
+    # dockherd-net is the shared herd's: a tunnel of this one would take the port of its networks.
+    herd = GuardedHerd(lab, shared_herd.hosts[:2], networkSocket="/run/none.sock")
     yield herd
     assert herd.stop() == [0, 0], herd.logs()[-3000:]
 

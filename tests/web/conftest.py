@@ -51,7 +51,8 @@ def scene(shared_herd):
 @pytest.fixture(scope="session")
 def guarded_herd(lab, shared_herd):
     """Agents beside the first two of the shared herd, which ask who calls."""
-    herd = GuardedHerd(lab, shared_herd.hosts[:2])
+    # dockherd-net is the shared herd's: a tunnel of this one would take the port of its networks.
+    herd = GuardedHerd(lab, shared_herd.hosts[:2], networkSocket="/run/none.sock")
     yield herd
     assert set(herd.stop()) == {0}, herd.logs()[-3000:]
 
