@@ -32,6 +32,9 @@ constexpr TimeOption time_options[] = {
     {"rescheduleAfter", 0, one_hour, &NodeOptions::reschedule_after, ""},
     {"diskInterval", 100, one_day, &NodeOptions::disk_interval, ""},
     {"drainOnStop", 0, one_day, &NodeOptions::drain_on_stop, ""},
+    {"lostTaskAfter", 1'000, one_day, &NodeOptions::lost_task_after, ""},
+    {"clusterIdle", 0, 366 * one_day, &NodeOptions::cluster_idle, ""},
+    {"clusterExpire", 0, 366 * one_day, &NodeOptions::cluster_expire, ""},
 };
 
 Result<void> read_overcommit(const JsonReader& conf, std::string_view key, NodeOptions& options) {
@@ -120,7 +123,7 @@ Result<void> read_offer(const JsonReader& conf, std::string_view key, NodeOption
   if (!given) return given.error();
   if (*given == nullptr) return {};
   const auto offer = JsonReader::of(**given, "offer.");
-  if (auto known = offer->only({"cpus", "memory", "disk", "owner"}); !known) return known;
+  if (auto known = offer->only({"cpus", "memory", "disk", "owner", "hours"}); !known) return known;
   if (const json* cpus = offer->any("cpus"); cpus != nullptr && !cpus->is_null()) {
     if (!cpus->is_number() || *cpus < 0.01 || *cpus > 10'000)
       return offer->wrong("cpus", "a number from 0.01 to 10000");
@@ -129,6 +132,11 @@ Result<void> read_offer(const JsonReader& conf, std::string_view key, NodeOption
   const auto owner = offer->string("owner");
   if (!owner) return owner.error();
   options.host_owner = owner->value_or("");
+  auto when = offer->string("hours");
+  if (!when) return when.error();
+  const auto hours = *when ? placement::Hours::of(**when) : placement::Hours();
+  if (!hours) return offer->wrong("hours", R"(days and times as "Mon-Fri 18:00-08:00, Sat-Sun")");
+  options.hours = *hours;
   if (auto read = read_offered_size(*offer, "memory", options.offer.memory_bytes); !read)
     return read;
   return read_offered_size(*offer, "disk", options.offer.disk_bytes);
@@ -147,17 +155,68 @@ Result<void> read_rebalance(const JsonReader& conf, std::string_view key, NodeOp
   return read_rebalancing(*reader, options.rebalance);
 }
 
+Result<void> read_task_slots(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  auto slots = conf.integer(key, 0, 1'000);
+  if (!slots) return slots.error();
+  options.task_slots = *slots;
+  return {};
+}
+
+Result<void> read_checked(const JsonReader& conf, std::string_view key, std::string& into,
+                          std::string_view expected, bool (*fits)(std::string_view)) {
+  auto text = conf.string(key);
+  if (!text) return text.error();
+  if (*text && !fits(**text)) return conf.wrong(key, expected);
+  into = text->value_or(into);
+  return {};
+}
+
+Result<void> read_shared_files(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  return read_checked(
+      conf, key, options.shared_files, R"(an NFS export as "nas:/herd", or an absolute path)",
+      [](std::string_view text) {
+        return text.starts_with('/') ||
+               (text.find(":/") != text.npos && text.find("://") == text.npos && text[0] != ':');
+      });
+}
+
+Result<void> read_workspace_domain(const JsonReader& conf, std::string_view key,
+                                   NodeOptions& options) {
+  return read_checked(
+      conf, key, options.workspace_domain, R"(a domain in lower case, as "labs.example.org")",
+      [](std::string_view text) {
+        return !text.empty() && text[0] != '.' &&
+               text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-") == text.npos;
+      });
+}
+
+Result<void> read_webhook(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  return read_checked(conf, key, options.webhook, "a URL with http:// or https://",
+                      [](std::string_view text) {
+                        return text.starts_with("http://") || text.starts_with("https://");
+                      });
+}
+
 struct OtherOption {
   std::string_view key;
   Result<void> (*read)(const JsonReader& conf, std::string_view key, NodeOptions& options);
 };
 
 constexpr OtherOption other_options[] = {
-    {"overcommitPercent", read_overcommit}, {"superseded", read_superseded},
-    {"networkPort", read_network_port},     {"networkSocket", read_network_socket},
-    {"entryPort", read_entry_port},         {"httpCertificates", read_web_certificates},
-    {"plainNames", read_plain_names},       {"offer", read_offer},
-    {"rebalance", read_rebalance},          {"unhealthy", read_unhealthy},
+    {"overcommitPercent", read_overcommit},
+    {"superseded", read_superseded},
+    {"networkPort", read_network_port},
+    {"networkSocket", read_network_socket},
+    {"entryPort", read_entry_port},
+    {"httpCertificates", read_web_certificates},
+    {"plainNames", read_plain_names},
+    {"offer", read_offer},
+    {"rebalance", read_rebalance},
+    {"unhealthy", read_unhealthy},
+    {"taskSlots", read_task_slots},
+    {"sharedFiles", read_shared_files},
+    {"workspaceDomain", read_workspace_domain},
+    {"webhook", read_webhook},
 };
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include "bus/event_bus.hpp"
 #include "config/rebalancing.hpp"
 #include "engine_api/herd/node_view.hpp"
+#include "placement/hours.hpp"
 #include "placement/offer.hpp"
 #include "placement/strategy.hpp"
 
@@ -41,11 +42,20 @@ struct NodeOptions {
 
   placement::Offer offer;  ///< `offer`
   std::string host_owner;  ///< `offer.owner`: a user who may switch this host off and on.
+  placement::Hours hours;  ///< `offer.hours`
   Rebalancing rebalance;   ///< `rebalance`
   std::chrono::milliseconds rebalance_interval{0};      ///< `rebalance.interval`; 0: never.
   placement::Cure unhealthy = placement::Cure::ignore;  ///< `unhealthy`
   std::chrono::milliseconds disk_interval{30'000};      ///< `diskInterval`
   std::chrono::milliseconds drain_on_stop{0};           ///< `drainOnStop`: for so long at most.
+
+  std::optional<std::int64_t> task_slots;             ///< `taskSlots`; nothing: as many as CPUs.
+  std::chrono::milliseconds lost_task_after{60'000};  ///< `lostTaskAfter`
+  std::chrono::milliseconds cluster_idle{0};          ///< `clusterIdle`; 0: never.
+  std::chrono::milliseconds cluster_expire{0};        ///< `clusterExpire`; 0: never.
+  std::string shared_files;                           ///< `sharedFiles`: "SERVER:/PATH" or "/PATH".
+  std::string workspace_domain = "localhost";         ///< `workspaceDomain`
+  std::string webhook;                                ///< `webhook`: a URL.
 };
 
 }  // namespace dockherd::config

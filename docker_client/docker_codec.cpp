@@ -2,7 +2,9 @@
 
 #include <utility>
 
+#include "base/json_path.hpp"
 #include "base/json_reader.hpp"
+#include "base/split.hpp"
 
 namespace dockherd::docker_client {
 
@@ -59,6 +61,23 @@ std::map<std::string, std::string> strings_of(const json* object) {
 std::string text_of(const JsonReader& reader, std::string_view key) {
   auto text = reader.string(key);
   return text && *text ? **std::move(text) : std::string();
+}
+
+/// CDI lists a GPU several times: by its number, by its UUID, and in "all".
+std::vector<std::string> gpus_in(const json& info) {
+  std::vector<std::string> gpus;
+  for (const json& device : member_at(info, {"DiscoveredDevices"})) {
+    const std::string id = find_text(device, "ID");
+    const auto [kind, name] = halves_of(id, '=');
+    if (kind.ends_with("/gpu") && digits_of(name) >= 0) gpus.push_back(id);
+  }
+  if (!gpus.empty()) return gpus;
+  for (const json& resource : member_at(info, {"GenericResources"})) {
+    const json& named = member_at(resource, {"NamedResourceSpec"});
+    const std::string kind = find_text(named, "Kind");
+    if (kind.ends_with("GPU") || kind.ends_with("gpu")) gpus.push_back(find_text(named, "Value"));
+  }
+  return gpus;
 }
 
 }  // namespace
@@ -150,6 +169,7 @@ Result<HostFacts> decode_host_facts(std::string_view body) {
   facts.architecture = text_of(*reader, "Architecture");
   facts.kernel_version = text_of(*reader, "KernelVersion");
   facts.storage_driver = text_of(*reader, "Driver");
+  facts.gpus = gpus_in(*parsed);
   return facts;
 }
 

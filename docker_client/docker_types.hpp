@@ -40,6 +40,7 @@ struct HostFacts {
   std::string architecture;
   std::string kernel_version;
   std::string storage_driver;
+  std::vector<std::string> gpus;  ///< "nvidia.com/gpu=0", or "GPU-45cbf7b3".
 };
 
 /// GET /version.

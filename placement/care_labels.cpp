@@ -63,6 +63,8 @@ CareLabels read_care_labels(const json& labels) {
   expect(bandwidth_label, care.kilobits > 0, "a rate from 1mbit to 100gbit");
   care.has_own_cpus = text(cpuset_label) == "own";
   expect(cpuset_label, care.has_own_cpus, "own");
+  care.has_own_gpus = text(gpus_label) == "own";
+  expect(gpus_label, care.has_own_gpus, "own");
   expect(order_label, text(order_label) == "start-first" || text(order_label) == "stop-first",
          "start-first or stop-first");
   // A user's container may have any label by way of its image.
@@ -88,7 +90,7 @@ Result<void> check_care_labels(const json& body) {
 
 bool is_herds_program(std::string_view path) {
   path.remove_prefix(path.rfind('/') + 1);
-  return path == "dockherd" || path == "dockherd-net";
+  return path == "dockherd" || path == "dockherd-net" || path == "dockherd-files";
 }
 
 }  // namespace dockherd::placement

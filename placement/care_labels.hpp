@@ -14,6 +14,7 @@ inline constexpr const char* disk_label = "dockherd.disk";
 inline constexpr const char* disk_action_label = "dockherd.disk.action";
 inline constexpr const char* bandwidth_label = "dockherd.bandwidth";
 inline constexpr const char* cpuset_label = "dockherd.cpuset";
+inline constexpr const char* gpus_label = "dockherd.gpus";
 inline constexpr const char* order_label = "dockherd.order";
 inline constexpr const char* resident_label = "dockherd.resident";
 
@@ -28,6 +29,7 @@ struct CareLabels {
   bool only_warns = false;      ///< Of its disk.
   std::uint32_t kilobits = 0;   ///< A second; 0: no limit.
   bool has_own_cpus = false;
+  bool has_own_gpus = false;
   bool is_resident = false;    ///< It belongs to its host, and is no guest of the herd.
   std::optional<Error> error;  ///< Of a label that is not understood, and so has no effect.
 };

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/json_path.hpp"
 #include "base/object_text.hpp"
 #include "placement/reservation.hpp"
 
@@ -22,6 +23,10 @@ constexpr OfferedKind offered_kinds[] = {
     {&Offer::disk_bytes, 1 << 20, "MiB of disk", "a label dockherd.disk that stops them"},
 };
 
+bool stays(const std::string& id, std::string_view replaced) {
+  return replaced.empty() || !id.starts_with(replaced);
+}
+
 }  // namespace
 
 Share share_of(const json& labels, const json& host_config) {
@@ -35,13 +40,17 @@ Share share_of(const json& labels, const json& host_config) {
   share.cpuset = find_text(host_config, "CpusetCpus");
   share.has_own_cpus = care.has_own_cpus && share.limits.nano_cpus >= 1'000'000'000;
   share.is_resident = care.is_resident;
+  for (const json& request : member_at(host_config, {"DeviceRequests"})) {
+    for (const json& id : member_at(request, {"DeviceIDs"})) {
+      if (id.is_string()) share.gpus.push_back(id.get<std::string>());
+    }
+    if (care.has_own_gpus)
+      share.own_gpus += amount_at(request, {"Count"}) + member_at(request, {"DeviceIDs"}).size();
+  }
   return share;
 }
 
 Result<Share> ShareLedger::admit(Share asked, std::string_view replaced) const {
-  const auto stays = [replaced](const std::string& id) {
-    return replaced.empty() || !id.starts_with(replaced);
-  };
   for (const auto& [amount, unit, name, option] : offered_kinds) {
     if (offer_.*amount == 0) continue;
     const auto shown = [each = unit](std::int64_t number) {
@@ -50,19 +59,23 @@ Result<Share> ShareLedger::admit(Share asked, std::string_view replaced) const {
     const std::string offers = fmt::format("it offers {:.8g} {}", shown(offer_.*amount), name);
     if (asked.limits.*amount == 0)
       return Error(errc::declined, offers + ", to containers with " + option);
-    std::int64_t taken = 0;
-    for (const auto& [id, share] : shares_) {
-      if (stays(id) && !share.is_resident) taken = saturated_sum(taken, share.limits.*amount);
-    }
-    if (asked.limits.*amount > offer_.*amount - taken) {
+    const std::int64_t used = taken(replaced).*amount;
+    if (asked.limits.*amount > offer_.*amount - used) {
       return Error(errc::declined, fmt::format("{}: {:.8g} are taken, {:.8g} more asked", offers,
-                                               shown(taken), shown(asked.limits.*amount)));
+                                               shown(used), shown(asked.limits.*amount)));
     }
+  }
+  if (asked.own_gpus > 0) {
+    asked.gpus = free_gpus(replaced);
+    if (asked.gpus.size() < asked.own_gpus)
+      return Error(errc::declined,
+                   fmt::format("{} of its {} GPUs are free", asked.gpus.size(), gpus_.size()));
+    asked.gpus.resize(asked.own_gpus);
   }
   if (!asked.has_own_cpus) return asked;
   CpuSet pinned;
   for (const auto& [id, share] : shares_) {
-    if (stays(id) && !is_leftover(share.cpuset)) pinned.merge(read_cpu_set(share.cpuset));
+    if (stays(id, replaced) && !is_leftover(share.cpuset)) pinned.merge(read_cpu_set(share.cpuset));
   }
   asked.cpuset = cpu_set_text(choose_cores(cores_, pinned, asked.limits.nano_cpus));
   if (asked.cpuset.empty()) return Error(errc::declined, "it has too few free cores");
@@ -90,6 +103,39 @@ std::map<std::string, std::string> ShareLedger::cpusets_due() const {
     if (share.cpuset.empty() ? !owned.empty() : is_leftover(share.cpuset)) due[id] = left;
   }
   return due;
+}
+
+Offer ShareLedger::taken(std::string_view replaced) const {
+  Offer all;
+  for (const auto& [id, share] : shares_) {
+    if (!stays(id, replaced) || share.is_resident) continue;
+    for (const OfferedKind& kind : offered_kinds)
+      all.*kind.amount = saturated_sum(all.*kind.amount, share.limits.*kind.amount);
+  }
+  return all;
+}
+
+std::vector<std::string> ShareLedger::free_gpus(std::string_view replaced) const {
+  std::vector<std::string> left = gpus_;
+  for (const auto& [id, share] : shares_) {
+    if (!stays(id, replaced)) continue;
+    // "0" is "nvidia.com/gpu=0".
+    for (const std::string& gpu : share.gpus)
+      std::erase_if(left, [&gpu](const std::string& each) {
+        return each == gpu || each.ends_with("=" + gpu);
+      });
+  }
+  return left;
+}
+
+json device_requests(const std::vector<std::string>& gpus) {
+  json request{{"DeviceIDs", gpus}};
+  if (gpus.front().find('=') != std::string::npos) {
+    request["Driver"] = "cdi";
+  } else {
+    request["Capabilities"] = json::array({json::array({"gpu"})});
+  }
+  return json::array({request});
 }
 
 }  // namespace dockherd::placement

@@ -23,9 +23,14 @@ struct Share {
   std::string cpuset;
   bool has_own_cpus = false;
   bool is_resident = false;
+  std::vector<std::string> gpus;  ///< Those that it names.
+  std::size_t own_gpus = 0;       ///< So many are chosen for it.
 };
 
 Share share_of(const json& labels, const json& host_config);
+
+/// Docker's DeviceRequests for these GPUs.
+json device_requests(const std::vector<std::string>& gpus);
 
 class ShareLedger {
  public:
@@ -39,6 +44,12 @@ class ShareLedger {
   /// `replaced`: the beginning of the id of a container that makes room; or empty.
   Result<Share> admit(Share asked, std::string_view replaced = {}) const;
 
+  void set_gpus(std::vector<std::string> gpus) { gpus_ = std::move(gpus); }
+  /// Those that no container names. `replaced` as above.
+  std::vector<std::string> free_gpus(std::string_view replaced = {}) const;
+  /// The limits of all guests together.
+  Offer taken(std::string_view replaced = {}) const;
+
   /// The cpusets to be set, by id, so that no container runs on another one's own CPUs.
   std::map<std::string, std::string> cpusets_due() const;
 
@@ -47,6 +58,7 @@ class ShareLedger {
 
   Offer offer_;
   std::vector<Core> cores_;
+  std::vector<std::string> gpus_;
   std::map<std::string, Share> shares_;
 };
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/fnv1a.hpp"
+#include "base/work_names.hpp"
 
 namespace dockherd::placement {
 
@@ -25,6 +26,7 @@ VolumeHome read_home(std::string_view label) {
 
 bool is_shared_volume(std::string_view scope, const json* options) {
   if (scope == "global") return true;
+  if (options != nullptr && find_text(*options, "o") == shared_files_options) return true;
   const json* type = options == nullptr ? nullptr : find_member(*options, "type");
   constexpr std::string_view of_servers[] = {"nfs", "nfs4", "cifs", "smb3", "ceph", "glusterfs"};
   return type != nullptr && type->is_string() &&
