@@ -49,7 +49,9 @@ struct Quota {
   std::optional<std::int64_t> containers;
   std::optional<std::int64_t> nano_cpus;
   std::optional<std::int64_t> memory_bytes;
+  std::optional<std::int64_t> image_bytes = {};  ///< Nothing: no images of their own.
 
+  /// It does not limit containers.
   bool empty() const { return !containers && !nano_cpus && !memory_bytes; }
   bool operator==(const Quota&) const = default;
 };

@@ -91,7 +91,7 @@ Result<Quota> read_quota(const JsonReader& user, const std::string& place) {
   if (!object) return in_file(object.error());
   if (*object == nullptr) return quota;
   const auto reader = JsonReader::of(**object, place + ".");
-  if (auto known = reader->only({"containers", "cpus", "memory"}); !known) {
+  if (auto known = reader->only({"containers", "cpus", "memory", "images"}); !known) {
     return in_file(known.error());
   }
   const auto containers = reader->integer("containers", 0, most_containers);
@@ -104,12 +104,14 @@ Result<Quota> read_quota(const JsonReader& user, const std::string& place) {
     }
     quota.nano_cpus = static_cast<std::int64_t>(std::llround(number * nano));
   }
-  if (const json* memory = reader->any("memory")) {
-    std::optional<std::int64_t> bytes;
-    if (memory->is_string()) bytes = bytes_of(memory->get_ref<const std::string&>());
-    if (memory->is_number_unsigned()) bytes = bytes_of(memory->dump());
-    if (!bytes) return wrong(place + ".memory", "a size, as \"8g\", \"512m\" or a number of bytes");
-    quota.memory_bytes = *bytes;
+  for (const auto& [key, bytes] :
+       {std::pair("memory", &quota.memory_bytes), std::pair("images", &quota.image_bytes)}) {
+    const json* size = reader->any(key);
+    if (size == nullptr) continue;
+    if (size->is_string()) *bytes = bytes_of(size->get_ref<const std::string&>());
+    if (size->is_number_unsigned()) *bytes = bytes_of(size->dump());
+    if (!*bytes)
+      return wrong(place + "." + key, "a size, as \"8g\", \"512m\" or a number of bytes");
   }
   return quota;
 }
@@ -225,6 +227,7 @@ json rendered(const Quota& quota) {
   if (quota.containers) out["containers"] = *quota.containers;
   if (quota.nano_cpus) out["cpus"] = static_cast<double>(*quota.nano_cpus) / nano;
   if (quota.memory_bytes) out["memory"] = *quota.memory_bytes;
+  if (quota.image_bytes) out["images"] = *quota.image_bytes;
   return out;
 }
 
@@ -290,7 +293,7 @@ std::string render_users(const Users& users) {
       out["tokens"].push_back(
           json{{"id", token.id}, {"sha256", token.sha256}, {"created", token.created}});
     }
-    if (!user.quota.empty()) out["quota"] = rendered(user.quota);
+    if (user.quota != Quota()) out["quota"] = rendered(user.quota);
     if (user.allow != Allowance()) out["allow"] = rendered(user.allow);
     all[name] = std::move(out);
   }

@@ -320,6 +320,9 @@ asio::awaitable<void> ContainerCalls::commit(ApiRequest& request) {
     if (key == "container") value = found->reference;
   }
   std::string target = request.target("/commit", query);
+  // An operator's commit has been judged here.
+  if (!request.only_of.empty())
+    co_return co_await relay_to(context_, request.exchange, found->node, std::move(target));
   found->id.clear();
   co_await pass_to(request, std::move(*found), std::move(target));
 }

@@ -11,7 +11,8 @@ namespace {
 std::string refusal_text(const http_api::Exchange& exchange, const DockerRoute& route) {
   return "the role " + std::string(to_string(exchange.caller().principal.role)) + " of " +
          exchange.caller().name() + " does not permit " + std::string(exchange.method()) + " " +
-         route.path;
+         route.path +
+         (route.call == Call::buildkit ? ": operators build with DOCKER_BUILDKIT=0" : "");
 }
 
 /// False for an import, which can bring in any content under any name.

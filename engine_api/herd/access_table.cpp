@@ -48,6 +48,11 @@ constexpr AccessEntry reach_table[] = {
     {Call::image, "/json", all, all},
     {Call::image, "/history", all, all},
     {Call::image_create, "*", none, own},  // Only pulls: access_guard refuses imports.
+    // engine_api/images/own_images judges these.
+    {Call::build, "*", none, own},
+    {Call::commit, "*", none, own},
+    {Call::image_tag, "*", none, own},
+    {Call::image_remove, "*", none, own},
 
     {Call::list_networks, "*", all, own},
     {Call::network_inspect, "*", all, own},

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include <charconv>
 #include <numeric>
 
 namespace dockherd::engine_api {
@@ -40,6 +41,21 @@ std::string archive_of(const std::map<std::string, std::string>& files) {
   std::string archive;
   for (const auto& [name, contents] : files) archive += archived(name, contents);
   return archive + std::string(2 * block, '\0');
+}
+
+std::map<std::string, std::string_view> files_in(std::string_view archive) {
+  std::map<std::string, std::string_view> files;
+  while (archive.size() >= block && archive.front() != '\0') {
+    std::uint64_t size = 0;
+    std::from_chars(archive.data() + 124, archive.data() + 136, size, 8);
+    const std::uint64_t whole = block + (size + block - 1) / block * block;
+    if (whole > archive.size()) break;
+    if (archive[156] == '0')
+      files.emplace(archive.substr(0, std::min<std::size_t>(100, archive.find('\0'))),
+                    archive.substr(block, size));
+    archive.remove_prefix(whole);
+  }
+  return files;
 }
 
 }  // namespace dockherd::engine_api

@@ -1,0 +1,25 @@
+// Operators' own images: those below their name, as ann/tool:1.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "engine_api/herd/api_context.hpp"
+
+namespace dockherd::engine_api {
+
+/// On a built or saved image. Such an image is pruned when it has lost its last name.
+inline constexpr const char* image_maker_label = "dockherd.made-by";
+
+/// Pure.
+bool is_own_image(std::string_view name, const std::string& user);
+
+/// Whether an operator may make one more image of that name, with that many bytes. Fails with 403.
+asio::awaitable<Result<void>> judge_own_image(ApiContext& context, std::string user,
+                                              std::string name, std::int64_t bytes);
+
+/// Judges an operator's build, commit, tag or removal, and limits a build. Other calls pass.
+asio::awaitable<Result<void>> admit_image_change(ApiContext& context, ApiRequest& request);
+
+}  // namespace dockherd::engine_api
