@@ -23,6 +23,7 @@
 #include "agent/node.hpp"
 #include "agent/reloaders.hpp"
 #include "agent/service_notifier.hpp"
+#include "agent/work/http_work_port.hpp"
 #include "base/limits.hpp"
 #include "base/log_output.hpp"
 #include "base/task_group.hpp"
@@ -92,6 +93,7 @@ class Agent {
   std::unique_ptr<engine_api::DockerService> docker_api_;
   std::unique_ptr<herd_api::HerdService> herd_api_;  // Gets each request before docker_api_.
   std::unique_ptr<HttpMovePort> moves_;
+  std::unique_ptr<HttpWorkPort> work_;
   http_api::RequestMeter requests_;
   std::unique_ptr<HttpServers> servers_;
 };
@@ -219,6 +221,8 @@ void Agent::run() {
   node_->start();
   moves_ = std::make_unique<HttpMovePort>(docker_api_->context());
   node_->move_by(*moves_, links_.get());
+  work_ = std::make_unique<HttpWorkPort>(docker_api_->context());
+  node_->work_by(*work_);
   log_->info("started version={} host={} id={} herd={} key={} http={} bus={} docker={}", version(),
              config_.hostname, id_.short_hex(), config_.herd, bus_keys_ ? bus_keys_->id() : "none",
              servers_->local_address(), transport_->endpoint(), config_.docker);
@@ -282,6 +286,7 @@ asio::awaitable<void> Agent::stop() {
   co_await node_->stop(drained);
   co_await docker_tasks_.close();
   servers_.reset();
+  work_.reset();
   herd_api_.reset();
   docker_api_.reset();
   upstreams_.reset();

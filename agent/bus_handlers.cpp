@@ -124,6 +124,8 @@ asio::awaitable<VerbReply> BusHandlers::answer(Verb verb, NodeId from, TimePoint
   if (auto* move = std::get_if<MoveVerb>(&verb)) {
     co_return co_await cluster_.moves().serve_here(std::move(*move));
   }
+  if (auto* work = std::get_if<WorkVerb>(&verb))
+    co_return co_await cluster_.serve_work(std::move(*work), trust::Principal());
   if (const auto* claim = std::get_if<ClaimNameVerb>(&verb)) co_return claims_.judge(*claim);
   if (auto* claim = std::get_if<ClaimQuotaVerb>(&verb)) {
     co_return co_await quotas_.judge(std::move(*claim), deadline);

@@ -96,10 +96,19 @@ asio::awaitable<VerbReply> ClusterService::carry_out(Verb verb, std::string requ
     if (!caller.name.empty()) move->user = caller;
     co_return co_await moves_.pass_on(std::move(*move));
   }
+  if (auto* work = std::get_if<WorkVerb>(&verb))
+    co_return co_await serve_work(std::move(*work), std::move(caller));
   if (const auto* lost = std::get_if<ForgetVerb>(&verb)) co_return forget(*lost);
   if (std::holds_alternative<WhoamiVerb>(verb)) co_return whoami(caller);
   if (std::holds_alternative<ListTemplatesVerb>(verb)) co_return list_templates();
   co_return co_await list_nodes(std::move(caller));
+}
+
+asio::awaitable<VerbReply> ClusterService::serve_work(WorkVerb verb, trust::Principal caller) {
+  Result<json> answer = Error(errc::declined, "this agent keeps no jobs and clusters");
+  if (work_) answer = co_await work_(std::move(verb), std::move(caller));
+  if (!answer) co_return http_api::error_reply(answer.error());
+  co_return VerbReply(200, dump_json(*answer));
 }
 
 VerbReply ClusterService::whoami(const trust::Principal& caller) const {
@@ -374,7 +383,8 @@ VerbReply ClusterService::forget(const ForgetVerb& verb) {
     return http_api::error_reply(
         Error(errc::not_found, verb.hostname + " is here, and not lost").at_field("hostname"));
   }
-  const bool is_known = herd_.nodes.forget(verb.hostname);
+  const bool is_awaited = herd_.on_forgotten && herd_.on_forgotten(verb.hostname);
+  const bool is_known = herd_.nodes.forget(verb.hostname) || is_awaited;
   const bool saw_every_loss = herd_.clock.now() - herd_.started >= NodeTable::lost_for;
   if (!is_known && (saw_every_loss || herd_.nodes.nodes().size() == 1)) {
     const std::vector<std::string> lost = peers_.lost_hosts();

@@ -57,6 +57,11 @@ class ClusterService {
 
   MoveService& moves() { return moves_; }
 
+  /// The verbs of jobs and clusters are refused until somebody serves them.
+  using WorkServer = std::function<asio::awaitable<Result<json>>(WorkVerb, trust::Principal)>;
+  void serve_work_by(WorkServer server) { work_ = std::move(server); }
+  asio::awaitable<VerbReply> serve_work(WorkVerb verb, trust::Principal caller);
+
   /// Answers that this node gives without asking others.
   VerbReply whoami(const trust::Principal& caller) const;
   VerbReply list_templates() const;
@@ -92,6 +97,7 @@ class ClusterService {
   CreatePreview preview_;
   TemplateStore templates_;
   ListMemory lists_;
+  WorkServer work_;
 };
 
 }  // namespace dockherd::agent

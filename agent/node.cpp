@@ -7,6 +7,7 @@
 #include "agent/claims/create_keys.hpp"
 #include "agent/claims/name_claims.hpp"
 #include "agent/cluster_service.hpp"
+#include "agent/clusters/work_service.hpp"
 #include "agent/create/host_chooser.hpp"
 #include "agent/create/verb_executor.hpp"
 #include "agent/docker_herd.hpp"
@@ -84,6 +85,7 @@ struct Node::Parts {
       networks.listed(summary);
       entry.listed(summary);
       wards.listed(summary);
+      if (work) work->listed(summary);
     });
     docker_watcher.on_networks([this] { networks.networks_changed(); },
                                [this] { networks.daemon_came_back(); });
@@ -94,8 +96,12 @@ struct Node::Parts {
       networks.removed(id);
       entry.removed(id);
       wards.removed(id);
+      if (work) work->removed(id);
     });
-    docker_watcher.on_signalled([this](const std::string& id) { wards.signalled(id); });
+    docker_watcher.on_container_event([this](const docker_client::DockerEvent& event) {
+      if (event.action == "kill") wards.signalled(event.id);
+      if (work) work->note(event);
+    });
     peer_watcher.reschedule_with({specifications, rescheduler, superseded});
     peer_watcher.tell_of_networks(networks, entry);
   }
@@ -123,6 +129,7 @@ struct Node::Parts {
   Wards wards;
   std::optional<MoveParts> moving;
   std::optional<CareService> care;
+  std::optional<WorkService> work;
   std::size_t verbs_running = 0;
   TimePoint stop_begun{};
 };
@@ -202,6 +209,15 @@ void Node::move_by(MovePort& port, LinkPort* links) {
       MoveParts{own.herd, own.docker_herd, own.docker, own.executor, own.hosts, own.quotas, port});
   Mover& mover = own.cluster.moves().start(*own.moving);
   own.care.emplace(*own.moving, own.wards, mover, own.reservations.shares(), links);
+}
+
+void Node::work_by(WorkPort& port) {
+  Parts& own = *parts_;
+  own.work.emplace(*own.moving, own.reservations, own.networks, port,
+                   [&own](std::string verb, trust::Principal caller) {
+                     return own.cluster.execute(std::move(verb), std::move(caller));
+                   });
+  own.cluster.serve_work_by(std::bind_front(&WorkService::serve, &*own.work));
 }
 
 asio::awaitable<void> Node::drain(TimePoint deadline) {

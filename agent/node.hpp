@@ -26,6 +26,7 @@
 namespace dockherd::agent {
 
 class MovePort;
+class WorkPort;
 
 /// Purpose: owns all parts of a node and wires them to each other.
 /// Lifecycle: construct, start(), begin_stop(), co_await stop(). execute_verb() may be called
@@ -65,6 +66,8 @@ class Node final : public http_api::ClusterApi, public herd_api::FiguresPort {
   /// Lets containers move, ends moves that were cut off, and begins to look after containers
   /// (agent/care). `links` may be null.
   void move_by(MovePort& port, LinkPort* links);
+  /// Begins to keep jobs and clusters. Needs move_by().
+  void work_by(WorkPort& port);
   /// Moves the guests away before a stop. Needs move_by().
   asio::awaitable<void> drain(TimePoint deadline);
   /// Connects networks with those of other hosts. Call it before start(); without it they end here.

@@ -73,6 +73,7 @@ void PeerWatcher::tell_everything(const NodeId& to) {
   herd_.bus.notify(to, std::string(topic_containers), own_containers_.snapshot());
   if (networks_ != nullptr) networks_->tell_everything(to);
   if (entry_ != nullptr) entry_->tell_everything(to);
+  if (herd_.on_peer_met) herd_.on_peer_met(to);
 }
 
 void PeerWatcher::on_peer_lost(const bus::PeerInfo& peer, const std::string& reason) {
@@ -107,6 +108,7 @@ void PeerWatcher::on_peer_lost(const bus::PeerInfo& peer, const std::string& rea
 }
 
 void PeerWatcher::on_notice(const NodeId& from, const std::string& topic, const std::string& body) {
+  if (herd_.on_notice) herd_.on_notice(topic, body);
   Result<void> taken;
   if (topic == topic_status) {
     taken = take_status(from, body);
@@ -144,6 +146,7 @@ Result<void> PeerWatcher::forget_host(const std::string& notice) {
     return Error(errc::bad_request, "a forgotten host needs a hostname");
   }
   herd_.nodes.forget(name->get<std::string>());
+  if (herd_.on_forgotten) herd_.on_forgotten(name->get<std::string>());
   return {};
 }
 

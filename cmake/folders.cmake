@@ -60,3 +60,22 @@ function(dockherd_tests name)
   endif()
   add_test(NAME ${name} COMMAND ${name})
 endfunction()
+
+# dockherd-NAME, of agent/NAME: a program for containers that have nothing else. So it is static, and has
+# no sanitizers. The library dockherd_NAME_program has its bytes. Further arguments are for the linker.
+function(dockherd_static_program name)
+  get_target_property(sources dockherd_agent_${name} SOURCES)
+  add_executable(dockherd-${name} ${name}/main.cpp ${sources})
+  target_include_directories(dockherd-${name} PRIVATE ${CMAKE_SOURCE_DIR})
+  target_compile_options(dockherd-${name} PRIVATE -O2 -D_FILE_OFFSET_BITS=64 -ffile-prefix-map=${CMAKE_SOURCE_DIR}=.)
+  target_link_libraries(dockherd-${name} PRIVATE ${ARGN} -static -s -Wl,--gc-sections)
+  set(bytes ${CMAKE_CURRENT_BINARY_DIR}/${name}_program.c)
+  configure_file(${CMAKE_SOURCE_DIR}/cmake/program.c.in ${bytes})
+  add_library(dockherd_${name}_program STATIC ${bytes})
+  set_target_properties(dockherd_${name}_program PROPERTIES UNITY_BUILD OFF)
+  set_source_files_properties(${bytes} PROPERTIES OBJECT_DEPENDS ${CMAKE_BINARY_DIR}/dockherd-${name})
+  add_dependencies(dockherd_${name}_program dockherd-${name})
+  # The same with sanitizers, for tests.
+  add_executable(dockherd-${name}-checked EXCLUDE_FROM_ALL ${name}/main.cpp)
+  target_link_libraries(dockherd-${name}-checked PRIVATE dockherd_agent_${name})
+endfunction()

@@ -149,10 +149,14 @@ asio::awaitable<Result<void>> QuotaJudge::would_grant(trust::Principal user, jso
   const trust::User* rules = users_of(herd_).find(user.name);
   if (user.name.empty() || rules == nullptr || rules->quota.empty()) co_return Result<void>();
   if (auto stated = states_what_is_counted(body, rules->quota); !stated) co_return stated.error();
-  const TimePoint deadline = herd_.clock.now() + herd_.settings.task_timeout;
-  const auto used = co_await usage_in_herd(user.name, deadline);
+  const Resources more = usage_by(body, instances);
+  co_return co_await has_room(user.name, more);
+}
+
+asio::awaitable<Result<void>> QuotaJudge::has_room(std::string user, Resources more) {
+  auto used = co_await usage_in_herd(user, herd_.clock.now() + herd_.settings.task_timeout);
   if (!used) co_return used.error();
-  co_return weigh(user.name, *used, {}, usage_by(body, instances));
+  co_return weigh(user, *used, {}, more);
 }
 
 asio::awaitable<Result<void>> QuotaJudge::is_within(std::string user, trust::Quota quota) {

@@ -47,6 +47,9 @@ class QuotaJudge {
   asio::awaitable<Result<void>> would_grant(trust::Principal user, json body,
                                             std::uint32_t instances);
 
+  /// The same for an amount.
+  asio::awaitable<Result<void>> has_room(std::string user, Resources more);
+
   /// Fails when the user has more than the quota already.
   asio::awaitable<Result<void>> is_within(std::string user, trust::Quota quota);
 

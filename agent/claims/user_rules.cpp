@@ -29,6 +29,8 @@ std::string_view refused_to_viewers(const Verb& verb) {
   }
   const auto* move = std::get_if<MoveVerb>(&verb);
   if (move != nullptr && !move->lists()) return action_name(move->action);
+  if (const auto* work = std::get_if<WorkVerb>(&verb); work != nullptr && work->changes)
+    return work->action;
   return refused_to_operators(verb);
 }
 

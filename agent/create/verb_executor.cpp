@@ -300,6 +300,10 @@ asio::awaitable<VerbReply> VerbExecutor::create_one(CreateOneVerb verb, TimePoin
   if (auto labels = check_entry_labels(verb.body); !labels) co_return failure(labels.error());
   if (auto labels = placement::check_care_labels(verb.body); !labels)
     co_return failure(labels.error());
+  if (provide_) {
+    if (auto provided = co_await provide_(verb.body, known_by); !provided)
+      co_return failure(Error(errc::declined, provided.error().message));
+  }
   auto judged = co_await guard_.judge(std::move(verb), deadline);
   if (!judged) co_return failure(judged.error());
   verb = std::move(judged->verb);
@@ -311,7 +315,7 @@ asio::awaitable<VerbReply> VerbExecutor::create_one(CreateOneVerb verb, TimePoin
     if (lacking) co_return docker_reply(herd_.settings.hostname, *lacking);
     co_return failure(Error(errc::declined, *why));
   }
-  reservations_.choose_cpus(verb.name, verb.body);
+  reservations_.choose_processors(verb.name, verb.body);
   std::string missing_image;
   const auto response =
       co_await create_counted(verb, std::move(judged->volumes), missing_image, deadline);

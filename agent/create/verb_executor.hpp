@@ -36,6 +36,11 @@ class VerbExecutor {
 
   ImagePuller& puller() { return puller_; }
 
+  /// Called before each create, to make what the container needs on this host.
+  using Provider =
+      std::function<asio::awaitable<Result<void>>(const json& body, TimePoint deadline)>;
+  void provide_by(Provider provider) { provide_ = std::move(provider); }
+
   /// Acts on one container, named by its full id or by anything that the daemon understands.
   /// Answers with one envelope.
   asio::awaitable<VerbReply> act(ContainerVerb verb, TimePoint deadline);
@@ -97,6 +102,7 @@ class VerbExecutor {
   AddressGuard& addresses_;
   CreateGuard guard_;
   ImagePuller puller_;
+  Provider provide_;
 };
 
 }  // namespace dockherd::agent

@@ -3,6 +3,7 @@
 #include "agent/moving/host_daemon.hpp"
 #include "base/move_names.hpp"
 #include "base/object_text.hpp"
+#include "base/work_names.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "placement/care_labels.hpp"
 
@@ -23,6 +24,7 @@ OwnContainer own_container(const docker_client::ContainerSummary& summary, std::
                        !(summary.labels.contains(placement::resident_label) ||
                          serves_a_move(name, label(move_label)) ||
                          placement::is_herds_program(command.substr(0, command.find(' '))));
+  container.is_task = is_task(name, label(task_label));
   return container;
 }
 

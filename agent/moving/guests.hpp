@@ -10,6 +10,7 @@ struct OwnContainer {
   std::string owner;
   bool runs = false;
   bool is_guest = false;  ///< Not a resident, a part of the agent, or a move's own container.
+  bool is_task = false;   ///< Of a job.
 };
 
 /// Pure.

@@ -97,10 +97,11 @@ asio::awaitable<void> HostSwitch::keep_off() {
     const auto containers = co_await own_containers(parts_);
     if (!containers) co_return;
     for (const OwnContainer& each : *containers) {
-      if (each.is_guest && each.runs) running.push_back(each.id);
+      if (!each.is_guest || !each.runs) continue;
+      running.push_back(each.id);
+      if (!each.is_task) stopped_.insert(each.id);  // A task runs again elsewhere.
     }
   }
-  stopped_.insert(running.begin(), running.end());
   bool is_saved = saved_ == wanted_ && stopped_.size() == known && marks_.size() == 1;
   if (is_saved) {
     const HostDaemon own(parts_);

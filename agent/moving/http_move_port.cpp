@@ -20,13 +20,19 @@ asio::awaitable<Result<void>> HttpMovePort::copy_files(engine_api::FoundContaine
                                                        engine_api::FoundContainer to,
                                                        engine_api::TarFilter::Keeps keeps,
                                                        std::uint64_t& bytes) {
+  return pass_archive(std::move(from), "/export", std::move(to), "/", std::move(keeps), bytes);
+}
+
+asio::awaitable<Result<void>> HttpMovePort::pass_archive(
+    engine_api::FoundContainer from, std::string what, engine_api::FoundContainer to,
+    std::string folder, engine_api::TarFilter::Keeps keeps, std::uint64_t& bytes) {
   const std::string &source = from.node.view.name, &target = to.node.view.name;
   http::UpstreamCall download(context_.upstreams, engine_api::upstream_of(context_, from.node));
   http::UpstreamCall upload(context_.upstreams, engine_api::upstream_of(context_, to.node));
   auto done = co_await engine_api::begin_download(context_, from.node, download,
-                                                  "/containers/" + from.id + "/export");
+                                                  "/containers/" + from.id + what);
   if (!done) co_return of_host(source, done.error());
-  http::RequestHead head("PUT", "/containers/" + to.id + "/archive?path=/");
+  http::RequestHead head("PUT", "/containers/" + to.id + "/archive?path=" + folder);
   head.headers = {{"Content-Type", "application/x-tar"}, {"Transfer-Encoding", "chunked"}};
   engine_api::add_node_header(to.node, head.headers);
   done = co_await upload.send(std::move(head), "",

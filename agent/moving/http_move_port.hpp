@@ -21,6 +21,12 @@ class HttpMovePort final : public MovePort {
   asio::awaitable<Result<std::shared_ptr<http::UpstreamCall>>> attach(
       HerdNode host, std::string container) override;
 
+  /// Unpacks what GET /containers/FROM/WHAT gives into that folder of the other container.
+  asio::awaitable<Result<void>> pass_archive(engine_api::FoundContainer from, std::string what,
+                                             engine_api::FoundContainer to, std::string folder,
+                                             engine_api::TarFilter::Keeps keeps,
+                                             std::uint64_t& bytes);
+
  private:
   engine_api::ApiContext& context_;
 };

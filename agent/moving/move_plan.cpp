@@ -6,6 +6,7 @@
 #include "base/hex.hpp"
 #include "base/move_names.hpp"
 #include "base/object_text.hpp"
+#include "base/work_names.hpp"
 #include "docker_client/docker_status.hpp"
 #include "placement/care_labels.hpp"
 #include "placement/create_rules.hpp"
@@ -106,6 +107,8 @@ std::string why_it_stays(const MovePlan& plan, const MoveFacts& facts, bool is_f
   const json& labels = member_at(plan.inspection, {"Config", "Labels"});
   if (is_leaving(plan.name, plan.id) || serves_a_move(plan.name, find_text(labels, move_label)))
     return "it is part of another move";
+  if (is_task(plan.name, find_text(labels, task_label)))
+    return "it is a task of a job, and ends where it runs";
   // Its volumes would become the newest.
   if (plan.name.find(retired_mark) != plan.name.npos) return "it is superseded: remove it";
   for (const std::string& id : superseded_ids(find_text(labels, supersedes_label))) {

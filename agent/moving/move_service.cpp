@@ -182,7 +182,7 @@ asio::awaitable<Result<json>> MoveService::begin(const MoveVerb& verb,
     if (!containers)
       co_return of_host("the Docker daemon of " + herd_.settings.hostname, containers.error());
     for (const OwnContainer& each : *containers) {
-      if (each.is_guest && (each.runs || !is_rebalance))
+      if (each.is_guest && (each.runs || !(is_rebalance || each.is_task)))
         wishes.push_back(mover_->wish(each.id, each.owner));
     }
   }

@@ -52,6 +52,11 @@ class NetworkService {
   const std::set<std::string>& unreached() const { return probe_.unreached(); }
   /// Addresses that containers of several hosts have, as after a split: "10.0.0.5 in shop".
   std::vector<std::string> doubled_addresses() const { return directory_.doubled_addresses(); }
+  /// Whether containers of this host find that name in the network.
+  bool resolves(std::string_view name, const std::string& network) const {
+    return !directory_.named(name, vni_of(network), "").empty();
+  }
+
   /// The running container with that address, on any host.
   std::optional<Endpoint> holder_of(std::uint32_t vni, const std::string& address) const {
     return directory_.at_address(address, vni);

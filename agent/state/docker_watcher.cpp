@@ -254,6 +254,7 @@ void DockerWatcher::on_event(std::string_view line) {
     note_surroundings(*event);
     return;
   }
+  if (on_container_event_) on_container_event_(*event);
   if (!changes_listing(event->action)) return;
   if (event->action == "destroy") {
     removed(event->id);
@@ -266,7 +267,6 @@ void DockerWatcher::on_event(std::string_view line) {
     freshness_.started(event->id);
     wake();
   } else {
-    if (event->action == "kill" && on_signalled_) on_signalled_(event->id);
     if (event->action == "update") {
       reservations_.changed(event->id);
       if (on_updated_) on_updated_(event->id);
@@ -372,6 +372,7 @@ asio::awaitable<void> DockerWatcher::learn_facts() {
   if (!response || !response->ok()) co_return;
   auto facts = docker_client::decode_host_facts(response->body);
   if (!facts) co_return;
+  reservations_.set_gpus(std::move(facts->gpus));
   NodeStatus& status = herd_.own_status();
   NodeStatus learnt = status;
   learnt.cpus = facts->cpus;

@@ -49,10 +49,10 @@ class DockerWatcher {
   void on_removed(std::function<void(const std::string& id)> gone) {
     on_removed_ = std::move(gone);
   }
-  /// Called when a container gets a signal, as at the beginning of a stop.
-  void on_signalled(std::function<void(const std::string& id)> signalled) {
-    on_signalled_ = std::move(signalled);
+  void on_container_event(std::function<void(const docker_client::DockerEvent&)> told) {
+    on_container_event_ = std::move(told);
   }
+
   /// Called when the daemon has made or removed a network, and when it is up again.
   void on_networks(std::function<void()> changed, std::function<void()> back) {
     on_networks_ = std::move(changed);
@@ -119,7 +119,7 @@ class DockerWatcher {
   std::function<void(const ContainerSummary&)> on_listed_;
   std::function<void(const std::string&)> on_updated_;
   std::function<void(const std::string&)> on_removed_;
-  std::function<void(const std::string&)> on_signalled_;
+  std::function<void(const docker_client::DockerEvent&)> on_container_event_;
   std::function<void()> on_networks_;
   std::function<void()> on_back_;
   ContainerTable table_;

@@ -160,6 +160,11 @@ struct Herd {
   /// "join", "leave" or "lost", and what is known of the node.
   std::function<void(std::string_view action, const NodeId& id, const NodeStatus& status)>
       on_node_change;
+  /// For agent/cards: a peer is to be told everything; a notice has come; a host does not come
+  /// back. The last one returns whether that host was waited for.
+  std::function<void(const NodeId& peer)> on_peer_met;
+  std::function<void(const std::string& topic, const std::string& body)> on_notice;
+  std::function<bool(const std::string& hostname)> on_forgotten;
   CreatesUnderWay creating_here;  ///< By this node's own daemon, for any caller.
   HerdCounters counters;
   std::map<std::string, ContainerWarnings> warnings;  ///< Of this node, by id.

@@ -113,6 +113,7 @@ std::optional<std::string> Reservations::why_not(const placement::ReservationLed
 std::optional<std::string> Reservations::why_not(std::string_view name, const json& body) const {
   const placement::Reservation asked = reservation_in(body);
   const std::string replaced = replaced_by(name, body);
+  if (auto closed = why_closed(); closed && replaced.empty()) return closed;
   if (lacks_shares_for(body)) return "it has not counted its containers yet";
   if (const auto share = shares_.admit(share_in(body), replaced); !share)
     return share.error().message;
@@ -136,18 +137,28 @@ std::string Reservations::replaced_by(std::string_view name, const json& body) c
              : "";
 }
 
-void Reservations::choose_cpus(std::string_view name, json& body) const {
+void Reservations::choose_processors(std::string_view name, json& body) const {
   json* host_config = find_member(body, "HostConfig");
   placement::Share asked = share_in(body);
   if (placement::is_leftover(asked.cpuset)) host_config->erase("CpusetCpus");  // Of another host.
-  if (!asked.has_own_cpus) return;
+  if (!asked.has_own_cpus && asked.own_gpus == 0) return;
   const auto share = shares_.admit(std::move(asked), replaced_by(name, body));
-  if (share) (*host_config)["CpusetCpus"] = share->cpuset;
+  if (share && share->has_own_cpus) (*host_config)["CpusetCpus"] = share->cpuset;
+  if (share && share->own_gpus > 0)
+    *find_member(*host_config, "DeviceRequests") = placement::device_requests(share->gpus);
+}
+
+std::optional<std::string> Reservations::why_closed() const {
+  const placement::Hours& hours = herd_.settings.hours;
+  if (hours.seconds_left(herd_.clock.wall_now()) != 0) return std::nullopt;
+  return "it is offered only " + hours.text();
 }
 
 bool Reservations::lacks_shares_for(const json& body) const {
   const placement::Offer& offer = herd_.settings.offer;
-  if (offer.nano_cpus + offer.memory_bytes + offer.disk_bytes == 0 && !share_in(body).has_own_cpus)
+  const placement::Share asked = share_in(body);
+  if (offer.nano_cpus + offer.memory_bytes + offer.disk_bytes == 0 && !asked.has_own_cpus &&
+      asked.own_gpus == 0)
     return false;
   return std::any_of(states_.begin(), states_.end(),
                      [this](const auto& each) { return !shares_.has(each.first); });
@@ -162,6 +173,7 @@ Reservations::Room Reservations::room_for(const json& host_config, std::uint32_t
   placement::ShareLedger shares = shares_;
   const placement::Share wanted =
       placement::share_of(member_at(host_config, {"Labels"}), host_config);
+  if (auto closed = why_closed()) return {0, std::move(closed)};
   Room room;
   for (; room.containers < most; ++room.containers) {
     // If the second container gets its ports, so does every other: they need no further check.

@@ -41,8 +41,11 @@ class Reservations {
   /// If the new container replaces an old one, what the old one has counts as free.
   std::optional<std::string> why_not(std::string_view name, const json& create_body) const;
 
-  /// Gives it the CPUs of its own that it asks for. Its Promise follows without a wait.
-  void choose_cpus(std::string_view name, json& create_body) const;
+  /// Gives it the CPUs and GPUs of its own that it asks for. Its Promise follows without a wait.
+  void choose_processors(std::string_view name, json& create_body) const;
+  void set_gpus(std::vector<std::string> gpus) { shares_.set_gpus(std::move(gpus)); }
+  /// Why this host takes nothing at this hour.
+  std::optional<std::string> why_closed() const;
   const placement::ShareLedger& shares() const { return shares_; }
   /// Whether why_not() might be wrong about an offer or about free cores, until more containers are
   /// inspected.

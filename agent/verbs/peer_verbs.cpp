@@ -128,11 +128,17 @@ Result<Verb> decode_claim_quota(const JsonReader& request, std::string_view) {
 }
 
 constexpr std::array between_agents{
-    VerbEntry{"create-one", decode_create_one}, VerbEntry{"node-info", decode_node_info},
-    VerbEntry{"has-image", decode_has_image},   VerbEntry{"room-for", decode_room_for},
-    VerbEntry{"status", decode_status_verb},    VerbEntry{"claim-name", decode_claim_name},
-    VerbEntry{"usage", decode_usage},           VerbEntry{"claim-quota", decode_claim_quota},
-    VerbEntry{"claim-key", decode_claim_key},   VerbEntry{"find-key", decode_find_key},
+    VerbEntry{"create-one", decode_create_one},
+    VerbEntry{"node-info", decode_node_info},
+    VerbEntry{"has-image", decode_has_image},
+    VerbEntry{"room-for", decode_room_for},
+    VerbEntry{"status", decode_status_verb},
+    VerbEntry{"claim-name", decode_claim_name},
+    VerbEntry{"usage", decode_usage},
+    VerbEntry{"claim-quota", decode_claim_quota},
+    VerbEntry{"claim-key", decode_claim_key},
+    VerbEntry{"find-key", decode_find_key},
+    VerbEntry{"work", decode_work},
 };
 
 }  // namespace

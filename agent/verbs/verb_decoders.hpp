@@ -33,6 +33,8 @@ Result<Verb> decode_container(const JsonReader& request, std::string_view action
 
 Result<Verb> decode_move(const JsonReader& request, std::string_view action);
 
+Result<Verb> decode_work(const JsonReader& request, std::string_view action);
+
 /// "FIELD is missing, expected …".
 Error missing_field(std::string_view field, std::string_view expected);
 

@@ -37,6 +37,12 @@ struct RecordOf {
     record.changes = !verb.lists() && !verb.dry_run;
     return record;
   }
+  http_api::AuditEntry operator()(const WorkVerb& verb) const {
+    http_api::AuditEntry record = question(verb.action);
+    record.container = find_text(verb.fields, "name").substr(0, longest_names);
+    record.changes = verb.changes;
+    return record;
+  }
   http_api::AuditEntry operator()(const CreateOneVerb& verb) const {
     http_api::AuditEntry record = change("create-one");
     record.container = verb.name;

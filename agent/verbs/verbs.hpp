@@ -142,6 +142,14 @@ struct MoveVerb {
   bool lists() const { return action == MoveAction::list || action == MoveAction::warnings; }
 };
 
+/// The verbs of docs/jobs.md and docs/clusters.md, and "work" between agents. The names of the
+/// fields are checked; whoever serves the verb reads their values.
+struct WorkVerb {
+  std::string action;
+  json fields = json::object();
+  bool changes = false;  ///< Or gives access that viewers do not have.
+};
+
 /// Between agents only: creates one container on the node that gets it.
 struct CreateOneVerb {
   json body = json::object();  ///< Docker's create body.
@@ -206,7 +214,7 @@ struct FindKeyVerb {
 using Verb = std::variant<CreateVerb, ContainerVerb, ListVerb, ListNodesVerb, ListTemplatesVerb,
                           WhoamiVerb, PoolVerb, CreateOneVerb, NodeInfoVerb, HasImageVerb,
                           RoomForVerb, StatusVerb, ClaimNameVerb, UsageVerb, ClaimQuotaVerb,
-                          ClaimKeyVerb, FindKeyVerb, ForgetVerb, MoveVerb>;
+                          ClaimKeyVerb, FindKeyVerb, ForgetVerb, MoveVerb, WorkVerb>;
 
 /// Who sent the verb. Clients cannot use the actions between agents.
 enum class VerbOrigin { client, agent };

@@ -17,6 +17,10 @@ set(pure
          agent/entry/served_notice.cpp agent/entry/served_table.cpp agent/entry/web_slots.cpp
          agent/network/dns_message.cpp agent/network/network_directory.cpp agent/network/networks_notice.cpp
          agent/privileged/requests.cpp
+         agent/verbs/work_verbs.cpp agent/work/cluster.cpp agent/work/fields.cpp
+         agent/jobs/job.cpp agent/jobs/job_fields.cpp agent/jobs/schedule.cpp agent/jobs/task_container.cpp agent/jobs/task_set.cpp
+         agent/clusters/cluster_plan.cpp agent/clusters/cluster_request.cpp agent/clusters/compose_service.cpp
+         cli/work/compose_variables.cpp base/durations.cpp placement/hours.cpp
          base/address.cpp base/commented_json.cpp base/error.cpp base/hex.cpp base/ids.cpp
          base/json_reader.cpp base/json_syntax.cpp base/log.cpp
          base/log_line.cpp base/log_output.cpp base/object_text.cpp base/quantity.cpp base/sentence.cpp

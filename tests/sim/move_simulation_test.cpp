@@ -22,7 +22,7 @@ class MoveSimulation {
     for (const std::string& name : services_) {
       json body{{"Image", "busybox"}, {"Labels", {{"service", name}}}};
       if (name.starts_with("db")) body["Labels"]["dockherd.order"] = "stop-first";
-      fakes::DaemonModel& daemon = any_host().daemon();
+      fakes::DaemonModel& daemon = world.any_host().daemon();
       daemon.handle("POST", "/containers/create?name=" + name, body.dump(), {});
       daemon.start(name, {});
     }
@@ -34,12 +34,12 @@ class MoveSimulation {
     for (int step = 0; step < 40; ++step) {
       ask_something();
       watch(world.random.between(0s, 3s));
-      if (world.random.chance(0.4)) break_something();
+      if (world.random.chance(0.4)) world.break_something();
       watch(world.random.between(0s, 1s));
-      if (world.random.chance(0.4)) heal();
+      if (world.random.chance(0.4)) world.heal();
     }
     world.loss = 0;
-    heal();
+    world.heal();
     watch(90s);
     for (const std::string& service : services_) {
       const auto names = running(service);
@@ -54,8 +54,6 @@ class MoveSimulation {
   int successors = 0;  ///< That run in the end.
 
  private:
-  SimHost& any_host() { return *world.random.pick(world.hosts); }
-
   std::vector<std::string> running(const std::string& service) const {
     std::vector<std::string> names;
     for (const auto& host : world.hosts) {
@@ -94,7 +92,7 @@ class MoveSimulation {
   }
 
   void ask_something() {
-    const std::string service = world.random.pick(services_), host = any_host().hostname();
+    const std::string service = world.random.pick(services_), host = world.any_host().hostname();
     const json move{{"action", "move-container"}, {"id", service}},
         back{{"action", "register"}, {"hostname", host}};
     const std::vector<json> verbs{
@@ -108,7 +106,7 @@ class MoveSimulation {
         {{"action", "rebalance"}, {"interrupt", true}},
         {{"action", "update-container"}, {"id", service}, {"image", "shop:2"}},
         {{"action", "update-container"}, {"id", service}, {"image", "busybox"}}};
-    SimHost& asked = any_host();
+    SimHost& asked = world.any_host();
     if (!asked.alive()) return;
     asio::co_spawn(asked.process().executor(),
                    send(asked.process().node(), world.random.pick(verbs).dump()),
@@ -119,25 +117,6 @@ class MoveSimulation {
   static asio::awaitable<void> send(agent::Node& node, std::string verb) {
     const http_api::Caller admin;
     co_await node.execute_verb(std::move(verb), admin);
-  }
-
-  void break_something() {
-    SimHost &host = any_host(), &other = any_host();
-    const int kind = world.random.between(1, 4);
-    if (kind <= 2) host.end_agent(kind == 1 ? Ending::killed : Ending::power_off);
-    if (kind == 3) host.set_daemon_up(false);
-    if (kind == 4 && &host != &other) {
-      world.network.cut(host.number(), other.number());
-      world.network.cut(other.number(), host.number());
-    }
-  }
-
-  void heal() {
-    world.network.heal_all();
-    for (const auto& host : world.hosts) {
-      if (!host->daemon_up()) host->set_daemon_up(true);
-      if (!host->alive()) host->start_agent();
-    }
   }
 
   const std::vector<std::string> services_{"db-1", "db-2", "web-1", "web-2"};

@@ -49,6 +49,12 @@ class SimMovePort final : public agent::MovePort {
   fakes::DockerResponse answer_of(SimHost& host, const engine_api::NodeCall& request) {
     const std::string& target = request.target;
     if (target.ends_with("/changes")) return {200, "null"};
+    if (target.find("/archive") != target.npos || target.find("/logs") != target.npos)
+      return {200, ""};
+    if (target.starts_with("/images/create?fromSrc")) {
+      host.daemon().add_image(target.substr(target.rfind('=') + 1));
+      return {200, ""};
+    }
     if (!target.starts_with("/volumes"))
       return host.daemon().handle(request.method, target, request.body,
                                   own_.process().clock().wall_now());
@@ -72,14 +78,47 @@ class SimMovePort final : public agent::MovePort {
 
 }  // namespace
 
-void MovingWorld::add_host() {
+void MovingWorld::add_host(std::function<void(agent::NodeSettings&)> change_settings) {
   hosts.push_back(std::make_unique<SimHost>(
       time, network, static_cast<fakes::Host>(hosts.size() + 1), random.draw()));
   SimHost& host = *hosts.back();
   ports.push_back(std::make_unique<SimMovePort>(*this, host));
   host.daemon().add_image("shop:2");
-  host.equip = [port = ports.back().get()](agent::Node& node) { node.move_by(*port, nullptr); };
+  host.equip = [this, port = ports.back().get()](agent::Node& node) {
+    node.move_by(*port, nullptr);
+    if (work != nullptr) node.work_by(*work);
+  };
+  host.change_settings = std::move(change_settings);
   host.start_agent();
+}
+
+void MovingWorld::break_something() {
+  SimHost &host = any_host(), &other = any_host();
+  const int kind = random.between(1, 4);
+  if (kind <= 2) host.end_agent(kind == 1 ? Ending::killed : Ending::power_off);
+  if (kind == 3) host.set_daemon_up(false);
+  if (kind == 4 && &host != &other) {
+    network.cut(host.number(), other.number());
+    network.cut(other.number(), host.number());
+  }
+}
+
+void MovingWorld::heal() {
+  network.heal_all();
+  for (const auto& host : hosts) {
+    if (!host->daemon_up()) host->set_daemon_up(true);
+    if (!host->alive()) host->start_agent();
+  }
+}
+
+void MovingWorld::split() {
+  const std::set side{any_host().number(), any_host().number()};
+  for (const auto& one : hosts) {
+    for (const auto& other : hosts) {
+      if (side.contains(one->number()) != side.contains(other->number()))
+        network.cut(one->number(), other->number());
+    }
+  }
 }
 
 }  // namespace dockherd::sim

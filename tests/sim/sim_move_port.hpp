@@ -19,8 +19,16 @@ struct MovingWorld {
   std::vector<std::unique_ptr<agent::MovePort>> ports;
   std::vector<std::unique_ptr<SimHost>> hosts;
 
+  agent::WorkPort* work = nullptr;  ///< With it, agents keep jobs.
+
   /// Starts its agent, too.
-  void add_host();
+  void add_host(std::function<void(agent::NodeSettings&)> change_settings = nullptr);
+  SimHost& any_host() { return *random.pick(hosts); }
+
+  /// An agent, a daemon or a link.
+  void break_something();
+  void split();
+  void heal();
 };
 
 }  // namespace dockherd::sim

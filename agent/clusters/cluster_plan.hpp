@@ -1,0 +1,50 @@
+// Compares a cluster's card with what the hosts have: what is to be done next, and what is missing.
+// Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "agent/work/cluster.hpp"
+
+namespace dockherd::agent {
+
+struct SeenNode {
+  std::string name;  ///< "node-2".
+  std::string id, host, mark, state;
+  std::string status;      ///< Docker's: "Exited (1) 5 seconds ago".
+  std::int64_t quiet = 0;  ///< For so many seconds it has done next to nothing.
+};
+DOCKHERD_RECORD(SeenNode, name, id, host, mark, state, status, quiet)
+
+/// What one host has of a cluster.
+struct ClusterPart {
+  std::vector<SeenNode> nodes;
+  std::set<std::string> unresolved;  ///< Nodes that its containers do not find by name.
+  std::string files_problem;
+  bool is_moving = false;  ///< One of its containers is.
+};
+DOCKHERD_RECORD(ClusterPart, nodes, unresolved, files_problem, is_moving)
+
+using ClusterView = std::map<std::string, ClusterPart>;  ///< By the hosts that have answered.
+
+struct NodeChange {
+  std::string action;  ///< A verb.
+  std::string node;
+  std::string id = {};
+};
+
+struct ClusterPlan {
+  std::vector<NodeChange> changes;   ///< They do not depend on each other.
+  std::vector<std::string> missing;  ///< Sentences. None: it is as its card says.
+  bool has_failed = false;           ///< Waiting will not help.
+  std::map<std::string, SeenNode> nodes;
+  std::map<std::string, std::string> placed;
+};
+
+ClusterPlan plan_cluster(const Cluster& cluster, const ClusterView& view);
+
+}  // namespace dockherd::agent

@@ -1,0 +1,41 @@
+// The jobs of the herd's cards, each version read once.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+
+#include "agent/jobs/job.hpp"
+#include "agent/work/work_parts.hpp"
+
+namespace dockherd::agent {
+
+/// One thread only.
+class JobBook {
+ public:
+  struct Entry {
+    CardTable::Version card;
+    std::shared_ptr<const Job> job;
+  };
+
+  explicit JobBook(const CardTable& cards) : cards_(cards) {}
+
+  /// By full name. Valid until the next call.
+  const std::map<std::string, Entry>& read() {
+    std::map<std::string, Entry> now;
+    for (const auto& card : cards_.all(jobs_prefix)) {
+      const std::string name = card->key.substr(jobs_prefix.size());
+      Entry& entry = now[name] = std::move(entries_[name]);
+      if (entry.card != card)
+        entry = {card, std::make_shared<const Job>(record_from<Job>(card->body))};
+      if (entry.job->id.empty()) now.erase(name);
+    }
+    return entries_ = std::move(now);
+  }
+
+ private:
+  const CardTable& cards_;
+  std::map<std::string, Entry> entries_;
+};
+
+}  // namespace dockherd::agent

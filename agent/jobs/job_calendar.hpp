@@ -1,0 +1,21 @@
+// What the keeper does by the clock: fires schedules, tells of jobs that have ended, and deletes
+// old ones.
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <string>
+
+#include "agent/jobs/job_book.hpp"
+#include "agent/work/keeper.hpp"
+#include "agent/work/webhook.hpp"
+
+namespace dockherd::agent {
+
+/// A job is deleted so long after its end, with its logs and results.
+inline constexpr std::chrono::days jobs_stay{30};
+
+void follow_calendar(const WorkParts& parts, Keeper& keeper, const Webhook& webhook,
+                     const std::map<std::string, JobBook::Entry>& jobs);
+
+}  // namespace dockherd::agent

@@ -1,0 +1,11 @@
+// Reads array, parallel, retries, time, priority, results, lost and schedule. Pure.
+#pragma once
+
+#include "agent/jobs/job.hpp"
+#include "agent/work/fields.hpp"
+
+namespace dockherd::agent {
+
+Job read_job(Fields& fields, json container);
+
+}  // namespace dockherd::agent

@@ -1,0 +1,24 @@
+// A job's logs and results on this host: one volume, with logs/TASK/SERIAL and
+// results/TASK.SERIAL/. So ended containers need not stay, and `docker system prune` takes nothing.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "agent/jobs/job.hpp"
+#include "agent/work/work_parts.hpp"
+
+namespace dockherd::agent {
+
+asio::awaitable<Result<void>> keep_files(const WorkParts& parts, const Job& job, Attempt attempt,
+                                         std::string log, bool with_results);
+
+/// {"serial", "log"} of the task's last attempt on this host, running or ended; serial 0: there is
+/// none.
+asio::awaitable<Result<json>> read_log(const WorkParts& parts, Job job, std::int64_t task,
+                                       std::int64_t lines);
+
+/// The id of a container of the job's owner that has the files at /files; null when there are none.
+asio::awaitable<Result<json>> offer_files(const WorkParts& parts, Job job);
+
+}  // namespace dockherd::agent

@@ -1,0 +1,130 @@
+#include "agent/work/keeper.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr std::size_t most_chores = 64;
+constexpr std::chrono::seconds longest_clearing{120}, clearing_pause{5};
+constexpr std::chrono::days longest_deletion{7};
+
+}  // namespace
+
+std::string Keeper::host() const {
+  const std::string* first = nullptr;
+  for (const auto& [node, status] : parts_.herd.nodes.nodes()) {
+    if (status.is_after_0_1 && status.daemon_up && (first == nullptr || status.hostname < *first))
+      first = &status.hostname;
+  }
+  return first == nullptr ? "" : *first;
+}
+
+bool Keeper::is_here() const {
+  return !parts_.herd.stopping && host() == parts_.herd.settings.hostname;
+}
+
+void Keeper::begin(const std::string& key, asio::awaitable<Result<void>> chore,
+                   Duration rest_after_failure) {
+  if (!busy_.insert(key).second) return;
+  ++under_way_;
+  parts_.herd.tasks.spawn("keeper", carry_out(key, std::move(chore), rest_after_failure));
+}
+
+asio::awaitable<void> Keeper::carry_out(std::string key, asio::awaitable<Result<void>> chore,
+                                        Duration rest) {
+  const auto outcome = co_await std::move(chore);
+  --under_way_;
+  if (!outcome) {
+    parts_.herd.log->debug("a chore waits key={} reason={}", key,
+                           loggable(outcome.error().message, 256));
+    // Not equally long for two keepers.
+    co_await parts_.pause(rest + std::chrono::milliseconds(parts_.herd.random() % 200));
+  }
+  busy_.erase(key);
+  news_.wake();
+}
+
+void Keeper::rewrite(const std::string& key) {
+  if (is_free(key) && under_way_ < most_chores)
+    begin(key, parts_.writer.try_change(
+                   key, [](json&) { return Result<void>(); }, false));
+}
+
+bool Keeper::is_sure_of(const Card& card) {
+  const bool leads = parts_.writer.leads(card);
+  if (!leads || std::chrono::seconds(parts_.now() - card.written) > card_memory / 2)
+    rewrite(card.key);
+  return leads;
+}
+
+void Keeper::look_after_cards() {
+  for (const std::string& key : parts_.cards.in_doubt()) rewrite(key);
+  const std::set<std::string> present = working_hosts(parts_.herd);
+  for (const auto& card : parts_.cards.all()) {
+    if (!card->former.empty() || parts_.writer.next_hosts(*card, present) != card->hosts)
+      rewrite(card->key);
+    if (amount_at(card->body, {"deleted"}) != 0 && is_sure_of(*card))
+      begin(card->key, clear(card), clearing_pause);
+  }
+}
+
+asio::awaitable<Result<void>> Keeper::clear(CardTable::Version card) {
+  const auto work = record_from<Work>(card->body);
+  const bool is_job = card->key.starts_with(jobs_prefix);
+  const std::string step = is_job ? "clear-job" : "clear-cluster";
+  // All hosts have a cluster's network.
+  const std::set<std::string> hosts =
+      is_job || card->body.contains("was_cleared") ? work.used : working_hosts(parts_.herd);
+  const auto answers = co_await ask_hosts(parts_.herd, hosts, step, card->body, longest_clearing);
+  std::set<std::string> left = work.used;
+  for (const auto& [name, answer] : answers) {
+    left.insert(name);
+    if (answer) left.erase(name);
+    if (!answer)
+      parts_.herd.log->warn("a host is not cleared key={} error={}", card->key,
+                            loggable(answer.error().message, 256));
+  }
+  std::erase_if(left, [&](const std::string& name) {
+    return parts_.writer.is_forgotten(name) ||
+           std::chrono::seconds(parts_.now() - work.deleted) > longest_deletion;
+  });
+  const CardEdit edit = [&](json& body) -> Result<void> {
+    if (find_text(body, "id") != work.id) return Error(errc::not_found, "it is gone");
+    body.update({{"used", left}, {"was_cleared", true}});
+    if (left.empty()) body = json();
+    if (body == card->body) return Error(errc::not_sent, "hosts are not cleared");
+    return {};
+  };
+  co_return co_await parts_.writer.try_change(card->key, edit, true);
+}
+
+std::vector<std::string> hosts_away(const WorkParts& parts, const Work& work) {
+  const std::set<std::string> present = working_hosts(parts.herd);
+  std::vector<std::string> away;
+  for (const std::string& host : work.used) {
+    if (!present.contains(host) && !parts.writer.is_forgotten(host)) away.push_back(host);
+  }
+  return away;
+}
+
+asio::awaitable<Result<void>> begin_deletion(const WorkParts& parts, CardTable::Version card) {
+  return parts.writer.change(card->key, [card, now = parts.now()](json& body) {
+    if (find_text(body, "id") == find_text(card->body, "id")) body["deleted"] = now;
+    return Result<void>();
+  });
+}
+
+asio::awaitable<Result<json>> delete_work(const WorkParts& parts, CardTable::Version card) {
+  if (auto done = co_await begin_deletion(parts, card); !done) co_return done.error();
+  const TimePoint deadline = parts.herd.clock.now() + longest_clearing;
+  for (;;) {
+    auto work = parts.read<Work>(card->key);
+    if (work.id != find_text(card->body, "id")) work = Work();
+    const bool is_over = work.id.empty() ||
+                         (!work.used.empty() && hosts_away(parts, work).size() == work.used.size());
+    if (is_over || parts.herd.clock.now() > deadline) co_return json{{"waits_for", work.used}};
+    co_await parts.pause(std::chrono::milliseconds(50));
+  }
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,62 @@
+// The parts of a node that jobs and clusters work with.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "agent/cards/card_writer.hpp"
+#include "agent/work/work.hpp"
+#include "agent/work/work_port.hpp"
+
+namespace dockherd::agent {
+
+/// A container of this host that has the label of a job or a cluster.
+struct WorkContainer {
+  std::string name, state;
+  std::string status;  ///< "Up 2 minutes (healthy)".
+  std::int64_t created = 0;
+  std::map<std::string, std::string> labels;
+
+  std::string label(std::string_view key) const {
+    const auto found = labels.find(std::string(key));
+    return found == labels.end() ? "" : found->second;
+  }
+};
+
+/// Owned by WorkService.
+struct WorkParts : MoveParts {
+  Reservations& reservations;
+  NetworkService& networks;
+  WorkPort& outside;
+  CardTable& cards;
+  CardWriter& writer;
+  /// Carries out a client's verb.
+  std::function<asio::awaitable<VerbReply>(std::string, trust::Principal)> execute;
+  std::map<std::string, WorkContainer> containers = {};  ///< By id.
+
+  std::int64_t now() const { return wall_seconds(herd); }
+  /// The body of a card; an empty record when there is none.
+  template <typename Record>
+  Record read(const std::string& key) const {
+    const auto card = cards.find(key);
+    return card ? record_from<Record>(card->body) : Record();
+  }
+};
+
+/// Changes a job or a cluster, unless it is gone.
+template <typename Record>
+CardEdit editing(const Record& record,
+                 std::type_identity_t<std::function<Result<void>(Record&)>> edit) {
+  return [id = record.id, name = record.short_name(), edit](json& body) -> Result<void> {
+    auto now = record_from<Record>(body);
+    if (now.id != id || now.deleted != 0) return Error(errc::not_found, name + " has been deleted");
+    if (auto done = edit(now); !done) return done.error();
+    body.update(now);  // Members of later versions stay.
+    return {};
+  };
+}
+
+}  // namespace dockherd::agent

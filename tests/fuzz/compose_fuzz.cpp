@@ -1,0 +1,27 @@
+// Any text as a Compose file's JSON, and as a file of variables. What is taken survives its card.
+#include "agent/clusters/cluster_plan.hpp"
+#include "agent/clusters/cluster_request.hpp"
+#include "agent/jobs/task_container.hpp"
+#include "cli/work/compose_variables.hpp"
+#include "tests/fuzz/fuzz_target.hpp"
+
+int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace dockherd;
+  using namespace dockherd::agent;
+  std::set<std::string> unset;
+  cli::read_env_file(fuzz::text_of(data, size), {}, unset);
+  const auto file = parse_json(fuzz::text_of(data, size));
+  Cluster cluster;
+  const auto request = read_compose(file ? *file : json(), cluster);
+  if (!request) return 0;
+  cluster.services = request->services;
+  fuzz::require(json(record_from<Cluster>(cluster)) == json(cluster));
+  fuzz::require(plan_cluster(cluster, {}).changes.size() == cluster.nodes().size());
+  for (const auto& [name, service] : cluster.services)
+    fuzz::require(cluster.body_of(name + "-1", name).contains("Image"));
+  for (const auto& [name, job] : request->jobs) {
+    fuzz::require(record_from<Job>(job).progress.left() == job.tasks);
+    fuzz::require(!task_body(job, {})["HostConfig"].contains("RestartPolicy"));
+  }
+  return 0;
+}

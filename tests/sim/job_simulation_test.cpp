@@ -1,0 +1,220 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <boost/asio/co_spawn.hpp>
+
+#include "agent/work/work_port.hpp"
+#include "base/log.hpp"
+#include "tests/sim/seeds.hpp"
+#include "tests/sim/sim_move_port.hpp"
+
+namespace dockherd::sim {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+class NoOutside final : public agent::WorkPort {
+  static asio::awaitable<Result<void>> refuse() {
+    co_return Error(errc::internal, "simulated jobs have no networks, results or images");
+  }
+
+  asio::awaitable<Result<void>> provide_network(std::string, std::string) override {
+    return refuse();
+  }
+  asio::awaitable<Result<void>> copy_folder(std::string, std::string, std::string,
+                                            std::string) override {
+    return refuse();
+  }
+  asio::awaitable<Result<std::string>> read_small(std::string, std::string) override {
+    co_return Error();
+  }
+  asio::awaitable<Result<void>> judge_image(std::string, std::string, std::int64_t) override {
+    return refuse();
+  }
+  asio::awaitable<Result<void>> spread_image(std::string, std::string) override { return refuse(); }
+  asio::awaitable<Result<void>> post(std::string, std::string) override { return refuse(); }
+};
+
+/// Jobs run while agents, daemons and links fail. Tasks wait for hosts that are away, so each must
+/// start once.
+class JobSimulation {
+  NoOutside outside_;
+
+ public:
+  static constexpr int tasks = 15;
+
+  explicit JobSimulation(std::uint64_t seed, int hosts = 0) : world(seed) {
+    LogSettings logging;
+    logging.level = number_from_environment("DOCKHERD_SIM_TRACE", 0) != 0 ? "debug" : "off";
+    configure_logging(logging).value();
+    world.work = &outside_;
+    for (int left = hosts == 0 ? world.random.between(3, 5) : hosts; left > 0; --left) {
+      world.add_host([](agent::NodeSettings& settings) {
+        settings.task_slots = 1;
+        settings.lost_task_after = 3s;
+      });
+      world.hosts.back()->daemon().add_observer(
+          [this](const fakes::ModelEvent& event) { note(json::parse(event.line)); });
+    }
+    world.time.run_for(5s);
+  }
+
+  /// Waits for the answer.
+  json ask(SimHost& host, const json& verb) {
+    const auto answer = std::make_shared<json>();
+    asio::co_spawn(host.process().executor(), send(host.process().node(), verb.dump(), answer),
+                   [](std::exception_ptr failure) { EXPECT_FALSE(failure); });
+    world.time.touch_all();
+    world.time.run_until([&] { return !answer->is_null(); }, world.time.now() + 200s);
+    return *answer;
+  }
+
+  json submit(SimHost& host, const std::string& name,
+              json more = {{"array", "1-" + std::to_string(tasks)}}) {
+    more.update({{"action", "run-job"}, {"name", name}, {"image", "busybox"}, {"lost", "hold"}});
+    json answer = ask(host, more);
+    if (answer.contains("id")) accepted.insert(name);
+    return answer;
+  }
+
+  json jobs(SimHost& host) { return ask(host, {{"action", "list-jobs"}}).at("jobs"); }
+
+  /// Tasks end meanwhile.
+  void pass(Duration time) {
+    for (; time > 0s; time -= 250ms) {
+      for (const auto& host : world.hosts) {
+        for (const auto& [id, each] : host->daemon().containers()) {
+          if (each.state == fakes::ContainerState::running && world.random.chance(0.4))
+            host->daemon().exit(id, 0, each.started + 1s);
+        }
+      }
+      world.time.touch_all();
+      world.time.run_for(std::min<Duration>(time, 250ms));
+    }
+  }
+
+  void make_trouble(int steps) {
+    world.loss = world.random.chance(0.5) ? 0.02 : 0;
+    for (int step = 0; step < steps; ++step) {
+      if (SimHost& host = world.any_host(); step % 8 == 0 && host.alive())
+        submit(host, "job" + std::to_string(step));
+      pass(world.random.between(0s, 2s));
+      if (world.random.chance(0.6)) world.break_something();
+      if (world.random.chance(0.1)) world.split();
+      pass(world.random.between(0s, 2s));
+      if (world.random.chance(0.3)) world.heal();
+    }
+    world.loss = 0;
+    world.heal();
+    pass(60s);
+  }
+
+  std::set<std::string> complaints() {
+    std::set<std::string> all;
+    const json listed = jobs(*world.hosts.front());
+    std::set<std::string> missing = accepted;
+    for (const json& job : listed) {
+      const std::string name = job["name"];
+      missing.erase(name);
+      if (job["state"] == "cancelled") continue;
+      if (job["state"] != "done") all.insert("not done: " + job.dump());
+      for (int task = 1; task <= job["tasks"]; ++task) {
+        if (const int count = starts[{name, task}]; count != 1)
+          all.insert(fmt::format("{} {} has run {} times", name, task, count));
+      }
+    }
+    for (const std::string& name : missing) all.insert(name + " is forgotten");
+    for (const auto& host : world.hosts) {
+      if (jobs(*host) != listed) all.insert(host->hostname() + " lists other jobs");
+      for (const auto& [id, each] : host->daemon().containers()) all.insert(each.name + " is left");
+    }
+    return all;
+  }
+
+  std::map<std::pair<std::string, int>, int> starts;
+  std::set<std::string> accepted;
+  MovingWorld world;
+
+ private:
+  static asio::awaitable<void> send(agent::Node& node, std::string verb,
+                                    std::shared_ptr<json> answer) {
+    const http_api::Caller admin;
+    const auto reply = co_await node.execute_verb(std::move(verb), admin);
+    *answer = json::parse(reply.body);
+  }
+
+  void note(json event) {
+    json& labels = event["Actor"]["Attributes"];
+    if (event["Action"] == "start")
+      ++starts[{labels["dockherd.job"], std::stoi(labels["dockherd.task"].get<std::string>())}];
+  }
+};
+
+TEST(WorkingHerd, each_task_runs_once_for_many_seeds) {
+  for (const std::uint64_t seed : seeds_to_run(4, 1)) {
+    JobSimulation simulation(seed);
+    simulation.make_trouble(24);
+    EXPECT_THAT(simulation.complaints(), testing::IsEmpty()) << "seed " << seed;
+    EXPECT_FALSE(simulation.accepted.empty()) << "seed " << seed;
+  }
+}
+
+TEST(WorkingHerd, a_second_run_and_a_forgotten_job_are_found) {
+  JobSimulation simulation(1, 3);
+  SimHost& host = simulation.world.any_host();
+  simulation.submit(host, "gone", {});
+  for (const auto& each : simulation.world.hosts) each->end_agent(Ending::killed);
+  simulation.world.volumes.clear();
+  simulation.world.heal();
+  simulation.submit(host, "twice", {});
+  host.daemon().handle(
+      "POST", "/containers/create?name=twin",
+      R"({"Image":"busybox","Labels":{"dockherd.job":"twice","dockherd.task":"1"}})", {});
+  host.daemon().start("twin", {});
+  simulation.pass(10s);
+  EXPECT_THAT(
+      simulation.complaints(),
+      testing::IsSupersetOf({"gone is forgotten", "twice 1 has run 2 times", "twin is left"}));
+}
+
+TEST(WorkingHerd, a_schedule_makes_one_job_a_minute_through_kills_and_splits) {
+  JobSimulation simulation(2, 3);
+  MovingWorld& world = simulation.world;
+  const std::int64_t first =
+      simulation.submit(world.any_host(), "tick", {{"schedule", "* * * * *"}})["next"];
+  for (int round = 0; round < 12; ++round) {
+    world.any_host().end_agent(Ending::killed);
+    world.heal();
+    world.split();
+    simulation.pass(15s);
+    world.heal();
+    simulation.pass(5s);
+  }
+  simulation.ask(world.any_host(), {{"action", "cancel-job"}, {"name", "tick"}});
+  simulation.pass(10s);
+  std::vector<std::int64_t> times;
+  for (const json& job : simulation.jobs(world.any_host())) {
+    if (job["name"] != "tick") times.push_back(job["created"].get<std::int64_t>() - first);
+  }
+  EXPECT_THAT(times, testing::ElementsAre(0, 60, 120, 180));
+  EXPECT_THAT(simulation.complaints(), testing::IsEmpty());
+}
+
+TEST(WorkingHerd, a_job_goes_on_when_two_hosts_of_its_card_are_forgotten) {
+  JobSimulation simulation(3, 3);
+  auto& hosts = simulation.world.hosts;
+  simulation.submit(*hosts[2], "long");
+  simulation.pass(1s);
+  for (const std::size_t gone : {0u, 1u}) hosts[gone]->end_agent(Ending::power_off);
+  simulation.pass(10s);
+  EXPECT_THAT(simulation.jobs(*hosts[2])[0]["why"].get<std::string>(),
+              testing::HasSubstr("dockherd forget"));
+  for (const std::size_t gone : {0u, 1u})
+    simulation.ask(*hosts[2], {{"action", "forget"}, {"hostname", hosts[gone]->hostname()}});
+  simulation.pass(40s);
+  EXPECT_EQ(simulation.jobs(*hosts[2])[0]["state"], "done");
+}
+
+}  // namespace
+
+}  // namespace dockherd::sim
