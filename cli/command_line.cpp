@@ -237,6 +237,11 @@ CommandLine parse_command(const CommandEntry& entry, std::vector<std::string> ar
     for (std::string& argument : arguments) argument = with_two_dashes(argument, app);
   }
   if (name == "kill") name_signal(arguments);
+  const auto dashes = std::find(arguments.begin(), arguments.end(), "--");
+  if (command->has_rest_after_dashes() && dashes != arguments.end()) {
+    command->take_rest({dashes + 1, arguments.end()});
+    arguments.erase(dashes, arguments.end());
+  }
   if (app.get_prefix_command()) end_options(app, arguments);
   try {
     parse(app, std::move(arguments));
@@ -254,9 +259,12 @@ CommandLine parse_command(const CommandEntry& entry, std::vector<std::string> ar
   }
   for (const CLI::App* parsed : app.get_subcommands()) {
     if (const auto left = left_by(*parsed); !left.empty()) {
-      return left.front().starts_with('-')
-                 ? unknown_option(left.front(), *parsed, name)
-                 : usage_error("unexpected argument \"" + left.front() + "\"", name);
+      const std::string words = name + " " + parsed->get_name();
+      if (left.front().starts_with('-')) return unknown_option(left.front(), *parsed, words);
+      const bool runs = parsed->get_option_no_throw("--image") != nullptr;
+      return usage_error(
+          "unexpected argument \"" + left.front() + (runs ? "\": a command stands after --" : "\""),
+          words);
     }
   }
   auto left = app.remaining();

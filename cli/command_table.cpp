@@ -4,12 +4,14 @@
 #include <iterator>
 
 #include "cli/commands/commands.hpp"
+#include "cli/work/work_commands.hpp"
 
 namespace dockherd::cli {
 
 namespace {
 
 constexpr std::string_view containers_group = "Containers of all hosts";
+constexpr std::string_view work_group = "Clusters and jobs";
 constexpr std::string_view herd_group = "The herd";
 constexpr std::string_view program_group = "This program";
 constexpr std::string_view host_group = "On each host";
@@ -74,6 +76,24 @@ constexpr CommandEntry commands[] = {
      "dockherd moves\n", &make_moves_command},
     {"warnings", containers_group, "Lists containers that were unhealthy, or are at their limits.",
      "dockherd warnings\n", &make_warnings_command},
+
+    {"cluster", work_group,
+     "Makes and drives clusters: nodes with a network and files of their own.",
+     "dockherd cluster create lab -n 4 --image python --share /files --workspace --wait\n"
+     "dockherd cluster open lab\n",
+     &make_cluster_command},
+    {"up", work_group, "Brings up the services and jobs of a Compose file, as a cluster.",
+     "dockherd up flood.yaml --wait\n", &make_up_command},
+    {"ssh", work_group, "Logs into a cluster's node, without a port.",
+     "dockherd ssh lab/node-2\n"
+     "dockherd ssh --config >> ~/.ssh/config && ssh node-2.lab.dockherd\n",
+     &make_ssh_command},
+    {"scp", work_group, "Copies files and folders to and from a cluster's node.",
+     "dockherd scp sim.py lab/node-1:/files\n", &make_scp_command},
+    {"job", work_group, "Runs a program once, a thousand times or by a schedule, until it is done.",
+     "dockherd job run sim --cluster lab --array 1-1000 --retries 2 -- python /files/sim.py {n}\n"
+     "dockherd job watch sim\n",
+     &make_job_command},
 
     {"nodes", herd_group, "Lists the hosts and how they are.",
      "dockherd nodes\n"

@@ -77,6 +77,8 @@ std::vector<std::string> CompleteCommand::found_in_herd(const std::string& kind)
     request = json{{"action", "list-containers"}, {"all", true}, {"shape", "flat"}};
   } else if (kind == "IMAGE") {
     request = json{{"action", "list-images"}, {"all", true}, {"shape", "nodes"}};
+  } else if (kind == "JOB" || kind == "CLUSTER") {
+    request = json{{"action", kind == "JOB" ? "list-jobs" : "list-clusters"}};
   } else if (kind == "TEMPLATE") {
     request = json{{"action", "list-templates"}};
   }
@@ -91,6 +93,8 @@ std::vector<std::string> CompleteCommand::found_in_herd(const std::string& kind)
   if (!answer) return {};
   if (kind == "HOST") return members_of(list_member(*answer, "nodes"), "hostname");
   if (kind == "TEMPLATE") return members_of(list_member(*answer, "templates"), "name");
+  if (kind == "JOB") return members_of(list_member(*answer, "jobs"), "name");
+  if (kind == "CLUSTER") return members_of(list_member(*answer, "clusters"), "name");
   if (kind == "IMAGE") return members_of(image_rows(*answer, false), "Name");
   std::vector<std::string> names;
   for (const json& entry : list_member(member(*answer, "Response"), "Body")) {
@@ -109,7 +113,7 @@ std::vector<std::string> CompleteCommand::names_of(const std::string& kind) cons
     for (const auto& [name, context] : contexts->known) names.push_back(name);
     return names;
   }
-  constexpr std::string_view known[] = {"CONTAINER", "HOST", "IMAGE", "TEMPLATE"};
+  constexpr std::string_view known[] = {"CONTAINER", "HOST", "IMAGE", "TEMPLATE", "JOB", "CLUSTER"};
   const bool is_known = std::find(std::begin(known), std::end(known), kind) != std::end(known);
   return is_known ? found_in_herd(kind) : std::vector<std::string>();
 }

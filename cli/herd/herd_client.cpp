@@ -20,7 +20,8 @@ constexpr std::chrono::milliseconds longest_turn{200};
 constexpr std::size_t most_json_bytes = 256u << 20;
 
 bool only_asks(const std::string& action) {
-  return action.starts_with("list-") || action == "inspect-container" || action == "whoami";
+  return action.starts_with("list-") || action.starts_with("inspect-") ||
+         action.starts_with("job-") || action == "whoami";
 }
 
 Result<json> parsed(const HerdReply& reply) {

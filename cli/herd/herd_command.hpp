@@ -19,6 +19,8 @@ class HerdCommand : public Command {
   /// As run().
   virtual int ask(HerdClient& herd) = 0;
 
+  HerdFlags& herd_flags() { return herd_flags_; }
+
  private:
   HerdFlags herd_flags_;
 };

@@ -37,6 +37,8 @@ class Command {
   /// them by take_rest(), from the first word on that is no option: a command line for a container.
   virtual void declare(CLI::App& app) = 0;
   virtual void take_rest(std::vector<std::string> /*words*/) {}
+  /// It gets the words after "--" instead, so that options may follow its arguments.
+  virtual bool has_rest_after_dashes() const { return false; }
 
   /// Runs the command, prints, and returns the exit code. It may block for as long as it takes.
   virtual int run() = 0;

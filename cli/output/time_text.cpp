@@ -1,9 +1,9 @@
 #include "cli/output/time_text.hpp"
 
-#include <charconv>
 #include <chrono>
 #include <ctime>
 
+#include "base/durations.hpp"
 #include "base/time_parts.hpp"
 #include "engine_api/herd/event_query.hpp"
 
@@ -12,26 +12,6 @@ namespace dockherd::cli {
 namespace {
 
 using engine_api::nanos_per_second;
-
-constexpr std::int64_t longest_ago_seconds = std::int64_t{100} * 365 * 24 * 3600;
-
-/// "1h30m" in seconds.
-std::optional<std::int64_t> read_duration(std::string_view text) {
-  std::int64_t seconds = 0;
-  while (!text.empty()) {
-    std::int64_t number = 0;
-    const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
-    if (read.ec != std::errc() || number < 0 || number > longest_ago_seconds) return std::nullopt;
-    text.remove_prefix(static_cast<std::size_t>(read.ptr - text.data()));
-    const auto unit = std::string_view("smhd").find(text.empty() ? ' ' : text.front());
-    if (unit == std::string_view::npos) return std::nullopt;
-    constexpr std::int64_t unit_seconds[] = {1, 60, 3600, 86400};
-    seconds += number * unit_seconds[unit];
-    if (seconds > longest_ago_seconds) return std::nullopt;
-    text.remove_prefix(1);
-  }
-  return seconds;
-}
 
 }  // namespace
 
@@ -64,8 +44,8 @@ std::optional<std::int64_t> read_timestamp(std::string_view text) {
 Result<std::int64_t> read_moment(std::string_view flag, const std::string& text,
                                  std::int64_t now_nano) {
   if (const auto seconds = engine_api::read_event_time(text)) return *seconds;
-  if (const auto ago = text.empty() ? std::nullopt : read_duration(text)) {
-    return now_nano - *ago * nanos_per_second;
+  if (const auto ago = duration_of(text)) {
+    return now_nano - std::chrono::nanoseconds(*ago).count();
   }
   if (const auto moment = read_timestamp(text)) return *moment;
   return Error(errc::bad_request, std::string(flag) +

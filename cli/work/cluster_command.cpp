@@ -1,0 +1,128 @@
+// `dockherd cluster`.
+#include <CLI/CLI.hpp>
+
+#include "base/split.hpp"
+#include "cli/output/complaint.hpp"
+#include "cli/output/json_access.hpp"
+#include "cli/output/listing.hpp"
+#include "cli/output/row_format.hpp"
+#include "cli/output/terminal.hpp"
+#include "cli/work/cluster_wait.hpp"
+#include "cli/work/verb_commands.hpp"
+#include "cli/work/work_commands.hpp"
+#include "cli/work/workspace_door.hpp"
+
+namespace dockherd::cli {
+
+namespace {
+
+int show_cluster(HerdClient&, const json& answer) {
+  print(cluster_lines(cluster_in(answer)));
+  Listing listing;
+  listing.columns = {
+      {"name", "NODE"}, {"host", "HOST"}, {"state", "STATE"}, {"container", "CONTAINER"}};
+  listing.rows = list_member(cluster_in(answer), "nodes");
+  return show(listing, ListingFlags());
+}
+
+int show_saved(HerdClient&, const json& answer) {
+  print(text_member(answer, "image") + "\n");
+  const json& left_out = list_member(answer, "left_out");
+  if (!left_out.empty()) remark("volumes and shared files are not in it: " + value_text(left_out));
+  return exit_code::done;
+}
+
+class ClusterCommand final : public VerbCommands {
+ protected:
+  void declare_own(CLI::App& app) override {
+    const Show changed = [this](HerdClient& herd, const json& answer) {
+      if (request_["action"] == "create-cluster") remark_on_new(cluster_in(answer));
+      return wait_.tell(herd, answer);
+    };
+    declare_create(add_verb(app, "create",
+                            "Makes a cluster. A command for its nodes stands after --.",
+                            "create-cluster", "NAME", changed));
+    add_listing_options(
+        *add_verb(app, "ls", "Lists clusters, and when they expire.", "list-clusters", nullptr,
+                  [this](HerdClient&, const json& answer) { return list(answer); })
+             .alias("list"),
+        flags_, "names");
+    add_verb(app, "show", "Shows its nodes, and what is missing.", "list-clusters", "CLUSTER",
+             show_cluster);
+    add_verb(app, "open", "Opens its workspace in the browser.", "open-cluster", "CLUSTER",
+             open_workspace);
+    CLI::App& scale = add_verb(app, "scale", "Adds nodes, or removes the last ones.",
+                               "scale-cluster", "CLUSTER", changed);
+    add_field(scale, "NODES", "nodes", "", "how many there are to be");
+    add_field(scale, "--service", "service", "SERVICE", "which service of its file");
+    wait_.declare(scale);
+    wait_.declare(add_verb(app, "stop", "Stops all nodes. Their files stay.", "stop-cluster",
+                           "CLUSTER", changed));
+    wait_.declare(add_verb(app, "start", "Starts all nodes, and makes missing ones anew.",
+                           "start-cluster", "CLUSTER", changed));
+    add_field(add_verb(app, "extend", "Sets when it is deleted.", "extend-cluster", "CLUSTER",
+                       show_cluster),
+              "TIME", "expire", "", "from now: 8h, or never; else as the last time");
+    add_field(add_verb(app, "save", "Saves a node as an image, without its volumes.", "save-node",
+                       "NODE", show_saved),
+              "IMAGE", "image", "", "an operator's is USER/NAME");
+    app.get_subcommand("save")->get_option("NODE")->description("as lab/node-2");
+    add_verb(app, "rm", "Deletes it with its shared files, and ends its jobs.", "delete-cluster",
+             "CLUSTER", [this](HerdClient&, const json& answer) { return show_deleted(answer); })
+        .alias("delete");
+  }
+
+  int ask(HerdClient& herd) override {
+    const std::string given = text_member(request_, "name");
+    const auto [cluster, node] = halves_of(given, '/', "node-1");
+    if (request_["action"] == "save-node") request_.update({{"name", cluster}, {"node", node}});
+    return VerbCommands::ask(herd);
+  }
+
+ private:
+  void declare_create(CLI::App& create) {
+    add_field(create, "-n,--nodes", "nodes", "NUMBER", "how many (1)");
+    add_container_fields(create);
+    add_field(create, "--share", "share", "PATH",
+              "a folder that all have; no locks, so no databases");
+    create.add_flag_callback(
+        "--workspace", [this] { request_.emplace("workspace", true); },
+        "with Jupyter in the browser");
+    add_field(create, "--workspace-template", "workspace", "TEMPLATE", "with another workspace");
+    add_field(create, "--workspace-image", "workspace_image", "IMAGE",
+              "for the workspace, instead of the nodes'");
+    add_field(create, "--idle", "idle", "TIME", "stop it when it has been idle so long: 2h");
+    add_field(create, "--expire", "expire", "TIME", "delete it after so long: 7d");
+    wait_.declare(create);
+  }
+
+  int list(const json& answer) const {
+    Listing listing;
+    listing.columns = {{"Name", "NAME"},       {"State", "STATE"},
+                       {"Nodes", "NODES"},     {"Share", "SHARES", true, 1},
+                       {"Expires", "EXPIRES"}, {"Remark", "REMARK"}};
+    listing.key = "Name";
+    for (const json& cluster : list_member(answer, "clusters")) {
+      const json& missing = list_member(cluster, "missing");
+      listing.rows.push_back(
+          {{"Name", member(cluster, "name")},
+           {"State", member(cluster, "state")},
+           {"Nodes", list_member(cluster, "nodes").size()},
+           {"Share", member(cluster, "share")},
+           {"Expires", from_now(number_member(cluster, "expires"))},
+           {"Remark", missing.empty() ? member(cluster, "stopped") : missing.front()}});
+    }
+    return show(listing, flags_);
+  }
+
+  ListingFlags flags_;
+  ClusterWait wait_;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_cluster_command() {
+  return std::make_unique<ClusterCommand>();
+}
+
+}  // namespace dockherd::cli

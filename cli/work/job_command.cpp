@@ -1,0 +1,194 @@
+// `dockherd job`.
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <utility>
+
+#include "base/split.hpp"
+#include "cli/output/complaint.hpp"
+#include "cli/output/json_access.hpp"
+#include "cli/output/listing.hpp"
+#include "cli/output/row_format.hpp"
+#include "cli/output/terminal.hpp"
+#include "cli/work/job_fetch.hpp"
+#include "cli/work/verb_commands.hpp"
+#include "cli/work/work_commands.hpp"
+
+namespace dockherd::cli {
+
+namespace {
+
+constexpr std::size_t job_bar_width = 20;
+
+std::string said(const json& object, std::string_view key) {
+  return value_text(member(object, key));
+}
+
+std::string remark_on(const json& job) {
+  if (number_member(job, "next") == 0) return text_member(job, "why");
+  return "next " + from_now(number_member(job, "next")) +
+         (text_member(job, "why").empty() ? "" : "; " + said(job, "why"));
+}
+
+/// "sim: running, 120 of 1000 done, 6 running, 874 waiting: the hosts are full".
+std::string job_line(const json& job) {
+  std::string line = said(job, "name") + ": " + said(job, "state");
+  if (text_member(job, "schedule").empty()) {
+    line += ", " + said(job, "done") + " of " + said(job, "tasks") + " done";
+    for (const char* kind : {"failed", "running", "waiting"}) {
+      if (number_member(job, kind) > 0) line += ", " + said(job, kind) + " " + kind;
+    }
+  }
+  return printable(remark_on(job).empty() ? line : line + ": " + remark_on(job));
+}
+
+std::string job_bar(const json& job) {
+  std::string bar;
+  double sum = 0;
+  for (const auto& [kind, sign] :
+       {std::pair("done", '#'), {"failed", 'x'}, {"running", '>'}, {"waiting", '.'}}) {
+    sum += number_member(job, kind);
+    bar.resize(
+        static_cast<std::size_t>(
+            std::clamp(sum / std::max(1.0, number_member(job, "tasks")), 0.0, 1.0) * job_bar_width),
+        sign);
+  }
+  return "[" + bar + "] ";
+}
+
+int show_job(HerdClient&, const json& job) {
+  const auto named = [](const json& each) {
+    return printable("task " + said(each, "task") + ", attempt " + said(each, "attempt") + " on " +
+                     said(each, "host"));
+  };
+  print(job_line(job) + "\n");
+  for (const json& attempt : list_member(job, "attempts")) print(named(attempt) + "\n");
+  for (const json& failure : list_member(job, "failures")) {
+    print(named(failure) + ": " + printable(said(failure, "reason")) + "\n");
+    const std::string lines = text_member(failure, "lines");
+    for (const std::string_view line : split_at(lines, "\r\n"))
+      print("  | " + printable(line) + "\n");
+  }
+  if (number_member(job, "failed") > 0)
+    print("failed tasks: " + said(job, "failed_tasks") + "; \"dockherd job retry " +
+          said(job, "name") + "\" runs them again\n");
+  return exit_code::done;
+}
+
+int watch_job(HerdClient& herd, const json& first) {
+  std::string shown;
+  return follow(
+      herd, {{"action", "inspect-job"}, {"name", member(first, "name")}},
+      [&](const json& job) -> std::optional<int> {
+        const std::string state = text_member(job, "state"), line = job_line(job);
+        const bool goes_on = state == "waiting" || state == "running";
+        // A line that is too long for the terminal says why nothing runs, and stays.
+        const bool is_redrawn =
+            errors_are_terminal() &&
+            (state != "waiting" || job_bar_width + 3 + line.size() < terminal_width());
+        if (errors_are_terminal()) std::fputs("\r\x1b[K", stderr);
+        if (goes_on && is_redrawn)
+          std::fputs((job_bar(job) + line).substr(0, terminal_width() - 1).c_str(), stderr);
+        if (goes_on && !is_redrawn && std::exchange(shown, line) != line) remark(line);
+        if (goes_on) return std::nullopt;
+        show_job(herd, job);
+        return state == "done" || state == "scheduled" ? exit_code::done : exit_code::failed;
+      });
+}
+
+int show_log(HerdClient&, const json& answer) {
+  print(text_member(answer, "log"));
+  if (text_member(answer, "host").empty())
+    remark("task " + said(answer, "task") + " has no output");
+  return remark_missing(answer) ? exit_code::failed : exit_code::done;
+}
+
+class JobCommand final : public VerbCommands {
+ protected:
+  void declare_own(CLI::App& app) override {
+    const Show begun = [this](HerdClient& herd, const json& job) {
+      if (waits_) return watch_job(herd, job);
+      print(said(job, "name") + "\n");
+      return exit_code::done;
+    };
+    declare_run(add_verb(app, "run", "Submits a job. Its command stands after --.", "run-job",
+                         "NAME", begun));
+    add_listing_options(*add_verb(app, "ls", "Lists jobs, and why they wait.", "list-jobs", nullptr,
+                                  [this](HerdClient&, const json& answer) { return list(answer); })
+                             .alias("list"),
+                        flags_, "names");
+    add_verb(app, "show", "Shows what runs, and what has failed.", "inspect-job", "JOB", show_job);
+    add_verb(app, "watch", "Follows a job to its end; fails if it does.", "inspect-job", "JOB",
+             watch_job)
+        .alias("wait");
+    CLI::App& logs = add_verb(app, "logs", "Prints a task's output.", "job-logs", "JOB", show_log);
+    add_field(logs, "TASK", "task", "", "its number; else the last that failed, or the first");
+    add_field(logs, "-n,--tail", "tail", "LINES", "only the last lines");
+    add_verb(app, "fetch", "Copies all results and logs here.", "job-files", "JOB",
+             [this](HerdClient& herd, const json& offer) {
+               return fetch_job(herd, offer,
+                                folder_.empty() ? text_member(request_, "name") : folder_);
+             })
+        .add_option("DIRECTORY", folder_, "where to; else the job's name");
+    add_verb(app, "cancel", "Stops a job, or pauses a schedule.", "cancel-job", "JOB", begun);
+    CLI::App& retry = add_verb(app, "retry", "Runs again what has failed or was cancelled.",
+                               "retry-job", "JOB", begun);
+    retry.add_flag_callback(
+        "--all", [this] { request_["all"] = true; }, "also what is done");
+    retry.add_flag("--wait", waits_, "follow it to its end");
+    add_verb(app, "rm", "Deletes a job with its results and logs.", "delete-job", "JOB",
+             [this](HerdClient&, const json& answer) { return show_deleted(answer); })
+        .alias("delete");
+  }
+
+ private:
+  void declare_run(CLI::App& run) {
+    add_field(run, "--cluster", "cluster", "CLUSTER", "with its image, network and files");
+    add_field(run, "--array", "array", "NUMBERS", "a task for each, which is its {n}: 1-1000");
+    add_field(run, "--parallel", "parallel", "NUMBER", "no more at a time");
+    add_field(run, "--retries", "retries", "NUMBER", "so often a failed task runs again (0)");
+    add_field(run, "--time", "time", "TIME", "the longest for an attempt: 10m");
+    add_field(run, "--priority", "priority", "NUMBER",
+              "among your jobs the highest goes first (0)");
+    add_list(run, "--after", "after", "JOB", "once that is done; given once for each");
+    add_field(run, "--results", "results", "PATH", "a folder of each task that is kept: /out");
+    add_field(run, "--lost", "lost", "WHAT", "tasks of a lost host: again or hold (again)");
+    add_field(run, "--schedule", "schedule", "CRON", "at these times, in UTC: '30 2 * * *'");
+    add_container_fields(run);
+    add_field(run, "--network", "network", "NETWORK", "the network that they are in");
+    add_field(run, "-w,--workdir", "workdir", "PATH", "the folder in which they begin");
+    run.add_flag("--wait", waits_, "follow it to its end");
+  }
+
+  int list(const json& answer) const {
+    Listing listing;
+    listing.columns = {{"Name", "NAME"},       {"State", "STATE"},
+                       {"Done", "DONE"},       {"Running", "RUNNING"},
+                       {"Failed", "FAILED"},   {"Created", "SUBMITTED", true, 1},
+                       {"Why", "WHY IT WAITS"}};
+    listing.key = "Name";
+    for (const json& job : list_member(answer, "jobs")) {
+      listing.rows.push_back({{"Name", said(job, "name")},
+                              {"State", said(job, "state")},
+                              {"Done", text_member(job, "schedule").empty()
+                                           ? said(job, "done") + "/" + said(job, "tasks")
+                                           : ""},
+                              {"Running", member(job, "running")},
+                              {"Failed", member(job, "failed")},
+                              {"Created", from_now(number_member(job, "created"))},
+                              {"Why", remark_on(job)}});
+    }
+    return show(listing, flags_);
+  }
+
+  ListingFlags flags_;
+  std::string folder_;
+  bool waits_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_job_command() {
+  return std::make_unique<JobCommand>();
+}
+
+}  // namespace dockherd::cli

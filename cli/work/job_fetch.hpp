@@ -1,0 +1,14 @@
+// Copies a job's results and logs from its hosts: FOLDER/TASK/ and FOLDER/TASK.log, of each task's
+// last attempt.
+#pragma once
+
+#include <filesystem>
+
+#include "cli/herd/herd_client.hpp"
+
+namespace dockherd::cli {
+
+/// `offer` is the answer to job-files. Returns the exit code.
+int fetch_job(HerdClient& herd, const json& offer, const std::filesystem::path& folder);
+
+}  // namespace dockherd::cli

@@ -1,0 +1,54 @@
+// A command whose subcommands each send one verb. Their options are its fields, which the herd
+// checks.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/herd/herd_command.hpp"
+
+namespace dockherd::cli {
+
+class VerbCommands : public HerdCommand {
+ public:
+  bool has_rest_after_dashes() const override { return true; }
+  void take_rest(std::vector<std::string> words) override {
+    if (!words.empty()) request_["cmd"] = words;
+  }
+
+ protected:
+  using Show = std::function<int(HerdClient& herd, const json& answer)>;
+
+  /// `subject`: what its argument is called, which is the field "name"; null: it has none.
+  CLI::App& add_verb(CLI::App& app, const char* word, const char* help, const char* action,
+                     const char* subject, Show show);
+  void add_field(CLI::App& command, const char* option, const char* field, const char* type,
+                 const char* help);
+  void add_list(CLI::App& command, const char* option, const char* field, const char* type,
+                const char* help);
+  /// The options of `docker run` that tasks and nodes have.
+  void add_container_fields(CLI::App& command);
+
+  int ask(HerdClient& herd) override;
+  /// Says what a deletion waits for.
+  int show_deleted(const json& answer) const;
+
+  json request_;
+
+ private:
+  Show show_;
+};
+
+/// Prints a refusal. Arguments and the keys of files keep their names.
+int complain_of_work(Error error);
+
+/// Asks again and again until `judge` returns an exit code. Rides out a restart of the agent.
+int follow(HerdClient& herd, const json& question,
+           const std::function<std::optional<int>(const json& answer)>& judge);
+
+/// "in 7h59m", "3m ago"; empty for 0.
+std::string from_now(double time);
+
+}  // namespace dockherd::cli
