@@ -10,6 +10,7 @@ import { SideBar } from "./parts/side_bar";
 import { connection, isStale } from "./herd/live";
 import { route } from "./navigation";
 import type { Screen } from "./routes";
+import { ClustersScreen } from "./screens/clusters";
 import { ContainerScreen } from "./screens/container";
 import { ContainersScreen } from "./screens/containers";
 import { CreateScreen } from "./screens/create";
@@ -17,6 +18,7 @@ import { EventsScreen } from "./screens/events";
 import { HerdScreen } from "./screens/herd";
 import { HostsScreen } from "./screens/hosts";
 import { ImagesScreen } from "./screens/images";
+import { JobsScreen } from "./screens/jobs";
 import { LogsScreen } from "./screens/logs";
 import { NetworksScreen } from "./screens/networks";
 import { SignIn } from "./screens/sign_in";
@@ -28,6 +30,8 @@ const screens: Record<Screen, FunctionComponent> = {
   containers: ContainersScreen,
   container: ContainerScreen,
   create: CreateScreen,
+  clusters: ClustersScreen,
+  jobs: JobsScreen,
   hosts: HostsScreen,
   images: ImagesScreen,
   volumes: VolumesScreen,

@@ -11,6 +11,8 @@ import { useMedia } from "./use_media";
 const places: { screen: Screen; label: string; icon: IconName }[] = [
   { screen: "herd", label: "Herd", icon: "herd" },
   { screen: "containers", label: "Containers", icon: "containers" },
+  { screen: "clusters", label: "Clusters", icon: "clusters" },
+  { screen: "jobs", label: "Jobs", icon: "jobs" },
   { screen: "hosts", label: "Hosts", icon: "hosts" },
   { screen: "images", label: "Images", icon: "images" },
   { screen: "volumes", label: "Volumes", icon: "volumes" },
@@ -20,9 +22,10 @@ const places: { screen: Screen; label: string; icon: IconName }[] = [
 
 const nextTheme: Record<Theme, Theme> = { system: "light", light: "dark", dark: "system" };
 
-/** On narrow screens the images' place is that of volumes and networks, too: store_tabs.tsx. */
+/** On narrow screens several screens share a place: store_tabs.tsx. */
 function placeOf(screen: Screen, isNarrow: boolean): Screen {
   if (screen === "container" || screen === "logs") return "containers";
+  if (isNarrow && screen === "clusters") return "jobs";
   return isNarrow && (screen === "volumes" || screen === "networks") ? "images" : screen;
 }
 

@@ -1,13 +1,15 @@
-// Ways between images, volumes and networks where the bar of screens has room for one of them only.
+// Ways between related screens where the bar of screens has room for one of them only.
 import { route } from "../navigation";
 import { writeRoute } from "../routes";
 
-const screens = [["images", "Images"], ["volumes", "Volumes"], ["networks", "Networks"]] as const;
+const work = [["jobs", "Jobs"], ["clusters", "Clusters"]] as const;
+const stores = [["images", "Images"], ["volumes", "Volumes"], ["networks", "Networks"]] as const;
 
 export function StoreTabs() {
+  const isWork = work.some(([screen]) => screen === route.value.screen);
   return (
-    <nav class="tabs store-tabs" aria-label="Images, volumes and networks">
-      {screens.map(([screen, label]) => (
+    <nav class="tabs store-tabs" aria-label={isWork ? "Jobs and clusters" : "Images, volumes and networks"}>
+      {(isWork ? work : stores).map(([screen, label]) => (
         <a key={screen} href={writeRoute(screen)} aria-current={route.value.screen === screen ? "page" : undefined}>{label}</a>
       ))}
     </nav>
