@@ -1,0 +1,120 @@
+"""Jobs on real daemons, while nothing breaks."""
+
+import pathlib
+import time
+
+from docker_cli import Cli
+from herdlab import until
+from working import bob, work, workers  # noqa: F401
+from working_herd import WorkingHerd
+
+
+def test_results_and_logs_outlive_their_containers_and_a_prune(work: WorkingHerd, bob: Cli, tmp_path: pathlib.Path) -> None:
+    script = "echo says {n}; mkdir /out/deep; echo $((DOCKHERD_TASK * {n})) > '/out/deep/ä b'"
+    run = bob("job", "run", "squares", "--image", "busybox", "--array", "1-6,10", "--results", "/out", "--wait", "--", "sh", "-c", script)
+    assert run.text == "squares: done, 7 of 7 done"
+    assert work.told("job-done")["name"] == "squares.bob"
+    until(lambda: not work.everywhere("ps", "-aq"), 30, what="ended tasks are removed")
+    work.everywhere("system", "prune", "-f")
+    assert bob("job", "logs", "squares", 10).out == "says 10\n"
+    bob("job", "fetch", "squares", tmp_path / "got")
+    assert sorted(int(each.read_text()) for each in tmp_path.glob("got/*/deep/ä b")) == [1, 4, 9, 16, 25, 36, 100]
+    assert (tmp_path / "got/3.log").read_text() == "says 3\n"
+    assert "job rm squares" in bob("job", "run", "squares", "--image", "busybox", check=False).err
+    bob("job", "rm", "squares")
+    until(lambda: not work.everywhere("volume", "ls", "-q") + work.everywhere("ps", "-aq"), 30, what="nothing is left")
+
+
+def test_failures_are_retried_and_told_with_code_and_last_lines(work: WorkingHerd, bob: Cli) -> None:
+    work.run("flaky", "seq 30; echo try $DOCKHERD_ATTEMPT; [ $DOCKHERD_ATTEMPT = {n} ] || exit 255", array="1-3", retries=1)
+    work.run("slow", "sleep 600", time="1s")
+    work.run("next", "true", after="flaky")
+    bob("job", "run", "typo", "--image", "busybox", "--retries", 5, "--", "pyhton")
+    watched = bob("job", "watch", "flaky", check=False)
+    assert watched.code == 1 and "2 of 3 done, 1 failed" in watched.out and "task 3, attempt 2" in watched.out
+    assert "exit code 255" in watched.out and "| try 2" in watched.out
+    assert bob("job", "logs", "flaky", "-n", 2).lines == ["30", "try 2"]
+    assert work.job("slow", state="failed")["failures"][0]["reason"] == "over its time of 1s"
+    assert work.job("typo", state="failed", repeats=0)["failures"][0]["code"] == 127
+    work.job("next", why="it comes after flaky (failed)")
+    assert work.told("job-failed")["failed"] == 1
+    assert bob("job", "retry", "flaky", "--wait", check=False).code == 1
+    work.job("flaky", repeats=3, done=2)
+
+
+def test_a_full_herd_queues_by_priority_and_each_job_says_why(work: WorkingHerd, bob: Cli) -> None:
+    work.run("many", "echo here; sleep 600", array="1-10000", network="none")
+    work.job("many", running=6, waiting=9994, why="the hosts are full")
+    until(lambda: bob("job", "logs", "many", 2).text == "here", 60, what="a running task has a log")
+    until(lambda: len(work.everywhere("ps", "-q")) == 6, 60, what="all six run")
+    assert len(work.everywhere("ps", "-aq")) == 6 and len(work.everywhere("volume", "ls", "-q")) == 3
+    work.run("low", "true")
+    work.run("high", "sleep 600", array="1-6", priority=5, network="none")
+    work.run("huge", "true", memory="900g")
+    work.run("elsewhere", "true", host="host9")
+    work.job("huge", why="host1: not enough memory")
+    work.job("elsewhere", why="constraints")
+    bob("job", "cancel", "many")
+    work.job("many", state="cancelled", failed=0)
+    work.job("high", running=6)
+    assert "low waiting the hosts are full" in bob("job", "ls", "--format", "{{.Name}} {{.State}} {{.Why}}").lines
+    work.run("last", "true", after=["low"])
+    work.run("unknown", "true", image="no-such-image")
+    bob("job", "rm", "high")
+    work.job("last", state="done")
+    work.job("unknown", why="No such image")
+
+
+def test_the_second_user_gets_half_of_the_slots(work: WorkingHerd) -> None:
+    work.run("sim", "sleep 2", array="1-1000", priority=100, network="none")
+    work.job("sim", running=6)
+    work.run("sim", "sleep 600", "root", array="1-10", network="none")
+    before = work.job("sim")["done"]
+    work.job("sim", "root", running=3)
+    assert work.job("sim")["done"] <= before + 12
+    until(lambda: work.job("sim")["done"] >= before + 9, 90, what="the first goes on", interval=0.3)
+    assert work.job("sim", "root")["running"] == 3
+
+
+def test_users_wait_at_their_quota_and_see_only_their_own(work: WorkingHerd) -> None:
+    work.run("sim", "sleep 1", "quentin", array="1-5", network="none")
+    assert work.job("sim", "quentin", why="the quota of quentin")["running"] <= 2
+    assert work.verb("list-jobs")["jobs"] == []
+    for action in ("inspect-job", "job-logs", "job-files", "cancel-job", "retry-job", "delete-job"):
+        assert work.ask().verb(action, name="sim.quentin").status == 404
+        assert work.ask("vera").verb(action, name="sim.quentin").status == (200 if action in ("inspect-job", "job-logs") else 403)
+    for forbidden in ({"volumes": ["/:/host"]}, {"network": "host"}, {"gpus": 1}):
+        assert work.ask().verb("run-job", name="out", image="busybox", **forbidden).status == 403
+    assert work.ask().verb("work", step="take").status == 400
+    work.job("sim", "quentin", state="done", repeats=0)
+
+
+def test_a_host_takes_nothing_outside_its_hours(work: WorkingHerd) -> None:
+    other_day = time.strftime("%a", time.gmtime(time.time() + 3 * 86400))
+    with work.settings(1, offer={"hours": other_day}):
+        work.run("night", "true", host="host2")
+        work.job("night", why=f"host2: it is offered only {other_day}")
+        assert "offered only" in work.ask().verb("create-container", image="busybox", host="host2").json["error"]
+    work.repair()
+    work.job("night", state="done")
+
+
+def test_each_gpu_that_a_daemon_tells_of_is_given_once(work: WorkingHerd) -> None:
+    work.run("train", "true", "root", gpus=3)
+    work.lab.dockerd_flags = [f"--node-generic-resource=NVIDIA-GPU=GPU-{name}" for name in "ab"]
+    work.hosts[1].restart_dockerd()
+    work.lab.dockerd_flags = []
+    work.repair()
+    body = {"Image": "busybox", "Labels": {"dockherd.gpus": "own"},
+            "HostConfig": {"DeviceRequests": [{"Count": 1, "Capabilities": [["gpu"]]}]}}
+    for name in "ab":
+        until(lambda: work.verb("create-container", "root", name=f"gpu-{name}", body=body), 30, what="a GPU is free", interval=0.3)
+        assert work.hosts[1].docker("inspect", "-f", "{{(index .HostConfig.DeviceRequests 0).DeviceIDs}}", f"gpu-{name}") == f"[GPU-{name}]"
+    assert "0 of its 2 GPUs are free" in work.ask("root").verb("create-container", body=body).json["error"]
+    work.job("train", "root", why="host2: not enough GPUs")
+    work.hosts[1].remove_containers()
+
+
+def test_the_webhook_hears_of_a_container_that_fails(work: WorkingHerd) -> None:
+    work.hosts[0].docker("run", "--rm", "--name", "shop", "busybox", "sh", "-c", "exit 3", check=False)
+    assert work.told("container-failed")["text"] == "shop on host1 has ended with exit code 3"

@@ -1,0 +1,81 @@
+"""dockherd-files by itself, under sanitizers: one server and two mounts in one host."""
+
+import errno
+import fcntl
+import os
+import pathlib
+import socket
+import struct
+from collections.abc import Iterator
+from typing import NamedTuple
+
+import pytest
+
+from herdlab import Lab, until
+
+
+class Share(NamedTuple):
+    one: pathlib.Path
+    other: pathlib.Path
+    address: str
+
+
+@pytest.fixture(scope="module")
+def share() -> Iterator[Share]:
+    with Lab() as lab:
+        (host,) = lab.up(1, daemon="none")
+        host.run("dnsmasq", "--no-resolv", "--address=/home/127.0.0.1")
+        for name, job in (("home", "serve"), ("one", "mount"), ("other", "mount")):
+            log = host.directory / f"{name}.log"
+            host.run("mkdir", f"/run/{name}")
+            host.spawn(lab.program("dockherd-files-checked"), job, f"/run/{name}", "home", log=log, more_environment={"SECRET": "sesame"})
+            until(lambda: log.read_text() == "ready\n", 30, what=f"{name} is ready")
+        inside = pathlib.Path(f"/proc/{host.init}", "root", "run")
+        yield Share(inside / "one/mount/files", inside / "other/mount/files", host.address)
+        assert [(host.directory / f"{name}.log").read_text() for name in ("home", "one", "other")] == ["ready\n"] * 3
+
+
+def test_what_one_writes_the_other_sees_at_once(share: Share) -> None:
+    here, there, data = share.one / "tree", share.other / "tree", os.urandom(5_000_001)
+    here.mkdir()
+    assert not (there / "ä\n").exists()
+    (here / "new").write_bytes(data)
+    (here / "new").rename(here / "ä\n")
+    (here / "soft").symlink_to("ä\n")
+    (here / "hard").hardlink_to(here / "ä\n")
+    assert (there / "soft").read_bytes() == data
+    os.truncate(here / "hard", 3)
+    os.chown(here / "hard", 7, 8)
+    os.chmod(here / "hard", 0o640)
+    os.utime(here / "hard", ns=(1, 1_234_567_891))
+    seen = (there / "soft").stat()
+    assert (seen.st_size, seen.st_uid, seen.st_gid, seen.st_mode, seen.st_nlink, seen.st_mtime_ns) == (3, 7, 8, 0o100640, 2, 1_234_567_891)
+    assert sorted(os.listdir(there)) == ["hard", "soft", "ä\n"] and os.statvfs(there).f_blocks > 0
+    with pytest.raises(OSError, match="not empty"):
+        there.rmdir()
+
+
+def test_appends_of_two_hosts_lose_nothing_and_locks_are_refused(share: Share) -> None:
+    with open(share.one / "log", "ab", 0) as one, open(share.other / "log", "ab", 0) as other:
+        for _ in range(50):
+            one.write(b"one\n")
+            other.write(b"other\n")
+        for lock in (fcntl.flock, fcntl.lockf):
+            with pytest.raises(OSError, match=os.strerror(errno.ENOLCK)):
+                lock(one, fcntl.LOCK_EX)
+    assert (share.one / "log").read_text() == "one\nother\n" * 50
+
+
+def test_a_reader_never_goes_on_in_a_file_that_has_replaced_its_own(share: Share) -> None:
+    for name in ("old", "new"):
+        (share.one / name).write_text(name)
+    with open(share.other / "old", "rb") as reader, pytest.raises(OSError):
+        (share.one / "new").rename(share.one / "old")
+        reader.read()
+
+
+@pytest.mark.parametrize("secret, path, result", [(b"sesame", b"/", 0), (b"sesame", b"/../../etc", -errno.ENOENT), (b"other", b"/", None)])
+def test_the_server_wants_its_secret_and_stays_in_its_folder(share: Share, secret: bytes, path: bytes, result: int | None) -> None:
+    with socket.create_connection((share.address, 7490), 30) as connection:
+        connection.sendall(struct.pack("<q40xqq", 1, len(path), len(secret)) + path + secret)
+        assert connection.recv(8) == (b"" if result is None else struct.pack("<q", result))

@@ -1,0 +1,87 @@
+"""The screens of jobs and clusters, and a workspace with Debian's Jupyter."""
+
+import re
+import subprocess
+from collections.abc import Callable, Iterator
+
+import pytest
+
+from browser import Function
+from herdlab.package_image import package_image
+from page import Page
+from working_herd import TOKENS, WorkingHerd, working_herd
+
+Visit = Callable[..., Page]
+
+
+@pytest.fixture(scope="module")
+def work() -> Iterator[WorkingHerd]:
+    with working_herd(2) as herd:
+        yield herd
+
+
+def fill_in(page: Page, button: str, fields: dict[str, str]) -> None:
+    if page.get_by_role("dialog").count() == 0:
+        page.button(button).click()
+    dialog = page.get_by_role("dialog")
+    for label, text in fields.items():
+        dialog.get_by_label(label, exact=True).fill(text)
+    dialog.get_by_role("button", name=button).click()
+
+
+def test_a_job_is_run_fails_and_is_run_again(work: WorkingHerd, visit: Visit) -> None:
+    page = visit(work.agents[1], "jobs", token=TOKENS["bob"])
+    page.forgive("40[01]")
+    fill_in(page, "Run a job", {"Name": "sim", "Image": "busybox", "Command": "echo '<b>{n}'; exit {n}", "Tasks": "many"})
+    page.sees("array must be")
+    fill_in(page, "Run a job", {"Tasks": "0,3"})
+    page.get_by_text("1 failed task").click()
+    work.run("next", "true", after="sim")
+    for text in ("exit code 3", "<b>3", "1 of 2 done", "Waits: it comes after sim (failed)"):
+        page.sees(text)
+    assert page.breaches() == []
+    work.told("job-failed")
+    work.listener.heard.clear()
+    page.button("Run again").click()
+    assert work.told("job-failed")["failures"][0]["attempt"]["serial"] == 3
+
+
+def test_a_cell_runs_in_the_workspace_of_a_cluster(work: WorkingHerd, visit: Visit) -> None:
+    work.hosts[0].daemon.load(package_image("python:latest", "jupyter-notebook"))
+    work.verb("create-cluster", name="lab", image="python", share="/files", workspace=True, host="host1", expire="8h")
+    page = visit(work.agents[1], "clusters", token=TOKENS["bob"])
+    page.forgive("40[13]")
+    work.cluster("lab", "ready")
+    fill_in(page, "Scale", {"Nodes": "2"})
+    page.get_by_role("link", name="node-2").wait_for()
+    page.button("Open workspace").click()
+    page.sees("dockherd cluster open lab")
+    assert page.breaches() == []
+    assert [work.ask(user).verb("open-cluster", name="lab.bob").status for user in ("ann", "vera")] == [404, 403]
+
+    work.hosts[0].docker("exec", "node-1.lab.bob", "sh", "-c", """echo 6 > /files/number
+        echo '{"cells": [], "metadata": {}, "nbformat": 4, "nbformat_minor": 2}' > /files/a.ipynb""")
+    with subprocess.Popen([work.agents[1].program, "cluster", "open", "lab", "--herd", work.agents[1].url], text=True,
+                          env={"DOCKHERD_TOKEN": TOKENS["bob"]}, stdout=subprocess.PIPE) as door:
+        try:
+            url = door.stdout.readline().strip()
+            origin, token = re.fullmatch(r"(http://lab-\w+\.localhost:\d+)/\?token=(\w+)", url).groups()
+            assert page.complaints() == []
+            page.forgive(".")  # From here on they are Jupyter's.
+            page.nodes.add(origin)
+            page.goto(origin)
+            page.sees("Password or token")
+            page.goto(url)
+            page.sees("a.ipynb")
+            page.goto(f"{origin}/notebooks/a.ipynb")
+            page.wait_for_function(Function("() => window.Jupyter?.notebook?.kernel?.info_reply?.status"), None, timeout=90_000)
+            page.locator(".CodeMirror").first().click()
+            page.locator(".CodeMirror textarea").first().fill("int(open('number').read()) * 7007")
+            page.locator(".CodeMirror textarea").first().press("Shift+Enter")
+            page.sees("42042")
+            page.goto("about:blank")
+        finally:
+            door.kill()
+    for part in ("json", "logs?stdout=1&stderr=1", "top"):
+        seen = work.ask("vera")("GET", f"/containers/workspace-1.lab.bob/{part}")
+        assert seen.status == 200 and token not in seen.text
