@@ -2,6 +2,7 @@
 
 #include <boost/asio/use_awaitable.hpp>
 
+#include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "base/limits.hpp"
 #include "base/move_names.hpp"
@@ -44,6 +45,11 @@ std::vector<Endpoint> endpoints_in(const json& inspection,
   const json* joined = object_in(object_in(&inspection, "NetworkSettings"), "Networks");
   if (running == nullptr || *running != true || joined == nullptr) return endpoints;
   const json* health = object_in(state, "Health");
+  const std::string name = find_text(inspection, "Name");
+  // A new container may not listen yet. It gets its name when it is ready.
+  const bool is_on_the_move =
+      is_leaving(name, find_text(inspection, "Id")) ||
+      serves_a_move(name, find_text(member_at(inspection, {"Config", "Labels"}), move_label));
   for (const OwnNetwork& network : networks) {
     const auto settings = joined->find(network.name);
     if (settings == joined->end()) continue;
@@ -53,8 +59,8 @@ std::vector<Endpoint> endpoints_in(const json& inspection,
     endpoint.names = engine_api::names_in_network(inspection, network.name);
     endpoint.address = find_text(*settings, "IPAddress");
     endpoint.address6 = find_text(*settings, "GlobalIPv6Address");
-    endpoint.is_unhealthy = (health != nullptr && find_text(*health, "Status") == "unhealthy") ||
-                            is_leaving(find_text(inspection, "Name"), endpoint.container);
+    endpoint.is_unhealthy =
+        (health != nullptr && find_text(*health, "Status") == "unhealthy") || is_on_the_move;
     if (!endpoint.address.empty()) endpoints.push_back(std::move(endpoint));
   }
   return endpoints;

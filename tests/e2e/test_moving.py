@@ -134,18 +134,23 @@ def test_a_container_that_writes_while_its_successor_starts_is_kept(moving: Movi
 
 
 def test_a_host_with_ten_web_servers_is_drained_without_a_lost_request(moving: Moving, tmp_path: pathlib.Path) -> None:
+    """By their name on the web, and by their name in the network. Each takes a moment before it listens."""
     moving.docker("network", "create", "shop")
     for number in range(10):
-        moving.run(f"web{number}", "--network", "shop", "-l", "dockherd.http=shop.example.org",
-                   script="echo shop > /tmp/index.html; exec httpd -f -p 80 -h /tmp")
+        moving.run(f"web{number}", "--network", "shop", "--network-alias", "web", "-l", "dockherd.http=shop.example.org",
+                   script="echo shop > /tmp/index.html; sleep 0.7; exec httpd -f -p 80 -h /tmp")
+    moving.docker("run", "-d", "--name", "client", "-e", "constraint:node==host3", "--stop-signal", "KILL", "--network", "shop", "busybox",
+                  "sh", "-c", "for i in $(seq 9000); do wget -qO- web 2>&1; usleep 30000; done")
     asking = Asking(moving.third, tmp_path)
     try:
         until(lambda: asking.during(0, time.time())[0] > 20, 20)
+        until(lambda: moving.docker("logs", "client").lines[-40:] == ["shop"] * 40, 60, interval=0.3)
         began = time.time()
         assert len(moving.dockherd("drain", "host1", "--wait", "--parallel", 4).lines) == 10
         answered, lost = asking.during(began, time.time())
     finally:
         asking.stop()
     assert answered > 100 and lost == []
+    assert set(moving.docker("logs", "--since", began, "client").lines) == {"shop"}
     assert not any(moving.row(f"web{number}")["stops_because"] for number in range(10))
-    assert moving.herd.counts() == [0, 5, 5] and not moving.herd[1].nodes()["host1"]["in_pool"]
+    assert sorted(moving.herd.counts()) == [0, 5, 6] and not moving.herd[1].nodes()["host1"]["in_pool"]
