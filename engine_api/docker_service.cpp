@@ -112,7 +112,7 @@ asio::awaitable<void> DockerService::serve_unless_cancelled(http_api::Exchange& 
   // The header counts only when another agent has sent the request.
   const std::string_view meant_for =
       exchange.caller().by_agent ? exchange.header(node_header) : std::string_view();
-  if (meant_for.empty() && !request.only_of.empty()) {
+  if (!request.only_of.empty()) {
     const auto may = co_await admit_image_change(context_, request);
     if (!may) co_return co_await answer_error(context_, exchange, may.error());
   }

@@ -320,7 +320,7 @@ asio::awaitable<void> ContainerCalls::commit(ApiRequest& request) {
     if (key == "container") value = found->reference;
   }
   std::string target = request.target("/commit", query);
-  // An operator's commit has been judged here.
+  // engine_api/images/own_images has seen that the container is the operator's.
   if (!request.only_of.empty())
     co_return co_await relay_to(context_, request.exchange, found->node, std::move(target));
   found->id.clear();

@@ -75,6 +75,9 @@ asio::awaitable<bool> admit_here(ApiContext& context, ApiRequest& request) {
     case Call::exec_hijack:
     case Call::network_connect:
       co_return true;  // These calls check the owner themselves.
+    case Call::build:
+    case Call::commit:
+      co_return true;  // engine_api/images/own_images has judged them.
     case Call::network_remove:
       path = "/networks/";
       break;

@@ -112,6 +112,7 @@ std::optional<std::string> why_not_plain(const DockerRoute& route, std::string_v
   if (type.find("x-www-form-urlencoded") != type.npos) {
     return "a body must not be of type application/x-www-form-urlencoded";
   }
+  if (type.find("multipart/") != type.npos) return "a body must not be of a multipart type";
   return std::nullopt;
 }
 

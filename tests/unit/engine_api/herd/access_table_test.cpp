@@ -112,6 +112,7 @@ TEST(AccessTable, odd_requests_are_not_looked_at) {
   EXPECT_TRUE(odd("/images/create?fromImage=a;fromSrc=-"));
   EXPECT_TRUE(odd("/images/create", "application/x-www-form-urlencoded"));
   EXPECT_TRUE(odd("/images/create", "Application/X-WWW-Form-URLencoded; charset=x"));
+  EXPECT_TRUE(odd("/build?t=ann/a", "Multipart/form-data; boundary=x"));
 }
 
 TEST(CleanedTarget, is_the_path_that_daemons_want) {
