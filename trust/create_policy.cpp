@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "base/move_names.hpp"
-#include "base/work_names.hpp"
 #include "trust/host_paths.hpp"
 #include "trust/judges.hpp"
 #include "trust/log_options.hpp"
@@ -242,8 +241,6 @@ Result<void> Policy::judge_volume_options(Text place, const json& options) {
                            }
                            if (labels.contains(move_label))
                              return refused(inner, "a move's label is set by the herd");
-                           if (labels.contains(card_label))
-                             return refused(inner, "a card's label is set by the herd");
                            return judge_labels(inner, labels);
                          }},
                         {"DriverConfig", [](Text inner, const json& value) {

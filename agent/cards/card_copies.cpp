@@ -4,13 +4,16 @@
 #include <utility>
 
 #include "base/hex.hpp"
-#include "base/work_names.hpp"
+#include "trust/ownership.hpp"
 
 namespace dockherd::agent {
 
 namespace {
 
+constexpr const char* card_label = "dockherd.card";
 constexpr const char* card_prefix = "dockherd-card-";
+/// No user has this name, and no agent lets an operator give a volume another owner.
+constexpr const char* card_owner = "(herd)";
 
 }  // namespace
 
@@ -27,8 +30,9 @@ asio::awaitable<void> CardCopies::load() {
     const auto text = parse_json(find_text(labels, card_label));
     auto copy = record_from<CardCopy>(text ? *text : json());
     std::string name = find_text(volume, "Name");
-    // A user's volume has an owner's label, too.
-    if (copy.key.empty() || labels.size() != 1 || !name.starts_with(card_prefix)) continue;
+    if (copy.key.empty() || find_text(labels, trust::owner_label) != card_owner ||
+        !name.starts_with(card_prefix))
+      continue;
     auto& held = held_[copy.key];
     if (!held) held = std::make_shared<Held>();
     held->changed = parts_.herd.clock.now();
@@ -88,6 +92,7 @@ asio::awaitable<void> CardCopies::write(std::shared_ptr<Held> held) {
   std::string name = card_prefix + held->copy.key + "-" + hex_of(parts_.herd.random());
   std::replace(name.begin(), name.end(), '/', '-');
   json volume{{"Name", name}, {"Labels", {{card_label, dump_json(held->copy)}}}};
+  trust::set_owner(volume, card_owner);
   held->written = co_await own.post("/volumes/create", std::move(volume));
   if (held->written) held->saved = changes;
   if (held->written && !held->is_dropped) held->volume.swap(name);

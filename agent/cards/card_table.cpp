@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 #include "agent/cards/work_steps.hpp"
 
@@ -11,6 +12,7 @@ namespace {
 
 constexpr const char* topic_cards = "cards";
 constexpr std::size_t cards_notice_bytes = 256u << 10;
+constexpr std::chrono::milliseconds between_notices{25};
 constexpr std::chrono::seconds cards_look{2};
 /// Progress is told less often in a larger herd.
 constexpr std::chrono::milliseconds news_delay{100}, news_delay_per_host{10};
@@ -63,7 +65,7 @@ void CardTable::learn(Card card) {
 
 void CardTable::announce(Card card, bool is_urgent) {
   if (is_urgent) {
-    tell({&card}, nullptr);
+    herd_.bus.notify_all(topic_cards, "[" + dump_json(card) + "]");
   } else {
     if (untold_.empty()) herd_.tasks.spawn("cards", tell_later());
     untold_.insert(card.key);
@@ -73,24 +75,21 @@ void CardTable::announce(Card card, bool is_urgent) {
 
 asio::awaitable<void> CardTable::tell_later() {
   co_await parts_.pause(news_delay + news_delay_per_host * std::ssize(herd_.nodes.nodes()));
-  std::vector<const Card*> cards;
-  for (const std::string& key : untold_) {
-    if (known_.contains(key)) cards.push_back(known_.at(key).card.get());
-  }
-  untold_.clear();
-  tell(cards, nullptr);
+  co_await tell(std::exchange(untold_, {}), std::nullopt);
 }
 
-/// Without a peer: all.
-void CardTable::tell(const std::vector<const Card*>& cards, const NodeId* peer) {
-  std::string list;
-  for (const Card* card : cards) {
-    list.append(list.empty() ? "[" : ",").append(dump_json(*card));
-    if (list.size() < cards_notice_bytes && card != cards.back()) continue;
+/// Without a peer: all. In pieces, as the bus drops a link that has too much unsent.
+asio::awaitable<void> CardTable::tell(std::set<std::string> keys, std::optional<NodeId> peer) {
+  while (!keys.empty()) {
+    std::string list;
+    for (; !keys.empty() && list.size() < cards_notice_bytes; keys.erase(keys.begin())) {
+      if (const auto known = known_.find(*keys.begin()); known != known_.end())
+        list.append(list.empty() ? "[" : ",").append(dump_json(*known->second.card));
+    }
+    if (list.empty()) break;
     list += "]";
-    peer == nullptr ? herd_.bus.notify_all(topic_cards, list)
-                    : herd_.bus.notify(*peer, topic_cards, list);
-    list.clear();
+    peer ? herd_.bus.notify(*peer, topic_cards, list) : herd_.bus.notify_all(topic_cards, list);
+    if (!keys.empty()) co_await parts_.pause(between_notices);
   }
 }
 
@@ -104,19 +103,21 @@ void CardTable::take_notice(const std::string& topic, const std::string& body) {
 void CardTable::met(const NodeId& peer) {
   ++meetings_;
   met_[herd_.hostname_of(peer)] = herd_.clock.now();
-  std::vector<const Card*> cards;
+  std::set<std::string> keys;
   for (const auto& [key, known] : known_) {
-    if (known.card->all_hosts().contains(herd_.settings.hostname))
-      cards.push_back(known.card.get());
+    if (known.card->all_hosts().contains(herd_.settings.hostname)) keys.insert(key);
   }
-  tell(cards, &peer);
+  if (!keys.empty()) herd_.tasks.spawn("cards", tell(std::move(keys), peer));
 }
 
 asio::awaitable<void> CardTable::keep() {
   co_await copies_.load();
-  const auto loaded = copies_.cards();
-  tell(loaded, nullptr);
-  for (const Card* card : loaded) learn(*card);
+  std::set<std::string> loaded;
+  for (const Card* card : copies_.cards()) {
+    loaded.insert(card->key);
+    learn(*card);
+  }
+  co_await tell(std::move(loaded), std::nullopt);
   for (;;) {
     co_await parts_.pause(cards_look);
     if (known_.empty() && copies_.empty()) continue;

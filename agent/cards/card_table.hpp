@@ -48,7 +48,7 @@ class CardTable {
   };
 
   void learn(Card card);
-  void tell(const std::vector<const Card*>& cards, const NodeId* peer);
+  asio::awaitable<void> tell(std::set<std::string> keys, std::optional<NodeId> peer);
   asio::awaitable<void> keep();
   asio::awaitable<void> tell_later();
   void compare_copies();

@@ -12,7 +12,7 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr std::chrono::seconds files_look{3}, files_stay{60};
+constexpr std::chrono::seconds files_look{3}, files_stay{60}, pull_look{1};
 constexpr std::chrono::milliseconds provision_look{10};
 
 /// Its name as a node; empty for a task.
@@ -58,6 +58,20 @@ asio::awaitable<Result<void>> ClusterHost::provide(Cluster cluster, TimePoint de
     co_await parts_.pause(provision_look);
   }
   co_return provision->outcome;
+}
+
+asio::awaitable<Result<json>> ClusterHost::fetch_image(std::string image) {
+  const HostDaemon own(parts_);
+  const auto known = co_await own.inspect_image(image);
+  if (!known) co_return known.error();
+  if (!known->is_null()) co_return json::object();
+  const auto pulled = co_await parts_.executor.puller().pull(image, docker_client::Headers(),
+                                                             parts_.herd.clock.now() + pull_look);
+  if (pulled) co_return json::object();
+  if (pulled.error().code == errc::image_pulling) co_return pulled.error();
+  Error missing(errc::docker_refused, "No such image: " + image + ": " + pulled.error().message);
+  missing.docker_status = 404;
+  co_return missing;
 }
 
 std::shared_ptr<ClusterHost::Provision> ClusterHost::begin(const Cluster& cluster) {

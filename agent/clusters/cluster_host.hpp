@@ -19,6 +19,8 @@ class ClusterHost {
   /// Before any create. Does nothing unless the container is in a cluster.
   asio::awaitable<Result<void>> provide_for(const json& body, TimePoint deadline);
   asio::awaitable<Result<void>> provide(Cluster cluster, TimePoint deadline);
+  /// Fails with image_pulling while it is on its way, and with a 404 when it cannot be had.
+  asio::awaitable<Result<json>> fetch_image(std::string image);
   /// Mounts files again after a boot, unmounts unused ones, and measures who is idle.
   void look();
   /// A ClusterPart by name, for those of these clusters that it knows.

@@ -16,18 +16,43 @@ constexpr std::size_t nodes_changed_at_once = 8, nodes_changed_in_a_pass = 32;
 constexpr std::chrono::milliseconds quickest_pace{200}, slowest_pace{30'000};
 constexpr std::int64_t longest_notice_seconds = 86'400;
 
+std::string service_of(const std::string& node) {
+  return node.substr(0, node.rfind('-'));
+}
+
 json verb_for(const Cluster& cluster, const NodeChange& change) {
   json verb{{"action", change.action}};
-  if (change.action == "shutdown-container") verb["volumes"] = true;
+  const std::string service = service_of(change.node);
+  // A node that is replaced may have a database in an anonymous volume.
+  if (change.action == "shutdown-container")
+    verb["volumes"] = cluster.services.contains(service) && !cluster.nodes().contains(change.node);
   if (!change.id.empty()) {
     verb["id"] = change.id;
     return verb;
   }
   verb["name"] = cluster.container_of(change.node);
-  verb["body"] = cluster.body_of(change.node, change.node.substr(0, change.node.rfind('-')));
+  verb["body"] = cluster.body_of(change.node, service);
   // So that it goes to the host that has their contents.
   verb["volumes"].swap(verb["body"]["HostConfig"]["Binds"]);
   return verb;
+}
+
+/// No node is removed for one whose image cannot be had.
+asio::awaitable<Result<void>> fetch_new_images(const WorkParts& parts, const Cluster& cluster,
+                                               const std::vector<NodeChange>& changes) {
+  const auto wanted = cluster.nodes();
+  std::set<std::string> services;
+  for (const NodeChange& change : changes) {
+    if (change.action != "shutdown-container" || !wanted.contains(change.node)) continue;
+    const auto agents = parts.herd.nodes.named(change.host);
+    if (agents.empty() || !services.insert(wanted.at(change.node)).second) continue;
+    const json& body = cluster.services.at(wanted.at(change.node)).container;
+    json question{{"image", find_text(body, "Image")}};
+    const auto fetched = co_await ask_step(parts.herd, agents.front(), "image", std::move(question),
+                                           parts.herd.settings.new_container_timeout);
+    if (!fetched) co_return of_host(change.node + " stays as it is", fetched.error());
+  }
+  co_return Result<void>();
 }
 
 }  // namespace
@@ -106,6 +131,7 @@ asio::awaitable<Result<void>> ClusterKeeper::apply(Cluster cluster, std::vector<
     if (!provided) co_return provided;
   }
   changes.resize(std::min(changes.size(), nodes_changed_in_a_pass));
+  if (auto done = co_await fetch_new_images(parts_, cluster, changes); !done) co_return done;
   std::vector<json> verbs;
   std::size_t at_once = nodes_changed_at_once;
   for (const NodeChange& change : changes) {
@@ -135,6 +161,7 @@ asio::awaitable<Result<void>> ClusterKeeper::apply(Cluster cluster, std::vector<
 bool ClusterKeeper::is_idle(const Cluster& cluster, const ClusterPlan& plan) {
   if (cluster.idle == 0 || !cluster.stopped.empty() || plan.nodes.size() < plan.placed.size())
     return false;
+  if (cluster.fulfilled != cluster.wish && !plan.changes.empty()) return false;  // It is starting.
   std::int64_t quiet = parts_.now() - cluster.touched;
   for (const auto& [name, node] : plan.nodes) {
     if (node.state == "running") quiet = std::min(quiet, node.quiet);

@@ -10,6 +10,10 @@ bool has_succeeded(const SeenNode& node) {
   return node.status.starts_with("Exited (0)");
 }
 
+bool lacks_its_program(const SeenNode& node) {
+  return node.status.starts_with("Restarting (126)") || node.status.starts_with("Restarting (127)");
+}
+
 bool is_active(const SeenNode& node) {
   return node.state == "running" || node.state == "paused" || node.state == "restarting";
 }
@@ -49,15 +53,16 @@ class ClusterPlanner {
   }
 
   void change(const char* action, const SeenNode& node, const char* why) {
-    plan_.changes.push_back({action, node.name, node.id});
+    plan_.changes.push_back({action, node.name, node.id, node.host});
     miss(node.name, why);
   }
 
   void take(const SeenNode& node) {
     plan_.placed[node.name] = node.host;
     const auto service = wanted_.find(node.name);
-    if (service == wanted_.end() || node.mark != cluster_.mark_of(service->second))
-      return change("shutdown-container", node, "it is to be removed");
+    if (service == wanted_.end()) return change("shutdown-container", node, "it is to be removed");
+    if (node.mark != cluster_.mark_of(service->second))
+      return change("shutdown-container", node, "it has the settings of before");
     if (!plan_.nodes.emplace(node.name, node).second)
       miss(node.name, "it is on two hosts: remove one");
     if (!cluster_.stopped.empty() && is_active(node)) change("stop-container", node, "it runs");
@@ -103,8 +108,9 @@ class ClusterPlanner {
     if (is_well(node) ||
         (has_succeeded(node) && restart != "always" && restart != "unless-stopped"))
       return;
-    miss(name, node.status);
-    plan_.has_failed |= has_ended(node) || node.status.ends_with("(unhealthy)");
+    miss(name, node.status + "; see \"dockherd logs " + cluster_.container_of(name) + "\"");
+    plan_.has_failed |=
+        has_ended(node) || node.status.ends_with("(unhealthy)") || lacks_its_program(node);
   }
 
   void check(const std::string& host, const ClusterPart& part) {

@@ -34,7 +34,7 @@ using ClusterView = std::map<std::string, ClusterPart>;  ///< By the hosts that 
 struct NodeChange {
   std::string action;  ///< A verb.
   std::string node;
-  std::string id = {};
+  std::string id = {}, host = {};  ///< Unless it is to be created.
 };
 
 struct ClusterPlan {

@@ -127,7 +127,9 @@ Result<ClusterRequest> read_compose(const json& file, const Work& cluster) {
   }
   if (!unsupported.empty())
     return Error(errc::bad_request,
-                 "these keys are not supported: " + shortened(join(unsupported), 2'000));
+                 "these keys are not supported: " + shortened(join(unsupported), 2'000) +
+                     ". Take them out, or use docker compose. Nodes share one network, and find "
+                     "each other by their services' names");
   if (verdict) verdict = check_needs(request.services, request.jobs);
   if (!verdict) return verdict.error();
   const std::string prefix = cluster.short_name() + "-";

@@ -16,6 +16,7 @@ struct ClusterRequest {
   std::map<std::string, Service> services;
   std::map<std::string, Job> jobs;  ///< By their own names: "flood-measure".
   std::string share;
+  bool starts = true;
   std::string workspace, workspace_image;      ///< A template, and an image instead of its own.
   std::optional<std::int64_t> idle, lifetime;  ///< Nothing: as the herd has it.
 };

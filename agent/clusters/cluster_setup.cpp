@@ -84,6 +84,7 @@ Result<void> take_request(const WorkParts& parts, const ClusterRequest& request,
     cluster.limits = default_limits(quota_of(parts.herd, cluster.owner),
                                     2 * std::max<std::int64_t>(std::ssize(cluster.nodes()), 2));
   cluster.start(parts.now());
+  if (!request.starts) cluster.stop("it has not been started yet");
   return {};
 }
 
@@ -137,6 +138,7 @@ asio::awaitable<Result<void>> set_up_cluster(const WorkParts& parts, WorkVerb ve
                                              trust::Principal caller) {
   Fields fields(verb.fields);
   const std::string name = fields.name("name");
+  const bool starts = !fields.has("start") || fields.flag("start");
   if (auto done = fields.verdict(); !done) co_return done.error();
   auto work =
       new_work(parts, caller, clusters_prefix, name,
@@ -145,6 +147,7 @@ asio::awaitable<Result<void>> set_up_cluster(const WorkParts& parts, WorkVerb ve
   const bool is_file = verb.action == "up";
   auto request = is_file ? read_compose(fields.any("body"), *work) : read_cluster(verb.fields);
   if (!request) co_return request.error();
+  request->starts = starts;
   const std::string key = clusters_prefix + work->name;
   const auto before = parts.read<Cluster>(key);
   Cluster cluster = before;

@@ -100,7 +100,8 @@ asio::awaitable<Result<engine_api::FoundContainer>> find_node(const WorkParts& p
 
 asio::awaitable<Result<json>> open_workspace(const WorkParts& parts, Cluster cluster) {
   const NodeSettings& settings = parts.herd.settings;
-  if (cluster.domain.empty()) co_return conflict(cluster.short_name() + " has no workspace");
+  if (cluster.domain.empty())
+    co_return conflict(cluster.short_name() + " has no workspace: create one with --workspace");
   if (!cluster.stopped.empty())
     co_return conflict(cluster.short_name() + " is stopped: start it first");
   if (!parts.hosts.serves_all_ports())
@@ -122,11 +123,27 @@ asio::awaitable<Result<json>> open_workspace(const WorkParts& parts, Cluster clu
                  {"entry_port", settings.entry_port + 1}};
 }
 
+/// Their home makes the container; without one any host can.
+asio::awaitable<Result<json>> offer_shared_files(const WorkParts& parts, Cluster cluster) {
+  if (cluster.share.empty() || cluster.deleted != 0)
+    co_return conflict(cluster.short_name() + " has no shared files");
+  const auto agents =
+      parts.herd.nodes.named(cluster.home.empty() ? parts.herd.settings.hostname : cluster.home);
+  if (agents.empty())
+    co_return Error(errc::peer_lost, "its files are on " + cluster.home + ", which is away");
+  const auto id = co_await ask_step(parts.herd, agents.front(), "offer", cluster,
+                                    parts.herd.settings.new_container_timeout);
+  if (!id) co_return id.error();
+  co_return json{{"container", *id}};
+}
+
 asio::awaitable<Result<json>> save_node(const WorkParts& parts, Cluster cluster, Fields& fields,
                                         trust::Principal caller) {
   const std::string image = fields.text("image"),
                     name = fields.has("node") ? fields.text("node") : "node-1";
   fields.expect(!image.empty(), "image", "a name for the image");
+  fields.expect(cluster.domain.empty() || name != std::string(workspace_service) + "-1", "node",
+                "another than the workspace, whose token would be in the image");
   if (auto done = fields.verdict(); !done) co_return done.error();
   auto node = co_await find_node(parts, cluster, name);
   if (!node) co_return node.error();
@@ -173,6 +190,7 @@ asio::awaitable<Result<json>> serve_cluster_verb(const WorkParts& parts, JobVerb
     if (!card) co_return card.error();
     const auto cluster = record_from<Cluster>((*card)->body);
     if (action == "open-cluster") co_return co_await open_workspace(parts, cluster);
+    if (action == "cluster-files") co_return co_await offer_shared_files(parts, cluster);
     if (action == "save-node") co_return co_await save_node(parts, cluster, fields, caller);
     if (action == "delete-cluster") {
       if (auto done = co_await jobs.end_jobs_of(cluster.id, true); !done) co_return done.error();

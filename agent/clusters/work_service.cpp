@@ -8,6 +8,7 @@
 #include "agent/jobs/job_calendar.hpp"
 #include "agent/jobs/job_files.hpp"
 #include "agent/jobs/task_host.hpp"
+#include "agent/work/tools.hpp"
 #include "base/object_text.hpp"
 #include "base/work_names.hpp"
 
@@ -92,6 +93,7 @@ asio::awaitable<Result<json>> WorkService::Parts::take_step(std::string step, js
   if (step == "round")
     co_return task_host.round(record_from<JobOrders>(fields.any("orders")), fields.text("keeper"));
   if (step == "survey") co_return co_await cluster_host.survey(fields.texts("names"));
+  if (step == "image") co_return co_await cluster_host.fetch_image(fields.text("image"));
   const auto job = record_from<Job>(fields.any("job"));
   if (step == "log")
     co_return co_await read_log(parts, job, fields.number("task", 0, no_limit, 0),
@@ -104,8 +106,12 @@ asio::awaitable<Result<json>> WorkService::Parts::take_step(std::string step, js
   if (work.id.empty()) co_return outcome.error();
   if (step == "clear-job") outcome = co_await task_host.clear(work);
   if (step == "clear-cluster") outcome = co_await cluster_host.clear(cluster);
-  if (step == "provide") outcome = co_await cluster_host.provide(cluster, TimePoint::max());
+  if (step == "provide" || step == "offer")
+    outcome = co_await cluster_host.provide(cluster, TimePoint::max());
   if (!outcome) co_return outcome.error();
+  if (step == "offer")
+    co_return co_await offer_volume(parts, tool_name(herd, "copy", cluster.id), cluster.owner,
+                                    cluster.files_volume() + ":/files:nocopy");
   co_return json::object();
 }
 

@@ -161,7 +161,8 @@ void answer_calls(int socket, const std::string& secret) {
   ::alarm(10);  // For the secret.
   CallHead head{};
   for (bool is_known = false; receive_all(socket, &head, sizeof head, for_ever); is_known = true) {
-    if (head.path_bytes > most_path_bytes || head.data_bytes > most_call_bytes) return;
+    const std::int64_t most_data = is_known ? most_call_bytes : most_path_bytes;
+    if (head.path_bytes > most_path_bytes || head.data_bytes > most_data) return;
     std::string path, data, reply;
     cut_to(path, head.path_bytes);
     cut_to(data, head.data_bytes);

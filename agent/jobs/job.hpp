@@ -76,9 +76,10 @@ DOCKHERD_RECORD(JobProgress, waiting, failed, running, again, failures, serial, 
                 ended, is_cancelled, is_released, is_told, why)
 
 struct Job : Work {
-  std::string request;  ///< A hash, by which a repeat is known.
-  json container;       ///< Docker's create body.
-  std::string array;    ///< As it was given; empty: one run, which is task 1.
+  std::string request;    ///< A hash, by which a repeat is known.
+  json container;         ///< Docker's create body.
+  std::size_t bytes = 0;  ///< Of this card when it was submitted.
+  std::string array;      ///< As it was given; empty: one run, which is task 1.
   std::int64_t tasks = 1, parallel = most_parallel, retries = 0, priority = 0;
   std::int64_t time = 0;           ///< Seconds for an attempt; 0: no limit.
   std::vector<std::string> after;  ///< Full names of jobs.
@@ -98,8 +99,8 @@ struct Job : Work {
   /// The counts of a row in a list.
   json summary() const;
 };
-DOCKHERD_RECORD(Job, id, name, owner, created, deleted, used, request, container, array, tasks,
-                parallel, retries, priority, time, after, results, holds_lost, cluster, cluster_id,
-                part_of, schedule, fired, firing, progress)
+DOCKHERD_RECORD(Job, id, name, owner, created, deleted, used, request, container, bytes, array,
+                tasks, parallel, retries, priority, time, after, results, holds_lost, cluster,
+                cluster_id, part_of, schedule, fired, firing, progress)
 
 }  // namespace dockherd::agent

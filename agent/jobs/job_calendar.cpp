@@ -12,7 +12,6 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::int64_t catches_up_seconds = 600, told_within_seconds = 86'400;
-constexpr std::size_t firings_kept = 20;
 constexpr std::chrono::seconds tells_again_after{10};
 
 /// The last time that is due; 0: none.

@@ -4,6 +4,13 @@
 
 namespace dockherd::agent {
 
+namespace {
+
+/// Each is in the card, which is written for every task.
+constexpr std::size_t most_ranges = 5'000;
+
+}  // namespace
+
 Job read_job(Fields& fields, json container) {
   Job job;
   job.container = std::move(container);
@@ -12,6 +19,8 @@ Job read_job(Fields& fields, json container) {
   job.tasks = job.progress.waiting.size();
   fields.expect(job.tasks > 0, "array",
                 "up to 100000 numbers below 10000000, as 1-1000 or 3,7,20-30 or 0-100:5");
+  fields.expect(job.progress.waiting.ranges() <= most_ranges, "array",
+                "up to 5000 ranges or single numbers; let the program multiply {n} instead");
   job.parallel = fields.number("parallel", 1, most_parallel, most_parallel);
   job.retries = fields.number("retries", 0, 100, 0);
   job.priority = fields.number("priority", -1'000, 1'000, 0);

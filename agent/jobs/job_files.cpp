@@ -6,7 +6,6 @@
 #include "base/split.hpp"
 #include "base/work_names.hpp"
 #include "engine_api/images/tar_writer.hpp"
-#include "trust/ownership.hpp"
 
 namespace dockherd::agent {
 
@@ -90,17 +89,9 @@ asio::awaitable<Result<json>> offer_files(const WorkParts& parts, Job job) {
   const HostDaemon own(parts);
   auto volume = co_await own.find("/volumes/" + files_volume(job));
   if (!volume || volume->is_null()) co_return volume;
-  json body = with_files(job, "ro");
-  if (!job.owner.empty()) trust::set_owner(body, job.owner);
-  const std::string name = tool_name(parts.herd, "job", job.id);
-  if (auto done = co_await create_tool(parts, name, std::move(body)); !done) co_return done.error();
-  auto made = co_await own.inspect(name);
-  if (!made) co_return made.error();
-  const std::string id = find_text(*made, "Id");
-  // The herd hears of it before the answer. The request's deadline ends this.
-  while (!parts.herd.directory.has(parts.herd.self(), id))
-    co_await parts.pause(std::chrono::milliseconds(5));
-  co_return json(id);
+  json labels{{job_label, job.name}};
+  co_return co_await offer_volume(parts, tool_name(parts.herd, "job", job.id), job.owner,
+                                  files_volume(job) + ":/files:ro", std::move(labels));
 }
 
 }  // namespace dockherd::agent

@@ -1,5 +1,6 @@
 #include "agent/jobs/job_request.hpp"
 
+#include "agent/jobs/job_calendar.hpp"
 #include "agent/work/owners.hpp"
 #include "base/fnv1a.hpp"
 #include "base/hex.hpp"
@@ -9,7 +10,33 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr std::size_t most_jobs_of_a_user = 2'000;
+/// Every agent has all cards in its memory.
+struct JobLimits {
+  std::size_t jobs, bytes;
+};
+constexpr JobLimits limits_of_operators{2'000, 8u << 20}, limits_of_admins{10'000, 64u << 20};
+
+/// A schedule counts with all the jobs that it may come to have.
+Result<void> has_room_for(const WorkParts& parts, const Job& job, const JobLimits& most) {
+  JobLimits used{0, 0};
+  const auto count = [&used](bool is_schedule, std::size_t bytes) {
+    const std::size_t times = is_schedule ? firings_kept + 2 : 1;
+    used = {used.jobs + times, used.bytes + times * bytes};
+  };
+  count(!job.schedule.empty(), job.bytes);
+  for (const auto& card : parts.cards.all(jobs_prefix)) {
+    if (card->key == jobs_prefix + job.name) return {};
+    const bool is_schedule = !find_text(card->body, "schedule").empty();
+    if (find_text(card->body, "owner") == job.owner &&
+        (is_schedule || amount_at(card->body, {"fired"}) == 0))
+      count(is_schedule, amount_at(card->body, {"bytes"}));
+  }
+  if (used.jobs <= most.jobs && used.bytes <= most.bytes) return {};
+  return conflict(fmt::format(
+      "you may have {} jobs with {} MiB of commands, variables and arrays, where a schedule counts "
+      "{} times: delete some first",
+      most.jobs, most.bytes >> 20, firings_kept + 2));
+}
 
 }  // namespace
 
@@ -20,7 +47,8 @@ Result<Job> prepare_job(const WorkParts& parts, const trust::Principal& caller,
     job.cluster_id = cluster->id;
   }
   job.request = hex_of(fnv1a(fnv1a_start, dump_json(job)));
-  auto work = new_work(parts, caller, jobs_prefix, name, most_jobs_of_a_user);
+  const JobLimits& most = caller.is_admin() ? limits_of_admins : limits_of_operators;
+  auto work = new_work(parts, caller, jobs_prefix, name, most.jobs);
   if (!work) return work.error();
   static_cast<Work&>(job) = *work;
   job.progress.moved = job.created;
@@ -38,6 +66,8 @@ Result<Job> prepare_job(const WorkParts& parts, const trust::Principal& caller,
   job.container["HostConfig"].emplace("Init", true);
   if (!job.owner.empty()) trust::set_owner(job.container, job.owner);
   if (auto done = judge_container(parts.herd, job.owner, job.container); !done) return done.error();
+  job.bytes = dump_json(job).size();
+  if (auto done = has_room_for(parts, job, most); !done) return done.error();
   return job;
 }
 

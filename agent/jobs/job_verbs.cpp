@@ -108,7 +108,7 @@ asio::awaitable<Result<void>> JobVerbs::retry(const Job& job, bool all) {
   if (!all && job.progress.failed.empty() && job.state() != "cancelled" &&
       !job.progress.is_cancelled)
     co_return conflict("no task of " + job.short_name() +
-                       " has failed or was cancelled (all runs every one again)");
+                       " has failed or was cancelled (--all runs every one again)");
   const CardEdit edit = editing(job, [&](Job& now) {
     if (has_ended && now.progress.ended != job.progress.ended) return Result<void>();
     now.progress.resume(all ? now.all_tasks() : TaskSet(), parts_.now());
@@ -175,9 +175,11 @@ asio::awaitable<Result<json>> JobVerbs::logs(Job job, Fields& fields) {
                 "one of " + (job.array.empty() ? "1" : job.array.substr(0, 80)));
   json question{{"task", task}, {"lines", fields.number("tail", 0, 1'000'000, 1'000'000)}};
   if (auto done = fields.verdict(); !done) co_return done.error();
+  const std::int64_t tasks = job.tasks;
   auto all = co_await gather(std::move(job), "log", std::move(question));
   if (!all) co_return all.error();
-  json newest{{"task", task}, {"host", ""}, {"log", ""}, {"missing", all->at("missing")}};
+  json newest{
+      {"task", task}, {"tasks", tasks}, {"host", ""}, {"log", ""}, {"missing", all->at("missing")}};
   std::uint64_t serial = 0;
   for (const auto& [host, answer] : all->at("hosts").items()) {
     if (amount_at(answer, {"serial"}) <= serial) continue;
@@ -210,6 +212,8 @@ asio::awaitable<Result<json>> JobVerbs::serve(WorkVerb verb, trust::Principal ca
   if (!card) co_return card.error();
   if (action == "delete-job") co_return co_await remove(*card);
   const auto job = record_from<Job>((*card)->body);
+  if (!job.schedule.empty() && action.starts_with("job-"))
+    co_return conflict(job.short_name() + " is a schedule: \"dockherd job ls\" has its jobs");
   if (action == "job-logs") co_return co_await logs(job, fields);
   if (action == "job-files") co_return co_await gather(job, "files", json());
   const bool all = fields.flag("all");

@@ -10,7 +10,24 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr std::size_t hosts_named = 3;
+constexpr std::size_t hosts_named = 3, longest_reasons = 160;
+constexpr const char* not_answered = "it is being asked";
+
+using Refusals = std::map<std::string, std::vector<std::string>>;  // The hosts, by their reason.
+
+/// "host1, host2: not enough memory; host3: it is out of the pool".
+std::string text_of(const Refusals& refusals) {
+  std::string text;
+  for (auto [why, hosts] : refusals) {
+    if (text.size() > longest_reasons) return text + "; and others";
+    const std::size_t more = hosts.size() - std::min(hosts.size(), hosts_named);
+    hosts.resize(hosts.size() - more);
+    text.append(text.empty() ? "" : "; ").append(join(hosts));
+    if (more > 0) text.append(" and ").append(std::to_string(more)).append(" more");
+    text.append(": ").append(why);
+  }
+  return text;
+}
 
 struct HostInQueue {
   const HostReport* report = nullptr;
@@ -19,7 +36,7 @@ struct HostInQueue {
 
   std::string refusal(const Job& job) const {
     const auto said = report->refusals.find(job.id);
-    return said == report->refusals.end() ? "it is being asked" : said->second;
+    return said == report->refusals.end() ? not_answered : said->second;
   }
 };
 
@@ -99,23 +116,22 @@ class Queue {
   }
 
   std::string wait_for_host(const Job& job, const TaskRoom& need, bool reserves) {
-    std::vector<std::string> reasons;
-    bool would_fit = false;
+    Refusals refusals;
+    bool would_fit = false, is_asked = false;
     for (auto& [name, host] : hosts_) {
       std::string why = host.refusal(job);
+      is_asked = is_asked || why == not_answered;
       if (const std::string lack = host.report->room.lack_for(need); why.empty() && !lack.empty())
         why = "not enough " + lack;
       if (why.empty() && reserves && !std::exchange(host.is_reserved, true))
         return "the hosts are full; it is next on " + name;
       would_fit = would_fit || why.empty();
       if (would_fit && !reserves) break;
-      if (reasons.size() < hosts_named)
-        reasons.push_back(std::string(name).append(": ").append(why));
+      refusals[why].push_back(name);
     }
     if (would_fit) return "the hosts are full";
-    if (hosts_.empty()) return "no host has answered yet";
-    return "no host takes it: " + join(reasons, "; ") +
-           (hosts_.size() > hosts_named ? "; and others" : "");
+    if (hosts_.empty() || is_asked) return "the hosts are being asked";
+    return "no host takes it: " + text_of(refusals);
   }
 
   std::map<std::string, HostInQueue> hosts_;

@@ -104,9 +104,14 @@ std::string TaskHost::refusal_of(const KnownJob& known) const {
       left > 0 && left < job.time)
     return "its hours end before a task's time";
   json body = job.container;
-  if (const auto rules = placement::read_create_rules(body);
-      rules && rules->has_own_rules() && !engine_api::hosts_allowed(*rules, {parts_.hosts.self()}))
-    return "it does not meet the job's constraints";
+  if (const auto rules = placement::read_create_rules(body); rules && rules->has_own_rules()) {
+    const auto allowed = engine_api::hosts_allowed(*rules, {parts_.hosts.self()});
+    const std::string own = herd_.settings.hostname + ": ";
+    if (!allowed) {
+      const std::size_t at = allowed.error().message.rfind(own);
+      return allowed.error().message.substr(at == own.npos ? 0 : at + own.size());
+    }
+  }
   return herd_.clock.now() < known.refuses_until ? known.refusal : "";
 }
 

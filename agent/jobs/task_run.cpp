@@ -1,9 +1,10 @@
 #include "agent/jobs/task_run.hpp"
 
+#include <csignal>
 #include <utility>
 
-#include <csignal>
 #include "agent/jobs/job_files.hpp"
+#include "agent/jobs/task_volumes.hpp"
 #include "agent/moving/guests.hpp"
 #include "agent/work/owners.hpp"
 #include "agent/work/tools.hpp"
@@ -121,11 +122,15 @@ asio::awaitable<TaskRun::Step> TaskRun::create() {
   if (!owner.name.empty()) verb.user = owner;
   if (const auto rules = placement::read_create_rules(verb.body); !rules)
     co_return refused(rules.error());
+  if (auto fits = co_await check_volumes(parts_, *job_, attempt_); !fits)
+    co_return Outcome{TaskEnd::returned, fits.error().message};
   const auto grant = co_await parts_.quotas.claim(owner, verb.body, 1);
   if (!grant) co_return refused(grant.error());
   const VerbReply reply = co_await parts_.executor.create_one(
       std::move(verb), parts_.herd.clock.now() + parts_.herd.settings.new_container_timeout);
   const auto made = answer_in(reply.status, reply.body);
+  if (!made && made.error().docker_status == 400)
+    co_return Outcome{TaskEnd::hopeless, made.error().message};
   if (!made) co_return refused(made.error());
   id_ = find_text(member_at(*made, {"Response", "Body"}), "Id");
   co_return goes_on;

@@ -25,6 +25,7 @@ class TaskSet {
 
   bool empty() const { return ranges_.empty(); }
   std::int64_t size() const { return size_; }
+  std::size_t ranges() const { return ranges_.size(); }
   std::string text() const;
   bool operator==(const TaskSet&) const = default;
 

@@ -161,6 +161,7 @@ constexpr std::array client_verbs{
     VerbEntry{"delete-job", decode_work},
     VerbEntry{"create-cluster", decode_work},
     VerbEntry{"up", decode_work},
+    VerbEntry{"cluster-files", decode_work},
     VerbEntry{"list-clusters", decode_work},
     VerbEntry{"scale-cluster", decode_work},
     VerbEntry{"start-cluster", decode_work},

@@ -28,7 +28,8 @@ constexpr WorkFields work_fields[] = {
     {"create-cluster", true,
      "name nodes image cmd env labels volumes memory cpus gpus host share workspace "
      "workspace_image idle expire"},
-    {"up", true, "name body"},
+    {"up", true, "name body start"},
+    {"cluster-files", true, "name"},
     {"list-clusters", false, "name"},
     {"scale-cluster", true, "name nodes service"},
     {"start-cluster", true, "name"},

@@ -7,16 +7,19 @@
 #include <string>
 
 #include "agent/work/work.hpp"
+#include "base/work_names.hpp"
 
 namespace dockherd::agent {
 
-/// On a node: which settings it was made with.
-inline constexpr const char* node_label = "dockherd.cluster.node";
 inline constexpr const char* workspace_service = "workspace";
 inline constexpr std::int64_t most_nodes = 1'000;
 
 inline std::string network_of_cluster(const std::string& name) {
   return "cluster-" + name;
+}
+
+inline std::string shared_volume_of(const std::string& cluster_id) {
+  return "dockherd-shared-" + cluster_id;
 }
 
 /// Equal nodes, which are called SERVICE-1, SERVICE-2…
@@ -48,7 +51,7 @@ struct Cluster : Work {
   bool is_refused = false;                    ///< That change is not tried again for this wish.
 
   std::string network() const { return network_of_cluster(name); }
-  std::string files_volume() const { return "dockherd-shared-" + id; }
+  std::string files_volume() const { return shared_volume_of(id); }
   std::string container_of(const std::string& node) const { return node + "." + name; }
   std::string workspace_host() const;
   /// The nodes that it is to have, with their services.

@@ -6,6 +6,7 @@
 #include "docker_client/docker_requests.hpp"
 #include "docker_client/output_frames.hpp"
 #include "engine_api/images/tar_writer.hpp"
+#include "trust/ownership.hpp"
 
 namespace dockherd::agent {
 
@@ -68,6 +69,22 @@ asio::awaitable<Result<void>> run_tool(const WorkParts& parts, std::string name,
   }
   co_await own.discard(name);
   co_return outcome;
+}
+
+asio::awaitable<Result<json>> offer_volume(const WorkParts& parts, std::string name,
+                                           std::string owner, std::string bind, json labels) {
+  const HostDaemon own(parts);
+  json body{{"Labels", std::move(labels)}};
+  body["HostConfig"]["Binds"].push_back(bind);
+  if (!owner.empty()) trust::set_owner(body, owner);
+  if (auto done = co_await create_tool(parts, name, std::move(body)); !done) co_return done.error();
+  auto made = co_await own.inspect(name);
+  if (!made) co_return made.error();
+  const std::string id = find_text(*made, "Id");
+  // The herd hears of it before the answer. The request's deadline ends this.
+  while (!parts.herd.directory.has(parts.herd.self(), id))
+    co_await parts.pause(std::chrono::milliseconds(5));
+  co_return json(id);
 }
 
 asio::awaitable<Result<std::string>> output_of(const WorkParts& parts, std::string container) {

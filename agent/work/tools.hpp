@@ -17,6 +17,12 @@ asio::awaitable<Result<void>> create_tool(const WorkParts& parts, std::string na
 /// Starts it, too, and waits until it is ready.
 asio::awaitable<Result<void>> run_tool(const WorkParts& parts, std::string name, json body);
 
+/// Makes one that cannot run, through which `owner` reaches a volume by Docker's archive calls.
+/// Returns its id.
+asio::awaitable<Result<json>> offer_volume(const WorkParts& parts, std::string name,
+                                           std::string owner, std::string bind,
+                                           json labels = json::object());
+
 /// What a container without a terminal has written; empty when it is gone.
 asio::awaitable<Result<std::string>> output_of(const WorkParts& parts, std::string container);
 

@@ -35,7 +35,9 @@ std::string job_line(const json& job) {
   if (text_member(job, "schedule").empty()) {
     line += ", " + said(job, "done") + " of " + said(job, "tasks") + " done";
     for (const char* kind : {"failed", "running", "waiting"}) {
-      if (number_member(job, kind) > 0) line += ", " + said(job, kind) + " " + kind;
+      const bool is_left = kind == std::string_view("waiting") && number_member(job, "ended") > 0;
+      if (number_member(job, kind) > 0)
+        line += ", " + said(job, kind) + " " + (is_left ? "not run" : kind);
     }
   }
   return printable(remark_on(job).empty() ? line : line + ": " + remark_on(job));
@@ -91,14 +93,18 @@ int watch_job(HerdClient& herd, const json& first) {
         if (goes_on && !is_redrawn && std::exchange(shown, line) != line) remark(line);
         if (goes_on) return std::nullopt;
         show_job(herd, job);
+        if (state == "done") remark("its output: dockherd job logs " + said(job, "name"));
         return state == "done" || state == "scheduled" ? exit_code::done : exit_code::failed;
       });
 }
 
-int show_log(HerdClient&, const json& answer) {
+int show_log(const json& answer, bool was_named) {
+  if (text_member(answer, "host").empty()) {
+    remark("task " + said(answer, "task") + " has written nothing, or has not run yet");
+  } else if (!was_named && number_member(answer, "tasks") > 1) {
+    remark("task " + said(answer, "task") + "; name another by its number");
+  }
   print(text_member(answer, "log"));
-  if (text_member(answer, "host").empty())
-    remark("task " + said(answer, "task") + " has no output");
   return remark_missing(answer) ? exit_code::failed : exit_code::done;
 }
 
@@ -120,7 +126,10 @@ class JobCommand final : public VerbCommands {
     add_verb(app, "watch", "Follows a job to its end; fails if it does.", "inspect-job", "JOB",
              watch_job)
         .alias("wait");
-    CLI::App& logs = add_verb(app, "logs", "Prints a task's output.", "job-logs", "JOB", show_log);
+    CLI::App& logs = add_verb(app, "logs", "Prints a task's output.", "job-logs", "JOB",
+                              [this](HerdClient&, const json& answer) {
+                                return show_log(answer, request_.contains("task"));
+                              });
     add_field(logs, "TASK", "task", "", "its number; else the last that failed, or the first");
     add_field(logs, "-n,--tail", "tail", "LINES", "only the last lines");
     add_verb(app, "fetch", "Copies all results and logs here.", "job-files", "JOB",

@@ -3,6 +3,8 @@
 #include <map>
 
 #include <unistd.h>
+#include <algorithm>
+#include <fstream>
 #include "base/split.hpp"
 #include "cli/herd/herd_command.hpp"
 #include "cli/output/complaint.hpp"
@@ -64,6 +66,14 @@ void note_files(const fs::path& folder, Newest& newest) {
   }
 }
 
+/// As the log of an earlier attempt has.
+bool has_other_bytes(const fs::path& file, const fs::path& other) {
+  if (!fs::is_regular_file(fs::symlink_status(file))) return false;
+  std::ifstream one(file, std::ios::binary), two(other, std::ios::binary);
+  using Bytes = std::istreambuf_iterator<char>;
+  return !std::equal(Bytes(one), Bytes(), Bytes(two), Bytes());
+}
+
 int fetch_by(const fs::path& scratch, HerdClient& herd, const json& offer, const fs::path& folder) {
   int code = remark_missing(offer) ? exit_code::failed : exit_code::done, hosts = 0, results = 0,
       logs = 0, kept = 0;
@@ -77,8 +87,10 @@ int fetch_by(const fs::path& scratch, HerdClient& herd, const json& offer, const
     }
   }
   for (const auto& [name, found] : newest) {
-    const bool is_log = name.ends_with(".log"),
-               is_there = fs::exists(fs::symlink_status(folder / name));
+    const bool is_log = name.ends_with(".log");
+    if (is_log && has_other_bytes(folder / name, found.second))
+      fs::rename(folder / name, folder / (name + ".old"));
+    const bool is_there = fs::exists(fs::symlink_status(folder / name));
     if (!is_there) fs::rename(found.second, folder / name);
     ++(is_there ? kept : is_log ? logs : results);
   }

@@ -219,6 +219,11 @@ class ScpCommand final : public OpenSshCommand {
     const auto remote = std::find_if(files_.begin(), files_.end(), is_remote);
     if (remote == files_.end())
       return Error(errc::bad_request, "one end must be a node's, as lab/node-2:/files");
+    for (std::size_t i = 0; i + 1 < files_.size(); ++i) {
+      if (std::error_code failure;
+          !is_remote(files_[i]) && !std::filesystem::exists(files_[i], failure))
+        return Error(errc::not_found, "there is no file " + files_[i]);
+    }
     auto container = container_at(herd, ssh_host(halves_of(*remote, ':').first));
     if (!container) return container.error();
     auto has = has_sshd(herd, *container);

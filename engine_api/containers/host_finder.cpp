@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "base/json_path.hpp"
 #include "base/limits.hpp"
+#include "base/work_names.hpp"
 #include "docker_client/api_version.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "engine_api/containers/fact_finder.hpp"
@@ -109,8 +111,15 @@ asio::awaitable<Result<placement::FilterOutcome>> HostFinder::judge(
   }
 }
 
-/// Takes out the hosts whose daemons would ignore a part of the body.
+/// Takes out the hosts whose daemons or agents would ignore a part of the body.
 void HostFinder::leave_out_older(HostChoice& choice, const json& body) const {
+  if (!find_text(member_at(body, {"Labels"}), node_label).empty()) {
+    for (const HerdNode& node : context_.herd.nodes()) {
+      if (node.is_after_0_1 || std::erase(choice.eligible, node.view.id) == 0) continue;
+      std::erase(choice.preferred, node.view.id);
+      choice.refusals.push_back({node.view.name, "its agent is too old for clusters"});
+    }
+  }
   const auto needed = needed_version(body);
   if (!needed) return;
   for (const HerdNode& node : context_.herd.nodes()) {

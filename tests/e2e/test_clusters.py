@@ -19,10 +19,10 @@ services:
     <<: *plain
     command: sh -c 'sleep 1; echo ${WORD:-hello} > /tmp/index.html; echo start >> /data/log; httpd -f -h /tmp'
     healthcheck: { test: "wget -qO- 127.0.0.1", interval: 1s, retries: 60 }
-    volumes: [data:/data]
+    volumes: [data:/data, /anonymous]
   client:
     <<: *plain
-    command: sh -ec 'wget -qO- target >> /files/got; sleep 600'
+    command: sh -e "/files/ä b/client.sh"
     depends_on: { target: { condition: service_healthy } }
     deploy: { replicas: 3 }
   measure:
@@ -124,20 +124,32 @@ def test_an_idle_cluster_stops_and_a_forgotten_one_expires(work: WorkingHerd, bo
 def test_one_file_brings_up_an_experiment_once(work: WorkingHerd, bob: Cli, tmp_path: pathlib.Path) -> None:
     file = tmp_path / "flood.yaml"
     file.write_text(FLOOD, encoding="utf-16", newline="\r\n")
+    script = tmp_path / "files/ä b/client.sh"
+    script.parent.mkdir(parents=True)
+    script.write_text("wget -qO- target >> /files/got; sleep 600")
     assert "flood: ready, 4 of 4 nodes run" in bob("up", file, "--wait").out
     job, nodes = work.job("flood-measure", state="done"), work.cluster("flood", "ready")["nodes"]
     assert len({node["host"] for node in nodes}) > 1
     bob("up", file, "--wait")
     assert (work.job("flood-measure"), work.cluster("flood", "ready")["nodes"]) == (job, nodes)
     (tmp_path / ".env").write_text("WORD=other\n")
+    script.write_text("changed")
     bob("up", file, "--wait")
+    assert bob("ssh", "flood/client-3", "cat /files/*/client.sh").text == "changed"
+    assert len([name for name in work.everywhere("volume", "ls", "-q") if len(name) == 64]) == 2
     assert bob("ssh", "flood/target", "cat /files/got /tmp/index.html /data/log").lines == ["hello"] * 3 + ["other", "start", "start"]
 
+    ids = work.everywhere("ps", "-q")
+    file.write_text(FLOOD.replace("image: busybox, init", "image: bysubox, init"))
+    assert "stays as it is: No such image" in bob("up", file, "--wait", check=False).out and work.everywhere("ps", "-q") == ids
     file.write_text("services: {a: {build: ., deploy: {mode: global}}}\nsecrets: {}")
     assert "not supported: secrets, services.a.build, services.a.deploy.mode" in bob("up", file, check=False).err
-    for name, service, missing in (("ill", "image: busybox, command: sh -c 'exit 3'", "a-1: Exited (3)"), ("typo", "image: bysubox", "No such image")):
-        file.write_text(f"services: {{a: {{{service}}}}}")
-        failed = bob("up", file, "-p", name, "--wait", check=False)
+    file.write_text("x-dockherd: {share: /files, files: nowhere}\nservices: {a: {image: busybox}}")
+    assert "nowhere: No such file" in bob("up", file, "-p", "other", check=False).err
+    for name, service, missing in (("ill", "image: busybox, command: sh -c 'exit 3'", "a-1: Exited (3)"), ("typo", "image: bysubox", "No such image"),
+                                   ("loop", "image: busybox, restart: always, init: true, command: ehco", "dockherd logs a-1.loop.bob")):
+        (tmp_path / "compose.yml").write_text(f"services: {{a: {{{service}}}}}")
+        failed = bob("up", tmp_path, "-p", name, "--wait", check=False)
         assert failed.code == 1 and missing in failed.out
 
 
@@ -146,7 +158,7 @@ def test_operators_have_images_below_their_name_within_a_quota(work: WorkingHerd
     docker, recipe = Cli(work.agents[2], tmp_path), "FROM busybox\nRUN head -c {} /dev/urandom > /data\n"
     for options in (["-t", "busybox"], ["-t", "ann/a", "-t", "bob/a"], [], ["-t", "ann/a", "--network", "host"]):
         assert "Error response" in docker("build", *options, "-", stdin=recipe.format(1), check=False).err
-    docker("create", "--name", "own", "-m", "64m", "--cpus", "0.1", "busybox")
+    docker("create", "--name", "own", "-e", "constraint:node==host1", "-m", "64m", "--cpus", "0.1", "busybox")
     work.verb("create-container", name="other", image="busybox")
     assert "No such container" in docker("commit", "other", "ann/stolen", check=False).err
     docker("commit", "own", "ann/saved")

@@ -55,10 +55,16 @@ def test_prunes_lose_nothing_and_repeat_nothing(work: WorkingHerd) -> None:
     for host in work.hosts:
         host.docker("volume", "rm", "-f", *host.docker("volume", "ls", "-q").split(), check=False)
     until(lambda: all("card" in host.docker("volume", "ls", "-q") for host in work.hosts), 60, what="the cards are back")
+    # An operator can make a volume with such a label, but not with the herd as its owner.
+    card = work.hosts[0].docker("volume", "ls", "--format", '{{.Label "dockherd.card"}}', "-f", "label=dockherd.card").splitlines()[0]
+    for host in work.hosts:
+        host.docker("volume", "create", "--label", "dockherd.card=" + card.replace("count.root", "forged.root"), "dockherd-card-forged")
     for agent in work.agents:
         agent.kill()
     work.repair()
     work.job("count", "root", done=24)
+    assert [job["name"] for job in work.verb("list-jobs", "root")["jobs"]] == ["count"]
+    work.everywhere("volume", "rm", "dockherd-card-forged")
 
 
 def test_work_and_a_schedule_go_on_without_the_keepers_host(work: WorkingHerd) -> None:

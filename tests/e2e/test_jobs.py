@@ -20,6 +20,9 @@ def test_results_and_logs_outlive_their_containers_and_a_prune(work: WorkingHerd
     bob("job", "fetch", "squares", tmp_path / "got")
     assert sorted(int(each.read_text()) for each in tmp_path.glob("got/*/deep/ä b")) == [1, 4, 9, 16, 25, 36, 100]
     assert (tmp_path / "got/3.log").read_text() == "says 3\n"
+    (tmp_path / "got/3.log").write_text("earlier")
+    bob("job", "fetch", "squares", tmp_path / "got")
+    assert {each.name: each.read_text() for each in tmp_path.glob("got/[34].log*")} == {"3.log": "says 3\n", "3.log.old": "earlier", "4.log": "says 4\n"}
     assert "job rm squares" in bob("job", "run", "squares", "--image", "busybox", check=False).err
     bob("job", "rm", "squares")
     until(lambda: not work.everywhere("volume", "ls", "-q") + work.everywhere("ps", "-aq"), 30, what="nothing is left")
@@ -38,8 +41,29 @@ def test_failures_are_retried_and_told_with_code_and_last_lines(work: WorkingHer
     assert work.job("typo", state="failed", repeats=0)["failures"][0]["code"] == 127
     work.job("next", why="it comes after flaky (failed)")
     assert work.told("job-failed")["failed"] == 1
+    work.run("wrong", "true", image="No Image")
+    assert "invalid reference" in work.job("wrong", state="failed")["failures"][0]["reason"]
     assert bob("job", "retry", "flaky", "--wait", check=False).code == 1
     work.job("flaky", repeats=3, done=2)
+
+
+def test_tasks_share_a_named_volume_wherever_its_contents_are(work: WorkingHerd) -> None:
+    work.hosts[1].docker("run", "--rm", "-v", "given:/data", "busybox", "touch", "/data/input")
+    work.run("reads", "test -e /data/input", "root", array="1-4", volumes=["given:/data"], network="none")
+    work.run("writes", "touch /data/{n}", "root", array="1-4", volumes=["new:/data"], network="none")
+    for name in ("reads", "writes"):
+        work.job(name, "root", state="done", repeats=0)
+    for name in ("given", "new"):
+        (holder,) = [host for host in work.hosts if name in host.docker("volume", "ls", "-q").split()]
+        holder.docker("volume", "rm", name)
+
+
+def test_one_user_cannot_fill_the_herd_with_cards(work: WorkingHerd) -> None:
+    def submit(name: str, **fields: object) -> int:
+        return work.ask().verb("run-job", name=name, image="busybox", schedule="@yearly", **fields).status
+    assert submit("sparse", array="0-19998:2") == 400
+    assert [submit(f"large{number}", cmd="x" * 120_000) for number in range(4)] == [200, 200, 200, 409]
+    work.run("other", "true", "quentin")
 
 
 def test_a_full_herd_queues_by_priority_and_each_job_says_why(work: WorkingHerd, bob: Cli) -> None:
@@ -52,8 +76,8 @@ def test_a_full_herd_queues_by_priority_and_each_job_says_why(work: WorkingHerd,
     work.run("high", "sleep 600", array="1-6", priority=5, network="none")
     work.run("huge", "true", memory="900g")
     work.run("elsewhere", "true", host="host9")
-    work.job("huge", why="host1: not enough memory")
-    work.job("elsewhere", why="constraints")
+    work.job("huge", why="host1, host2, host3: not enough memory")
+    work.job("elsewhere", why="host1, host2, host3: constraint node==host9")
     bob("job", "cancel", "many")
     work.job("many", state="cancelled", failed=0)
     work.job("high", running=6)
@@ -111,7 +135,7 @@ def test_each_gpu_that_a_daemon_tells_of_is_given_once(work: WorkingHerd) -> Non
         until(lambda: work.verb("create-container", "root", name=f"gpu-{name}", body=body), 30, what="a GPU is free", interval=0.3)
         assert work.hosts[1].docker("inspect", "-f", "{{(index .HostConfig.DeviceRequests 0).DeviceIDs}}", f"gpu-{name}") == f"[GPU-{name}]"
     assert "0 of its 2 GPUs are free" in work.ask("root").verb("create-container", body=body).json["error"]
-    work.job("train", "root", why="host2: not enough GPUs")
+    work.job("train", "root", why="host1, host2, host3: not enough GPUs")
     work.hosts[1].remove_containers()
 
 

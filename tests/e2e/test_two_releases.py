@@ -62,6 +62,19 @@ def test_an_agent_of_another_minor_version_is_understood(breakable_herd, protoco
     herd.wait_until_whole()
 
 
+def test_an_agent_of_the_first_release_gets_no_node_of_a_cluster(breakable_herd):
+    herd = breakable_herd
+    with ForeignPeer(herd.hosts[0], headers=headers_of_another_release(herd, "1.0")) as peer:
+        peer.expect_herd(herd.agents)
+        for agent in herd.agents:
+            tell(peer, agent.name, "status", {"hostname": peer.name, "address": f"{herd.hosts[0].address}:1", "in_pool": True,
+                                              "daemon_up": True, "version": "0.1.0"})
+        until(lambda: peer.name in nodes(herd[0]), 30)
+        refused = herd[0].verb("create-container", image="busybox", host=peer.name, labels={"dockherd.cluster.node": "mark"})
+        assert "too old for clusters" in refused.json["error"]
+    herd.wait_until_whole()
+
+
 @pytest.mark.parametrize("protocol", ["2.0", "0.9"])
 def test_an_agent_of_another_major_version_is_no_member_and_harms_nobody(breakable_herd, protocol):
     herd = breakable_herd

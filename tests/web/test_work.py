@@ -58,6 +58,7 @@ def test_a_cell_runs_in_the_workspace_of_a_cluster(work: WorkingHerd, visit: Vis
     page.sees("dockherd cluster open lab")
     assert page.breaches() == []
     assert [work.ask(user).verb("open-cluster", name="lab.bob").status for user in ("ann", "vera")] == [404, 403]
+    assert "token" in work.ask("root").verb("save-node", name="lab.bob", node="workspace-1", image="saved").json["error"]
 
     work.hosts[0].docker("exec", "node-1.lab.bob", "sh", "-c", """echo 6 > /files/number
         echo '{"cells": [], "metadata": {}, "nbformat": 4, "nbformat_minor": 2}' > /files/a.ipynb""")

@@ -52,8 +52,6 @@ const char* const escapes[] = {
     R"("Mounts":[{"Type":"volume","Target":"/x","VolumeOptions":{"DriverConfig":{"Name":"nfs"}}}])",
     R"("Mounts":[{"Type":"volume","Source":"v","Target":"/x",)"
     R"("VolumeOptions":{"Labels":{"dockherd.owner":"bob"}}}])",
-    R"("Mounts":[{"Type":"volume","Source":"v","Target":"/x",)"
-    R"("VolumeOptions":{"Labels":{"dockherd.card":"{}"}}}])",
     R"("Mounts":[{"Type":"volume","Target":"/x","BindOptions":{"Propagation":"rshared"}}])",
     R"("Mounts":[{"Type":"volume","Target":"/x","ClusterOptions":{}}])",
     R"("Devices":[{"PathOnHost":"/dev/sda","PathInContainer":"/dev/sda"}])",

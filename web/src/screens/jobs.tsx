@@ -55,9 +55,9 @@ function JobCard({ job }: { job: BatchJob }) {
   const actions = (
     <>
       {["done", "failed", "cancelled"].includes(state) ? (
-        <VerbButton key="again" label="Run again" action="retry-job" fields={{ name, all: state === "done" }} />
+        <VerbButton key="again" label={schedule ? "Resume" : "Run again"} action="retry-job" fields={{ name, all: state === "done" }} />
       ) : (
-        <VerbButton key="cancel" label="Cancel" action="cancel-job" fields={{ name }} warning={schedule ? "It makes no more jobs." : "Running tasks are stopped. What is done stays."} />
+        <VerbButton key="cancel" label={schedule ? "Pause" : "Cancel"} action="cancel-job" fields={{ name }} warning={schedule ? "It makes no more jobs." : "Running tasks are stopped. What is done stays."} />
       )}
       <VerbButton label="Delete" kind="dangerous" action="delete-job" fields={{ name }} warning="Its results and logs are deleted, too." />
     </>

@@ -1,0 +1,14 @@
+// Keeps tasks on the host that has the contents of their named volumes.
+#pragma once
+
+#include "agent/jobs/job.hpp"
+#include "agent/work/work_parts.hpp"
+
+namespace dockherd::agent {
+
+/// Fails when the attempt would get an empty volume here in place of one on another host. A job
+/// with rules of its own runs where these say.
+asio::awaitable<Result<void>> check_volumes(const WorkParts& parts, const Job& job,
+                                            const Attempt& attempt);
+
+}  // namespace dockherd::agent
