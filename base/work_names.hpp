@@ -9,7 +9,7 @@ inline constexpr const char* job_label = "dockherd.job";
 inline constexpr const char* task_label = "dockherd.task";
 inline constexpr const char* cluster_label = "dockherd.cluster";
 /// On a node: which settings it was made with.
-inline constexpr const char* node_label = "dockherd.cluster.node";
+inline constexpr const char* cluster_node_label = "dockherd.cluster.node";
 
 /// Clusters' shared files are mounted below this folder of a host.
 inline constexpr const char* shared_files_folder = "/run/dockherd-files";

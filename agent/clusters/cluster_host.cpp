@@ -18,8 +18,10 @@ constexpr std::chrono::milliseconds provision_look{10};
 /// Its name as a node; empty for a task.
 std::string node_name(const Cluster& cluster, const WorkContainer& container) {
   const std::string node = container.name.substr(0, container.name.find('.'));
-  return container.name == cluster.container_of(node) && !container.label(node_label).empty() ? node
-                                                                                              : "";
+  return container.name == cluster.container_of(node) &&
+                 !container.label(cluster_node_label).empty()
+             ? node
+             : "";
 }
 
 }  // namespace
@@ -164,7 +166,7 @@ ClusterPart ClusterHost::part_of(const Cluster& cluster) const {
     const std::string node = node_name(cluster, each);
     part.is_moving |= node.empty() && !is_task(each.name, each.label(task_label));
     if (node.empty()) continue;
-    part.nodes.push_back({node, id, parts_.herd.settings.hostname, each.label(node_label),
+    part.nodes.push_back({node, id, parts_.herd.settings.hostname, each.label(cluster_node_label),
                           each.state, each.status, idle_.quiet_seconds(id)});
     own.insert(node);
   }

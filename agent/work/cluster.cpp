@@ -46,7 +46,7 @@ json Cluster::joined(json body) const {
 json Cluster::body_of(const std::string& node, const std::string& service) const {
   json body = joined(services.at(service).container);
   body.emplace("Hostname", node);
-  body["Labels"][node_label] = mark_of(service);
+  body["Labels"][cluster_node_label] = mark_of(service);
   body["NetworkingConfig"]["EndpointsConfig"][network()]["Aliases"] = json::array({node, service});
   body["Env"].push_back("DOCKHERD_NODE=" + node.substr(service.size() + 1));
   if (service == workspace_service && !domain.empty()) {

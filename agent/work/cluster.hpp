@@ -56,7 +56,7 @@ struct Cluster : Work {
   std::string workspace_host() const;
   /// The nodes that it is to have, with their services.
   std::map<std::string, std::string> nodes() const;
-  /// The value of node_label.
+  /// The value of cluster_node_label.
   std::string mark_of(const std::string& service) const;
   /// Puts a create body into the cluster: network, files, limits.
   json joined(json body) const;

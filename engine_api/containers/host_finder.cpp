@@ -113,7 +113,7 @@ asio::awaitable<Result<placement::FilterOutcome>> HostFinder::judge(
 
 /// Takes out the hosts whose daemons or agents would ignore a part of the body.
 void HostFinder::leave_out_older(HostChoice& choice, const json& body) const {
-  if (!find_text(member_at(body, {"Labels"}), node_label).empty()) {
+  if (!find_text(member_at(body, {"Labels"}), cluster_node_label).empty()) {
     for (const HerdNode& node : context_.herd.nodes()) {
       if (node.is_after_0_1 || std::erase(choice.eligible, node.view.id) == 0) continue;
       std::erase(choice.preferred, node.view.id);
