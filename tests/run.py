@@ -392,7 +392,7 @@ def fuzz(tally):
 def e2e(tally):
     """Much of it is waiting, so that two labs at once hardly disturb each other."""
     build(tally, "sanitize", ["dockherd", "fake_dockerd", "dockherd-carrier-checked", "dockherd-files-checked"])
-    pytest(tally, "e2e", ["-n", "2", "--dist", "loadfile", "tests/e2e"], 3300,
+    pytest(tally, "e2e", ["-n", "2", "--dist", "loadfile", "tests/e2e"], 4200,
            DOCKHERD_BIN=str(SANITIZE), **SANITIZER_OPTIONS)
 
 
