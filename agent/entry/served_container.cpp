@@ -164,8 +164,7 @@ std::optional<ServedContainer> read_served(const docker_client::ContainerSummary
   const std::string_view status = entry->find("Status");
   served.is_ready =
       status.find("(unhealthy)") == status.npos && status.find("(health: starting)") == status.npos;
-  const std::string name = container.names.empty() ? "" : container.names.front();
-  if (is_leaving(name, container.id) || serves_a_move(name, label_of(container, move_label)))
+  if (!container.names.empty() && is_leaving(container.names.front(), container.id))
     served.is_ready = false;
   served.proxy = engine_api::proxy_version(label_of(container, engine_api::proxy_label));
   return served;
