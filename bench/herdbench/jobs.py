@@ -47,7 +47,8 @@ def empty_tasks(bench: Bench, herd: WorkingHerd) -> None:
         seconds += timed(lambda: until(lambda: call(manager, "GET", "/services?status=true")[0]["ServiceStatus"]["CompletedTasks"] == TASKS,
                                        300, "the swarm's job is done", interval=0.2))
         call(manager, "DELETE", f"/services/{job['Name']}")
-        until(lambda: not herd.everywhere("ps", "-aq"), 120, "the swarm has tidied up", interval=0.3)
+        for host in herd.hosts:  # Swarm mode leaves the containers of a job.
+            host.remove_containers()
         return seconds
 
     rounds = interleave(bench.rounds, {"herd": ours, "swarm": theirs})
