@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "agent/cards/records.hpp"
@@ -36,13 +37,22 @@ struct Card {
   json body;                        ///< Null: it was removed.
   bool is_sure = false;             ///< Enough hosts are known to have taken this version.
   bool is_void = false;             ///< No host needs this version or an older one any more.
+  /// A host was replaced, and may still have an old copy. So a removal is not made void, but is
+  /// kept until that copy is old.
+  bool has_stray_copies = false;
 
   std::set<std::string> all_hosts() const;
-  /// Of two hosts the first by name is enough. `forgotten` ones do not count.
+  /// Whether they are a majority of its hosts, and of the former ones. Of two hosts the first by
+  /// name is enough. Without a majority, all that are not `forgotten` are needed: a majority of
+  /// those alone could have missed a version that a forgotten host has helped to write.
   bool is_agreed_by(const std::set<std::string>& some,
                     const std::set<std::string>& forgotten) const;
 };
-DOCKHERD_RECORD(Card, key, stamp, hosts, former, written, body, is_sure, is_void)
+DOCKHERD_RECORD(Card, key, stamp, hosts, former, written, body, is_sure, is_void, has_stray_copies)
+
+/// As record_from(), and fails for a version without a stamp or without hosts, on which any hosts
+/// would agree. An empty card is valid.
+Result<Card> card_from(const json& value, std::string_view what);
 
 /// What one host holds.
 struct CardCopy {
@@ -55,6 +65,16 @@ struct CardCopy {
   bool take(Card version);
 };
 DOCKHERD_RECORD(CardCopy, key, promised, card)
+
+/// A host's answer to the steps "promise" and "take".
+struct CardVote {
+  bool yes = false;
+  Stamp promised;
+  Card card;  ///< What it holds. Only a yes to "promise" tells it.
+};
+
+/// Fails for anything but a whole answer: a damaged one must not count as "I hold nothing".
+Result<CardVote> vote_from(const json& answer, bool to_promise);
 
 /// What the copies of some hosts say.
 struct CardReading {

@@ -15,6 +15,21 @@ constexpr const char* card_prefix = "dockherd-card-";
 /// No user has this name, and no agent lets an operator give a volume another owner.
 constexpr const char* card_owner = "(herd)";
 
+/// The name of each volume of that card, up to its random end.
+std::string volume_stem(std::string key) {
+  std::replace(key.begin(), key.end(), '/', '-');
+  return card_prefix + key + "-";
+}
+
+Result<CardCopy> copy_in_label(const std::string& label, const std::string& what) {
+  const auto value = parse_json(label);
+  if (!value) return malformed_record(what, value.error().message);
+  if (auto card = card_from(member_at(*value, {"card"}), what); !card) return card.error();
+  auto copy = record_from<CardCopy>(*value, what);
+  if (copy && copy->key.empty()) return malformed_record(what, "it has no key");
+  return copy;
+}
+
 }  // namespace
 
 asio::awaitable<void> CardCopies::load() {
@@ -27,17 +42,20 @@ asio::awaitable<void> CardCopies::load() {
   }
   for (const json& volume : *volumes) {
     const json& labels = member_at(volume, {"Labels"});
-    const auto text = parse_json(find_text(labels, card_label));
-    auto copy = record_from<CardCopy>(text ? *text : json());
     std::string name = find_text(volume, "Name");
-    if (copy.key.empty() || find_text(labels, trust::owner_label) != card_owner ||
-        !name.starts_with(card_prefix))
+    if (find_text(labels, trust::owner_label) != card_owner || !name.starts_with(card_prefix))
       continue;
-    auto& held = held_[copy.key];
+    auto copy = copy_in_label(find_text(labels, card_label), "the volume " + name);
+    if (!copy) {
+      parts_.herd.log->error("a card cannot be read error={}", loggable(copy.error().message, 256));
+      unreadable_[name.substr(0, name.rfind('-') + 1)] = copy.error().message;
+      continue;
+    }
+    auto& held = held_[copy->key];
     if (!held) held = std::make_shared<Held>();
     held->changed = parts_.herd.clock.now();
-    if (copy.promised > held->copy.promised) {
-      held->copy = std::move(copy);
+    if (copy->promised > held->copy.promised) {
+      held->copy = std::move(*copy);
       held->volume.swap(name);
     }
     if (!name.empty()) held->outdated.push_back(name);
@@ -58,7 +76,13 @@ asio::awaitable<Result<json>> CardCopies::vote(bool takes, Card card) {
   if (card.key.empty()) co_return Error(errc::bad_request, "a card needs a key");
   if (!is_loaded_ || !parts_.herd.own_status().daemon_up)
     co_return Error(errc::daemon_down, "its daemon does not answer");
-  if (!held_.contains(card.key)) held_[card.key] = std::make_shared<Held>();
+  if (const auto damage = unreadable_.find(volume_stem(card.key)); damage != unreadable_.end())
+    co_return Error(errc::internal, damage->second + " (remove it, and restart the agent)");
+  if (!held_.contains(card.key)) {
+    held_[card.key] = std::make_shared<Held>();
+    // A new card of an old name must come after any copy of the old one that a host brings back.
+    if (!takes) held_[card.key]->copy.promised = highest_erased_;
+  }
   const auto held = held_[card.key];
   held->copy.key = card.key;
   const bool yes = takes ? held->copy.take(std::move(card)) : held->copy.promise(card.stamp);
@@ -89,8 +113,7 @@ asio::awaitable<Result<void>> CardCopies::save(std::shared_ptr<Held> held) {
 asio::awaitable<void> CardCopies::write(std::shared_ptr<Held> held) {
   const HostDaemon own(parts_);
   const std::int64_t changes = held->changes;
-  std::string name = card_prefix + held->copy.key + "-" + hex_of(parts_.herd.random());
-  std::replace(name.begin(), name.end(), '/', '-');
+  std::string name = volume_stem(held->copy.key) + hex_of(parts_.herd.random());
   json volume{{"Name", name}, {"Labels", {{card_label, dump_json(held->copy)}}}};
   trust::set_owner(volume, card_owner);
   held->written = co_await own.post("/volumes/create", std::move(volume));
@@ -127,7 +150,10 @@ asio::awaitable<void> CardCopies::tidy() {
     if (!held->copy.card.body.is_null() ||
         parts_.herd.clock.now() - held->changed < 2 * card_memory)
       continue;
-    if (held->is_dropped && held->outdated.empty()) held_.erase(key);
+    if (held->is_dropped && held->outdated.empty()) {
+      highest_erased_ = std::max(highest_erased_, held->copy.promised);
+      held_.erase(key);
+    }
     Card removal = held->copy.card;
     removal.key = key;
     drop(removal);

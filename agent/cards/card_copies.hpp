@@ -51,7 +51,11 @@ class CardCopies {
 
   const MoveParts& parts_;
   std::map<std::string, std::shared_ptr<Held>> held_;
-  std::string probed_;  // The key whose volume was looked for last.
+  // What is wrong with volumes that cannot be read, by the stem of their names. This host does not
+  // vote on those cards, because it does not know what it has promised.
+  std::map<std::string, std::string> unreadable_;
+  Stamp highest_erased_;  // The highest promise among the entries that have left held_.
+  std::string probed_;    // The key whose volume was looked for last.
   bool is_loaded_ = false;
 };
 

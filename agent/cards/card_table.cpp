@@ -96,8 +96,14 @@ asio::awaitable<void> CardTable::tell(std::set<std::string> keys, std::optional<
 void CardTable::take_notice(const std::string& topic, const std::string& body) {
   if (topic != topic_cards) return;
   const auto cards = parse_json(body);
-  if (!cards) return;
-  for (const json& card : *cards) learn(record_from<Card>(card));
+  const auto ignore = [this](const Error& error) {
+    herd_.log->warn("a notice of cards is ignored error={}", loggable(error.message, 256));
+  };
+  if (!cards) return ignore(cards.error());
+  for (const json& each : *cards) {
+    auto card = card_from(each, "a card");
+    card ? learn(std::move(*card)) : ignore(card.error());
+  }
 }
 
 void CardTable::met(const NodeId& peer) {

@@ -1,8 +1,8 @@
 #include "agent/cards/card_writer.hpp"
 
+#include <algorithm>
 #include <utility>
 
-#include <algorithm>
 #include "base/text.hpp"
 
 namespace dockherd::agent {
@@ -11,6 +11,11 @@ namespace {
 
 constexpr unsigned card_tries = 8;
 constexpr std::size_t most_card_bytes = 2u << 20;
+
+Result<CardVote> vote_in(const Result<json>& answer, bool to_promise) {
+  if (!answer) return answer.error();
+  return vote_from(*answer, to_promise);
+}
 
 std::set<std::string> voters_of(const std::map<std::string, Card>& votes) {
   std::set<std::string> hosts;
@@ -50,30 +55,31 @@ std::string CardWriter::why_stuck(const Card& card, const std::set<std::string>&
   if (card.is_agreed_by(present, forgotten_)) return "";
   std::vector<std::string> away;
   for (const std::string& host : card.all_hosts()) {
-    if (!present.contains(host)) away.push_back(host);
+    if (!present.contains(host) && !is_forgotten(host)) away.push_back(host);
   }
   return "its card is on hosts that are away: " + join(away) +
          " (\"dockherd forget\" those that are gone for good)";
 }
 
-Error CardWriter::not_agreed(const Card& card, const StepAnswers& answers) const {
+Error CardWriter::not_agreed(const Card& card, const StepAnswers& answers, bool to_promise) const {
   std::string why = why_stuck(card, working_hosts(herd_));
   for (const auto& [host, answer] : answers) {
-    if (why.empty() && !answer)
-      why = "its card cannot be written: " + of_host(host, answer.error()).message;
+    const auto vote = vote_in(answer, to_promise);
+    if (why.empty() && !vote)
+      why = "its card cannot be written: " + of_host(host, vote.error()).message;
   }
   return {errc::peer_lost,
           card.key + ": " + (why.empty() ? "others change it, too; try again" : why)};
 }
 
 /// The hosts that have said yes, and what they hold.
-std::map<std::string, Card> CardWriter::votes_in(const StepAnswers& answers) {
+std::map<std::string, Card> CardWriter::votes_in(const StepAnswers& answers, bool to_promise) {
   std::map<std::string, Card> votes;
   for (const auto& [host, answer] : answers) {
-    if (!answer) continue;
-    term_ = std::max(term_, record_from<Stamp>(member_at(*answer, {"promised"})).term);
-    if (member_at(*answer, {"yes"}) == true)
-      votes[host] = record_from<Card>(member_at(*answer, {"card"}));
+    auto vote = vote_in(answer, to_promise);
+    if (!vote) continue;
+    term_ = std::max(term_, vote->promised.term);
+    if (vote->yes) votes[host] = std::move(vote->card);
   }
   return votes;
 }
@@ -92,7 +98,7 @@ asio::awaitable<Result<Card>> CardWriter::begin_term(std::string key,
   term_ = std::max({term_, expected.stamp.term, wall_seconds(herd_) * 1'000}) + 1;
   question.stamp = {term_, herd_.self().short_hex(), 0};
   const auto read = [&](const StepAnswers& answers) {
-    return read_copies(expected, votes_in(answers), forgotten_, wall_seconds(herd_));
+    return read_copies(expected, votes_in(answers, true), forgotten_, wall_seconds(herd_));
   };
   const std::function enough = [&](const StepAnswers& answers) {
     return read(answers).is_complete;
@@ -113,14 +119,14 @@ asio::awaitable<Result<Card>> CardWriter::begin_term(std::string key,
     }
     const std::size_t before = asked.size();
     asked.merge(card.all_hosts());
-    if (asked.size() == before) co_return not_agreed(card, answers);
+    if (asked.size() == before) co_return not_agreed(card, answers, true);
   }
 }
 
 asio::awaitable<Result<void>> CardWriter::commit(Card card, bool is_urgent) {
   const bool removes = card.body.is_null();
   const auto is_agreed = [&](const StepAnswers& answers) {
-    return card.is_agreed_by(voters_of(votes_in(answers)), forgotten_);
+    return card.is_agreed_by(voters_of(votes_in(answers, false)), forgotten_);
   };
   const std::function enough = [&](const StepAnswers& answers) {
     return !removes && is_agreed(answers);
@@ -129,9 +135,10 @@ asio::awaitable<Result<void>> CardWriter::commit(Card card, bool is_urgent) {
   card.written = wall_seconds(herd_);
   const auto answers = co_await ask_hosts(herd_, card.all_hosts(), "take", card,
                                           herd_.settings.task_timeout, enough);
-  if (!is_agreed(answers)) co_return not_agreed(card, answers);
+  if (!is_agreed(answers)) co_return not_agreed(card, answers, false);
   card.is_sure = true;
-  card.is_void = removes && voters_of(votes_in(answers)) == card.all_hosts();
+  card.is_void =
+      removes && !card.has_stray_copies && voters_of(votes_in(answers, false)) == card.all_hosts();
   table_.announce(std::move(card), is_urgent || removes);
   co_return Result<void>();
 }
@@ -157,6 +164,7 @@ asio::awaitable<Result<void>> CardWriter::try_change(std::string key, CardEdit e
   } else if (std::vector<std::string> next = next_hosts(*card, working_hosts(herd_));
              next != card->hosts) {
     card->former = std::exchange(card->hosts, std::move(next));
+    card->has_stray_copies |= card->all_hosts().size() > card->hosts.size();
   }
   ++card->stamp.count;
   written_[key].is_spent = true;

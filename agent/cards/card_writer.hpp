@@ -55,8 +55,8 @@ class CardWriter {
 
   asio::awaitable<Result<Card>> begin_term(std::string key, std::vector<std::string> hosts);
   asio::awaitable<Result<void>> commit(Card card, bool is_urgent);
-  std::map<std::string, Card> votes_in(const StepAnswers& answers);
-  Error not_agreed(const Card& card, const StepAnswers& answers) const;
+  std::map<std::string, Card> votes_in(const StepAnswers& answers, bool to_promise);
+  Error not_agreed(const Card& card, const StepAnswers& answers, bool to_promise) const;
 
   const MoveParts& parts_;
   Herd& herd_;

@@ -46,10 +46,11 @@ asio::awaitable<Result<void>> ClusterHost::provide_for(const json& body, TimePoi
       find_text(member_at(body, {"HostConfig"}), "NetworkMode") != network_of_cluster(name))
     co_return Result<void>();
   auto cluster = parts_.read<Cluster>(clusters_prefix + name);
-  if (cluster.id.empty() || cluster.deleted != 0 ||
-      find_text(member_at(body, {"Labels"}), trust::owner_label) != cluster.owner)
+  if (!cluster) co_return cluster.error();
+  if (cluster->id.empty() || cluster->deleted != 0 ||
+      find_text(member_at(body, {"Labels"}), trust::owner_label) != cluster->owner)
     co_return Error(errc::not_found, "it knows no cluster " + name);
-  co_return co_await provide(std::move(cluster), deadline);
+  co_return co_await provide(std::move(*cluster), deadline);
 }
 
 asio::awaitable<Result<void>> ClusterHost::provide(Cluster cluster, TimePoint deadline) {
@@ -148,7 +149,9 @@ void ClusterHost::look() {
         parts_.herd.tasks.spawn("cluster", withdraw(provision->first, provision->second));
       continue;
     }
-    const auto cluster = record_from<Cluster>(card->body);
+    const auto read = body_of<Cluster>(*card);
+    if (!read) continue;
+    const Cluster& cluster = *read;
     if (!is_known || now - provision->second->ended > files_look) begin(cluster);
     if (cluster.idle == 0) continue;
     for (const auto& [id, container] : containers_of(cluster)) {
@@ -194,16 +197,19 @@ asio::awaitable<Result<json>> ClusterHost::survey(std::vector<std::string> names
   json all = json::object();
   for (const std::string& name : names) {
     const auto cluster = parts_.read<Cluster>(clusters_prefix + name);
-    if (!cluster.id.empty()) all[name] = part_of(cluster);
+    if (cluster && !cluster->id.empty()) all[name] = part_of(*cluster);
   }
   co_return all;
 }
 
-asio::awaitable<Result<void>> ClusterHost::clear(Cluster cluster) {
+asio::awaitable<Result<void>> ClusterHost::clear(Work work) {
+  // Names are enough to find what it has, so that one that cannot be read can be deleted.
+  Cluster cluster;
+  static_cast<Work&>(cluster) = std::move(work);
   const HostDaemon own(parts_);
   // A late request must not touch a new cluster of that name.
   if (const auto now = parts_.read<Work>(clusters_prefix + cluster.name);
-      now.id != cluster.id || now.deleted == 0)
+      !now || now->id != cluster.id || now->deleted == 0)
     co_return Error(errc::declined, "it has not heard of the deletion");
   while (provisions_.contains(cluster.id) && provisions_[cluster.id]->is_under_way)
     co_await parts_.pause(provision_look);
@@ -242,8 +248,11 @@ asio::awaitable<std::map<std::string, ClusterView>> survey_clusters(const WorkPa
                                           std::move(question), parts.herd.settings.task_timeout);
   for (const auto& [host, answer] : answers) {
     if (!answer) continue;
-    for (const auto& [name, part] : answer->items())
-      views[name][host] = record_from<ClusterPart>(part);
+    for (const auto& [name, value] : answer->items()) {
+      // A host with a malformed answer is one that does not answer, not one without nodes.
+      if (auto part = record_from<ClusterPart>(value, name); part)
+        views[name][host] = std::move(*part);
+    }
   }
   co_return views;
 }

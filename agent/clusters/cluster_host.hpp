@@ -25,7 +25,7 @@ class ClusterHost {
   void look();
   /// A ClusterPart by name, for those of these clusters that it knows.
   asio::awaitable<Result<json>> survey(std::vector<std::string> names);
-  asio::awaitable<Result<void>> clear(Cluster cluster);
+  asio::awaitable<Result<void>> clear(Work work);
 
  private:
   struct Provision {

@@ -37,6 +37,15 @@ json verb_for(const Cluster& cluster, const NodeChange& change) {
   return verb;
 }
 
+/// Any host may get a node and be lost before it has said so. A deletion must wait for it then.
+asio::awaitable<Result<void>> note_possible_hosts(const WorkParts& parts, const Cluster& cluster) {
+  const CardEdit edit = editing(cluster, [&parts](Cluster& now) {
+    now.used.merge(working_hosts(parts.herd));
+    return Result<void>();
+  });
+  co_return co_await parts.writer.change(clusters_prefix + cluster.name, edit);
+}
+
 /// No node is removed for one whose image cannot be had.
 asio::awaitable<Result<void>> fetch_new_images(const WorkParts& parts, const Cluster& cluster,
                                                const std::vector<NodeChange>& changes) {
@@ -70,7 +79,9 @@ void ClusterKeeper::look() {
         !keeper_.is_free(card->key))
       continue;
     pace.next = now + std::clamp<Duration>((now - pace.wished) / 10, quickest_pace, slowest_pace);
-    keeper_.begin(card->key, tend(record_from<Cluster>(card->body)), std::chrono::seconds(1));
+    // Lists name one that cannot be read.
+    if (auto cluster = body_of<Cluster>(*card); cluster)
+      keeper_.begin(card->key, tend(std::move(*cluster)), std::chrono::seconds(1));
   }
   paces_ = std::move(paces);
 }
@@ -84,6 +95,12 @@ asio::awaitable<Result<void>> ClusterKeeper::tend(Cluster cluster) {
   for (const auto& [name, node] : plan.nodes) {
     if (node.state == "running") started.insert(name);
   }
+  const bool creates =
+      is_wished && std::any_of(plan.changes.begin(), plan.changes.end(),
+                               [](const auto& each) { return each.action == "create-container"; });
+  if (creates) {
+    if (auto done = co_await note_possible_hosts(parts_, cluster); !done) co_return done.error();
+  }
   Result<void> applied;
   if (is_wished && !plan.changes.empty()) {
     applied = co_await apply(cluster, plan.changes, started);
@@ -95,10 +112,14 @@ asio::awaitable<Result<void>> ClusterKeeper::tend(Cluster cluster) {
   }
   const CardEdit edit = editing(cluster, [&](Cluster& now) {
     now.placed = plan.placed;
-    now.used.clear();
+    // A host that has not answered since the last create may have a node that nobody has seen.
+    std::erase_if(now.used, [&](const std::string& host) {
+      return parts_.writer.is_forgotten(host) || (!creates && views[cluster.name].contains(host));
+    });
     for (const auto& [node, host] : plan.placed) now.used.insert(host);
     if (!now.home.empty()) now.used.insert(now.home);
-    if (now.wish != cluster.wish || !is_wished) return Result<void>();
+    // Another keeper may have finished meanwhile.
+    if (now.wish != cluster.wish || now.fulfilled == now.wish) return Result<void>();
     now.started.insert(started.begin(), started.end());
     now.problem = applied ? "" : shortened(applied.error().message, 1'000);
     now.is_refused = !applied && applied.error().code == errc::docker_refused &&

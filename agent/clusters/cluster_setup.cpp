@@ -149,7 +149,9 @@ asio::awaitable<Result<void>> set_up_cluster(const WorkParts& parts, WorkVerb ve
   if (!request) co_return request.error();
   request->starts = starts;
   const std::string key = clusters_prefix + work->name;
-  const auto before = parts.read<Cluster>(key);
+  const auto stored = parts.read<Cluster>(key);
+  if (!stored) co_return stored.error();
+  const Cluster& before = *stored;
   Cluster cluster = before;
   if (before.id.empty()) static_cast<Work&>(cluster) = *work;
   if (before.deleted != 0) co_return conflict("the cluster " + name + " is still being deleted");

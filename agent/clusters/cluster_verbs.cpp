@@ -76,14 +76,18 @@ asio::awaitable<Result<json>> list_clusters(const WorkParts& parts, trust::Princ
     cards.assign(1, *card);
   }
   std::vector<Cluster> clusters;
+  json answer{{"clusters", json::array()}};
   for (const auto& card : cards) {
-    if (may_see(caller, *card)) clusters.push_back(record_from<Cluster>(card->body));
+    if (!may_see(caller, *card)) continue;
+    auto cluster = body_of<Cluster>(*card);
+    if (!cluster && name) co_return cluster.error();
+    cluster ? clusters.push_back(std::move(*cluster))
+            : answer["unreadable"].push_back(cluster.error().message);
   }
   auto views = co_await survey_clusters(parts, clusters);
-  json rows = json::array();
   for (const Cluster& cluster : clusters)
-    rows.push_back(cluster_row(parts, cluster, views[cluster.name], caller));
-  co_return json{{"clusters", std::move(rows)}};
+    answer["clusters"].push_back(cluster_row(parts, cluster, views[cluster.name], caller));
+  co_return answer;
 }
 
 asio::awaitable<Result<engine_api::FoundContainer>> find_node(const WorkParts& parts,
@@ -188,14 +192,17 @@ asio::awaitable<Result<json>> serve_cluster_verb(const WorkParts& parts, JobVerb
   } else if (action != "list-clusters") {
     auto card = find_work(parts, caller, clusters_prefix, name.value_or(""));
     if (!card) co_return card.error();
-    const auto cluster = record_from<Cluster>((*card)->body);
+    if (action == "delete-cluster") {
+      std::string id = find_text((*card)->body, "id");
+      if (auto done = co_await jobs.end_jobs_of(std::move(id), true); !done) co_return done.error();
+      co_return co_await delete_work(parts, *card);
+    }
+    const auto read = body_of<Cluster>(**card);
+    if (!read) co_return read.error();
+    const Cluster& cluster = *read;
     if (action == "open-cluster") co_return co_await open_workspace(parts, cluster);
     if (action == "cluster-files") co_return co_await offer_shared_files(parts, cluster);
     if (action == "save-node") co_return co_await save_node(parts, cluster, fields, caller);
-    if (action == "delete-cluster") {
-      if (auto done = co_await jobs.end_jobs_of(cluster.id, true); !done) co_return done.error();
-      co_return co_await delete_work(parts, *card);
-    }
     const CardEdit turn = editing(cluster, [&](Cluster& now) {
       action == "start-cluster" ? now.start(parts.now()) : now.stop("on request");
       return Result<void>();

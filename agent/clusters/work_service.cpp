@@ -21,6 +21,11 @@ constexpr std::chrono::seconds slow_work_look{1};
 /// A new agent has met the others, and heard of their cards, by then.
 constexpr std::chrono::seconds cards_known_after{2};
 
+Error bad_step(Error malformed) {
+  malformed.code = errc::bad_request;
+  return malformed;
+}
+
 }  // namespace
 
 struct WorkService::Parts {
@@ -34,6 +39,7 @@ struct WorkService::Parts {
   asio::awaitable<void> keep();
   asio::awaitable<void> look_after_host();
   asio::awaitable<Result<json>> take_step(std::string step, json body);
+  asio::awaitable<Result<json>> take_step_on_body(std::string step, json body);
   bool forget(const std::string& host);
 
   CardCopies copies;
@@ -87,41 +93,58 @@ asio::awaitable<void> WorkService::Parts::look_after_host() {
 asio::awaitable<Result<json>> WorkService::Parts::take_step(std::string step, json body) {
   Fields fields(body);
   if (step == "promise" || step == "take") {
-    auto card = record_from<Card>(body);
-    co_return co_await copies.vote(step == "take", card);
+    // A promise is asked for by key and stamp alone.
+    auto card = step == "take" ? card_from(body, "body") : record_from<Card>(body, "body");
+    if (!card) co_return bad_step(card.error());
+    co_return co_await copies.vote(step == "take", std::move(*card));
   }
-  if (step == "round")
-    co_return task_host.round(record_from<JobOrders>(fields.any("orders")), fields.text("keeper"));
+  if (step == "round") {
+    const auto orders = record_from<JobOrders>(fields.any("orders"), "orders");
+    if (!orders) co_return bad_step(orders.error());
+    co_return task_host.round(*orders, fields.text("keeper"));
+  }
   if (step == "survey") co_return co_await cluster_host.survey(fields.texts("names"));
   if (step == "image") co_return co_await cluster_host.fetch_image(fields.text("image"));
-  const auto job = record_from<Job>(fields.any("job"));
-  if (step == "log")
-    co_return co_await read_log(parts, job, fields.number("task", 0, no_limit, 0),
+  if (step == "log" || step == "files") {
+    const auto job = record_from<Job>(fields.any("job"), "job");
+    if (!job) co_return bad_step(job.error());
+    if (step == "files") co_return co_await offer_files(parts, *job);
+    co_return co_await read_log(parts, *job, fields.number("task", 0, no_limit, 0),
                                 fields.number("lines", 0, no_limit, 0));
-  if (step == "files") co_return co_await offer_files(parts, job);
-  const auto work = record_from<Work>(body);
-  const auto cluster = record_from<Cluster>(body);
-  Result<void> outcome =
-      Error(errc::bad_request, "unknown step " + quote_json(step)).at_field("step");
-  if (work.id.empty()) co_return outcome.error();
-  if (step == "clear-job") outcome = co_await task_host.clear(work);
-  if (step == "clear-cluster") outcome = co_await cluster_host.clear(cluster);
-  if (step == "provide" || step == "offer")
-    outcome = co_await cluster_host.provide(cluster, TimePoint::max());
+  }
+  if (step == "clear-job" || step == "clear-cluster" || step == "provide" || step == "offer")
+    co_return co_await take_step_on_body(std::move(step), std::move(body));
+  co_return Error(errc::bad_request, "unknown step " + quote_json(step)).at_field("step");
+}
+
+/// The steps that are sent the body of a card.
+asio::awaitable<Result<json>> WorkService::Parts::take_step_on_body(std::string step, json body) {
+  const auto work = record_from<Work>(body, "body");
+  if (!work) co_return bad_step(work.error());
+  if (work->id.empty()) co_return bad_step(malformed_record("body", "it has no id"));
+  Result<void> outcome;
+  if (step == "clear-job") outcome = co_await task_host.clear(*work);
+  if (step == "clear-cluster") outcome = co_await cluster_host.clear(*work);
+  if (step == "provide" || step == "offer") {
+    const auto cluster = record_from<Cluster>(body, "body");
+    if (!cluster) co_return bad_step(cluster.error());
+    outcome = co_await cluster_host.provide(*cluster, TimePoint::max());
+    if (outcome && step == "offer")
+      co_return co_await offer_volume(parts, tool_name(herd, "copy", cluster->id), cluster->owner,
+                                      cluster->files_volume() + ":/files:nocopy");
+  }
   if (!outcome) co_return outcome.error();
-  if (step == "offer")
-    co_return co_await offer_volume(parts, tool_name(herd, "copy", cluster.id), cluster.owner,
-                                    cluster.files_volume() + ":/files:nocopy");
   co_return json::object();
 }
 
 bool WorkService::Parts::forget(const std::string& host) {
   const auto all = cards.all();
-  const bool is_awaited = herd.nodes.named(host).empty() &&
-                          std::any_of(all.begin(), all.end(), [&host](const auto& card) {
-                            return card->all_hosts().contains(host) ||
-                                   record_from<Work>(card->body).used.contains(host);
-                          });
+  const auto awaits_host = [&host](const CardTable::Version& card) {
+    const auto work = body_of<Work>(*card);
+    return card->all_hosts().contains(host) || (work && work->used.contains(host));
+  };
+  const bool is_awaited =
+      herd.nodes.named(host).empty() && std::any_of(all.begin(), all.end(), awaits_host);
   if (is_awaited) writer.forget(host);
   return is_awaited;
 }
@@ -160,6 +183,10 @@ asio::awaitable<Result<json>> WorkService::serve(WorkVerb verb, trust::Principal
     co_return co_await own_->jobs.serve(std::move(verb), std::move(caller));
   co_return co_await serve_cluster_verb(own_->parts, own_->jobs, std::move(verb),
                                         std::move(caller));
+}
+
+CardWriter& WorkService::card_writer() {
+  return own_->writer;
 }
 
 void WorkService::listed(const docker_client::ContainerSummary& container) {

@@ -9,6 +9,7 @@
 
 namespace dockherd::agent {
 
+class CardWriter;
 class WorkPort;
 
 /// Its loops are among the herd's tasks. One thread only.
@@ -22,6 +23,7 @@ class WorkService {
   ~WorkService();
 
   asio::awaitable<Result<json>> serve(WorkVerb verb, trust::Principal caller);
+  CardWriter& card_writer();
 
   // What this host's daemon tells.
   void listed(const docker_client::ContainerSummary& container);

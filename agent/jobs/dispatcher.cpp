@@ -113,12 +113,13 @@ void Dispatcher::look(const std::map<std::string, JobBook::Entry>& jobs) {
 asio::awaitable<Result<void>> Dispatcher::write(QueuedJob next) {
   const Job& job = *next.job;
   const CardEdit edit = [&](json& body) -> Result<void> {
-    auto now = record_from<Job>(body);
-    if (now.id != job.id || now.deleted != 0 || now.progress != job.progress)
-      return conflict("it has changed");
-    for (const Attempt& attempt : next.progress.running) now.used.insert(attempt.host);
+    if (find_text(body, "id") != job.id) return conflict("it is gone");
+    auto now = record_from<Job>(body, job.name);
+    if (!now) return now.error();
+    if (now->deleted != 0 || now->progress != job.progress) return conflict("it has changed");
+    for (const Attempt& attempt : next.progress.running) now->used.insert(attempt.host);
     body["progress"].update(next.progress);
-    body["used"] = now.used;
+    body["used"] = now->used;
     return {};
   };
   auto written =
@@ -167,8 +168,13 @@ asio::awaitable<void> Dispatcher::round(NodeId node, std::string name, std::shar
   host->is_asked = false;
   host->report.reset();
   if (answer) {
-    host->report = record_from<HostReport>(*answer);
     heard_[name] = herd_.clock.now();
+    if (auto report = record_from<HostReport>(*answer, "its report"); report) {
+      host->report = std::move(*report);
+    } else {
+      herd_.log->warn("a host gets no tasks host={} error={}", loggable(name),
+                      loggable(report.error().message, 256));
+    }
   }
   keeper_.news().wake();
 }

@@ -20,15 +20,16 @@ class JobBook {
 
   explicit JobBook(const CardTable& cards) : cards_(cards) {}
 
-  /// By full name. Valid until the next call.
+  /// By full name, without those that cannot be read. Valid until the next call.
   const std::map<std::string, Entry>& read() {
     std::map<std::string, Entry> now;
     for (const auto& card : cards_.all(jobs_prefix)) {
       const std::string name = card->key.substr(jobs_prefix.size());
-      Entry& entry = now[name] = std::move(entries_[name]);
-      if (entry.card != card)
-        entry = {card, std::make_shared<const Job>(record_from<Job>(card->body))};
-      if (entry.job->id.empty()) now.erase(name);
+      if (Entry& known = entries_[name]; known.card == card) {
+        now[name] = std::move(known);
+      } else if (auto job = body_of<Job>(*card); job) {
+        now[name] = {card, std::make_shared<const Job>(std::move(*job))};
+      }
     }
     return entries_ = std::move(now);
   }

@@ -72,8 +72,11 @@ Result<Job> prepare_job(const WorkParts& parts, const trust::Principal& caller,
 }
 
 Result<void> may_submit(const Job& job, const json& body, bool ever) {
-  const auto other = record_from<Job>(body);
-  if (body.is_null() || other.id == job.id ||
+  if (body.is_null()) return {};
+  const auto read = record_from<Job>(body, jobs_prefix + job.name);
+  if (!read) return read.error();
+  const Job& other = *read;
+  if (other.id == job.id ||
       (other.request == job.request && other.deleted == 0 && (ever || other.progress.ended == 0)))
     return {};
   return conflict(fmt::format(

@@ -45,10 +45,28 @@ json JobVerbs::row(const Card& card, const Job& job, const trust::Principal& cal
   return shown;
 }
 
+json JobVerbs::list(const trust::Principal& caller) {
+  json answer{{"jobs", json::array()}, {"keeper", keeper_.host()}};
+  const std::set<std::string> present = working_hosts(parts_.herd);
+  const auto& readable = book_.read();
+  for (const auto& card : parts_.cards.all(jobs_prefix)) {
+    if (!may_see(caller, *card)) continue;
+    const auto entry = readable.find(card->key.substr(jobs_prefix.size()));
+    if (entry != readable.end()) {
+      answer["jobs"].push_back(row(*card, *entry->second.job, caller, present));
+    } else {
+      answer["unreadable"].push_back(body_of<Job>(*card).error().message);
+    }
+  }
+  return answer;
+}
+
 Result<json> JobVerbs::inspect(const std::string& name, const trust::Principal& caller) const {
   auto card = find_work(parts_, caller, jobs_prefix, name);
   if (!card) return card.error();
-  const auto job = record_from<Job>((*card)->body);
+  const auto read = body_of<Job>(**card);
+  if (!read) return read.error();
+  const Job& job = *read;
   json shown = row(**card, job, caller, working_hosts(parts_.herd));
   const auto described = [](const Attempt& each) {
     return json{{"task", each.task}, {"attempt", each.number()}, {"host", each.host}};
@@ -78,7 +96,9 @@ Result<Job> JobVerbs::read_request(Fields& fields, const trust::Principal& calle
   if (fields.has("cluster")) {
     auto card = find_work(parts_, caller, clusters_prefix, fields.text("cluster"), "cluster");
     if (!card) return card.error();
-    cluster = record_from<Cluster>((*card)->body);
+    auto read = body_of<Cluster>(**card);
+    if (!read) return read.error();
+    cluster = std::move(*read);
     fields.expect(cluster.owner == caller.name && cluster.deleted == 0, "cluster",
                   "one of your own");
     fields.expect(!fields.has("network"), "network", "left out in a cluster");
@@ -192,15 +212,7 @@ asio::awaitable<Result<json>> JobVerbs::logs(Job job, Fields& fields) {
 asio::awaitable<Result<json>> JobVerbs::serve(WorkVerb verb, trust::Principal caller) {
   Fields fields(verb.fields);
   const std::string& action = verb.action;
-  if (action == "list-jobs") {
-    json rows = json::array();
-    const std::set<std::string> present = working_hosts(parts_.herd);
-    for (const auto& [name, entry] : book_.read()) {
-      if (may_see(caller, *entry.card))
-        rows.push_back(row(*entry.card, *entry.job, caller, present));
-    }
-    co_return json{{"jobs", std::move(rows)}, {"keeper", keeper_.host()}};
-  }
+  if (action == "list-jobs") co_return list(caller);
   const std::string name = fields.text("name");
   if (action == "run-job") {
     auto job = read_request(fields, caller);
@@ -211,7 +223,9 @@ asio::awaitable<Result<json>> JobVerbs::serve(WorkVerb verb, trust::Principal ca
   auto card = find_work(parts_, caller, jobs_prefix, name);
   if (!card) co_return card.error();
   if (action == "delete-job") co_return co_await remove(*card);
-  const auto job = record_from<Job>((*card)->body);
+  const auto read = body_of<Job>(**card);
+  if (!read) co_return read.error();
+  const Job& job = *read;
   if (!job.schedule.empty() && action.starts_with("job-"))
     co_return conflict(job.short_name() + " is a schedule: \"dockherd job ls\" has its jobs");
   if (action == "job-logs") co_return co_await logs(job, fields);

@@ -24,6 +24,7 @@ class JobVerbs {
  private:
   json row(const Card& card, const Job& job, const trust::Principal& caller,
            const std::set<std::string>& present) const;
+  json list(const trust::Principal& caller);
   Result<json> inspect(const std::string& name, const trust::Principal& caller) const;
   Result<Job> read_request(Fields& fields, const trust::Principal& caller) const;
   asio::awaitable<Result<void>> cancel(const Job& job);

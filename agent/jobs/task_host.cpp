@@ -28,9 +28,9 @@ bool is_over(const Card& card, std::string_view id, std::int64_t serial) {
 
 TaskHost::KnownJob* TaskHost::known(const std::string& id, const std::string& name) {
   if (!jobs_.contains(id)) {
-    auto job = std::make_shared<const Job>(parts_.read<Job>(jobs_prefix + name));
-    if (job->id != id || job->deleted != 0) return nullptr;
-    jobs_[id].job = std::move(job);
+    auto job = parts_.read<Job>(jobs_prefix + name);
+    if (!job || job->id != id || job->deleted != 0) return nullptr;
+    jobs_[id].job = std::make_shared<const Job>(std::move(*job));
   }
   return &jobs_[id];
 }

@@ -69,7 +69,9 @@ void Keeper::look_after_cards() {
 }
 
 asio::awaitable<Result<void>> Keeper::clear(CardTable::Version card) {
-  const auto work = record_from<Work>(card->body);
+  const auto read = body_of<Work>(*card);
+  if (!read) co_return read.error();
+  const Work& work = *read;
   const bool is_job = card->key.starts_with(jobs_prefix);
   const std::string step = is_job ? "clear-job" : "clear-cluster";
   // All hosts have a cluster's network.
@@ -118,8 +120,9 @@ asio::awaitable<Result<json>> delete_work(const WorkParts& parts, CardTable::Ver
   if (auto done = co_await begin_deletion(parts, card); !done) co_return done.error();
   const TimePoint deadline = parts.herd.clock.now() + longest_clearing;
   for (;;) {
-    auto work = parts.read<Work>(card->key);
-    if (work.id != find_text(card->body, "id")) work = Work();
+    const auto read = parts.read<Work>(card->key);
+    if (!read) co_return read.error();
+    const Work work = read->id == find_text(card->body, "id") ? *read : Work();
     const bool is_over = work.id.empty() ||
                          (!work.used.empty() && hosts_away(parts, work).size() == work.used.size());
     if (is_over || parts.herd.clock.now() > deadline) co_return json{{"waits_for", work.used}};

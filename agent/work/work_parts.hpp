@@ -26,6 +26,11 @@ struct WorkContainer {
   }
 };
 
+template <typename Record>
+Result<Record> body_of(const Card& card) {
+  return record_from<Record>(card.body, card.key);
+}
+
 /// Owned by WorkService.
 struct WorkParts : MoveParts {
   Reservations& reservations;
@@ -40,9 +45,9 @@ struct WorkParts : MoveParts {
   std::int64_t now() const { return wall_seconds(herd); }
   /// The body of a card; an empty record when there is none.
   template <typename Record>
-  Record read(const std::string& key) const {
+  Result<Record> read(const std::string& key) const {
     const auto card = cards.find(key);
-    return card ? record_from<Record>(card->body) : Record();
+    return card ? body_of<Record>(*card) : Record();
   }
 };
 
@@ -51,10 +56,12 @@ template <typename Record>
 CardEdit editing(const Record& record,
                  std::type_identity_t<std::function<Result<void>(Record&)>> edit) {
   return [id = record.id, name = record.short_name(), edit](json& body) -> Result<void> {
-    auto now = record_from<Record>(body);
-    if (now.id != id || now.deleted != 0) return Error(errc::not_found, name + " has been deleted");
-    if (auto done = edit(now); !done) return done.error();
-    body.update(now);  // Members of later versions stay.
+    if (find_text(body, "id") != id || amount_at(body, {"deleted"}) != 0)
+      return Error(errc::not_found, name + " has been deleted");
+    auto now = record_from<Record>(body, name);
+    if (!now) return now.error();
+    if (auto done = edit(*now); !done) return done.error();
+    body.update(*now);  // Members of later versions stay.
     return {};
   };
 }

@@ -29,4 +29,10 @@ bool remark_missing(const json& answer) {
   return !missing.empty();
 }
 
+void remark_unreadable(const json& answer) {
+  for (const json& problem : list_member(answer, "unreadable")) {
+    if (problem.is_string()) remark("not listed: " + problem.get<std::string>());
+  }
+}
+
 }  // namespace dockherd::cli

@@ -28,5 +28,7 @@ class HerdCommand : public Command {
 /// Prints "without host3: lost 12 s ago: …" on standard error for each host in an answer's
 /// `missing`. Returns whether there are any.
 bool remark_missing(const json& answer);
+/// Prints on standard error which jobs or clusters a list leaves out, as they cannot be read.
+void remark_unreadable(const json& answer);
 
 }  // namespace dockherd::cli

@@ -97,6 +97,7 @@ class ClusterCommand final : public VerbCommands {
   }
 
   int list(const json& answer) const {
+    remark_unreadable(answer);
     Listing listing;
     listing.columns = {{"Name", "NAME"},       {"State", "STATE"},
                        {"Nodes", "NODES"},     {"Share", "SHARES", true, 1},

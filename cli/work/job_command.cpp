@@ -169,6 +169,7 @@ class JobCommand final : public VerbCommands {
   }
 
   int list(const json& answer) const {
+    remark_unreadable(answer);
     Listing listing;
     listing.columns = {{"Name", "NAME"},       {"State", "STATE"},
                        {"Done", "DONE"},       {"Running", "RUNNING"},

@@ -5,7 +5,9 @@
 #include "cli/work/compose_variables.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+namespace compose_fuzz {
+
+void run_input(const std::uint8_t* data, std::size_t size) {
   using namespace dockherd;
   using namespace dockherd::agent;
   std::set<std::string> unset;
@@ -13,15 +15,18 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto file = parse_json(fuzz::text_of(data, size));
   Cluster cluster;
   const auto request = read_compose(file ? *file : json(), cluster);
-  if (!request) return 0;
+  if (!request) return;
   cluster.services = request->services;
-  fuzz::require(json(record_from<Cluster>(cluster)) == json(cluster));
+  fuzz::require(json(record_from<Cluster>(cluster, "cluster").value()) == json(cluster));
   fuzz::require(plan_cluster(cluster, {}).changes.size() == cluster.nodes().size());
   for (const auto& [name, service] : cluster.services)
     fuzz::require(cluster.body_of(name + "-1", name).contains("Image"));
   for (const auto& [name, job] : request->jobs) {
-    fuzz::require(record_from<Job>(job).progress.left() == job.tasks);
+    fuzz::require(record_from<Job>(job, name).value().progress.left() == job.tasks);
     fuzz::require(!task_body(job, {})["HostConfig"].contains("RestartPolicy"));
   }
-  return 0;
 }
+
+const dockherd::fuzz::Target target("compose", run_input);
+
+}  // namespace compose_fuzz
