@@ -16,14 +16,13 @@
 #include "agent/entry/haproxy_relay.hpp"
 #include "agent/gatekeeper.hpp"
 #include "agent/http_servers.hpp"
-#include "agent/moving/http_move_port.hpp"
 #include "agent/moving/move_service.hpp"
 #include "agent/network/link_socket.hpp"
 #include "agent/network_plan.hpp"
 #include "agent/node.hpp"
+#include "agent/node_wiring.hpp"
 #include "agent/reloaders.hpp"
 #include "agent/service_notifier.hpp"
-#include "agent/work/http_work_port.hpp"
 #include "base/limits.hpp"
 #include "base/log_output.hpp"
 #include "base/task_group.hpp"
@@ -92,8 +91,7 @@ class Agent {
   std::unique_ptr<http::UpstreamPool> upstreams_;
   std::unique_ptr<engine_api::DockerService> docker_api_;
   std::unique_ptr<herd_api::HerdService> herd_api_;  // Gets each request before docker_api_.
-  std::unique_ptr<HttpMovePort> moves_;
-  std::unique_ptr<HttpWorkPort> work_;
+  std::unique_ptr<NodeWiring> wiring_;
   http_api::RequestMeter requests_;
   std::unique_ptr<HttpServers> servers_;
 };
@@ -132,12 +130,10 @@ Result<void> Agent::build() {
   node_ = std::make_unique<Node>(std::move(ports), node_settings(*interface));
   if (!interface->address.is_loopback()) {
     links_ = std::make_unique<LinkSocket>(io_.get_executor(), clock_, config_.network_socket);
-    node_->link_networks_by(*links_);
   }
   if (links_ != nullptr && config_.entry_port != 0) {
     entry_ = std::make_unique<HaproxyRelay>(docker_tasks_, clock_, *links_, config_.entry_port,
                                             config_.web_certificates, get_logger("entry"));
-    node_->serve_ports_by(*entry_);
   }
 
   if (auto built = build_http_apis(); !built) return built.error();
@@ -167,9 +163,6 @@ Result<void> Agent::build_http_apis() {
       engine_api::ApiContext(node_->docker_herd(), *upstreams_, clock_, docker_tasks_,
                              std::move(settings), get_logger("engine_api"), &users_));
   docker_api_->start();
-  node_->find_hosts_with(docker_api_->host_finder());
-  node_->copy_images_by(docker_api_->context());
-  node_->inspect_with(docker_api_->owner_inspection());
   herd_api::HerdApiContext context{node_->docker_herd(),
                                    *docker_api_,
                                    *docker_,
@@ -218,11 +211,7 @@ NodeSettings Agent::node_settings(const bus::NetworkInterface& interface) const 
 }
 
 void Agent::run() {
-  node_->start();
-  moves_ = std::make_unique<HttpMovePort>(docker_api_->context());
-  node_->move_by(*moves_, links_.get());
-  work_ = std::make_unique<HttpWorkPort>(docker_api_->context());
-  node_->work_by(*work_);
+  wiring_ = std::make_unique<NodeWiring>(*node_, *docker_api_, links_.get(), entry_.get());
   log_->info("started version={} host={} id={} herd={} key={} http={} bus={} docker={}", version(),
              config_.hostname, id_.short_hex(), config_.herd, bus_keys_ ? bus_keys_->id() : "none",
              servers_->local_address(), transport_->endpoint(), config_.docker);
@@ -286,7 +275,7 @@ asio::awaitable<void> Agent::stop() {
   co_await node_->stop(drained);
   co_await docker_tasks_.close();
   servers_.reset();
-  work_.reset();
+  wiring_.reset();
   herd_api_.reset();
   docker_api_.reset();
   upstreams_.reset();

@@ -328,6 +328,10 @@ std::map<std::string, std::set<std::string>> Node::name_collisions() const {
   return collisions;
 }
 
+CardWriter& Node::card_writer() {
+  return parts_->work->card_writer();
+}
+
 const bus::EventBus& Node::event_bus() const {
   return parts_->herd.bus;
 }

@@ -25,13 +25,13 @@
 
 namespace dockherd::agent {
 
+class CardWriter;
 class MovePort;
 class WorkPort;
 
 /// Purpose: owns all parts of a node and wires them to each other.
-/// Lifecycle: construct, start(), begin_stop(), co_await stop(). execute_verb() may be called
-/// between start and stop.
-/// One thread only.
+/// Lifecycle: construct, start() (NodeWiring calls it), begin_stop(), co_await stop().
+/// execute_verb() may be called between start and stop. One thread only.
 class Node final : public http_api::ClusterApi, public herd_api::FiguresPort {
  public:
   Node(NodePorts ports, NodeSettings settings);
@@ -55,10 +55,10 @@ class Node final : public http_api::ClusterApi, public herd_api::FiguresPort {
   /// For the Docker Engine API; lives as long as the node.
   engine_api::HerdPort& docker_herd();
   /// Lets creates by verbs follow all placement rules, also those for which hosts must be asked.
-  /// Call it before start(); the simulation does without.
+  /// Call it before start().
   void find_hosts_with(engine_api::HostFinder& finder);
   /// Lets verbs inspect other hosts' containers by HTTP, and by the bus only where that fails. Call
-  /// it before start(); the simulation has the bus only.
+  /// it before start().
   void inspect_with(engine_api::OwnerInspection& inspection);
   /// Lets creates get a missing image from other hosts. Call it before start(); without it each
   /// host pulls.
@@ -87,6 +87,8 @@ class Node final : public http_api::ClusterApi, public herd_api::FiguresPort {
   /// Names that containers of several hosts have, with at most 16 of their ids. For tests.
   std::map<std::string, std::set<std::string>> name_collisions() const;
   const bus::EventBus& event_bus() const;
+  /// Needs work_by(). For tests.
+  CardWriter& card_writer();
 
  private:
   struct Parts;

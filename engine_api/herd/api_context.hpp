@@ -25,6 +25,8 @@ struct ApiSettings {
   std::chrono::milliseconds task_timeout{2'500};  ///< How long a host may take for a short call.
 };
 
+class NodeCaller;
+
 /// Outlives every request. One thread only.
 struct ApiContext {
   ApiContext(HerdPort& herd_port, http::UpstreamPool& pool, Clock& time, TaskGroup& group,
@@ -46,6 +48,7 @@ struct ApiContext {
   Logger log;
   const trust::UserBook* users;  ///< Null when the herd has no users.
   Turns turns;                   ///< Splits long work into pieces.
+  NodeCaller* caller = nullptr;  ///< When set, call_node() uses it and not `upstreams`.
 
   TimePoint task_deadline() const { return clock.now() + settings.task_timeout; }
   /// Calendar time, in nanoseconds since 1970.

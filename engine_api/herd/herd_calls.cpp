@@ -62,11 +62,13 @@ asio::awaitable<void> relay_to(ApiContext& context, http_api::Exchange& exchange
 
 asio::awaitable<Result<http::WholeResponse>> call_node(ApiContext& context, HerdNode node,
                                                        NodeCall call, TimePoint deadline) {
+  if (call.body_on) call.body = call.body_on(node);
+  if (context.caller != nullptr)
+    co_return co_await context.caller->call(std::move(node), std::move(call), deadline);
   http::UpstreamCall upstream(context.upstreams, upstream_of(context, node));
   http::RequestHead head(std::move(call.method), std::move(call.target));
   head.headers = std::move(call.headers);
   add_node_header(node, call.in_name_of, head.headers);
-  if (call.body_on) call.body = call.body_on(node);
   if (!call.body.empty()) {
     head.headers.emplace_back("Content-Type", call.content_type);
   }

@@ -28,6 +28,15 @@ struct NodeCall {
   trust::Principal in_name_of;                    ///< For this caller; no name: for the agent.
 };
 
+/// Port: carries small calls to daemons in place of HTTP. The simulation has one.
+class NodeCaller {
+ public:
+  virtual ~NodeCaller() = default;
+
+  virtual asio::awaitable<Result<http::WholeResponse>> call(HerdNode node, NodeCall request,
+                                                            TimePoint deadline) = 0;
+};
+
 /// The address at which this agent reaches a node's daemon, and the header that a request there
 /// needs.
 std::string upstream_of(const ApiContext& context, const HerdNode& node);
