@@ -26,6 +26,8 @@ std::optional<ContainerReading> reading_of(const docker_client::ContainerSummary
   auto bounds = docker_client::decode_container_bounds(inspection->body);
   auto stats = docker_client::decode_container_stats(statistics->body);
   if (!bounds || !stats) return std::nullopt;
+  // Newer daemons leave the name out of statistics that are taken in one shot.
+  if (!summary.names.empty()) stats->name = summary.names.front();
   return ContainerReading{summary, *std::move(stats), *std::move(bounds)};
 }
 

@@ -82,9 +82,9 @@ std::optional<int> exit_code_in(const Result<HerdReply>& reply) {
 
 std::optional<Result<int>> ExecEnd::judge(const Result<HerdReply>& reply, Clock::time_point now) {
   const auto code = exit_code_in(reply);
-  const bool runs_on = !code && now - output_ended_ > not_run_within;
-  cut_off_ = cut_off_ || runs_on || (reply && reply->status >= 400);
-  const bool was_cut = cut_off_ && code == not_run;
+  ran_on_ = ran_on_ || (!code && now - output_ended_ > not_run_within);
+  host_was_away_ = host_was_away_ || (reply && reply->status >= 400);
+  const bool was_cut = code && (host_was_away_ || (ran_on_ && code == not_run));
   if (code && !was_cut) return *code;
   if (!was_cut && reply && now - output_ended_ <= knows_code_within) return std::nullopt;
   return Error(errc::peer_lost,

@@ -43,7 +43,8 @@ class ExecEnd {
 
  private:
   Clock::time_point output_ended_;
-  bool cut_off_ = false;  ///< Its host was away, or it runs on without output.
+  bool host_was_away_ = false;  ///< So the output did not end by itself, whatever the exit code is.
+  bool ran_on_ = false;         ///< Without output. A program may close its outputs.
 };
 
 }  // namespace dockherd::cli

@@ -82,6 +82,9 @@ TEST(Exec, that_was_cut_off_has_no_exit_code) {
   ExecEnd broken(begin);
   EXPECT_FALSE(broken.judge(HerdReply{503, "{}"}, begin));
   EXPECT_EQ(broken.judge(cut, begin)->error().code, errc::peer_lost);
+  // With newer daemons the program runs on, and has an exit code of its own.
+  const HerdReply succeeded{200, R"({"Running":false,"ExitCode":0})"};
+  EXPECT_TRUE(broken.judge(succeeded, begin)->has_error());
   ExecEnd silent(begin);
   EXPECT_FALSE(silent.judge(runs, begin + std::chrono::seconds(2)));
   EXPECT_TRUE(silent.judge(cut, begin + std::chrono::seconds(3))->has_error());
