@@ -10,7 +10,7 @@ using trust::Principal;
 
 namespace {
 
-Error nobody(std::string why) {
+Error unknown_caller(std::string why) {
   return {errc::bad_request, std::move(why)};
 }
 
@@ -34,7 +34,8 @@ Result<Caller> Gatekeeper::authenticate(const Credentials& credentials) {
 Result<Principal> Gatekeeper::agents_word(const Credentials& credentials) const {
   if (credentials.user.empty() && credentials.role.empty()) return Principal();
   const auto role = trust::role_from_string(credentials.role);
-  if (!role || !trust::is_user_name(credentials.user)) return nobody("no user of that name");
+  if (!role || !trust::is_user_name(credentials.user))
+    return unknown_caller("no user of that name");
   return users_.vouched_for(Principal{std::string(credentials.user), *role});
 }
 
@@ -43,10 +44,10 @@ Result<Principal> Gatekeeper::user(const Credentials& credentials) const {
   if (!credentials.authorization.empty()) {
     const auto token = trust::bearer_token(credentials.authorization);
     const auto found = trust::user_of_token(users_.users(), token.value_or(""));
-    if (!found) return nobody("the token is nobody's");
+    if (!found) return unknown_caller("the token is nobody's");
     return *found;
   }
-  if (!asks_certificates_) return nobody("no token");
+  if (!asks_certificates_) return unknown_caller("no token");
   const std::string name(credentials.certificate_name);
   // TLS has already refused clients without a certificate. A certificate whose name cannot be a
   // user's gives an admin without a name.
@@ -54,7 +55,7 @@ Result<Principal> Gatekeeper::user(const Credentials& credentials) const {
     return Principal{trust::is_user_name(name) ? name : std::string(), trust::Role::admin};
   }
   const trust::User* known = users_.find(name);
-  if (known == nullptr) return nobody("the certificate's name is no user");
+  if (known == nullptr) return unknown_caller("the certificate's name is no user");
   return Principal{name, known->role};
 }
 

@@ -1,4 +1,4 @@
-dockherd_folder(base LINKS dockherd_asio nlohmann_json::nlohmann_json spdlog::spdlog)
+dockherd_folder(base LINKS dockherd_asio nlohmann_json::nlohmann_json spdlog::spdlog EXCLUDE json_syntax.cpp)
 
 # Looked up at each build; a new commit has this one file compiled.
 set(version ${CMAKE_CURRENT_BINARY_DIR}/version.cpp)
@@ -9,7 +9,6 @@ add_custom_target(
   BYPRODUCTS ${version}
   COMMENT "Looking which version this is" VERBATIM)
 target_sources(dockherd_base PRIVATE ${version})
-set_source_files_properties(${version} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-# It has all of Boost.JSON in it.
-set_source_files_properties(json_syntax.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# In no unit, as it has all of Boost.JSON in it.
+target_sources(dockherd_base PRIVATE json_syntax.cpp)
 add_dependencies(dockherd_base dockherd_version)

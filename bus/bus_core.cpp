@@ -32,7 +32,7 @@ MembershipSettings membership_settings(BusSettings settings, std::string endpoin
   return made;
 }
 
-std::uint64_t size_of(const Frames& frames) {
+std::uint64_t bytes_in(const Frames& frames) {
   std::uint64_t bytes = 0;
   for (const std::string& frame : frames) bytes += frame.size();
   return bytes;
@@ -62,7 +62,7 @@ EventBus::Core::Core(asio::any_io_executor loop, Clock& time, Transport& wires,
 
 void EventBus::Core::on_message(const NodeId& from, Frames frames) {
   ++counters.messages_received;
-  counters.bytes_received += size_of(frames);
+  counters.bytes_received += bytes_in(frames);
   const std::uint64_t malformed_before = membership.malformed();
   membership.message(from, std::move(frames), clock.now(), transport.address_of(from));
   counters.malformed += membership.malformed() - malformed_before;
@@ -126,7 +126,7 @@ void EventBus::Core::carry_out(Send&& action) {
   // Membership decided this before it knew that the link is gone: do not send it by the next link.
   if (gone_links.contains(action.link)) return;
   ++counters.messages_sent;
-  counters.bytes_sent += size_of(action.frames);
+  counters.bytes_sent += bytes_in(action.frames);
   if (transport.send(action.link, std::move(action.frames))) return;
   gone_links.insert(action.link);
   membership.link_closed(action.link, "its link is gone", clock.now());

@@ -17,8 +17,10 @@ target_compile_options(dockherd_flags INTERFACE
 # package tells nothing of the machine that built it.
 target_compile_options(dockherd_flags INTERFACE -ffile-prefix-map=${CMAKE_SOURCE_DIR}=.)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # -fpch-preprocess lets ccache see through a precompiled header.
-  target_compile_options(dockherd_flags INTERFACE -fpch-preprocess)
+  if(NOT DOCKHERD_UNITY)
+    # Lets ccache see through a precompiled header.
+    target_compile_options(dockherd_flags INTERFACE -fpch-preprocess)
+  endif()
   # With optimisation g++ 12 takes the deallocation of a coroutine's frame for a mismatched delete.
   target_compile_options(dockherd_flags INTERFACE
     $<$<CONFIG:RelWithDebInfo>:-Wno-mismatched-new-delete>)

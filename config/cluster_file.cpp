@@ -209,7 +209,7 @@ Result<void> read_liveness(const YamlReader& top, bus::LivenessSettings& livenes
   return check_liveness(*reader, liveness);
 }
 
-Result<ClusterFile> read_document(const YAML::Node& node, const std::string& file) {
+Result<ClusterFile> read_cluster_document(const YAML::Node& node, const std::string& file) {
   auto top = YamlReader::of(node, file, "",
                             {"herd", "strategy", "discovery", "members", "bus", "liveness"});
   if (!top) return top.error();
@@ -238,7 +238,7 @@ Result<ClusterFile> parse_cluster_file(std::string_view text, const std::string&
   auto document = parse_yaml(text, file);
   if (!document) return document.error();
   try {
-    return read_document(document->root, file);
+    return read_cluster_document(document->root, file);
   } catch (const YAML::Exception& error) {
     // YamlReader checks types first; this is for other errors that yaml-cpp finds.
     return Error(errc::bad_config, file + ": " + error.what());

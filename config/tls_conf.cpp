@@ -10,8 +10,8 @@ namespace {
 
 using trust::CertificateFiles;
 
-Result<void> read_path(const JsonReader& reader, std::string_view key,
-                       std::filesystem::path& into) {
+Result<void> read_tls_path(const JsonReader& reader, std::string_view key,
+                           std::filesystem::path& into) {
   auto value = reader.string(key);
   if (!value) return value.error();
   if (!*value) return {};
@@ -50,9 +50,9 @@ Result<std::optional<CertificateFiles>> read_certificate_files(const JsonReader&
   if (!inner) return inner.error();
   if (auto known = inner->only({"cert", "key", authority}); !known) return known.error();
   CertificateFiles files;
-  if (auto read = read_path(*inner, "cert", files.certificate); !read) return read.error();
-  if (auto read = read_path(*inner, "key", files.key); !read) return read.error();
-  if (auto read = read_path(*inner, authority, files.authority); !read) return read.error();
+  if (auto read = read_tls_path(*inner, "cert", files.certificate); !read) return read.error();
+  if (auto read = read_tls_path(*inner, "key", files.key); !read) return read.error();
+  if (auto read = read_tls_path(*inner, authority, files.authority); !read) return read.error();
   return std::optional<CertificateFiles>(std::move(files));
 }
 

@@ -12,7 +12,6 @@ add_custom_command(
   DEPENDS ${web_files} ${CMAKE_SOURCE_DIR}/cmake/embed_web.cmake
   COMMENT "Embedding the web page" VERBATIM)
 target_sources(dockherd_herd_api PRIVATE ${embedded})
-set_source_files_properties(${embedded} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # The description of the API, as text in the program.
 set(openapi_text ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp)
@@ -22,4 +21,3 @@ foreach(part paths verbs)
 endforeach()
 configure_file(openapi_text.cpp.in ${openapi_text} @ONLY)
 target_sources(dockherd_herd_api PRIVATE ${openapi_text})
-set_source_files_properties(${openapi_text} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -1,1 +1,1 @@
-dockherd_folder(http_api LINKS dockherd_http)
+dockherd_folder(http_api WITH http LINKS dockherd_http)

@@ -10,7 +10,7 @@ namespace {
 constexpr std::string_view tls_beginning("\x16\x03", 2);
 
 /// "127.0.0.1" of "127.0.0.1:40000".
-std::string host_of(const std::string& address) {
+std::string without_port(const std::string& address) {
   return address.substr(0, address.rfind(':'));
 }
 
@@ -57,7 +57,7 @@ void Session::note_tls() {
 
 void Session::note(std::string_view what, std::string_view why) {
   const std::string address = connection_->remote_address();
-  const std::string fault = host_of(address).append(": ").append(what);
+  const std::string fault = without_port(address).append(": ").append(what);
   if (!context_.said.may_log(fault, context_.clock.now())) return;
   if (why.empty()) {
     context_.log->warn("{} client={} port={}", what, address, context_.settings.address);

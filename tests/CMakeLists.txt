@@ -2,11 +2,10 @@ find_package(GTest REQUIRED)
 
 file(GLOB fakes CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/fakes/*.cpp)
 list(FILTER fakes EXCLUDE REGEX "_main\\.cpp$")
-if(fakes)
-  add_library(dockherd_fakes STATIC ${fakes})
-  target_link_libraries(dockherd_fakes PUBLIC dockherd_trust dockherd_bus dockherd_docker_client dockherd_http_api)
-  dockherd_quick_to_compile(dockherd_fakes)
-endif()
+add_library(dockherd_fakes STATIC)
+dockherd_add_sources(dockherd_fakes fakes ${fakes})
+target_link_libraries(dockherd_fakes PUBLIC dockherd_trust dockherd_bus dockherd_docker_client dockherd_http_api)
+dockherd_precompile(dockherd_fakes)
 # Programs of their own that tests start: fakes/NAME_main.cpp becomes NAME.
 file(GLOB programs CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/fakes/*_main.cpp)
 foreach(source ${programs})
@@ -16,23 +15,21 @@ foreach(source ${programs})
   target_link_libraries(${name} PRIVATE dockherd_fakes CLI11::CLI11)
 endforeach()
 
-foreach(folder base trust bus docker_client placement http http_api engine_api herd_api config agent cli)
-  dockherd_tests(unit_${folder} DIR ${CMAKE_CURRENT_SOURCE_DIR}/unit/${folder} WITH_FOLDERS
+# The unit tests of a top folder. Further arguments are those of dockherd_tests.
+function(dockherd_unit_tests folder)
+  dockherd_tests(unit_${folder} DIR ${CMAKE_CURRENT_SOURCE_DIR}/unit/${folder} WITH_FOLDERS ${ARGN}
                  LINKS dockherd_${folder} dockherd_fakes)
+endfunction()
+foreach(folder base trust bus docker_client placement http http_api config cli)
+  dockherd_unit_tests(${folder})
 endforeach()
-# Its servers and clients on loopback.
-target_sources(unit_engine_api PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/unit/http_api/loopback.cpp
-                                       ${CMAKE_CURRENT_SOURCE_DIR}/unit/http_api/scripted_upstream.cpp)
-target_sources(unit_herd_api PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/unit/http_api/loopback.cpp
-                                     ${CMAKE_CURRENT_SOURCE_DIR}/unit/http_api/scripted_upstream.cpp
-                                     ${CMAKE_CURRENT_SOURCE_DIR}/unit/engine_api/fake_herd.cpp)
-# Whole nodes, as the simulation puts them on fakes.
-target_sources(unit_agent PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/sim/sim_host.cpp)
+set(servers_on_loopback unit/http_api/loopback.cpp unit/http_api/scripted_upstream.cpp)
+dockherd_unit_tests(engine_api APART events+herd+networks SOURCES ${servers_on_loopback})
+dockherd_unit_tests(herd_api SOURCES ${servers_on_loopback} unit/engine_api/fake_herd.cpp)
+dockherd_unit_tests(agent APART state+verbs network+entry+create+moving+privileged SOURCES sim/sim_host.cpp)
 dockherd_tests(sim_tests DIR ${CMAKE_CURRENT_SOURCE_DIR}/sim
                LINKS dockherd_agent dockherd_fakes dockherd_wire_samples)
-if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/wire/CMakeLists.txt)
-  add_subdirectory(wire)
-endif()
+add_subdirectory(wire)
 if(DOCKHERD_FUZZ)
   add_subdirectory(fuzz)
 endif()

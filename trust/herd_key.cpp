@@ -28,7 +28,7 @@ struct DestroyCertificate {
 };
 using Certificate = std::unique_ptr<zcert_t, DestroyCertificate>;
 
-Error unusable(const std::filesystem::path& file, const std::string& why) {
+Error unusable_key_file(const std::filesystem::path& file, const std::string& why) {
   return Error(errc::bad_config, "the key file " + file.string() + " " + why).at_field("key");
 }
 
@@ -36,15 +36,16 @@ Error unusable(const std::filesystem::path& file, const std::string& why) {
 Result<void> check_private(const std::filesystem::path& file) {
   struct stat found {};
   if (::stat(file.c_str(), &found) != 0) {
-    return unusable(file, "cannot be read: " + std::generic_category().message(errno) +
-                              "; \"dockherd keygen FILE\" makes one");
+    return unusable_key_file(file, "cannot be read: " + std::generic_category().message(errno) +
+                                       "; \"dockherd keygen FILE\" makes one");
   }
-  if (!S_ISREG(found.st_mode)) return unusable(file, "is not a file");
+  if (!S_ISREG(found.st_mode)) return unusable_key_file(file, "is not a file");
   if ((found.st_mode & (S_IRWXG | S_IRWXO)) != 0) {
-    return unusable(file, "may be read or written by others: chmod 600 " + file.string());
+    return unusable_key_file(file, "may be read or written by others: chmod 600 " + file.string());
   }
   if (::access(file.c_str(), R_OK) != 0) {
-    return unusable(file, "cannot be read: it must belong to the user that runs the agent");
+    return unusable_key_file(file,
+                             "cannot be read: it must belong to the user that runs the agent");
   }
   return {};
 }
@@ -97,9 +98,10 @@ Result<HerdKey> HerdKey::load(const std::filesystem::path& file) {
   }
   if (is_empty(secret)) secret = secret_in(file);
   if (is_empty(secret)) {
-    return unusable(file,
-                    "is not a certificate of ZeroMQ with a secret key; \"dockherd keygen FILE\" "
-                    "makes one");
+    return unusable_key_file(
+        file,
+        "is not a certificate of ZeroMQ with a secret key; \"dockherd keygen FILE\" "
+        "makes one");
   }
   return HerdKey(secret);
 }
@@ -107,7 +109,7 @@ Result<HerdKey> HerdKey::load(const std::filesystem::path& file) {
 Result<void> HerdKey::save(const std::filesystem::path& file) const {
   std::error_code failure;
   if (std::filesystem::exists(file, failure)) {
-    return unusable(file, "exists already, and is not overwritten");
+    return unusable_key_file(file, "exists already, and is not overwritten");
   }
   std::string public_text(41, '\0');
   std::string secret_text(41, '\0');
@@ -122,7 +124,7 @@ Result<void> HerdKey::save(const std::filesystem::path& file) const {
   ::umask(before);
   OPENSSL_cleanse(secret_text.data(), secret_text.size());
   if (saved != 0 || !std::filesystem::exists(file, failure)) {
-    return unusable(file, "cannot be written");
+    return unusable_key_file(file, "cannot be written");
   }
   return {};
 }

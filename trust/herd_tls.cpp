@@ -77,7 +77,7 @@ int show_secret(SSL* ssl, const EVP_MD*, const unsigned char** identity, std::si
   return *session == nullptr ? 0 : 1;
 }
 
-SslContext new_context(const SSL_METHOD* method, const HerdKeys& keys) {
+SslContext new_herd_context(const SSL_METHOD* method, const HerdKeys& keys) {
   SslContext context(SSL_CTX_new(method), SSL_CTX_free);
   SSL_CTX_set_min_proto_version(context.get(), TLS1_3_VERSION);
   SSL_CTX_set_ciphersuites(context.get(), suite_name);
@@ -96,13 +96,13 @@ SslContext new_context(const SSL_METHOD* method, const HerdKeys& keys) {
 }  // namespace
 
 SslContext agents_listener_context(const HerdKeys& keys) {
-  SslContext context = new_context(TLS_server_method(), keys);
+  SslContext context = new_herd_context(TLS_server_method(), keys);
   SSL_CTX_set_psk_find_session_callback(context.get(), find_secret);
   return context;
 }
 
 SslContext agent_client_context(const HerdKey& key) {
-  SslContext context = new_context(TLS_client_method(), {key});
+  SslContext context = new_herd_context(TLS_client_method(), {key});
   SSL_CTX_set_psk_use_session_callback(context.get(), show_secret);
   // No authority is trusted, so every certificate is refused.
   SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER, nullptr);

@@ -23,7 +23,7 @@ constexpr std::chrono::seconds longest_unrest{8};
 constexpr std::chrono::seconds fleeting{10};
 /// A claim that is older than this has to be made again before anything is created.
 constexpr std::chrono::seconds claim_holds{2};
-constexpr std::chrono::milliseconds claim_again_after{50};
+constexpr std::chrono::milliseconds claim_key_again_after{50};
 constexpr std::chrono::milliseconds longest_claim_pause{1000};
 constexpr unsigned claims_tried = 5;
 
@@ -207,7 +207,7 @@ asio::awaitable<Result<std::shared_ptr<CreateKeys::Held>>> CreateKeys::claim_at_
     std::string key) {
   const TimePoint limit = herd_.clock.now() + longest_unrest;
   std::shared_ptr<Held> held;
-  Duration pause = claim_again_after;
+  Duration pause = claim_key_again_after;
   for (unsigned under_way = 0;;) {
     if (settled_at_ > limit || herd_.stopping) co_return unknown_use();
     if (herd_.clock.now() < settled_at_) {

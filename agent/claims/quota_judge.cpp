@@ -16,7 +16,7 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::size_t most_claims = 4096;  // Claims of one user that are under way.
-constexpr std::chrono::milliseconds look_again{20};
+constexpr std::chrono::milliseconds quota_poll_interval{20};
 constexpr std::chrono::milliseconds wait_for_others{100};
 constexpr unsigned tries_at_most = 6;
 
@@ -207,7 +207,7 @@ asio::awaitable<VerbReply> QuotaJudge::judge(ClaimQuotaVerb verb, TimePoint dead
   if (before.size() < most_claims) claims_[verb.user][verb.token] = own;
   Error refusal = unavailable("too many creates of " + verb.user + " are under way");
   for (unsigned tries = 0; tries < tries_at_most && before.size() < most_claims; ++tries) {
-    const auto used = co_await usage_in_herd(verb.user, deadline - look_again);
+    const auto used = co_await usage_in_herd(verb.user, deadline - quota_poll_interval);
     if (!used) {
       refusal = used.error();
       break;
@@ -248,8 +248,8 @@ Result<void> QuotaJudge::weigh(const std::string& user, const InHerd& found,
 
 asio::awaitable<VerbReply> QuotaJudge::usage(UsageVerb verb, TimePoint deadline) {
   auto used = reservations_.usage_of(verb.user);
-  while (!used && herd_.clock.now() + look_again < deadline) {
-    co_await herd_.clock.sleep_until(herd_.clock.now() + look_again);
+  while (!used && herd_.clock.now() + quota_poll_interval < deadline) {
+    co_await herd_.clock.sleep_until(herd_.clock.now() + quota_poll_interval);
     used = reservations_.usage_of(verb.user);
   }
   if (!used) {

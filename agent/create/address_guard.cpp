@@ -10,7 +10,7 @@ namespace {
 
 /// A claim lasts for some seconds after a start, also when that container has ended since.
 constexpr std::chrono::seconds last_claim_ends_in{6};
-constexpr std::chrono::milliseconds claim_again_after{200};
+constexpr std::chrono::milliseconds claim_address_again_after{200};
 
 Error address_in_use(const std::string& address, const std::string& by) {
   Error error(errc::docker_refused, "Address already in use: " + address + " " + by);
@@ -43,7 +43,7 @@ asio::awaitable<Result<AddressGuard::Ticket>> AddressGuard::claim(std::string ne
     if (ticket) co_return ticket;
     if (holder) co_return Ticket();  // It is restarted, and has the address already.
     if (herd_.clock.now() >= deadline) break;
-    co_await herd_.clock.sleep_until(herd_.clock.now() + claim_again_after);
+    co_await herd_.clock.sleep_until(herd_.clock.now() + claim_address_again_after);
   }
   co_return address_in_use(address, "is being given to another container");
 }

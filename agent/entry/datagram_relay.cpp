@@ -10,7 +10,7 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr std::size_t most_clients = 4'096;
+constexpr std::size_t most_datagram_clients = 4'096;
 /// As long as the kernel remembers a client of a port that it redirects.
 constexpr std::chrono::seconds idle_client{120};
 
@@ -69,7 +69,7 @@ std::shared_ptr<DatagramRelay::Client> DatagramRelay::client_of(const std::share
                                                                 const Endpoint& from) {
   const auto known = port->clients.find(from);
   if (known != port->clients.end()) return known->second;
-  if (port->clients.size() >= most_clients || port->targets.empty()) return nullptr;
+  if (port->clients.size() >= most_datagram_clients || port->targets.empty()) return nullptr;
   const EntryTarget& target = port->targets[port->next++ % port->targets.size()];
   boost::system::error_code failure;
   const auto address = asio::ip::make_address(target.address, failure);

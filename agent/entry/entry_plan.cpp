@@ -11,21 +11,21 @@ namespace {
 /// The best first. Worse ones are used only where there are no better ones.
 enum class Fitness { ready, agent_away, not_ready };
 
-struct Candidate {
+struct PortCandidate {
   Fitness fitness;
   EntryTarget target;
   std::string owner;
 };
-using Candidates = std::vector<Candidate>;
+using Candidates = std::vector<PortCandidate>;
 
 std::vector<EntryTarget> best_of(Candidates candidates, const std::string& owner, Fitness worst) {
-  std::erase_if(candidates, [&owner, worst](const Candidate& each) {
+  std::erase_if(candidates, [&owner, worst](const PortCandidate& each) {
     return each.owner != owner || each.fitness > worst;
   });
   Fitness best = worst;
-  for (const Candidate& each : candidates) best = std::min(best, each.fitness);
+  for (const PortCandidate& each : candidates) best = std::min(best, each.fitness);
   std::vector<EntryTarget> targets;
-  for (Candidate& each : candidates) {
+  for (PortCandidate& each : candidates) {
     if (each.fitness == best) targets.push_back(std::move(each.target));
   }
   return targets;
@@ -53,7 +53,7 @@ class Claims {
   std::map<std::string, Claim> claims_;
 };
 
-std::string text_of(const EntryPort& port) {
+std::string port_text(const EntryPort& port) {
   return (port.is_udp ? "udp:" : "tcp:") + std::to_string(port.port);
 }
 
@@ -87,7 +87,7 @@ class Planner {
     for (auto& [port, candidates] : ports_) {
       if (own_ports_.contains(port) || hides_names_of_others(port)) continue;
       auto targets =
-          best_of(std::move(candidates), claims_.owner_of(text_of(port)), Fitness::not_ready);
+          best_of(std::move(candidates), claims_.owner_of(port_text(port)), Fitness::not_ready);
       if (!targets.empty()) plan.ports.emplace(port, std::move(targets));
     }
     // A route without containers stays: its clients hear that they are not there now.
@@ -105,12 +105,12 @@ class Planner {
  private:
   /// An operator's port 80 or 443 would get the clients of names on the web that came before it.
   bool hides_names_of_others(const EntryPort& port) const {
-    const std::string& owner = claims_.owner_of(text_of(port));
+    const std::string& owner = claims_.owner_of(port_text(port));
     if (owner.empty() || port.is_udp || (port.port != http_port && port.port != https_port))
       return false;
     return std::any_of(web_.begin(), web_.end(), [&](const auto& route) {
       const std::string name = host_of(route.first);
-      return claims_.owner_of(name) != owner && claims_.comes_before(name, text_of(port));
+      return claims_.owner_of(name) != owner && claims_.comes_before(name, port_text(port));
     });
   }
 
@@ -132,7 +132,7 @@ class Planner {
     EntryTarget target{container.id, direct, port.container, container.proxy};
     if (direct.empty()) target = {container.id, host.address, port.host, ""};
     if (target.address.empty()) return;
-    claims_.add(text_of(key), container);
+    claims_.add(port_text(key), container);
     ports_[key].push_back({fitness, std::move(target), container.owner});
   }
 

@@ -26,7 +26,7 @@ constexpr std::chrono::seconds planned_again{5};
 constexpr std::chrono::seconds tried_again{5};
 constexpr std::chrono::milliseconds looked_again{50};
 /// A client does not wait longer for the entry than this.
-constexpr std::chrono::seconds longest_wait{1};
+constexpr std::chrono::seconds longest_entry_wait{1};
 constexpr std::chrono::milliseconds port_look{2};
 
 template <typename Protocol>
@@ -184,7 +184,7 @@ bool EntryService::will_serve(const json& body) {
 
 asio::awaitable<void> EntryService::wait_for(std::string container) {
   if (!is_open() || !expected_.contains(container)) co_return;
-  const TimePoint deadline = herd_.clock.now() + longest_wait;
+  const TimePoint deadline = herd_.clock.now() + longest_entry_wait;
   std::optional<std::uint64_t> change;  // With which it was heard of.
   while (herd_.clock.now() < deadline && (!change || served_ < *change)) {
     if (!change && table_.has(container)) change = changes_;

@@ -12,7 +12,7 @@ namespace {
 constexpr std::size_t turns = 60;
 constexpr long most_threads = 4;
 
-std::string value_of(const EntryTarget& target) {
+std::string map_value_of(const EntryTarget& target) {
   const std::string proxy = target.proxy.empty() ? "" : "_" + target.proxy;
   return target.address + "_" + std::to_string(target.port) + proxy;
 }
@@ -84,11 +84,11 @@ std::map<std::string, std::string> port_map(const EntryPlan& plan) {
     if (port.is_udp) continue;
     const std::string key = std::to_string(port.port);
     if (targets.size() == 1) {
-      map.emplace(key, value_of(targets.front()));
+      map.emplace(key, map_value_of(targets.front()));
       continue;
     }
     for (std::size_t turn = 0; turn < turns; ++turn) {
-      map.emplace(key + "." + std::to_string(turn), value_of(targets[turn % targets.size()]));
+      map.emplace(key + "." + std::to_string(turn), map_value_of(targets[turn % targets.size()]));
     }
   }
   return map;

@@ -28,9 +28,9 @@ namespace {
 
 constexpr std::chrono::seconds longest_start{5};
 constexpr std::chrono::seconds longest_command{2};
-constexpr std::chrono::milliseconds start_look{5};
+constexpr std::chrono::milliseconds haproxy_start_look{5};
 constexpr std::size_t longest_line = 8u << 10;  // HAProxy takes twice as much.
-constexpr std::size_t longest_complaint = 400;
+constexpr std::size_t longest_haproxy_complaint = 400;
 constexpr std::size_t most_log_bytes = 64u << 10;
 
 /// Users' search paths often lack the folders for administrators.
@@ -101,7 +101,7 @@ asio::awaitable<Result<void>> HaproxyProcess::start(std::string config) {
   const TimePoint deadline = clock_.now() + longest_start;
   bool has_ended = false;
   while (clock_.now() < deadline) {
-    co_await clock_.sleep_until(clock_.now() + start_look);
+    co_await clock_.sleep_until(clock_.now() + haproxy_start_look);
     has_ended = ::waitpid(*child, nullptr, WNOHANG) != 0;
     if (has_ended) break;
     const auto told = co_await exchange("show info");
@@ -117,7 +117,8 @@ asio::awaitable<Result<void>> HaproxyProcess::start(std::string config) {
   const auto log = read_text_file(file(".log"), most_log_bytes);
   std::string said = log ? *log : "";
   std::replace(said.begin(), said.end(), '\n', ' ');
-  if (said.size() > longest_complaint) said.erase(0, said.size() - longest_complaint);
+  if (said.size() > longest_haproxy_complaint)
+    said.erase(0, said.size() - longest_haproxy_complaint);
   co_return Error(errc::declined, "haproxy does not start: " + said);
 }
 

@@ -16,7 +16,7 @@ constexpr const char* not_answered = "it is being asked";
 using Refusals = std::map<std::string, std::vector<std::string>>;  // The hosts, by their reason.
 
 /// "host1, host2: not enough memory; host3: it is out of the pool".
-std::string text_of(const Refusals& refusals) {
+std::string refusals_text(const Refusals& refusals) {
   std::string text;
   for (auto [why, hosts] : refusals) {
     if (text.size() > longest_reasons) return text + "; and others";
@@ -131,7 +131,7 @@ class Queue {
     }
     if (would_fit) return "the hosts are full";
     if (hosts_.empty() || is_asked) return "the hosts are being asked";
-    return "no host takes it: " + text_of(refusals);
+    return "no host takes it: " + refusals_text(refusals);
   }
 
   std::map<std::string, HostInQueue> hosts_;

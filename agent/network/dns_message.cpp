@@ -27,7 +27,7 @@ std::uint16_t number_at(std::string_view bytes, std::size_t at) {
                                     static_cast<std::uint8_t>(bytes[at + 1]));
 }
 
-void add(std::string& text, std::uint16_t number) {
+void append_number(std::string& text, std::uint16_t number) {
   text += static_cast<char>(number >> 8);
   text += static_cast<char>(number & 0xff);
 }
@@ -44,12 +44,12 @@ void add_name(std::string& text, std::string_view name) {
 }
 
 void add_record(std::string& text, std::uint16_t type, std::string_view data) {
-  add(text, std::uint16_t{0xc000 | header_bytes});  // The question's name.
-  add(text, type);
-  add(text, internet);
-  add(text, std::uint16_t{0});
-  add(text, std::uint16_t{seconds_valid});
-  add(text, static_cast<std::uint16_t>(data.size()));
+  append_number(text, std::uint16_t{0xc000 | header_bytes});  // The question's name.
+  append_number(text, type);
+  append_number(text, internet);
+  append_number(text, std::uint16_t{0});
+  append_number(text, std::uint16_t{seconds_valid});
+  append_number(text, static_cast<std::uint16_t>(data.size()));
   text += data;
 }
 
@@ -135,7 +135,7 @@ std::string encode_dns_answer(const DnsQuestion& question, const DnsAnswer& answ
   std::string text;
   for (const std::uint16_t number :
        {question.id, flags, std::uint16_t{1}, count, std::uint16_t{0}, std::uint16_t{0}}) {
-    add(text, number);
+    append_number(text, number);
   }
   return text + question.raw + records;
 }

@@ -19,7 +19,7 @@ namespace {
 /// WireGuard in user space takes a moment to start.
 constexpr std::chrono::seconds longest_request_time{10};
 
-Error not_there(const std::string& path, const std::string& why) {
+Error socket_unavailable(const std::string& path, const std::string& why) {
   return {errc::not_sent, "dockherd-net does not answer at " + path + ": " + why};
 }
 
@@ -29,7 +29,8 @@ Result<void> LinkSocket::connect() {
   if (socket_.is_open()) return {};
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
-  if (path_.size() >= sizeof address.sun_path) return not_there(path_, "the path is too long");
+  if (path_.size() >= sizeof address.sun_path)
+    return socket_unavailable(path_, "the path is too long");
   std::copy(path_.begin(), path_.end(), address.sun_path);
   boost::system::error_code failure;
   const boost::asio::generic::seq_packet_protocol protocol(AF_UNIX, 0);
@@ -44,7 +45,7 @@ Result<void> LinkSocket::connect() {
   if (!failure) return {};
   boost::system::error_code ignored;
   socket_.close(ignored);
-  return not_there(path_, failure.message());
+  return socket_unavailable(path_, failure.message());
 }
 
 asio::awaitable<Result<LinkAnswer>> LinkSocket::ask(NetRequest request) {
@@ -58,7 +59,7 @@ asio::awaitable<Result<LinkAnswer>> LinkSocket::ask(NetRequest request) {
   boost::system::error_code ignored;
   socket_.close(ignored);
   if (answer) co_return answer->error();
-  co_return not_there(path_, "no answer in time");
+  co_return socket_unavailable(path_, "no answer in time");
 }
 
 asio::awaitable<Result<LinkAnswer>> LinkSocket::exchange(std::string request) {
@@ -71,11 +72,11 @@ asio::awaitable<Result<LinkAnswer>> LinkSocket::exchange(std::string request) {
     if (const auto connected = connect(); !connected) co_return connected.error();
     sent = ::send(socket_.native_handle(), request.data(), request.size(), MSG_NOSIGNAL);
   }
-  if (sent < 0) co_return not_there(path_, std::strerror(errno));
+  if (sent < 0) co_return socket_unavailable(path_, std::strerror(errno));
   boost::system::error_code failure;
   co_await socket_.async_wait(asio::socket_base::wait_read,
                               asio::redirect_error(asio::use_awaitable, failure));
-  if (failure) co_return not_there(path_, failure.message());
+  if (failure) co_return socket_unavailable(path_, failure.message());
   co_return receive();
 }
 
@@ -89,7 +90,8 @@ Result<LinkAnswer> LinkSocket::receive() {
   message.msg_control = space.data();
   message.msg_controllen = space.size();
   const ssize_t size = ::recvmsg(socket_.native_handle(), &message, MSG_CMSG_CLOEXEC);
-  if (size <= 0) return not_there(path_, size == 0 ? "it has ended" : std::strerror(errno));
+  if (size <= 0)
+    return socket_unavailable(path_, size == 0 ? "it has ended" : std::strerror(errno));
   LinkAnswer answer;
   const cmsghdr* control = CMSG_FIRSTHDR(&message);
   if (control != nullptr && control->cmsg_level == SOL_SOCKET && control->cmsg_type == SCM_RIGHTS) {

@@ -16,14 +16,14 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr std::chrono::seconds compared_again{60};
+constexpr std::chrono::seconds links_compared_again{60};
 /// Of daemons, of agents with the package's files, and of other hosts' entries.
 constexpr std::uint16_t usual_ports[] = {2375, 2376, 5671, 7400, 7401, 7402, 7403,
                                          7404, 7405, 7406, 7407, 7408, 7409, 7483};
-constexpr std::chrono::seconds tried_again{1};
+constexpr std::chrono::seconds links_tried_again{1};
 constexpr std::chrono::seconds looked_for_again{15};  // dockherd-net, where it is not there.
-constexpr std::chrono::seconds longest_wait{2};
-constexpr std::chrono::milliseconds look_again{2};
+constexpr std::chrono::seconds longest_link_wait{2};
+constexpr std::chrono::milliseconds link_poll_interval{2};
 constexpr std::size_t most_addresses_remembered = 100'000;
 
 }  // namespace
@@ -49,7 +49,7 @@ asio::awaitable<void> NetworkLinker::run() {
     const auto done = co_await bring_in_line();
     const bool stays_away = !done && !failure_.empty() && done.error().code == errc::not_sent;
     note(done);
-    Duration pause = done ? compared_again : tried_again;
+    Duration pause = done ? links_compared_again : links_tried_again;
     if (stays_away) pause = looked_for_again;
     const bool woken =
         co_await with_deadline(herd_.clock, wait_for_wake(), herd_.clock.now() + pause);
@@ -116,13 +116,13 @@ asio::awaitable<const OwnNetwork*> NetworkLinker::wait_for(std::string name) {
   if (port_ == nullptr) co_return nullptr;
   if (own(name) == nullptr && failure_.empty()) co_await read_networks();
   if (own(name) == nullptr) co_return nullptr;
-  const TimePoint deadline = herd_.clock.now() + longest_wait;
+  const TimePoint deadline = herd_.clock.now() + longest_link_wait;
   for (;;) {
     const OwnNetwork* network = own(name);
     const bool waits = network != nullptr && !is_linked(*network) && failure_.empty();
     if (!waits || herd_.clock.now() >= deadline) co_return network;
     wake();
-    co_await herd_.clock.sleep_until(herd_.clock.now() + look_again);
+    co_await herd_.clock.sleep_until(herd_.clock.now() + link_poll_interval);
   }
 }
 

@@ -11,7 +11,7 @@ namespace dockherd::agent {
 namespace {
 
 /// For this long no second request is sent: the answer to the first may be on its way.
-constexpr std::chrono::seconds ask_again_after{2};
+constexpr std::chrono::seconds ask_networks_again_after{2};
 
 /// The networks that a create's body names, the one that the container is made on first.
 std::vector<std::string> networks_in(const json& body) {
@@ -125,7 +125,7 @@ Result<void> NetworkService::take(const NodeId& from, const std::string& notice)
   if (change->sum == directory_.sum(from)) return {};
   TimePoint& asked = asked_[from];
   const TimePoint now = herd_.clock.now();
-  if (asked != TimePoint() && now - asked < ask_again_after) return {};
+  if (asked != TimePoint() && now - asked < ask_networks_again_after) return {};
   asked = now;
   herd_.bus.notify(from, std::string(topic_resend), "{}");
   return {};

@@ -8,10 +8,10 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr std::size_t most_names = 256;
+constexpr std::size_t most_network_names = 256;
 constexpr std::int64_t largest_vni = 0xffffff;
 
-Error not_a_notice(const std::string& what) {
+Error not_a_networks_notice(const std::string& what) {
   return {errc::bad_request, "a notice about networks: " + what};
 }
 
@@ -32,7 +32,7 @@ Result<void> each_in(const JsonReader& notice, std::string_view key, Read read) 
 Result<std::uint32_t> read_vni(const JsonReader& item) {
   const auto vni = item.integer("vni", 1, largest_vni);
   if (!vni) return vni.error();
-  if (!*vni) return not_a_notice("vni is missing");
+  if (!*vni) return not_a_networks_notice("vni is missing");
   return static_cast<std::uint32_t>(**vni);
 }
 
@@ -41,7 +41,7 @@ Result<EndpointKey> read_key(const JsonReader& item) {
   const auto vni = read_vni(item);
   if (!vni) return vni.error();
   if (!id || !*id || !looks_like_container_id(**id)) {
-    return not_a_notice("id must be a container's id");
+    return not_a_networks_notice("id must be a container's id");
   }
   return EndpointKey(**id, *vni);
 }
@@ -49,13 +49,14 @@ Result<EndpointKey> read_key(const JsonReader& item) {
 Result<Endpoint> read_endpoint(const JsonReader& item) {
   const auto key = read_key(item);
   if (!key) return key.error();
-  auto names = item.strings("names", most_names);
+  auto names = item.strings("names", most_network_names);
   auto address = item.string("address");
   auto address6 = item.string("address6");
   const auto unhealthy = item.boolean("unhealthy");
-  if (!names || !address || !address6 || !unhealthy) return not_a_notice("an endpoint is wrong");
+  if (!names || !address || !address6 || !unhealthy)
+    return not_a_networks_notice("an endpoint is wrong");
   if (!*address || !parse_ip(**address, IpVersion::four)) {
-    return not_a_notice("an endpoint without an IPv4 address");
+    return not_a_networks_notice("an endpoint without an IPv4 address");
   }
   Endpoint endpoint;
   endpoint.container = key->first;
@@ -72,7 +73,7 @@ Result<void> read_lists(const JsonReader& reader, NetworksNotice& notice) {
     const auto vni = read_vni(item);
     const auto name = item.string("name");
     if (!vni) return vni.error();
-    if (!name || !*name) return not_a_notice("a network without a name");
+    if (!name || !*name) return not_a_networks_notice("a network without a name");
     auto gateway = item.string("gateway");
     if (!gateway) return gateway.error();
     notice.networks.push_back({*vni, **name, std::move(*gateway).value_or("")});
@@ -131,7 +132,7 @@ Result<NetworksNotice> decode_networks(const std::string& text) {
   NetworksNotice notice;
   const auto all = reader->boolean("all");
   const auto sum = reader->string("sum");
-  if (!all || !sum) return not_a_notice("all or sum is wrong");
+  if (!all || !sum) return not_a_networks_notice("all or sum is wrong");
   notice.all = all->value_or(false);
   notice.sum = sum->value_or("");
   if (const json* gone = reader->any("gone")) {
@@ -139,7 +140,7 @@ Result<NetworksNotice> decode_networks(const std::string& text) {
     for (const json& vni : *gone) {
       const bool fits = vni.is_number_unsigned() &&
                         vni.get<std::uint64_t>() <= static_cast<std::uint64_t>(largest_vni);
-      if (!fits) return not_a_notice("gone must have VNIs");
+      if (!fits) return not_a_networks_notice("gone must have VNIs");
       notice.gone.push_back(vni.get<std::uint32_t>());
     }
   }

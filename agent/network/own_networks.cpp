@@ -17,7 +17,7 @@ namespace dockherd::agent {
 namespace {
 
 /// Sets the network's IPv4 addresses.
-void read_addresses(std::string_view ipam, OwnNetwork& network) {
+void read_ipam(std::string_view ipam, OwnNetwork& network) {
   const auto object = ObjectText::sliced(ipam);
   const auto pools = object ? elements_of(object->find("Config")) : std::nullopt;
   if (!pools) return;
@@ -47,7 +47,7 @@ Result<std::vector<OwnNetwork>> read_own_networks(std::string_view list) {
     network.is_internal = object->find("Internal") == "true";
     const auto labels = ObjectText::sliced(object->find("Labels"));
     if (labels) network.owner = string_of(labels->find(trust::owner_label)).value_or("");
-    read_addresses(object->find("IPAM"), network);
+    read_ipam(object->find("IPAM"), network);
     if (network.id.size() == 64 && !network.gateway.empty()) networks.push_back(std::move(network));
   }
   return networks;

@@ -76,22 +76,22 @@ int run_with(std::vector<std::string>& command, std::FILE* input, std::FILE* out
   return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 }
 
-std::string text_of(const IpAddress& address) {
+std::string bridge_text(const IpAddress& address) {
   return address.to_string();
 }
 
-std::string text_of(std::uint16_t port) {
+std::string bridge_text(std::uint16_t port) {
   return std::to_string(port);
 }
 
-std::string text_of(const std::string& bridge) {
+std::string bridge_text(const std::string& bridge) {
   return '"' + bridge + '"';
 }
 
 template <typename Thing>
 std::string joined(const std::vector<Thing>& things) {
   std::string text;
-  for (const Thing& thing : things) text += (text.empty() ? "" : ", ") + text_of(thing);
+  for (const Thing& thing : things) text += (text.empty() ? "" : ", ") + bridge_text(thing);
   return text;
 }
 
@@ -125,7 +125,7 @@ std::string rate_rules(const LimitRates& wanted, const char* hook, const char* s
               std::to_string(std::uint64_t{limit.kilobits} * 125) + " bytes/second; }\n";
     for (const IpAddress& address : limit.addresses) {
       rules += std::string(address.is_v4() ? "    ip " : "    ip6 ") + side + " " +
-               text_of(address) + " limit name " + text_of(name) + " drop\n";
+               bridge_text(address) + " limit name " + bridge_text(name) + " drop\n";
     }
   }
   return "table bridge dockherd_rates {\n" + limits + "  chain " + hook +

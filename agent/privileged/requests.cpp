@@ -13,7 +13,7 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::size_t bridge_digits = 12;
-constexpr std::size_t key_bytes = 32;
+constexpr std::size_t wireguard_key_bytes = 32;
 constexpr std::size_t key_letters = 44;
 constexpr std::uint16_t first_free_port = 1'024;
 /// fd64:6f63:6b68::/48; the other ten bytes of an address are the key's first.
@@ -340,9 +340,9 @@ std::uint32_t base64_value(char letter) {
 }
 
 /// The 32 bytes of a key. Nothing when it is not in base64 as WireGuard's tools write it.
-std::optional<std::array<std::uint8_t, key_bytes>> bytes_of_key(std::string_view key) {
+std::optional<std::array<std::uint8_t, wireguard_key_bytes>> bytes_of_key(std::string_view key) {
   if (key.size() != key_letters || key.back() != '=') return std::nullopt;
-  std::array<std::uint8_t, key_bytes> bytes{};
+  std::array<std::uint8_t, wireguard_key_bytes> bytes{};
   std::uint32_t held = 0;
   int bits = 0;
   std::size_t filled = 0;

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::chrono::milliseconds news_limit{500};
 constexpr std::chrono::milliseconds first_look{5};
-constexpr std::size_t id_digits = 64;
+constexpr std::size_t full_id_digits = 64;
 
 /// The reference without a leading "HOST/".
 std::string_view plain_id(std::string_view reference) {
@@ -32,7 +32,7 @@ asio::awaitable<void> await_unseen_containers(const Herd& herd,
   const TimePoint begun = herd.clock.now();
   std::erase_if(references, [&herd, begun](const std::string& reference) {
     const std::string_view id = plain_id(reference);
-    return id.size() != id_digits || !looks_like_container_id(id) || is_known(herd, id) ||
+    return id.size() != full_id_digits || !looks_like_container_id(id) || is_known(herd, id) ||
            herd.nodes.lost_with(id, begun);
   });
   // Look less and less often, as thousands of the references may be of removed containers.

@@ -22,7 +22,7 @@ constexpr std::chrono::milliseconds status_fresh_for{1'000};
 constexpr std::chrono::milliseconds surely_subscribed{500};
 constexpr std::size_t read_at_once = 200;  // Containers of a list; takes a millisecond or so.
 
-std::string owner_of(const ContainerSummary& summary) {
+std::string owner_of_container(const ContainerSummary& summary) {
   const auto label = summary.labels.find(std::string(trust::owner_label));
   return label == summary.labels.end() ? std::string() : label->second;
 }
@@ -292,7 +292,7 @@ void DockerWatcher::note_surroundings(const docker_client::DockerEvent& event) {
 }
 
 void DockerWatcher::tell_listed(const ContainerSummary& summary) {
-  reservations_.listed(summary.id, summary.state, owner_of(summary));
+  reservations_.listed(summary.id, summary.state, owner_of_container(summary));
   if (on_listed_) on_listed_(summary);
 }
 

@@ -36,7 +36,7 @@ Result<json*> part(json& body, const std::string& name, json::value_t kind) {
       .at_field(name);
 }
 
-void set(json& object, const std::string& name, json value) {
+void set_member(json& object, const std::string& name, json value) {
   const json* known = find_member(object, name);
   (known != nullptr ? const_cast<json&>(*known) : object[name]) = std::move(value);
 }
@@ -300,14 +300,15 @@ Result<void> apply_run_options(const RunOptions& options, json& body) {
     json& host_config = **found;
     if (auto added = add_ports(options.ports, body, host_config); !added) return added;
     if (auto added = add_volumes(options.volumes, body, host_config); !added) return added;
-    if (options.memory_bytes) set(host_config, "Memory", *options.memory_bytes);
-    if (options.nano_cpus) set(host_config, "NanoCpus", *options.nano_cpus);
+    if (options.memory_bytes) set_member(host_config, "Memory", *options.memory_bytes);
+    if (options.nano_cpus) set_member(host_config, "NanoCpus", *options.nano_cpus);
     if (const auto restarts = restart_policy(options.restart)) {
-      set(host_config, "RestartPolicy", *restarts);
+      set_member(host_config, "RestartPolicy", *restarts);
     }
     if (!options.network.empty()) {
-      set(host_config, "NetworkMode", options.network);
-      set(body, "NetworkingConfig", json::object());  // The body's own is for other networks.
+      set_member(host_config, "NetworkMode", options.network);
+      set_member(body, "NetworkingConfig",
+                 json::object());  // The body's own is for other networks.
     }
   }
   if (options.host.empty()) return {};

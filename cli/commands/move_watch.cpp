@@ -18,7 +18,7 @@ namespace {
 constexpr std::chrono::milliseconds moves_look{250};
 constexpr double bytes_a_line = 256 << 20;  // Progress is told again after so many.
 
-std::string bytes_text(const json& move, const char* key) {
+std::string member_as_bytes(const json& move, const char* key) {
   return engine_api::size_text(static_cast<std::int64_t>(number_member(move, key)));
 }
 
@@ -35,8 +35,9 @@ std::string move_note(const json& move) {
   const std::string state = text_member(move, "state"), stops = text_member(move, "stops_because");
   if (state == "moving") {
     if (number_member(move, "seconds_left") < 2) return text_member(move, "step");
-    return text_member(move, "step") + ", " + bytes_text(move, "bytes") + " of " +
-           bytes_text(move, "total_bytes") + ", " + about_seconds(move, "seconds_left") + " left";
+    return text_member(move, "step") + ", " + member_as_bytes(move, "bytes") + " of " +
+           member_as_bytes(move, "total_bytes") + ", " + about_seconds(move, "seconds_left") +
+           " left";
   }
   std::vector<std::string> notes;
   if (state == "planned") {
@@ -45,7 +46,7 @@ std::string move_note(const json& move) {
                                   : "stands still for " +
                                         about_seconds(move, "standstill_seconds") + ": " + stops);
     if (number_member(move, "total_bytes") > 0)
-      notes.push_back(bytes_text(move, "total_bytes") + " to copy");
+      notes.push_back(member_as_bytes(move, "total_bytes") + " to copy");
   } else if (!has_failed(move) && number_member(move, "standstill_seconds") > 0) {
     notes.push_back("it stood still for " + dump_json(member(move, "standstill_seconds")) + " s");
   }

@@ -9,7 +9,7 @@ namespace dockherd::cli {
 namespace {
 
 /// Takes a value in quotes from the beginning of `text`; \\, \" and \n stand for one character.
-std::optional<std::string> take_quoted(std::string_view& text) {
+std::optional<std::string> take_label_value(std::string_view& text) {
   if (!text.starts_with('"')) return std::nullopt;
   std::string value;
   for (std::size_t at = 1; at < text.size(); ++at) {
@@ -32,7 +32,7 @@ bool take_labels(std::string_view& text, MetricSample& sample) {
     if (equals == std::string_view::npos) return false;
     const std::string_view name = text.substr(0, equals);
     text.remove_prefix(equals + 1);
-    auto value = take_quoted(text);
+    auto value = take_label_value(text);
     if (!value) return false;
     sample.labels.emplace_back(name, std::move(*value));
     if (text.starts_with(',')) text.remove_prefix(1);

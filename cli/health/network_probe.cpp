@@ -44,7 +44,7 @@ class Descriptor {
   int number_;
 };
 
-std::string address_text(const in_addr& address) {
+std::string dotted_address(const in_addr& address) {
   char text[INET_ADDRSTRLEN] = "";
   ::inet_ntop(AF_INET, &address, text, sizeof text);
   return text;
@@ -118,7 +118,7 @@ std::set<std::string> own_addresses() {
   if (::getifaddrs(&all) != 0) return found;
   for (const ifaddrs* each = all; each != nullptr; each = each->ifa_next) {
     if (each->ifa_addr == nullptr || each->ifa_addr->sa_family != AF_INET) continue;
-    found.insert(address_text(reinterpret_cast<const sockaddr_in*>(each->ifa_addr)->sin_addr));
+    found.insert(dotted_address(reinterpret_cast<const sockaddr_in*>(each->ifa_addr)->sin_addr));
   }
   ::freeifaddrs(all);
   return found;
@@ -189,7 +189,7 @@ std::optional<std::map<std::string, std::string>> heard_beacons(
     if (received <= 0) continue;
     std::string datagram(bytes, static_cast<std::size_t>(received));
     if (bus::decode_beacon(datagram).kind == bus::BeaconKind::foreign) continue;
-    const std::string address = address_text(sender.sin_addr);
+    const std::string address = dotted_address(sender.sin_addr);
     missing.erase(address);
     if (heard.size() < most_beacons) heard.emplace(std::move(datagram), address);
   }

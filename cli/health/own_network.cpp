@@ -48,7 +48,7 @@ Others others_than(const std::set<std::string>& own, const json& nodes) {
 }
 
 /// Also removes the hosts that are not reached from `others.buses`.
-Findings judge_ports(Others& others) {
+Findings check_ports_of_others(Others& others) {
   Findings found;
   const auto unreachable = unreachable_ports(others.buses, arrives_within);
   for (const auto& [port, reason] : unreachable) {
@@ -112,7 +112,7 @@ Findings judge_own_network(const json& nodes, const config::ClusterFile& cluster
     all.insert(all.end(), some.begin(), some.end());
   };
   if (!others.buses.empty()) {
-    add(judge_ports(others));
+    add(check_ports_of_others(others));
     add(judge_packets(others));
   }
   if (cluster.beacon) {

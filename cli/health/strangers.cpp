@@ -18,7 +18,7 @@ std::string mailbox_of(const bus::Beacon& beacon) {
   return HostPort{text, beacon.port}.text();
 }
 
-std::string list_of(const std::set<std::string>& addresses) {
+std::string address_list(const std::set<std::string>& addresses) {
   return join(std::vector<std::string>(addresses.begin(), addresses.end()));
 }
 
@@ -43,7 +43,7 @@ Strangers find_strangers(const Beacons& heard, const std::set<std::string>& know
 Findings judge_strangers(const Strangers& strangers, const OwnKeys& keys, const json& nodes) {
   // Two herds in one network may be intended. A single host beside a herd hardly is.
   const Verdict verdict = nodes.size() == 1 ? Verdict::problem : Verdict::warning;
-  const std::string others = list_of(strangers.with_another);
+  const std::string others = address_list(strangers.with_another);
   Findings found;
   if (!others.empty() && !keys) {
     found.push_back({"other agents",
@@ -62,7 +62,7 @@ Findings judge_strangers(const Strangers& strangers, const OwnKeys& keys, const 
   }
   if (!strangers.with_our_key.empty()) {
     found.push_back({"other agents", verdict,
-                     "this herd's key is also at " + list_of(strangers.with_our_key) +
+                     "this herd's key is also at " + address_list(strangers.with_our_key) +
                          ", which is not in the herd",
                      "Open bus.ports (7401-7409 with the package) between the hosts, in both "
                      "directions, and have \"herd\" in all cluster files the same."});

@@ -15,7 +15,7 @@ namespace dockherd::cli {
 
 namespace {
 
-std::string keys_of(const Listing& listing) {
+std::string listing_keys(const Listing& listing) {
   std::string text;
   for (const json& row : listing.rows) {
     const json& key = row.at(listing.key);
@@ -88,7 +88,7 @@ void add_listing_options(CLI::App& app, ListingFlags& flags, const std::string& 
 
 Result<std::string> render(const Listing& listing, const ListingFlags& flags, bool coloured,
                            std::size_t width) {
-  if (flags.quiet) return keys_of(listing);
+  if (flags.quiet) return listing_keys(listing);
   const std::string format = flags.format.value_or("table");
   if (format == "table") return plain_table(listing, coloured, flags.whole ? 0 : width);
   std::vector<std::string_view> fields;

@@ -63,6 +63,7 @@ asio::awaitable<bool> admit_here(ApiContext& context, ApiRequest& request) {
   if (request.only_of.empty()) co_return true;
   std::string path;
   switch (request.route.call) {
+    // These calls check the owner themselves; builds and commits in engine_api/images/own_images.
     case Call::list_containers:
     case Call::events:
     case Call::container:
@@ -74,10 +75,9 @@ asio::awaitable<bool> admit_here(ApiContext& context, ApiRequest& request) {
     case Call::exec:
     case Call::exec_hijack:
     case Call::network_connect:
-      co_return true;  // These calls check the owner themselves.
     case Call::build:
     case Call::commit:
-      co_return true;  // engine_api/images/own_images has judged them.
+      co_return true;
     case Call::network_remove:
       path = "/networks/";
       break;

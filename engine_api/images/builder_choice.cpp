@@ -16,7 +16,7 @@ using docker_client::ApiVersion;
 constexpr std::string_view constraint_prefix = "constraint:";
 constexpr ApiVersion first_with_buildkit{1, 39};  // Docker 18.09.
 
-Error refused(std::string message) {
+Error build_refused(std::string message) {
   Error error(errc::docker_refused, std::move(message));
   error.docker_status = 503;
   return error;
@@ -47,7 +47,7 @@ Result<HerdNode> choose_builder(const std::vector<HerdNode>& nodes,
     return !node.is_after_0_1 || api_of(node) < first_with_buildkit;
   });
   if (hosts->empty()) {
-    return refused(
+    return build_refused(
         "no host that takes builds has BuildKit (Docker 18.09 or later, and an agent of this "
         "release): DOCKER_BUILDKIT=0 builds with the classic builder");
   }

@@ -25,7 +25,7 @@ std::string inspect_path(const std::string& name) {
   return "/images/" + docker_client::url_encode(name) + "/json";
 }
 
-std::string id_in(const std::string& inspection) {
+std::string image_id_in(const std::string& inspection) {
   const auto object = ObjectText::sliced(inspection);
   return object ? string_of(object->find("Id")).value_or("") : "";
 }
@@ -89,7 +89,7 @@ asio::awaitable<ImageCalls::Holders> ImageCalls::holders_of(std::string name) {
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     if (answers[i].status == 200) {
       holders.nodes.push_back(nodes[i]);
-      holders.ids.push_back(id_in(answers[i].body));
+      holders.ids.push_back(image_id_in(answers[i].body));
       if (found_by_id(name, holders.ids.back())) ids.push_back(holders.ids.back());
     } else if (answers[i].status == 404) {
       holders.lacking.push_back(nodes[i]);
@@ -125,7 +125,7 @@ asio::awaitable<void> ImageCalls::find_elsewhere(Holders& holders, std::string i
     const auto found =
         answers[i].status == 200 ? ObjectText::sliced(answers[i].body) : std::nullopt;
     if (!found || string_of(found->find("Created")) != created) continue;
-    holders.elsewhere.emplace_back(others[i], id_in(answers[i].body));
+    holders.elsewhere.emplace_back(others[i], image_id_in(answers[i].body));
   }
 }
 

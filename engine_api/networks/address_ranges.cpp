@@ -42,7 +42,7 @@ bool is_free(const Subnet& wanted, const std::vector<Subnet>& taken) {
 }
 
 /// The block of that number among those of one size in a larger one.
-Subnet block(std::uint32_t first, int prefix, std::uint64_t number) {
+Subnet subnet_at(std::uint32_t first, int prefix, std::uint64_t number) {
   return {Address(first + static_cast<std::uint32_t>(number << (32 - prefix))),
           static_cast<unsigned short>(prefix)};
 }
@@ -76,7 +76,7 @@ std::optional<Subnet> choose_subnet(std::string_view network, const std::vector<
   for (const Pool& pool : private_pools) {
     const std::uint64_t count = 1ULL << (pool.subnet_prefix - pool.prefix);
     auto found = first_that_fits(0, count, network, [&](std::uint64_t number) {
-      const Subnet subnet = block(pool.first, pool.subnet_prefix, number);
+      const Subnet subnet = subnet_at(pool.first, pool.subnet_prefix, number);
       return is_free(subnet, taken) ? std::optional(subnet) : std::nullopt;
     });
     if (found) return found;
@@ -98,7 +98,7 @@ std::optional<Subnet> choose_range(const Subnet& subnet, const std::vector<Subne
        ++prefix) {
     const std::uint64_t count = 1ULL << (prefix - whole);
     const auto fits = [&](std::uint64_t number) {
-      const Subnet range = block(first, prefix, number);
+      const Subnet range = subnet_at(first, prefix, number);
       return is_free(range, taken) ? std::optional(range) : std::nullopt;
     };
     if (auto found = first_that_fits(count / 2, count - count / 2, host, fits)) return found;

@@ -16,7 +16,7 @@ namespace {
 
 constexpr const char* anonymous_label = "com.docker.volume.anonymous";
 
-bool has_label(const PruneCandidate& candidate, const std::string& wanted) {
+bool candidate_has_label(const PruneCandidate& candidate, const std::string& wanted) {
   const auto equals = wanted.find('=');
   const auto found = candidate.labels.find(wanted.substr(0, equals));
   if (found == candidate.labels.end()) return false;
@@ -31,7 +31,9 @@ struct PruneFilters {
   std::vector<std::string> without;
 
   bool take(const PruneCandidate& candidate) const {
-    const auto has = [&candidate](const std::string& label) { return has_label(candidate, label); };
+    const auto has = [&candidate](const std::string& label) {
+      return candidate_has_label(candidate, label);
+    };
     return known && candidate.prunable && std::all_of(with.begin(), with.end(), has) &&
            std::none_of(without.begin(), without.end(), has);
   }

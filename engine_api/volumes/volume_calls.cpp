@@ -30,7 +30,7 @@ bool is_volume_made_everywhere(const json& body) {
   return driver.empty() || driver == "local";
 }
 
-std::string target_of(const std::string& volume) {
+std::string volume_target(const std::string& volume) {
   return "/volumes/" + docker_client::url_encode(volume);
 }
 
@@ -114,7 +114,7 @@ asio::awaitable<void> VolumeCalls::list(ApiRequest& request) {
 }
 
 asio::awaitable<void> VolumeCalls::inspect(ApiRequest& request) {
-  NodeCall call("GET", target_of(request.route.name));
+  NodeCall call("GET", volume_target(request.route.name));
   const auto answers = co_await call_all(context_, std::move(call), context_.task_deadline());
   if (!request.only_of.empty() && !is_owned(answers, request.only_of)) {
     co_await answer_no_volume(request);
@@ -127,7 +127,7 @@ asio::awaitable<VolumeCalls::Holders> VolumeCalls::holders_of(std::string volume
   Holders holders;
   std::vector<HerdNode> nodes = context_.herd.nodes();
   if (volume.empty()) co_return holders;
-  NodeCall call("GET", target_of(volume));
+  NodeCall call("GET", volume_target(volume));
   const auto answers =
       co_await call_nodes(context_, nodes, std::move(call), context_.task_deadline());
   for (std::size_t i = 0; i < nodes.size(); ++i) {
@@ -150,7 +150,7 @@ asio::awaitable<void> VolumeCalls::answer_no_volume(ApiRequest& request) {
 /// Creating a volume that exists returns the existing one, so it must belong to the caller.
 asio::awaitable<bool> VolumeCalls::may_make(const ApiRequest& request, std::string volume) {
   if (request.only_of.empty() || volume.empty()) co_return true;
-  NodeCall call("GET", target_of(volume));
+  NodeCall call("GET", volume_target(volume));
   const auto answers = co_await call_all(context_, std::move(call), context_.task_deadline());
   const bool is_there = std::any_of(answers.begin(), answers.end(),
                                     [](const HostAnswer& answer) { return answer.status == 200; });
@@ -252,7 +252,7 @@ asio::awaitable<void> VolumeCalls::create(ApiRequest& request) {
     const auto volume = ObjectText::sliced(made.body);
     const auto name = volume ? string_of(volume->find("Name")) : std::nullopt;
     if (!name || had_it.contains(host.view.id)) return std::nullopt;
-    return NodeCall("DELETE", target_of(*name));
+    return NodeCall("DELETE", volume_target(*name));
   };
   HostAnswer answer = co_await create_on_all_hosts(context_, std::move(order));
   if (auto made = ObjectText::sliced(answer.body); made && answer.status == 201) {
@@ -290,7 +290,7 @@ asio::awaitable<std::optional<HostAnswer>> VolumeCalls::refusal_of(std::vector<H
 
 asio::awaitable<void> VolumeCalls::remove(ApiRequest& request) {
   if (!request.only_of.empty()) {
-    NodeCall look("GET", target_of(request.route.name));
+    NodeCall look("GET", volume_target(request.route.name));
     const auto answers = co_await call_all(context_, std::move(look), context_.task_deadline());
     if (!is_owned(answers, request.only_of)) {
       co_await answer_no_volume(request);

@@ -1,10 +1,5 @@
-# Build them with: ./scripts/build fuzz fuzz_programs
-# One libFuzzer program per codec and parser (clang): NAME_fuzz.cpp, with seeds in corpus/NAME.
-# ctest runs each for a fixed number of inputs from a fixed seed; ./scripts/fuzz runs them for longer.
-# An input that fails becomes a unit test and joins the corpus.
-set(DOCKHERD_FUZZ_SEED 1 CACHE STRING "Seed of the short fuzz runs")
-set(DOCKHERD_FUZZ_RUNS 100000 CACHE STRING "Inputs of each short fuzz run")
-
+# One libFuzzer target per codec and parser (clang): NAME_fuzz.cpp, with seeds in corpus/NAME. All are in one
+# program, fuzz_targets. An input that fails becomes a unit test and joins the corpus.
 # The pure parts only, compiled here: libFuzzer wants its instrumentation in what it looks into, and
 # clang 14 cannot compile coroutines with AddressSanitizer.
 set(pure
@@ -22,7 +17,7 @@ set(pure
          agent/clusters/cluster_plan.cpp agent/clusters/cluster_request.cpp agent/clusters/compose_service.cpp
          cli/work/compose_variables.cpp base/durations.cpp placement/hours.cpp
          base/address.cpp base/commented_json.cpp base/error.cpp base/hex.cpp base/ids.cpp
-         base/json_reader.cpp base/json_syntax.cpp base/log.cpp
+         base/json_reader.cpp base/log.cpp
          base/log_line.cpp base/log_output.cpp base/object_text.cpp base/quantity.cpp base/sentence.cpp
          base/text.cpp base/text_encoding.cpp base/text_file.cpp base/time_parts.cpp base/words.cpp
          bus/beacon_codec.cpp bus/envelope.cpp bus/gossip_codec.cpp bus/zre_codec.cpp
@@ -59,33 +54,24 @@ set(pure
          trust/host_paths.cpp trust/judges.cpp trust/log_options.cpp trust/members.cpp trust/ownership.cpp
          trust/principal.cpp trust/ssl_error.cpp trust/token.cpp trust/user_book.cpp trust/users.cpp
          trust/users_file.cpp)
-list(TRANSFORM pure PREPEND ${CMAKE_SOURCE_DIR}/)
-add_library(dockherd_fuzzed STATIC EXCLUDE_FROM_ALL ${pure})
+add_library(dockherd_fuzzed STATIC EXCLUDE_FROM_ALL ${CMAKE_SOURCE_DIR}/base/json_syntax.cpp)
+foreach(source ${pure})
+  if(source MATCHES "^(agent|cli)/")
+    set(unit fuzzed_agent)
+  elseif(source MATCHES "^(engine_api|herd_api|http|http_api)/")
+    set(unit fuzzed_api)
+  else()
+    set(unit fuzzed_base)
+  endif()
+  dockherd_add_sources(dockherd_fuzzed ${unit} ${CMAKE_SOURCE_DIR}/${source})
+endforeach()
 target_include_directories(dockherd_fuzzed PUBLIC ${CMAKE_SOURCE_DIR})
 target_link_libraries(dockherd_fuzzed PUBLIC dockherd_flags dockherd_asio spdlog::spdlog yaml-cpp
                       PkgConfig::ZMQ PkgConfig::CZMQ OpenSSL::SSL OpenSSL::Crypto)
 target_compile_options(dockherd_fuzzed PRIVATE -fsanitize=fuzzer-no-link)
-set_source_files_properties(${CMAKE_SOURCE_DIR}/base/json_syntax.cpp
-                            PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-# Under sanitizers the headers of Asio, Beast and JSON take most of the time.
-set_target_properties(dockherd_fuzzed PROPERTIES UNITY_BUILD ON)
-add_custom_target(fuzz_programs)
 
-file(GLOB targets CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_fuzz.cpp)
-foreach(source ${targets})
-  get_filename_component(program ${source} NAME_WE)
-  string(REGEX REPLACE "_fuzz$" "" name ${program})
-  add_executable(${program} ${source})
-  target_link_libraries(${program} PRIVATE dockherd_fuzzed)
-  add_dependencies(fuzz_programs ${program})
-  target_link_options(${program} PRIVATE -fsanitize=fuzzer)
-  set(seeds ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name})
-  if(NOT EXISTS ${seeds})
-    set(seeds)
-  endif()
-  add_test(NAME ${program}
-           COMMAND ${program} -seed=${DOCKHERD_FUZZ_SEED} -runs=${DOCKHERD_FUZZ_RUNS} -max_len=4096
-                   -verbosity=0 -timeout=10 ${CMAKE_CURRENT_BINARY_DIR}/found_${name}
-                   ${seeds})
-  file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/found_${name})
-endforeach()
+file(GLOB targets CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
+add_executable(fuzz_targets)
+dockherd_add_sources(fuzz_targets fuzz_targets ${targets})
+target_link_libraries(fuzz_targets PRIVATE dockherd_fuzzed)
+target_link_options(fuzz_targets PRIVATE -fsanitize=fuzzer)

@@ -9,6 +9,8 @@
 #include "bus/envelope.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 
+namespace agent_notices_fuzz {
+
 namespace {
 
 using namespace dockherd;
@@ -112,17 +114,20 @@ void check(const std::string& text) {
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+void run_input(const std::uint8_t* data, std::size_t size) {
   const auto text = fuzz::text_of(data, size);
   const auto envelope = bus::decode_envelope(text);
   const auto* notice = std::get_if<bus::NoticeEnvelope>(&envelope);
   if (notice == nullptr) {
     check(std::string(text));
-    return 0;
+    return;
   }
   const auto again = bus::decode_envelope(bus::encode_notice(notice->topic, notice->body));
   const auto* same = std::get_if<bus::NoticeEnvelope>(&again);
   fuzz::require(same != nullptr && same->topic == notice->topic && same->body == notice->body);
   check(notice->body);
-  return 0;
 }
+
+const dockherd::fuzz::Target target("agent_notices", run_input);
+
+}  // namespace agent_notices_fuzz

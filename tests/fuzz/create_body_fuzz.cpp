@@ -13,6 +13,8 @@
 #include "trust/create_policy.hpp"
 #include "trust/ownership.hpp"
 
+namespace create_body_fuzz {
+
 namespace {
 
 using namespace dockherd;
@@ -56,8 +58,8 @@ bool each(const json& object, const char* name, const std::function<bool(const j
 }
 
 bool is_empty(const json& value) {
-  return value == false || value == "" || value == 0 || value == 0.0 || value == json::array() ||
-         value == json::object();
+  return value == false || value == json("") || value == 0 || value == 0.0 ||
+         value == json::array() || value == json::object();
 }
 
 bool is_text_of(const json& value, std::initializer_list<const char*> texts) {
@@ -265,15 +267,18 @@ void check_calls(const json& body) {
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+void run_input(const std::uint8_t* data, std::size_t size) {
   auto body = parse_json(fuzz::text_of(data, size));
-  if (!body) return 0;
+  if (!body) return;
   check_calls(*body);
   const bool permitted = check_create(*body);
-  if (!body->is_object()) return 0;
+  if (!body->is_object()) return;
   for (const char* name : {"0123456789ab_web", "web"}) {
     fuzz::require(replaced_container(*body, name).size() <= 12);
   }
   check_rules(*body, permitted);
-  return 0;
 }
+
+const dockherd::fuzz::Target target("create_body", run_input);
+
+}  // namespace create_body_fuzz

@@ -3,6 +3,8 @@
 #include "agent/network/dns_message.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 
+namespace dns_fuzz {
+
 namespace {
 
 using namespace dockherd;
@@ -24,11 +26,11 @@ void check(const DnsQuestion& question, const DnsAnswer& answer) {
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+void run_input(const std::uint8_t* data, std::size_t size) {
   const auto text = fuzz::text_of(data, size);
   address_in_name(text);
   const auto question = decode_question(text);
-  if (!question) return 0;
+  if (!question) return;
   DnsAnswer answer;
   check(*question, answer);
   answer.is_refused = true;
@@ -38,5 +40,8 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   check(*question, answer);
   answer.addresses.assign(size % 64, "10.77.0.2");
   check(*question, answer);
-  return 0;
 }
+
+const dockherd::fuzz::Target target("dns", run_input);
+
+}  // namespace dns_fuzz

@@ -19,6 +19,8 @@
 #include "tests/fuzz/fuzz_target.hpp"
 #include "trust/users.hpp"
 
+namespace docker_answers_fuzz {
+
 namespace {
 
 using namespace dockherd;
@@ -214,12 +216,12 @@ void check_things(const Answers& answers) {
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+void run_input(const std::uint8_t* data, std::size_t size) {
   auto text = fuzz::text_of(data, size);
   const std::uint8_t asked = fuzz::take_byte(text);
   const Answers answers = answers_in(text);
   for (const HostAnswer& answer : answers) {
-    if (!check_json_depth(answer.body, depth)) return 0;
+    if (!check_json_depth(answer.body, depth)) return;
   }
   switch (asked % 6) {
     case 0:
@@ -244,5 +246,8 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
         check_object(answer);
       }
   }
-  return 0;
 }
+
+const dockherd::fuzz::Target target("docker_answers", run_input);
+
+}  // namespace docker_answers_fuzz

@@ -7,6 +7,8 @@
 #include "herd_api/metrics_text.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 
+namespace docker_codec_fuzz {
+
 namespace {
 
 using namespace dockherd;
@@ -46,7 +48,7 @@ void check_stats(std::string_view body) {
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+void run_input(const std::uint8_t* data, std::size_t size) {
   const auto text = fuzz::text_of(data, size);
   check_list(text);
   check_lines(text);
@@ -60,5 +62,8 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   (void)error_message(text);
   (void)pull_failure(text);
   if (const auto id = created_id(text)) fuzz::require(!id->empty());
-  return 0;
 }
+
+const dockherd::fuzz::Target target("docker_codec", run_input);
+
+}  // namespace docker_codec_fuzz

@@ -11,6 +11,8 @@
 #include "base/json_reader.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 
+namespace docker_streams_fuzz {
+
 namespace {
 
 using namespace dockherd;
@@ -41,7 +43,7 @@ NodeView node() {
 
 /// The line as the herd tells it; empty when it does not.
 std::string check_event(const std::string& line) {
-  const std::string told = herd_event(line, node());
+  std::string told = herd_event(line, node());
   const auto event = docker_client::decode_event(line);
   fuzz::require(!event || !told.empty());
   if (told.empty()) return told;
@@ -161,7 +163,7 @@ void check_build(std::string_view text, const Pieces& pieces) {
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+void run_input(const std::uint8_t* data, std::size_t size) {
   auto text = fuzz::text_of(data, size);
   const std::uint8_t seed = fuzz::take_byte(text);
   const Pieces pieces = fuzz::pieces_of(text, seed);
@@ -178,5 +180,8 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     default:
       check_build(text, pieces);
   }
-  return 0;
 }
+
+const dockherd::fuzz::Target target("docker_streams", run_input);
+
+}  // namespace docker_streams_fuzz

@@ -1,6 +1,8 @@
 #include "bus/envelope.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 
+namespace envelope_fuzz {
+
 namespace {
 
 using namespace dockherd;
@@ -20,12 +22,15 @@ void check(const bus::ReplyEnvelope& reply) {
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+void run_input(const std::uint8_t* data, std::size_t size) {
   const auto envelope = bus::decode_envelope(fuzz::text_of(data, size));
   if (const auto* request = std::get_if<bus::RequestEnvelope>(&envelope)) check(*request);
   if (const auto* reply = std::get_if<bus::ReplyEnvelope>(&envelope)) check(*reply);
   if (const auto* fault = std::get_if<bus::EnvelopeFault>(&envelope)) {
     fuzz::require(!bus::error_body(fault->error).empty());
   }
-  return 0;
 }
+
+const dockherd::fuzz::Target target("envelope", run_input);
+
+}  // namespace envelope_fuzz

@@ -1,5 +1,5 @@
-// What every fuzz program shares: the entry point's name, a check that counts in release, too, and
-// ways to take an input apart.
+// What every fuzz target shares: its registration, a check that counts in release, too, and ways to
+// take an input apart.
 #pragma once
 
 #include <algorithm>
@@ -9,9 +9,14 @@
 #include <string_view>
 #include <vector>
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);
-
 namespace dockherd::fuzz {
+
+using InputRunner = void (*)(const std::uint8_t* data, std::size_t size);
+
+/// A global object of this type lets DOCKHERD_FUZZ_TARGET=NAME choose the target.
+struct Target {
+  Target(std::string_view name, InputRunner run);
+};
 
 inline std::string_view text_of(const std::uint8_t* data, std::size_t size) {
   return {reinterpret_cast<const char*>(data), size};

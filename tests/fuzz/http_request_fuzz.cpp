@@ -21,6 +21,8 @@
 #include "tests/fuzz/fuzz_target.hpp"
 #include "trust/users.hpp"
 
+namespace http_request_fuzz {
+
 namespace {
 
 using namespace dockherd;
@@ -226,20 +228,23 @@ void check_target(const Head& head) {
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+void run_input(const std::uint8_t* data, std::size_t size) {
   auto text = fuzz::text_of(data, size);
   const std::uint8_t seed = fuzz::take_byte(text);
   const Request request = read({text}, head_limit);
   check_same(request, read(fuzz::pieces_of(text, seed), head_limit));
-  if (!request.has_head) return 0;
+  if (!request.has_head) return;
   const auto origin = as_view(request.head[beast_http::field::origin]);
   const auto host = as_view(request.head[beast_http::field::host]);
   const bool always = judge_origin(origin, host, Callers::anybody) == Origin::trusted;
   const bool to_known = judge_origin(origin, host, Callers::known) == Origin::trusted;
   fuzz::require(to_known || !always);
   if (to_known) fuzz::require(origin.empty() || origin.ends_with(host));
-  if (why_refused(request.head, Callers::known)) return 0;
+  if (why_refused(request.head, Callers::known)) return;
   check_passed_on(request);
   check_target(request.head);
-  return 0;
 }
+
+const dockherd::fuzz::Target target("http_request", run_input);
+
+}  // namespace http_request_fuzz

@@ -11,6 +11,8 @@
 #include "http/token_protocol.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 
+namespace live_queries_fuzz {
+
 namespace {
 
 using namespace dockherd;
@@ -70,7 +72,7 @@ std::string output_of(const std::vector<std::string_view>& pieces) {
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+void run_input(const std::uint8_t* data, std::size_t size) {
   auto text = fuzz::text_of(data, size);
   const std::uint8_t seed = fuzz::take_byte(text);
   fuzz::require(output_of({text}) == output_of(fuzz::pieces_of(text, seed)));
@@ -84,5 +86,8 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   if (word && word->resize) fuzz::require(word->resize->rows > 0 && word->resize->columns > 0);
   const auto token = http::token_in_protocols(parts[2]);
   fuzz::require(token.find_first_of(", ") == token.npos);
-  return 0;
 }
+
+const dockherd::fuzz::Target target("live_queries", run_input);
+
+}  // namespace live_queries_fuzz

@@ -3,7 +3,9 @@
 #include "agent/privileged/requests.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+namespace net_request_fuzz {
+
+void run_input(const std::uint8_t* data, std::size_t size) {
   using namespace dockherd;
   const auto text = fuzz::text_of(data, size);
   const auto request = agent::decode_request(text);
@@ -18,5 +20,8 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   fuzz::require(!vni || (*vni >= agent::first_vni && *vni <= agent::last_vni));
   const auto address = agent::address_in_tunnel(text);
   fuzz::require(!address || address->is_v6());
-  return 0;
 }
+
+const dockherd::fuzz::Target target("net_request", run_input);
+
+}  // namespace net_request_fuzz

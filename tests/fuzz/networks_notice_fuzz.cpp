@@ -3,6 +3,8 @@
 #include "agent/network/network_directory.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 
+namespace networks_notice_fuzz {
+
 namespace {
 
 using namespace dockherd;
@@ -41,14 +43,17 @@ void check_directory(const NetworksNotice& notice) {
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+void run_input(const std::uint8_t* data, std::size_t size) {
   const auto notice = decode_networks(std::string(fuzz::text_of(data, size)));
   if (!notice) {
     fuzz::require(!notice.error().message.empty());
-    return 0;
+    return;
   }
   const auto again = decode_networks(encode_networks(*notice));
   fuzz::require(again && *again == *notice);
   check_directory(*notice);
-  return 0;
 }
+
+const dockherd::fuzz::Target target("networks_notice", run_input);
+
+}  // namespace networks_notice_fuzz

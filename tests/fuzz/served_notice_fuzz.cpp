@@ -6,6 +6,8 @@
 #include "agent/entry/haproxy_files.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 
+namespace served_notice_fuzz {
+
 namespace {
 
 using namespace dockherd;
@@ -18,9 +20,9 @@ void check_lines(const std::string& text, std::size_t lines) {
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+void run_input(const std::uint8_t* data, std::size_t size) {
   const auto notice = decode_served(std::string(fuzz::text_of(data, size)));
-  if (!notice) return 0;
+  if (!notice) return;
   const auto again = decode_served(encode_served(*notice));
   fuzz::require(again && *again == *notice);
   const NodeId self{{1}}, other{{2}};
@@ -35,5 +37,8 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     fuzz::require(key.find_first_of(" \n;") == key.npos &&
                   value.find_first_of(" \n;") == value.npos);
   }
-  return 0;
 }
+
+const dockherd::fuzz::Target target("served_notice", run_input);
+
+}  // namespace served_notice_fuzz

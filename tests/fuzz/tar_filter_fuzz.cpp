@@ -4,7 +4,9 @@
 #include <algorithm>
 #include "tests/fuzz/fuzz_target.hpp"
 
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+namespace tar_filter_fuzz {
+
+void run_input(const std::uint8_t* data, std::size_t size) {
   using namespace dockherd;
   using engine_api::TarFilter;
   // Inputs are text with "~" for zeros, so that the corpus can be read.
@@ -17,5 +19,8 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   std::string given;
   for (std::size_t at = 0; at < size; at += 37) given += in_pieces.feed(archive.substr(at, 37));
   fuzz::require(given == TarFilter(some).feed(archive));
-  return 0;
 }
+
+const dockherd::fuzz::Target target("tar_filter", run_input);
+
+}  // namespace tar_filter_fuzz

@@ -6,8 +6,11 @@
 
 #include "agent/verbs/template_render.hpp"
 #include "base/commented_json.hpp"
+#include "tests/fuzz/fuzz_target.hpp"
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+namespace template_render_fuzz {
+
+void run_input(const std::uint8_t* data, std::size_t size) {
   using namespace dockherd;
   using namespace dockherd::agent;
   const std::string_view text(reinterpret_cast<const char*>(data), size);
@@ -16,11 +19,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   TemplateOverrides overrides;
   if (divider != std::string_view::npos) {
     const auto request = parse_json(text.substr(divider + 1));
-    if (!request) return 0;
+    if (!request) return;
     const auto reader = JsonReader::of(*request);
-    if (!reader) return 0;
+    if (!reader) return;
     const auto read = read_overrides(*reader);
-    if (!read) return 0;
+    if (!read) return;
     overrides = *read;
   }
   TemplateVariables variables;
@@ -30,8 +33,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   variables.bulk = "b";
   const auto name = render_name(overrides, variables);
   if (name && !name->empty() && !is_container_name(*name)) std::abort();
-  if (!body) return 0;
+  if (!body) return;
   const auto rendered = render_template(*body, overrides, variables);
   if (rendered) dump_json(*rendered);
-  return 0;
 }
+
+const dockherd::fuzz::Target target("template_render", run_input);
+
+}  // namespace template_render_fuzz

@@ -4,6 +4,8 @@
 #include "tests/fuzz/fuzz_target.hpp"
 #include "trust/herd_tls.hpp"
 
+namespace tls_channel_fuzz {
+
 namespace {
 
 using dockherd::http::TlsChannel;
@@ -27,11 +29,11 @@ void feed(TlsChannel& channel, std::string_view bytes) {
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+void run_input(const std::uint8_t* data, std::size_t size) {
   static const auto key = dockherd::trust::HerdKey::generate();
   static const auto serving = dockherd::trust::agents_listener_context({key});
   static const auto calling = dockherd::trust::agent_client_context(key);
-  if (size == 0) return 0;
+  if (size == 0) return;
   const std::string_view bytes = dockherd::fuzz::text_of(data, size).substr(1);
   if (data[0] % 2 == 0) {
     TlsChannel server(serving, TlsChannel::Side::server);
@@ -42,5 +44,8 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     client.sent(client.output().size());
     feed(client, bytes);
   }
-  return 0;
 }
+
+const dockherd::fuzz::Target target("tls_channel", run_input);
+
+}  // namespace tls_channel_fuzz

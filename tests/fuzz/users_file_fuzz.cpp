@@ -6,6 +6,8 @@
 #include "trust/token.hpp"
 #include "trust/user_book.hpp"
 
+namespace users_file_fuzz {
+
 namespace {
 
 using namespace dockherd;
@@ -26,7 +28,7 @@ void check_user(const UserBook& book, const std::string& name, const User& user)
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+void run_input(const std::uint8_t* data, std::size_t size) {
   const auto text = fuzz::text_of(data, size);
   if (const auto token = bearer_token(text)) {
     fuzz::require(text.find(*token) != text.npos && token->size() < text.size());
@@ -34,7 +36,7 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto users = parse_users(text);
   if (!users) {
     fuzz::require(!users.error().message.empty() && users.error().code == errc::bad_config);
-    return 0;
+    return;
   }
   const auto again = parse_users(render_users(*users));
   fuzz::require(again && *again == *users);
@@ -44,5 +46,8 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   if (!users->contains("nobody")) {
     fuzz::require(!book.vouched_for(Principal("nobody", Role::viewer)));
   }
-  return 0;
 }
+
+const dockherd::fuzz::Target target("users_file", run_input);
+
+}  // namespace users_file_fuzz

@@ -4,6 +4,8 @@
 
 #include "tests/fuzz/fuzz_target.hpp"
 
+namespace verbs_fuzz {
+
 namespace {
 
 using namespace dockherd;
@@ -52,9 +54,12 @@ void check(std::string_view text, VerbOrigin origin) {
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+void run_input(const std::uint8_t* data, std::size_t size) {
   const auto text = fuzz::text_of(data, size);
   check(text, VerbOrigin::client);
   check(text, VerbOrigin::agent);
-  return 0;
 }
+
+const dockherd::fuzz::Target target("verbs", run_input);
+
+}  // namespace verbs_fuzz

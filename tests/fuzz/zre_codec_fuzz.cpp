@@ -1,11 +1,16 @@
 #include "bus/zre_codec.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+namespace zre_codec_fuzz {
+
+void run_input(const std::uint8_t* data, std::size_t size) {
   using namespace dockherd;
   const auto message = bus::decode_zre(fuzz::text_of(data, size));
-  if (!message) return 0;
+  if (!message) return;
   const auto again = bus::decode_zre(bus::encode_zre(*message));
   fuzz::require(again && *again == *message);
-  return 0;
 }
+
+const dockherd::fuzz::Target target("zre_codec", run_input);
+
+}  // namespace zre_codec_fuzz
