@@ -55,7 +55,7 @@ class Connection {
   std::size_t bytes_ = 0;
   std::string raw_;
   std::string body_;
-  std::vector<char> space_ = std::vector<char>(256 * 1024);
+  std::vector<char> space_ = std::vector<char>(std::size_t{256} * 1024);
 };
 
 /// One connection whose answer is read in pieces and kept nowhere: for bodies of gigabytes, and for
@@ -85,7 +85,7 @@ class StreamConnection {
   bool chunked_ = false;
   bool between_chunks_ = false;
   std::size_t left_ = 0;  ///< What is to come of the body, or of the chunk.
-  std::vector<char> space_ = std::vector<char>(256 * 1024);
+  std::vector<char> space_ = std::vector<char>(std::size_t{256} * 1024);
   std::string_view unread_;  ///< In space_.
 };
 

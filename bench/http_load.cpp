@@ -141,7 +141,7 @@ namespace {
 void create(const Options& options) {
   const auto targets = static_cast<unsigned>(options.targets.size());
   std::vector<std::atomic<unsigned>> begun(targets);
-  std::vector<Tally> tallies(options.clients * targets);
+  std::vector<Tally> tallies(std::size_t{options.clients} * targets);
   std::vector<std::unique_ptr<Connection>> connections;
   for (unsigned i = 0; i < tallies.size(); ++i) {
     connections.push_back(std::make_unique<Connection>(options.targets[i % targets]));
@@ -226,7 +226,7 @@ class Forwarder {
   int listener_;
   int poll_ = ::epoll_create1(0);
   std::map<int, int> other_;
-  std::vector<char> space_ = std::vector<char>(64 * 1024);
+  std::vector<char> space_ = std::vector<char>(std::size_t{64} * 1024);
 };
 
 void forward(const Options& options) {

@@ -11,7 +11,8 @@ namespace dockherd::bench {
 
 namespace {
 
-constexpr std::size_t chunk_bytes = 32 * 1024;  // As Docker's own clients cut an upload.
+constexpr std::size_t chunk_bytes =
+    std::size_t{32} * 1024;  // As Docker's own clients cut an upload.
 constexpr std::string_view hijack = "Connection: Upgrade\r\nUpgrade: tcp\r\n";
 
 /// Without an end known beforehand, as `docker cp` and `docker load` send theirs.

@@ -63,6 +63,7 @@ void herd_list_merge(benchmark::State& state) {
       "host", with_instance(list_of(static_cast<std::size_t>(state.range(1))), "host"));
   std::mt19937_64 random(5);
   std::vector<NodeAnswer> answers;
+  answers.reserve(static_cast<std::size_t>(state.range(0)));
   for (int i = 0; i < state.range(0); ++i) {
     answers.emplace_back(NodeId::random(random), "host" + std::to_string(i), bus::Reply(200, body));
   }

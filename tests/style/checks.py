@@ -1,5 +1,6 @@
 """The checks of form, as plain functions: text in, findings out. Each finding says what to do."""
 
+import collections
 import re
 
 from tree import LIBRARIES, code_only, folders_below
@@ -115,6 +116,25 @@ def function_length(path, text):
             found.append(f"{path}:{start + 1}: a function of {end - start + 1} lines; at most "
                          f"{limit}: name its steps")
     return found
+
+
+_ANONYMOUS = re.compile(r"^namespace \{\n(.*?)^\}  // namespace\n", re.DOTALL | re.MULTILINE)
+_DECLARED = re.compile(r"^(?:(?:struct|class|enum class) (\w+)|(?!using|template|namespace)\w[^(={\n]*[ *&](\w+)(?:\(|\{| =))",
+                       re.MULTILINE)
+OWN_PROGRAMS = ("agent/carrier/", "agent/files/")  # They share a unit with no other folder.
+
+
+def shared_private_names(texts: dict[str, str]) -> list[str]:
+    """Sources of a top folder may be compiled as one (cmake/units.cmake). Two functions of one name in their
+    anonymous namespaces would then be overloads, and a call could silently reach the other file's."""
+    files = collections.defaultdict(set)
+    for path, text in texts.items():
+        top = path.rpartition("/")[0] if path.startswith(OWN_PROGRAMS) else path.partition("/")[0]
+        for private in _ANONYMOUS.findall(text):
+            for type_name, other_name in _DECLARED.findall(private):
+                files[top, type_name or other_name].add(path)
+    return [f"{', '.join(sorted(paths))}: each has its own {name!r}; rename one, or share it"
+            for (_, name), paths in files.items() if len(paths) > 1]
 
 
 # Written in pieces, so that this file does not match itself.

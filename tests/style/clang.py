@@ -1,158 +1,132 @@
-"""Running Debian's clang tools over the sources, with results remembered by content."""
+"""Running Debian's clang tools over the sources, with clean results remembered by content."""
 
+import bisect
 import concurrent.futures
+import dataclasses
 import functools
 import hashlib
+import itertools
 import json
-import os
 import pathlib
 import re
-import shutil
+import shlex
 import subprocess
+import tempfile
+from collections.abc import Iterable
 
-from tree import ROOT, read, sources
+from herdlab.cache import CACHE, cached
+from herdlab.processes import PROCESSORS
+from tree import ROOT, read
 
 BUILD = ROOT / "build" / "lint"
-# One empty file per clean result, named by what was looked at: beside the compiler's cache, for a fresh
-# clone has the same sources.
-REMEMBERED = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache",
-                          "dockherd", "lint")
-
-# What g++ 12.2 compiles wrongly, without a warning. A struct without a constructor, braced inside a
-# co_await expression, and a capturing lambda there, are destroyed twice, and so is the result of a
-# conditional with a co_await in it, or of one in a co_await expression that makes a temporary; a
-# co_await in a condition breaks the coroutine's frame.
-AGGREGATE = ("cxxBindTemporaryExpr(has(expr(anyOf(initListExpr(), lambdaExpr()))), "
-             "hasAncestor(coawaitExpr()))")
-CHOSEN = ("conditionalOperator(hasAncestor(coawaitExpr()), "
-          "anyOf(hasTrueExpression(cxxBindTemporaryExpr()), "
-          "hasFalseExpression(cxxBindTemporaryExpr())))")
-CONDITION = "hasCondition(anyOf(coawaitExpr(), hasDescendant(coawaitExpr())))"
-OURS = "isExpansionInFileMatching(\"[.]cpp$\")"  # No library's header is named so.
-COAWAIT_QUERY = (f"match stmt({OURS}, anyOf({AGGREGATE}, {CHOSEN}, ifStmt({CONDITION}), "
-                 f"whileStmt({CONDITION}), switchStmt({CONDITION}), "
-                 "conditionalOperator(hasDescendant(coawaitExpr()))))")
+# One empty file for each clean result, named by a hash of all that was looked at.
+REMEMBERED = CACHE / "lint"
+PLUGIN = pathlib.Path("tests/style/tidy_plugin.cpp")
+PLUGIN_FLAGS = ("-std=c++17", "-isystem", "/usr/lib/llvm-14/include")
+INCLUDE = re.compile(r'^#include "([^"]+)"', re.MULTILINE)
 
 
-@functools.lru_cache(maxsize=1)
-def database():
-    """Folder of a compile_commands.json that clang understands: without gcc's own flags. Several
-    sources are one unit there: what clang takes time for is the headers that they all include."""
-    subprocess.run(["cmake", "--preset", "dev", "-B", str(BUILD), "-DDOCKHERD_FUZZ=ON",
-                    "-DCMAKE_UNITY_BUILD=ON",
-                    "-DDOCKHERD_BENCH=" + str((ROOT / "bench/CMakeLists.txt").exists())],
-                   cwd=ROOT, check=True, capture_output=True)
-    entries = json.loads((BUILD / "compile_commands.json").read_text())
-    for entry in entries:
-        entry["command"] = re.sub(r"-include \S*cmake_pch\.hxx|-Winvalid-pch|-fpch-preprocess", "",
-                                  entry["command"])
-    folder = BUILD / "clang"
-    folder.mkdir(exist_ok=True)
-    (folder / "compile_commands.json").write_text(json.dumps(entries, indent=1))
-    return folder
+@dataclasses.dataclass(frozen=True)
+class Unit:
+    """Sources that clang-tidy reads as one file. Their paths are relative to `root`."""
+    sources: tuple[str, ...]
+    flags: tuple[str, ...]
+    root: pathlib.Path = ROOT
+
+    def texts(self) -> dict[str, str]:
+        """The sources and every header of ours that they include, directly or not."""
+        texts: dict[str, str] = {}
+        todo = list(self.sources)
+        while todo:
+            name = todo.pop()
+            if name not in texts and (self.root / name).is_file():
+                texts[name] = read(self.root / name)
+                todo += INCLUDE.findall(texts[name])
+        return texts
 
 
-@functools.lru_cache(maxsize=1)
-def units():
-    """What the compiler is given -> the sources in it, which are in no unit before."""
-    found, known = {}, set()
-    for entry in json.loads((database() / "compile_commands.json").read_text()):
-        unit = pathlib.Path(entry["file"])
-        files = [str(unit)]
-        if unit.is_relative_to(BUILD) and "Unity" not in unit.parts:
-            continue  # Made by the build: data as source text.
-        if unit.is_relative_to(BUILD):
-            files = re.findall(r'#include "(/.+\.cpp)"', unit.read_text())
-        new = {str(pathlib.Path(file).relative_to(ROOT)) for file in files} - known
+def _run(*command: object) -> subprocess.CompletedProcess[str]:
+    return subprocess.run([str(part) for part in command], cwd=ROOT, capture_output=True, text=True, check=False)
+
+
+def _succeed(*command: object) -> str:
+    result = _run(*command)
+    assert result.returncode == 0, result.stdout + result.stderr
+    return result.stdout
+
+
+@functools.cache
+def units() -> list[Unit]:
+    """The units of the build (cmake/units.cmake), with each source in the first one that has it."""
+    _succeed("cmake", "--preset", "dev", "-B", BUILD, "-DDOCKHERD_UNITY=ON", "-DDOCKHERD_FUZZ=ON",
+             "-DDOCKHERD_BENCH=ON")
+    found = [Unit((str(PLUGIN),), PLUGIN_FLAGS)]
+    known: set[str] = set()
+    for entry in json.loads((BUILD / "compile_commands.json").read_text()):
+        file = pathlib.Path(entry["file"])
+        if file.parent == BUILD / "units":
+            names = INCLUDE.findall(file.read_text())
+        else:  # What else the build writes is data in the form of source text.
+            names = [] if file.is_relative_to(BUILD) else [str(file.relative_to(ROOT))]
+        new = tuple(name for name in names if name not in known)
+        known.update(new)
+        flags = (word for word in shlex.split(entry["command"]) if word.startswith(("-D", "-std=")))
         if new:
-            found[unit] = sorted(new)
-        known |= new
+            found.append(Unit(new, tuple(flags)))
     return found
 
 
-def units_of(*folders):
-    """The units with sources of these top folders, of all when none are given."""
-    wanted = {str(path) for path in sources(*folders, suffixes=(".cpp",))}
-    return [unit for unit, files in units().items() if wanted & set(files)]
+@functools.cache
+def _tools_hash() -> str:
+    version = _succeed("dpkg-query", "-W", "clang-tidy-14")
+    return hashlib.sha256((version + read(PLUGIN)).encode()).hexdigest()[:16]
 
 
-@functools.lru_cache(maxsize=None)
-def _with_own_headers(path):
-    """The text of a unit's files and of every header of ours that they include, directly or not."""
-    seen, todo, texts = set(), units().get(path, [str(path)]).copy(), []
-    while todo:
-        name = todo.pop()
-        if name in seen or not (ROOT / name).is_file():
-            continue
-        seen.add(name)
-        text = read(name)
-        texts.append(f"{name}\n{text}")
-        todo += re.findall(r'^#include "([^"]+)"', text, re.MULTILINE)
-    return "\n".join(sorted(texts))
+def _plugin() -> pathlib.Path:
+    return cached(f"lint/plugin-{_tools_hash()}.so",
+                  lambda file: _succeed("clang++-14", *PLUGIN_FLAGS, "-shared", "-fPIC", PLUGIN, "-o", file))
 
 
-@functools.lru_cache(maxsize=1)
-def tools_version():
-    return _run(["clang-tidy-14", "--version"]).stdout
+def tidy(unit: Unit) -> str:
+    """clang-tidy's findings as text, "" when there are none. The sources are joined and not included,
+    because some checks look at the main file only."""
+    texts = [read(unit.root / name).removesuffix("\n") + "\n" for name in unit.sources]
+    first_lines = list(itertools.accumulate((text.count("\n") for text in texts), initial=1))
 
+    def place_in_source(match: re.Match[str]) -> str:
+        index = bisect.bisect(first_lines, int(match[1]), hi=len(texts)) - 1
+        return f"{unit.sources[index]}:{int(match[1]) - first_lines[index] + 1}"
 
-def key_of(tool, path, settings):
-    digest = hashlib.sha256()
-    for part in (tool, tools_version(), settings, _with_own_headers(path)):
-        digest.update(part.encode())
-    return digest.hexdigest()
-
-
-def over(paths, tool, settings, look):
-    """Runs look(path) -> findings as text ("" = clean) over the paths, two or more at a time."""
-    REMEMBERED.mkdir(parents=True, exist_ok=True)
-
-    def one(path):
-        mark = REMEMBERED / key_of(tool, path, settings)
-        if mark.exists():
-            return ""
-        findings = look(path)
-        if not findings:
-            mark.touch()
-        return findings
-
-    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        return "\n".join(filter(None, pool.map(one, paths)))
-
-
-def _run(command):
-    return subprocess.run([str(part) for part in command], cwd=ROOT, capture_output=True,
-                          text=True, check=False)
-
-
-def tidy(path, compile_arguments=None):
-    """clang-tidy's findings as text, "" when there are none."""
-    where = ["--", *compile_arguments] if compile_arguments else []
-    database_option = [] if compile_arguments else ["-p", database()]
-    result = _run(["clang-tidy-14", *database_option, "--quiet",
-                   # A unit includes sources, and that is as it should be.
-                   "--checks=-bugprone-suspicious-include",
-                   f"--config-file={ROOT / '.clang-tidy'}", ROOT / path, *where])
+    with tempfile.TemporaryDirectory() as folder:
+        joined = pathlib.Path(folder, "joined.cpp")
+        joined.write_text("".join(texts), encoding="utf-8")
+        result = _run("clang-tidy-14", f"--load={_plugin()}", f"--config-file={ROOT / '.clang-tidy'}", "--quiet",
+                      joined, "--", f"-I{unit.root}", *unit.flags)
     if result.returncode == 0 and "error:" not in result.stdout:
         return ""
-    return result.stdout + result.stderr
+    said = (result.stdout + result.stderr).replace(f"{unit.root}/", "")
+    return re.sub(re.escape(str(joined)) + r":(\d+)", place_in_source, said) or f"exit {result.returncode}"
 
 
-def query_coawait(path, compile_arguments=None):
-    """Places where g++ 12 would compile a co_await wrongly, "" when there are none."""
-    where = ["--", *compile_arguments] if compile_arguments else []
-    database_option = [] if compile_arguments else ["-p", database()]
-    result = _run(["clang-query-14", *database_option, "-c", COAWAIT_QUERY, ROOT / path, *where])
-    if result.returncode == 0 and re.search(r"^0 matches\.$", result.stdout, re.MULTILINE):
+def _tidy_unless_remembered(unit: Unit) -> str:
+    looked_at = [_tools_hash(), read(__file__), read(".clang-tidy"), unit.sources, sorted(unit.texts().items()),
+                 [flag.replace(str(unit.root), "") for flag in unit.flags]]
+    mark = REMEMBERED / hashlib.sha256(json.dumps(looked_at).encode()).hexdigest()
+    if mark.exists():
         return ""
-    return result.stdout + result.stderr
+    findings = tidy(unit)
+    if not findings:
+        mark.touch()
+    return findings
 
 
-def format_differences(paths):
-    result = _run(["clang-format-14", "--dry-run", "-Werror", *paths])
+def tidy_all(all_units: Iterable[Unit]) -> str:
+    """The findings in all of them. A unit that was clean is read again only when it has changed."""
+    _plugin()  # Also creates the folder of the marks.
+    with concurrent.futures.ThreadPoolExecutor(PROCESSORS) as pool:
+        return "\n".join(filter(None, pool.map(_tidy_unless_remembered, all_units)))
+
+
+def format_differences(paths: Iterable[pathlib.Path]) -> str:
+    result = _run("clang-format-14", "--dry-run", "-Werror", *paths)
     return result.stderr if result.returncode != 0 else ""
-
-
-def missing_tools():
-    return [name for name in ("clang-tidy-14", "clang-query-14", "clang-format-14")
-            if not shutil.which(name)]

@@ -1,138 +1,111 @@
 """Checks by clang's tools. Each is shown to fail on a planted fault."""
 
 import pathlib
-import textwrap
-
-import pytest
+import re
 
 import clang
-from tree import LIBRARIES, read, sources
+from tree import read, sources
 
-STANDALONE = ["-std=c++20", "-DBOOST_ASIO_NO_DEPRECATED", "-DBOOST_ASIO_DISABLE_BOOST_COROUTINE"]
+MOVED = "inline std::string NAME(std::string a) { std::string b = std::move(a); return b + a; }\n"
+STANDARD_HEADERS = "#include <string>\n#include <utility>\n"
+COROUTINES = """\
+#include <boost/asio/awaitable.hpp>
+#include <functional>
+#include <string>
+#include <string_view>
+struct Options { std::string name; };
+boost::asio::awaitable<void> g(Options options);
+boost::asio::awaitable<void> h(std::function<std::string()> function);
+boost::asio::awaitable<void> i(std::string text);
+boost::asio::awaitable<void> j(std::string_view text);
+boost::asio::awaitable<bool> ready();
+boost::asio::awaitable<int> number();
+"""
+MISCOMPILED = [
+    'co_await g(Options{"a"});',
+    'co_await g({.name = "a"});',
+    'co_await h([text = std::string("a")] { return text; });',
+    'co_await i(argument ? name + ":" : name);',
+    "co_await i(argument ? name : std::string());",
+    "if (co_await ready()) co_return;",
+    "while (!co_await ready()) {}",
+    "switch (co_await number()) { default: break; }",
+    "bool chosen = argument ? co_await ready() : false; (void)chosen;",
+]
+WELL_COMPILED = [
+    'auto options = Options{"a"}; if (argument) co_await g(std::move(options));',
+    'co_await j(argument ? "none" : std::string_view(name));',
+    "if (auto result = co_await ready(); !result) co_return;",
+]
 
 
-def test_every_source_of_the_program_is_compiled():
-    wanted = sources(*LIBRARIES, suffixes=(".cpp",))
-    compiled = {pathlib.Path(file) for files in clang.units().values() for file in files}
-    assert wanted and compiled >= set(wanted), set(wanted) - compiled
+def planted(root: pathlib.Path, files: dict[str, str]) -> clang.Unit:
+    for name, text in files.items():
+        (root / name).parent.mkdir(parents=True, exist_ok=True)
+        (root / name).write_text(text)
+    return clang.Unit(tuple(name for name in files if name.endswith(".cpp")), ("-std=c++20",), root)
 
 
-def test_the_tools_are_installed():
-    assert clang.missing_tools() == []
+def places(findings: str, check: str) -> set[str]:
+    """FILE:LINE of each finding of that check."""
+    return set(re.findall(rf"^(\S+:\d+):\d+: error: .*\[{check}", findings, re.MULTILINE))
 
 
-def test_sources_are_formatted():
+def test_sources_are_formatted() -> None:
     findings = clang.format_differences(sources())
     assert not findings, "run scripts/lint --fix\n" + findings
 
 
-def test_an_unformatted_file_is_found(tmp_path):
+def test_an_unformatted_file_is_found(tmp_path: pathlib.Path) -> None:
     file = tmp_path / "planted.cpp"
     file.write_text("int  f( ){return 1 ;}\n")
     (tmp_path / ".clang-format").write_text(read(".clang-format"))
     assert "planted.cpp" in clang.format_differences([file])
 
 
-def test_no_co_await_stands_where_the_compiler_gets_it_wrong():
-    paths = [unit for unit in clang.units_of()
-             if any("co_await" in read(path) for path in clang.units()[unit])]
-    findings = clang.over(paths, "query", clang.COAWAIT_QUERY, clang.query_coawait)
-    assert not findings, ("g++ 12 compiles these wrongly; build the value, or take the result, on "
-                          "a line of its own\n" + findings)
+def test_clang_tidy_reads_every_source_and_header() -> None:
+    seen = {name for unit in clang.units() for name in unit.texts()}
+    assert {str(path) for path in sources()} - seen == {"cmake/pch.hpp"}  # It has none of our code.
 
 
-@pytest.mark.parametrize("expression", [
-    "g(Options{\"a\"})",
-    "g({.name = \"a\"})",
-    "h([text = std::string(\"a\")] { return text; })",
-    "i(argument ? name + \":\" : name)",
-    "i(argument ? name : std::string())",
-])
-def test_an_aggregate_or_a_chosen_temporary_inside_a_co_await_expression_is_found(tmp_path, expression):
-    file = tmp_path / "planted.cpp"
-    file.write_text(textwrap.dedent("""\
-        #include <boost/asio/awaitable.hpp>
-        #include <functional>
-        #include <string>
-        struct Options { std::string name; };
-        boost::asio::awaitable<void> g(Options options);
-        boost::asio::awaitable<void> h(std::function<std::string()> function);
-        boost::asio::awaitable<void> i(std::string text);
-        boost::asio::awaitable<void> f(bool argument, std::string name) {
-          (void)argument;
-          co_await EXPRESSION;
-        }
-        """).replace("EXPRESSION", expression))
-    assert "1 match" in clang.query_coawait(file, STANDALONE)
-
-
-@pytest.mark.parametrize("statement", [
-    "if (co_await ready()) co_return;",
-    "while (!co_await ready()) {}",
-    "switch (co_await number()) { default: break; }",
-    "bool chosen = argument ? co_await ready() : false; (void)chosen;",
-])
-def test_a_co_await_in_a_condition_is_found(tmp_path, statement):
-    file = tmp_path / "planted.cpp"
-    file.write_text(textwrap.dedent("""\
-        #include <boost/asio/awaitable.hpp>
-        boost::asio::awaitable<bool> ready();
-        boost::asio::awaitable<int> number();
-        boost::asio::awaitable<void> f(bool argument) {
-          (void)argument;
-          STATEMENT
-          co_await ready();
-        }
-        """).replace("STATEMENT", statement))
-    assert "1 match" in clang.query_coawait(file, STANDALONE)
-
-
-def test_a_value_built_on_its_own_line_is_no_finding(tmp_path):
-    file = tmp_path / "planted.cpp"
-    file.write_text(textwrap.dedent("""\
-        #include <boost/asio/awaitable.hpp>
-        #include <string>
-        #include <string_view>
-        struct Options { std::string name; };
-        boost::asio::awaitable<void> g(Options options);
-        boost::asio::awaitable<void> h(std::string_view text);
-        boost::asio::awaitable<void> f() {
-          auto options = Options{"a"};
-          if (options.name.empty()) co_await g(options);
-          co_await h(options.name.empty() ? "none" : std::string_view(options.name));
-          co_await g(std::move(options));
-        }
-        """))
-    assert clang.query_coawait(file, STANDALONE) == ""
-
-
-def test_clang_tidy_has_no_findings():
-    # The slowest check (some 10 s a unit); results are remembered.
-    findings = clang.over(clang.units_of(*LIBRARIES), "tidy", read(".clang-tidy"), clang.tidy)
+def test_clang_tidy_has_no_findings() -> None:
+    findings = clang.tidy_all(clang.units())
     assert not findings, "\n" + findings
 
 
-def test_clang_tidy_finds_a_planted_fault(tmp_path):
-    file = tmp_path / "planted.cpp"
-    file.write_text("#include <string>\n#include <utility>\n"
-                    "std::string f(std::string a) { std::string b = std::move(a); return b + a; }\n")
-    assert "bugprone-use-after-move" in clang.tidy(file, ["-std=c++20"])
+def test_a_fault_is_found_in_a_source_and_a_header_of_every_folder(tmp_path: pathlib.Path) -> None:
+    files = {}
+    for number, folder in enumerate(sorted({path.parent for path in sources()})):
+        files[f"{folder}/planted.hpp"] = STANDARD_HEADERS + MOVED.replace("NAME", f"in_header_{number}")
+        files[f"{folder}/planted.cpp"] = (f'#include "{folder}/planted.hpp"\n\n' +
+                                          MOVED.replace("NAME", f"in_source_{number}"))
+    assert {"agent/jobs/planted.cpp", "tests/unit/agent/state/planted.hpp"} <= set(files)
+    findings = clang.tidy_all([planted(tmp_path, files)])
+    assert places(findings, "bugprone-use-after-move") == {f"{name}:3" for name in files}
 
 
-def test_what_a_unit_includes_is_looked_at(tmp_path):
-    source = tmp_path / "agent" / "planted.cpp"
-    source.parent.mkdir()
-    source.write_text(textwrap.dedent("""\
-        #include <boost/asio/awaitable.hpp>
-        #include <utility>
-        boost::asio::awaitable<bool> ready();
-        boost::asio::awaitable<std::string> f(std::string a) {
-          std::string b = std::move(a);
-          if (co_await ready()) co_return b;
-          co_return b + a;
-        }
-        """))
-    unit = tmp_path / "unit_0_cxx.cxx"
-    unit.write_text('#include "agent/planted.cpp"\n')
-    assert "bugprone-use-after-move" in clang.tidy(unit, STANDALONE)
-    assert "1 match" in clang.query_coawait(unit, STANDALONE)
+def test_a_check_that_reads_only_the_main_file_sees_every_source(tmp_path: pathlib.Path) -> None:
+    unit = planted(tmp_path, {"a.cpp": "int a();\n", "b.cpp": "#include <utility>\nusing std::pair;\n"})
+    assert places(clang.tidy_all([unit]), "misc-unused-using-decls") == {"b.cpp:2"}
+
+
+def test_a_clean_result_is_forgotten_when_a_header_changes(tmp_path: pathlib.Path) -> None:
+    unit = planted(tmp_path, {"a.cpp": '#include "b.hpp"\n', "b.hpp": '#include "c.hpp"\n', "c.hpp": ""})
+    assert clang.tidy_all([unit]) == ""
+    (tmp_path / "c.hpp").write_text(STANDARD_HEADERS + MOVED)
+    assert places(clang.tidy_all([unit]), "bugprone-use-after-move") == {"c.hpp:3"}
+
+
+def test_what_does_not_compile_is_a_finding(tmp_path: pathlib.Path) -> None:
+    assert "a.cpp:1" in clang.tidy_all([planted(tmp_path, {"a.cpp": "int a = b;\n"})])
+
+
+def test_a_co_await_that_the_compiler_gets_wrong_is_found_and_no_other(tmp_path: pathlib.Path) -> None:
+    functions = "".join(f"boost::asio::awaitable<void> f{number}(bool argument, std::string name) {{ {statement} }}\n"
+                        for number, statement in enumerate(MISCOMPILED + WELL_COMPILED))
+    unit = planted(tmp_path, {"a.hpp": COROUTINES + functions, "a.cpp": '#include "a.hpp"\n'})
+    first = COROUTINES.count("\n") + 1
+    findings = clang.tidy_all([unit])
+    assert "clang-diagnostic-error" not in findings
+    assert places(findings, "dockherd-miscompiled-co-await") == {
+        f"a.hpp:{line}" for line in range(first, first + len(MISCOMPILED))}

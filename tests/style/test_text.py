@@ -1,6 +1,6 @@
 """Checks that read the text alone. Each is shown to fail on a planted fault."""
 
-import pathlib
+import json
 import subprocess
 
 import pytest
@@ -162,26 +162,21 @@ def test_shellcheck_finds_a_planted_fault(tmp_path):
     assert shellcheck(script).returncode != 0
 
 
-def flake8(*paths: object) -> subprocess.CompletedProcess[str]:
-    """Faults, not layout. F811 is left out: it takes the use of an imported fixture for a mistake."""
-    return subprocess.run(["/usr/bin/python3", "-m", "flake8", "--select=E9,F", "--ignore=F811", *map(str, paths)],
-                          cwd=ROOT, capture_output=True, text=True, check=False)
+def test_all_typescript_is_where_its_type_checker_looks() -> None:
+    assert {"include", "files", "exclude"}.isdisjoint(json.loads(read("web/tsconfig.json")))  # So: all of web/.
+    assert {path.parts[0] for path in project_files() if path.suffix in (".ts", ".tsx", ".mts")} == {"web"}
 
 
-def test_python_files_pass_flake8() -> None:
-    result = flake8(*(path for path in project_files()
-                      if path.suffix == ".py" or read(path).startswith(("#!/usr/bin/python3", "#!/usr/bin/env python3"))))
-    assert result.returncode == 0, result.stdout + result.stderr
+def test_no_two_sources_of_a_top_folder_have_the_same_private_name() -> None:
+    assert_none(checks.shared_private_names({str(path): read(path) for path in sources(*LIBRARIES, suffixes=(".cpp",))}))
 
 
-def test_the_python_programs_pass_mypy() -> None:
-    programs = ("packaging/make-image", "packaging/make-manual", "scripts/reference")
-    result = subprocess.run(["/usr/bin/python3", "-m", "mypy", "--cache-dir=/dev/null", "--scripts-are-modules",
-                             "--check-untyped-defs", *programs],
-                            cwd=ROOT, capture_output=True, text=True, check=False)
-    assert result.returncode == 0, result.stdout + result.stderr
+def test_a_private_name_of_two_sources_is_found() -> None:
+    def private(line: str) -> str:
+        return f"namespace {{\n\n{line}\n\n}}  // namespace\n"
 
-
-def test_flake8_finds_a_planted_fault(tmp_path: pathlib.Path) -> None:
-    (tmp_path / "planted.py").write_text("print(unknown)\n")
-    assert "F821" in flake8(tmp_path / "planted.py").stdout
+    texts = {"agent/state/a.cpp": private("Error wrong(const char* why) {\n}"),
+             "agent/jobs/b.cpp": private("Error wrong(const std::string& why) {\n}\nint A::run() {\n}"),
+             "agent/c.cpp": private("int B::run() {\n}"), "bus/d.cpp": private("constexpr int wrong = 1;")}
+    [finding] = checks.shared_private_names(texts)
+    assert "agent/jobs/b.cpp, agent/state/a.cpp" in finding

@@ -7,6 +7,7 @@ import subprocess
 import time
 
 MARK = "DOCKHERD_LAB"  # Environment of every process of a lab: MARK=state directory.
+PROCESSORS = len(os.sched_getaffinity(0))
 
 
 def clean_environment(directory, **more):
@@ -88,7 +89,11 @@ def recall(path):
 
 
 def children_of(pid):
-    return [each for each in all_pids() if parent_of(each) == pid]
+    """Of a process with one thread. Not every kernel lists them, and then all processes are looked at."""
+    try:
+        return [int(word) for word in pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split()]
+    except OSError:
+        return [each for each in all_pids() if parent_of(each) == pid]
 
 
 def first_child(pid, seconds=10.0):

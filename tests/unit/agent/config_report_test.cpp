@@ -82,7 +82,7 @@ std::optional<std::filesystem::path> find_above(const std::string& file) {
 TEST(Examples, give_what_an_agent_without_files_does) {
   const auto conf = find_above("conf.json.example");
   const auto cluster = find_above("cluster.example");
-  if (!conf || !cluster) GTEST_SKIP() << "not run within the source tree";
+  ASSERT_TRUE(conf && cluster) << "not run within the source tree";
   config::AgentFlags flags;
   flags.conf = conf->string();
   flags.cluster = cluster->string();

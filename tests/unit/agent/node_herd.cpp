@@ -124,7 +124,7 @@ std::string TestHost::run(const std::string& name, const json& body) {
   const WallTime now = WallTime() + time_.elapsed();
   const auto made = daemon_.handle("POST", "/containers/create?name=" + name, dump_json(body), now);
   EXPECT_EQ(made.status, 201) << made.body;
-  const std::string id = json::parse(made.body)["Id"];
+  std::string id = json::parse(made.body)["Id"];
   EXPECT_TRUE(daemon_.start(id, now));
   time_.touch_all();
   return id;

@@ -92,9 +92,10 @@ class Guest final : public bus::TransportListener {
 
 /// Hosts are numbered from 1: "host1", "host2", …
 class NodeHerd : public testing::Test {
- protected:
+ public:
   ~NodeHerd() override;
 
+ protected:
   /// Adds hosts, starts their agents and waits until they know each other.
   void start(int count);
   /// Adds one host; its agent is not started.

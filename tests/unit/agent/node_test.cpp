@@ -252,12 +252,14 @@ TEST_F(NodeTest, out_of_the_pool_holds_until_that_agent_restarts_and_every_node_
 }
 
 class TemplateErrors : public NodeHerd {
+ public:
+  ~TemplateErrors() override { std::filesystem::remove_all(templates); }
+
  protected:
   TemplateErrors() {
     std::string pattern = (std::filesystem::temp_directory_path() / "node-XXXXXX").string();
     templates = ::mkdtemp(pattern.data());
   }
-  ~TemplateErrors() override { std::filesystem::remove_all(templates); }
 };
 
 TEST_F(TemplateErrors, a_wrong_part_of_a_template_is_named_with_its_file) {

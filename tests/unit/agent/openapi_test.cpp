@@ -93,7 +93,7 @@ TEST(OpenApi, has_every_path_and_no_other) {
   for (const auto& [path, methods] : described().at("paths").items()) {
     for (std::string method : keys_of(methods)) {
       for (char& c : method) c = static_cast<char>(std::toupper(c));
-      paths.insert(method + " " + path);
+      paths.insert(fmt::format("{} {}", method, path));
     }
   }
   EXPECT_EQ(paths, served) << "herd_api/openapi_paths.json and herd_routes.cpp";

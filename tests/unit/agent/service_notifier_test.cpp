@@ -21,14 +21,16 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 
 class ServiceNotifierTest : public testing::Test {
- protected:
-  using Protocol = asio::local::datagram_protocol;
-
-  ServiceNotifierTest() { state.daemon_listed = true; }
+ public:
   ~ServiceNotifierTest() override {
     if (notifier) loop.run(notifier->stop());
     std::filesystem::remove(path);
   }
+
+ protected:
+  using Protocol = asio::local::datagram_protocol;
+
+  ServiceNotifierTest() { state.daemon_listed = true; }
 
   /// `socket` as $NOTIFY_SOCKET has it.
   void listen(const std::string& socket) {

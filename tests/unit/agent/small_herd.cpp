@@ -156,7 +156,7 @@ std::string SmallHerd::run(int number, const std::string& name, json body) {
   fakes::DaemonModel& daemon = host(number).daemon();
   const auto made = daemon.handle("POST", "/containers/create?name=" + name, dump_json(body), now);
   EXPECT_EQ(made.status, 201) << made.body;
-  const std::string id = json::parse(made.body)["Id"];
+  std::string id = json::parse(made.body)["Id"];
   EXPECT_TRUE(daemon.start(id, now));
   time_.touch_all();
   return id;

@@ -20,7 +20,7 @@ fakes::DaemonSettings daemon_of(fakes::Host host) {
   return settings;
 }
 
-NodeSettings node_of(fakes::Host host) {
+NodeSettings settings_of(fakes::Host host) {
   NodeSettings settings;
   settings.id = id_of(host);
   settings.hostname = "host" + std::to_string(host);
@@ -48,8 +48,8 @@ WatchingAgent::WatchingAgent(fakes::VirtualTime& world, fakes::MemoryNetwork& ne
       discovery(network, context, host),
       daemon(daemon_of(host)),
       docker(clock, context.get_executor(), daemon, daemon_times),
-      herd(NodePorts{context.get_executor(), clock, transport, {&discovery}, docker}, node_of(host),
-           bus_of(host)),
+      herd(NodePorts{context.get_executor(), clock, transport, {&discovery}, docker},
+           settings_of(host), bus_of(host)),
       promises(herd, docker),
       claims(herd),
       quotas(herd, promises),

@@ -56,9 +56,11 @@ struct WatchingAgent {
 };
 
 class WatchingTest : public testing::Test {
+ public:
+  ~WatchingTest() override;
+
  protected:
   WatchingTest();
-  ~WatchingTest() override;
 
   /// Agents are of hosts 1, 2, …, in this order. It has yet to be started.
   WatchingAgent& add_agent(fakes::FakeDockerSettings daemon_times = {});

@@ -16,9 +16,10 @@ using ::testing::IsEmpty;
 namespace {
 
 class Logging : public ::testing::Test {
- protected:
+ public:
   ~Logging() override { (void)configure_logging(LogSettings()); }
 
+ protected:
   static LogSettings settings(std::string level, LogFormat format) {
     LogSettings chosen;
     chosen.level = std::move(level);

@@ -90,6 +90,13 @@ struct BusAgent {
 };
 
 class EventBusTest : public testing::Test {
+ public:
+  ~EventBusTest() override {
+    for (auto& agent : agents) {
+      if (agent) run(*agent, agent->bus.stop());
+    }
+  }
+
  protected:
   EventBusTest() {
     for (int host = 1; host <= 3; ++host) {
@@ -98,11 +105,6 @@ class EventBusTest : public testing::Test {
       agents.back()->bus.join("herd");
     }
     time.run_for(1s);
-  }
-  ~EventBusTest() override {
-    for (auto& agent : agents) {
-      if (agent) run(*agent, agent->bus.stop());
-    }
   }
 
   EventBus& bus(std::size_t i) { return agents[i]->bus; }

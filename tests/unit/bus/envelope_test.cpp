@@ -196,6 +196,7 @@ TEST(Envelope, a_body_that_would_break_out_of_its_place_is_refused) {
 TEST(Rendezvous, everybody_given_the_same_nodes_agrees_whatever_their_order) {
   std::mt19937_64 random(1);
   std::vector<NodeId> nodes;
+  nodes.reserve(9);
   for (int i = 0; i < 9; ++i) nodes.push_back(NodeId::random(random));
   std::map<NodeId, int> chosen;
   for (int id = 0; id < 9000; ++id) {

@@ -9,17 +9,17 @@ namespace {
 
 const std::string tuple_id = "000102030405060708090A0B0C0D0E0F";
 
-GossipMessage make(GossipKind kind) {
+GossipMessage gossip_of(GossipKind kind) {
   GossipMessage message;
   message.kind = kind;
   return message;
 }
 
 TEST(GossipCodec, messages_without_fields_are_four_bytes) {
-  EXPECT_EQ(hex(encode_gossip(make(GossipKind::hello))), "AAA00101");
-  EXPECT_EQ(hex(encode_gossip(make(GossipKind::ping))), "AAA00301");
-  EXPECT_EQ(hex(encode_gossip(make(GossipKind::pong))), "AAA00401");
-  EXPECT_EQ(hex(encode_gossip(make(GossipKind::invalid))), "AAA00501");
+  EXPECT_EQ(hex(encode_gossip(gossip_of(GossipKind::hello))), "AAA00101");
+  EXPECT_EQ(hex(encode_gossip(gossip_of(GossipKind::ping))), "AAA00301");
+  EXPECT_EQ(hex(encode_gossip(gossip_of(GossipKind::pong))), "AAA00401");
+  EXPECT_EQ(hex(encode_gossip(gossip_of(GossipKind::invalid))), "AAA00501");
   for (const char* wire : {"AAA00101", "AAA00301", "AAA00401", "AAA00501"}) {
     const auto decoded = decode_gossip(bytes(wire));
     ASSERT_TRUE(decoded);
@@ -53,7 +53,7 @@ TEST(GossipCodec, what_is_no_tuple_is_told_apart) {
   EXPECT_FALSE(to_tuple(message));
   message.value = "tcp://10.0.0.1:1|shortkey";
   EXPECT_FALSE(to_tuple(message));
-  EXPECT_FALSE(to_tuple(make(GossipKind::ping)));
+  EXPECT_FALSE(to_tuple(gossip_of(GossipKind::ping)));
 }
 
 TEST(GossipCodec, broken_messages_are_refused) {
@@ -68,7 +68,7 @@ TEST(GossipCodec, broken_messages_are_refused) {
   for (std::size_t length = 0; length < whole.size(); ++length) {
     EXPECT_FALSE(decode_gossip(whole.substr(0, length))) << length;
   }
-  GossipMessage huge = make(GossipKind::publish);
+  GossipMessage huge = gossip_of(GossipKind::publish);
   huge.value.assign(gossip_value_bytes + 1, 'v');
   EXPECT_FALSE(decode_gossip(encode_gossip(huge)));
 }

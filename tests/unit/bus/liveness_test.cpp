@@ -28,7 +28,8 @@ TEST_P(LivenessOfHerd, everybody_meets_once_and_nobody_is_lost_in_peace) {
   EXPECT_TRUE(herd.whole());
   herd.run_for(60s);
   EXPECT_THAT(herd.losses(), IsEmpty());
-  const auto pairs = static_cast<std::size_t>(GetParam() * (GetParam() - 1));
+  const auto agents_count = static_cast<std::size_t>(GetParam());
+  const std::size_t pairs = agents_count * (agents_count - 1);
   EXPECT_EQ(herd.events.size(), pairs);
 }
 

@@ -7,7 +7,7 @@ namespace {
 
 using testing::HasSubstr;
 
-NetworkInterface make(const std::string& name, const std::string& address) {
+NetworkInterface interface_of(const std::string& name, const std::string& address) {
   NetworkInterface interface;
   interface.name = name;
   interface.address = asio::ip::make_address_v4(address);
@@ -18,8 +18,9 @@ NetworkInterface make(const std::string& name, const std::string& address) {
 
 class Interfaces : public testing::Test {
  protected:
-  std::vector<NetworkInterface> available{loopback_interface(), make("docker0", "172.17.0.1"),
-                                          make("eth0", "10.0.0.5"), make("eth1", "10.0.1.5")};
+  std::vector<NetworkInterface> available{
+      loopback_interface(), interface_of("docker0", "172.17.0.1"), interface_of("eth0", "10.0.0.5"),
+      interface_of("eth1", "10.0.1.5")};
 };
 
 TEST_F(Interfaces, the_one_of_the_default_route_is_the_default) {
@@ -69,7 +70,7 @@ TEST(DefaultRoute, the_one_with_the_smallest_metric_counts) {
 }
 
 TEST(Subnet, contains_its_own_addresses_only) {
-  const NetworkInterface interface = make("eth0", "10.0.0.5");
+  const NetworkInterface interface = interface_of("eth0", "10.0.0.5");
   EXPECT_TRUE(interface.contains(asio::ip::make_address_v4("10.0.0.77")));
   EXPECT_FALSE(interface.contains(asio::ip::make_address_v4("10.0.1.77")));
 }

@@ -12,21 +12,21 @@ namespace {
 using testing::AllOf;
 using testing::HasSubstr;
 
-const Environment machine = {"", "alpha"};
+const Environment tls_machine = {"", "alpha"};
 
-Result<AgentConfig> merged(const std::string& conf, const AgentFlags& flags = {},
-                           const Environment& environment = machine) {
+Result<AgentConfig> merged_conf(const std::string& conf, const AgentFlags& flags = {},
+                                const Environment& environment = tls_machine) {
   return merge_config(flags, parse_conf_file(conf, "/etc/dockherd/conf.json").value(),
                       parse_cluster_file("", "cluster.yaml").value(), environment);
 }
 
 std::string refusal(const std::string& conf, const AgentFlags& flags = {}) {
-  const auto config = merged(conf, flags);
+  const auto config = merged_conf(conf, flags);
   return config ? "" : config.error().message;
 }
 
 TEST(TlsConf, paths_begin_at_the_file) {
-  const AgentConfig config = merged(R"({"key": "herd.key", "agentsPort": 7400,
+  const AgentConfig config = merged_conf(R"({"key": "herd.key", "agentsPort": 7400,
                  "tls": {"cert": "cert.pem", "key": "/keys/key.pem", "client_ca": "ca.pem"},
                  "docker": "tcp://10.0.0.7", "dockerTls": {"ca": "docker/ca.pem"}})")
                                  .value();
@@ -47,7 +47,7 @@ TEST(TlsConf, flags_go_before_the_file) {
   flags.tls_cert = "flag.pem";
   flags.tls_client_ca = "ca.pem";
   const AgentConfig config =
-      merged(R"({"key": "herd.key", "tls": {"cert": "cert.pem", "key": "key.pem"}})", flags)
+      merged_conf(R"({"key": "herd.key", "tls": {"cert": "cert.pem", "key": "key.pem"}})", flags)
           .value();
   EXPECT_EQ(config.tls->certificate, "flag.pem");
   EXPECT_EQ(config.tls->key, "/etc/dockherd/key.pem");
@@ -86,15 +86,15 @@ TEST(TlsConf, the_environment_is_read_as_the_docker_command_reads_it) {
   std::ofstream(directory.directory() / "ca.pem") << "x";
   std::ofstream(directory.directory() / "key.pem") << "x";
   const Environment environment = {"tcp://10.0.0.7", "alpha", true, directory.directory().string()};
-  const AgentConfig config = merged("{}", {}, environment).value();
+  const AgentConfig config = merged_conf("{}", {}, environment).value();
   EXPECT_EQ(config.docker, "tcp://10.0.0.7:2376");
   ASSERT_TRUE(config.docker_by_tls());
   EXPECT_EQ(config.docker_tls->authority, directory.directory() / "ca.pem");
   EXPECT_EQ(config.docker_tls->certificate, "") << "it is not there";
   EXPECT_EQ(config.docker_tls->key, directory.directory() / "key.pem");
-  const AgentConfig file = merged(R"({"dockerTls": {}})", {}, environment).value();
+  const AgentConfig file = merged_conf(R"({"dockerTls": {}})", {}, environment).value();
   EXPECT_EQ(file.docker_tls->authority, "") << "the file goes before";
-  const AgentConfig local = merged(R"({"docker": "unix:///x"})", {}, environment).value();
+  const AgentConfig local = merged_conf(R"({"docker": "unix:///x"})", {}, environment).value();
   EXPECT_FALSE(local.docker_by_tls());
 }
 

@@ -11,12 +11,14 @@
 namespace dockherd::config {
 
 class WrittenFiles : public testing::Test {
+ public:
+  ~WrittenFiles() override { std::filesystem::remove_all(directory_); }
+
  protected:
   WrittenFiles() {
     std::string pattern = (std::filesystem::temp_directory_path() / "resolve-XXXXXX").string();
     directory_ = ::mkdtemp(pattern.data());
   }
-  ~WrittenFiles() override { std::filesystem::remove_all(directory_); }
 
   std::string write(const std::string& file, const std::string& text) {
     std::filesystem::create_directories((directory_ / file).parent_path());

@@ -20,13 +20,15 @@ namespace dockherd::docker_client {
 using namespace std::chrono_literals;
 
 class EngineClientTest : public testing::Test {
- protected:
-  EngineClientTest() : server(context.get_executor(), model, "unix://" + path()) { connect(); }
+ public:
   ~EngineClientTest() override {
     run(tasks.close());
     run(server.close());
     std::filesystem::remove(path());
   }
+
+ protected:
+  EngineClientTest() : server(context.get_executor(), model, "unix://" + path()) { connect(); }
 
   static std::string path() { return "/tmp/dockherd-engine-client-" + std::to_string(getpid()); }
   static TimePoint soon() { return std::chrono::steady_clock::now() + 10s; }

@@ -19,9 +19,10 @@ using testing::HasSubstr;
 using testing::Not;
 
 class FakeDockerTest : public testing::Test {
- protected:
+ public:
   ~FakeDockerTest() override { loop.run(tasks.close()); }
 
+ protected:
   TimePoint in(Duration duration) { return loop.clock.now() + duration; }
   Result<DockerResponse> call(DockerRequest request) {
     return loop.run(docker.call(std::move(request)));
@@ -158,7 +159,7 @@ TEST_F(FakeDockerTest, what_happens_between_a_streams_headers_and_its_subscripti
     co_await from.stream_lines(std::move(request), std::move(on_open), std::move(on_line));
   };
   tasks.spawn("events", watch(docker, opened, actions, in(1s)));
-  while (!opened) loop.run_for(100us);
+  ASSERT_TRUE(loop.run_until([&opened] { return opened; }));
   model.create("web", "busybox", loop.clock.wall_now());
   loop.run_for(1s);
   model.start("web", loop.clock.wall_now());

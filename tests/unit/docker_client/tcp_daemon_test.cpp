@@ -14,12 +14,13 @@ namespace {
 using fakes::FakeDockerdServer;
 
 class TcpDaemonTest : public EngineClientTest {
- protected:
+ public:
   ~TcpDaemonTest() override {
     client.reset();
     run(tcp.close());
   }
 
+ protected:
   void connect_to(const std::string& host) {
     EngineSettings settings;
     settings.address = "tcp://" + host + ":" + std::to_string(tcp.port());
@@ -68,7 +69,8 @@ class FullListener {
     EXPECT_EQ(0, ::getsockname(listener_, reinterpret_cast<sockaddr*>(&address_), &size));
     for (int& waiting : waiting_) {
       waiting = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-      ::connect(waiting, reinterpret_cast<sockaddr*>(&address_), size);
+      const int connected = ::connect(waiting, reinterpret_cast<sockaddr*>(&address_), size);
+      EXPECT_TRUE(connected == 0 || errno == EINPROGRESS);
     }
   }
   ~FullListener() {

@@ -47,9 +47,11 @@ class EventsClient {
 };
 
 class HerdOnLoopback : public ::testing::Test {
+ public:
+  ~HerdOnLoopback() override;
+
  protected:
   HerdOnLoopback();
-  ~HerdOnLoopback() override;
 
   using Test = std::function<asio::awaitable<void>()>;
   /// Hosts of these names, the first of them asked; then the test, then the end of all.

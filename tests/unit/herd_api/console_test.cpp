@@ -27,7 +27,7 @@ class ConsoleTest : public HerdApiOnLoopback {
   /// The daemon is asked, and answers with JSON.
   std::string answer(std::string_view status, std::string_view body) {
     const auto peer = dockerd.accept();
-    const std::string request = receive_request(*peer);
+    std::string request = receive_request(*peer);
     peer->send("HTTP/1.1 " + std::string(status) + "\r\nConnection: close\r\nContent-Length: " +
                std::to_string(body.size()) + "\r\n\r\n" + std::string(body));
     return request;

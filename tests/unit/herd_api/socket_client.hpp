@@ -74,7 +74,7 @@ class SocketClient {
       head += digits;
     }
     if (!fill(head + size)) return {};
-    const SocketMessage message{static_cast<Opcode>(held_[0] & 0x0f), held_.substr(head, size)};
+    SocketMessage message{static_cast<Opcode>(held_[0] & 0x0f), held_.substr(head, size)};
     held_.erase(0, head + size);
     return message;
   }

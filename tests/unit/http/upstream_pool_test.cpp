@@ -16,9 +16,10 @@ namespace {
 using Local = asio::local::stream_protocol;
 
 class LocalUpstream : public ::testing::Test {
- protected:
+ public:
   ~LocalUpstream() override { std::filesystem::remove(path); }
 
+ protected:
   /// A call that has gone well.
   void call() {
     const auto connect = [this]() -> asio::awaitable<void> {

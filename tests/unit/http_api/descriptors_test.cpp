@@ -19,6 +19,12 @@ using ::testing::EndsWith;
 constexpr rlim_t most_open = 256;
 
 class FewDescriptors : public Loopback {
+ public:
+  ~FewDescriptors() override {
+    give_back();
+    ::setrlimit(RLIMIT_NOFILE, &before_);
+  }
+
  protected:
   FewDescriptors() {
     ::getrlimit(RLIMIT_NOFILE, &before_);
@@ -27,10 +33,6 @@ class FewDescriptors : public Loopback {
     ::setrlimit(RLIMIT_NOFILE, &low);
     log = std::make_shared<spdlog::logger>("test",
                                            std::make_shared<spdlog::sinks::ostream_sink_mt>(said));
-  }
-  ~FewDescriptors() override {
-    give_back();
-    ::setrlimit(RLIMIT_NOFILE, &before_);
   }
 
   void take(http::DescriptorUse use) {

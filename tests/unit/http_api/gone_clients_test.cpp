@@ -4,6 +4,7 @@
 
 #include <filesystem>
 
+#include "tests/unit/http_api/loopback.hpp"
 #include "tests/unit/http_api/relaying.hpp"
 
 namespace dockherd::http_api {
@@ -14,7 +15,6 @@ using ::testing::EndsWith;
 using ::testing::HasSubstr;
 using ::testing::StartsWith;
 
-constexpr std::string_view get = "GET /x HTTP/1.1\r\nHost: a\r\n\r\n";
 constexpr std::string_view take_over =
     "POST /x HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n"
     "Content-Length: 0\r\n\r\n";
@@ -111,9 +111,10 @@ TEST_F(HalfClosed, that_breaks_ends_the_upstream) {
 
 /// Uploads to a daemon that takes no more of them.
 class GoneUpload : public GoneClient {
- protected:
+ public:
   ~GoneUpload() override { std::filesystem::remove(path_); }
 
+ protected:
   void SetUp() override { address = hung.address(); }
 
   /// More than fits into the upstream's socket and our hand, and little enough to arrive.

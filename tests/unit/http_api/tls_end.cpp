@@ -81,7 +81,7 @@ std::string TlsEnd::receive(std::size_t count) {
 }
 
 std::string TlsEnd::response() {
-  const std::string head = receive_until("\r\n\r\n");
+  std::string head = receive_until("\r\n\r\n");
   const auto length = head.find("Content-Length: ");
   if (length == std::string::npos) return head;
   return head + receive(std::stoul(head.substr(length + 16)));

@@ -36,6 +36,7 @@ Error refusal(std::string_view text) {
 
 std::vector<std::string> texts(const std::vector<RuleExpression>& rules) {
   std::vector<std::string> texts;
+  texts.reserve(rules.size());
   for (const RuleExpression& rule : rules) texts.push_back(rule.text());
   return texts;
 }

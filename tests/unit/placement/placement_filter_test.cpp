@@ -1,5 +1,6 @@
 #include "placement/placement_filter.hpp"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 
 #include "placement/kept_together.hpp"
@@ -453,7 +454,8 @@ TEST(PlacementFilter, rules_that_take_too_long_are_given_up) {
                                                       {"*" + std::string(400, 'a') + "b", ""}};
   for (const auto& [begin, end] : hard) {
     std::vector<std::string> env;
-    for (int i = 0; i < 250; ++i) env.push_back("affinity:k!=" + begin + std::to_string(i) + end);
+    env.reserve(250);
+    for (int i = 0; i < 250; ++i) env.push_back(fmt::format("affinity:k!={}{}{}", begin, i, end));
     const FilterOutcome outcome = filter_hosts(with_env(env), hosts);
     EXPECT_TRUE(outcome.took_too_long) << begin;
     EXPECT_THAT(outcome.fitting, IsEmpty());

@@ -11,11 +11,11 @@ using ::testing::IsEmpty;
 using ::testing::Optional;
 using ::testing::UnorderedElementsAre;
 
-constexpr std::int64_t mib = 1024 * 1024;
+constexpr std::int64_t mib = std::int64_t{1024} * 1024;
 constexpr std::int64_t cpu = 1'000'000'000;
 constexpr double five_percent = 0.05;
 
-json document(const char* text) {
+json body_from(const char* text) {
   return parse_json(text).value();
 }
 
@@ -67,14 +67,14 @@ TEST(Reservation, memory_and_cpus_are_read_as_docker_writes_them) {
       {R"({"Memory":1.5,"NanoCpus":1e9})", 0, 0},
   };
   for (const auto& one : cases) {
-    const Reservation read = reservation_of(document(one.host_config));
+    const Reservation read = reservation_of(body_from(one.host_config));
     EXPECT_EQ(read.memory_bytes, one.memory_bytes) << one.host_config;
     EXPECT_EQ(read.nano_cpus, one.nano_cpus) << one.host_config;
   }
 }
 
 TEST(Reservation, small_shares_are_cpus_as_in_classic_swarm_and_large_ones_dockers_weights) {
-  const auto cpus_of = [](const char* text) { return reservation_of(document(text)).nano_cpus; };
+  const auto cpus_of = [](const char* text) { return reservation_of(body_from(text)).nano_cpus; };
   EXPECT_EQ(cpus_of(R"({"CpuShares":1})"), cpu);
   EXPECT_EQ(cpus_of(R"({"CpuShares":2})"), 2 * cpu);
   EXPECT_EQ(cpus_of(R"({"CpuShares":127})"), 127 * cpu);
@@ -84,9 +84,9 @@ TEST(Reservation, small_shares_are_cpus_as_in_classic_swarm_and_large_ones_docke
 }
 
 TEST(Reservation, a_promise_beyond_reason_does_not_overflow_sums) {
-  const Reservation huge =
-      reservation_of(document(R"({"Memory":18446744073709551615,"NanoCpus":9223372036854775807})"));
-  EXPECT_GT(huge.memory_bytes, 1024 * 1024 * mib);
+  const Reservation huge = reservation_of(
+      body_from(R"({"Memory":18446744073709551615,"NanoCpus":9223372036854775807})"));
+  EXPECT_GT(huge.memory_bytes, mib * 1024 * 1024);
   EXPECT_GT(huge.nano_cpus, 10'000 * cpu);
   ReservationLedger ledger;
   for (int i = 0; i < 10'000; ++i) ledger.put(std::to_string(i), huge, true);
@@ -133,7 +133,7 @@ TEST(Reservation, published_ports_are_read_with_address_range_and_protocol) {
       {R"("80")", {}},
   };
   for (const auto& one : cases) {
-    const json host_config{{"PortBindings", document(one.bindings)}};
+    const json host_config{{"PortBindings", body_from(one.bindings)}};
     EXPECT_EQ(reservation_of(host_config).ports, one.claims) << one.bindings;
   }
 }
@@ -158,12 +158,12 @@ TEST(Reservation, of_more_ports_than_there_are_the_first_are_claimed) {
 
 TEST(Reservation, a_container_without_a_network_of_its_own_claims_no_ports) {
   for (const char* mode : {"host", "none", "container:web"}) {
-    json host_config = document(R"({"PortBindings":{"80/tcp":[{"HostPort":"8080"}]}})");
+    json host_config = body_from(R"({"PortBindings":{"80/tcp":[{"HostPort":"8080"}]}})");
     host_config["networkmode"] = mode;
     EXPECT_THAT(reservation_of(host_config).ports, IsEmpty()) << mode;
   }
   for (const char* mode : {"", "default", "bridge", "front", "hosts"}) {
-    json host_config = document(R"({"PortBindings":{"80/tcp":[{"HostPort":"8080"}]}})");
+    json host_config = body_from(R"({"PortBindings":{"80/tcp":[{"HostPort":"8080"}]}})");
     host_config["NetworkMode"] = mode;
     EXPECT_THAT(reservation_of(host_config).ports, ElementsAre(tcp(8080))) << mode;
   }
@@ -175,15 +175,15 @@ TEST(Reservation, of_an_inspection_has_the_real_ports_where_there_are_some) {
       "NetworkSettings":{"Ports":{"80/tcp":[{"HostIp":"0.0.0.0","HostPort":"8003"},
       {"HostIp":"::","HostPort":"8003"}],"81/tcp":[{"HostIp":"0.0.0.0","HostPort":"32768"}],
       "443/tcp":null}}})";
-  const Reservation of_running = reservation_of_inspection(document(running));
+  const Reservation of_running = reservation_of_inspection(body_from(running));
   EXPECT_EQ(of_running.memory_bytes, 5);
   EXPECT_THAT(of_running.ports, UnorderedElementsAre(tcp(8003), tcp(32768)));
 
   const char* created = R"({"HostConfig":{"PortBindings":{"80/tcp":[{"HostPort":"8080"}]}},
                             "NetworkSettings":{"Ports":{}}})";
-  EXPECT_THAT(reservation_of_inspection(document(created)).ports, ElementsAre(tcp(8080)));
-  EXPECT_EQ(reservation_of_inspection(document("{}")), Reservation());
-  EXPECT_EQ(reservation_of_inspection(document("[]")), Reservation());
+  EXPECT_THAT(reservation_of_inspection(body_from(created)).ports, ElementsAre(tcp(8080)));
+  EXPECT_EQ(reservation_of_inspection(body_from("{}")), Reservation());
+  EXPECT_EQ(reservation_of_inspection(body_from("[]")), Reservation());
 }
 
 TEST(Reservation, a_stopped_container_gives_its_ports_free_and_a_dead_one_everything) {

@@ -9,6 +9,7 @@ namespace {
 
 TEST(HomeAmong, things_that_differ_in_a_letter_are_spread_over_all_hosts) {
   std::vector<std::string> hosts;
+  hosts.reserve(10);
   for (int i = 0; i < 10; ++i) hosts.push_back("host" + std::to_string(i));
   std::map<std::string, int> things;
   for (int i = 100; i < 200; ++i) ++things[home_among(hosts, "ci-" + std::to_string(i))];

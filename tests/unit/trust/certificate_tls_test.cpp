@@ -28,7 +28,7 @@ class CertificateTls : public testing::Test {
   }
 
   std::filesystem::path garbage() const {
-    const auto file = authority.directory() / "garbage.pem";
+    auto file = authority.directory() / "garbage.pem";
     std::ofstream(file) << "-----BEGIN CERTIFICATE-----\nnothing\n";
     return file;
   }

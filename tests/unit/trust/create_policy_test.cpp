@@ -47,11 +47,11 @@ const char* const escapes[] = {
     R"("Mounts":[{"Type":"npipe","Source":"/x","Target":"/host"}])",
     R"("Mounts":[{"Type":"image","Source":"x","Target":"/host"}])",
     R"("Mounts":[{"Source":"x","Target":"/host"}])",
-    R"("Mounts":[{"Type":"volume","Target":"/x","VolumeOptions":{"DriverConfig":{"Name":"local",)"
-    R"("Options":{"type":"none","o":"bind","device":"/"}}}}])",
+    (R"("Mounts":[{"Type":"volume","Target":"/x","VolumeOptions":{"DriverConfig":{"Name":"local",)"
+     R"("Options":{"type":"none","o":"bind","device":"/"}}}}])"),
     R"("Mounts":[{"Type":"volume","Target":"/x","VolumeOptions":{"DriverConfig":{"Name":"nfs"}}}])",
-    R"("Mounts":[{"Type":"volume","Source":"v","Target":"/x",)"
-    R"("VolumeOptions":{"Labels":{"dockherd.owner":"bob"}}}])",
+    (R"("Mounts":[{"Type":"volume","Source":"v","Target":"/x",)"
+     R"("VolumeOptions":{"Labels":{"dockherd.owner":"bob"}}}])"),
     R"("Mounts":[{"Type":"volume","Target":"/x","BindOptions":{"Propagation":"rshared"}}])",
     R"("Mounts":[{"Type":"volume","Target":"/x","ClusterOptions":{}}])",
     R"("Devices":[{"PathOnHost":"/dev/sda","PathInContainer":"/dev/sda"}])",

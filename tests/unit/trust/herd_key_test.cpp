@@ -13,13 +13,15 @@ namespace dockherd::trust {
 namespace {
 
 class HerdKeyFile : public testing::Test {
+ public:
+  ~HerdKeyFile() override { std::filesystem::remove_all(directory_); }
+
  protected:
   HerdKeyFile() {
     std::string pattern = testing::TempDir() + "herd_key_XXXXXX";
     directory_ = mkdtemp(pattern.data());
     file_ = directory_ / "herd.key";
   }
-  ~HerdKeyFile() override { std::filesystem::remove_all(directory_); }
 
   std::string text() const {
     std::ifstream in(file_);

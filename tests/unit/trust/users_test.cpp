@@ -20,13 +20,15 @@ constexpr const char* whole_file = R"({"users": {"ann": {"role": "operator",
   "root": {"role": "admin"}}})";
 
 class UsersOnDisk : public testing::Test {
+ public:
+  ~UsersOnDisk() override { std::filesystem::remove_all(directory_); }
+
  protected:
   UsersOnDisk() {
     std::string path = testing::TempDir() + "usersXXXXXX";
     directory_ = ::mkdtemp(path.data());
     file_ = directory_ / "users.json";
   }
-  ~UsersOnDisk() override { std::filesystem::remove_all(directory_); }
 
   void write(const std::string& text) const { std::ofstream(file_) << text; }
   mode_t mode() const {

@@ -17,7 +17,7 @@ namespace {
 NodeId numbered_node(std::uint8_t number) {
   NodeId::Bytes bytes{};
   for (std::size_t i = 0; i < bytes.size(); ++i) {
-    bytes[i] = static_cast<std::uint8_t>(number * 16 + i);
+    bytes[i] = static_cast<std::uint8_t>(std::size_t{16} * static_cast<std::size_t>(number) + i);
   }
   return NodeId(bytes);
 }

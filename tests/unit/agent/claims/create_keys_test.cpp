@@ -54,6 +54,7 @@ void give_to_host_2_which_hangs(SmallHerd& herd, const std::vector<std::string>&
   set_pool(herd, "unregister", others);
   herd.docker(2).slow_down(1e6);
   std::vector<std::shared_ptr<const VerbAnswer>> answers;
+  answers.reserve(keys.size());
   for (const std::string& key : keys) answers.push_back(herd.send(1, keyed(key)));
   herd.time().run_for(1min);
   for (const auto& answer : answers) EXPECT_GE(answer->status, 500) << answer->body;

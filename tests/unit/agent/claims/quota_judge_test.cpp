@@ -125,6 +125,7 @@ TEST(QuotaJudge, more_than_a_number_holds_does_not_go_round_to_within_the_quota)
                 {"body", {{"Image", "busybox"}, {"HostConfig", {{"Memory", memory}}}}}};
   };
   std::vector<std::shared_ptr<const VerbAnswer>> answers;
+  answers.reserve(20);
   for (int i = 0; i < 20; ++i) {  // Ten thousand of 64 TiB each, twenty times at once.
     answers.push_back(herd.send(1 + i % 2, asking(std::int64_t{1} << 46, 10'000), by_user("ann")));
   }

@@ -122,7 +122,8 @@ TEST(Placement, what_nodes_have_no_room_for_goes_where_a_bulk_would_take_it) {
     Loads room;
     const auto nodes = static_cast<std::uint8_t>(random() % 7 + 1);
     for (std::uint8_t i = 1; i <= nodes; ++i) {
-      loads[node(i)] = i * 200u + random() % 90;  // No ties, which are broken at random.
+      loads[node(i)] =
+          std::size_t{i} * 200 + random() % 90;  // No ties, which are broken at random.
       room[node(i)] = random() % 12;
     }
     const auto instances = static_cast<std::uint32_t>(random() % 40 + 1);

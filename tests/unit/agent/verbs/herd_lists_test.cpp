@@ -11,7 +11,7 @@ namespace {
 
 const TimePoint now = TimePoint() + std::chrono::hours(1);
 
-json parsed(const VerbReply& reply) {
+json parsed_body(const VerbReply& reply) {
   auto document = parse_json(reply.body);
   EXPECT_TRUE(document) << reply.body;
   return document ? *document : json();
@@ -35,7 +35,7 @@ std::vector<LostNode> one_lost() {
 }
 
 TEST(HerdLists, both_shapes_hold_every_entry_and_name_who_is_missing) {
-  const json list = parsed(merge_lists(three_answers(), one_lost(), ListVerb(), "h1", now));
+  const json list = parsed_body(merge_lists(three_answers(), one_lost(), ListVerb(), "h1", now));
   EXPECT_EQ(list["statusCode"], 200);
   ASSERT_EQ(list["Response"]["Body"].size(), 2u);
   EXPECT_EQ(list["Response"]["Body"][1]["Id"], "b");
@@ -55,7 +55,7 @@ TEST(HerdLists, what_a_lost_host_had_is_named_to_those_who_see_all) {
   std::vector<LostNode> lost = one_lost();
   lost.front().containers = had;
   const auto missing = [&lost](const ListVerb& verb) {
-    return parsed(merge_lists(three_answers(), lost, verb, "h1", now))["missing"][1];
+    return parsed_body(merge_lists(three_answers(), lost, verb, "h1", now))["missing"][1];
   };
   ListVerb verb;
   const json down = missing(verb)["containers"][0];
@@ -74,12 +74,12 @@ TEST(HerdLists, what_a_lost_host_had_is_named_to_those_who_see_all) {
 TEST(HerdLists, one_shape_can_be_asked_for) {
   ListVerb verb;
   verb.shape = ListShape::flat;
-  const json flat = parsed(merge_lists(three_answers(), {}, verb, "h1", now));
+  const json flat = parsed_body(merge_lists(three_answers(), {}, verb, "h1", now));
   EXPECT_TRUE(flat.contains("Response"));
   EXPECT_FALSE(flat.contains("containers"));
   verb.shape = ListShape::nodes;
   verb.images = true;
-  const json nodes = parsed(merge_lists(three_answers(), {}, verb, "h1", now));
+  const json nodes = parsed_body(merge_lists(three_answers(), {}, verb, "h1", now));
   EXPECT_FALSE(nodes.contains("Response"));
   EXPECT_TRUE(nodes.contains("images"));
 }
@@ -87,7 +87,7 @@ TEST(HerdLists, one_shape_can_be_asked_for) {
 TEST(HerdLists, a_host_whose_daemon_is_down_is_missing_with_its_own_words) {
   std::vector<NodeAnswer> answers;
   answers.emplace_back(NodeId({1}), "h1", bus::Reply(502, R"({"error":"daemon gone"})"));
-  const json list = parsed(merge_lists(answers, {}, ListVerb(), "h1", now));
+  const json list = parsed_body(merge_lists(answers, {}, ListVerb(), "h1", now));
   EXPECT_EQ(list["missing"][0]["error"], "daemon gone");
   EXPECT_TRUE(list["Response"]["Body"].empty());
 }
@@ -99,7 +99,7 @@ TEST(HerdLists, a_list_that_nobody_has_fails_as_the_first_host_does) {
   answers.emplace_back(NodeId({2}), "h2", Error(errc::timeout, "no answer in time"));
   const VerbReply reply = merge_lists(answers, {}, ListVerb(), "h2", now);
   EXPECT_EQ(reply.status, 400);
-  const json list = parsed(reply);
+  const json list = parsed_body(reply);
   EXPECT_EQ(list["statusCode"], 400);
   EXPECT_EQ(list["code"], "docker_refused");
   EXPECT_THAT(list["error"].get<std::string>(), testing::HasSubstr("h1: invalid filter"));
@@ -111,7 +111,7 @@ TEST(HerdLists, nodes_that_do_not_answer_or_are_lost_have_a_row_that_says_so) {
   std::vector<NodeAnswer> answers;
   answers.emplace_back(NodeId({2}), "h2", Error(errc::timeout, "no answer in time"));
   answers.emplace_back(NodeId({1}), "h1", bus::Reply(200, R"({"hostname":"h1"})"));
-  const json nodes = parsed(merge_nodes(answers, one_lost(), {}, "h1", now));
+  const json nodes = parsed_body(merge_nodes(answers, one_lost(), {}, "h1", now));
   ASSERT_EQ(nodes["nodes"].size(), 3u);
   EXPECT_EQ(nodes["nodes"][0]["hostname"], "h1");
   EXPECT_EQ(nodes["nodes"][1]["state"], "not answering");
@@ -128,12 +128,12 @@ TEST(HerdLists, names_of_several_hosts_stand_with_their_containers) {
   SharedNames names;
   names.shown.push_back({"web", {{"h1", "1a"}, {"h2", "2b"}}, true});
   names.not_shown = 7;
-  const json nodes = parsed(merge_nodes({}, {}, names, "h1", now));
+  const json nodes = parsed_body(merge_nodes({}, {}, names, "h1", now));
   EXPECT_EQ(nodes["name_collisions"],
-            parsed({200, R"([{"name":"web","containers":[{"dockerInstance":"h1","id":"1a"},
+            parsed_body({200, R"([{"name":"web","containers":[{"dockerInstance":"h1","id":"1a"},
                              {"dockerInstance":"h2","id":"2b"}],"more":true}])"}));
   EXPECT_EQ(nodes["name_collisions_not_shown"], 7);
-  const json none = parsed(merge_nodes({}, {}, {}, "h1", now));
+  const json none = parsed_body(merge_nodes({}, {}, {}, "h1", now));
   EXPECT_EQ(none["name_collisions"], json::array());
   EXPECT_FALSE(none.contains("name_collisions_not_shown"));
 }

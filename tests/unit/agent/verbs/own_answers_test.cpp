@@ -24,12 +24,14 @@ TEST(OwnAnswers, a_caller_is_told_who_he_is) {
 }
 
 class TemplatesOfNode : public NodeHerd {
+ public:
+  ~TemplatesOfNode() override { std::filesystem::remove_all(templates); }
+
  protected:
   TemplatesOfNode() {
     std::string pattern = (std::filesystem::temp_directory_path() / "templates-XXXXXX").string();
     templates = ::mkdtemp(pattern.data());
   }
-  ~TemplatesOfNode() override { std::filesystem::remove_all(templates); }
 
   void write(const std::string& file, const std::string& text) {
     std::ofstream(templates / file) << text;

@@ -17,12 +17,14 @@ using testing::HasSubstr;
 namespace {
 
 class TemplateStoreTest : public testing::Test {
+ public:
+  ~TemplateStoreTest() override { std::filesystem::remove_all(directory_); }
+
  protected:
   TemplateStoreTest() {
     std::string pattern = (std::filesystem::temp_directory_path() / "templates-XXXXXX").string();
     directory_ = ::mkdtemp(pattern.data());
   }
-  ~TemplateStoreTest() override { std::filesystem::remove_all(directory_); }
 
   void write(const std::string& file, const std::string& text) {
     std::ofstream(directory_ / file) << text;

@@ -1,5 +1,6 @@
 #include "agent/verbs/verbs.hpp"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -91,7 +92,7 @@ TEST(Verbs, each_container_action_takes_its_own_options_and_refuses_the_others) 
   for (const auto& [action, options] : taken) {
     for (const auto& [option, value] : values) {
       const std::string text =
-          R"({"action":")" + action + R"(","id":"a",")" + option + "\":" + value + "}";
+          fmt::format(R"({{"action":"{}","id":"a","{}":{}}})", action, option, value);
       const auto verb = decode_verb(text, VerbOrigin::client);
       EXPECT_EQ(verb.has_value(), options.contains(option)) << text;
       EXPECT_EQ(verb ? option : verb.error().field, option);

@@ -35,7 +35,7 @@ Result<void> open_at_server_that_says(const std::string& answer) {
   node.base_url = "http://localhost";
   node.socket_path = path;
   HijackedConnection connection;
-  const auto opened = connection.open(HerdTarget(), node, HerdRequest());
+  auto opened = connection.open(HerdTarget(), node, HerdRequest());
   server.join();
   std::filesystem::remove(path);
   return opened;

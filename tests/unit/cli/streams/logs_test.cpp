@@ -31,6 +31,7 @@ std::string frame_of(char output, const std::string& bytes) {
 /// "o1 hello\n": of which output, when, what.
 std::vector<std::string> shown_entries(const std::vector<LogEntry>& entries) {
   std::vector<std::string> shown;
+  shown.reserve(entries.size());
   for (const LogEntry& entry : entries) {
     shown.push_back((entry.of == Output::error ? "e" : "o") + std::to_string(entry.nano / second) +
                     " " + entry.text);

@@ -7,7 +7,7 @@ namespace {
 
 using testing::HasSubstr;
 
-NodeView node(const std::string& name) {
+NodeView caching_node(const std::string& name) {
   NodeView view;
   view.id = "id-of-" + name;
   view.name = name;
@@ -21,10 +21,10 @@ const std::string start_event =
 
 TEST(EventCache, are_made_once_for_all_who_are_told) {
   EventCache texts;
-  const SharedEvent first = texts.of(start_event, node("h1"));
-  EXPECT_EQ(first, texts.of(start_event, node("h1")));
+  const SharedEvent first = texts.of(start_event, caching_node("h1"));
+  EXPECT_EQ(first, texts.of(start_event, caching_node("h1")));
   EXPECT_THAT(first->line, HasSubstr(R"("node.name":"h1")"));
-  EXPECT_THAT(texts.of(start_event, node("h2"))->line, HasSubstr(R"("node.name":"h2")"));
+  EXPECT_THAT(texts.of(start_event, caching_node("h2"))->line, HasSubstr(R"("node.name":"h2")"));
   EXPECT_EQ(start_event, texts.of(start_event, NodeView())->line);  // The herd's own.
 }
 
@@ -38,12 +38,13 @@ TEST(EventCache, know_when_it_was_and_what_makes_it_the_one_that_it_is) {
 
 TEST(EventCache, are_forgotten_before_they_are_too_many) {
   EventCache texts;
-  const SharedEvent first = texts.of(start_event, node("h1"));
+  const SharedEvent first = texts.of(start_event, caching_node("h1"));
   for (int i = 0; i < 20; ++i) {
-    texts.of(R"({"Type":")" + std::to_string(i) + std::string(1u << 20, 'x') + "\"}", node("h1"));
+    texts.of(R"({"Type":")" + std::to_string(i) + std::string(1u << 20, 'x') + "\"}",
+             caching_node("h1"));
   }
-  EXPECT_NE(first, texts.of(start_event, node("h1")));
-  EXPECT_EQ(nullptr, texts.of("garbage", node("h1")));
+  EXPECT_NE(first, texts.of(start_event, caching_node("h1")));
+  EXPECT_EQ(nullptr, texts.of("garbage", caching_node("h1")));
 }
 
 }  // namespace dockherd::engine_api

@@ -11,7 +11,7 @@ EventQuery query_of(const std::string& text) {
   return EventQuery(parse_query(text));
 }
 
-NodeView node() {
+NodeView asked_node() {
   NodeView view;
   view.id = "n1";
   view.name = "h1";
@@ -40,24 +40,24 @@ TEST(EventTime, of_a_clock_that_is_wrong_is_still_one_that_a_daemon_takes) {
 
 TEST(EventQuery, passes_on_what_the_client_asked_for) {
   const std::string text = "since=1&until=2.5&filters=%7B%22type%22%3A%5B%22image%22%5D%7D";
-  EXPECT_EQ(format_query(query_of(text).for_daemon(node(), std::nullopt)), text);
+  EXPECT_EQ(format_query(query_of(text).for_daemon(asked_node(), std::nullopt)), text);
   EXPECT_EQ(query_of(text).until(), 2'500'000'000);
-  EXPECT_EQ(format_query(query_of("filters=nonsense").for_daemon(node(), std::nullopt)),
+  EXPECT_EQ(format_query(query_of("filters=nonsense").for_daemon(asked_node(), std::nullopt)),
             "filters=nonsense");
 }
 
 TEST(EventQuery, goes_on_where_a_stream_broke_off) {
-  EXPECT_EQ(format_query(query_of("since=1&until=9").for_daemon(node(), 5'000'000'007)),
+  EXPECT_EQ(format_query(query_of("since=1&until=9").for_daemon(asked_node(), 5'000'000'007)),
             "until=9&since=5.000000007");
 }
 
 TEST(EventQuery, keeps_the_filter_of_nodes_for_itself) {
   const EventQuery query =
       query_of("filters={%22node%22:[%22h1%22],%22type%22:{%22image%22:true}}");
-  EXPECT_EQ(*query_value(query.for_daemon(node(), std::nullopt), "filters"),
+  EXPECT_EQ(*query_value(query.for_daemon(asked_node(), std::nullopt), "filters"),
             R"({"type":{"image":true}})");
-  EXPECT_TRUE(query.wants_node(node()));
-  NodeView other = node();
+  EXPECT_TRUE(query.wants_node(asked_node()));
+  NodeView other = asked_node();
   other.name = "h2";
   EXPECT_FALSE(query.wants_node(other));
   EXPECT_TRUE(query_of("").wants_node(other));
@@ -66,9 +66,9 @@ TEST(EventQuery, keeps_the_filter_of_nodes_for_itself) {
 TEST(EventQuery, takes_containers_by_the_names_that_lists_show) {
   const EventQuery query =
       query_of("filters={%22container%22:[%22h1/web%22,%22/h2/db%22,%22h9/web%22]}");
-  EXPECT_EQ(*query_value(query.for_daemon(node(), std::nullopt), "filters"),
+  EXPECT_EQ(*query_value(query.for_daemon(asked_node(), std::nullopt), "filters"),
             R"({"container":{"web":true}})");
-  NodeView other = node();
+  NodeView other = asked_node();
   other.name = "h2";
   EXPECT_EQ(*query_value(query.for_daemon(other, 1), "filters"), R"({"container":{"db":true}})");
   EXPECT_TRUE(query.wants_node(other));
@@ -80,9 +80,9 @@ TEST(EventQuery, takes_containers_by_the_names_that_lists_show) {
 
 TEST(EventQuery, takes_the_label_of_a_node_as_the_filter) {
   const EventQuery query = query_of("filters={%22label%22:[%22dockherd.node=h1%22,%22a=b%22]}");
-  EXPECT_EQ(*query_value(query.for_daemon(node(), std::nullopt), "filters"),
+  EXPECT_EQ(*query_value(query.for_daemon(asked_node(), std::nullopt), "filters"),
             R"({"label":{"a=b":true}})");
-  NodeView other = node();
+  NodeView other = asked_node();
   EXPECT_TRUE(query.wants_node(other));
   other.name = "h2";
   EXPECT_FALSE(query.wants_node(other));
@@ -90,7 +90,7 @@ TEST(EventQuery, takes_the_label_of_a_node_as_the_filter) {
 
 TEST(EventQuery, wants_events_of_nodes_unless_a_filter_leaves_them_out) {
   const auto wants = [](const std::string& filters) {
-    return query_of("filters=" + filters).wants_node_event("join", node());
+    return query_of("filters=" + filters).wants_node_event("join", asked_node());
   };
   EXPECT_TRUE(wants(""));
   EXPECT_TRUE(wants(R"({"type":["node"]})"));
@@ -106,7 +106,7 @@ TEST(EventQuery, wants_events_of_nodes_unless_a_filter_leaves_them_out) {
 TEST(EventQuery, wants_events_of_names_on_several_hosts_unless_a_filter_leaves_them_out) {
   const auto wants = [](const std::string& filters) {
     return query_of("filters=" + filters)
-        .wants_collision_event("name-collision", node(), "4f5e0a", "web");
+        .wants_collision_event("name-collision", asked_node(), "4f5e0a", "web");
   };
   EXPECT_TRUE(wants(""));
   EXPECT_TRUE(wants(R"({"type":["container"],"event":["name-collision"]})"));

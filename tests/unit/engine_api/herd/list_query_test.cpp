@@ -18,7 +18,7 @@ ListQuery query_with(const std::string& filters) {
   return query ? *query : ListQuery();
 }
 
-NodeView node(const std::string& name) {
+NodeView listing_node(const std::string& name) {
   NodeView view;
   view.id = "id-of-" + name;
   view.name = name;
@@ -28,13 +28,13 @@ NodeView node(const std::string& name) {
 std::vector<std::string> asked(const ListQuery& query) {
   std::vector<std::string> names;
   for (const char* name : {"h1", "h2", "h3"}) {
-    if (query.nodes.wants(node(name))) names.emplace_back(name);
+    if (query.nodes.wants(listing_node(name))) names.emplace_back(name);
   }
   return names;
 }
 
 std::string filters_for(const ListQuery& query, const std::string& name) {
-  return query_value(query.for_node(node(name)), "filters").value_or("");
+  return query_value(query.for_node(listing_node(name)), "filters").value_or("");
 }
 
 TEST(ListQuery, asks_the_nodes_that_are_named) {

@@ -26,7 +26,8 @@ TEST(TarFilter, leaves_out_a_file_however_the_archive_is_cut) {
   const std::string before = tar_member("folder/", 0, '5') + tar_member("baseless", 1);
   const std::string after = tar_member("top", 512) + std::string(1024, '\0');
   for (const std::size_t piece : {1u, 511u, 512u, 513u, 100'000u}) {
-    EXPECT_EQ(without_base(before + tar_member("base", 1025) + after, piece), before + after);
+    EXPECT_EQ(without_base(fmt::format("{}{}{}", before, tar_member("base", 1025), after), piece),
+              before + after);
   }
 }
 

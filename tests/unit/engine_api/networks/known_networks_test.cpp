@@ -32,7 +32,7 @@ json listed_span(const std::string& name, std::uint32_t vni,
   return network;
 }
 
-HostAnswer list_of(const std::string& host, const std::vector<json>& networks) {
+HostAnswer networks_of(const std::string& host, const std::vector<json>& networks) {
   return {host, 200, dump_json(json(networks)) + "\n"};
 }
 
@@ -42,9 +42,10 @@ KnownNetworks known_of(const std::vector<HostAnswer>& lists,
 }
 
 TEST(KnownNetworks, names_the_hosts_that_have_the_network) {
-  const KnownNetworks known = known_of({list_of("h1", {listed_network("shop", "10.1.0.0/16")}),
-                                        list_of("h2", {listed_network("Shop", "10.1.0.0/16")}),
-                                        list_of("h3", {listed_network("shop", "10.2.0.0/16")})});
+  const KnownNetworks known =
+      known_of({networks_of("h1", {listed_network("shop", "10.1.0.0/16")}),
+                networks_of("h2", {listed_network("Shop", "10.1.0.0/16")}),
+                networks_of("h3", {listed_network("shop", "10.2.0.0/16")})});
   EXPECT_THAT(known.holders, ElementsAre("h1", "h3"));
   EXPECT_FALSE(known.span) << "it ends at each host";
 }
@@ -52,10 +53,10 @@ TEST(KnownNetworks, names_the_hosts_that_have_the_network) {
 TEST(KnownNetworks, puts_together_what_each_host_knows_of_the_ranges) {
   const Subnet first = subnet("10.77.128.0/22"), second = subnet("10.77.132.0/22"),
                third = subnet("10.77.136.0/22");
-  const KnownNetworks known =
-      known_of({list_of("h1", {listed_span("shop", 0x800001, {{"h1", first}, {"h2", second}})}),
-                list_of("h2", {listed_span("other", 0x800002, {{"h9", first}})}),
-                list_of("h3", {listed_span("shop", 0x800001, {{"h1", first}, {"h3", third}})})});
+  const KnownNetworks known = known_of(
+      {networks_of("h1", {listed_span("shop", 0x800001, {{"h1", first}, {"h2", second}})}),
+       networks_of("h2", {listed_span("other", 0x800002, {{"h9", first}})}),
+       networks_of("h3", {listed_span("shop", 0x800001, {{"h1", first}, {"h3", third}})})});
   ASSERT_TRUE(known.span);
   EXPECT_EQ(known.span->vni, 0x800001u);
   EXPECT_EQ(known.span->ranges,
@@ -70,7 +71,7 @@ TEST(KnownNetworks, have_the_subnets_of_all_networks_and_of_all_hosts) {
   json both = listed_network("both", "fd00::/64");
   both["IPAM"]["Config"].push_back({{"Subnet", "10.2.0.0/16"}});
   const KnownNetworks known =
-      known_of({list_of("h1", {both, listed_network("x", "10.1.0.0/16")})}, hosts);
+      known_of({networks_of("h1", {both, listed_network("x", "10.1.0.0/16")})}, hosts);
   EXPECT_THAT(known.subnets, ElementsAre(subnet("192.168.1.0/24"), subnet("172.30.0.0/16"),
                                          subnet("10.2.0.0/16"), subnet("10.1.0.0/16")));
 }

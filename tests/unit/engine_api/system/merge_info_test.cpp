@@ -45,7 +45,7 @@ json info() {
       {"Warnings", nullptr}};
 }
 
-NodeInfo node(const std::string& name, const json& body) {
+NodeInfo node_with_info(const std::string& name, const json& body) {
   NodeInfo node;
   node.node.id = "ID-" + name;
   node.node.name = name;
@@ -69,7 +69,7 @@ TEST(MergeInfo, of_one_host_is_its_own_but_for_who_answers) {
                        {"ControlAvailable", false},
                        {"Error", ""},
                        {"RemoteManagers", nullptr}};
-  json all = merged({node("h1", info())});
+  json all = merged({node_with_info("h1", info())});
   all.erase("SystemStatus");
   EXPECT_EQ(all, expected);
 }
@@ -79,7 +79,7 @@ TEST(MergeInfo, sums_numbers) {
   other["Containers"] = 10;
   other["ContainersPaused"] = 7;
   other["NCPU"] = 8;
-  const json all = merged({node("h1", info()), node("h2", other)});
+  const json all = merged({node_with_info("h1", info()), node_with_info("h2", other)});
   EXPECT_EQ(all["Containers"], 13);
   EXPECT_EQ(all["ContainersRunning"], 4);
   EXPECT_EQ(all["ContainersPaused"], 7);
@@ -96,7 +96,7 @@ TEST(MergeInfo, has_only_what_every_host_has) {
   other["SecurityOptions"] = {"name=seccomp,profile=default"};
   other["Labels"] = {"zone=a", "disk=hdd"};
   other["DriverStatus"][0][1] = "xfs";
-  const json all = merged({node("h1", info()), node("h2", other)});
+  const json all = merged({node_with_info("h1", info()), node_with_info("h2", other)});
   EXPECT_EQ(all["MemoryLimit"], false);
   EXPECT_EQ(all["Plugins"],
             json({{"Volume", {"nfs"}}, {"Log", json::array()}, {"Authorization", nullptr}}));
@@ -110,7 +110,7 @@ TEST(MergeInfo, says_mixed_where_hosts_differ) {
   other["KernelVersion"] = "5.10";
   other["Architecture"] = "aarch64";
   other.erase("Driver");
-  const json all = merged({node("h1", info()), node("h2", other)});
+  const json all = merged({node_with_info("h1", info()), node_with_info("h2", other)});
   EXPECT_EQ(all["KernelVersion"], "mixed");
   EXPECT_EQ(all["Architecture"], "mixed");
   EXPECT_EQ(all["Driver"], "mixed");
@@ -123,7 +123,8 @@ TEST(MergeInfo, tells_whose_warning_it_is) {
   first["Warnings"] = {"WARNING: no swap"};
   json second = info();
   second["Warnings"] = {"WARNING: old", "WARNING: slow"};
-  EXPECT_EQ(merged({node("h1", first), node("h2", info()), node("h3", second)})["Warnings"],
+  EXPECT_EQ(merged({node_with_info("h1", first), node_with_info("h2", info()),
+                    node_with_info("h3", second)})["Warnings"],
             json({"h1: WARNING: no swap", "h3: WARNING: old", "h3: WARNING: slow"}));
 }
 
@@ -132,27 +133,28 @@ TEST(MergeInfo, has_the_lowest_server_version) {
   old["ServerVersion"] = "19.3.9";
   json newer = info();
   newer["ServerVersion"] = "28.2.2";
-  EXPECT_EQ(merged({node("h1", newer), node("h2", old), node("h3", info())})["ServerVersion"],
+  EXPECT_EQ(merged({node_with_info("h1", newer), node_with_info("h2", old),
+                    node_with_info("h3", info())})["ServerVersion"],
             "19.3.9");
 }
 
 TEST(MergeInfo, counts_healthy_hosts_only_and_names_the_others) {
-  NodeInfo lost = node("h1", info());
+  NodeInfo lost = node_with_info("h1", info());
   lost.status = Status::unhealthy;
-  NodeInfo garbled = node("h2", info());
+  NodeInfo garbled = node_with_info("h2", info());
   garbled.info = "what";
-  NodeInfo pending = node("h3", info());
+  NodeInfo pending = node_with_info("h3", info());
   pending.status = Status::pending;
   pending.info.clear();
-  const Merged all =
-      merge_info(std::vector<NodeInfo>{lost, garbled, pending, node("h4", info())}, herd());
+  const Merged all = merge_info(
+      std::vector<NodeInfo>{lost, garbled, pending, node_with_info("h4", info())}, herd());
   EXPECT_THAT(all.left_out, ElementsAre("h1", "h2", "h3"));
   EXPECT_EQ(parsed(all.body)["Containers"], 3);
   EXPECT_EQ(parsed(all.body)["SystemStatus"][0], json({"Nodes", "4"}));
 }
 
 TEST(MergeInfo, of_no_healthy_host_still_tells_of_the_herd) {
-  NodeInfo lost = node("h1", info());
+  NodeInfo lost = node_with_info("h1", info());
   lost.status = Status::unhealthy;
   const Merged merged = merge_info(std::vector<NodeInfo>{lost}, herd());
   const json all = parsed(merged.body);
@@ -171,13 +173,13 @@ TEST(MergeInfo, survives_members_of_other_types) {
        {"Containers", "Plugins", "Labels", "Warnings", "ServerVersion", "Driver"}) {
     odd[key] = {{"x", 1}};
   }
-  const json all = merged({node("h1", odd), node("h2", info())});
+  const json all = merged({node_with_info("h1", odd), node_with_info("h2", info())});
   EXPECT_EQ(all["Name"], "any-node");
-  EXPECT_EQ(merged({node("h2", info()), node("h1", odd)})["Containers"], 3);
+  EXPECT_EQ(merged({node_with_info("h2", info()), node_with_info("h1", odd)})["Containers"], 3);
 }
 
 TEST(NodeRows, describe_each_node_as_classic_swarm_did) {
-  NodeInfo first = node("h1", info());
+  NodeInfo first = node_with_info("h1", info());
   first.node.labels = {{"disk", "ssd"}};
   first.promised.nano_cpus = 500'000'000;
   first.promised.memory_bytes = 1610612736;
@@ -222,7 +224,7 @@ TEST(NodeRows, describe_each_node_as_classic_swarm_did) {
 }
 
 TEST(NodeRows, keep_a_label_of_the_engine_that_is_called_like_one_of_the_system) {
-  NodeInfo first = node("h1", info());
+  NodeInfo first = node_with_info("h1", info());
   first.node.labels = {{"ostype", "mine"}};
   EXPECT_THAT(node_rows(std::vector<NodeInfo>{first}), testing::HasSubstr("ostype=mine"));
 }
@@ -260,7 +262,7 @@ TEST(MergeInfo, has_the_herds_own_warnings_before_those_of_its_hosts) {
   warned["Warnings"] = json::array({"WARNING: No swap limit support"});
   HerdView view = herd();
   view.warnings = {"WARNING: two of them"};
-  const std::vector<NodeInfo> one = {node("host1", warned)};
+  const std::vector<NodeInfo> one = {node_with_info("host1", warned)};
   EXPECT_EQ(parsed(merge_info(one, view).body)["Warnings"],
             json({"WARNING: two of them", "host1: WARNING: No swap limit support"}));
   EXPECT_EQ(parsed(merge_info({}, view).body)["Warnings"], json::array({"WARNING: two of them"}));

@@ -105,27 +105,27 @@ Merged usage(const std::vector<HostAnswer>& answers) {
   return merge_disk_usages(answers, two_nodes(), NameStyle::node_prefixed);
 }
 
-json volume(const std::string& name, int references, int size) {
+json pruned_volume(const std::string& name, int references, int size) {
   return {{"Name", name},
           {"Labels", nullptr},
           {"UsageData", {{"RefCount", references}, {"Size", size}}}};
 }
 
-json container(const std::string& name, int created) {
+json pruned_container(const std::string& name, int created) {
   return {{"Id", name}, {"Names", {"/" + name}}, {"Created", created}, {"Labels", json::object()}};
 }
 
 TEST(MergeDiskUsages, add_up_what_the_hosts_say) {
   const json first = {{"LayersSize", 100},
                       {"Images", {{{"Id", "a"}, {"Size", 100}, {"Containers", 1}}}},
-                      {"Containers", {container("web", 9), container("old", 1)}},
-                      {"Volumes", {volume("v", 1, 10), volume("u", 0, -1)}},
+                      {"Containers", {pruned_container("web", 9), pruned_container("old", 1)}},
+                      {"Volumes", {pruned_volume("v", 1, 10), pruned_volume("u", 0, -1)}},
                       {"BuildCache", {{{"ID", "x"}}}},
                       {"BuilderSize", 3}};
   const json second = {{"LayersSize", 200},
                        {"Images", {{{"Id", "a"}, {"Size", 100}, {"Containers", 2}}}},
-                       {"Containers", {container("db", 5)}},
-                       {"Volumes", {volume("v", 2, 20), volume("u", 0, 7)}},
+                       {"Containers", {pruned_container("db", 5)}},
+                       {"Volumes", {pruned_volume("v", 2, 20), pruned_volume("u", 0, 7)}},
                        {"BuildCache", nullptr},
                        {"BuilderSize", 4}};
   const Merged merged = usage({{"h1", 200, dump_json(first)}, {"h2", 200, dump_json(second)}});

@@ -88,7 +88,7 @@ TEST_F(VolumesOfTheHerd, each_copy_says_which_hosts_contents_count) {
     }
     for (const std::string home : {"h1", "h2"}) {
       co_await ask("POST", "/volumes/create",
-                   R"({"Name":"at-)" + home + R"(","Labels":{"dockherd.home":")" + home + R"("}})");
+                   fmt::format(R"({{"Name":"at-{0}","Labels":{{"dockherd.home":"{0}"}}}})", home));
       EXPECT_EQ(home_at("h1"), home);
       // As the others of its project, wherever that would begin today.
       host("h2").answer(

@@ -24,7 +24,8 @@ struct Release {
   OldAgent::Change change;
 };
 
-asio::awaitable<void> execute(agent::Node& node, std::string verb, std::shared_ptr<json> answer) {
+asio::awaitable<void> execute_into(agent::Node& node, std::string verb,
+                                   std::shared_ptr<json> answer) {
   const http_api::VerbReply reply = co_await node.execute_verb(std::move(verb));
   *answer = parse_json(reply.body).value();
 }
@@ -51,7 +52,7 @@ class BesideRelease : public testing::TestWithParam<Release> {
   json ask(const json& verb) {
     const auto answer = std::make_shared<json>();
     sim::SimProcess& process = host.process();
-    asio::co_spawn(process.executor(), execute(process.node(), dump_json(verb), answer),
+    asio::co_spawn(process.executor(), execute_into(process.node(), dump_json(verb), answer),
                    [](const std::exception_ptr& failure) {
                      if (failure) std::rethrow_exception(failure);
                    });

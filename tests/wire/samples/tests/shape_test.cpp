@@ -11,7 +11,6 @@
 namespace dockherd::wire {
 namespace {
 
-using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::UnorderedElementsAre;
 
