@@ -92,7 +92,7 @@ ordered_json list_entry(const ModelContainer& container, WallTime now) {
   entry["State"] = state_name(container.state);
   entry["Status"] = status_of(container, now);
   entry["HostConfig"]["NetworkMode"] = container.network_mode;
-  entry["NetworkSettings"]["Networks"] = ordered_json::object();
+  entry["NetworkSettings"]["Networks"] = container.endpoints;
   entry["Mounts"] = ordered_json::array();
   return entry;
 }
@@ -201,7 +201,7 @@ DockerResponse DaemonModel::inspect(const ModelContainer& found) const {
   config["Image"] = found.image;
   config["Labels"] = found.labels;
   answer["Config"] = config;
-  answer["NetworkSettings"]["Networks"] = ordered_json::object();
+  answer["NetworkSettings"]["Networks"] = found.endpoints;
   return answer_json(200, dump(answer));
 }
 

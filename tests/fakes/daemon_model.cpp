@@ -98,7 +98,8 @@ DockerResponse DaemonModel::route(const Call& call) {
   if (path == "/containers/json" && get) return list(call);
   if (path == "/containers/create" && call.method == "POST") return create_container(call);
   if (path == "/images/json" && get) return list_images();
-  if (path == "/networks" && get && !networks_.empty()) return answer_json(200, networks_);
+  if (path.starts_with("/networks") && !networks_.is_null())
+    return route_network(call, path.substr(9));
   if (path == "/images/create" && call.method == "POST") return pull(call);
   if (path.starts_with("/images/") && path.ends_with("/json") && get) {
     return inspect_image(path.substr(8, path.size() - 8 - 5));
@@ -192,6 +193,7 @@ DockerResponse DaemonModel::start_container(ModelContainer& found, WallTime now)
   found.state = ContainerState::running;
   found.started = now;
   found.exit_code = 0;
+  connect(found);
   emit_network(found, "connect", now);
   emit(found, "start", now);
   return {204, ""};
@@ -307,6 +309,7 @@ DockerResponse DaemonModel::pull(const Call& call) {
 }
 
 void DaemonModel::end_process(ModelContainer& found, int exit_code, WallTime now) {
+  found.endpoints.clear();
   found.state = ContainerState::exited;
   found.exit_code = exit_code;
   found.finished = now;

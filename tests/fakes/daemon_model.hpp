@@ -43,6 +43,7 @@ struct ModelContainer {
   std::string body;  ///< The create body, as received.
   std::map<std::string, std::string> labels;
   std::string network_mode;
+  nlohmann::json endpoints = nlohmann::json::object();  ///< By network, while it runs.
   ContainerState state = ContainerState::created;
   int exit_code = 0;
   WallTime created;
@@ -99,8 +100,10 @@ class DaemonModel {
 
   /// Adds `count` running containers named PREFIX1…, without events.
   void preload(std::size_t count, std::string_view prefix, WallTime now);
-  /// What GET /networks answers from now on; nobody is told of a change.
-  void set_networks(std::string list) { networks_ = std::move(list); }
+  /// The networks that it has from now on, as a JSON list; nobody is told of a change. Until then
+  /// it knows no calls about networks.
+  void set_networks(const std::string& list) { networks_ = nlohmann::json::parse(list); }
+  const nlohmann::json& networks() const { return networks_; }
   void add_image(std::string_view name_and_tag);
   void add_to_registry(std::string_view name_and_tag);
   /// The daemon was upgraded or downgraded; the carrier should break connections.
@@ -127,6 +130,13 @@ class DaemonModel {
   DockerResponse update_container(const Call& call, ModelContainer& found);
   DockerResponse pull(const Call& call);
   void end_process(ModelContainer& found, int exit_code, WallTime now);
+
+  // In daemon_networks.cpp.
+  DockerResponse route_network(const Call& call, std::string_view rest);
+  DockerResponse create_network(const Call& call);
+  nlohmann::json network_called(std::string_view name_or_id) const;
+  void connect(ModelContainer& container);
+  void emit_network_change(const nlohmann::json& network, std::string_view action, WallTime now);
 
   // The reading half, in daemon_answers.cpp.
   DockerResponse list(const Call& call);
@@ -157,7 +167,8 @@ class DaemonModel {
   std::map<int, Observer> observers_;
   int next_observer_ = 1;
   std::int64_t last_time_nano_ = 0;
-  std::string networks_;  // Empty: it does not know this call.
+  nlohmann::json networks_;
+  std::map<std::string, std::uint32_t> connected_;  // Containers so far, by network.
   std::uint64_t created_ever_ = 0;
 
   /// The last list asked for, as rendered: asked again it costs its bytes only, and so stands for

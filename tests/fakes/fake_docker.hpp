@@ -96,7 +96,7 @@ class FakeDocker final : public docker_client::Docker {
 
  private:
   struct Stream {
-    explicit Stream(asio::any_io_executor executor) : wake(std::move(executor)) {}
+    explicit Stream(const asio::any_io_executor& executor) : wake(executor) {}
     EventQuery query;
     std::deque<std::pair<TimePoint, std::string>> lines;  // When due, and the text.
     TimePoint last_due;

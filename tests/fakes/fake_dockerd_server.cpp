@@ -116,14 +116,14 @@ asio::awaitable<bool> leaves_within(Socket& socket, Duration delay) {
   co_return first.index() == 1;
 }
 
-bool is_pull(const std::string& target) {
+bool is_pull_target(const std::string& target) {
   return target.find("/images/create") != std::string::npos;
 }
 
 }  // namespace
 
 struct FakeDockerdServer::Listener {
-  explicit Listener(asio::any_io_executor executor) : acceptor(std::move(executor)) {}
+  explicit Listener(const asio::any_io_executor& executor) : acceptor(executor) {}
   asio::basic_socket_acceptor<Protocol> acceptor;
 };
 
@@ -264,7 +264,7 @@ asio::awaitable<bool> FakeDockerdServer::answer_one(Session& session) {
     last_headers_.emplace_back(std::string(field.name_string()), std::string(field.value()));
   }
   if (const Duration delay = delay_of(method, target); delay > Duration::zero()) {
-    if (is_pull(target)) {
+    if (is_pull_target(target)) {
       const bool left = co_await leaves_within(session.socket, delay);
       if (left) co_return false;
     } else {
@@ -340,7 +340,7 @@ Duration FakeDockerdServer::delay_of(const std::string& method, const std::strin
   const Duration more = behaviour.more_delay ? behaviour.more_delay(method, target) : Duration();
   if (path.ends_with("/containers/create")) return behaviour.create_delay + more;
   if (path.ends_with("/start") || path.ends_with("/restart")) return behaviour.start_delay + more;
-  if (is_pull(target)) return behaviour.pull_delay + more;
+  if (is_pull_target(target)) return behaviour.pull_delay + more;
   return behaviour.call_delay + more;
 }
 

@@ -136,7 +136,7 @@ void VirtualTime::run_until(TimePoint when) {
 
 WallTime VirtualClock::wall_now() const {
   // 2026-01-01T00:00:00Z.
-  return WallTime{std::chrono::seconds(1'767'225'600)} +
+  return WallTime{std::chrono::seconds(1'767'225'600)} + wall_offset_ +
          std::chrono::duration_cast<WallTime::duration>(time_.elapsed());
 }
 

@@ -154,6 +154,9 @@ class VirtualClock final : public Clock {
   WallTime wall_now() const override;
   asio::awaitable<void> sleep_until(TimePoint when) override;
 
+  /// Makes its wall time differ from that of the world.
+  void set_wall_offset(std::chrono::seconds offset) { wall_offset_ = offset; }
+
   std::size_t sleepers() const { return sleepers_.size(); }
   /// Destroys all sleeping coroutines, as the end of a process does.
   void forget_sleepers();
@@ -177,6 +180,7 @@ class VirtualClock final : public Clock {
 
   VirtualTime& time_;
   asio::io_context& context_;
+  std::chrono::seconds wall_offset_{};
   std::uint64_t next_id_ = 1;
   std::map<std::uint64_t, Sleeper> sleepers_;
 };

@@ -22,7 +22,7 @@ struct Account {
 };
 
 /// The id in one envelope of a create.
-std::string id_of(const json& envelope) {
+std::string container_id_in(const json& envelope) {
   if (!envelope.is_object() || !envelope.contains("Response")) return {};
   const json& response = envelope["Response"];
   if (!response.is_object() || !response.contains("Body")) return {};
@@ -47,7 +47,7 @@ Account read_single(const json& reply) {
   account.asked = 1;
   if (made_one(reply)) {
     account.created = 1;
-    account.ids.push_back(id_of(reply));
+    account.ids.push_back(container_id_in(reply));
   } else if (in_doubt(reply)) {
     account.unknown = 1;
   } else {
@@ -64,7 +64,7 @@ Account read_bulk(const json& reply) {
   account.failed = summary.value("failed", std::int64_t{0});
   account.unknown = summary.value("unknown", std::int64_t{0});
   for (const json& envelope : reply.value("containers", json::array())) {
-    if (made_one(envelope)) account.ids.push_back(id_of(envelope));
+    if (made_one(envelope)) account.ids.push_back(container_id_in(envelope));
   }
   return account;
 }
@@ -222,14 +222,17 @@ Complaints check_collisions(const Collisions& truth,
     for (const auto& [name, ids] : truth) {
       const auto found = shown.find(name);
       if (found == shown.end()) {
-        complaints.push_back(hostname + " does not show that several hosts have the name " + name);
+        complaints.push_back(
+            fmt::format("{} does not show that several hosts have the name {}", hostname, name));
       } else if (found->second != ids) {
-        complaints.push_back(hostname + " shows others than those that have the name " + name);
+        complaints.push_back(
+            fmt::format("{} shows others than those that have the name {}", hostname, name));
       }
     }
     for (const auto& [name, ids] : shown) {
       if (truth.contains(name)) continue;
-      complaints.push_back(hostname + " shows the name " + name + ", which is not on two hosts");
+      complaints.push_back(
+          fmt::format("{} shows the name {}, which is not on two hosts", hostname, name));
     }
   }
   return complaints;
@@ -257,7 +260,8 @@ Complaints check_endpoints(const Directory& truth, const std::map<std::string, E
   Complaints complaints;
   for (const auto& [hostname, endpoints] : views) {
     const auto complain = [&, at = hostname](const std::string& id, const std::string& what) {
-      complaints.push_back(at + ": the endpoint of container " + id.substr(0, 12) + " " + what);
+      complaints.push_back(
+          fmt::format("{}: the endpoint of container {} {}", at, id.substr(0, 12), what));
     };
     for (const auto& [id, owner] : truth) {
       const auto found = endpoints.find(id);
@@ -316,7 +320,7 @@ Complaints check_inspection(const VerbRecord& record, const std::string& id) {
   Complaints complaints = check_successes({record});
   if (!complaints.empty()) return complaints;
   const auto reply = parse_json(record.body);
-  if (reply && id_of(*reply) == id) return {};
+  if (reply && container_id_in(*reply) == id) return {};
   return {title(record) + " was not about " + id.substr(0, 12) + ": " + record.request + " -> " +
           record.body.substr(0, 500)};
 }

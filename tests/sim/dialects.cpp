@@ -70,7 +70,7 @@ void Dialects::note_request(const json& envelope) {
 
 /// As the samples are named.
 std::string Dialects::kind_of(const json& envelope) const {
-  const std::string kind = wire::kind_of_content(envelope);
+  std::string kind = wire::kind_of_content(envelope);
   const auto id = envelope.find("id");
   if (!kind.empty() || id == envelope.end() || !id->is_string()) return kind;
   const auto asked = asked_.find(id->get<std::string>());

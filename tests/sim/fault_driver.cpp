@@ -9,7 +9,7 @@ using namespace std::chrono_literals;
 
 FaultDriver::FaultDriver(fakes::VirtualTime& time, fakes::MemoryNetwork& network, Hosts& hosts,
                          VerbDriver& verbs, RandomSource random)
-    : time_(time), network_(network), hosts_(hosts), verbs_(verbs), random_(std::move(random)) {}
+    : time_(time), network_(network), hosts_(hosts), verbs_(verbs), random_(random) {}
 
 void FaultDriver::later(Duration delay, std::function<void()> action) {
   time_.after(delay, [this, round = round_, action = std::move(action)] {

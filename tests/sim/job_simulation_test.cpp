@@ -1,11 +1,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <boost/asio/co_spawn.hpp>
 
-#include "agent/work/work_port.hpp"
-#include "base/log.hpp"
 #include "tests/sim/seeds.hpp"
-#include "tests/sim/sim_move_port.hpp"
+#include "tests/sim/wired_herd.hpp"
 
 namespace dockherd::sim {
 
@@ -13,41 +10,13 @@ namespace {
 
 using namespace std::chrono_literals;
 
-class NoOutside final : public agent::WorkPort {
-  static asio::awaitable<Result<void>> refuse() {
-    co_return Error(errc::internal, "simulated jobs have no networks, results or images");
-  }
-
-  asio::awaitable<Result<void>> provide_network(std::string, std::string) override {
-    return refuse();
-  }
-  asio::awaitable<Result<void>> copy_folder(std::string, std::string, std::string,
-                                            std::string) override {
-    return refuse();
-  }
-  asio::awaitable<Result<std::string>> read_small(std::string, std::string) override {
-    co_return Error();
-  }
-  asio::awaitable<Result<void>> judge_image(std::string, std::string, std::int64_t) override {
-    return refuse();
-  }
-  asio::awaitable<Result<void>> spread_image(std::string, std::string) override { return refuse(); }
-  asio::awaitable<Result<void>> post(std::string, std::string) override { return refuse(); }
-};
-
 /// Jobs run while agents, daemons and links fail. Tasks wait for hosts that are away, so each must
 /// start once.
 class JobSimulation {
-  NoOutside outside_;
-
  public:
   static constexpr int tasks = 15;
 
   explicit JobSimulation(std::uint64_t seed, int hosts = 0) : world(seed) {
-    LogSettings logging;
-    logging.level = number_from_environment("DOCKHERD_SIM_TRACE", 0) != 0 ? "debug" : "off";
-    configure_logging(logging).value();
-    world.work = &outside_;
     for (int left = hosts == 0 ? world.random.between(3, 5) : hosts; left > 0; --left) {
       world.add_host([](agent::NodeSettings& settings) {
         settings.task_slots = 1;
@@ -59,25 +28,15 @@ class JobSimulation {
     world.time.run_for(5s);
   }
 
-  /// Waits for the answer.
-  json ask(SimHost& host, const json& verb) {
-    const auto answer = std::make_shared<json>();
-    asio::co_spawn(host.process().executor(), send(host.process().node(), verb.dump(), answer),
-                   [](std::exception_ptr failure) { EXPECT_FALSE(failure); });
-    world.time.touch_all();
-    world.time.run_until([&] { return !answer->is_null(); }, world.time.now() + 200s);
-    return *answer;
-  }
-
   json submit(SimHost& host, const std::string& name,
               json more = {{"array", "1-" + std::to_string(tasks)}}) {
     more.update({{"action", "run-job"}, {"name", name}, {"image", "busybox"}, {"lost", "hold"}});
-    json answer = ask(host, more);
+    json answer = world.ask(host, more);
     if (answer.contains("id")) accepted.insert(name);
     return answer;
   }
 
-  json jobs(SimHost& host) { return ask(host, {{"action", "list-jobs"}}).at("jobs"); }
+  json jobs(SimHost& host) { return world.ask(host, {{"action", "list-jobs"}}).at("jobs"); }
 
   /// Tasks end meanwhile.
   void pass(Duration time) {
@@ -133,16 +92,9 @@ class JobSimulation {
 
   std::map<std::pair<std::string, int>, int> starts;
   std::set<std::string> accepted;
-  MovingWorld world;
+  WiredHerd world;
 
  private:
-  static asio::awaitable<void> send(agent::Node& node, std::string verb,
-                                    std::shared_ptr<json> answer) {
-    const http_api::Caller admin;
-    const auto reply = co_await node.execute_verb(std::move(verb), admin);
-    *answer = json::parse(reply.body);
-  }
-
   void note(json event) {
     json& labels = event["Actor"]["Attributes"];
     if (event["Action"] == "start")
@@ -177,9 +129,34 @@ TEST(WorkingHerd, a_second_run_and_a_forgotten_job_are_found) {
       testing::IsSupersetOf({"gone is forgotten", "twice 1 has run 2 times", "twin is left"}));
 }
 
+TEST(WorkingHerd, a_job_that_cannot_be_read_is_named_and_can_be_deleted) {
+  JobSimulation simulation(4, 3);
+  WiredHerd& world = simulation.world;
+  simulation.submit(world.any_host(), "odd", {{"schedule", "0 0 1 1 *"}});
+  simulation.pass(2s);
+  for (const auto& host : world.hosts) {
+    host->end_agent(Ending::killed);
+    for (auto& [name, volume] : world.volumes[host->hostname()]) {
+      json copy = json::parse(volume["Labels"]["dockherd.card"].get<std::string>());
+      copy["card"]["body"]["tasks"] = "many";
+      volume["Labels"]["dockherd.card"] = copy.dump();
+    }
+  }
+  world.heal();
+  simulation.pass(5s);
+  const auto ask = [&world](json verb) { return world.ask(world.any_host(), verb).dump(); };
+  const auto names_it = testing::HasSubstr("job/odd is malformed");
+  EXPECT_THAT(ask({{"action", "list-jobs"}}), names_it);
+  EXPECT_THAT(ask({{"action", "inspect-job"}, {"name", "odd"}}), names_it);
+  EXPECT_THAT(simulation.submit(world.any_host(), "odd", {}).dump(), names_it);
+  EXPECT_EQ(ask({{"action", "delete-job"}, {"name", "odd"}}), R"({"waits_for":[]})");
+  simulation.pass(2s);
+  EXPECT_THAT(ask({{"action", "list-jobs"}}), testing::Not(names_it));
+}
+
 TEST(WorkingHerd, a_schedule_makes_one_job_a_minute_through_kills_and_splits) {
   JobSimulation simulation(2, 3);
-  MovingWorld& world = simulation.world;
+  WiredHerd& world = simulation.world;
   const std::int64_t first =
       simulation.submit(world.any_host(), "tick", {{"schedule", "* * * * *"}})["next"];
   for (int round = 0; round < 12; ++round) {
@@ -190,7 +167,7 @@ TEST(WorkingHerd, a_schedule_makes_one_job_a_minute_through_kills_and_splits) {
     world.heal();
     simulation.pass(5s);
   }
-  simulation.ask(world.any_host(), {{"action", "cancel-job"}, {"name", "tick"}});
+  simulation.world.ask(world.any_host(), {{"action", "cancel-job"}, {"name", "tick"}});
   simulation.pass(10s);
   std::vector<std::int64_t> times;
   for (const json& job : simulation.jobs(world.any_host())) {
@@ -210,7 +187,7 @@ TEST(WorkingHerd, a_job_goes_on_when_two_hosts_of_its_card_are_forgotten) {
   EXPECT_THAT(simulation.jobs(*hosts[2])[0]["why"].get<std::string>(),
               testing::HasSubstr("dockherd forget"));
   for (const std::size_t gone : {0u, 1u})
-    simulation.ask(*hosts[2], {{"action", "forget"}, {"hostname", hosts[gone]->hostname()}});
+    simulation.world.ask(*hosts[2], {{"action", "forget"}, {"hostname", hosts[gone]->hostname()}});
   simulation.pass(40s);
   EXPECT_EQ(simulation.jobs(*hosts[2])[0]["state"], "done");
 }

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/sim/seeds.hpp"
-#include "tests/sim/sim_move_port.hpp"
+#include "tests/sim/wired_herd.hpp"
 
 namespace dockherd::sim {
 
@@ -15,9 +15,6 @@ using namespace std::chrono_literals;
 class MoveSimulation {
  public:
   explicit MoveSimulation(std::uint64_t seed) : world(seed) {
-    LogSettings logging;
-    logging.level = number_from_environment("DOCKHERD_SIM_TRACE", 0) != 0 ? "info" : "off";
-    configure_logging(logging).value();
     for (int left = world.random.between(3, 4); left > 0; --left) world.add_host();
     for (const std::string& name : services_) {
       json body{{"Image", "busybox"}, {"Labels", {{"service", name}}}};
@@ -50,7 +47,7 @@ class MoveSimulation {
     return complaints_;
   }
 
-  MovingWorld world;
+  WiredHerd world;
   int successors = 0;  ///< That run in the end.
 
  private:
@@ -107,16 +104,7 @@ class MoveSimulation {
         {{"action", "update-container"}, {"id", service}, {"image", "shop:2"}},
         {{"action", "update-container"}, {"id", service}, {"image", "busybox"}}};
     SimHost& asked = world.any_host();
-    if (!asked.alive()) return;
-    asio::co_spawn(asked.process().executor(),
-                   send(asked.process().node(), world.random.pick(verbs).dump()),
-                   [](std::exception_ptr failure) { EXPECT_FALSE(failure); });
-    world.time.touch_all();
-  }
-
-  static asio::awaitable<void> send(agent::Node& node, std::string verb) {
-    const http_api::Caller admin;
-    co_await node.execute_verb(std::move(verb), admin);
+    if (asked.alive()) world.send(asked, world.random.pick(verbs));
   }
 
   const std::vector<std::string> services_{"db-1", "db-2", "web-1", "web-2"};

@@ -5,12 +5,12 @@
 #include <set>
 
 #include <boost/asio/co_spawn.hpp>
-#include "agent/network/link_port.hpp"
 #include "base/hex.hpp"
 #include "base/log.hpp"
 #include "engine_api/herd/herd_port.hpp"
 #include "engine_api/networks/known_networks.hpp"
 #include "engine_api/networks/network_span.hpp"
+#include "tests/sim/host_programs.hpp"
 #include "tests/sim/sim_host.hpp"
 
 namespace dockherd::sim {
@@ -19,26 +19,6 @@ namespace {
 using std::chrono::minutes;
 using std::chrono::seconds;
 using testing::IsEmpty;
-
-/// In place of dockherd-net: keeps what it was asked for.
-class KeptLinks final : public agent::LinkPort {
- public:
-  asio::awaitable<Result<agent::LinkAnswer>> ask(agent::NetRequest request) override {
-    agent::LinkAnswer answer;
-    if (const auto* connect = std::get_if<agent::ConnectBridge>(&request)) {
-      connected[connect->vni] = *connect;
-    } else if (std::holds_alternative<agent::ListConnected>(request)) {
-      for (const auto& [vni, bridge] : connected) answer.words.push_back(std::to_string(vni));
-    } else if (const auto* removal = std::get_if<agent::Disconnect>(&request)) {
-      connected.erase(removal->vni);
-    } else if (std::holds_alternative<agent::BindNames>(request)) {
-      co_return Error(errc::declined, "no names here");
-    }
-    co_return answer;
-  }
-
-  std::map<std::uint32_t, agent::ConnectBridge> connected;
-};
 
 /// A herd whose daemons all have the same networks.
 class NetworkedHerd {
@@ -55,7 +35,10 @@ class NetworkedHerd {
           std::make_unique<SimHost>(time_, network_, static_cast<fakes::Host>(i + 1), 1'000 + i));
       SimHost& host = *hosts_.back();
       host.daemon().set_networks(networks_of(host.hostname()));
-      host.equip = [this, i](agent::Node& node) { node.link_networks_by(links_[i]); };
+      host.start_node = [this, i](SimProcess& process) {
+        process.node().link_networks_by(links_[i]);
+        process.node().start();
+      };
       host.change_settings = [i](agent::NodeSettings& settings) {
         settings.link_address = "10.1.0." + std::to_string(i + 1);
       };

@@ -17,7 +17,7 @@ class RandomSource {
   std::size_t below(std::size_t end) { return static_cast<std::size_t>(generator_() % end); }
   /// Both included.
   int between(int low, int high) {
-    return low + static_cast<int>(below(static_cast<std::size_t>(high - low + 1)));
+    return low + static_cast<int>(below(static_cast<std::size_t>(high - low) + 1));
   }
   Duration between(Duration low, Duration high) {
     const auto span = static_cast<std::uint64_t>((high - low).count());

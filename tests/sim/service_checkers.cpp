@@ -33,7 +33,7 @@ Complaints check_runs_once(const std::set<std::string>& services, const ServiceC
       where += " " + describe(copy);
     }
     if (count == 1) continue;
-    complaints.push_back(service + " runs " + std::to_string(count) + " times:" + where);
+    complaints.push_back(fmt::format("{} runs {} times:{}", service, count, where));
   }
   return complaints;
 }

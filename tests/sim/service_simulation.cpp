@@ -180,7 +180,7 @@ void ServiceSimulation::stay_away_shortly(const std::string& phase) {
   }
   time_.run_for(20s);
   for (const std::string& complaint : check_stays(before, copies(all()))) {
-    result_.complaints.push_back(phase + ": " + complaint);
+    result_.complaints.push_back(fmt::format("{}: {}", phase, complaint));
   }
 }
 
@@ -190,7 +190,7 @@ void ServiceSimulation::stop_politely(const std::string& phase) {
   chosen.stop_agent({});
   time_.run_for(random_.between(20s, 40s));
   for (const std::string& complaint : check_stays(before, copies(all()))) {
-    result_.complaints.push_back(phase + ": " + complaint);
+    result_.complaints.push_back(fmt::format("{}: {}", phase, complaint));
   }
   chosen.start_agent();
   check_whole(phase + " and back");
@@ -210,7 +210,7 @@ void ServiceSimulation::wait_for(const std::string& phase, const std::function<C
   while (!check().empty() && time_.now() < end) time_.run_for(500ms);
   if (check().empty()) time_.run_for(5s);  // It is to last.
   for (const std::string& complaint : check()) {
-    result_.complaints.push_back(phase + ": " + complaint);
+    result_.complaints.push_back(fmt::format("{}: {}", phase, complaint));
   }
 }
 
@@ -230,7 +230,7 @@ void ServiceSimulation::check_side(const std::string& phase, const Hosts& side,
   }
   time_.run_for(30s);
   for (const std::string& complaint : check_stays(here, copies(side))) {
-    result_.complaints.push_back(phase + ", the lesser side: " + complaint);
+    result_.complaints.push_back(fmt::format("{}, the lesser side: {}", phase, complaint));
   }
 }
 

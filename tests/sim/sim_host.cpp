@@ -42,6 +42,7 @@ SimProcess::~SimProcess() {
   executor_.die();
   clock_.forget_sleepers();
   context_.shutdown();
+  wiring_.reset();
   node_.reset();
 }
 
@@ -97,8 +98,8 @@ void SimHost::start_agent() {
   process_ =
       std::make_unique<SimProcess>(time_, network_, daemon_, number_, std::move(settings), users);
   apply_daemon_faults();
-  if (equip) equip(process_->node());
-  process_->node().start();
+  process_->clock().set_wall_offset(clock_offset);
+  start_node ? start_node(*process_) : process_->node().start();
   time_.touch(process_->context());
 }
 

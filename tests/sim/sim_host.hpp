@@ -41,11 +41,14 @@ class SimProcess {
 
   agent::Node& node() { return *node_; }
   fakes::FakeDocker& docker() { return docker_; }
-  Clock& clock() { return clock_; }
+  fakes::VirtualClock& clock() { return clock_; }
   asio::io_context& context() { return context_; }
   /// For what is to run in this process.
   asio::any_io_executor executor() { return executor_; }
   const NodeId& id() const { return id_; }
+
+  /// Keeps what the node is wired to for as long as its coroutines live.
+  void keep(std::shared_ptr<void> wiring) { wiring_ = std::move(wiring); }
 
   /// No more of it is heard; its peers notice as `ending` says.
   void vanish(Ending ending);
@@ -62,6 +65,7 @@ class SimProcess {
   fakes::MemoryTransport transport_;
   fakes::MemoryDiscovery discovery_;
   std::unique_ptr<agent::Node> node_;
+  std::shared_ptr<void> wiring_;
 };
 
 class SimHost {
@@ -97,8 +101,10 @@ class SimHost {
 
   /// Is given the settings of each agent before it starts.
   std::function<void(agent::NodeSettings&)> change_settings;
-  /// Is given each agent's node before it starts.
-  std::function<void(agent::Node&)> equip;
+  /// When set, starts each agent's node in place of Node::start().
+  std::function<void(SimProcess&)> start_node;
+  /// How far the wall clock is ahead, for agents that start from now on.
+  std::chrono::seconds clock_offset{};
   /// Who may call the agents that start from now on; null: they ask nobody. Outlives them.
   const trust::UserBook* users = nullptr;
 

@@ -208,7 +208,7 @@ void Simulation::wait_for_views(const std::string& phase, Duration limit) {
 
 void Simulation::keep(const std::string& phase, const Complaints& complaints) {
   for (const std::string& complaint : complaints) {
-    result_.complaints.push_back(phase + ": " + complaint);
+    result_.complaints.push_back(fmt::format("{}: {}", phase, complaint));
   }
 }
 

@@ -135,6 +135,7 @@ std::vector<int> VerbDriver::repeat_all(SimHost& host) {
     if (record->repeats == number) firsts.push_back(number);
   }
   std::vector<int> sent;
+  sent.reserve(firsts.size());
   for (const int number : firsts) sent.push_back(repeat(host, *records_[number]));
   return sent;
 }

@@ -1,0 +1,194 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "base/json_path.hpp"
+#include "engine_api/networks/network_span.hpp"
+#include "tests/sim/seeds.hpp"
+#include "tests/sim/wired_herd.hpp"
+
+namespace dockherd::sim {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+/// Clusters are created, scaled, stopped, started and deleted while agents, daemons and links fail.
+/// In the end each is as it was last asked to be, and the daemons have its nodes and nothing else.
+class ClusterSimulation {
+ public:
+  explicit ClusterSimulation(std::uint64_t seed) : world(seed) {
+    for (int left = world.random.between(3, 5); left > 0; --left)
+      world.add_host([](agent::NodeSettings& settings) { settings.lost_task_after = 3s; });
+    world.time.run_for(5s);
+  }
+
+  /// Only the answer tells whether a request counts: without a yes, both outcomes are allowed.
+  void ask(SimHost& host, const std::string& action, const std::string& name, int nodes = 0) {
+    json verb{{"action", action + "-cluster"}, {"name", name}};
+    if (nodes != 0) verb["nodes"] = nodes;
+    if (action == "create") verb["image"] = "busybox";
+    const json answer = world.ask(host, verb);
+    const bool is_sure = answer.contains("clusters") || answer.contains("waits_for");
+    accepted += is_sure;
+    Allowed& allowed = allowed_[name];
+    const auto allow = [is_sure](auto& values, auto value) {
+      if (is_sure) values.clear();
+      values.insert(value);
+    };
+    if (nodes != 0) allow(allowed.nodes, static_cast<std::size_t>(nodes));
+    if (action == "create" || action == "delete") allow(allowed.exists, action == "create");
+    if (action == "create" || action == "start") allow(allowed.states, "ready");
+    if (action == "stop") allow(allowed.states, "stopped");
+  }
+
+  void make_trouble(int steps) {
+    world.loss = world.random.chance(0.5) ? 0.02 : 0;
+    std::vector<std::string> names;
+    for (int step = 0; step < steps; ++step) {
+      SimHost& host = world.any_host();
+      if (host.alive() && (names.empty() || step % 8 == 0)) {
+        ask(host, "create", names.emplace_back("c" + std::to_string(step)),
+            world.random.between(1, 4));
+      } else if (host.alive()) {
+        const std::string action = world.random.pick(actions_);
+        ask(host, action, world.random.pick(names),
+            action == "scale" ? world.random.between(1, 5) : 0);
+      }
+      world.time.run_for(world.random.between(0s, 2s));
+      if (world.random.chance(0.5)) world.break_something();
+      if (world.random.chance(0.1)) world.split();
+      world.time.run_for(world.random.between(0s, 3s));
+      if (world.random.chance(0.4)) world.heal();
+    }
+    world.loss = 0;
+    world.heal();
+    world.time.run_for(60s);
+    remove_twins();
+    world.time.run_for(40s);
+  }
+
+  std::set<std::string> complaints() {
+    std::set<std::string> all, listed, wanted;
+    const json answer = world.ask(*world.hosts.front(), {{"action", "list-clusters"}});
+    for (const json& cluster : answer.at("clusters")) {
+      const std::string name = cluster["name"];
+      const std::string state =
+          tells_of_two_networks(cluster) ? "ready" : find_text(cluster, "state");
+      const Allowed& allowed = allowed_[name];
+      listed.insert(name);
+      if (!allowed.states.contains(state) || !allowed.nodes.contains(cluster["nodes"].size()))
+        all.insert(fmt::format("{} is not as it was asked for: {}", name, cluster.dump()));
+      for (const json& node : cluster["nodes"]) {
+        if (node["state"] != "missing")
+          wanted.insert(place_of(node["container"], node["host"], state == "ready"));
+      }
+    }
+    for (const auto& [name, allowed] : allowed_) {
+      if (!allowed.exists.contains(listed.contains(name)))
+        all.insert(name + (listed.contains(name) ? " is not deleted" : " is lost"));
+    }
+    for (const auto& host : world.hosts) {
+      for (const auto& [id, each] : host->daemon().containers()) {
+        const std::string place =
+            place_of(each.name, host->hostname(), each.state == fakes::ContainerState::running);
+        if (wanted.erase(place) == 0) all.insert("not wanted: " + place);
+      }
+    }
+    for (const std::string& place : wanted) all.insert("missing: " + place);
+    return all;
+  }
+
+  WiredHerd world;
+  int accepted = 0;
+
+ private:
+  struct Allowed {
+    std::set<bool> exists{false};
+    std::set<std::size_t> nodes;
+    std::set<std::string> states;
+  };
+
+  /// A node whose host was lost while it was created is created again elsewhere. The cluster must
+  /// then tell its owner to remove one of the two, which this does.
+  void remove_twins() {
+    const json answer = world.ask(*world.hosts.front(), {{"action", "list-clusters"}});
+    for (const json& cluster : answer.at("clusters")) {
+      const json& told = cluster["missing"];
+      for (const json& node : cluster["nodes"]) {
+        const json advice = find_text(node, "name") + ": it is on two hosts: remove one";
+        if (std::find(told.begin(), told.end(), advice) != told.end())
+          world.host(node["host"]).daemon().remove(find_text(node, "container"), {});
+      }
+    }
+    world.time.touch_all();
+  }
+
+  /// A network that was created on two sides of a split stays two networks (docs/clusters.md). Such
+  /// a cluster cannot become ready, and must say that names do not resolve.
+  bool tells_of_two_networks(const json& cluster) const {
+    std::set<std::uint32_t> numbers;
+    for (const auto& host : world.hosts) {
+      for (const json& network : host->daemon().networks()) {
+        if (network["Name"] == "cluster-" + find_text(cluster, "name"))
+          numbers.insert(engine_api::span_in(network["Labels"].dump()).value().vni);
+      }
+    }
+    const json& missing = cluster["missing"];
+    return numbers.size() > 1 && !missing.empty() &&
+           std::all_of(missing.begin(), missing.end(), [](const json& why) {
+             return why.get<std::string>().ends_with("does not resolve there");
+           });
+  }
+
+  static std::string place_of(const std::string& container, const std::string& host, bool runs) {
+    return fmt::format("{} on {}, {}", container, host, runs ? "running" : "stopped");
+  }
+
+  const std::vector<std::string> actions_{"scale", "scale", "scale", "stop",
+                                          "start", "start", "delete"};
+  std::map<std::string, Allowed> allowed_;
+};
+
+TEST(Clusters, end_as_they_were_asked_for_many_seeds) {
+  const auto seeds = seeds_to_run(4, 3);
+  int accepted = 0;
+  for (const std::uint64_t seed : seeds) {
+    ClusterSimulation simulation(seed);
+    simulation.make_trouble(24);
+    EXPECT_THAT(simulation.complaints(), testing::IsEmpty()) << "seed " << seed;
+    accepted += simulation.accepted;
+  }
+  EXPECT_GE(accepted, 3 * std::ssize(seeds));
+}
+
+TEST(Clusters, have_a_network_that_links_all_hosts_until_they_are_deleted) {
+  ClusterSimulation simulation(1);
+  WiredHerd& world = simulation.world;
+  simulation.ask(world.any_host(), "create", "lab", 5);
+  world.time.run_for(20s);
+  EXPECT_THAT(simulation.complaints(), testing::IsEmpty());
+  for (const KeptLinks& links : world.links) {
+    ASSERT_EQ(links.connected.size(), 1u);
+    EXPECT_EQ(links.connected.begin()->second.others.size(), world.hosts.size() - 1);
+  }
+  simulation.ask(world.any_host(), "delete", "lab");
+  world.time.run_for(20s);
+  EXPECT_THAT(simulation.complaints(), testing::IsEmpty());
+  for (const auto& host : world.hosts) EXPECT_EQ(host->daemon().networks(), json::array());
+}
+
+TEST(Clusters, a_stray_node_and_a_missing_one_are_found) {
+  ClusterSimulation simulation(2);
+  WiredHerd& world = simulation.world;
+  simulation.ask(world.any_host(), "create", "lab", 1);
+  world.time.run_for(20s);
+  for (const auto& host : world.hosts) host->daemon().remove("node-1.lab", {});
+  world.hosts.front()->daemon().create("node-9.lab", "busybox", {});
+  EXPECT_THAT(simulation.complaints(),
+              testing::ElementsAre(testing::StartsWith("lab is not as it was asked for"),
+                                   "not wanted: node-9.lab on host1, stopped"));
+}
+
+}  // namespace
+
+}  // namespace dockherd::sim
