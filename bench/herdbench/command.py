@@ -34,6 +34,7 @@ def main(program, text, cases, add_options=lambda parser: None):
     unknown = [name for name in names if name not in cases]
     if unknown:
         parser.error(f"no measurement {unknown[0]!r}; there are: {', '.join(cases)}")
+    os.environ.setdefault("DOCKHERD_LAB_DAEMON", "installed")  # As for the figures in README.md.
     sweep()
     os.nice(options.nice)
     with preferred_session(options.nice), Bench(options) as bench:

@@ -153,7 +153,7 @@ class Side:
                 (r"\b(Up|Exited \(\d+\)) (Less than a|About a|\d+) \w+( ago)?", r"\1 <while>"),
                 (r"\b172\.\d+\.\d+\.\d+", "<ip>"), (r'"node":"[^"]+"', '"node":"<node>"'),
                 (r"0x[0-9a-f]{6,}", "<address>"), (r"\b([A-Z2-7]{4}:){11}[A-Z2-7]{4}\b", "<engine id>"),
-                (r"docker-(import|builder)-?\d+", r"docker-\1<number>"),
+                (r"(docker-import|docker-builder|containerd-mount)-?\d+", r"\1<number>"),
                 (r"127\.0\.0\.1:\d{5}", "<local port>")):
             text = re.sub(pattern, word, text)
         return text

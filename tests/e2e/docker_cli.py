@@ -16,14 +16,23 @@ import termios
 import threading
 import time
 
+import pytest
+
 DEBIANS = "/usr/bin/docker"
 LIMIT = 120  # Seconds for a command to end; most take a tenth of one.
 
 
-def programs():
-    """The docker commands of this machine: Debian's, and another one that comes first in PATH."""
-    found = [shutil.which("docker"), DEBIANS]
-    return list(dict.fromkeys(path for path in found if path and os.access(path, os.X_OK)))
+def programs() -> list[str]:
+    """The docker commands that tests use. $DOCKHERD_TEST_CLIENTS chooses: "newest" (the default) is the first
+    in PATH, "installed" is that of Debian's package, and "all" is both."""
+    first = shutil.which("docker") or DEBIANS
+    chosen = {"newest": [first], "installed": [DEBIANS], "all": [first, DEBIANS]}
+    return list(dict.fromkeys(chosen[os.environ.get("DOCKHERD_TEST_CLIENTS", "newest")]))
+
+
+def each_program() -> list[object]:
+    """The same as parameters of a fixture."""
+    return [pytest.param(path, id=path.strip("/").replace("/", "-"), marks=pytest.mark.client) for path in programs()]
 
 
 def on(host):
@@ -66,6 +75,8 @@ class Cli:
             "DOCKER_HOST": f"tcp://{agent.address}:{agent.port}",
             "DOCKER_CONFIG": str(directory),
             "DOCKER_BUILDKIT": "0",
+            # Compose 1 takes the daemon's newest version, and then misses a member that 1.45 has dropped.
+            "COMPOSE_API_VERSION": "1.41",
         }
         self._directory = directory
 
@@ -89,6 +100,11 @@ class Cli:
         return subprocess.run([program or self.program, *map(str, arguments)], **source,
                               capture_output=True, timeout=timeout, env=self.environment, cwd="/",
                               check=False)
+
+    def named_volumes_too(self) -> list[str]:
+        """For `volume prune`, which from API 1.42 on removes only anonymous volumes unless it is told otherwise."""
+        version = self("version", "--format", "{{.Client.APIVersion}}").text
+        return ["--all"] if int(version.partition(".")[2]) >= 42 else []
 
     def begin(self, *arguments, stdin=False):
         """Starts it and does not wait; see Running. With `stdin` it can be written to."""

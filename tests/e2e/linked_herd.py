@@ -1,22 +1,21 @@
 """A herd of real hosts with dockherd-net, so that networks lead from host to host."""
 
 import json
-import os
 import subprocess
-
-import pytest
 
 from docker_cli import Cli, on
 from herd import strip
 from herdlab import Lab, until
+from herdlab.host import Host
 from herdlab.lab import herd_is_whole
 
 SERVE = "mkdir -p /w; echo $0 > /w/index.html; exec httpd -f -p 80 -h /w"
-# Options of `docker run` by which a container has the host's programs, with their glibc.
-HOSTS_PROGRAMS = ["-v=/usr:/usr:ro", "-v=/usr/lib:/lib:ro", "-v=/usr/lib64:/lib64:ro"]
-# Another kind of the lab's daemons runs the same tests on a newer Docker.
-DAEMON = os.environ.get("DOCKHERD_LAB_DAEMON", "dockerd")
-with_hosts_programs = pytest.mark.skipif(DAEMON != "dockerd", reason="a daemon in a system of its own lacks them")
+
+
+def machines_programs(host: Host) -> list[str]:
+    """Options of `docker run` by which a container on that host has this machine's programs, with their glibc."""
+    return [f"-v={host.daemon.path_of(source)}:{target}:ro"
+            for source, target in (("/usr", "/usr"), ("/usr/lib", "/lib"), ("/usr/lib64", "/lib64"))]
 
 
 class LinkedHerd:
@@ -25,7 +24,7 @@ class LinkedHerd:
 
     def __init__(self, directory, count=3, key=False, conf=None):
         self.lab = Lab(linked=True)
-        self.hosts = self.lab.up(count, daemon=DAEMON)
+        self.hosts = self.lab.up(count)
         conf = {"networkPort": 7401, **(conf or {})}
         if key:
             file = directory / "herd.key"

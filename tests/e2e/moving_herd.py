@@ -12,7 +12,6 @@ from docker_cli import Cli
 from herd import Herd
 from herdlab import Lab, until
 from herdlab.host import Host
-from linked_herd import DAEMON
 from test_cli import asking
 
 
@@ -69,7 +68,7 @@ def containers(host: Host) -> list[str]:
 @pytest.fixture(scope="module")
 def three() -> Iterator[Herd]:
     with Lab(linked=True) as lab:
-        herd = Herd(lab, lab.up(3, daemon=DAEMON), conf={"diskInterval": 1000})
+        herd = Herd(lab, lab.up(3), conf={"diskInterval": 1000})
         yield herd
         herd.stop()
 

@@ -10,6 +10,8 @@ import pytest
 from herdlab import until
 from raw_http import RawClient
 
+pytestmark = pytest.mark.sanitized
+
 LIMIT = 4 << 20  # Bytes of one body (base/limits.hpp).
 
 

@@ -36,6 +36,7 @@ def test_a_container_that_is_unhealthy_on_its_host_only_goes_to_another(moving: 
     assert moving.inspect("web")["State"]["Health"]["Status"] == "healthy"
 
 
+@pytest.mark.old_docker
 def test_a_container_beyond_its_disk_is_warned_and_then_stopped(moving: Moving) -> None:
     writes = "head -c 600000 /dev/urandom | tee /file > /data/file; exec sleep 3600"
     moving.run("small", "-v", "/data", "-l", "dockherd.disk=2m", script=writes)
@@ -46,6 +47,7 @@ def test_a_container_beyond_its_disk_is_warned_and_then_stopped(moving: Moving) 
     assert containers(moving.old) == ["full exited", "small running", "warned running"]
 
 
+@pytest.mark.old_docker
 def test_bandwidth_is_limited_in_both_directions_and_for_that_container_only(moving: Moving) -> None:
     serves = "head -c 4000000 /dev/zero > /tmp/file; exec httpd -f -p 80 -h /tmp"
     moving.docker("network", "create", "shop")

@@ -11,11 +11,13 @@ import stat
 import subprocess
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 import pytest
 
 from herdlab.agent import find_binaries
+
+pytestmark = pytest.mark.sanitized
 
 BLOCK = 64 << 10
 
@@ -30,6 +32,7 @@ class Copy:
         self.receiver = subprocess.Popen([program, "receive", self.new.parent], stdin=self.sender.stdout, stderr=pipe)
 
     def round(self, order: bytes = b"r") -> int:
+        assert self.sender.stdin and self.sender.stderr and self.receiver.stderr
         self.sender.stdin.write(order)
         said = self.sender.stderr.readline()
         assert said.startswith(b"ok "), said
@@ -49,12 +52,14 @@ class Copy:
 def copy(tmp_path: pathlib.Path) -> Iterator[Copy]:
     made = Copy(tmp_path)
     yield made
+    assert made.sender.stdin
     made.sender.stdin.close()
     assert (made.sender.wait(20), made.receiver.wait(20)) == (0, 0)
 
 
 def contents(root: pathlib.Path) -> dict[str, tuple]:
-    found, first_names = {}, {}
+    found: dict[str, tuple] = {}
+    first_names: dict[int, str] = {}
     for path in [root, *sorted(root.rglob("*"))]:
         status, name = path.lstat(), str(path.relative_to(root))
         content = hashlib.md5(path.read_bytes()).digest() if stat.S_ISREG(status.st_mode) else None
@@ -73,12 +78,14 @@ def change(root: pathlib.Path, chance: random.Random) -> None:
         with open(os.open(path, os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW), "rb") as file:
             os.pwrite(file.fileno(), chance.randbytes(chance.randrange(2 * BLOCK)), place)
 
+    changes: list[Callable[..., object]] = [
+        write, write, write, path.mkdir, path.mkdir, path.unlink, lambda: shutil.rmtree(path) if path.is_dir() else None,
+        lambda: path.rename(other), lambda: os.link(path, other, follow_symlinks=False),
+        lambda: path.symlink_to("nowhere"), lambda: os.mkfifo(path), lambda: os.truncate(path, place),
+        lambda: path.chmod(chance.randrange(0o10000)), lambda: os.lchown(path, place % 99, 7),
+        lambda: os.setxattr(path, "user.note", b"%d" % place), lambda: os.removexattr(path, "user.note")]
     with contextlib.suppress(OSError):
-        chance.choice([write, write, write, path.mkdir, path.mkdir, path.unlink, lambda: path.is_dir() and shutil.rmtree(path),
-                       lambda: path.rename(other), lambda: os.link(path, other, follow_symlinks=False),
-                       lambda: path.symlink_to("nowhere"), lambda: os.mkfifo(path), lambda: os.truncate(path, place),
-                       lambda: path.chmod(chance.randrange(0o10000)), lambda: os.lchown(path, place % 99, 7),
-                       lambda: os.setxattr(path, "user.note", b"%d" % place), lambda: os.removexattr(path, "user.note")])()
+        chance.choice(changes)()
 
 
 @pytest.mark.parametrize("seed", range(3))
@@ -94,7 +101,12 @@ def test_any_changes_between_rounds_arrive(copy: Copy, seed: int) -> None:
 
 def test_changes_during_rounds_arrive(copy: Copy) -> None:
     chance = random.Random(1)
-    changing = threading.Thread(target=lambda: [change(copy.old, chance) for _ in range(40_000)])
+
+    def change_a_lot() -> None:
+        for _ in range(40_000):
+            change(copy.old, chance)
+
+    changing = threading.Thread(target=change_a_lot)
     changing.start()
     while changing.is_alive():
         copy.round()

@@ -113,6 +113,7 @@ def test_wait_says_how_each_has_ended(dockherd, herd):
     assert late.code == 1 and "done has exited (3)" in late.err
 
 
+@pytest.mark.old_docker
 def test_wait_and_exec_when_the_container_s_agent_dies(breakable_herd, tmp_path):
     herd = breakable_herd
     herd.create_on(2, "job", start=True)

@@ -4,6 +4,8 @@ import json
 import os
 import pathlib
 
+import pytest
+
 from docker_cli import Cli
 from herdlab import until
 from herdlab.package_image import package_image
@@ -37,6 +39,7 @@ def nodes_by_host(work: WorkingHerd, user: str = "bob") -> dict[str, str]:
     return {node["host"]: f"lab/{node['name']}" for node in work.cluster("lab", "ready", user)["nodes"]}
 
 
+@pytest.mark.old_docker
 def test_a_cluster_from_its_creation_to_its_deletion(work: WorkingHerd, bob: Cli, tmp_path: pathlib.Path) -> None:
     ann = command_of("ann", work, tmp_path)
     made = ann(*LAB, "-n", 3)
@@ -156,8 +159,8 @@ def test_one_file_brings_up_an_experiment_once(work: WorkingHerd, bob: Cli, tmp_
 def test_operators_have_images_below_their_name_within_a_quota(work: WorkingHerd, tmp_path: pathlib.Path) -> None:
     (tmp_path / "config.json").write_text(json.dumps({"HttpHeaders": {"Authorization": f"Bearer {TOKENS['ann']}"}}))
     docker, recipe = Cli(work.agents[2], tmp_path), "FROM busybox\nRUN head -c {} /dev/urandom > /data\n"
-    for options in (["-t", "busybox"], ["-t", "ann/a", "-t", "bob/a"], [], ["-t", "ann/a", "--network", "host"]):
-        assert "Error response" in docker("build", *options, "-", stdin=recipe.format(1), check=False).err
+    for options in ("-t busybox", "-t ann/a -t bob/a", "", "-t ann/a --network host"):
+        assert "Error response" in docker("build", *options.split(), "-", stdin=recipe.format(1), check=False).err
     docker("create", "--name", "own", "-e", "constraint:node==host1", "-m", "64m", "--cpus", "0.1", "busybox")
     work.verb("create-container", name="other", image="busybox")
     assert "No such container" in docker("commit", "other", "ann/stolen", check=False).err

@@ -1,5 +1,6 @@
 """What people type gives the same through a node of a herd as at one plain daemon."""
 
+import functools
 import re
 from concurrent.futures import ThreadPoolExecutor
 
@@ -8,7 +9,7 @@ import pytest
 from docker_batteries import HEAD, SCRIPTS, commands_of, plain
 from herd import Herd, strip
 from herdlab import Lab
-from herdlab.daemon import ask
+from herdlab.daemon import ask, kind_of
 from herdlab.recent import RecentClient
 
 # What is meant to differ: what it is, what both are read as, and why.
@@ -20,7 +21,6 @@ MEANT = [
     (r"<host>: (error while removing)", r"\1", "an error of one host names it"),
     (r" \(dockherd drives plain containers.*", "", "swarm's calls say what to use instead"),
 ]
-MET = set()  # The reasons that some command has shown.
 # Compose tells what it does at once in any order.
 PROGRESS = re.compile(r"^ ?(Container|Network|Volume) ")
 
@@ -34,7 +34,8 @@ def lab():
 
 @pytest.fixture(scope="module")
 def herd_and_plain(lab):
-    plain_host, *hosts = lab.up(3, daemon="recent")
+    # The scripts need a daemon as new as their client.
+    plain_host, *hosts = lab.up(3, daemon="recent" if kind_of(None) == "installed" else None)
     status, saved = ask(plain_host.docker_socket, "GET", "/images/busybox:latest/get")
     assert status == 200
     for host in hosts:  # One image, as from a registry.
@@ -54,9 +55,8 @@ def said_by(lab, docker_host, script, name):
     return commands_of(client.shell(HEAD + script, where=name, timeout=600))
 
 
-@pytest.mark.parametrize("name", SCRIPTS)
-def test_a_herd_is_one_daemon_to_those_who_type(lab, herd_and_plain, name):
-    herd, host = herd_and_plain
+def compare_script(lab, herd, host, name: str) -> tuple[list[str], set[str]]:
+    """The commands whose answers differ, and the reasons of MEANT that some command has shown."""
     herd.empty()
     herd.strip()
     strip(host.docker_socket)
@@ -83,11 +83,20 @@ def test_a_herd_is_one_daemon_to_those_who_type(lab, herd_and_plain, name):
     for (command, expected), (_, said) in zip(at_daemon.result(), at_herd.result(), strict=True):
         if meant(expected) != meant(said):
             report.append("\n".join([f"$ {command}", "  daemon:", *expected, "  herd:", *said]))
-    MET.update(met)
+    return report, met
+
+
+@pytest.fixture(scope="module")
+def outcome_of(lab, herd_and_plain):
+    """compare_script() by the script's name, once for all tests that ask."""
+    return functools.cache(functools.partial(compare_script, lab, *herd_and_plain))
+
+
+@pytest.mark.parametrize("name", SCRIPTS)
+def test_a_herd_is_one_daemon_to_those_who_type(outcome_of, name):
+    report, _ = outcome_of(name)
     assert not report, "\n\n" + "\n\n".join(report)
 
 
-def test_every_difference_is_still_one(request):
-    if len([item for item in request.session.items if item.fspath == request.fspath]) <= len(SCRIPTS):
-        pytest.skip("only with all scripts")
-    assert MET == {reason for _, _, reason in MEANT}
+def test_every_difference_is_still_one(outcome_of):
+    assert {reason for name in SCRIPTS for reason in outcome_of(name)[1]} == {reason for _, _, reason in MEANT}

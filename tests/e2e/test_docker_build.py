@@ -30,6 +30,7 @@ def on_each(herd, name):
     return [host.docker("images", "-q", "--no-trunc", name) for host in herd.hosts]
 
 
+@pytest.mark.old_docker
 def test_a_built_image_runs_on_every_host(docker, herd, context):
     said = docker("build", "-t", "built:v1", context).out
     for part in ("Step 1/7 : FROM busybox", "first file", "Successfully built ",

@@ -1,7 +1,6 @@
 """docker-compose of Debian with a project of three services over three hosts."""
 
 import json
-import os
 import re
 
 import pytest
@@ -10,8 +9,6 @@ from docker_cli import Cli
 from herdlab import until
 
 COMPOSE = "/usr/bin/docker-compose"
-pytestmark = pytest.mark.skipif(
-    not os.path.exists(COMPOSE), reason="no docker-compose: scripts/install-packages test")
 
 # At first each service has one container, on a host of its own.
 PROJECT = """
@@ -229,6 +226,7 @@ volumes:
 """
 
 
+@pytest.mark.old_docker
 def test_a_project_without_rules_finds_its_services_and_its_data(project, tmp_path):
     (tmp_path / "docker-compose.yml").write_text(PLAIN)
     project("up", "-d", "--scale", "web=4")

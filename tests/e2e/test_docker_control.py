@@ -94,7 +94,7 @@ def test_update_changes_the_limits(docker, herd):
 def test_rm_takes_a_running_one_only_by_force(docker, herd):
     name = started(docker, herd)
     refused = docker("rm", name, check=False)
-    assert refused.code == 1 and "You cannot remove a running container" in refused.err
+    assert refused.code == 1 and refused.err.endswith(herd.hosts[0].refusal("rm", name))
     assert docker("rm", "-f", name).out == f"{name}\n"
     assert herd.hosts[0].docker("ps", "-aq") == ""
     until(lambda: not docker("ps", "-aq").lines, 30)

@@ -282,7 +282,7 @@ def test_what_one_host_only_understands_goes_there(labelled, labelled_docker):
     assert where(labelled, "new") == ["host2"]
     ended = create(labelled_docker, "--runtime", "absent", name="never", check=False)
     assert ended.code == 1 and "host" not in ended.err, ended
-    assert "nknown runtime specified absent" in ended.err
+    assert ended.err.endswith(labelled.hosts[0].refusal("create", "--runtime", "absent", "busybox"))
 
 
 # What a host has to give --------------------------------------------------------------------------

@@ -1,5 +1,7 @@
 """A herd of one answers as its daemon does, but for the differences that are meant."""
 
+import contextlib
+import functools
 import http.client
 import json
 import time
@@ -12,9 +14,10 @@ from differential_more_calls import MORE_GROUPS
 from differential_table import DIFFERENCES
 from herd import strip
 from herdlab import Lab, until
-from herdlab.daemon import UnixConnection, ask
+from herdlab.daemon import UnixConnection, ask, kind_of
 
-MET = set()  # The differences of the table that some call has shown.
+# The table's differences are those of an old daemon and a new one together.
+DAEMONS = ["installed", "containerd" if kind_of(None) == "installed" else kind_of(None)]
 TRIES = 20  # For answers that become true a moment later.
 
 
@@ -26,10 +29,9 @@ class Pair:
         self._bare, self._herds = self._hosts
         status, saved = ask(self._bare.docker_socket, "GET", "/images/busybox:latest/get")
         assert status == 200
-        strip(self._herds.docker_socket)
+        assert ask(self._herds.docker_socket, "DELETE", "/images/busybox:latest")[0] == 200
         status, said = ask(self._herds.docker_socket, "POST", "/images/load", saved)
         assert status == 200, said
-        strip(self._herds.docker_socket)  # What it had before is dangling now.
         [self.agent] = lab.start_agents([self._herds])
         until(lambda: len(self.agent.nodes()) == 1, 60)
 
@@ -59,14 +61,6 @@ class Pair:
         return connection.sock
 
 
-@pytest.fixture(scope="module", params=["dockerd", "recent"])
-def pair(request):
-    with Lab() as lab:
-        made = Pair(lab, request.param)
-        yield made
-        assert made.agent.stop() == 0
-
-
 def compared(sides, call):
     """Where the answers differ; a patient call is asked again while they do."""
     for _ in range(TRIES if call.patient else 1):
@@ -77,16 +71,21 @@ def compared(sides, call):
     return found
 
 
+def reasons_for(call, path, bare) -> list[Difference]:
+    return [each for each in DIFFERENCES if each.explains(call, path, bare)]
+
+
 class Report:
     """Differences that no line of the table explains, those of many calls as one."""
 
     def __init__(self):
         self._calls = {}
+        self.met = set()  # The differences of the table that some call has shown.
 
     def take(self, call, found):
         for path, bare, herd in found:
-            reasons = [each for each in DIFFERENCES if each.explains(call, path, bare)]
-            MET.update(reasons)
+            reasons = reasons_for(call, path, bare)
+            self.met.update(reasons)
             if not reasons:
                 self.add(call, f"{path}\n    daemon: {json.dumps(bare)[:500]}"
                                f"\n    herd:   {json.dumps(herd)[:500]}")
@@ -102,13 +101,12 @@ class Report:
                        for what, calls in self._calls.items())
 
 
-@pytest.mark.parametrize("group", GROUPS + MORE_GROUPS, ids=lambda group: group.__name__)
-def test_a_herd_of_one_answers_as_its_daemon(pair, group):
+def compare_group(pair, group) -> Report:
     sides = pair.sides()
     report = Report()
     for call in group():
         found = compared(sides, call)
-        if found and call.method == "GET":
+        if call.method == "GET" and not all(reasons_for(call, path, bare) for path, bare, _ in found):
             # Daemons write logs, and notice ends, a moment after they have answered.
             time.sleep(0.5)
             found = compared(sides, call)
@@ -117,15 +115,38 @@ def test_a_herd_of_one_answers_as_its_daemon(pair, group):
             pair.agent.start()
         else:
             report.take(call, found)
+    return report
+
+
+@pytest.fixture(scope="module")
+def report_of():
+    """Compares a group of calls on a kind of daemon, once for all tests that ask."""
+    with contextlib.ExitStack() as labs:
+        @functools.cache
+        def pair_of(daemon: str) -> Pair:
+            return Pair(labs.enter_context(Lab()), daemon)
+
+        agents = set()
+
+        @functools.cache
+        def report(daemon: str, group) -> Report:
+            agents.add(pair_of(daemon).agent)
+            return compare_group(pair_of(daemon), group)
+
+        yield report
+        assert not any([agent.stop() for agent in agents])
+
+
+@pytest.mark.parametrize("group", GROUPS + MORE_GROUPS, ids=lambda group: group.__name__)
+@pytest.mark.parametrize("daemon", DAEMONS)
+def test_a_herd_of_one_answers_as_its_daemon(report_of, daemon, group):
+    report = report_of(daemon, group)
     assert not report, str(report)
 
 
-def test_every_difference_of_the_table_is_still_one(request):
-    if not all(f"[{group.__name__}]" in "".join(item.name for item in request.session.items)
-               for group in GROUPS + MORE_GROUPS):
-        pytest.skip("only with all groups")
-    stale = [each.reason for each in DIFFERENCES if each not in MET]
-    assert not stale, stale
+def test_every_difference_of_the_table_is_still_one(report_of):
+    met = {each for daemon in DAEMONS for group in GROUPS + MORE_GROUPS for each in report_of(daemon, group).met}
+    assert [each.reason for each in DIFFERENCES if each not in met] == []
 
 
 def test_there_are_a_few_hundred_calls():

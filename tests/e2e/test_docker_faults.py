@@ -12,6 +12,8 @@ from herd import lists_as_lost
 from herdlab import throughout, until
 from raw_http import RawClient
 
+pytestmark = pytest.mark.sanitized
+
 COUNTS = "i=0; while :; do i=$((i+1)); echo tick $i; sleep 0.1; done"
 # A call for a container of a host that is down fails within its deadline; nobody waits longer.
 DEADLINE = 30

@@ -5,6 +5,8 @@ import json
 import re
 import tarfile
 
+import pytest
+
 from docker_cli import on
 from herdlab.image import busybox_tar
 
@@ -52,6 +54,7 @@ def test_import_puts_the_image_on_every_host(docker, herd):
     assert docker("image", "inspect", "-f", "{{json .Config.Cmd}}", "made:one").text == '["true"]'
 
 
+@pytest.mark.old_docker
 def test_save_and_load_carry_an_image_with_its_name(docker, herd, tmp_path):
     archive = tmp_path / "image.tar"
     docker("tag", "busybox", "carried:v1")
@@ -104,19 +107,19 @@ def test_inspect_and_history_of_an_image(docker, herd):
     for command in (["image", "inspect"], ["history"], ["rmi"]):
         ended = docker(*command, "absent:v9", check=False)
         assert ended.code == 1 and "o such image: absent:v9" in ended.err, (command, ended)
-    assert "reference does not exist" in docker("save", "absent:v9", check=False).err
+    assert docker("save", "absent:v9", check=False).err.endswith(herd.hosts[0].refusal("save", "absent:v9"))
     tagged = docker("tag", "absent:v9", "other", check=False)
     assert tagged.code == 1 and "No such image: absent:v9" in tagged.err
 
 
+@pytest.mark.old_docker
 def test_an_image_in_use_is_not_removed(docker, herd):
     docker("tag", "busybox", "used:v1")
     imported = docker.raw("import", "-", "own:v1", stdin=busybox_tar())
     assert imported.returncode == 0
     docker("run", "-d", *on(herd.hosts[0]), "--name", "user", "own:v1", "sleep", "3600")
     ended = docker("rmi", "own:v1", check=False)
-    assert ended.code == 1 and re.search(r"conflict: unable to remove repository reference",
-                                         ended.err), ended
+    assert ended.code == 1 and ended.err.endswith(herd.hosts[0].refusal("rmi", "own:v1")), ended
     assert all(on_each(herd, "own:v1"))
 
 
@@ -133,9 +136,10 @@ def test_commit_makes_an_image_of_a_container(docker, herd):
     assert ended.out == "inside\n", "it runs wherever it lands, or where the image is"
 
 
+@pytest.mark.old_docker
 def test_image_prune_removes_dangling_ones_everywhere(docker, herd):
-    for content in (b"first", b"second"):
-        made = docker.raw("import", "-", "moving:tag", stdin=tarball({"file": content}))
+    for name, content in (([], b"first"), (["moving:tag"], b"second")):
+        made = docker.raw("import", "-", *name, stdin=tarball({"file": content}))
         assert made.returncode == 0
     assert docker("images", "-q", "--filter", "dangling=true").lines
     text = docker("image", "prune", "-f").out

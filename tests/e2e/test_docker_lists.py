@@ -162,7 +162,8 @@ def test_ps_refuses_bad_filters_as_docker_does(one_docker, arguments, error):
 
 def test_ps_size_is_measured(one_docker, herd):
     run_each(one_docker, herd, command=("sh", "-c", "head -c 4000000 /dev/zero > /f; sleep 3600"))
-    until(lambda: all(line.startswith("4MB (virtual ") for line in one_docker(
+    # containerd's store counts blocks and folders, too.
+    until(lambda: all(re.match(r"4(\.0\d)?MB \(virtual ", line) for line in one_docker(
         "ps", "-s", "--format", "{{.Size}}").lines), 60)
     assert len(one_docker("ps", "--size", "-q").lines) == 3
 
@@ -240,6 +241,7 @@ def test_inspect_with_a_format_and_a_size(docker, herd):
 
 # info, version, df and prune ----------------------------------------------------------------------
 
+@pytest.mark.old_docker
 def test_info_describes_every_node(docker, herd):
     run_each(docker, herd)
     docker("pause", "c2")
@@ -255,7 +257,7 @@ def test_info_describes_every_node(docker, herd):
                               re.MULTILINE).start():]
         for line in ("└ ID: ", "└ Status: Healthy", f"└ Containers: {counts}",
                      "└ Reserved CPUs: 0 / ", "└ Reserved Memory: 0 B / ", "└ Labels: ",
-                     "└ ServerVersion: 20.10"):
+                     f"└ ServerVersion: {host.daemon.version()['Version']}"):
             assert line in part, (line, text)
 
 
@@ -268,11 +270,14 @@ def test_info_sums_the_herd(one_docker, herd):
     assert told["Swarm"]["LocalNodeState"] == "inactive"
 
 
-def test_version_is_what_all_daemons_speak(docker):
+@pytest.mark.old_docker
+def test_version_is_what_all_daemons_speak(docker, herd):
+    daemons = herd.hosts[0].daemon.version()
     told = json.loads(docker("version", "--format", "{{json .Server}}").out)
-    assert told["ApiVersion"] == "1.41" and told["MinAPIVersion"] in ("1.12", "1.24")
+    assert told["ApiVersion"] == daemons["ApiVersion"] and told["MinAPIVersion"] in ("1.12", "1.24")
     assert "Server:" in docker("version").out
-    assert docker("version", "--format", "{{.Client.APIVersion}}").text == "1.41"
+    agreed = ("version", "--format", "{{.Client.APIVersion}}")
+    assert docker(*agreed).text == docker("-H", f"unix://{herd.hosts[0].docker_socket}", *agreed).text
 
 
 def test_system_df_counts_all_hosts(docker, herd):
@@ -305,10 +310,11 @@ def test_container_prune_heeds_filters(docker, herd):
     assert ps(docker, "-a") == ["c1"]
 
 
+@pytest.mark.old_docker
 def test_system_prune_takes_what_nobody_uses(docker, herd):
     run_each(docker, herd, command=("true",))
     docker("network", "create", "spare")
-    docker("volume", "create", "sparevolume")
+    docker("create", "--name", "anonymous", "-v", "/data", "busybox")  # From API 1.42 on, named ones stay.
     docker("wait", "c1", "c2", "c3")
     text = docker("system", "prune", "-f", "--volumes").out
     assert "Deleted Containers" in text and "spare" in text, text

@@ -208,11 +208,12 @@ def test_a_volume_in_use_stays(docker, herd):
     docker("volume", "rm", "data")
 
 
+@pytest.mark.old_docker
 def test_volume_prune_removes_unused_ones_everywhere(docker, herd):
     docker("volume", "create", "unused")
     docker("volume", "create", "used")
     docker("run", "-d", *on(herd.hosts[0]), "-v", "used:/d", "busybox", "sleep", "3600")
-    ended = docker("volume", "prune", "-f")
+    ended = docker("volume", "prune", "-f", *docker.named_volumes_too())
     assert ended.out.count("unused") == 1 and "Total reclaimed space" in ended.out
     assert volume_names(docker) == ["used"]
     assert everywhere(herd, "volume", "ls", "-q")[0] == {"used"}
@@ -223,7 +224,7 @@ def test_a_volume_in_use_on_one_host_is_pruned_on_none(docker, herd):
     docker("volume", "create", "unused")
     docker("volume", "create", "-o", "type=tmpfs", "-o", "device=tmpfs", "mounted")
     docker("run", "-d", *on(herd.hosts[0]), "-v", "data:/d", "busybox", "sleep", "3600")
-    docker("volume", "prune", "-f", "--filter", "label!=keep")
+    docker("volume", "prune", "-f", "--filter", "label!=keep", *docker.named_volumes_too())
     # A daemon does not prune what is mounted from elsewhere.
     assert everywhere(herd, "volume", "ls", "-q") == [{"data", "mounted"}] * len(herd.hosts)
 

@@ -11,6 +11,8 @@ from herdlab import until
 ID = re.compile(r"[0-9a-f]{64}")
 NOBODY_THERE = ("--network", "none")  # Starts fastest.
 
+pytestmark = pytest.mark.old_docker
+
 
 def run_arguments(herd, *more):
     return ["run", *on(herd.hosts[0]), *NOBODY_THERE, *more]

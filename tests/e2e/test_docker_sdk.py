@@ -2,17 +2,16 @@
 
 import io
 import json
-import shutil
 import subprocess
 import tarfile
 import threading
 import time
 
+import docker
 import pytest
 
-from herdlab import until
-
-docker = pytest.importorskip("docker", reason="no python3-docker: scripts/install-packages test")
+from herdlab import processes, until
+from herdlab.cache import cached
 
 # The SDK's own affair.
 pytestmark = pytest.mark.filterwarnings("ignore::DeprecationWarning")
@@ -194,9 +193,9 @@ def test_networks_and_volumes_by_the_sdk(client):
     assert client.volumes.list() == []
 
 
-def test_the_system_by_the_sdk(client):
+def test_the_system_by_the_sdk(client, herd):
     assert client.ping() is True
-    assert client.version()["ApiVersion"] == "1.41"
+    assert client.version()["ApiVersion"] == herd.hosts[0].daemon.version()["ApiVersion"]
     assert client.info()["Containers"] == 0
     assert set(client.df()) >= {"LayersSize", "Images", "Containers", "Volumes"}
 
@@ -279,14 +278,13 @@ main().catch((error) => { console.error(error); process.exit(1); });
 @pytest.fixture(scope="module")
 def dockerode(tmp_path_factory):
     """A directory where require('dockerode') works."""
-    if not shutil.which("npm") or not shutil.which("node"):
-        pytest.skip("no npm")
+    def install(folder):
+        folder.mkdir()
+        processes.run(["npm", "install", "--prefix", folder, "--no-audit", "--no-fund", "--ignore-scripts", DOCKERODE],
+                      cwd=folder, timeout=300)
+
     directory = tmp_path_factory.mktemp("dockerode")
-    installed = subprocess.run(
-        ["npm", "install", "--no-audit", "--no-fund", "--ignore-scripts", DOCKERODE], cwd=directory,
-        capture_output=True, text=True, timeout=300, check=False)
-    if installed.returncode != 0:
-        pytest.skip(f"npm cannot fetch dockerode: {installed.stderr[-300:]}")
+    (directory / "node_modules").symlink_to(cached(f"npm/{DOCKERODE}", install) / "node_modules")
     return directory
 
 

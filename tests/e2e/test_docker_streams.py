@@ -14,6 +14,8 @@ from herdlab import throughout, until
 from promise import Stopwatch, assert_promise
 from raw_http import UPGRADE, RawClient, frames, open_sockets
 
+pytestmark = pytest.mark.sanitized
+
 JSON = {"Content-Type": "application/json"}
 MEGABYTE = 1 << 20
 # The agent under test may be one whose sanitizer keeps freed memory for a while.

@@ -10,7 +10,7 @@ import pytest
 
 from docker_cli import on
 from herdlab import until
-from linked_herd import HOSTS_PROGRAMS, SERVE, LinkedHerd, with_hosts_programs
+from linked_herd import SERVE, LinkedHerd, machines_programs
 
 SEND = "import socket; s = socket.socket(2, 2); s.settimeout(2); s.sendto(b'ping', ('127.0.0.1', {})); " \
        "print(s.recv(99).decode())"
@@ -63,6 +63,7 @@ def pages(host, url, count=12, *options):
 
 
 @pytest.mark.parametrize("network", ["bridge", "shop"])
+@pytest.mark.old_docker
 def test_a_published_port_answers_on_every_host_at_once(herd, network):
     if network == "shop":
         herd.docker("network", "create", "shop")
@@ -133,9 +134,8 @@ def test_an_inspection_shows_ports_as_they_were_asked_for(herd):
     assert herd.docker("port", "web").text == f"80/tcp -> {herd.hosts[0].address}:9090", "for people who connect"
 
 
-@with_hosts_programs
 def test_datagrams_are_passed_on_and_answered(herd):
-    herd.docker("run", "-d", *on(herd.hosts[0]), "--name", "echo", "-p", "9053:53/udp", *HOSTS_PROGRAMS,
+    herd.docker("run", "-d", *on(herd.hosts[0]), "--name", "echo", "-p", "9053:53/udp", *machines_programs(herd.hosts[0]),
                 "busybox", "/usr/bin/python3", "-c", ECHO)
     for host in herd.hosts:
         until(lambda host=host: host.run("python3", "-c", SEND.format(9053),
@@ -162,6 +162,7 @@ def test_a_container_that_asks_for_it_is_told_who_its_clients_are(herd):
         until(lambda: told().startswith(f"PROXY TCP4 {third.address} "), 20, what=entry.name)
 
 
+@pytest.mark.old_docker
 def test_names_on_the_web_lead_to_all_healthy_containers(herd):
     first, second, third = herd.hosts
     herd.docker("network", "create", "shop")
@@ -191,7 +192,10 @@ def test_a_web_socket_stays_open_while_names_come(herd: LinkedHerd) -> None:
     def opened() -> socket.socket | None:
         client = socket.create_connection((second.address, 80), 10)
         client.sendall(HANDSHAKE)
-        return client if client.recv(4096).startswith(b"HTTP/1.1 101") else client.close()
+        if client.recv(4096).startswith(b"HTTP/1.1 101"):
+            return client
+        client.close()
+        return None
 
     with until(opened, 20) as client:
         herd.serve(third, "help", "-l", "dockherd.http=chat.example.org/index.html")

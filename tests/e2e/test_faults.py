@@ -3,9 +3,13 @@
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+
 from herd import knows, lists_as_lost, missing, state_of
 from herdlab import throughout, until
 from promise import Stopwatch, assert_promise
+
+pytestmark = pytest.mark.sanitized
 
 
 def all_know(herd, container):

@@ -2,9 +2,13 @@
 
 import json
 
+import pytest
+
 from foreign import CLUSTER, ForeignPeer
 from herdlab import until
 from herdlab.agent import ROOT
+
+pytestmark = pytest.mark.sanitized
 
 CLIENT = ROOT / "docs/examples/herd_client.py"
 

@@ -17,7 +17,7 @@ def test_every_node_lists_the_three(herd):
             entry = nodes[host.name]
             assert entry["state"] == "in the pool"
             assert entry["containers"] == 0
-            assert entry["docker_version"].startswith("20.10")
+            assert entry["docker_version"] == host.daemon.version()["Version"]
             assert host.address in entry["address"]
             assert entry["agent_version"] and entry["uptime_seconds"] >= 0
             assert entry["round_trip_ms"] >= 0

@@ -12,7 +12,6 @@ from herdlab import Lab, until
 from herdlab.daemon import ask
 from herdlab.host import Host
 from herdlab.image import busybox_tar, image_archive, random_layer
-from linked_herd import DAEMON
 from registries import Registry, pulled
 from test_cli import asking
 
@@ -22,7 +21,7 @@ SIZE = 6_000_000
 @pytest.fixture(scope="module")
 def four() -> Iterator[Herd]:
     with Lab() as lab:
-        herd = Herd(lab, lab.up(4, daemon=DAEMON))
+        herd = Herd(lab, lab.up(4))
         yield herd
         herd.stop()
 
@@ -61,6 +60,7 @@ def test_a_load_goes_along_the_chain(chain: Herd, tmp_path: pathlib.Path) -> Non
     assert all(have(chain.hosts, "shop:1"))
 
 
+@pytest.mark.old_docker
 def test_a_host_is_sent_only_the_layers_that_it_lacks(chain: Herd) -> None:
     twice = random_layer(10, "twice")
     base = [busybox_tar(), twice, random_layer(3 * SIZE, "base")]
@@ -98,10 +98,10 @@ def test_a_host_that_fails_in_the_middle_breaks_nobody_else(chain: Herd, call: s
     assert have(others, "shop:1") == [True, True]
 
 
-@pytest.mark.skipif(DAEMON == "containerd", reason="that store unpacks elsewhere")
+@pytest.mark.old_docker
 def test_a_host_with_a_full_disk_is_named(chain: Herd, tmp_path: pathlib.Path) -> None:
     chain.hosts[0].daemon.load(image_archive("shop:1", random_layer(SIZE)))
-    chain.hosts[1].daemon.fill_disk("tmp")
+    chain.hosts[1].daemon.fill_disk()
     try:
         ended = asking(chain[0], tmp_path)("images", "--copy", check=False)
         assert ended.code == 1 and "not on host2" in ended.err and "no space left" in ended.err, ended
@@ -110,6 +110,7 @@ def test_a_host_with_a_full_disk_is_named(chain: Herd, tmp_path: pathlib.Path) -
         chain.hosts[1].off()
 
 
+@pytest.mark.old_docker
 def test_a_pull_gets_the_layers_from_the_registry_once(chain: Herd, registry: Registry, tmp_path: pathlib.Path) -> None:
     for host in chain.hosts:
         registry.start(host, "once:v1")

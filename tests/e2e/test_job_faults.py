@@ -3,9 +3,13 @@
 import calendar
 import time
 
+import pytest
+
 from herdlab import until
 from working import work, workers  # noqa: F401
 from working_herd import WorkingHerd
+
+pytestmark = pytest.mark.sanitized
 
 
 def run_counted(work: WorkingHerd, tasks: int, then: str = "true", name: str = "count", **fields: object) -> None:
@@ -31,6 +35,7 @@ def test_each_task_runs_once_while_an_agent_is_killed_every_second(work: Working
     until(lambda: not work.everywhere("ps", "-aq"), 60, what="no container is left")
 
 
+@pytest.mark.old_docker
 def test_a_killed_daemon_costs_only_the_tasks_that_it_ran(work: WorkingHerd) -> None:
     run_counted(work, 12, "sleep 4")
     until(lambda: len(runs(work)) >= 6, 60, what="six run")

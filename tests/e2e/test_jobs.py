@@ -3,12 +3,15 @@
 import pathlib
 import time
 
+import pytest
+
 from docker_cli import Cli
 from herdlab import until
 from working import bob, work, workers  # noqa: F401
 from working_herd import WorkingHerd
 
 
+@pytest.mark.old_docker
 def test_results_and_logs_outlive_their_containers_and_a_prune(work: WorkingHerd, bob: Cli, tmp_path: pathlib.Path) -> None:
     script = "echo says {n}; mkdir /out/deep; echo $((DOCKHERD_TASK * {n})) > '/out/deep/ä b'"
     run = bob("job", "run", "squares", "--image", "busybox", "--array", "1-6,10", "--results", "/out", "--wait", "--", "sh", "-c", script)
@@ -107,8 +110,8 @@ def test_users_wait_at_their_quota_and_see_only_their_own(work: WorkingHerd) -> 
     for action in ("inspect-job", "job-logs", "job-files", "cancel-job", "retry-job", "delete-job"):
         assert work.ask().verb(action, name="sim.quentin").status == 404
         assert work.ask("vera").verb(action, name="sim.quentin").status == (200 if action in ("inspect-job", "job-logs") else 403)
-    for forbidden in ({"volumes": ["/:/host"]}, {"network": "host"}, {"gpus": 1}):
-        assert work.ask().verb("run-job", name="out", image="busybox", **forbidden).status == 403
+    for field, value in (("volumes", ["/:/host"]), ("network", "host"), ("gpus", 1)):
+        assert work.ask().verb("run-job", name="out", image="busybox", **{field: value}).status == 403
     assert work.ask().verb("work", step="take").status == 400
     work.job("sim", "quentin", state="done", repeats=0)
 

@@ -1,6 +1,5 @@
 """A compose project that uses all hosts: an ordinary file, no word about hosts in it."""
 
-import os
 import subprocess
 
 import pytest
@@ -9,8 +8,6 @@ from herdlab import until
 from linked_herd import LinkedHerd
 
 COMPOSE = "/usr/bin/docker-compose"
-pytestmark = pytest.mark.skipif(
-    not os.path.exists(COMPOSE), reason="no docker-compose: scripts/install-packages test")
 
 PROJECT = """
 version: "3.7"

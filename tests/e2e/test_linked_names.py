@@ -13,7 +13,7 @@ import pytest
 
 from herdlab import until
 from herdlab.host import Host
-from linked_herd import HOSTS_PROGRAMS, LinkedHerd, with_hosts_programs
+from linked_herd import LinkedHerd, machines_programs
 
 # Asks for both kinds of address, as most programs do.
 LOOK_UP = """
@@ -57,12 +57,13 @@ def name_server(host: Host, listens_at: str, answer: str) -> Iterator[None]:
         wrapper.wait(10)
 
 
-@with_hosts_programs
 def test_programs_of_all_kinds_find_a_container_of_another_host(linked: LinkedHerd, tmp_path: pathlib.Path) -> None:
     subprocess.run(["musl-gcc", "-static", "-x", "c", "-o", tmp_path / "musl", "-"], input=LOOK_UP, text=True, check=True)
     node = pathlib.Path(shutil.which("node") or "node").resolve()
     address = linked.run(linked.hosts[0], "db")
-    linked.run(linked.hosts[1], "client", *HOSTS_PROGRAMS, f"-v={tmp_path}/musl:/musl:ro", f"-v={node}:/node:ro")
+    host = linked.hosts[1]
+    linked.run(host, "client", *machines_programs(host), f"-v={host.daemon.path_of(tmp_path)}/musl:/musl:ro",
+               f"-v={host.daemon.path_of(node)}:/node:ro")
     until(lambda: linked.resolve("client", "db") == [address], 30)
 
     def says(*command: str) -> str:
@@ -96,7 +97,7 @@ def test_a_name_server_on_the_hosts_loopback_is_asked(linked: LinkedHerd) -> Non
         until(lambda: linked.resolve("plain", OUTSIDE) == ["192.0.2.1"], 30)
         assert linked.resolve("own", OUTSIDE) == ["192.0.2.2"]
         assert linked.resolve("inside", OUTSIDE) == []
-        linked.run(first, "by-tcp", "--dns-option", "use-vc", *HOSTS_PROGRAMS)
+        linked.run(first, "by-tcp", "--dns-option", "use-vc", *machines_programs(first))
         assert linked.docker("exec", "by-tcp", "/usr/bin/getent", "ahostsv4", OUTSIDE).text.startswith("192.0.2.1 ")
 
 

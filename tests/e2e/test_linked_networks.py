@@ -10,7 +10,7 @@ from herdlab import throughout, until
 from linked_herd import LinkedHerd
 
 
-@pytest.fixture(scope="module", params=["open", "with-key"])
+@pytest.fixture(scope="module", params=[pytest.param("open", marks=[pytest.mark.old_docker, pytest.mark.long]), "with-key"])
 def whole(request, tmp_path_factory):
     herd = LinkedHerd(tmp_path_factory.mktemp("linked"), key=request.param == "with-key")
     yield herd

@@ -13,8 +13,6 @@ from herdlab import until
 from linked_herd import LinkedHerd
 
 COMPOSE = "/usr/bin/docker-compose"
-pytestmark = pytest.mark.skipif(
-    not os.path.exists(COMPOSE), reason="no docker-compose: scripts/install-packages test")
 
 SERVE = "sh -c 'mkdir -p /w; echo {} > /w/index.html; exec httpd -f -p 80 -h /w'"
 PROJECT = {

@@ -11,6 +11,8 @@ from web_socket import Console
 
 from herdlab import until
 
+pytestmark = pytest.mark.sanitized
+
 
 class Reader:
     """Somebody who reads /herd/events of one agent, in a thread."""

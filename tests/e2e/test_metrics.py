@@ -54,6 +54,7 @@ def shows(metrics, container):
     return metrics if metrics.all("container_last_seen", name=container) else None
 
 
+@pytest.mark.old_docker
 def test_figures_move_when_a_container_works(herd):
     host, agent = herd.hosts[1], herd[1]
     host.docker("run", "-d", "--name", "busy", "-m", "64m", "--stop-signal", "KILL", "busybox",

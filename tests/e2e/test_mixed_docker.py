@@ -16,7 +16,7 @@ from herdlab.recent import RecentClient
 from linked_herd import SERVE
 from test_cli import asking
 
-KINDS = ("dockerd", "strict", "containerd")
+KINDS = ("installed", "strict", "containerd")
 COMPOSE = """
 services:
   db:

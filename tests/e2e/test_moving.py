@@ -3,6 +3,8 @@
 import pathlib
 import time
 
+import pytest
+
 from herdlab import until
 from herdlab.image import busybox_tar, image_archive, random_layer
 from linked_herd import SERVE
@@ -18,6 +20,7 @@ LOOK = "find {0} | sort | while read -r f; do stat -c '%N %F %u:%g %a' \"$f\"; [
        "{{ stat -c '%h %Y' \"$f\"; md5sum \"$f\"; }}; done"
 
 
+@pytest.mark.old_docker
 def test_a_container_moves_with_its_files_and_volumes_and_back(moving: Moving) -> None:
     moving.docker("volume", "create", "--label", "kind=rows", "data")
     moving.run("db", "-v", "data:/data", "-v", "/data/within", "--mount", "type=volume,dst=/etc", "-l", "app=shop",

@@ -6,6 +6,8 @@ from herdlab import throughout, until
 from moving_herd import Moving, containers, moving, three  # noqa: F401
 from test_image_chain import FAULTS
 
+pytestmark = pytest.mark.sanitized
+
 # Healthy when the test says so: /dev/shm is not copied.
 GATED = ("--health-cmd", "test -e /dev/shm/well", "--health-interval", "300ms", "--health-start-period", "1h")
 FILES = "md5sum /data/rows"

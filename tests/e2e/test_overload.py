@@ -10,6 +10,8 @@ from flood import allow_descriptors, offer, offer_for, verb
 from herdlab import LoopbackHerd, until
 from herdlab.lab import herd_is_whole
 
+pytestmark = pytest.mark.sanitized
+
 BOUND = 64  # Requests at once, of the third agent.
 OFFERED = 10 * BOUND
 # base/limits.hpp

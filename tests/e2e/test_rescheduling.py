@@ -69,6 +69,7 @@ def said(agents, text):
                if agent.alive)
 
 
+@pytest.mark.old_docker
 def test_a_container_of_a_dead_host_runs_again_once_and_the_old_one_is_retired(five):
     hosts, agents = five
     old = run(hosts[0], "web", "-e", POLICY, "-e", "A=b", "-l", "tier=front", "--restart", "always")

@@ -13,6 +13,8 @@ import pytest
 
 from herdlab import Lab, until
 
+pytestmark = pytest.mark.sanitized
+
 
 class Share(NamedTuple):
     one: pathlib.Path
@@ -60,9 +62,10 @@ def test_appends_of_two_hosts_lose_nothing_and_locks_are_refused(share: Share) -
         for _ in range(50):
             one.write(b"one\n")
             other.write(b"other\n")
-        for lock in (fcntl.flock, fcntl.lockf):
-            with pytest.raises(OSError, match=os.strerror(errno.ENOLCK)):
-                lock(one, fcntl.LOCK_EX)
+        with pytest.raises(OSError, match=os.strerror(errno.ENOLCK)):
+            fcntl.flock(one, fcntl.LOCK_EX)
+        with pytest.raises(OSError, match=os.strerror(errno.ENOLCK)):
+            fcntl.lockf(one, fcntl.LOCK_EX)
     assert (share.one / "log").read_text() == "one\nother\n" * 50
 
 

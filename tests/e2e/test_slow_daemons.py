@@ -10,6 +10,8 @@ from herd import SLEEP
 from herdlab import LoopbackHerd, throughout, until
 from herdlab.lab import herd_is_whole
 
+pytestmark = pytest.mark.sanitized
+
 # Longer than anybody is to wait: the daemon's 30 seconds.
 SLOW = "slow:30000"
 IN_TIME = 20

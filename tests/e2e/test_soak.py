@@ -7,6 +7,8 @@ import pytest
 
 from herdlab.soak import Soak
 
+pytestmark = pytest.mark.sanitized
+
 SECONDS = 60
 LEGS = 3
 # Connections that are kept open for the next call: 16 to the daemon, others to other agents.

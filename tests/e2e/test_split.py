@@ -9,6 +9,8 @@ from herd import lists_as_lost, missing
 
 from herdlab import throughout, until
 
+pytestmark = pytest.mark.sanitized
+
 IDLE = ["--network", "none", "--stop-signal", "KILL"]
 BEGINS, ENDS = "name=web containers=", "a name is on one host again, or on none name=web"
 

@@ -12,7 +12,7 @@ import subprocess
 import pytest
 
 from certificates import Authority, trusting
-from docker_cli import Cli, on, programs
+from docker_cli import Cli, on, each_program
 from herdlab import Lab, processes, until
 from herdlab.lab import herd_is_whole
 
@@ -70,7 +70,7 @@ def tls_herd(tmp_path_factory):
         assert codes == [0] * len(codes), [agent.log_text()[-3000:] for agent in herd.agents]
 
 
-@pytest.fixture(params=programs(), ids=lambda path: path.strip("/").replace("/", "-"))
+@pytest.fixture(params=each_program())
 def docker(request, tls_herd, tmp_path):
     """The docker command as users with certificates call it, asking the agent of the first host."""
     for host in tls_herd.hosts:

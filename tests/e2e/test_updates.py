@@ -8,7 +8,6 @@ import pytest
 from docker_cli import Cli
 from herdlab import until
 from herdlab.image import busybox_tar, image_archive
-from linked_herd import DAEMON
 from moving_herd import Moving, containers, moving, three  # noqa: F401
 from test_linked_shop import COMPOSE, Asking
 
@@ -48,7 +47,13 @@ def test_a_web_server_is_updated_without_a_lost_request(moving: Moving, tmp_path
     moving.comes_to(["web running"], [], [])
 
 
-def test_all_whose_tag_has_moved_are_updated_with_their_volumes_and_ports(moving: Moving) -> None:
+@pytest.mark.old_docker
+def test_all_whose_tag_has_moved_are_updated_with_their_volumes_and_ports(moving: Moving,
+                                                                          request: pytest.FixtureRequest) -> None:
+    # Each run names this among its skipped tests. Once the fault is fixed, the test fails until these lines go.
+    request.applymarker(pytest.mark.xfail(
+        moving.old.daemon.has_containerd_store, raises=AssertionError, strict=True,
+        reason="known fault: with containerd's store, update refuses a container whose image has lost its tag"))
     release(moving, "shop:1", 1, Volumes={"/data": {}})
     shop(moving, "db", "-p", "9400:80", "--restart", "always")
     shop(moving, "moved")
@@ -105,7 +110,6 @@ def test_an_update_onto_another_host_keeps_a_published_port_served(moving: Movin
     assert containers(moving.new) == ["web running"] and moving.shell("web", "echo $RELEASE") == "2"
 
 
-@pytest.mark.skipif(DAEMON != "dockerd" or not pathlib.Path(COMPOSE).exists(), reason="needs Compose 1 and an old daemon")
 def test_compose_goes_back_to_the_image_in_its_file(moving: Moving, tmp_path: pathlib.Path) -> None:
     release(moving, "shop:1", 1)
     release(moving, "shop:2", 2)

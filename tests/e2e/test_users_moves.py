@@ -7,7 +7,6 @@ import pytest
 
 from access import GuardedHerd
 from herdlab import Lab, until
-from linked_herd import DAEMON
 
 ANYWHERE = ["constraint:node==~host1-guarded"]
 
@@ -15,7 +14,7 @@ ANYWHERE = ["constraint:node==~host1-guarded"]
 @pytest.fixture(scope="module")
 def guarded() -> Iterator[GuardedHerd]:
     with Lab() as lab:
-        herd = GuardedHerd(lab, lab.up(2, daemon=DAEMON), offer={"owner": "bob"})
+        herd = GuardedHerd(lab, lab.up(2), offer={"owner": "bob"})
         yield herd
         assert herd.stop() == [0, 0]
 

@@ -11,9 +11,10 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 import tour  # noqa: E402
 from herdlab import Lab  # noqa: E402
 from herdlab.agent import ROOT  # noqa: E402
+from herdlab.daemon import kind_of  # noqa: E402
 from herdlab.lab import herd_is_whole  # noqa: E402
 
-BINARIES = pathlib.Path(os.environ.get("DOCKHERD_BIN", ROOT / "build" / "release"))
+BINARIES = pathlib.Path(os.environ.get("DOCKHERD_BIN", ROOT / "build" / "demo"))
 
 
 class Ended(Exception):
@@ -28,7 +29,7 @@ def start(count):
     lab = Lab(binaries=BINARIES, linked=True)
     try:
         for number in range(1, count + 1):
-            lab.up(1)
+            lab.up(1, daemon=kind_of(None, default="installed"))  # The others take a minute to set up.
             say(f"host {number} of {count}: Docker runs, busybox is imported")
         agents = lab.start_agents()
         say("waiting until the herd is whole")

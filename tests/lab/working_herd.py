@@ -4,7 +4,6 @@ import contextlib
 import hashlib
 import http.server
 import json
-import os
 import pathlib
 import subprocess
 import threading
@@ -47,7 +46,7 @@ class WorkingHerd:
 
     def __init__(self, lab: Lab, hosts: int, **conf: object) -> None:
         self.lab = lab
-        self.hosts = lab.up(hosts, daemon=os.environ.get("DOCKHERD_LAB_DAEMON", "dockerd"))
+        self.hosts = lab.up(hosts)
         self.listener = Listener(self.hosts[0].address.rpartition(".")[0] + ".1")
         key, users = (pathlib.Path(lab.directory) / name for name in ("herd.key", "users.json"))
         subprocess.run([lab.program("dockherd"), "keygen", key], check=True, capture_output=True)
@@ -68,7 +67,7 @@ class WorkingHerd:
         return reply.json
 
     def run(self, name: str, script: str, user: str = "bob", **fields: Any) -> None:
-        self.verb("run-job", user, name=name, cmd=script, **{"image": "busybox", **fields})
+        self.verb("run-job", user, -1, name=name, cmd=script, **{"image": "busybox", **fields})
 
     def job(self, name: str, user: str = "bob", **wanted: object) -> Any:
         """Waits until it has these members; of a text, a part is enough."""

@@ -65,8 +65,11 @@ def test_a_cell_runs_in_the_workspace_of_a_cluster(work: WorkingHerd, visit: Vis
     with subprocess.Popen([work.agents[1].program, "cluster", "open", "lab", "--herd", work.agents[1].url], text=True,
                           env={"DOCKHERD_TOKEN": TOKENS["bob"]}, stdout=subprocess.PIPE) as door:
         try:
+            assert door.stdout
             url = door.stdout.readline().strip()
-            origin, token = re.fullmatch(r"(http://lab-\w+\.localhost:\d+)/\?token=(\w+)", url).groups()
+            parts = re.fullmatch(r"(http://lab-\w+\.localhost:\d+)/\?token=(\w+)", url)
+            assert parts, url
+            origin, token = parts.groups()
             assert page.complaints() == []
             page.forgive(".")  # From here on they are Jupyter's.
             page.nodes.add(origin)

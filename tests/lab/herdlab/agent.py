@@ -16,7 +16,7 @@ def find_binaries(given=None):
     """Where dockherd and fake_dockerd are: as given, $DOCKHERD_BIN, or the newest build."""
     if given or os.environ.get("DOCKHERD_BIN"):
         return pathlib.Path(given or os.environ["DOCKHERD_BIN"]).resolve()
-    builds = [ROOT / "build" / preset for preset in ("dev", "release", "sanitize")]
+    builds = [ROOT / "build" / preset for preset in ("dev", "demo", "release", "bench", "sanitize")]
     found = [path for path in builds if (path / "dockherd").exists()]
     return max(found, key=lambda path: (path / "dockherd").stat().st_mtime, default=builds[0])
 

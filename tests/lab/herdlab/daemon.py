@@ -1,8 +1,12 @@
 """What answers at a host's Docker socket: a real dockerd, or the tests' fake one."""
 
 import http.client
+import json
+import os
+import pathlib
 import signal
 import socket
+from typing import Any
 
 from . import image, processes, recent
 from .polling import until
@@ -35,7 +39,7 @@ def ask(path, method, target, body=None, headers=None, timeout=30):
 class _Daemon:
     """Lifecycle: start(), wait_until_up(), then crash() or stop(), and start() again."""
 
-    for_clients = {}  # What Debian's docker command needs in its environment.
+    for_clients: dict[str, str] = {}  # What Debian's docker command needs in its environment.
 
     def __init__(self, host):
         self._host = host
@@ -95,7 +99,7 @@ class _Daemon:
 
 
 class Dockerd(_Daemon):
-    """Debian's dockerd on two unix sockets: the usual one inside the host, and one that the caller
+    """This machine's dockerd on two unix sockets: the usual one inside the host, and one that the caller
     reaches through the file system."""
 
     def _command(self):
@@ -110,9 +114,25 @@ class Dockerd(_Daemon):
         # Swarm mode must not wait for a registry that is not there.
         return {"DOCKER_SERVICE_PREFER_OFFLINE_IMAGE": "1"}
 
-    def fill_disk(self, folder: str) -> None:
-        """Leaves 1 MB in a folder of its data, until the host goes off. It may have mounts of its own."""
-        pid = self._host.run("pidof", "dockerd").stdout.strip()
+    def path_of(self, path: object) -> str:
+        """The path at which this daemon finds a file or folder of this machine, to mount it."""
+        return str(path)
+
+    def version(self) -> dict[str, Any]:
+        return json.loads(ask(self._host.docker_socket, "GET", "/version")[1])
+
+    def info(self) -> dict[str, Any]:
+        return json.loads(ask(self._host.docker_socket, "GET", "/info")[1])
+
+    @property
+    def has_containerd_store(self) -> bool:
+        return ["driver-type", "io.containerd.snapshotter.v1"] in self.info()["DriverStatus"]
+
+    def fill_disk(self, folder: str = "") -> None:
+        """Leaves 1 MB in a folder of its data until the host goes off; by default in that to which images are loaded."""
+        folder = folder or ("containerd/daemon/io.containerd.content.v1.content/ingest" if self.has_containerd_store else "tmp")
+        pid = self._host.run("pidof", "dockerd").stdout.strip()  # It may have mounts of its own.
+        (self._host.directory / "data" / folder).mkdir(exist_ok=True)
         self._host.run("nsenter", "-t", pid, "-m", "mount", "-t", "tmpfs", "-o", "size=1m", "full",
                        self._host.directory / "data" / folder)
 
@@ -136,7 +156,10 @@ class Dockerd(_Daemon):
 class RecentDockerd(Dockerd):
     """Debian 13's, in a system of its own; see recent.py. `environment` is for dockerd."""
 
-    environment = {}
+    environment: dict[str, str] = {}
+
+    def path_of(self, path: object) -> str:
+        return str(path) if str(path).startswith("/tmp/") else f"{recent.MACHINE}{path}"
 
     def _command(self):
         return recent.entered(self._host.directory, "/", *super()._command())
@@ -158,8 +181,19 @@ class ContainerdDockerd(RecentDockerd):
     def _command(self):
         settings = self._host.directory / "etc-docker" / "daemon.json"
         settings.parent.mkdir(exist_ok=True)
-        settings.write_text('{"features": {"containerd-snapshotter": true}}', encoding="utf-8")
+        given = json.loads(settings.read_text(encoding="utf-8")) if settings.exists() else {}
+        settings.write_text(json.dumps({**given, "features": {"containerd-snapshotter": True}}), encoding="utf-8")
         return super()._command()
+
+
+class GivenDockerd(RecentDockerd):
+    """Any other dockerd, run in Debian 13's system. The programs beside it, such as containerd and runc, come
+    before that system's own."""
+
+    def _command(self):
+        program = pathlib.Path(self.path_of(self._host.kind))
+        search = f"PATH={program.parent}:{self._host.environment['PATH']}"
+        return recent.entered(self._host.directory, "/", "env", search, program, *Dockerd._command(self)[1:])
 
 
 class FakeDaemon(_Daemon):
@@ -174,6 +208,22 @@ class FakeDaemon(_Daemon):
         pass
 
 
-# What a lab's hosts can have.
-KINDS = {"dockerd": Dockerd, "recent": RecentDockerd, "strict": StrictDockerd,
-         "containerd": ContainerdDockerd, "fake": FakeDaemon, "none": None}
+# What a lab's hosts can have, besides the path of a dockerd.
+KINDS: dict[str, type[_Daemon] | None] = {
+    "containerd": ContainerdDockerd, "recent": RecentDockerd, "strict": StrictDockerd, "installed": Dockerd,
+    "fake": FakeDaemon, "none": None}
+
+
+def kind_of(name: str | None, default: str = "containerd") -> str:
+    """A key of KINDS, or the absolute path of a dockerd. Without a name $DOCKHERD_LAB_DAEMON chooses."""
+    name = name or os.environ.get("DOCKHERD_LAB_DAEMON") or default
+    if name in KINDS:
+        return name
+    if os.path.isfile(name) and os.access(name, os.X_OK):
+        return os.path.realpath(name)
+    raise ValueError(f"no such daemon: {name}; expected the path of a dockerd, or one of {', '.join(KINDS)}")
+
+
+def daemon_of(host: Any) -> _Daemon | None:
+    make = KINDS.get(host.kind, GivenDockerd)
+    return make(host) if make else None

@@ -7,7 +7,7 @@ import subprocess
 
 from . import processes
 from .agent import Agent
-from .daemon import KINDS, Dockerd, ask
+from .daemon import Dockerd, ask, daemon_of
 from .polling import until
 
 # Runs as the child of tini, which is process 1 of the host. $1: state directory, $2: host name.
@@ -30,17 +30,19 @@ exec sleep infinity
 
 
 class Host:
-    """Owned by a Lab. `daemon` is one of daemon.KINDS: what answers at /var/run/docker.sock."""
+    """Owned by a Lab. `kind` is one of daemon.kind_of(): what answers at /var/run/docker.sock."""
 
-    def __init__(self, lab, number, daemon="dockerd"):
+    def __init__(self, lab, number, kind):
         self.lab = lab
         self.number = number
         self.name = f"host{number}"
         self.directory = pathlib.Path(lab.directory) / f"h{number}"
         self.address = lab.network.address(number)
         self.environment = processes.clean_environment(lab.directory)
-        self.daemon = KINDS[daemon](self) if KINDS[daemon] else None
+        self.kind = kind
+        self.daemon = daemon_of(self)
         self.agents = []
+        self.net_program = lab.program("dockherd-net")
 
     @property
     def init(self):
@@ -78,7 +80,7 @@ class Host:
         if self.daemon:
             self.daemon.start()
         if self.lab.linked and isinstance(self.daemon, Dockerd):
-            self._link_networks()
+            self.start_net(self.net_program)
 
     def finish_on(self):
         """Waits until the daemon of a host that begin_on() booted can be used."""
@@ -168,10 +170,19 @@ class Host:
 
     def docker(self, *arguments, check=True, timeout=60):
         """Debian's docker command against this host's daemon; returns its standard output."""
+        return self._docker(arguments, check, timeout).stdout.strip()
+
+    def _docker(self, arguments, check, timeout):
         command = ["/usr/bin/docker", "-H", f"unix://{self.docker_socket}", *map(str, arguments)]
         environment = {**self.environment, **self.daemon.for_clients}
-        result = processes.run(command, check=check, timeout=timeout, env=environment)
-        return result.stdout.strip()
+        return processes.run(command, check=check, timeout=timeout, env=environment)
+
+    def refusal(self, *arguments: object) -> str:
+        """The message with which this host's own daemon refuses a docker command, with the line's end."""
+        result = self._docker(arguments, check=False, timeout=60)
+        message = result.stderr.removeprefix("Error response from daemon: ")
+        assert result.returncode != 0 and message.strip(), result
+        return message
 
     def container_address(self, container):
         """The container's IPv4 address on the host's default bridge; "" with --network none."""
@@ -197,11 +208,16 @@ class Host:
         self.daemon.start()
         self.daemon.wait_until_up()
 
-    def _link_networks(self):
-        """Starts dockherd-net, by which an agent connects this host's networks with other hosts'."""
-        socket = "/run/dockherd-net.sock"
-        self.spawn(self.lab.program("dockherd-net"), "--socket", socket,
-                   log=self.directory / "net.log")
+    def start_net(self, program: pathlib.Path) -> None:
+        """Starts dockherd-net, by which an agent connects this host's networks with other hosts', in place of
+        one that runs."""
+        socket, pid_file = "/run/dockherd-net.sock", self.directory / "net.pid"
+        if running := processes.recall(pid_file):
+            processes.send_signal(running, signal.SIGTERM)
+            until(lambda: not processes.is_running(running), 30, what="dockherd-net ends")
+            self.run("rm", "-f", socket)
+        self.net_program = program
+        processes.remember(pid_file, self.spawn(program, "--socket", socket, log=self.directory / "net.log")[1])
         until(lambda: self.run("test", "-S", socket, check=False).returncode == 0, 30,
               what=f"dockherd-net of {self.name}")
 

@@ -8,7 +8,7 @@ import sys
 
 from . import keeper, processes
 from .agent import find_binaries
-from .daemon import KINDS
+from .daemon import kind_of
 from .host import Host
 from .network import Network
 from .polling import until
@@ -75,14 +75,13 @@ class Lab:
         return lab
 
     def _save(self):
-        names = {kind: name for name, kind in KINDS.items()}
         (self.directory / "lab.json").write_text(json.dumps({
             "binaries": str(self.binaries), "dockerd_flags": self.dockerd_flags,
             "linked": self.linked,
             "static_neighbours": len(self.static_neighbours),
             "holder": [self.network.holder, processes.started_at(self.network.holder)],
             "base": self.network.base, "uplink": self.network.uplink,
-            "hosts": [names[type(host.daemon) if host.daemon else None] for host in self.hosts]}))
+            "hosts": [host.kind for host in self.hosts]}))
 
     def __enter__(self):
         return self
@@ -93,14 +92,15 @@ class Lab:
     def program(self, name):
         return self.binaries / name
 
-    def up(self, count, daemon="dockerd"):
-        """Adds `count` hosts and waits until their daemons answer and have busybox."""
+    def up(self, count, daemon=None):
+        """Adds `count` hosts and waits until their daemons answer and have busybox. For `daemon`
+        see daemon.kind_of()."""
         first = len(self.hosts) + 1
         if first + count - 1 > ARP_TABLE_HOSTS:
             self.static_neighbours = range(1, first + count)
         added = []
         for number in range(first, first + count):
-            host = Host(self, number, daemon)
+            host = Host(self, number, kind_of(daemon))
             self.hosts.append(host)
             added.append(host)
         self._save()

@@ -1,12 +1,11 @@
-"""Images with Debian's programs: packages and all that they need, unpacked over busybox. Kept below build/."""
+"""Images with Debian's programs: packages and all that they need, unpacked over busybox. Kept in the cache."""
 
-import fcntl
 import pathlib
 import tempfile
 
 from . import processes
+from .cache import cached
 from .image import busybox_tar, image_archive
-from .recent import KEPT
 
 # $1: the layer to be written; the others are packages. apt is told that nothing is installed.
 UNPACK = """
@@ -17,17 +16,15 @@ apt-get install -qy --download-only --no-install-recommends -o Debug::NoLocking=
 for package in archives/*.deb; do dpkg -x "$package" tree; done
 rm -rf tree/usr/share/doc tree/usr/share/man tree/usr/share/locale tree/usr/share/perl
 printf 'root:*:0:0::/root:/bin/sh\nsshd:*:100:100::/run/sshd:/bin/false\n' > tree/etc/passwd
-tar -cf "$layer.new" -C tree .
-mv "$layer.new" "$layer"
+tar -cf "$layer" -C tree .
 """
 
 
 def package_image(name: str, *packages: str) -> bytes:
     """For `docker load`."""
-    layer: pathlib.Path = KEPT / f"{'+'.join(packages)}.tar"
-    KEPT.mkdir(parents=True, exist_ok=True)
-    with open(KEPT / "layers.lock", "wb") as lock, tempfile.TemporaryDirectory() as folder:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if not layer.exists():
+    def unpack(layer: pathlib.Path) -> None:
+        with tempfile.TemporaryDirectory() as folder:
             processes.run(["sh", "-euc", UNPACK, "unpack", str(layer), *packages], cwd=folder, timeout=600)
+
+    layer = cached(f"lab/{'+'.join(packages)}.tar", unpack)
     return image_archive(name, busybox_tar(), layer.read_bytes(), Cmd=["sh"])
