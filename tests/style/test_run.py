@@ -1,6 +1,7 @@
 """What scripts/test starts: it cannot pass by running nothing, and leaves nothing running."""
 
 import pathlib
+import re
 import signal
 import subprocess
 import sys
@@ -8,11 +9,21 @@ import time
 
 import pytest
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(TESTS), str(TESTS / "lab")]
+import run
+from herdlab import processes, until
+from runner import programs, reports, steps
+from runner.background import Background
+from runner.reports import Case
+from runner.tally import Row, Tally
 
-import run  # noqa: E402
-from herdlab import processes, until  # noqa: E402
+TESTS = pathlib.Path(__file__).resolve().parents[1]
+PASSED, FAILED, SKIPPED = Case("a", "passed"), Case("b", "failed"), Case("c", "skipped")
+
+
+@pytest.fixture(autouse=True)
+def own_logs(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(programs, "ROOT", tmp_path)
+    monkeypatch.setattr(programs, "LOGS", tmp_path / "logs")
 
 
 def with_a_child(file):
@@ -26,43 +37,66 @@ def child_ends(file):
     return True
 
 
-@pytest.mark.parametrize("code, counts", [
-    (0, (0, 0, 0)), (0, (0, 0, 3)), (0, None), (1, (5, 0, 0)), (None, (5, 0, 0)), (1, (5, 1, 0))])
-def test_nothing_that_ran_or_a_bad_end_is_a_failure(code, counts):
-    tally = run.Tally()
-    run.report(tally, "x", code, 0.0, counts)
-    assert tally.failed == 1
+@pytest.mark.parametrize("code, cases", [
+    (0, []), (0, [SKIPPED]), (0, None), (1, [PASSED]), (None, [PASSED]), (1, [PASSED, FAILED]), (0, [PASSED, FAILED])])
+def test_nothing_that_ran_or_a_bad_end_is_a_failure(code: int | None, cases: list[Case] | None) -> None:
+    assert len(reports.row_of("x", code, 0.0, cases).failed) == 1
 
 
-def test_what_passes_passes():
-    tally = run.Tally()
-    run.report(tally, "x", 0, 0.0, (5, 0, 1))
-    assert (tally.passed, tally.failed) == (5, 0)
+def test_what_passes_passes() -> None:
+    assert reports.row_of("x", 0, 2.0, [PASSED, SKIPPED]) == Row("x", 2.0, passed=1, skipped=["c"])
+
+
+def test_the_summary_has_each_steps_seconds_and_names_what_did_not_simply_pass() -> None:
+    tally = Tally()
+    tally.add(Row("build", 61.0))
+    tally.add(Row("e2e", 7.0, passed=5, failed=["a"], skipped=["b"], flaky=["c", "d"]))
+    lines = [" ".join(line.split()) for line in tally.summary(70.0).splitlines()]
+    assert {"61 build", "7 e2e 5 passed, 1 failed, 1 skipped, 2 flaky", "70 the whole run"} <= set(lines)
+    assert {f"e2e: {name}" for name in "abcd"} <= set(lines) and any(line.startswith("2 flaky") for line in lines)
+    assert lines[-1] == "5 passed, 1 failed"
+
+
+def test_after_a_failed_build_the_old_program_is_not_tested(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(steps, "call", lambda _: 2)
+    monkeypatch.setattr(run, "gtest", lambda name, _: Row(name, passed=1))
+    tally = Tally()
+    run.take([run.step("unit", run.unit)], {"unit"}, tally)
+    assert (tally.passed, tally.failed) == (0, 1)
+
+
+def test_every_test_program_and_folder_of_tests_is_in_a_step() -> None:
+    declared = re.findall(r"^dockherd_tests\((\w+)", (TESTS / "wire/CMakeLists.txt").read_text(), re.MULTILINE)
+    assert sorted(declared) == sorted(run.WIRE_PROGRAMS)
+    assert set(run.UNIT_FOLDERS) == {path.name for path in (TESTS / "unit").iterdir() if path.is_dir()}
+    with_tests = {path.relative_to(TESTS).parts[0] for pattern in ("*/**/test_*.py", "*/**/*_test.cpp", "*/*_fuzz.cpp")
+                  for path in TESTS.glob(pattern)}
+    assert with_tests == run.chosen_parts([]) | {"long"}
 
 
 def test_a_filter_of_the_callers_chooses_no_tests(monkeypatch):
     monkeypatch.setenv("GTEST_FILTER", "Nothing.*")
     monkeypatch.setenv("PYTEST_ADDOPTS", "-k nothing")
-    assert run.call(["sh", "-c", 'test -z "$GTEST_FILTER$PYTEST_ADDOPTS"']) == 0
+    assert programs.call(["sh", "-c", 'test -z "$GTEST_FILTER$PYTEST_ADDOPTS"']) == 0
 
 
 def test_a_program_over_its_limit_ends_with_its_children(tmp_path):
     begin = time.monotonic()
-    assert run.call(with_a_child(tmp_path / "pid"), limit=1) is None
+    assert programs.call(with_a_child(tmp_path / "pid"), limit=1) is None
     assert time.monotonic() - begin >= 1
     assert child_ends(tmp_path / "pid")
 
 
 def test_children_that_a_program_leaves_behind_end(tmp_path):
-    assert run.call(["sh", "-c", f"sleep 600 & echo $! > {tmp_path}/pid"]) == 0
+    assert programs.call(["sh", "-c", f"sleep 600 & echo $! > {tmp_path}/pid"]) == 0
     assert child_ends(tmp_path / "pid")
 
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM, signal.SIGHUP])
 def test_a_signal_ends_what_runs(tmp_path, number):
-    program = (f"import sys; sys.path.insert(0, {str(TESTS)!r}); import run; sys.argv = ['run'];"
-               f"run.STEPS = [('x', lambda tally: run.call({with_a_child(tmp_path / 'pid')!r}))];"
-               "run.STEPS_BESIDE = run.STEPS_ALONE = []; run.main()")
+    program = (f"import sys; sys.path.insert(0, {str(TESTS)!r}); import run, runner.programs;"
+               f"run.FIRST = [run.step('x', runner.programs.call, {with_a_child(tmp_path / 'pid')!r})];"
+               "run.main(['x'])")
     runner = subprocess.Popen([sys.executable, "-c", program], stdout=subprocess.DEVNULL)
     until((tmp_path / "pid").exists, 30)
     runner.send_signal(number)
@@ -70,49 +104,38 @@ def test_a_signal_ends_what_runs(tmp_path, number):
     assert child_ends(tmp_path / "pid")
 
 
-def beside(text, limit=60):
-    """What runs beside others: a program of this text, given the file for its rows."""
-    started = run.Beside("planted", limit)
-    started.start([sys.executable, "-c", text])
-    return started
+def in_background(text: str, limit: float = 60) -> Background:
+    return Background("planted", [sys.executable, "-c", text], limit)
 
 
-ROWS = "import sys; open(sys.argv[1], 'w').write('[\"x\", 1, {failed}, 0, 0.1]\\n'); "
+def writing(row: Row) -> str:
+    """A program that writes the row as a run in the background does."""
+    return (f"import pathlib, sys; sys.path.insert(0, {str(TESTS)!r}); from runner.tally import Row, Tally;"
+            f"Tally(pathlib.Path(sys.argv[1])).add({row!r}); ")
 
 
 @pytest.mark.parametrize("text, passed, failed", [
-    (ROWS.format(failed=0), 1, 0),
-    (ROWS.format(failed=2) + "sys.exit(1)", 1, 2),
-    (ROWS.format(failed=0) + "sys.exit(1)", 1, 1),
-    (ROWS.format(failed=0) + "sys.exit(7)", 1, 1),
+    (writing(Row("x", passed=1)), 1, 0),
+    (writing(Row("x", passed=1, failed=["a", "b"])) + "sys.exit(1)", 1, 2),
+    (writing(Row("x", passed=1)) + "sys.exit(1)", 1, 1),
+    (writing(Row("x", passed=1)) + "sys.exit(7)", 1, 1),
     ("", 0, 1),
     ("import time; time.sleep(600)", 0, 1),
-])
-def test_what_runs_beside_others_is_waited_for_and_counted(text, passed, failed):
-    tally = run.Tally()
-    beside(text, 5 if "sleep" in text else 60).collect(tally)
-    assert (tally.passed, tally.failed) == (passed, failed)
-    run.log_of("planted").unlink()
+], ids=["passes", "fails", "fails without a row", "crashes", "says nothing", "hangs"])
+def test_what_runs_in_the_background_is_waited_for_and_counted(text: str, passed: int, failed: int) -> None:
+    with in_background(text, 1 if "sleep" in text else 120) as background:
+        rows = background.rows()
+    assert (sum(row.passed for row in rows), sum(len(row.failed) for row in rows)) == (passed, failed)
 
 
-def test_rows_of_one_run_are_read_by_another(tmp_path):
-    run.Tally(tmp_path / "rows").add("x", 3, 1, 2, 0.5)
-    tally = run.Tally()
-    beside(f"import shutil, sys; shutil.copy({str(tmp_path / 'rows')!r}, sys.argv[1]); sys.exit(1)"
-           ).collect(tally)
-    assert tally.rows == [("x", 3, 1, 2, 0.5)]
-
-
-def test_what_runs_beside_others_ends_with_them(tmp_path):
-    started = beside("import os, pathlib, time\n"
-                     f"file = pathlib.Path({str(tmp_path / 'pid')!r})\n"
-                     "file.with_suffix('.new').write_text(str(os.getpid()))\n"
-                     "file.with_suffix('.new').rename(file)\n"
-                     "time.sleep(600)\n")
-    until((tmp_path / "pid").exists, 30)
-    started.stop()
+def test_what_runs_in_the_background_ends_with_the_run(tmp_path: pathlib.Path) -> None:
+    with in_background("import os, pathlib, time\n"
+                       f"file = pathlib.Path({str(tmp_path / 'pid')!r})\n"
+                       "file.with_suffix('.new').write_text(str(os.getpid()))\n"
+                       "file.with_suffix('.new').rename(file)\n"
+                       "time.sleep(600)\n"):
+        until((tmp_path / "pid").exists, 120)
     assert child_ends(tmp_path / "pid")
-    run.log_of("planted").unlink()
 
 
 PLANTED = """
@@ -126,17 +149,22 @@ def test_that_passes():
 def test_that_fails(why):
     tries = pathlib.Path(__file__).with_name("tries")
     tries.write_text(tries.read_text() + "x" if tries.exists() else "x")
-    assert len(tries.read_text()) >= {passes_at}, {text!r}
+    assert tries.read_text() != "x", {first!r}
+    {second}
 """
+NAME = "test_planted.py::test_that_fails[a b]"
 
 
-@pytest.mark.parametrize("passes_at, text, passed, failed, tries", [
-    (1, "", 2, 0, 1), (2, "busy", 2, 0, 2), (3, "broken", 1, 1, 2), (2, "AddressSanitizer", 1, 1, 1)])
-def test_what_fails_on_hosts_has_one_more_try(tmp_path, monkeypatch, passes_at, text, passed, failed, tries):
-    monkeypatch.setattr(run, "ROOT", tmp_path)
-    monkeypatch.setattr(run, "LOGS", tmp_path / "logs")
-    (tmp_path / "test_planted.py").write_text(PLANTED.format(passes_at=passes_at, text=text))
-    tally = run.Tally()
-    run.pytest(tally, "e2e", ["test_planted.py"], 60)
-    assert (tally.passed, tally.failed) == (passed, failed)
-    assert len((tmp_path / "tries").read_text()) == tries
+@pytest.mark.parametrize("first, second, tries, expected", [
+    ("busy", "pass", 2, Row("e2e", passed=2, flaky=[NAME])),
+    ("broken", "assert False", 2, Row("e2e", passed=1, failed=[NAME])),
+    ("broken", "pytest.skip('only with the others')", 2, Row("e2e", passed=1, failed=[NAME])),
+    ("broken", "import os; os._exit(0)", 2, Row("e2e", passed=1, failed=[NAME])),
+    ("AddressSanitizer", "pass", 1, Row("e2e", passed=1, failed=[NAME])),
+], ids=["passes", "fails", "skips", "ends without a report", "is not tried"])
+def test_what_fails_on_hosts_has_one_more_try(tmp_path: pathlib.Path, first: str, second: str, tries: int,
+                                              expected: Row) -> None:
+    (tmp_path / "test_planted.py").write_text(PLANTED.format(first=first, second=second))
+    row = steps.pytest_on_hosts("e2e", "test_planted.py", limit=60)
+    row.seconds = 0.0
+    assert row == expected and len((tmp_path / "tries").read_text()) == tries

@@ -1,0 +1,86 @@
+"""A filled herd of each release is upgraded host by host. At each step all of it is there, through old agents
+and new ones, and the mixed herd takes new work."""
+
+import pathlib
+import urllib.request
+
+import pytest
+
+from herdlab import Lab, until
+from herdlab.agent import find_binaries
+from herdlab.releases import RELEASES
+from released_herd import PORT, ReleasedHerd
+
+
+def running(herd: ReleasedHerd) -> dict[str, str]:
+    """When each container that users have made was started, by its id, as the daemons say."""
+    lines = [line.split() for host in herd.hosts for container in host.docker("ps", "-q").split()
+             for line in [host.docker("inspect", "-f", "{{.Name}} {{.Id}} {{.State.StartedAt}}", container)]]
+    return {identity: started for name, identity, started in lines if not name.startswith("/dockherd-")}
+
+
+def page_at(address: str) -> bytes:
+    with urllib.request.urlopen(f"http://{address}:{PORT}/", timeout=5) as answer:
+        return answer.read()
+
+
+def check_containers(herd: ReleasedHerd, at: int, before: dict[str, str]) -> None:
+    docker, ann = herd.docker(at=at), herd.docker("ann", at)
+    until(lambda: set(before) <= set(docker("ps", "-q", "--no-trunc").lines), 30)
+    assert docker("exec", "writer", "cat", "/notes/note").text == "kept"
+    assert "shop" in docker("network", "ls", "--format", "{{.Name}}").lines
+    assert ann("exec", "anns", "echo", "mine").text == "mine" and ann("exec", "web", "true", check=False).code != 0
+    assert docker("run", "--rm", "busybox", "echo", "new").text == "new"
+    herd.verb("create-container", at=at, template="test")
+
+
+def check_work(herd: ReleasedHerd, at: int, jobs: dict[str, str], job: str) -> None:
+    until(lambda: jobs.items() <= herd.job_states(at).items(), 30, what="the jobs are as before")
+    until(lambda: herd.cluster_state(at) == "ready", 60, what="the cluster is ready")
+    assert {node["hostname"]: node["in_pool"] for node in herd.verb("list-nodes", at=at)["nodes"]} == {
+        "host1": True, "host2": True, "host3": False}
+    assert until(lambda: page_at(herd.hosts[at].address), 30) == b"shop\n"
+    herd.verb("run-job", "ann", at, name=job, cluster="lab", cmd="grep shared /files/note")
+    until(lambda: herd.job_states(at)[job] == "done", 60, what=f"{job} is done")
+
+
+def check_what_is_kept(herd: ReleasedHerd, today: pathlib.Path, folder: pathlib.Path) -> None:
+    """By today's command, with the release's contexts."""
+    assert herd.dockherd(program=today)("nodes", "-q").lines == ["host1", "host2", "host3"]
+    if herd.format < 2:
+        return
+    ann = herd.dockherd("ann", today)
+    assert "why" in ann("job", "logs", "broken").out
+    ann("job", "fetch", "sums", folder)
+    assert [path.read_text() for path in folder.rglob("sum")] == ["42\n"] * 3
+    assert ann("ssh", "lab/node-2", "cat /files/note").text == "shared"
+    assert herd.docker()("run", "--rm", "--network", "shop", "-e", "constraint:node==host1", "busybox",
+                         "wget", "-qO-", "web").text == "shop"
+
+
+@pytest.mark.parametrize("stored_format", RELEASES, ids=list(RELEASES.values()))
+def test_a_filled_herd_is_upgraded_host_by_host(stored_format: int, tmp_path: pathlib.Path) -> None:
+    with Lab() as lab:
+        herd, has_work = ReleasedHerd(lab, stored_format), stored_format >= 2
+        herd.fill()
+        before = running(herd)
+        jobs = herd.job_states() if has_work else {}
+        if has_work:
+            herd.interrupt_a_move()
+        for index in range(3):
+            herd.upgrade(index, find_binaries())
+            versions = {node["agent_version"] for node in herd.verb("list-nodes")["nodes"]}
+            assert len(versions) == (2 if index < 2 else 1), versions
+            for at in (0, 2):  # A new agent, and until the last step an old one.
+                check_containers(herd, at, before)
+                if has_work:
+                    check_work(herd, at, jobs, f"step{index}-at{at}")
+            assert before.items() <= running(herd).items(), "a container was stopped or restarted"
+        check_what_is_kept(herd, find_binaries() / "dockherd", tmp_path / "results")
+        if has_work:
+            assert herd.hosts[0].docker("exec", "db", "stat", "-c", "%s", "/rows/all") == "12000000"
+            assert not any("dockherd-move" in host.docker("volume", "ls", "-q") for host in herd.hosts)
+        herd.hosts[1].off()
+        until(lambda: "guarded" in herd.hosts[0].docker("ps") + herd.hosts[2].docker("ps"), 60,
+              what="the container that asks for it is rescheduled")
+        assert [herd.agents[at].stop() for at in (0, 2)] == [0, 0]
