@@ -57,6 +57,7 @@ TEST_F(FewDescriptors, clients_wait_for_the_last_ones_are_kept_for_others) {
   known.ask(post("{}"));
   take(http::DescriptorUse::client);
   std::vector<Client> waiting;
+  waiting.reserve(5);
   for (int i = 0; i < 5; ++i) waiting.push_back(connect());
   // Longer than the server takes to try again.
   std::this_thread::sleep_for(std::chrono::milliseconds(300));

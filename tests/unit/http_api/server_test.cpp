@@ -101,6 +101,7 @@ TEST_F(ServerTest, running_out_of_descriptors_only_delays) {
   client.ask(post("{}"));
   accept_gate().starved = true;
   std::vector<Client> queued;
+  queued.reserve(5);
   for (int i = 0; i < 5; ++i) queued.push_back(connect());  // They wait in the kernel.
   const bool met = eventually([] { return accept_gate().refusals > 0; });
   EXPECT_THAT(client.ask(post("{}")), EndsWith("{\"echo\":2}"));
