@@ -98,11 +98,15 @@ CardReading read_copies(const Card& expected, const std::map<std::string, Card>&
     reading.is_complete = newest != nullptr || card.is_agreed_by(without, forgotten);
     return reading;
   }
+  // When only forgotten hosts could tell whether it was missed or removed, the card is kept.
+  const std::set<std::string> hosts = card.all_hosts();
+  const auto is_forgotten = [&](const std::string& host) { return forgotten.contains(host); };
   const auto is_heard = [&](const std::string& host) {
-    return all.contains(host) || forgotten.contains(host);
+    return all.contains(host) || is_forgotten(host);
   };
-  reading.is_complete = card.is_agreed_by(is_old ? with : all, forgotten) ||
-                        std::ranges::all_of(card.all_hosts(), is_heard);
+  reading.is_complete =
+      card.is_agreed_by(is_old ? with : all, forgotten) ||
+      (std::ranges::any_of(hosts, is_forgotten) && std::ranges::all_of(hosts, is_heard));
   return reading;
 }
 

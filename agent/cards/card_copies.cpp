@@ -77,7 +77,7 @@ asio::awaitable<Result<json>> CardCopies::vote(bool takes, Card card) {
   if (!is_loaded_ || !parts_.herd.own_status().daemon_up)
     co_return Error(errc::daemon_down, "its daemon does not answer");
   if (const auto damage = unreadable_.find(volume_stem(card.key)); damage != unreadable_.end())
-    co_return Error(errc::internal, damage->second + " (remove it, and restart the agent)");
+    co_return Error(errc::internal, damage->second + " (bring the card's other hosts back)");
   if (!held_.contains(card.key)) {
     held_[card.key] = std::make_shared<Held>();
     // A new card of an old name must come after any copy of the old one that a host brings back.

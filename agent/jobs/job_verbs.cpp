@@ -142,15 +142,18 @@ asio::awaitable<Result<void>> JobVerbs::retry(const Job& job, bool all) {
 asio::awaitable<Result<json>> JobVerbs::remove(CardTable::Version card) {
   auto answer = co_await delete_work(parts_, card);
   if (!answer) co_return answer.error();
+  const std::string id = find_text(card->body, "id");  // Empty when the card is damaged.
   const auto all = book_.read();
   for (const auto& [name, entry] : all) {
-    if (entry.job->part_of != find_text(card->body, "id")) continue;
+    if (id.empty() || entry.job->part_of != id) continue;
     if (auto done = co_await delete_work(parts_, entry.card); !done) co_return done.error();
   }
   co_return answer;
 }
 
 asio::awaitable<Result<void>> JobVerbs::end_jobs_of(std::string cluster_id, bool deletes) {
+  // A damaged card has no id, and neither has the cluster of a job that is in none.
+  if (cluster_id.empty()) co_return Result<void>();
   const auto all = book_.read();
   for (const auto& [name, entry] : all) {
     const Job& job = *entry.job;

@@ -17,6 +17,7 @@ constexpr std::chrono::seconds knows_code_within{5};
 /// means that nobody reads the program's output any more.
 constexpr int not_run = 126;
 constexpr std::chrono::seconds not_run_within{1};
+constexpr int too_many_requests = 429;
 
 HerdRequest brief_request(std::string method, std::string target) {
   HerdRequest request;
@@ -83,7 +84,8 @@ std::optional<int> exit_code_in(const Result<HerdReply>& reply) {
 std::optional<Result<int>> ExecEnd::judge(const Result<HerdReply>& reply, Clock::time_point now) {
   const auto code = exit_code_in(reply);
   ran_on_ = ran_on_ || (!code && now - output_ended_ > not_run_within);
-  host_was_away_ = host_was_away_ || (reply && reply->status >= 400);
+  host_was_away_ =
+      host_was_away_ || (reply && reply->status >= 400 && reply->status != too_many_requests);
   const bool was_cut = code && (host_was_away_ || (ran_on_ && code == not_run));
   if (code && !was_cut) return *code;
   if (!was_cut && reply && now - output_ended_ <= knows_code_within) return std::nullopt;

@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "agent/cards/card_writer.hpp"
 #include "tests/sim/seeds.hpp"
 #include "tests/sim/wired_herd.hpp"
 
@@ -129,7 +130,13 @@ TEST(WorkingHerd, a_second_run_and_a_forgotten_job_are_found) {
       testing::IsSupersetOf({"gone is forgotten", "twice 1 has run 2 times", "twin is left"}));
 }
 
-TEST(WorkingHerd, a_job_that_cannot_be_read_is_named_and_can_be_deleted) {
+/// A member of a job's card, and a value that it cannot have.
+class DamagedJob : public testing::TestWithParam<std::pair<const char*, json>> {};
+INSTANTIATE_TEST_SUITE_P(Members, DamagedJob,
+                         testing::Values(std::pair("/tasks", json("many")),
+                                         std::pair("/progress/waiting", json("some"))));
+
+TEST_P(DamagedJob, is_named_and_can_be_deleted) {
   JobSimulation simulation(4, 3);
   WiredHerd& world = simulation.world;
   simulation.submit(world.any_host(), "odd", {{"schedule", "0 0 1 1 *"}});
@@ -138,7 +145,7 @@ TEST(WorkingHerd, a_job_that_cannot_be_read_is_named_and_can_be_deleted) {
     host->end_agent(Ending::killed);
     for (auto& [name, volume] : world.volumes[host->hostname()]) {
       json copy = json::parse(volume["Labels"]["dockherd.card"].get<std::string>());
-      copy["card"]["body"]["tasks"] = "many";
+      copy["card"]["body"][json::json_pointer(GetParam().first)] = GetParam().second;
       volume["Labels"]["dockherd.card"] = copy.dump();
     }
   }
@@ -152,6 +159,30 @@ TEST(WorkingHerd, a_job_that_cannot_be_read_is_named_and_can_be_deleted) {
   EXPECT_EQ(ask({{"action", "delete-job"}, {"name", "odd"}}), R"({"waits_for":[]})");
   simulation.pass(2s);
   EXPECT_THAT(ask({{"action", "list-jobs"}}), testing::Not(names_it));
+}
+
+TEST(WorkingHerd, deleting_a_card_without_an_id_leaves_other_jobs_alone) {
+  JobSimulation simulation(5, 3);
+  WiredHerd& world = simulation.world;
+  SimHost& host = world.any_host();
+  simulation.submit(host, "other", {{"schedule", "0 0 1 1 *"}});
+  const agent::CardEdit damage = [](json& body) {
+    body = {{"name", "odd"}};
+    return Result<void>();
+  };
+  for (const std::string kind : {"job", "cluster"}) {
+    asio::co_spawn(
+        host.process().executor(),
+        host.process().node().card_writer().change(kind + "/odd", damage),
+        [](const std::exception_ptr&, const Result<void>& written) { EXPECT_TRUE(written); });
+    simulation.pass(2s);
+    EXPECT_TRUE(
+        world.ask(host, {{"action", "delete-" + kind}, {"name", "odd"}}).contains("waits_for"));
+    simulation.pass(2s);
+  }
+  const json jobs = simulation.jobs(host);
+  ASSERT_EQ(jobs.size(), 1u) << jobs;
+  EXPECT_EQ(jobs[0]["state"], "scheduled");
 }
 
 TEST(WorkingHerd, a_schedule_makes_one_job_a_minute_through_kills_and_splits) {

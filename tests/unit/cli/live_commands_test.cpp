@@ -85,6 +85,9 @@ TEST(Exec, that_was_cut_off_has_no_exit_code) {
   // With newer daemons the program runs on, and has an exit code of its own.
   const HerdReply succeeded{200, R"({"Running":false,"ExitCode":0})"};
   EXPECT_TRUE(broken.judge(succeeded, begin)->has_error());
+  ExecEnd throttled(begin);
+  EXPECT_FALSE(throttled.judge(HerdReply{429, "{}"}, begin));
+  EXPECT_EQ(throttled.judge(succeeded, begin)->value(), 0);
   ExecEnd silent(begin);
   EXPECT_FALSE(silent.judge(runs, begin + std::chrono::seconds(2)));
   EXPECT_TRUE(silent.judge(cut, begin + std::chrono::seconds(3))->has_error());
