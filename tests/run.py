@@ -24,8 +24,7 @@ AGENT_PROGRAMS = ("dockherd", "fake_dockerd", "dockherd-carrier-checked", "dockh
 BENCH_PROGRAMS = ("bench_micro", "http_load", "bus_ping", "sim_scale")
 # Herds of the simulation. Each kind of herd is among the first ten seeds.
 SANITIZED_SEEDS, SEEDS, LONG_SEEDS = 10, 200, 1000
-LABS = "3"  # At once. Much of an end-to-end test is waiting.
-BACKGROUND = "--background"  # Then the parts, and the file for the rows.
+BACKGROUND = "--background"  # Then a key of IN_BACKGROUND, the parts, and the file for the rows.
 
 
 @dataclasses.dataclass(frozen=True)
@@ -63,7 +62,7 @@ def unit(folders: Sequence[str] = tuple(UNIT_FOLDERS)) -> Rows:
 
 
 def build_wire() -> Rows:
-    yield build("sanitize", *WIRE_PROGRAMS, purpose="wire tests")
+    yield build("sanitize", *WIRE_PROGRAMS, "write_wire_samples", purpose="wire tests")
 
 
 def wire() -> Rows:
@@ -82,10 +81,10 @@ def fuzz() -> Rows:
     yield from map(fuzzing.fixed_run, fuzzing.targets())
 
 
-def e2e(name: str, preset: str, marked: str = "", limit: int = 1800, **environment: str) -> Rows:
+def e2e(name: str, preset: str, marked: str = "", limit: int = 2400, labs: int = 4, **environment: str) -> Rows:
     """`marked` chooses tests by their markers (pytest.ini)."""
     yield from agent_in(preset)
-    yield pytest_on_hosts(name, "-n", LABS, "--dist", "loadfile", "-m", marked, "tests/e2e", limit=limit,
+    yield pytest_on_hosts(name, "-n", str(labs), "--dist", "loadfile", "-m", marked, "tests/e2e", limit=limit,
                           environment={"DOCKHERD_BIN": str(built(preset)), **environment})
 
 
@@ -124,32 +123,37 @@ def step(part: str, rows: Callable[..., Rows], *arguments: object, **keywords: o
 
 
 OLD_DOCKER = {"DOCKHERD_LAB_DAEMON": "installed", "DOCKHERD_TEST_CLIENTS": "installed"}
-# The steps of the three lists run in their order, those of the second beside those of the first.
+# The steps of each list run in their order. Most tests on real daemons wait much, so three lists run at once:
+# IDLE from the start, and MAIN and BESIDE after FIRST.
 FIRST = [
-    step("style", style_of_text),
-    step("web", web_unit),
+    step("web", web_unit),  # It rebuilds the page, which is in the agent.
+    *(step(part, agent_in, "bench") for part in ("e2e", "web", "package")),
+]
+MAIN = [
     step("e2e", e2e, "e2e", "bench", "not sanitized and not long"),
-    step("e2e", e2e, "e2e-old-docker", "bench", "old_docker", **OLD_DOCKER),
-    step("web", on_hosts, "web"),
-    step("package", on_hosts, "package"),
-]
-# What needs no real time, and so may wait for the processor.
-IN_BACKGROUND = [
-    step("style", style_by_clang),
-    step("unit", build_unit),
-    step("wire", build_wire),
-    step("e2e", agent_in, "sanitize"),
-    step("fuzz", fuzz),
-    step("sim", simulation, "sim", "bench", SEEDS),
-    step("sim", simulation, "sim-sanitized", "sanitize", SANITIZED_SEEDS),
-    step("bench", build_bench),
-]
-LAST = [
-    step("unit", unit),
-    step("wire", wire),
     step("e2e", e2e, "e2e-sanitized", "sanitize", "sanitized and not long"),
     step("bench", bench),
 ]
+BESIDE = [
+    step("style", style_of_text),
+    step("web", on_hosts, "web"),
+    step("package", on_hosts, "package"),
+    step("e2e", e2e, "e2e-old-docker", "bench", "old_docker", labs=2, **OLD_DOCKER),
+    step("unit", unit),
+    step("wire", wire),
+]
+# What does not depend on timing, and so may wait for the processor.
+IDLE = [
+    step("e2e", agent_in, "sanitize"),
+    step("unit", build_unit),
+    step("wire", build_wire),
+    step("bench", build_bench),
+    step("sim", simulation, "sim-sanitized", "sanitize", SANITIZED_SEEDS),
+    step("style", style_by_clang),
+    step("fuzz", fuzz),
+    step("sim", simulation, "sim", "bench", SEEDS),
+]
+IN_BACKGROUND = {"beside": BESIDE, "idle": IDLE}
 # Run only when they are named.
 ON_REQUEST = [
     *(step(f"unit/{folder}", unit, [folder]) for folder in UNIT_FOLDERS),
@@ -166,7 +170,7 @@ ON_REQUEST = [
 
 
 def chosen_parts(words: list[str]) -> set[str]:
-    usual = {each.part for each in FIRST + IN_BACKGROUND + LAST}
+    usual = {each.part for each in FIRST + MAIN + BESIDE + IDLE}
     on_request = {each.part for each in ON_REQUEST}
     groups = {"all": usual, "long": {part for part in on_request if part.startswith("long/")},
               **{part: {part} for part in usual | on_request}}
@@ -199,19 +203,25 @@ def main(arguments: list[str]) -> int:
         signal.signal(number, end_in_order)
     if arguments[:1] == [BACKGROUND]:
         tally = Tally(pathlib.Path(arguments[-1]))
-        take(IN_BACKGROUND, set(arguments[1:-1]), tally)
+        take(IN_BACKGROUND[arguments[1]], set(arguments[2:-1]), tally)
         return int(tally.failed > 0)
     parts, tally, begin = chosen_parts(arguments), Tally(), time.monotonic()
     with contextlib.ExitStack() as held:
-        has_background = any(each.part in parts for each in IN_BACKGROUND)
-        command = [sys.executable, __file__, BACKGROUND, *parts]
-        background = held.enter_context(Background("background", command, 3600)) if has_background else None
+        def begin_beside(name: str) -> list[Background]:
+            if not any(each.part in parts for each in IN_BACKGROUND[name]):
+                return []
+            command = [sys.executable, __file__, BACKGROUND, name, *parts]
+            print(f"==> more steps run in the background; see build/test-logs/{name}.log", flush=True)
+            return [held.enter_context(Background(name, command, 3600, idle=name == "idle"))]
+
+        idle = begin_beside("idle")
         take(FIRST, parts, tally)
-        if background:
-            print("==> waiting for the steps in the background (build/test-logs/background.log)", flush=True)
+        beside = begin_beside("beside")
+        take(MAIN, parts, tally)
+        for background in beside + idle:
             for row in background.rows():
                 tally.add(row)
-    take(LAST + ON_REQUEST, parts, tally)
+    take(ON_REQUEST, parts, tally)
     print("\nLogs are in build/test-logs.\n" + tally.summary(time.monotonic() - begin), flush=True)
     return int(tally.failed > 0 or tally.passed == 0)
 

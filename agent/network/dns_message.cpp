@@ -53,7 +53,7 @@ void add_record(std::string& text, std::uint16_t type, std::string_view data) {
   text += data;
 }
 
-std::string bytes_of(const std::string& address) {
+std::string address_bytes(const std::string& address) {
   boost::system::error_code wrong;
   const auto parsed = boost::asio::ip::make_address(address, wrong);
   if (wrong) return "";
@@ -115,7 +115,7 @@ std::string encode_dns_answer(const DnsQuestion& question, const DnsAnswer& answ
   std::string records;
   std::uint16_t count = 0;
   for (const std::string& address : answer.addresses) {
-    add_record(records, question.type, bytes_of(address));
+    add_record(records, question.type, address_bytes(address));
     ++count;
   }
   if (!answer.pointer.empty()) {

@@ -16,7 +16,7 @@ namespace {
 
 constexpr int waiting_connections = 64;
 
-Error failed(const BindNames& wanted) {
+Error bind_failure(const BindNames& wanted) {
   return {errc::declined, wanted.address.to_string() + " port " + std::to_string(names_port) +
                               ": " + std::strerror(errno)};
 }
@@ -56,7 +56,7 @@ Result<int> NameSockets::bind(Links& links, const BindNames& wanted) {
   }
   const int type = wanted.is_tcp ? SOCK_STREAM : SOCK_DGRAM;
   OwnedDescriptor made(::socket(AF_INET, type | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-  if (!made.is_open()) return failed(wanted);
+  if (!made.is_open()) return bind_failure(wanted);
   const int yes = 1;
   setsockopt(made.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
   sockaddr_in address{};
@@ -65,9 +65,9 @@ Result<int> NameSockets::bind(Links& links, const BindNames& wanted) {
   address.sin_addr.s_addr = htonl(wanted.address.to_v4().to_uint());
   const void* generic = &address;
   if (::bind(made.get(), static_cast<const sockaddr*>(generic), sizeof address) != 0) {
-    return failed(wanted);
+    return bind_failure(wanted);
   }
-  if (wanted.is_tcp && ::listen(made.get(), waiting_connections) != 0) return failed(wanted);
+  if (wanted.is_tcp && ::listen(made.get(), waiting_connections) != 0) return bind_failure(wanted);
   if (auto led = lead_questions_to(wanted.address); !led) return led.error();
   const int descriptor = made.get();
   sockets_.emplace(key, std::move(made));

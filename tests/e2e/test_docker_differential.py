@@ -134,7 +134,7 @@ def report_of():
             return compare_group(pair_of(daemon), group)
 
         yield report
-        assert not any([agent.stop() for agent in agents])
+        assert [agent.stop() for agent in agents] == [0] * len(agents)
 
 
 @pytest.mark.parametrize("group", GROUPS + MORE_GROUPS, ids=lambda group: group.__name__)

@@ -25,7 +25,9 @@ def moves(herd: GuardedHerd, user: str) -> dict[str, dict[str, Any]]:
 
 def move(herd: GuardedHerd, user: str, *names: str) -> list[str]:
     """Their errors."""
-    ids = [herd.ask(user, 1).verb("move-container", id=name).json["moves"][0]["id"] for name in names]
+    replies = [herd.ask(user, 1).verb("move-container", id=name) for name in names]
+    assert all(reply.status == 200 for reply in replies), replies
+    ids = [reply.json["moves"][0]["id"] for reply in replies]
     until(lambda: all(moves(herd, user)[each]["state"] in ("moved", "failed") for each in ids), 60, interval=0.2)
     return [moves(herd, user)[each]["error"] for each in ids]
 

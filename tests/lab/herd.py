@@ -47,8 +47,8 @@ class Herd:
 
     def stop(self):
         """The last act of a session under sanitizers: an orderly stop finds leaks."""
-        codes = [agent.stop() for agent in self.agents if agent.alive]
-        assert codes == [0] * len(codes), [agent.log_text()[-3000:] for agent in self.agents]
+        codes = [agent.stop() for agent in self.agents]  # None for one that a test has ended.
+        assert not any(codes), [agent.log_text()[-3000:] for agent in self.agents]
 
     def wait_until_whole(self, seconds=60):
         def states():

@@ -1,4 +1,4 @@
-"""Steps that need nothing but processor time. They run in a second process, with what the others leave of it."""
+"""Steps that run beside the others, in a process of their own."""
 
 import contextlib
 import dataclasses
@@ -11,21 +11,24 @@ from .tally import Row
 
 
 class Background:
-    """A context manager. The command gets one more argument: the file for its rows (see Tally)."""
+    """A context manager. The command gets one more argument: the file for its rows (see Tally).
+    An `idle` one gets only what the others leave of the processors."""
 
-    def __init__(self, name: str, command: Command, limit: float) -> None:
-        self._name, self._command, self._limit = name, command, limit
+    def __init__(self, name: str, command: Command, limit: float, idle: bool) -> None:
+        self._name, self._command, self._limit, self._idle = name, command, limit, idle
         self._held = contextlib.ExitStack()
 
     def __enter__(self) -> "Background":
+        priority = ["chrt", "--idle", "0"] if self._idle else []
         with contextlib.ExitStack() as held:
             self._file = pathlib.Path(held.enter_context(tempfile.TemporaryDirectory()), "rows")
             output = held.enter_context(open(log_of(self._name), "wb"))
-            self._process = held.enter_context(started(["chrt", "--idle", "0", *self._command, self._file], output))
+            self._process = held.enter_context(
+                started([*priority, *self._command, self._file], output, own_session=self._idle))
             self._held = held.pop_all()
-        # Where the kernel shares the processor out by session, all of it steps back only so.
-        with contextlib.suppress(OSError):
-            pathlib.Path(f"/proc/{self._process.pid}/autogroup").write_text("19", encoding="ascii")
+        if self._idle:  # Where the kernel shares the processor out by session, all of it steps back only so.
+            with contextlib.suppress(OSError):
+                pathlib.Path(f"/proc/{self._process.pid}/autogroup").write_text("19", encoding="ascii")
         return self
 
     def __exit__(self, *_: object) -> None:

@@ -49,9 +49,9 @@ def end(process: subprocess.Popen[bytes], own_group: bool) -> None:
 
 @contextlib.contextmanager
 def started(command: Command, output: IO[bytes] | None = None,
-            environment: Environment = NONE) -> Iterator[subprocess.Popen[bytes]]:
+            environment: Environment = NONE, own_session: bool = False) -> Iterator[subprocess.Popen[bytes]]:
     """A program, as its Popen. Nothing of its process group outlives the block, however that ends:
-    a signal to us is an exception in it."""
+    a signal to us is an exception in it. It stays in our session, and so has our share of the processor."""
     words = [str(part) for part in command]
     # sudo stays in ours: it needs the terminal for its prompt, and passes signals on.
     own_group = words[0] != "sudo"
@@ -65,7 +65,8 @@ def started(command: Command, output: IO[bytes] | None = None,
     try:
         process = subprocess.Popen(words, cwd=ROOT, stdout=output, stdin=subprocess.DEVNULL,
                                    stderr=subprocess.STDOUT if output else None,
-                                   start_new_session=own_group, preexec_fn=let_through,
+                                   start_new_session=own_session, preexec_fn=let_through,
+                                   process_group=0 if own_group and not own_session else None,
                                    env={**clean_environment(), **environment})
         let_through()
         yield process

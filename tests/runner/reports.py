@@ -10,8 +10,8 @@ from typing import Literal
 from .tally import Row
 
 MOST_TRIED_AGAIN = 12
-# What a second try could hide: a sanitizer's finding, or a stop that went wrong.
-NEVER_TRIED_AGAIN = re.compile(r"Sanitizer|runtime error:|failed on teardown")
+# What a second try could hide: a sanitizer's finding, a crash, or a stop that went wrong.
+NEVER_TRIED_AGAIN = re.compile(r"Sanitizer|runtime error:|has crashed|failed on teardown")
 
 
 @dataclasses.dataclass(frozen=True)

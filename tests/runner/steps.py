@@ -6,7 +6,7 @@ import tempfile
 import time
 
 from . import reports
-from .programs import NONE, ROOT, Command, Environment, call, run
+from .programs import NONE, ROOT, Command, Environment, call, log_of, run
 from .tally import Row
 
 SANITIZER_OPTIONS = {
@@ -14,6 +14,7 @@ SANITIZER_OPTIONS = {
     "UBSAN_OPTIONS": "print_stacktrace=1",
 }
 SECOND_TRY_LIMIT = 900
+SOME_TESTS_FAILED = 1  # An exit code of pytest.
 
 
 class BuildFailed(Exception):
@@ -47,26 +48,38 @@ def gtest(name: str, program: pathlib.Path, *options: str, limit: float = 1200, 
 
 
 def _pytest(name: str, options: Command, limit: float, environment: Environment,
-            as_root: bool) -> tuple[Row, list[reports.Case] | None]:
+            as_root: bool) -> tuple[Row, list[reports.Case] | None, int | None]:
     sudo = ["sudo", "-E"] if as_root and os.geteuid() != 0 else []
     with tempfile.TemporaryDirectory() as folder:
         report = pathlib.Path(folder, "report.xml")
         code, seconds = run(name, [*sudo, "/usr/bin/python3", "-m", "pytest", "-q", "-p", "no:cacheprovider",
                                    f"--junitxml={report}", "--durations=30", *options], limit, environment)
         cases = reports.pytest_cases(report)
-    return reports.row_of(name, code, seconds, cases), cases
+    return reports.row_of(name, code, seconds, cases), cases, code
 
 
 def pytest(name: str, *options: str, limit: float, environment: Environment = NONE) -> Row:
     return _pytest(name, options, limit, environment, as_root=False)[0]
 
 
-def pytest_on_hosts(name: str, *options: str, limit: float, environment: Environment = NONE) -> Row:
-    """As root. Tests on real daemons can fail for a busy machine, so those that fail are tried once more."""
-    environment = {**SANITIZER_OPTIONS, **environment}
-    first, cases = _pytest(name, options, limit, environment, as_root=True)
-    failed = [case.name for case in cases or [] if case.outcome == "failed"]
-    if first.failed != failed or not reports.may_try_again(cases):
+def _with_second_try(name: str, options: Command, limit: float, environment: Environment) -> Row:
+    first, cases, code = _pytest(name, options, limit, environment, as_root=True)
+    if code != SOME_TESTS_FAILED or not reports.may_try_again(cases):  # After another code, tests may not have run.
         return first
-    print(f"     {name}: once more, by themselves: {' '.join(failed)}", flush=True)
-    return reports.after_second_try(first, *_pytest(f"{name}-again", failed, SECOND_TRY_LIMIT, environment, as_root=True))
+    print(f"     {name}: once more, by themselves: {' '.join(first.failed)}", flush=True)
+    second, cases, _ = _pytest(f"{name}-again", first.failed, SECOND_TRY_LIMIT, environment, as_root=True)
+    return reports.after_second_try(first, second, cases)
+
+
+def pytest_on_hosts(name: str, *options: str, limit: float, environment: Environment = NONE) -> Row:
+    """As root. Tests on real daemons can fail for a busy machine, so those that fail are tried once more.
+    What a sanitizer reports in any program fails the step, whether a test has noticed or not."""
+    findings = log_of(name).with_suffix(".sanitizer")  # Each report is this, a dot and the process id.
+    for old in findings.parent.glob(f"{findings.name}.*"):
+        old.unlink()
+    to_file = {key: f"{value}:log_path={findings}" for key, value in SANITIZER_OPTIONS.items()}
+    row = _with_second_try(name, options, limit, {**to_file, **environment})
+    for report in sorted(findings.parent.glob(f"{findings.name}.*")):
+        print(report.read_text(errors="replace")[:4000], flush=True)
+        row.failed.append(f"a sanitizer has written {report.name}")
+    return row

@@ -1,6 +1,5 @@
 """The checks of form, as plain functions: text in, findings out. Each finding says what to do."""
 
-import collections
 import re
 
 from tree import LIBRARIES, code_only, folders_below
@@ -121,20 +120,21 @@ def function_length(path, text):
 _ANONYMOUS = re.compile(r"^namespace \{\n(.*?)^\}  // namespace\n", re.DOTALL | re.MULTILINE)
 _DECLARED = re.compile(r"^(?:(?:struct|class|enum class) (\w+)|(?!using|template|namespace)\w[^(={\n]*[ *&](\w+)(?:\(|\{| =))",
                        re.MULTILINE)
-OWN_PROGRAMS = ("agent/carrier/", "agent/files/")  # They share a unit with no other folder.
 
 
-def shared_private_names(texts: dict[str, str]) -> list[str]:
-    """Sources of a top folder may be compiled as one (cmake/units.cmake). Two functions of one name in their
-    anonymous namespaces would then be overloads, and a call could silently reach the other file's."""
-    files = collections.defaultdict(set)
-    for path, text in texts.items():
-        top = path.rpartition("/")[0] if path.startswith(OWN_PROGRAMS) else path.partition("/")[0]
-        for private in _ANONYMOUS.findall(text):
-            for type_name, other_name in _DECLARED.findall(private):
-                files[top, type_name or other_name].add(path)
-    return [f"{', '.join(sorted(paths))}: each has its own {name!r}; rename one, or share it"
-            for (_, name), paths in files.items() if len(paths) > 1]
+def hidden_names(unit: dict[str, str], headers: list[str]) -> list[str]:
+    """`unit` has the texts of sources that are compiled as one (cmake/units.cmake), in their order. A name in one's
+    anonymous namespace overloads or hides that name in those that follow, whose calls could silently go astray."""
+    public = {name for text in headers for _, name in _DECLARED.findall(text)}
+    owners: dict[str, str] = {}
+    found = []
+    for path, text in unit.items():
+        private = {kind or other for block in _ANONYMOUS.findall(text) for kind, other in _DECLARED.findall(block)}
+        called = public.intersection(re.findall(r"(?<![\w.>:])(\w+)\(", code_only(text)))
+        found += [f"{path}: {name!r} is also a private name of {owners[name]}; rename that one"
+                  for name in sorted((private | called) & set(owners))]
+        owners |= dict.fromkeys(private, path)
+    return found
 
 
 # Written in pieces, so that this file does not match itself.

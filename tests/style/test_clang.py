@@ -3,8 +3,9 @@
 import pathlib
 import re
 
+import checks
 import clang
-from tree import read, sources
+from tree import LIBRARIES, read, sources
 
 MOVED = "inline std::string NAME(std::string a) { std::string b = std::move(a); return b + a; }\n"
 STANDARD_HEADERS = "#include <string>\n#include <utility>\n"
@@ -66,6 +67,15 @@ def test_an_unformatted_file_is_found(tmp_path: pathlib.Path) -> None:
 def test_clang_tidy_reads_every_source_and_header() -> None:
     seen = {name for unit in clang.units() for name in unit.texts()}
     assert {str(path) for path in sources()} - seen == {"cmake/pch.hpp"}  # It has none of our code.
+
+
+def test_no_private_name_hides_one_that_the_product_uses_in_the_same_unit() -> None:
+    assert clang.units()  # Writes the files of the units.
+    headers = [read(path) for path in sources(*LIBRARIES, suffixes=(".hpp",))]
+    # Each top folder has a namespace of its own.
+    units = [{name: read(name) for name in clang.INCLUDE.findall(file.read_text()) if name.startswith(f"{top}/")}
+             for file in (clang.BUILD / "units").iterdir() for top in LIBRARIES]
+    assert [finding for unit in units if unit for finding in checks.hidden_names(unit, headers)] == []
 
 
 def test_clang_tidy_has_no_findings() -> None:

@@ -105,7 +105,7 @@ def test_a_signal_ends_what_runs(tmp_path, number):
 
 
 def in_background(text: str, limit: float = 60) -> Background:
-    return Background("planted", [sys.executable, "-c", text], limit)
+    return Background("planted", [sys.executable, "-c", text], limit, idle=True)
 
 
 def writing(row: Row) -> str:
@@ -126,6 +126,13 @@ def test_what_runs_in_the_background_is_waited_for_and_counted(text: str, passed
     with in_background(text, 1 if "sleep" in text else 120) as background:
         rows = background.rows()
     assert (sum(row.passed for row in rows), sum(len(row.failed) for row in rows)) == (passed, failed)
+
+
+def test_all_that_the_background_starts_is_in_its_session_and_so_steps_back() -> None:
+    starting = ("from runner.programs import call; import os; "
+                "sys.exit(call([sys.executable, '-c', f'import os; assert os.getsid(0) == {os.getpid()}']))")
+    with in_background(writing(Row("x", passed=1)) + starting, 120) as background:
+        assert [row.failed for row in background.rows()] == [[]]
 
 
 def test_what_runs_in_the_background_ends_with_the_run(tmp_path: pathlib.Path) -> None:
@@ -168,3 +175,17 @@ def test_what_fails_on_hosts_has_one_more_try(tmp_path: pathlib.Path, first: str
     row = steps.pytest_on_hosts("e2e", "test_planted.py", limit=60)
     row.seconds = 0.0
     assert row == expected and len((tmp_path / "tries").read_text()) == tries
+
+
+def test_an_interrupted_run_has_no_second_try(tmp_path: pathlib.Path) -> None:
+    (tmp_path / "test_planted.py").write_text(
+        PLANTED.format(first="busy", second="pass") + "\ndef test_that_interrupts():\n    raise KeyboardInterrupt\n")
+    assert steps.pytest_on_hosts("e2e", "test_planted.py", limit=60).failed == [NAME]
+
+
+def test_a_sanitizers_report_fails_the_step_although_no_test_has_noticed(tmp_path: pathlib.Path) -> None:
+    (tmp_path / "freed.c").write_text("#include <stdlib.h>\nint main() { int* p = malloc(4); free(p); return *p; }\n")
+    subprocess.run(["cc", "-w", "-fsanitize=address,undefined", "freed.c", "-o", "freed"], cwd=tmp_path, check=True)
+    (tmp_path / "test_planted.py").write_text("import os\n\ndef test_that_passes():\n    os.system('./freed')\n")
+    row = steps.pytest_on_hosts("e2e", "test_planted.py", limit=60)
+    assert row.passed == 1 and [text.startswith("a sanitizer has written") for text in row.failed] == [True]

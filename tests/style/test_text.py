@@ -167,16 +167,9 @@ def test_all_typescript_is_where_its_type_checker_looks() -> None:
     assert {path.parts[0] for path in project_files() if path.suffix in (".ts", ".tsx", ".mts")} == {"web"}
 
 
-def test_no_two_sources_of_a_top_folder_have_the_same_private_name() -> None:
-    assert_none(checks.shared_private_names({str(path): read(path) for path in sources(*LIBRARIES, suffixes=(".cpp",))}))
-
-
-def test_a_private_name_of_two_sources_is_found() -> None:
-    def private(line: str) -> str:
-        return f"namespace {{\n\n{line}\n\n}}  // namespace\n"
-
-    texts = {"agent/state/a.cpp": private("Error wrong(const char* why) {\n}"),
-             "agent/jobs/b.cpp": private("Error wrong(const std::string& why) {\n}\nint A::run() {\n}"),
-             "agent/c.cpp": private("int B::run() {\n}"), "bus/d.cpp": private("constexpr int wrong = 1;")}
-    [finding] = checks.shared_private_names(texts)
-    assert "agent/jobs/b.cpp, agent/state/a.cpp" in finding
+@pytest.mark.parametrize("later, findings", [
+    ("namespace {\nint size_of(const char* text) {\n}\n}  // namespace\n", 1), ("int size = bytes_of(text);\n", 1),
+    ("int size = text.bytes_of(part) + size_of;\n", 0)])
+def test_a_private_name_that_hides_another_files_is_found(later: str, findings: int) -> None:
+    first = "namespace {\nint size_of(std::string text) {\n}\nlong bytes_of(Text text) {\n}\n}  // namespace\n"
+    assert len(checks.hidden_names({"a.cpp": first, "b.cpp": later}, ["int bytes_of(std::string text);\n"])) == findings

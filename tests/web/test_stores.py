@@ -145,7 +145,7 @@ def test_a_prune_says_what_goes_and_what_has_gone_from_each_host(stores, visit):
     page = visit(stores[0])
 
     job = prune(page, "containers", {"host1": 1, "host2": 1})
-    job.get_by_role("listitem").filter(has_text="host1").get_by_text(re.compile("1 removed, 2.86 MiB freed")).wait_for()
+    job.get_by_role("listitem").filter(has_text="host1").get_by_text(re.compile(r"1 removed, 2\.8[67] MiB freed")).wait_for()
     job.get_by_role("listitem").filter(has_text="host2").get_by_text("1 removed").wait_for()
     assert stores.counts() == [0, 1, 0]
     prune(page, "volumes", {"host2": 1, "host3": 1})

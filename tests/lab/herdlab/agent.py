@@ -10,6 +10,7 @@ from . import client, processes
 from .polling import until
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
+CRASHES = (signal.SIGABRT, signal.SIGSEGV, signal.SIGBUS, signal.SIGFPE, signal.SIGILL)
 
 
 def find_binaries(given=None):
@@ -72,6 +73,7 @@ class Agent:
 
     def begin(self):
         """Starts the program and does not wait."""
+        self._report_crash()
         if self.host:
             self._wrapper, self.pid = self.host.spawn(*self.command(), log=self.log,
                                                       more_environment=self.environment)
@@ -108,6 +110,12 @@ class Agent:
         self.pid = None
         return code
 
+    def _report_crash(self) -> None:
+        """Raises when the program has crashed unnoticed, so that starting it again does not hide that."""
+        if self._wrapper is not None and -(self._wrapper.poll() or 0) in CRASHES:
+            code = self.reap()
+            raise RuntimeError(f"the agent {self.name} has crashed (signal {-code}):\n{self.log_text()[-4000:]}")
+
     def kill(self):
         """kill -9."""
         if self.alive and self.pid:
@@ -120,6 +128,7 @@ class Agent:
         if self.alive and self.pid:
             processes.send_signal(self.pid, signal.SIGTERM)
             return self.reap(seconds)
+        self._report_crash()
         return None
 
     def pause(self):

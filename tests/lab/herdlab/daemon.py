@@ -130,11 +130,12 @@ class Dockerd(_Daemon):
 
     def fill_disk(self, folder: str = "") -> None:
         """Leaves 1 MB in a folder of its data until the host goes off; by default in that to which images are loaded."""
-        folder = folder or ("containerd/daemon/io.containerd.content.v1.content/ingest" if self.has_containerd_store else "tmp")
+        folder = folder or ("containerd/daemon/io.containerd.content.v1.content" if self.has_containerd_store else "tmp")
         pid = self._host.run("pidof", "dockerd").stdout.strip()  # It may have mounts of its own.
-        (self._host.directory / "data" / folder).mkdir(exist_ok=True)
         self._host.run("nsenter", "-t", pid, "-m", "mount", "-t", "tmpfs", "-o", "size=1m", "full",
                        self._host.directory / "data" / folder)
+        if "containerd" in folder:  # It expects what it has made there at its start.
+            self._host.run("nsenter", "-t", pid, "-m", "mkdir", self._host.directory / "data" / folder / "ingest")
 
     def load(self, archive: bytes) -> None:
         status, body = ask(self._host.docker_socket, "POST", "/images/load?quiet=1", body=archive, timeout=120)
