@@ -113,11 +113,13 @@ def test_a_network_over_all_hosts_is_told_from_others_and_says_how_containers_ar
     page.get_by_role("heading", name="shop-db-1", exact=True).wait_for()
 
 
-def prune(page, kind, shares):
+def prune(page, kind, shares, named_too=False):
     """Says first what would go from which host; `shares`: host -> how many."""
     page.go(kind)
     page.button("Prune").click()
     question = page.get_by_role("dialog", name=f"Prune {kind}")
+    if named_too:
+        question.get_by_role("radio", name="All unused").check()
 
     def told():
         rows = question.get_by_role("row").all_inner_texts()[1:]
@@ -139,7 +141,7 @@ def test_a_prune_says_what_goes_and_what_has_gone_from_each_host(stores, visit):
         host.docker("volume", "create", "left")
     third.docker("network", "create", "idle")
     third.docker("run", "--name", "change", "--network", "none", "busybox", "touch", "/file")
-    older = third.docker("commit", "change", "shop:1")
+    older = third.docker("commit", "change")
     third.docker("commit", "--message", "newer", "change", "shop:1")
     third.docker("rm", "change")
     page = visit(stores[0])
@@ -148,7 +150,8 @@ def test_a_prune_says_what_goes_and_what_has_gone_from_each_host(stores, visit):
     job.get_by_role("listitem").filter(has_text="host1").get_by_text(re.compile(r"1 removed, 2\.8[67] MiB freed")).wait_for()
     job.get_by_role("listitem").filter(has_text="host2").get_by_text("1 removed").wait_for()
     assert stores.counts() == [0, 1, 0]
-    prune(page, "volumes", {"host2": 1, "host3": 1})
+    # Docker before 23 makes no difference between named volumes and others, and the page offers no choice.
+    prune(page, "volumes", {"host2": 1, "host3": 1}, named_too=int(first.daemon.version()["Version"].split(".")[0]) >= 23)
     assert have(stores, "/volumes/left") == [] and have(stores, "/volumes/used") == ["host2"]
     prune(page, "networks", {"host3": 1})
     assert have(stores, "/networks/idle") == []
