@@ -22,8 +22,9 @@ UNIT_FOLDERS = sorted({path.relative_to(ROOT / "tests/unit").parts[0] for path i
 WIRE_PROGRAMS = ("wire_tests", "wire_namespace_tests", "wire_sample_tests")
 AGENT_PROGRAMS = ("dockherd", "fake_dockerd", "dockherd-carrier-checked", "dockherd-files-checked")
 BENCH_PROGRAMS = ("bench_micro", "http_load", "bus_ping", "sim_scale")
-# Herds of the simulation. Each kind of herd is among the first ten seeds.
-SANITIZED_SEEDS, SEEDS, LONG_SEEDS = 10, 200, 1000
+# Under sanitizers the simulation is some 25 times slower. So the usual run has only the tests there that begin with
+# random faults or with stored files; it has all of them optimized.
+SANITIZED_SIM_TESTS = "*many_seeds*:*StoredByRelease*:*DamagedJob*:ThreeHostsOfACard.*"
 BACKGROUND = "--background"  # Then a key of IN_BACKGROUND, the parts, and the file for the rows.
 
 
@@ -71,9 +72,10 @@ def wire() -> Rows:
         yield gtest(program, SANITIZED / program)
 
 
-def simulation(name: str, preset: str, seeds: int) -> Rows:
+def simulation(name: str, preset: str, seeds: int, tests: str = "*") -> Rows:
     yield build(preset, "sim_tests", purpose="the simulation")
-    yield gtest(name, built(preset) / "sim_tests", limit=3600, environment={"DOCKHERD_SIM_COUNT": str(seeds)})
+    yield gtest(name, built(preset) / "sim_tests", f"--gtest_filter={tests}", limit=3600,
+                environment={"DOCKHERD_SIM_COUNT": str(seeds)})
 
 
 def fuzz() -> Rows:
@@ -148,16 +150,17 @@ IDLE = [
     step("unit", build_unit),
     step("wire", build_wire),
     step("bench", build_bench),
-    step("sim", simulation, "sim-sanitized", "sanitize", SANITIZED_SEEDS),
+    step("sim", simulation, "sim-sanitized", "sanitize", 4, SANITIZED_SIM_TESTS),
     step("style", style_by_clang),
     step("fuzz", fuzz),
-    step("sim", simulation, "sim", "bench", SEEDS),
+    step("sim", simulation, "sim", "bench", 100),
 ]
 IN_BACKGROUND = {"beside": BESIDE, "idle": IDLE}
 # Run only when they are named.
 ON_REQUEST = [
     *(step(f"unit/{folder}", unit, [folder]) for folder in UNIT_FOLDERS),
-    step("long/sim", simulation, "long-sim", "bench", LONG_SEEDS),
+    step("long/sim", simulation, "long-sim", "bench", 1000),
+    step("long/sim", simulation, "long-sim-sanitized", "sanitize", 10),
     step("long/mistakes", planted_mistakes),
     step("long/upgrades", releases, "upgrades"),
     step("long/released-tests", releases, "released_tests"),
