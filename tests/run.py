@@ -72,10 +72,10 @@ def wire() -> Rows:
         yield gtest(program, SANITIZED / program)
 
 
-def simulation(name: str, preset: str, seeds: int, tests: str = "*") -> Rows:
+def simulation(name: str, preset: str, seeds: range, tests: str = "*") -> Rows:
     yield build(preset, "sim_tests", purpose="the simulation")
     yield gtest(name, built(preset) / "sim_tests", f"--gtest_filter={tests}", limit=3600,
-                environment={"DOCKHERD_SIM_COUNT": str(seeds)})
+                environment={"DOCKHERD_SIM_FIRST": str(seeds.start), "DOCKHERD_SIM_COUNT": str(len(seeds))})
 
 
 def fuzz() -> Rows:
@@ -150,17 +150,17 @@ IDLE = [
     step("unit", build_unit),
     step("wire", build_wire),
     step("bench", build_bench),
-    step("sim", simulation, "sim-sanitized", "sanitize", 4, SANITIZED_SIM_TESTS),
+    step("sim", simulation, "sim-sanitized", "sanitize", range(7, 11), SANITIZED_SIM_TESTS),  # A seed of each kind.
     step("style", style_by_clang),
     step("fuzz", fuzz),
-    step("sim", simulation, "sim", "bench", 100),
+    step("sim", simulation, "sim", "bench", range(1, 101)),
 ]
 IN_BACKGROUND = {"beside": BESIDE, "idle": IDLE}
 # Run only when they are named.
 ON_REQUEST = [
     *(step(f"unit/{folder}", unit, [folder]) for folder in UNIT_FOLDERS),
-    step("long/sim", simulation, "long-sim", "bench", 1000),
-    step("long/sim", simulation, "long-sim-sanitized", "sanitize", 10),
+    step("long/sim", simulation, "long-sim", "bench", range(1, 1001)),
+    step("long/sim", simulation, "long-sim-sanitized", "sanitize", range(1, 11)),
     step("long/mistakes", planted_mistakes),
     step("long/upgrades", releases, "upgrades"),
     step("long/released-tests", releases, "released_tests"),

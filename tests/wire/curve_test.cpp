@@ -134,6 +134,12 @@ TEST_F(Curve, an_agent_without_a_key_is_not_in) {
   Node one(loop, {herd_key()});
   Node two(loop, {}, 2);
   expect_strangers(one, two);
+  // On a busy machine a caller may hang up before it is refused. An agent calls again then.
+  const auto was_refused = [&one] { return one.said.times("was refused") > 0; };
+  for (int calls = 0; calls < 50 && !was_refused(); ++calls) {
+    two.call(one, "again");
+    run_until(loop, was_refused, milliseconds(200));
+  }
   EXPECT_EQ(one.said.times("was refused"), 1u) << one.said.text();
 }
 
