@@ -8,6 +8,18 @@ constexpr std::size_t most_chores = 64;
 constexpr std::chrono::seconds longest_clearing{120}, clearing_pause{5};
 constexpr std::chrono::days longest_deletion{7};
 
+/// Gives the damaged members of Work values with which the hosts can be cleared. As it is not known
+/// which hosts were used, all are.
+void repair_for_deletion(json& body, const std::string& key, std::set<std::string> hosts) {
+  Work work;
+  work.id = find_text(body, "id");
+  work.name = key.substr(key.find('/') + 1);
+  work.owner = find_text(body, "owner");
+  if (!work.id.empty()) work.used = std::move(hosts);
+  if (!body.is_object()) body = json::object();
+  body.update(work);
+}
+
 }  // namespace
 
 std::string Keeper::host() const {
@@ -75,10 +87,11 @@ asio::awaitable<Result<void>> Keeper::clear(CardTable::Version card) {
   const bool is_job = card->key.starts_with(jobs_prefix);
   const std::string step = is_job ? "clear-job" : "clear-cluster";
   // All hosts have a cluster's network.
-  const std::set<std::string> hosts =
+  std::set<std::string> hosts =
       is_job || card->body.contains("was_cleared") ? work.used : working_hosts(parts_.herd);
-  const auto answers = co_await ask_hosts(parts_.herd, hosts, step, card->body, longest_clearing);
   std::set<std::string> left = work.used;
+  if (work.id.empty()) hosts = left = {};  // A damaged card: without the id, hosts find nothing.
+  const auto answers = co_await ask_hosts(parts_.herd, hosts, step, card->body, longest_clearing);
   for (const auto& [name, answer] : answers) {
     left.insert(name);
     if (answer) left.erase(name);
@@ -110,8 +123,12 @@ std::vector<std::string> hosts_away(const WorkParts& parts, const Work& work) {
 }
 
 asio::awaitable<Result<void>> begin_deletion(const WorkParts& parts, CardTable::Version card) {
-  return parts.writer.change(card->key, [card, now = parts.now()](json& body) {
-    if (find_text(body, "id") == find_text(card->body, "id")) body["deleted"] = now;
+  return parts.writer.change(card->key, [&parts, card, now = parts.now()](json& body) {
+    if (body.is_null() || find_text(body, "id") != find_text(card->body, "id"))
+      return Result<void>();
+    if (!record_from<Work>(body, card->key))
+      repair_for_deletion(body, card->key, working_hosts(parts.herd));
+    body["deleted"] = now;
     return Result<void>();
   });
 }

@@ -134,6 +134,7 @@ TEST(WorkingHerd, a_second_run_and_a_forgotten_job_are_found) {
 class DamagedJob : public testing::TestWithParam<std::pair<const char*, json>> {};
 INSTANTIATE_TEST_SUITE_P(Members, DamagedJob,
                          testing::Values(std::pair("/tasks", json("many")),
+                                         std::pair("/used", json(7)), std::pair("/id", json(7)),
                                          std::pair("/progress/waiting", json("some"))));
 
 TEST_P(DamagedJob, is_named_and_can_be_deleted) {
