@@ -49,7 +49,7 @@ json cluster_row(const WorkParts& parts, const Cluster& cluster, const ClusterVi
       nodes.push_back({{"name", name},
                        {"container", cluster.container_of(name)},
                        {"id", node.id},
-                       {"host", plan.placed[name]},
+                       {"host", node.id.empty() ? plan.placed[name] : node.host},
                        {"state", node.id.empty() ? "missing" : node.state}});
     }
   }

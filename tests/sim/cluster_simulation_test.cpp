@@ -117,7 +117,7 @@ class ClusterSimulation {
       for (const json& node : cluster["nodes"]) {
         const json advice = find_text(node, "name") + ": it is on two hosts: remove one";
         if (std::find(told.begin(), told.end(), advice) != told.end())
-          world.host(node["host"]).daemon().remove(find_text(node, "container"), {});
+          world.host(node["host"]).daemon().remove(find_text(node, "id"), {});
       }
     }
     world.time.touch_all();
