@@ -334,7 +334,9 @@ asio::awaitable<Result<bus::Reply>> BulkCreate::ask(NodeId node, std::string ver
     // A pull may take longer than any create. Nothing was created yet, and another host would not
     // be quicker: wait for it as `docker run` does. The node answers when the pull has ended, or
     // after half of its time.
-    if (!pulls_end_) pulls_end_ = now + herd_.settings.pull_timeout;
+    // Counted from its first answer, so that the node's own limit ends the pull first, and says
+    // why.
+    if (!pulls_end_) pulls_end_ = herd_.clock.now() + herd_.settings.pull_timeout;
     if (herd_.clock.now() >= *pulls_end_) co_return answer;
     deadline_ = herd_.clock.now() + allowed_;
   }
