@@ -124,6 +124,31 @@ TEST(Register, is_linearizable_for_many_seeds) {
   EXPECT_TRUE(seeds.size() < 5 || host_changes > 0);
 }
 
+/// The keeper wrote last, so it needs no new term. It is cut off from the card's other hosts
+/// together with hosts that could replace those. Random faults hardly ever leave a card alone for
+/// so long.
+TEST(Register, is_linearizable_when_a_minority_could_replace_the_other_hosts) {
+  const std::string key = "test/a";
+  RegisterSimulation simulation(1, 3, 3s);
+  WiredHerd& world = simulation.world;
+  SimHost &keeper = *world.hosts[0], &with_majority = *world.hosts[1];
+  simulation.create(keeper, key);
+  world.add_host();
+  world.add_host();
+  world.time.run_for(5s);
+  ASSERT_TRUE(simulation.complete(keeper, key, Change::append));
+  world.time.run_for(1s);
+  world.split({with_majority.hostname(), world.hosts[2]->hostname()});
+  world.time.run_for(20s);
+  EXPECT_GT(simulation.host_changes, 0);
+  EXPECT_FALSE(simulation.complete(keeper, key, Change::append));
+  EXPECT_TRUE(simulation.complete(with_majority, key, Change::append));
+  world.heal();
+  world.time.run_for(20s);
+  simulation.read_everywhere(key);
+  EXPECT_THAT(simulation.complaints(), testing::IsEmpty());
+}
+
 TEST(Register, a_replaced_host_does_not_bring_back_a_card_that_was_removed_since) {
   const std::string key = "test/a";
   RegisterSimulation simulation(1, 3, 3s);
