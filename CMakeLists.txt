@@ -8,7 +8,6 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 
 option(DOCKHERD_TESTS "Build the tests" ON)
-option(DOCKHERD_UNITY "Compile many sources as one (cmake/units.cmake)" ON)
 option(DOCKHERD_BENCH "Build the micro-benchmarks" OFF)
 option(DOCKHERD_FUZZ "Build the libFuzzer targets (needs clang)" OFF)
 set(DOCKHERD_SANITIZE "" CACHE STRING "Sanitizers, as given to -fsanitize= (for instance address,undefined)")

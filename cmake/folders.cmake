@@ -1,6 +1,6 @@
 # One library per folder: dockherd_folder(agent/state LINKS dockherd_bus ...) makes dockherd_agent_state.
 # Sources are found by name; EXCLUDE leaves some out.
-# In a unity build, a folder that names another one as WITH joins that one's unit and library.
+# A folder that names another one as WITH joins that one's unit and library.
 function(dockherd_folder folder)
   cmake_parse_arguments(ARG "" "WITH" "LINKS;EXCLUDE" ${ARGN})
   string(REPLACE "/" "_" name ${folder})
@@ -9,14 +9,13 @@ function(dockherd_folder folder)
   foreach(excluded ${ARG_EXCLUDE})
     list(REMOVE_ITEM sources ${directory}/${excluded})
   endforeach()
-  if(DOCKHERD_UNITY AND ARG_WITH)
+  if(ARG_WITH)
     string(REPLACE "/" "_" unit ${ARG_WITH})
     add_library(dockherd_${name} ALIAS dockherd_${unit})
   else()
     set(unit ${name})
     add_library(dockherd_${name} STATIC)
     target_include_directories(dockherd_${name} PUBLIC ${CMAKE_SOURCE_DIR})
-    dockherd_precompile(dockherd_${name})
   endif()
   dockherd_add_sources(dockherd_${unit} ${unit} ${sources})
   foreach(library dockherd_flags ${ARG_LINKS})
@@ -56,9 +55,8 @@ function(dockherd_tests name)
   dockherd_add_sources(${name} ${name} ${sources} ${ARG_SOURCES})
   target_include_directories(${name} PRIVATE ${CMAKE_SOURCE_DIR})
   target_link_libraries(${name} PRIVATE ${ARG_LINKS} GTest::gmock GTest::gtest_main)
-  dockherd_precompile(${name} <gmock/gmock.h> <gtest/gtest.h>)
   # In a unit, a test's local names may hide the helpers of another file.
-  set_target_properties(${name} PROPERTIES DOCKHERD_MAY_SHADOW ${DOCKHERD_UNITY})
+  set_target_properties(${name} PROPERTIES DOCKHERD_MAY_SHADOW ON)
   add_test(NAME ${name} COMMAND ${name} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 endfunction()
 

@@ -2,9 +2,9 @@
 
 find_program(CCACHE_PROGRAM ccache)
 if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-  # A precompiled header is only cacheable when ccache is told to look past its time stamps.
+  # Without the sloppiness ccache does not trust files that a fresh clone has just written.
   set(CMAKE_CXX_COMPILER_LAUNCHER
-      ${CMAKE_COMMAND} -E env CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
+      ${CMAKE_COMMAND} -E env CCACHE_SLOPPINESS=time_macros,include_file_mtime,include_file_ctime
       CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} ${CCACHE_PROGRAM})
 endif()
 
@@ -17,10 +17,6 @@ target_compile_options(dockherd_flags INTERFACE
 # package tells nothing of the machine that built it.
 target_compile_options(dockherd_flags INTERFACE -ffile-prefix-map=${CMAKE_SOURCE_DIR}=.)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  if(NOT DOCKHERD_UNITY)
-    # Lets ccache see through a precompiled header.
-    target_compile_options(dockherd_flags INTERFACE -fpch-preprocess)
-  endif()
   # With optimisation g++ 12 takes the deallocation of a coroutine's frame for a mismatched delete.
   target_compile_options(dockherd_flags INTERFACE
     $<$<CONFIG:RelWithDebInfo>:-Wno-mismatched-new-delete>)

@@ -1,14 +1,10 @@
-# Unity builds (DOCKHERD_UNITY): many sources are compiled as one translation unit, called a unit here.
+# Unity builds: many sources are compiled as one translation unit, called a unit here.
 # Parsing and instantiating Asio, Beast and JSON costs each unit as much as 5,000 lines of our own code do.
 # Units are chosen by folder, not by count as CMake's own are, so that a new file changes one unit only.
 
-# Compiles the sources that follow as the unit `name` of the target, or one by one without DOCKHERD_UNITY.
+# Compiles the sources that follow as the unit `name` of the target.
 # May be called several times for one unit.
 function(dockherd_add_sources target name)
-  if(NOT DOCKHERD_UNITY)
-    target_sources(${target} PRIVATE ${ARGN})
-    return()
-  endif()
   get_property(known GLOBAL PROPERTY dockherd_units)
   if(NOT name IN_LIST known)
     set_property(GLOBAL APPEND PROPERTY dockherd_units ${name})
@@ -36,11 +32,4 @@ function(dockherd_write_units)
     get_property(text GLOBAL PROPERTY dockherd_unit_${name})
     file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/units/${name}.cpp CONTENT "${text}")
   endforeach()
-endfunction()
-
-# Without units, a precompiled header saves a part of that cost. Further arguments are more headers for it.
-function(dockherd_precompile target)
-  if(NOT DOCKHERD_UNITY)
-    target_precompile_headers(${target} PRIVATE ${CMAKE_SOURCE_DIR}/cmake/pch.hpp ${ARGN})
-  endif()
 endfunction()

@@ -5,7 +5,6 @@ list(FILTER fakes EXCLUDE REGEX "_main\\.cpp$")
 add_library(dockherd_fakes STATIC)
 dockherd_add_sources(dockherd_fakes fakes ${fakes})
 target_link_libraries(dockherd_fakes PUBLIC dockherd_trust dockherd_bus dockherd_docker_client dockherd_http_api)
-dockherd_precompile(dockherd_fakes)
 # Programs of their own that tests start: fakes/NAME_main.cpp becomes NAME.
 file(GLOB programs CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/fakes/*_main.cpp)
 foreach(source ${programs})

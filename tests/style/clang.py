@@ -58,8 +58,7 @@ def _succeed(*command: object) -> str:
 @functools.cache
 def units() -> list[Unit]:
     """The units of the build (cmake/units.cmake), with each source in the first one that has it."""
-    _succeed("cmake", "--preset", "dev", "-B", BUILD, "-DDOCKHERD_UNITY=ON", "-DDOCKHERD_FUZZ=ON",
-             "-DDOCKHERD_BENCH=ON")
+    _succeed("cmake", "--preset", "dev", "-B", BUILD, "-DDOCKHERD_FUZZ=ON", "-DDOCKHERD_BENCH=ON")
     found = [Unit((str(PLUGIN),), PLUGIN_FLAGS)]
     known: set[str] = set()
     for entry in json.loads((BUILD / "compile_commands.json").read_text()):

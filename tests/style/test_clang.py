@@ -66,7 +66,7 @@ def test_an_unformatted_file_is_found(tmp_path: pathlib.Path) -> None:
 
 def test_clang_tidy_reads_every_source_and_header() -> None:
     seen = {name for unit in clang.units() for name in unit.texts()}
-    assert {str(path) for path in sources()} - seen == {"cmake/pch.hpp"}  # It has none of our code.
+    assert not {str(path) for path in sources()} - seen
 
 
 def test_no_private_name_hides_one_that_the_product_uses_in_the_same_unit() -> None:

@@ -15,7 +15,6 @@ add_library(dockherd_talking_herd STATIC)
 dockherd_add_sources(dockherd_talking_herd talking_herd samples/message_book.cpp samples/talking_herd.cpp
                      samples/written_today.cpp ${CMAKE_SOURCE_DIR}/tests/sim/sim_host.cpp)
 target_link_libraries(dockherd_talking_herd PUBLIC dockherd_wire_samples dockherd_agent dockherd_fakes)
-dockherd_precompile(dockherd_talking_herd)
 dockherd_tests(wire_sample_tests DIR ${CMAKE_CURRENT_SOURCE_DIR}/samples/tests
                SOURCES ${CMAKE_SOURCE_DIR}/tests/sim/bus_herd.cpp LINKS dockherd_talking_herd)
 add_executable(write_wire_samples samples/writer/main.cpp)
