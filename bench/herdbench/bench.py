@@ -7,12 +7,13 @@ import os
 import pathlib
 import subprocess
 
-from herdlab import Lab, processes, until
+from herdlab import Lab, processes
 from herdlab.daemon import UnixConnection
 from herdlab.lab import herd_is_whole
 
 from .load import Load
 from .report import Report
+from .waiting import until
 
 # `sleep` ends at once by SIGKILL; the host's network starts fastest, so that what is measured is
 # our part and not the daemon's.
@@ -119,12 +120,13 @@ def prefer(pids, nice):
 def preferred_session(nice):
     """The same for the caller's session, which may be a user's shell: put back afterwards."""
     own = pathlib.Path("/proc/self/autogroup")
-    before = own.read_text(encoding="ascii").split()[-1] if own.exists() else "0"
+    # "/autogroup-7 nice 0". It is empty in the session of process 1, which has no group.
+    words = own.read_text(encoding="ascii").split() if own.exists() else []
     prefer(["self"], nice)
     try:
         yield
     finally:
-        prefer(["self"], before)
+        prefer(["self"], words[-1] if words else 0)
 
 
 def listed(agent):

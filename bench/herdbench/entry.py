@@ -4,12 +4,13 @@ import json
 import pathlib
 import time
 
-from herdlab import Lab, until
+from herdlab import Lab
 from herdlab.host import Host
 from herdlab.lab import herd_is_whole
 
 from .bench import UNLIMITED, Bench
 from .report import Row, interleave, medians
+from .waiting import until
 
 HAPROXY = "/usr/sbin/haproxy"
 PUBLISHED = 9090

@@ -3,13 +3,14 @@ replicas on the same hosts, hit by the same power cut."""
 
 import time
 
-from herdlab import processes, until
+from herdlab import processes
 from herdlab.lab import herd_is_whole
 
 from .bench import SLEEPER, call, prefer
 from .freshness import Events
 from .report import Row, medians
 from .swarm import herd_and_swarm, service
+from .waiting import until
 
 EACH = 4  # Containers of each kind on every host.
 RESCHEDULED = {"com.docker.swarm.reschedule-policies": '["on-node-failure"]'}

@@ -5,12 +5,12 @@ import statistics
 import time
 from collections.abc import Callable
 
-from herdlab import until
 from working_herd import WorkingHerd, working_herd
 
 from .bench import UNLIMITED, Bench, call
 from .report import Row, interleave, medians
 from .swarm import Swarm, service
+from .waiting import until
 
 TASKS, AT_ONCE, TASK_SECONDS = 60, 6, 2
 Figures = dict[tuple[str, float], float]  # By what it is and its target.

@@ -3,12 +3,12 @@
 import subprocess
 import time
 
-from herdlab import until
 from herdlab.daemon import ask
 
 from .lists import EVERYTHING, VERB
 from .pack import Pack
 from .report import Row, interleave, medians
+from .waiting import until
 
 EACH = 200
 

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import Any
 
 from herd import strip
-from herdlab import Lab, until
+from herdlab import Lab
 from herdlab.agent import Agent
 from herdlab.host import Host
 from herdlab.lab import herd_is_whole
@@ -14,6 +14,7 @@ from herdlab.lab import herd_is_whole
 from .bench import Bench, call
 from .report import Row, interleave, medians
 from .swarm import Swarm
+from .waiting import until
 
 PAGES = 122_070  # Of 8 KiB: 1 GB, in one file. Twenty a second are 1 % a minute.
 WRITER = f"""

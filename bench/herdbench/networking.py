@@ -5,12 +5,13 @@ import json
 import pathlib
 import time
 
-from herdlab import Lab, processes, until
+from herdlab import Lab, processes
 from herdlab.lab import herd_is_whole
 
 from .bench import UNLIMITED, call, prefer
 from .report import Row, interleave, medians
 from .swarm import Swarm
+from .waiting import until
 
 PROGRAM = pathlib.Path(__file__).with_name("two_ends.py")
 PYTHON = "/usr/bin/python3"

@@ -15,11 +15,12 @@ import tempfile
 import threading
 import time
 
-from herdlab import processes, until
+from herdlab import processes
 from herdlab.daemon import ask
 from herdlab.network import entered
 
 from .usage import cpu_seconds, memory
+from .waiting import until
 
 # What an agent logs of a member -> whether it is there from then on. The word after it is its name.
 MARKS = {

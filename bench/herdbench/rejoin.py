@@ -5,10 +5,11 @@ hosts, so that one cut hits them all."""
 import os
 import time
 
-from herdlab import Lab, until
+from herdlab import Lab
 
 from .pack import Views
 from .report import Row, medians
+from .waiting import until
 
 HOSTS = 5
 CUT_SECONDS = 40

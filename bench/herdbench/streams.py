@@ -7,11 +7,10 @@ import json
 import os
 import tarfile
 
-from herdlab import until
-
 from .bench import call
 from .load import agent_target, daemon_target
 from .report import Row, interleave, medians
+from .waiting import until
 
 IMAGE = "bench-load:latest"
 LINE = "x" * 199  # And its end: a log of 200 bytes a line.

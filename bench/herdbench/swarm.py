@@ -5,12 +5,13 @@ import contextlib
 import threading
 import time
 
-from herdlab import Lab, processes, until
+from herdlab import Lab, processes
 from herdlab.lab import herd_is_whole
 
 from .bench import SLEEPER, UNLIMITED, call, prefer
 from .freshness import Events
 from .report import Row, interleave, medians
+from .waiting import until
 
 COUNT = 30
 BLOCKED_SECONDS = 0.5  # A changing call that takes longer, or fails, counts as blocked.

@@ -69,8 +69,8 @@ class GuardedHerd:
             agent.begin()
         for agent in self.agents:
             agent.wait_until_up()
-        until(lambda: all(len(self.root(i).verb("list-nodes").json["nodes"]) == len(hosts)
-                          for i in range(len(hosts))), 60, what="the guarded herd is whole")
+        until(lambda: all([node["state"] for node in self.root(i).verb("list-nodes").json["nodes"]]
+                          == ["in the pool"] * len(hosts) for i in range(len(hosts))), 60, what="the guarded herd is whole")
 
     def token(self, *arguments):
         return subprocess.run([self.program, "token", *arguments, "--users", self.users],

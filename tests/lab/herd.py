@@ -79,7 +79,7 @@ class Herd:
 
     def counts(self):
         """Containers by host, as the daemons themselves say."""
-        return [len(host.docker("ps", "-aq").split()) for host in self.hosts]
+        return [len(host.containers()) for host in self.hosts]
 
     def create(self, agent=None, **fields):
         """One container by the herd; returns (full id, its host's number from 0)."""
@@ -113,7 +113,10 @@ def strip(docker_socket):
         remove("networks", each["Id"])
     for each in listed("/volumes")["Volumes"] or []:
         remove("volumes", each["Name"])
-    for each in listed("/images/json"):
+    images = listed("/images/json")  # Takes long with containerd's store.
+    if [each["RepoTags"] for each in images] == [["busybox:latest"]]:
+        return
+    for each in images:
         for name in (each["RepoTags"] or []):
             if name not in ("busybox:latest", "<none>:<none>"):
                 remove("images", name)

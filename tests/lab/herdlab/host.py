@@ -4,6 +4,7 @@ import json
 import pathlib
 import signal
 import subprocess
+from typing import Any
 
 from . import processes
 from .agent import Agent
@@ -189,12 +190,14 @@ class Host:
         found = json.loads(self.docker("inspect", container))[0]
         return found["NetworkSettings"]["IPAddress"]
 
-    def remove_containers(self):
-        # Asked without the docker command, which takes fifty times as long: most have none.
+    def containers(self) -> list[dict[str, Any]]:
+        """All that its daemon lists. Asked without the docker command, which takes fifty times as long."""
         status, body = ask(self.docker_socket, "GET", "/containers/json?all=1")
         assert status == 200, body
-        ids = [entry["Id"] for entry in json.loads(body)]
-        if ids:
+        return json.loads(body)
+
+    def remove_containers(self):
+        if ids := [entry["Id"] for entry in self.containers()]:
             self.docker("rm", "-f", *ids)
 
     # Daemon and agents ------------------------------------------------------------------------
