@@ -9,11 +9,14 @@ import sys
 import time
 from collections.abc import Callable, Iterator, Sequence
 
-from runner import fuzzing, steps
+from runner import fuzzing, released_tests, steps
 from runner.background import Background
 from runner.programs import ENDING, ROOT
 from runner.steps import build, built, gtest, pytest, pytest_on_hosts
 from runner.tally import Row, Tally
+
+sys.path.insert(0, str(ROOT / "tests" / "lab"))
+from herdlab import releases  # noqa: E402
 
 Rows = Iterator[Row]
 
@@ -22,7 +25,7 @@ UNIT_FOLDERS = sorted({path.relative_to(ROOT / "tests/unit").parts[0] for path i
 WIRE_PROGRAMS = ("wire_tests", "wire_namespace_tests", "wire_sample_tests")
 AGENT_PROGRAMS = ("dockherd", "fake_dockerd", "dockherd-carrier-checked", "dockherd-files-checked")
 BENCH_PROGRAMS = ("bench_micro", "http_load", "bus_ping", "sim_scale")
-# Under sanitizers the simulation is some 25 times slower. So the usual run has only the tests there that begin with
+# Under sanitizers the simulation is more than ten times slower. So the usual run has only the tests there that begin with
 # random faults or with stored files; it has all of them optimized.
 SANITIZED_SIM_TESTS = "*many_seeds*:*StoredByRelease*:*DamagedJob*:ThreeHostsOfACard.*"
 BACKGROUND = "--background"  # Then a key of IN_BACKGROUND, the parts, and the file for the rows.
@@ -52,14 +55,14 @@ def style_by_clang() -> Rows:
     yield pytest("style-clang", "tests/style/test_clang.py", limit=3600)
 
 
-def build_unit(folders: Sequence[str] = tuple(UNIT_FOLDERS)) -> Rows:
-    yield build("sanitize", *(f"unit_{folder}" for folder in folders), purpose="unit tests")
+def build_unit(preset: str, folders: Sequence[str]) -> Rows:
+    yield build(preset, *(f"unit_{folder}" for folder in folders), purpose="unit tests")
 
 
-def unit(folders: Sequence[str] = tuple(UNIT_FOLDERS)) -> Rows:
-    yield from build_unit(folders)
+def unit(preset: str, folders: Sequence[str]) -> Rows:
+    yield from build_unit(preset, folders)
     for folder in folders:
-        yield gtest(f"unit_{folder}", SANITIZED / f"unit_{folder}")
+        yield gtest(f"unit_{folder}", built(preset) / f"unit_{folder}")
 
 
 def build_wire() -> Rows:
@@ -78,8 +81,12 @@ def simulation(name: str, preset: str, seeds: range, tests: str = "*") -> Rows:
                 environment={"DOCKHERD_SIM_FIRST": str(seeds.start), "DOCKHERD_SIM_COUNT": str(len(seeds))})
 
 
-def fuzz() -> Rows:
+def build_fuzz() -> Rows:
     yield build("fuzz", fuzzing.PROGRAM.name, purpose="the fuzz targets")
+
+
+def fuzz() -> Rows:
+    yield from build_fuzz()
     yield from map(fuzzing.fixed_run, fuzzing.targets())
 
 
@@ -114,10 +121,15 @@ def planted_mistakes() -> Rows:
     yield pytest("long-mistakes", "tests/long/test_planted_mistakes.py", limit=3600)
 
 
-def releases(name: str) -> Rows:
+def upgrades() -> Rows:
     yield from agent_in("bench")
-    yield pytest_on_hosts(f"long-{name}", f"tests/long/test_{name}.py", limit=7200,
+    yield pytest_on_hosts("long-upgrades", "tests/long/test_upgrades.py", limit=7200,
                           environment={"DOCKHERD_BIN": str(OPTIMIZED)})
+
+
+def tests_of_release(commit: str) -> Rows:
+    yield from agent_in("bench")
+    yield released_tests.run(commit, releases.built(commit), OPTIMIZED)
 
 
 def step(part: str, rows: Callable[..., Rows], *arguments: object, **keywords: object) -> Step:
@@ -135,35 +147,36 @@ MAIN = [
     step("e2e", e2e, "e2e", "bench", "not sanitized and not long"),
     step("e2e", e2e, "e2e-sanitized", "sanitize", "sanitized and not long"),
     step("bench", bench),
+    step("fuzz", fuzz),
 ]
 BESIDE = [
     step("style", style_of_text),
     step("web", on_hosts, "web"),
     step("package", on_hosts, "package"),
     step("e2e", e2e, "e2e-old-docker", "bench", "old_docker", labs=2, **OLD_DOCKER),
-    step("unit", unit),
+    step("unit", unit, "sanitize", UNIT_FOLDERS),
     step("wire", wire),
 ]
 # What does not depend on timing, and so may wait for the processor.
 IDLE = [
     step("e2e", agent_in, "sanitize"),
-    step("unit", build_unit),
+    step("unit", build_unit, "sanitize", UNIT_FOLDERS),
     step("wire", build_wire),
     step("bench", build_bench),
+    step("fuzz", build_fuzz),
     step("sim", simulation, "sim-sanitized", "sanitize", range(7, 11), SANITIZED_SIM_TESTS),  # A seed of each kind.
     step("style", style_by_clang),
-    step("fuzz", fuzz),
-    step("sim", simulation, "sim", "bench", range(1, 101)),
+    step("sim", simulation, "sim", "bench", range(1, 61)),
 ]
 IN_BACKGROUND = {"beside": BESIDE, "idle": IDLE}
 # Run only when they are named.
 ON_REQUEST = [
-    *(step(f"unit/{folder}", unit, [folder]) for folder in UNIT_FOLDERS),
+    *(step(f"unit/{folder}", unit, "dev", [folder]) for folder in UNIT_FOLDERS),
     step("long/sim", simulation, "long-sim", "bench", range(1, 1001)),
     step("long/sim", simulation, "long-sim-sanitized", "sanitize", range(1, 11)),
     step("long/mistakes", planted_mistakes),
-    step("long/upgrades", releases, "upgrades"),
-    step("long/released-tests", releases, "released_tests"),
+    step("long/upgrades", upgrades),
+    *(step("long/released-tests", tests_of_release, commit) for commit in releases.RELEASES.values()),
     step("long/new-docker", e2e, "long-new-docker", "bench", "long or client", DOCKHERD_TEST_CLIENTS="all"),
     step("long/classic-store", e2e, "long-classic-store", "bench", limit=3600, DOCKHERD_LAB_DAEMON="recent",
          DOCKHERD_TEST_CLIENTS="all"),

@@ -8,6 +8,10 @@ import pytest
 from docker_cli import Cli
 from herdlab import until
 
+# Compose 1 is the old Docker's client. On the new Docker the usual run has it in test_linked_compose.py, and
+# Compose 2 in test_docker_batteries.py and test_mixed_docker.py.
+pytestmark = pytest.mark.long
+
 COMPOSE = "/usr/bin/docker-compose"
 
 # At first each service has one container, on a host of its own.
@@ -96,10 +100,11 @@ def project(herd, tmp_path):
     made.ended("down", "--volumes", "--timeout", "0")
 
 
+@pytest.mark.old_docker
 def test_up_starts_every_service_and_down_leaves_nothing(project, herd):
     before = left_on(herd)
     project("up", "-d")
-    assert project.counts() == {"web": 1, "cache": 1, "worker": 1}
+    assert project.containers() == {"web": ["host1"], "cache": ["host2"], "worker": ["host3"]}
     listing = project("ps")
     for service in ("web", "cache", "worker"):
         assert re.search(rf"trial_{service}_1\b.* Up ", listing), listing
@@ -115,11 +120,6 @@ def left_on(herd):
     return [[sorted(host.docker(*command).split("\n")) for command in
              (("ps", "-aq"), ("network", "ls", "--format", "{{.Name}}"), ("volume", "ls", "-q"))]
             for host in herd.hosts]
-
-
-def test_the_services_are_on_the_hosts_that_they_ask_for(project):
-    project("up", "-d")
-    assert project.containers() == {"web": ["host1"], "cache": ["host2"], "worker": ["host3"]}
 
 
 def test_up_again_changes_nothing_and_recreates_what_has_changed(project):

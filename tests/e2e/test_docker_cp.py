@@ -73,6 +73,7 @@ def test_a_tree_of_many_files_comes_back_as_it_went(docker, herd, tree, tmp_path
     assert contents(tmp_path / "back") == contents(tree)
 
 
+@pytest.mark.long  # test_docker_streams.py sends a gigabyte each way.
 def test_a_large_file_comes_back_as_it_went(docker, herd, large_file, tmp_path):
     name = container(docker, herd)
     docker("cp", large_file, f"{name}:/tmp/file")
@@ -159,6 +160,7 @@ def test_an_exported_container_is_imported_and_runs_anywhere(docker, herd, tmp_p
         assert ended.out == "text\n"
 
 
+@pytest.mark.long  # test_image_chain.py loads large images.
 def test_a_large_image_is_saved_and_loaded_whole(one_docker, herd, large_file, tmp_path):
     name = container(one_docker, herd)
     one_docker("cp", large_file, f"{name}:/large")

@@ -36,8 +36,7 @@ def labelled_docker(labelled, tmp_path):
 
 def where(herd, name):
     """The names of the hosts that have this container, as their daemons say."""
-    return [host.name for host in herd.hosts
-            if name in host.docker("ps", "-a", "--format", "{{.Names}}").split("\n")]
+    return [host.name for host in herd.hosts if any(f"/{name}" in each["Names"] for each in host.containers())]
 
 
 def create(docker, *arguments, name="new", check=True):

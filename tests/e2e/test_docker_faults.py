@@ -248,13 +248,13 @@ def test_a_list_is_asked_for_in_vain_of_a_host_whose_daemon_is_down(docker, brea
 def test_the_stream_of_events_tells_of_hosts_that_die_and_return(docker, breakable_herd):
     herd = breakable_herd
     with docker.begin("events", "--format", "{{json .}}") as events:
-        time.sleep(1)
+        until(lambda: herd.hosts[0].docker("tag", "busybox", "busybox") or events.lines, 30, what="the stream is open")
         herd[0].kill()
         until(lambda: [line for line in events.lines if json.loads(line)["Type"] == "node"
                        and "host1" in line], 60, what="the loss of host1")
         herd.hosts[0].docker("run", "--rm", "--network", "none", "--name", "meanwhile", "busybox",
                              "true")
-        herd[0].start()
+        herd.repair()
         docker.asking(herd[0])("run", "--rm", *on(herd.hosts[0]), "--network", "none", "--name",
                                "later", "busybox", "true")
         for name in ("meanwhile", "later"):

@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from docker_cli import on
+from docker_cli import Cli, on
 from herdlab import until
 
 
@@ -79,7 +79,8 @@ def test_last_and_latest_are_those_of_the_whole_herd(docker, herd):
     assert ps(docker, "-n", "100") == ["c3", "c2", "c1"]
 
 
-@pytest.mark.parametrize("filters, expected", [
+# Filters, and what they leave of c1 to c3 when c2 was killed.
+DOCKERS_FILTERS = [
     (["status=running"], ["c3", "c1"]),
     (["status=exited"], ["c2"]),
     (["status=running", "status=exited"], ["c3", "c2", "c1"]),
@@ -105,16 +106,9 @@ def test_last_and_latest_are_those_of_the_whole_herd(docker, herd):
     (["volume=/else"], []),
     (["health=none"], ["c3", "c2", "c1"]),
     (["is-task=false"], ["c3", "c2", "c1"]),
-])
-def test_ps_filters_over_the_whole_herd(one_docker, herd, filters, expected):
-    timed = any(each.startswith(("before", "since")) for each in filters)
-    run_each(one_docker, herd, "-v", "/data", apart=timed)
-    one_docker("kill", "c2")
-    arguments = [part for each in filters for part in ("--filter", each)]
-    assert sorted(ps(one_docker, "-a", *arguments), reverse=True) == expected
-
-
-@pytest.mark.parametrize("filters, expected", [
+]
+# The same for filters by what only a herd's list shows.
+HERDS_FILTERS = [
     (["name=host2/c2"], ["c2"]),
     (["name=/host2/c2"], ["c2"]),
     (["name=^/host2/c2$"], ["c2"]),
@@ -128,11 +122,25 @@ def test_ps_filters_over_the_whole_herd(one_docker, herd, filters, expected):
     (["label=dockherd.node=host3", "label=number"], ["c3"]),
     (["label=dockherd.node=host3", "label=dockherd.node=host1"], []),
     (["label=dockherd.node"], ["c3", "c2", "c1"]),
-])
-def test_ps_filters_by_what_it_shows(one_docker, herd, filters, expected):
+]
+
+
+def filtered(docker: Cli, cases: list[tuple[list[str], list[str]]], *options: str) -> list[tuple[list[str], list[str]]]:
+    """The cases with what ps lists in place of what is expected."""
+    return [(filters, sorted(ps(docker, *options, *(f"--filter={each}" for each in filters)), reverse=True))
+            for filters, _ in cases]
+
+
+def test_ps_filters_over_the_whole_herd(one_docker, herd):
+    run_each(one_docker, herd, "-v", "/data", apart=True)
+    one_docker("kill", "c2")
+    until(lambda: ps(one_docker) == ["c3", "c1"], 30)
+    assert filtered(one_docker, DOCKERS_FILTERS, "-a") == DOCKERS_FILTERS
+
+
+def test_ps_filters_by_what_it_shows(one_docker, herd):
     run_each(one_docker, herd)
-    arguments = [part for each in filters for part in ("--filter", each)]
-    assert sorted(ps(one_docker, *arguments), reverse=True) == expected
+    assert filtered(one_docker, HERDS_FILTERS) == HERDS_FILTERS
 
 
 def test_ps_filters_by_id_publish_and_expose(one_docker, herd):

@@ -20,6 +20,7 @@ def runs(work: WorkingHerd) -> list[int]:
     return sorted(each for each in work.listener.heard if isinstance(each, int))
 
 
+@pytest.mark.long  # The simulation has this fault: each_task_runs_once_for_many_seeds.
 def test_each_task_runs_once_while_an_agent_is_killed_every_second(work: WorkingHerd) -> None:
     run_counted(work, 60)
     for second in range(60):
@@ -49,13 +50,15 @@ def test_a_killed_daemon_costs_only_the_tasks_that_it_ran(work: WorkingHerd) -> 
 
 def test_prunes_lose_nothing_and_repeat_nothing(work: WorkingHerd) -> None:
     run_counted(work, 24)
+    pruned = []
 
     def prune() -> bool:
-        work.everywhere("system", "prune", "-f", "--volumes")
+        for host in work.hosts:  # With containerd's store, a prune fails when another removes a container meanwhile.
+            pruned.append("Total reclaimed space" in host.docker("system", "prune", "-f", "--volumes", check=False))
         return len(runs(work)) >= 18
     until(prune, 120, what="tasks run between prunes", interval=0.3)
     work.job("count", "root", state="done")
-    assert runs(work) == list(range(1, 25))
+    assert runs(work) == list(range(1, 25)) and sum(pruned) > len(pruned) / 2
     work.told("job-done")
     for host in work.hosts:
         host.docker("volume", "rm", "-f", *host.docker("volume", "ls", "-q").split(), check=False)

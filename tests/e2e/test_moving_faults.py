@@ -34,8 +34,14 @@ def is_as_before(moving: Moving, files: str) -> None:
     assert not any("dockherd" in host.docker("images") for host in moving.herd.hosts)
 
 
-@pytest.mark.parametrize("side", ["old", "new"])
-@pytest.mark.parametrize("fault", FAULTS)
+def long(side: str, fault: str) -> object:
+    """The usual run has each fault on one side here, and on both in the simulation."""
+    return pytest.param(side, fault, marks=pytest.mark.long)
+
+
+@pytest.mark.parametrize("side, fault", [
+    ("old", "agent"), ("new", "daemon"), ("old", "host"), ("new", "link"),
+    long("new", "agent"), long("old", "daemon"), long("new", "host"), long("old", "link")])
 def test_a_fault_while_volumes_are_copied_leaves_the_old_one_running(moving: Moving, side: str, fault: str) -> None:
     files = database(moving)
     moving.old.limit(8)
@@ -113,7 +119,7 @@ def test_a_successor_that_is_not_healthy_is_taken_back(moving: Moving) -> None:
     is_as_before(moving, files)
 
 
-@pytest.mark.parametrize("side, fault", [("old", "agent"), ("old", "host"), ("new", "link"), ("new", "daemon")])
+@pytest.mark.parametrize("side, fault", [long("old", "agent"), ("old", "host"), ("new", "link"), long("new", "daemon")])
 def test_a_move_is_finished_when_a_fault_comes_after_the_start(moving: Moving, side: str, fault: str) -> None:
     files = database(moving, *GATED)
     begin(moving)

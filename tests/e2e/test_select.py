@@ -42,7 +42,8 @@ def test_a_selection_is_tried_confirmed_and_carried_out(herd):
     assert tried(state="running").json["summary"] == {"asked": 4}
     stopped = stop(expect=3)
     assert stopped.status == 200 and names(stopped) == ["web.1", "web.2", "web.3"], stopped
-    assert names(tried(state="running")) == ["webster"]
+    # Docker 26 answers a stop before it has updated its own list of containers.
+    until(lambda: names(tried(state="running")) == ["webster"], 30)
     assert names(herd[0].verb("delete-container", select={"state": "exited"})) == names(stopped)
     assert sum(herd.counts()) == 2
 

@@ -13,7 +13,10 @@ SANITIZER_OPTIONS = {
     "ASAN_OPTIONS": "detect_stack_use_after_return=1:strict_string_checks=1",
     "UBSAN_OPTIONS": "print_stacktrace=1",
 }
+# Docker's programs then collect garbage less often, which saves a tenth of the processor time of a container's start.
+GO_OPTIONS = {"GOGC": "400"}
 SECOND_TRY_LIMIT = 900
+THIS_CHECKOUT = pathlib.Path(".")  # Programs are started in it.
 SOME_TESTS_FAILED = 1  # An exit code of pytest.
 
 
@@ -48,12 +51,13 @@ def gtest(name: str, program: pathlib.Path, *options: str, limit: float = 1200, 
 
 
 def _pytest(name: str, options: Command, limit: float, environment: Environment,
-            as_root: bool) -> tuple[Row, list[reports.Case] | None, int | None]:
+            as_root: bool, checkout: pathlib.Path = THIS_CHECKOUT) -> tuple[Row, list[reports.Case] | None, int | None]:
     sudo = ["sudo", "-E"] if as_root and os.geteuid() != 0 else []
     with tempfile.TemporaryDirectory() as folder:
         report = pathlib.Path(folder, "report.xml")
-        code, seconds = run(name, [*sudo, "/usr/bin/python3", "-m", "pytest", "-q", "-p", "no:cacheprovider",
-                                   f"--junitxml={report}", "--durations=30", *options], limit, environment)
+        code, seconds = run(name, [*sudo, "env", "-C", checkout, "/usr/bin/python3", "-m", "pytest", "-q",
+                                   "-p", "no:cacheprovider", f"--junitxml={report}", "--durations=30", *options],
+                            limit, environment)
         cases = reports.pytest_cases(report)
     return reports.row_of(name, code, seconds, cases), cases, code
 
@@ -62,23 +66,24 @@ def pytest(name: str, *options: str, limit: float, environment: Environment = NO
     return _pytest(name, options, limit, environment, as_root=False)[0]
 
 
-def _with_second_try(name: str, options: Command, limit: float, environment: Environment) -> Row:
-    first, cases, code = _pytest(name, options, limit, environment, as_root=True)
+def _with_second_try(name: str, options: Command, limit: float, environment: Environment, checkout: pathlib.Path) -> Row:
+    first, cases, code = _pytest(name, options, limit, environment, as_root=True, checkout=checkout)
     if code != SOME_TESTS_FAILED or not reports.may_try_again(cases):  # After another code, tests may not have run.
         return first
     print(f"     {name}: once more, by themselves: {' '.join(first.failed)}", flush=True)
-    second, cases, _ = _pytest(f"{name}-again", first.failed, SECOND_TRY_LIMIT, environment, as_root=True)
+    second, cases, _ = _pytest(f"{name}-again", first.failed, SECOND_TRY_LIMIT, environment, as_root=True, checkout=checkout)
     return reports.after_second_try(first, second, cases)
 
 
-def pytest_on_hosts(name: str, *options: str, limit: float, environment: Environment = NONE) -> Row:
+def pytest_on_hosts(name: str, *options: str, limit: float, environment: Environment = NONE,
+                    checkout: pathlib.Path = THIS_CHECKOUT) -> Row:
     """As root. Tests on real daemons can fail for a busy machine, so those that fail are tried once more.
     What a sanitizer reports in any program fails the step, whether a test has noticed or not."""
     findings = log_of(name).with_suffix(".sanitizer")  # Each report is this, a dot and the process id.
     for old in findings.parent.glob(f"{findings.name}.*"):
         old.unlink()
     to_file = {key: f"{value}:log_path={findings}" for key, value in SANITIZER_OPTIONS.items()}
-    row = _with_second_try(name, options, limit, {**to_file, **environment})
+    row = _with_second_try(name, options, limit, {**to_file, **GO_OPTIONS, **environment}, checkout)
     for report in sorted(findings.parent.glob(f"{findings.name}.*")):
         print(report.read_text(errors="replace")[:4000], flush=True)
         row.failed.append(f"a sanitizer has written {report.name}")

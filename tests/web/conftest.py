@@ -1,3 +1,4 @@
+import os
 import pathlib
 import sys
 
@@ -18,6 +19,7 @@ PICTURES = HERE.parents[1] / "build" / "test-logs" / "web"
 
 @pytest.fixture(scope="session")
 def browser():
+    os.environ.setdefault("CHROMIUM", "/usr/bin/chromium-headless-shell")  # It needs a quarter less processor time.
     with Browser() as browser:
         yield browser
 
