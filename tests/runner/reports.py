@@ -10,8 +10,9 @@ from typing import Literal
 from .tally import Row
 
 MOST_TRIED_AGAIN = 12
-# What a second try could hide: a sanitizer's finding, a crash, or a stop that went wrong.
-NEVER_TRIED_AGAIN = re.compile(r"Sanitizer|runtime error:|has crashed|failed on teardown")
+# What a second try could hide: a sanitizer's finding, a crash, or a stop that went wrong. A browser's complaints are
+# found in a teardown, too, but belong to one test (web/page.py).
+NEVER_TRIED_AGAIN = re.compile(r'Sanitizer|runtime error:|has crashed|failed on teardown(?! with "page\.PageComplaints)')
 
 
 @dataclasses.dataclass(frozen=True)

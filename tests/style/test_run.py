@@ -189,3 +189,10 @@ def test_a_sanitizers_report_fails_the_step_although_no_test_has_noticed(tmp_pat
     (tmp_path / "test_planted.py").write_text("import os\n\ndef test_that_passes():\n    os.system('./freed')\n")
     row = steps.pytest_on_hosts("e2e", "test_planted.py", limit=60)
     assert row.passed == 1 and [text.startswith("a sanitizer has written") for text in row.failed] == [True]
+
+
+@pytest.mark.parametrize("said, is_tried_again", [
+    ('failed on teardown with "AssertionError: the agent ended with 1"', False),
+    ('failed on teardown with "page.PageComplaints: a request failed"', True)])
+def test_of_failed_teardowns_only_a_browsers_complaint_is_tried_again(said: str, is_tried_again: bool) -> None:
+    assert reports.may_try_again([reports.Case("test", "failed", said)]) == is_tried_again

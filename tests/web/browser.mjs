@@ -9,7 +9,7 @@ const flags = [
 ];
 
 const browser = await chromium.launch({
-  executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
+  executablePath: process.env.CHROMIUM,
   chromiumSandbox: process.getuid() !== 0, // Root has none.
   args: flags,
 });

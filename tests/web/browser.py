@@ -1,13 +1,17 @@
 """Chromium, driven by playwright-core in a process of its own: browser.mjs."""
 
 import contextlib
+import errno
 import hashlib
 import json
 import os
 import pathlib
 import re
+import socket
 import subprocess
 import tempfile
+
+import seccomp
 
 from herdlab.network import entered
 
@@ -36,18 +40,28 @@ def install_packages():
     stamp.write_text(lock)
 
 
+def hide_network_changes() -> None:
+    """For a child process. Chromium aborts its requests when any interface of the machine comes or goes, as those of
+    other labs do. It hears of that by a netlink socket, and works without one."""
+    calls = seccomp.SyscallFilter(seccomp.ALLOW)
+    calls.add_rule(seccomp.ERRNO(errno.EAFNOSUPPORT), "socket", seccomp.Arg(0, seccomp.EQ, socket.AF_NETLINK),
+                   seccomp.Arg(2, seccomp.EQ, socket.NETLINK_ROUTE))
+    calls.load()
+
+
 class Browser:
     """One process for as many visits as wanted, in the network namespace `net` or the caller's. Use as a
     context manager."""
 
-    def __init__(self, net=None):
+    def __init__(self, net=None, program="/usr/bin/chromium"):
         install_packages()
         self._home = tempfile.TemporaryDirectory(prefix="dockherd-browser-")
         environment = {"PATH": os.environ["PATH"], "HOME": self._home.name, "LANG": "C.UTF-8", "TZ": "UTC",
-                       "TMPDIR": self._home.name}
+                       "TMPDIR": self._home.name, "CHROMIUM": program}
         with entered(net) if net else contextlib.nullcontext():
             self._node = subprocess.Popen(["node", HERE / "browser.mjs"], env=environment, text=True,
-                                          stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+                                          stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                                          preexec_fn=hide_network_changes)
         self._visits = 0
         self.version = self._read()
 

@@ -1,4 +1,3 @@
-import os
 import pathlib
 import sys
 
@@ -19,8 +18,7 @@ PICTURES = HERE.parents[1] / "build" / "test-logs" / "web"
 
 @pytest.fixture(scope="session")
 def browser():
-    os.environ.setdefault("CHROMIUM", "/usr/bin/chromium-headless-shell")  # It needs a quarter less processor time.
-    with Browser() as browser:
+    with Browser(program="/usr/bin/chromium-headless-shell") as browser:
         yield browser
 
 

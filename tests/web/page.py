@@ -9,6 +9,10 @@ AXE = HERE / "node_modules/axe-core/axe.min.js"
 WCAG_AA = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"]
 
 
+class PageComplaints(AssertionError):
+    """What the browser has complained of, and the test has not forgiven."""
+
+
 class Page:
     """Has playwright's methods of a page, besides its own. What the browser complains of, and what is asked
     of others than the node, is found at the end."""
@@ -67,7 +71,8 @@ class Page:
         errors = self.complaints()
         strangers = [url for url in self._visit.requests() if self._is_stranger(url)]
         self._visit.context().close()
-        assert not errors, errors
+        if errors:
+            raise PageComplaints(errors)
         assert not strangers, strangers
 
     def _is_stranger(self, url):
