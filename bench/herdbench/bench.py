@@ -61,7 +61,7 @@ class Bench:
             self._lab.up(3)
             self._agents = self._lab.start_agents(conf={"limits": UNLIMITED, **self.key()})
             herd_is_whole(self._agents)
-            prefer(processes.marked_pids(self._lab.directory), self.nice)
+            processes.prefer(processes.marked_pids(self._lab.directory), self.nice)
         return self._lab.hosts, self._agents
 
     def key(self):
@@ -106,27 +106,17 @@ class Bench:
               "every agent knows the containers")
 
 
-def prefer(pids, nice):
-    """A kernel with autogroups shares the processor out by session first: a nice value counts among
-    the processes of one only, and a session has one of its own."""
-    for pid in pids:
-        try:
-            pathlib.Path(f"/proc/{pid}/autogroup").write_text(f"{nice}\n", encoding="ascii")
-        except OSError:
-            continue  # Ended meanwhile, a kernel without autogroups, or too often in a moment.
-
-
 @contextlib.contextmanager
 def preferred_session(nice):
-    """The same for the caller's session, which may be a user's shell: put back afterwards."""
+    """processes.prefer() for the caller's session, which may be a user's shell: put back afterwards."""
     own = pathlib.Path("/proc/self/autogroup")
     # "/autogroup-7 nice 0". It is empty in the session of process 1, which has no group.
     words = own.read_text(encoding="ascii").split() if own.exists() else []
-    prefer(["self"], nice)
+    processes.prefer(["self"], nice)
     try:
         yield
     finally:
-        prefer(["self"], words[-1] if words else 0)
+        processes.prefer(["self"], words[-1] if words else 0)
 
 
 def listed(agent):

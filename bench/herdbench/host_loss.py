@@ -6,7 +6,7 @@ import time
 from herdlab import processes
 from herdlab.lab import herd_is_whole
 
-from .bench import SLEEPER, call, prefer
+from .bench import SLEEPER, call
 from .freshness import Events
 from .report import Row, medians
 from .swarm import herd_and_swarm, service
@@ -28,7 +28,7 @@ def run(bench):
                 rounds[kind].append(value)
             lost.on()
             agents[hosts.index(lost)].start()
-            prefer(processes.marked_pids(lab.directory), bench.nice)
+            processes.prefer(processes.marked_pids(lab.directory), bench.nice)
             swarm.until_whole()
             herd_is_whole(agents, 30)
             clear(hosts, f"round{number}")

@@ -8,7 +8,7 @@ import time
 from herdlab import Lab, processes
 from herdlab.lab import herd_is_whole
 
-from .bench import UNLIMITED, call, prefer
+from .bench import UNLIMITED, call
 from .report import Row, interleave, medians
 from .swarm import Swarm
 from .waiting import until
@@ -83,7 +83,7 @@ def run(bench):
         for _, target in ways.values():
             target.serve(pathlib.Path(lab.directory))
         time.sleep(1)
-        prefer(processes.marked_pids(lab.directory), bench.nice)
+        processes.prefer(processes.marked_pids(lab.directory), bench.nice)
         compare_ways(bench, ways)
         compare_names(bench, ways["shop"][0])
         until_found(bench, hosts, agents)

@@ -8,7 +8,7 @@ import time
 from herdlab import Lab, processes
 from herdlab.lab import herd_is_whole
 
-from .bench import SLEEPER, UNLIMITED, call, prefer
+from .bench import SLEEPER, UNLIMITED, call
 from .freshness import Events
 from .report import Row, interleave, medians
 from .waiting import until
@@ -26,7 +26,7 @@ def herd_and_swarm(bench):
         agents = lab.start_agents(conf={"limits": UNLIMITED})
         herd_is_whole(agents)
         swarm = Swarm(hosts)
-        prefer(processes.marked_pids(lab.directory), bench.nice)
+        processes.prefer(processes.marked_pids(lab.directory), bench.nice)
         yield lab, hosts, agents, swarm
 
 
@@ -228,7 +228,7 @@ def outage(bench, lab, hosts, agents, swarm):
         lost.on()
         agent = agents[hosts.index(lost)]
         agent.start()
-        prefer(processes.marked_pids(lab.directory), bench.nice)
+        processes.prefer(processes.marked_pids(lab.directory), bench.nice)
         swarm.until_whole()
         herd_is_whole(agents, 30)
     middle = medians(longest)

@@ -7,7 +7,7 @@ import time
 import pytest
 
 from flood import allow_descriptors, offer, offer_for, verb
-from herdlab import LoopbackHerd, until
+from herdlab import LoopbackHerd, processes, until
 from herdlab.lab import herd_is_whole
 
 pytestmark = pytest.mark.sanitized
@@ -37,6 +37,8 @@ def crowd(tmp_path_factory):
         third.conf["limits"] = {"requests": BOUND}
         assert third.stop() == 0
         third.start()
+        # A flood under sanitizers needs the processor that other labs would take: starved agents lose each other.
+        processes.prefer([agent.pid for agent in herd.agents], -10)
         herd_is_whole(herd.agents)
         yield herd
         codes = [agent.stop() for agent in herd.agents]

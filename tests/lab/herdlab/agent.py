@@ -80,7 +80,7 @@ class Agent:
         else:
             with open(self.log, "ab") as log:
                 self._wrapper = subprocess.Popen(
-                    ["setpriv", "--pdeathsig", "KILL", *self.command()], cwd="/",
+                    ["setpriv", "--pdeathsig", "KILL", *self.command()], cwd="/", start_new_session=True,
                     env=self.environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
             self.pid = self._wrapper.pid
 

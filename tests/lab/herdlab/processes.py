@@ -137,6 +137,16 @@ def send_signal(pid, number):
         return False
 
 
+def prefer(pids, nice):
+    """A kernel with autogroups shares the processor out by session first: a nice value counts among
+    the processes of one only, and a session has one of its own."""
+    for pid in pids:
+        try:
+            pathlib.Path(f"/proc/{pid}/autogroup").write_text(f"{nice}\n", encoding="ascii")
+        except OSError:
+            continue  # Ended meanwhile, a kernel without autogroups, or too often in a moment.
+
+
 def freeze(pid):
     send_signal(pid, signal.SIGSTOP)
 
