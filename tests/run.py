@@ -16,7 +16,7 @@ from runner.steps import build, built, gtest, pytest, pytest_on_hosts
 from runner.tally import Row, Tally
 
 sys.path.insert(0, str(ROOT / "tests" / "lab"))
-from herdlab import releases  # noqa: E402
+from herdlab import processes, releases  # noqa: E402
 
 Rows = Iterator[Row]
 
@@ -59,10 +59,10 @@ def build_unit(preset: str, folders: Sequence[str]) -> Rows:
     yield build(preset, *(f"unit_{folder}" for folder in folders), purpose="unit tests")
 
 
-def unit(preset: str, folders: Sequence[str]) -> Rows:
+def unit(preset: str, folders: Sequence[str], shards: int = 1) -> Rows:
     yield from build_unit(preset, folders)
     for folder in folders:
-        yield gtest(f"unit_{folder}", built(preset) / f"unit_{folder}")
+        yield gtest(f"unit_{folder}", built(preset) / f"unit_{folder}", shards=shards)
 
 
 def build_wire() -> Rows:
@@ -129,7 +129,7 @@ def upgrades() -> Rows:
 
 def tests_of_release(commit: str) -> Rows:
     yield from agent_in("bench")
-    yield released_tests.run(commit, releases.built(commit), OPTIMIZED)
+    yield released_tests.run(commit, releases.sources(commit), OPTIMIZED)
 
 
 def step(part: str, rows: Callable[..., Rows], *arguments: object, **keywords: object) -> Step:
@@ -171,13 +171,14 @@ IDLE = [
 IN_BACKGROUND = {"beside": BESIDE, "idle": IDLE}
 # Run only when they are named.
 ON_REQUEST = [
-    *(step(f"unit/{folder}", unit, "dev", [folder]) for folder in UNIT_FOLDERS),
+    *(step(f"unit/{folder}", unit, "dev", [folder], processes.PROCESSORS) for folder in UNIT_FOLDERS),
     step("long/sim", simulation, "long-sim", "bench", range(1, 1001)),
     step("long/sim", simulation, "long-sim-sanitized", "sanitize", range(1, 11)),
     step("long/mistakes", planted_mistakes),
     step("long/upgrades", upgrades),
     *(step("long/released-tests", tests_of_release, commit) for commit in releases.RELEASES.values()),
     step("long/new-docker", e2e, "long-new-docker", "bench", "long or client", DOCKHERD_TEST_CLIENTS="all"),
+    step("long/new-docker", e2e, "long-new-docker-sanitized", "sanitize", "long and sanitized"),
     step("long/classic-store", e2e, "long-classic-store", "bench", limit=3600, DOCKHERD_LAB_DAEMON="recent",
          DOCKHERD_TEST_CLIENTS="all"),
     step("long/old-docker", e2e, "long-old-docker", "bench", limit=3600, DOCKHERD_LAB_DAEMON="installed",

@@ -4,8 +4,10 @@ import contextlib
 import math
 import os
 import pathlib
+import shutil
 import signal
 import subprocess
+import tempfile
 import time
 import types
 from collections.abc import Iterator, Mapping, Sequence
@@ -106,11 +108,24 @@ def show_failure(name: str, code: int | None) -> None:
     print("----", flush=True)
 
 
-def run(name: str, command: Command, limit: float, environment: Environment = NONE) -> tuple[int | None, float]:
-    """(exit code or None after `limit` seconds, seconds taken). The output goes to a log; it is
-    shown when something failed."""
+def run_together(name: str, commands: Sequence[Command], limit: float,
+                 environment: Environment = NONE) -> tuple[int | None, float]:
+    """(the first exit code that is not 0, or None after `limit` seconds; seconds taken). The output goes to one log, in the
+    order of the commands; it is shown when something failed."""
     begin = time.monotonic()
-    with open(log_of(name), "wb") as output:
-        code = call(command, limit, output, environment)
+    with open(log_of(name), "wb") as log, contextlib.ExitStack() as held:
+        outputs: list[IO[bytes]] = [log, *(held.enter_context(tempfile.TemporaryFile()) for _ in commands[1:])]
+        with contextlib.ExitStack() as running:
+            processes = [running.enter_context(started(command, output, environment))
+                         for command, output in zip(commands, outputs)]
+            codes = [exit_code(process, max(begin + limit - time.monotonic(), 0.001)) for process in processes]
+        for output in outputs[1:]:
+            output.seek(0)
+            shutil.copyfileobj(output, log)
+    code = next((each for each in codes if each != 0), 0)
     show_failure(name, code)
     return code, time.monotonic() - begin
+
+
+def run(name: str, command: Command, limit: float, environment: Environment = NONE) -> tuple[int | None, float]:
+    return run_together(name, [command], limit, environment)

@@ -22,10 +22,10 @@ class Case:
     text: str = ""  # What was said of a failure or a skip.
 
 
-def gtest_cases(report: pathlib.Path) -> list[Case] | None:
-    """None when the program did not come to write its report. A disabled test is a skipped one."""
+def gtest_cases(shards: list[pathlib.Path]) -> list[Case] | None:
+    """None when a shard did not come to write its report. A disabled test is a skipped one."""
     try:
-        suites = json.loads(report.read_text())["testsuites"]
+        suites = [suite for report in shards for suite in json.loads(report.read_text())["testsuites"]]
     except (OSError, ValueError):
         return None
     return [Case(f"{suite['name']}.{case['name']}",

@@ -6,7 +6,7 @@ import tempfile
 import time
 
 from . import reports
-from .programs import NONE, ROOT, Command, Environment, call, log_of, run
+from .programs import NONE, ROOT, Command, Environment, call, log_of, run, run_together
 from .tally import Row
 
 SANITIZER_OPTIONS = {
@@ -42,12 +42,15 @@ def command(name: str, words: Command, limit: float, environment: Environment = 
     return reports.row_of(name, code, seconds, [reports.Case(name, "passed")] if code == 0 else [])
 
 
-def gtest(name: str, program: pathlib.Path, *options: str, limit: float = 1200, environment: Environment = NONE) -> Row:
+def gtest(name: str, program: pathlib.Path, *options: str, limit: float = 1200, environment: Environment = NONE,
+          shards: int = 1) -> Row:
+    """`shards` processes run at once, each with its share of the tests."""
     with tempfile.TemporaryDirectory() as folder:
-        report = pathlib.Path(folder, "report.json")
-        code, seconds = run(name, [program, f"--gtest_output=json:{report}", *options], limit,
-                            {**SANITIZER_OPTIONS, **environment})
-        return reports.row_of(name, code, seconds, reports.gtest_cases(report))
+        files = [pathlib.Path(folder, f"{shard}.json") for shard in range(shards)]
+        commands = [["env", f"GTEST_TOTAL_SHARDS={shards}", f"GTEST_SHARD_INDEX={shard}", program,
+                     f"--gtest_output=json:{file}", *options] for shard, file in enumerate(files)]
+        code, seconds = run_together(name, commands, limit, {**SANITIZER_OPTIONS, **environment})
+        return reports.row_of(name, code, seconds, reports.gtest_cases(files))
 
 
 def _pytest(name: str, options: Command, limit: float, environment: Environment,

@@ -59,10 +59,28 @@ def test_the_summary_has_each_steps_seconds_and_names_what_did_not_simply_pass()
 
 def test_after_a_failed_build_the_old_program_is_not_tested(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(steps, "call", lambda _: 2)
-    monkeypatch.setattr(run, "gtest", lambda name, _: Row(name, passed=1))
+    monkeypatch.setattr(run, "gtest", lambda name, *_, **__: Row(name, passed=1))
     tally = Tally()
-    run.take([run.step("unit", run.unit)], {"unit"}, tally)
+    run.take([run.step("unit", run.unit, "dev", ["base"])], {"unit"}, tally)
     assert (tally.passed, tally.failed) == (0, 1)
+
+
+SHARD = """#!/bin/sh
+echo '{"testsuites": [{"name": "S", "testsuite": [{"name": "of_'$GTEST_SHARD_INDEX'", "result": "COMPLETED"}]}]}' > "${1#*json:}"
+echo "shard $GTEST_SHARD_INDEX of $GTEST_TOTAL_SHARDS"
+[ "$GTEST_SHARD_INDEX" = 0 ] || eval "$SECOND"
+"""
+
+
+@pytest.mark.parametrize("second, passed, failed", [
+    ("true", 2, []), ("exit 3", 2, ["exit 3"]), ('rm "${1#*json:}"', 0, ["exit 0, no report"])])
+def test_each_shard_is_counted_and_logged(tmp_path: pathlib.Path, second: str, passed: int, failed: list[str]) -> None:
+    program = tmp_path / "sharded"
+    program.write_text(SHARD)
+    program.chmod(0o755)
+    row = steps.gtest("x", program, environment={"SECOND": second}, shards=2)
+    assert (row.passed, row.failed) == (passed, failed)
+    assert programs.log_of("x").read_text() == "shard 0 of 2\nshard 1 of 2\n"
 
 
 def test_every_test_program_and_folder_of_tests_is_in_a_step() -> None:

@@ -1,5 +1,6 @@
 """The released versions, built from this repository's history."""
 
+import functools
 import pathlib
 import shutil
 
@@ -12,15 +13,23 @@ RELEASES = {1: "3a5604a", 2: "4737167"}
 PROGRAMS = ("dockherd", "dockherd-net", "dockherd-carrier", "dockherd-files")
 
 
+def _check_out(commit: str, folder: pathlib.Path) -> None:
+    processes.run(["git", "-c", "safe.directory=*", "clone", "--quiet", "--no-checkout", str(ROOT), str(folder)], timeout=600)
+    processes.run(["git", "checkout", "--quiet", commit], cwd=folder, timeout=600)
+
+
+def sources(commit: str) -> pathlib.Path:
+    """A checkout of the commit."""
+    return cached(f"releases/{commit}-sources", functools.partial(_check_out, commit))
+
+
 def built(commit: str) -> pathlib.Path:
     """A checkout of the commit, with its programs in the folder `bin`. The first call takes some minutes."""
     def make(folder: pathlib.Path) -> None:
         def run(*command: object) -> None:
             processes.run([str(part) for part in command], cwd=folder, timeout=3600)
 
-        folder.mkdir()
-        run("git", "-c", "safe.directory=*", "clone", "--quiet", "--no-checkout", ROOT, ".")
-        run("git", "checkout", "--quiet", commit)
+        _check_out(commit, folder)
         # Less optimized than it was released, and so built sooner.
         run("cmake", "--preset", "release", "-DCMAKE_CXX_FLAGS_RELWITHDEBINFO=-Og -DNDEBUG")
         run("cmake", "--build", "build/release", "--target", "dockherd", "--parallel", processes.PROCESSORS)
