@@ -6,6 +6,7 @@ from typing import Any
 import pytest
 
 from access import GuardedHerd
+from herd import knows
 from herdlab import Lab, until
 
 ANYWHERE = ["constraint:node==~host1-guarded"]
@@ -24,7 +25,8 @@ def moves(herd: GuardedHerd, user: str) -> dict[str, dict[str, Any]]:
 
 
 def move(herd: GuardedHerd, user: str, *names: str) -> list[str]:
-    """Their errors."""
+    """Their errors. The second host is asked, which hears of a new name a moment after the first has answered."""
+    until(lambda: all(knows(herd.root(1), name) for name in names), 60)
     replies = [herd.ask(user, 1).verb("move-container", id=name) for name in names]
     assert all(reply.status == 200 for reply in replies), replies
     ids = [reply.json["moves"][0]["id"] for reply in replies]
