@@ -1,12 +1,15 @@
 """The tests' browser itself."""
 
 import threading
+from collections.abc import Callable
 
 from browser import Function
+from herd import Herd
 from herdlab import Lab
+from page import Page
 
 
-def test_labs_that_come_and_go_beside_it_break_no_request(whole_herd, visit) -> None:
+def test_labs_that_come_and_go_beside_it_break_no_request(whole_herd: Herd, visit: Callable[..., Page]) -> None:
     def come_and_go() -> None:
         for _ in range(3):
             Lab().close()
