@@ -5,9 +5,25 @@ import pathlib
 from . import steps
 from .tally import Row
 
-# Tests of a release that today's programs are meant to fail, each with the reason.
+DOCUMENTS = "It compares today's programs with the documents of its release."
+NAMES_IN_LISTS = "Since 4737167 `docker ps` shows NAME, and HOST/NAME with --no-trunc; the status tells the host."
+AS_OUTSIDE_OF_A_SWARM = "Since 4737167 these calls are answered as a daemon outside of a swarm answers them."
+# Tests of a release that today's programs are meant to fail, each with the reason. A name stands for all its parameters.
 OUTDATED: dict[str, dict[str, str]] = {
-    "3a5604a": {},
+    "3a5604a": {
+        "test_cli.py::test_on_a_terminal_it_asks_first_and_shows_bars": "Since 4737167 the question names the containers.",
+        "test_cli.py::test_the_documents_have_every_option": DOCUMENTS,
+        "test_metrics.py::test_documents_and_agent_have_the_same_metrics": DOCUMENTS,
+        "test_docker_lists.py::test_names_and_labels_tell_the_node": NAMES_IN_LISTS,
+        "test_tls.py::test_the_flags_of_the_docker_command_work": NAMES_IN_LISTS,
+        "test_docker_differential.py": "Its table of differences is outdated. 4737167 has the same calls with a newer table.",
+        "test_docker_refusals.py::test_swarm_mode_and_plugins_are_refused_in_docker_s_form": AS_OUTSIDE_OF_A_SWARM,
+        "test_docker_refusals.py::test_the_docker_command_shows_the_refusal": AS_OUTSIDE_OF_A_SWARM,
+        "test_foreign_peers.py::test_peers_that_come_and_go_and_send_garbage_harm_nobody":
+            "It does not wait until its Zyre peer has missed a killed agent. 4737167's does.",
+        "test_slow_daemons.py::test_a_daemon_that_takes_half_a_minute_is_waited_for_in_bounds_and_is_not_dead":
+            "Since 4737167 a start waits for a slow daemon, where it was reported as failed and then took place.",
+    },
     "4737167": {},
 }
 
