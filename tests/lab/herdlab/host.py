@@ -111,8 +111,7 @@ class Host:
 
     def pause(self):
         """Freezes every process of the host."""
-        for pid in processes.in_pid_namespace(self.init):
-            processes.freeze(pid)
+        processes.freeze(*processes.in_pid_namespace(self.init))
 
     def resume(self):
         for pid in reversed(processes.in_pid_namespace(self.init)):

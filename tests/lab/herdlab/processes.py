@@ -147,8 +147,21 @@ def prefer(pids, nice):
             continue  # Ended meanwhile, a kernel without autogroups, or too often in a moment.
 
 
-def freeze(pid):
-    send_signal(pid, signal.SIGSTOP)
+def _has_unstopped_thread(pid: int) -> bool:
+    """A thread that cannot be interrupted stops before it leaves the kernel."""
+    try:
+        return any(state_of(thread) in ("R", "S") for thread in os.listdir(f"/proc/{pid}/task"))
+    except OSError:
+        return False
+
+
+def freeze(*pids: int) -> None:
+    """Returns when all have stopped. The other threads of a process go on until one has had the processor to take the signal."""
+    for pid in pids:
+        send_signal(pid, signal.SIGSTOP)
+    deadline = time.monotonic() + 10
+    while any(map(_has_unstopped_thread, pids)) and time.monotonic() < deadline:
+        time.sleep(0.005)
 
 
 def thaw(pid):
