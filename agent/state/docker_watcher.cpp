@@ -59,6 +59,21 @@ bool changes_listing(std::string_view action) {
   return std::find(changing.begin(), changing.end(), verb) != changing.end();
 }
 
+/// A daemon has each name once. So a container that is still known by a name which another one has
+/// taken was renamed or removed, and the event of that is late or lost.
+std::vector<std::string> former_name_holders(const Herd& herd, const TableChanges& changes) {
+  std::vector<std::string> holders;
+  for (const auto& [id, names] : changes.put) {
+    for (const std::string& name : names) {
+      const Resolution named = herd.directory.resolve(name, herd.self());
+      for (const ContainerLocation& other : named.candidates) {
+        if (other.id != id) holders.push_back(other.id);
+      }
+    }
+  }
+  return holders;
+}
+
 }  // namespace
 
 /// A caller that waits for the daemon's next answer.
@@ -406,6 +421,7 @@ void DockerWatcher::apply(const TableChanges& changes) {
     reservations_.removed(id);
     if (on_removed_) on_removed_(id);
   }
+  for (const std::string& id : former_name_holders(herd_, changes)) touch(id);
   ContainersNotice notice;
   notice.put = changes.put;
   notice.removed = changes.removed;

@@ -26,5 +26,24 @@ TEST(DockerWatcher, finds_within_a_second_what_no_event_told_while_the_daemon_su
   EXPECT_EQ(host.process().node().containers().size(), 1u);
 }
 
+TEST(DockerWatcher, looks_again_at_a_container_whose_name_another_one_has_taken) {
+  fakes::VirtualTime time;
+  fakes::MemoryNetwork network(time, fakes::NetworkSettings());
+  SimHost host(time, network, 1, 7);
+  const std::string old = host.daemon().create("web", "busybox", WallTime()).value();
+  host.start_agent();
+  host.process().docker().settings().subscription = 800ms;  // Events are lost until then.
+  time.run_for(700ms);
+  host.daemon().remove(old, WallTime());
+  time.touch_all();
+  time.run_for(200ms);
+  ASSERT_TRUE(host.process().node().containers().contains(old));
+  host.daemon().create("web", "busybox", WallTime());
+  time.touch_all();
+  time.run_for(100ms);
+  EXPECT_FALSE(host.process().node().containers().contains(old));
+  EXPECT_EQ(host.process().node().containers().size(), 1u);
+}
+
 }  // namespace
 }  // namespace dockherd::sim
