@@ -204,12 +204,13 @@ asio::awaitable<Result<void>> EndOfMove::restore_old() {
         holder && holder->id != old_.id &&
         (successor_ ? holder->id != successor_->id : holder->node.view.name != record_.to);
     if (is_replaced) co_return co_await retire(from_, old_);
-    done = co_await from_.tell(old_.id, "rename?name=" + record_.name);
+    // Started first: only its leaving name tells the next agent that it may have been stopped.
+    if (record_.starts_first && record_.ran) done = co_await from_.tell(old_.id, "start");
+    if (done) done = co_await from_.tell(old_.id, "rename?name=" + record_.name);
   }
-  if (done && !record_.starts_first)
-    done = co_await from_.tell(old_.id, "update", restarting_by(record_.restart_policy));
-  const bool was_stopped = !record_.starts_first || record_.was_handed_over;
-  if (done && record_.ran && was_stopped) done = co_await from_.tell(old_.id, "start");
+  if (record_.starts_first) co_return done;
+  if (done) done = co_await from_.tell(old_.id, "update", restarting_by(record_.restart_policy));
+  if (done && record_.ran) done = co_await from_.tell(old_.id, "start");
   co_return done;
 }
 

@@ -122,6 +122,13 @@ TEST(MovingHerd, one_of_each_runs_for_many_seeds) {
   EXPECT_GE(successors, std::ssize(seeds));
 }
 
+/// With this seed a host loses its power while it takes back a move whose old container it has
+/// already stopped.
+TEST(MovingHerd, one_runs_after_a_power_cut_during_a_take_back) {
+  MoveSimulation simulation(585);
+  EXPECT_THAT(simulation.run(), testing::IsEmpty());
+}
+
 TEST(MovingHerd, a_second_one_and_a_missing_one_are_found) {
   MoveSimulation simulation(1);
   for (const auto& host : simulation.world.hosts) host->daemon().remove("web-1", {});
