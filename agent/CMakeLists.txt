@@ -1,5 +1,5 @@
 # dockherd-net is small: of the agent it has only the requests that both know.
-set(dockherd_net_sources links.cpp main.cpp name_sockets.cpp net_server.cpp netlink.cpp programs.cpp redirects.cpp tunnel.cpp)
+set(dockherd_net_sources flows.cpp links.cpp main.cpp name_sockets.cpp net_server.cpp netlink.cpp programs.cpp redirects.cpp tunnel.cpp)
 dockherd_folder(agent/privileged LINKS dockherd_base EXCLUDE ${dockherd_net_sources})
 list(TRANSFORM dockherd_net_sources PREPEND privileged/)
 add_executable(dockherd-net)

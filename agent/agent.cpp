@@ -150,7 +150,7 @@ Result<void> Agent::build_http_apis() {
   upstreams_->on_target([this](const std::string& address, std::string target) {
     if (!http::UpstreamPool::is_daemon(address)) return node_->target_for(address, target);
     const docker_client::DaemonVersion daemon = docker_->version();
-    const auto newest = docker_client::ApiVersion::parse(daemon.api_version);
+    const auto newest = docker_client::ApiVersion::parse(daemon.newest_api_version);
     const auto oldest = docker_client::ApiVersion::parse(daemon.oldest_api_version);
     if (!newest || !oldest) return target;  // The daemon has not been reached yet.
     return docker_client::versioned_target({*oldest, *newest}, target);

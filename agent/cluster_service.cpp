@@ -193,11 +193,14 @@ asio::awaitable<Result<void>> ClusterService::choose_hosts(BulkPlan& plan, json 
   }
   auto rules = placement::read_create_rules(body);
   if (!rules) co_return rules.error();
+  // Also those of a template or a body.
+  const bool has_data = plan.instances == 1 && (!rules->volumes.empty() || !rules->folders.empty());
   const bool asks = rules->has_own_rules() || !rules->dependencies.empty() ||
                     !rules->soft_dependencies.empty() || !rules->networks.empty() ||
-                    !run.volumes.empty();
+                    !run.volumes.empty() || has_data;
   if (!asks) co_return Result<void>();
-  const bool is_drawn = plan.instances == 1 && (!run.volumes.empty() || !run.network.empty());
+  const bool is_drawn =
+      has_data || (plan.instances == 1 && (!run.volumes.empty() || !run.network.empty()));
   const auto ties = is_drawn ? engine_api::Ties::volumes_and_networks : engine_api::Ties::none;
   std::string only_of;
   if (plan.caller.role == trust::Role::operator_) only_of = plan.caller.name;
@@ -234,11 +237,13 @@ asio::awaitable<VerbReply> ClusterService::create(CreateVerb verb, trust::Princi
   const std::uint32_t more = planned->instances - std::min(made, planned->instances);
   auto grant = co_await quotas_.claim(planned->caller, body, more);
   if (!grant) co_return http_api::error_reply(grant.error());
+  const auto choice = planned->choice;
   const auto run =
       std::make_shared<BulkCreate>(herd_, claims_, std::move(*planned), std::move(*grant));
   co_await run->run();
   std::vector<CreateReply> replies;
   for (const BulkItem& item : run->items()) replies.push_back(item.reply);
+  if (replies.size() == 1) co_await hosts_.settle(choice, replies.front());
   const Summary summary = run->summary();
   if (summary.failed > 0) co_await name_hosts_with_image(replies);
   if (single) co_return reply_to_single(std::move(replies.front()));

@@ -235,7 +235,9 @@ ConfigReport report_config(const config::AgentConfig& config) {
   add_line(report, "names",
            config.name_style == engine_api::NameStyle::plain
                ? "as Docker has them in Docker's lists"
-               : config.hostname + "/NAME in Docker's lists");
+               : config.hostname + "/NAME in Docker's lists" +
+                     (config.name_style == engine_api::NameStyle::prefixed_only ? ", and no other"
+                                                                                : ""));
   add_templates(config, report);
   add_line(report, "log",
            config.log.level + ", as " + (config.log.format == LogFormat::json ? "json" : "text"));

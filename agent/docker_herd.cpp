@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agent/create/bulk_create.hpp"
+#include "agent/network/link_mtu.hpp"
 #include "agent/state/await_containers.hpp"
 #include "base/address.hpp"
 #include "base/text.hpp"
@@ -99,6 +100,10 @@ HerdNode DockerHerd::node_of(const NodeId& id, const NodeStatus& status) const {
   node.docker_version = status.docker_version;
   node.is_after_0_1 = status.is_after_0_1;
   node.links_networks = !status.link_address.empty();
+  // Older agents carry what a link of 1500 does.
+  node.network_mtu = status.network_mtu > 0
+                         ? status.network_mtu
+                         : network_mtu_on(dockers_mtu, herd_.settings.encrypts_links);
   node.subnets = status.subnets;
   return node;
 }
@@ -118,11 +123,12 @@ HerdNode DockerHerd::self() const {
 std::string DockerHerd::api_version() const {
   std::optional<docker_client::ApiVersion> newest;
   for (const auto& [id, status] : herd_.nodes.nodes()) {
-    const auto version = docker_client::ApiVersion::parse(status.docker_api_version);
+    const auto version = docker_client::ApiVersion::parse(
+        status.newest_api_version.empty() ? status.docker_api_version : status.newest_api_version);
     if (version && (!newest || *version > *newest)) newest = version;
   }
   return std::min(newest.value_or(docker_client::newest_known_api_version()),
-                  docker_client::newest_known_api_version())
+                  docker_client::newest_served_api_version())
       .text();
 }
 

@@ -63,8 +63,15 @@ class DockerHerd final : public engine_api::HerdPort {
     return claims_.claim(std::move(name));
   }
   asio::awaitable<Result<std::shared_ptr<NameTicket>>> claim_address(
-      std::string network, std::string address, std::string container) override {
-    return addresses_.claim(std::move(network), std::move(address), std::move(container));
+      std::string network, json& endpoint, std::string container) override {
+    return addresses_.before_connect(std::move(network), endpoint, std::move(container));
+  }
+  bool serves_names(const std::string& network) const override {
+    const OwnNetwork* own = networks_.own(network);
+    return own != nullptr && own->has_gateway;
+  }
+  std::vector<std::string> images_needed() const override {
+    return herd_.images_needed ? herd_.images_needed() : std::vector<std::string>();
   }
   asio::awaitable<Result<Tickets>> claim_addresses_of(std::string container) override {
     return addresses_.before_start(std::move(container));

@@ -12,6 +12,7 @@
 #include "agent/create/verb_executor.hpp"
 #include "agent/docker_herd.hpp"
 #include "agent/entry/entry_service.hpp"
+#include "agent/moving/image_memory.hpp"
 #include "agent/moving/rescheduler.hpp"
 #include "agent/moving/specification_keeper.hpp"
 #include "agent/moving/superseded_watcher.hpp"
@@ -77,11 +78,13 @@ struct Node::Parts {
         specifications(herd, ports.docker),
         rescheduler(herd, claims, specifications, hosts),
         superseded(herd, ports.docker, docker_watcher),
+        images(herd, ports.docker),
         docker(ports.docker),
         wards(herd) {
     docker_watcher.on_listed([this](const ContainerSummary& summary) {
       specifications.listed(summary);
       superseded.listed(summary);
+      images.listed(summary);
       networks.listed(summary);
       entry.listed(summary);
       wards.listed(summary);
@@ -93,6 +96,7 @@ struct Node::Parts {
     docker_watcher.on_removed([this](const std::string& id) {
       specifications.removed(id);
       superseded.removed(id);
+      images.removed(id);
       networks.removed(id);
       entry.removed(id);
       wards.removed(id);
@@ -125,6 +129,7 @@ struct Node::Parts {
   SpecificationKeeper specifications;
   Rescheduler rescheduler;
   SupersededWatcher superseded;
+  ImageMemory images;
   docker_client::Docker& docker;
   Wards wards;
   std::optional<MoveParts> moving;
@@ -163,6 +168,7 @@ void Node::start() {
   parts_->specifications.start();
   parts_->rescheduler.start();
   parts_->networks.start();
+  parts_->addresses.start();
   parts_->entry.start();
 }
 
@@ -200,6 +206,7 @@ void Node::find_hosts_with(engine_api::HostFinder& finder) {
 }
 
 void Node::copy_images_by(engine_api::ApiContext& context) {
+  parts_->executor.images().ask_hosts_by(context);
   parts_->executor.puller().copy_by(context);
 }
 
@@ -293,6 +300,8 @@ herd_api::NodeFigures Node::figures() const {
   figures.create_failed = herd.counters.failed;
   figures.create_unknown = herd.counters.unknown;
   figures.rescheduled = herd.counters.rescheduled;
+  for (const auto& [id, warnings] : herd.warnings)
+    figures.data_warnings += warnings.by_kind.count("data");
   return figures;
 }
 
@@ -305,15 +314,20 @@ void Node::on_node_gone(std::function<void(const std::string& address)> gone) {
 }
 
 std::string Node::target_for(const std::string& address, const std::string& target) const {
-  bool is_old = false;
+  bool is_old = false, serves_less = false;
   docker_client::ApiVersion lowest = docker_client::newest_known_api_version();
   for (const auto& [id, status] : parts_->herd.nodes.nodes()) {
     is_old = is_old || (!status.is_after_0_1 && status.called_at() == address);
+    serves_less =
+        serves_less || (status.newest_api_version.empty() && status.called_at() == address);
     const auto spoken = docker_client::ApiVersion::parse(status.docker_api_version);
     if (spoken) lowest = std::min(lowest, *spoken);
   }
-  if (!is_old) return target;
-  return docker_client::target_within({docker_client::oldest_api_version(), lowest}, target);
+  if (!is_old && !serves_less) return target;
+  // Agents of 0.2 refuse what is newer than their own calls.
+  return docker_client::target_within({docker_client::oldest_api_version(),
+                                       is_old ? lowest : docker_client::newest_known_api_version()},
+                                      target);
 }
 
 std::map<std::string, NodeId> Node::containers() const {

@@ -73,6 +73,7 @@ void PeerWatcher::tell_everything(const NodeId& to) {
   herd_.bus.notify(to, std::string(topic_containers), own_containers_.snapshot());
   if (networks_ != nullptr) networks_->tell_everything(to);
   if (entry_ != nullptr) entry_->tell_everything(to);
+  ++herd_.returns;
   if (herd_.on_peer_met) herd_.on_peer_met(to);
 }
 

@@ -28,4 +28,11 @@ inline bool is_leaving(std::string_view name, std::string_view id) {
   return name.ends_with(leaving_name("", id));
 }
 
+/// A superseded container gets a new name: its old one, this mark, and the first digits of its id.
+inline constexpr std::string_view retired_mark = "-superseded-";
+
+inline bool is_superseded(std::string_view name, std::string_view id) {
+  return name.ends_with(std::string(retired_mark).append(id.substr(0, 12)));
+}
+
 }  // namespace dockherd

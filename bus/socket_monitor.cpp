@@ -66,7 +66,8 @@ std::optional<std::string> FailedHandshakes::note(const MonitorEvent& event) {
   if (event.event == ZMQ_EVENT_ACCEPTED) {
     addresses_[event.value] = address_at(event.value);
   } else if (event.is_failed_handshake()) {
-    failed_ = true;
+    // Without a detail, the client has only hung up half way: one of them is stopping.
+    failed_ = event.event != ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL;
   } else if (event.event == ZMQ_EVENT_DISCONNECTED) {
     const std::string address = addresses_[event.value];
     addresses_.erase(event.value);

@@ -127,6 +127,8 @@ constexpr CommandEntry commands[] = {
      "dockherd network create shop\n"
      "dockherd network rm shop\n",
      &make_network_command},
+    {"volume", herd_group, "Chooses which host's contents of a volume stay.",
+     "dockherd volume keep host1/rows\n", &make_volume_command},
     {"templates", herd_group, "Lists the templates that containers can be made from.",
      "dockherd templates\n", &make_templates_command},
     {"events", herd_group, "Tells what happens on all hosts.",

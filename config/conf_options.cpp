@@ -57,10 +57,14 @@ Result<void> read_superseded(const JsonReader& conf, std::string_view key, NodeO
   return {};
 }
 
-Result<void> read_plain_names(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+Result<void> read_name_style(const JsonReader& conf, std::string_view key, NodeOptions& options) {
   const auto plain = conf.boolean(key);
   if (!plain) return plain.error();
-  if (plain->value_or(false)) options.name_style = engine_api::NameStyle::plain;
+  if (!plain->value_or(false)) return {};
+  if (options.name_style != engine_api::NameStyle::node_prefixed)
+    return conf.wrong(key, "false, as only one of plainNames and prefixedNames can be true");
+  options.name_style =
+      key == "plainNames" ? engine_api::NameStyle::plain : engine_api::NameStyle::prefixed_only;
   return {};
 }
 
@@ -209,7 +213,8 @@ constexpr OtherOption other_options[] = {
     {"networkSocket", read_network_socket},
     {"entryPort", read_entry_port},
     {"httpCertificates", read_web_certificates},
-    {"plainNames", read_plain_names},
+    {"plainNames", read_name_style},
+    {"prefixedNames", read_name_style},
     {"offer", read_offer},
     {"rebalance", read_rebalance},
     {"unhealthy", read_unhealthy},

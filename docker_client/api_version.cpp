@@ -53,7 +53,7 @@ std::string versioned_target(const ApiRange& range, std::string_view target) {
   const std::string_view path = parts.rest.substr(0, parts.rest.find('?'));
   if (path == "/_ping" || path == "/grpc" || path == "/session") return std::string(target);
   if (parts.version) return target_within(range, target);
-  return "/v" + range.newest.text() + std::string(target);
+  return "/v" + range.nearest(newest_known_api_version()).text() + std::string(target);
 }
 
 std::string older_version(const std::string& left, const std::string& right) {
@@ -65,6 +65,10 @@ std::string older_version(const std::string& left, const std::string& right) {
 
 ApiVersion newest_known_api_version() {
   return {1, 51};
+}
+
+ApiVersion newest_served_api_version() {
+  return {1, 55};
 }
 
 ApiVersion oldest_api_version() {

@@ -29,15 +29,19 @@ struct ApiRange {
 
 /// Changes the version in "/v1.24/info?x=1" to the nearest in the range. "/info" stays as it is.
 std::string target_within(const ApiRange& range, std::string_view target);
-/// The same, but "/info" gets the newest version. Paths that never have a version ("/_ping",
+/// The same, but "/info" gets the newest known version. Paths that never have a version ("/_ping",
 /// "/grpc", "/session") stay as they are.
 std::string versioned_target(const ApiRange& range, std::string_view target);
 
 /// The older one of two versions as text; where one is no version, the other.
 std::string older_version(const std::string& left, const std::string& right);
 
-/// The newest version that this program was written for.
+/// The newest version in which this program writes calls of its own, and passes on those without a
+/// version. The next one drops members that it reads.
 ApiVersion newest_known_api_version();
+
+/// The newest version that clients may ask for.
+ApiVersion newest_served_api_version();
 
 /// What a daemon without an Api-Version header speaks (before Docker 1.13).
 ApiVersion oldest_api_version();

@@ -66,9 +66,10 @@ struct DockerResponse {
 
 /// What the client knows of its daemon.
 struct DaemonVersion {
-  std::string version;             ///< "20.10.24".
-  std::string api_version;         ///< Negotiated, "1.41"; empty until the daemon was reached.
-  std::string oldest_api_version;  ///< The oldest that it takes; empty until then, too.
+  std::string version;                  ///< "20.10.24".
+  std::string api_version;              ///< Negotiated, "1.41"; empty until the daemon was reached.
+  std::string oldest_api_version;       ///< The oldest that it takes; empty until then, too.
+  std::string newest_api_version = {};  ///< The newest that it takes and clients may ask for.
 };
 
 /// Calls since the start.

@@ -4,6 +4,7 @@
 
 #include "base/json_path.hpp"
 #include "base/json_reader.hpp"
+#include "base/object_text.hpp"
 #include "base/split.hpp"
 
 namespace dockherd::docker_client {
@@ -93,6 +94,10 @@ Result<ContainerSummary> decode_container_summary(std::string_view entry) {
       read_names(value, summary);
     } else if (key == "Image") {
       summary.image = string_of(value);
+    } else if (key == "ImageID") {
+      summary.image_id = string_of(value);
+    } else if (key == "Status") {
+      summary.health = health_in_status(string_of(value));
     } else if (key == "State") {
       summary.state = string_of(value);
     } else if (key == "Created") {
@@ -269,6 +274,18 @@ void deliver_lines(std::string_view text, const std::function<void(std::string_v
     if (line.ends_with('\r')) line.remove_suffix(1);
     if (!line.empty()) on_line(line);
   }
+}
+
+std::string with_warnings(std::string created, const std::vector<std::string>& warnings) {
+  auto body = ObjectText::sliced(created);
+  if (warnings.empty() || !body) return created;
+  std::vector<std::string> all;
+  for (const std::string_view own :
+       elements_of(body->find("Warnings")).value_or(std::vector<std::string_view>()))
+    all.emplace_back(own);
+  for (const std::string& warning : warnings) all.push_back(quote_json(warning));
+  body->set("Warnings", array_text(all));
+  return body->text() + (created.ends_with('\n') ? "\n" : "");
 }
 
 }  // namespace dockherd::docker_client

@@ -56,4 +56,7 @@ std::string take_lines(std::string& received, bool ended);
 /// Calls `on_line` for each line that is not empty, without its end ("\n" or "\r\n").
 void deliver_lines(std::string_view text, const std::function<void(std::string_view)>& on_line);
 
+/// The answer to a create with more "Warnings", which clients show. Other text stays as it is.
+std::string with_warnings(std::string created, const std::vector<std::string>& warnings);
+
 }  // namespace dockherd::docker_client

@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "docker_client/container_health.hpp"
+
 namespace dockherd::docker_client {
 
 /// One entry of GET /containers/json.
@@ -16,6 +18,8 @@ struct ContainerSummary {
   std::string image;
   std::string state;         ///< created, running, paused, restarting, removing, exited, dead.
   std::int64_t created = 0;  ///< Seconds since 1970.
+  Health health = Health::none;
+  std::string image_id;
   std::map<std::string, std::string> labels;
   std::string raw;  ///< The entry's JSON text as received.
 };

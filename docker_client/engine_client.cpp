@@ -143,7 +143,7 @@ asio::awaitable<Result<DockerResponse>> EngineClient::call(DockerRequest request
 std::string EngineClient::version_for(const DockerRequest& request) const {
   const auto wanted = ApiVersion::parse(request.api_version);
   const auto oldest = ApiVersion::parse(known_.oldest_api_version);
-  const auto newest = ApiVersion::parse(known_.api_version);
+  const auto newest = ApiVersion::parse(known_.newest_api_version);
   if (!wanted || !oldest || !newest) return known_.api_version;
   return ApiRange{*oldest, *newest}.nearest(*wanted).text();
 }
@@ -202,6 +202,9 @@ asio::awaitable<Result<void>> EngineClient::negotiate(TimePoint deadline) {
   DaemonVersion learnt;
   learnt.version = engine_version_of(response->header("Server"));
   learnt.api_version = choose_api_version(daemon, minimum).text();
+  learnt.newest_api_version =
+      std::max(choose_api_version(daemon, minimum), std::min(daemon, newest_served_api_version()))
+          .text();
   learnt.oldest_api_version = minimum.value_or(oldest_api_version()).text();
   if (learnt.version != known_.version || learnt.api_version != known_.api_version) {
     log_->info("docker daemon reached address={} version={} api={}", settings_.address,

@@ -12,6 +12,7 @@
 #include "engine_api/images/image_spread.hpp"
 #include "engine_api/images/missing_image.hpp"
 #include "engine_api/images/own_images.hpp"
+#include "engine_api/volumes/volume_choice.hpp"
 
 namespace dockherd::engine_api {
 
@@ -219,6 +220,10 @@ asio::awaitable<void> DockerService::dispatch_things(ApiRequest& request) {
       co_return co_await volumes_.create(request);
     case Call::volume_remove:
       co_return co_await volumes_.remove(request);
+    case Call::volume_keep:
+      co_return co_await serve_keep_volume(context_, request);
+    case Call::volume_conflicts:
+      co_return co_await serve_volume_conflicts(context_, request);
     case Call::list_images:
       co_return co_await images_.list(request);
     case Call::image:

@@ -98,6 +98,10 @@ void add_work(MetricsText& text, const HerdFigures& figures) {
   text.add_only("dockherd_rescheduled_containers_total", counter,
                 "Containers of lost hosts that this agent has had run elsewhere.",
                 number(node.rescheduled));
+  text.add_only(
+      "dockherd_data_warnings", gauge,
+      "Containers of this host that were rescheduled without their volumes, or have those.",
+      number(node.data_warnings));
 }
 
 struct KindName {

@@ -49,7 +49,11 @@ std::vector<Labelled> labelled(const ContainerReadings& readings, std::string_vi
     if (!only_of.empty() && label_of(reading, trust::owner_label) != only_of) continue;
     Labelled one{&reading, {}};
     one.values.emplace_back("id", "/docker/" + reading.summary.id);
-    one.values.emplace_back("name", shortened(reading.stats.name, longest_value));
+    // Docker 28 leaves the name out of one-shot statistics.
+    const bool is_named = !reading.stats.name.empty() || reading.summary.names.empty();
+    one.values.emplace_back(
+        "name",
+        shortened(is_named ? reading.stats.name : reading.summary.names.front(), longest_value));
     one.values.emplace_back("image", shortened(reading.summary.image, longest_value));
     for (const auto& [label, name] : shown_labels) {
       const std::string_view value = label_of(reading, label);

@@ -33,6 +33,8 @@ struct NodeFigures {
   std::uint64_t create_failed = 0;
   std::uint64_t create_unknown = 0;
   std::uint64_t rescheduled = 0;
+
+  std::size_t data_warnings = 0;  ///< Containers of this host with a warning of the kind "data".
 };
 
 class FiguresPort {

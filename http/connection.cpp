@@ -144,10 +144,14 @@ void Connection::shut_send() {
   socket_.shutdown(asio::socket_base::shutdown_send, ignored);
 }
 
+void Connection::reset_at_close(bool resets) {
+  boost::system::error_code ignored;
+  socket_.set_option(asio::socket_base::linger(resets, 0), ignored);
+}
+
 /// Closes without waiting for the other side to read what was written, because it does not.
 void Connection::reset() {
-  boost::system::error_code ignored;
-  socket_.set_option(asio::socket_base::linger(true, 0), ignored);
+  reset_at_close(true);
   close();
 }
 

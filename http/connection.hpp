@@ -98,6 +98,8 @@ class Connection {
   void interrupt();
   /// Says that we send no more; the other side may go on.
   void shut_send();
+  /// Whether a close, also that by the death of this process, resets the connection.
+  void reset_at_close(bool resets);
   /// Ends both directions; waits under way end, too. May be called again.
   void close();
   bool is_open() const { return socket_.is_open(); }

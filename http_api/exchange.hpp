@@ -49,6 +49,11 @@ struct RelayOrder {
   /// After the response's head the connection may leave HTTP, and both sides send what they like,
   /// if the upstream answers with 101 or a body without an end.
   bool may_be_hijacked = false;
+  /// Such a connection is reset when the upstream's output is cut, or this process dies. The client
+  /// would take a plain close for the end of the output.
+  bool resets_when_cut = false;
+  /// Is sent before the upstream's output, and again when all of it has come.
+  std::string_view end_mark;
   /// Called with the status when the response's head has arrived, before it goes on.
   std::function<void(unsigned status)> on_status;
   /// Awaited after that, for what the answer's receiver may count on.

@@ -153,7 +153,9 @@ asio::awaitable<void> Exchange::relay_hijacked(http::UpstreamCall& call, const R
   call.outlive_loss();
   hijacked_ = true;
   co_await stop_watching();
-  const std::string head = passed_head(call.head(), http::ConnectionHeader::none);
+  const std::string head =
+      passed_head(call.head(), http::ConnectionHeader::none).append(order.end_mark);
+  if (order.resets_when_cut) client_->reset_at_close(true);
   const std::shared_ptr<http::Connection>& upstream = call.connection();
   auto& buffer = upstream->buffer();
   if (order.before_passing) co_await order.before_passing(bytes_of(buffer));
@@ -167,8 +169,12 @@ asio::awaitable<void> Exchange::relay_hijacked(http::UpstreamCall& call, const R
     open = co_await client_->write(bytes_of(buffer), "");
     buffer.clear();
   }
+  const bool is_whole = !upstream->truncated() && upstream->is_open();
+  if (open && is_whole && !order.end_mark.empty())
+    open = co_await client_->write(order.end_mark, "");
+  if (is_whole && order.resets_when_cut) client_->reset_at_close(false);
   must_linger_ = open;
-  if (upstream->truncated()) break_off();
+  if (upstream->truncated() || (!is_whole && order.resets_when_cut)) break_off();
 }
 
 }  // namespace dockherd::http_api

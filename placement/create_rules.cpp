@@ -235,16 +235,17 @@ Result<std::vector<RuleExpression>> parse_rules(const TextsByKind& texts, std::s
   return rules;
 }
 
-/// One of the two that Classic Swarm knew.
 Result<std::string> parse_policy(const Texts& policies) {
   if (policies.empty()) return std::string();
   if (policies.size() > 1) {
     return Error(errc::bad_request, "reschedule: expected one policy, got \"" + policies[0] +
                                         "\" and \"" + policies[1] + "\"");
   }
-  if (policies[0] != "off" && policies[0] != "on-node-failure") {
+  if (policies[0] != "off" && policies[0] != reschedule_always &&
+      policies[0] != reschedule_if_stateless) {
     return Error(errc::bad_request,
-                 "reschedule: \"" + policies[0] + "\": expected \"off\" or \"on-node-failure\"");
+                 "reschedule: \"" + policies[0] +
+                     R"(": expected "off", "on-node-failure" or "if-stateless")");
   }
   return policies[0];
 }
@@ -317,6 +318,23 @@ void read_volumes(json& host_config, DistinctTexts& volumes) {
   for (json& mount : *mounts) read_mount(mount, volumes);
 }
 
+Texts folders_in(json& host_config) {
+  DistinctTexts folders;
+  const auto add = [&folders](std::string_view path) {
+    if (path.starts_with('/') && !is_system_path(path)) folders.add(path);
+  };
+  for (const std::string* bind : strings_of(host_config, "Binds")) {
+    if (const std::size_t colon = bind->find(':'); colon != bind->npos)
+      add(std::string_view(*bind).substr(0, colon));
+  }
+  json* mounts = member(host_config, "Mounts");
+  if (mounts == nullptr || !mounts->is_array()) return folders.take();
+  for (const json& mount : *mounts) {
+    if (find_text(mount, "Type") == "bind") add(find_text(mount, "Source"));
+  }
+  return folders.take();
+}
+
 void add_network(DistinctTexts& networks, std::string_view name) {
   if (name.starts_with("container:")) return;
   for (const std::string_view every_daemons : {"default", "bridge", "host", "none"}) {
@@ -346,6 +364,16 @@ void read_compose_labels(json& labels, CreateRules& rules) {
 }
 
 }  // namespace
+
+bool is_system_path(std::string_view path) {
+  constexpr std::string_view system[] = {"/dev",           "/proc",        "/sys",
+                                         "/run",           "/var/run",     "/lib/modules",
+                                         "/etc/localtime", "/etc/timezone"};
+  return path == "/" || std::ranges::any_of(system, [path](std::string_view each) {
+           return path.starts_with(each) &&
+                  (path.size() == each.size() || path[each.size()] == '/');
+         });
+}
 
 bool is_placement_rule(std::string_view text) {
   return kind_of(text).has_value();
@@ -390,6 +418,7 @@ Result<CreateRules> read_create_rules(json& body) {
   if (json* host_config = member(body, "HostConfig")) {
     rules.reservation = reservation_of(*host_config);
     read_volumes(*host_config, volumes);
+    rules.folders = folders_in(*host_config);
     bool has_own_network = false;
     if (const std::string* mode = string_member(*host_config, "NetworkMode")) {
       add_network(networks, *mode);

@@ -25,11 +25,16 @@
 
 namespace dockherd::placement {
 
+/// The policies that run a container on another host when its own is lost. The second waits for the
+/// host when the container has data there.
+inline constexpr std::string_view reschedule_always = "on-node-failure",
+                                  reschedule_if_stateless = "if-stateless";
+
 struct CreateRules {
   std::vector<RuleExpression> constraints;
   std::vector<RuleExpression> affinities;
   std::vector<RuleExpression> whitelists;
-  std::string reschedule_policy;  ///< "off", "on-node-failure", or empty.
+  std::string reschedule_policy;  ///< One of the two above, "off", or empty.
 
   /// Containers that the daemon needs to create or start this one, as the client names them (id,
   /// prefix, name, node/name): those whose network, IPC, PIDs or volumes it shares, and --link.
@@ -38,10 +43,14 @@ struct CreateRules {
   std::vector<std::string> soft_dependencies;
   /// Named volumes of the local driver.
   std::vector<std::string> volumes;
+  /// Folders and files of the host that it mounts, but none that is_system_path().
+  std::vector<std::string> folders;
   /// Networks by name or id; not bridge, host and the like.
   std::vector<std::string> networks;
   /// Those of them that lead to all hosts. read_create_rules() does not know: its caller sets it.
   std::set<std::string> linked_networks;
+  /// Those that lead to all hosts, but only by address. They count as networks that do not.
+  std::set<std::string> nameless_networks;
   std::string project;  ///< Compose's; empty: none.
   std::string service;  ///< Compose's, and which of the service's copies this is, from 1.
   std::uint32_t copy = 1;
@@ -61,6 +70,9 @@ struct CreateRules {
     return !constraints.empty() || !affinities.empty() || !whitelists.empty();
   }
 };
+
+/// Whether each host has its own of that path as a part of its system, as /var/run/docker.sock.
+bool is_system_path(std::string_view path);
 
 /// Whether an item of Env is a rule, and no variable.
 bool is_placement_rule(std::string_view text);

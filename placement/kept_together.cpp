@@ -15,15 +15,6 @@ namespace {
 
 constexpr std::size_t most_named = 3;
 
-template <typename Wanted>
-Places places_with(std::span<const HostFacts> hosts, Wanted wanted) {
-  Places places;
-  for (std::size_t i = 0; i < hosts.size(); ++i) {
-    if (wanted(hosts[i])) places.push_back(i);
-  }
-  return places;
-}
-
 /// The hosts in `among` with the most such containers. A host may list a container several times.
 template <typename Wanted>
 Places places_with_most(std::span<const HostFacts> hosts, const Places& among, Wanted wanted) {
@@ -40,60 +31,6 @@ Places places_with_most(std::span<const HostFacts> hosts, const Places& among, W
     places.push_back(place);
   }
   return places;
-}
-
-/// The hosts where containers mount each of these volumes. If running ones do, only they count.
-class VolumeUsers {
- public:
-  VolumeUsers(const std::vector<std::string>& volumes, std::span<const HostFacts> hosts) {
-    for (const std::string& volume : volumes) users_.try_emplace(volume);
-    for (std::size_t place = 0; place < hosts.size(); ++place) {
-      for (const ContainerFacts& container : hosts[place].containers) note(container, place);
-    }
-  }
-
-  const Places& of(const std::string& volume) const {
-    const Users& users = users_.find(volume)->second;
-    return users.running.empty() ? users.all : users.running;
-  }
-
- private:
-  struct Users {
-    Places running;
-    Places all;
-  };
-
-  void note(const ContainerFacts& container, std::size_t place) {
-    const auto add = [place](Places& places) {
-      if (places.empty() || places.back() != place) places.push_back(place);
-    };
-    for (const std::string& volume : container.volumes) {
-      const auto found = users_.find(volume);
-      if (found == users_.end()) continue;
-      add(found->second.all);
-      if (container.is_running) add(found->second.running);
-    }
-  }
-
-  std::map<std::string, Users> users_;
-};
-
-VolumePlaces places_of_volume(const std::string& volume, const Places& holders,
-                              std::span<const HostFacts> hosts) {
-  VolumePlaces found;
-  found.volume = volume;
-  VolumeHome home;
-  std::vector<std::string> names;
-  for (const std::size_t holder : holders) {
-    home.take_newer(hosts[holder].volumes.at(volume).home);
-    names.push_back(hosts[holder].name);
-  }
-  found.is_only = holders.size() == 1 && home.host.empty();
-  // When no home was chosen, this gives the same host each time.
-  found.home = home.host.empty() ? home_among(names, volume) : home.host;
-  found.places =
-      places_with(hosts, [&found](const HostFacts& host) { return host.name == found.home; });
-  return found;
 }
 
 /// Where the project's volumes are; empty when it has none.
@@ -164,29 +101,6 @@ Places places_in_project(const CreateRules& rules, std::span<const HostFacts> ho
 }
 
 }  // namespace
-
-std::vector<VolumePlaces> places_of_volumes(const CreateRules& rules,
-                                            std::span<const HostFacts> hosts) {
-  std::vector<VolumePlaces> kept;
-  std::optional<VolumePlaces> unused;
-  const VolumeUsers all_users(rules.volumes, hosts);
-  for (const std::string& volume : rules.volumes) {
-    const Places holders = places_with(
-        hosts, [&volume](const HostFacts& host) { return host.volumes.contains(volume); });
-    if (holders.empty()) continue;
-    VolumePlaces found = places_of_volume(volume, holders, hosts);
-    if (!found.is_only && rules.has_own_rules()) continue;
-    const Places& users = all_users.of(volume);
-    if (found.is_only || !users.empty()) {
-      if (!found.is_only) found.places = users;
-      kept.push_back(std::move(found));
-    } else if (!unused || volume < unused->volume) {
-      unused = std::move(found);
-    }
-  }
-  if (kept.empty() && unused) kept.push_back(std::move(*unused));
-  return kept;
-}
 
 Places places_of_neighbours(const CreateRules& rules, std::span<const HostFacts> hosts,
                             const Places& among) {
@@ -259,7 +173,11 @@ std::vector<std::string> out_of_reach(const CreateRules& rules, std::span<const 
     if (elsewhere.more > 0) {
       sentence.append(" and ").append(std::to_string(elsewhere.more)).append(" more");
     }
-    sentence.append(", and a network ends at each host: out of reach from ").append(host_name);
+    sentence.append(rules.nameless_networks.contains(network)
+                        ? ", and a network without a gateway's address has no names of other "
+                          "hosts: not found from "
+                        : ", and a network ends at each host: out of reach from ");
+    sentence.append(host_name);
     sentences.push_back(std::move(sentence));
   }
   return sentences;

@@ -1,12 +1,14 @@
 #include "placement/placement_filter.hpp"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 
 #include "base/hex.hpp"
 #include "base/move_names.hpp"
 #include "base/text.hpp"
 #include "placement/container_places.hpp"
+#include "placement/data_places.hpp"
 #include "placement/kept_together.hpp"
 #include "placement/rule_judge.hpp"
 
@@ -26,6 +28,10 @@ struct Bond {
   std::string reason;  // Why the other hosts do not fit.
   Places places;
   bool soft = false;
+  /// It is for data, and gives way to a hard rule that excludes all of its hosts.
+  bool yields = false;
+  std::string absent_host = {};  // Where the data is, when `places` is empty.
+  bool is_for_folder = false;    // Other hosts may have the container when none of these takes it.
 };
 
 /// For each host the first bond that excludes it; null where there is none.
@@ -58,7 +64,7 @@ bool have_common(const Places& some, const Places& others) {
 
 /// Whether the volume is on other hosts than the containers that the new one depends on. If all
 /// hosts have a volume of that name, the one beside those containers is used instead.
-bool leads_elsewhere(const VolumePlaces& volume, const std::vector<Bond>& containers) {
+bool leads_elsewhere(const DataPlaces& volume, const std::vector<Bond>& containers) {
   return !volume.is_only &&
          std::any_of(containers.begin(), containers.end(), [&volume](const Bond& bond) {
            return !bond.soft && !have_common(bond.places, volume.places);
@@ -98,11 +104,11 @@ std::vector<Bond> bonds_of(const CreateRules& rules, std::span<const HostFacts> 
   if (const std::string volume = moving_volume(rules, hosts); !volume.empty()) {
     bonds.push_back({"volume " + volume + " is being moved", {}, false});
   }
-  for (VolumePlaces& kept : places_of_volumes(rules, hosts)) {
-    if (leads_elsewhere(kept, containers)) continue;
-    const std::string where =
-        kept.places.empty() ? kept.home + ", which is not here" : names_at(kept.places, hosts);
-    bonds.push_back({"volume " + kept.volume + " is on " + where, std::move(kept.places), false});
+  for (DataPlaces& data : places_of_data(rules, hosts)) {
+    if (!data.binds || leads_elsewhere(data, containers)) continue;
+    std::string reason = data.sentence(hosts);
+    bonds.push_back({std::move(reason), std::move(data.places), false, !data.is_only, data.home,
+                     data.is_folder});
   }
   return bonds;
 }
@@ -129,6 +135,13 @@ std::optional<std::string> reason_against(std::size_t index, const HostFacts& ho
   }
   if (!host.refusal.empty()) return host.refusal;
   return std::nullopt;
+}
+
+bool meets_hard_rules(RuleJudge& judge, std::size_t host) {
+  using enum RuleJudge::Kind;
+  return std::ranges::all_of(
+      std::array{constraint, whitelist, affinity},
+      [&](RuleJudge::Kind kind) { return judge.first_not_met(kind, host, false) == nullptr; });
 }
 
 bool has_soft_rules(const CreateRules& rules) {
@@ -162,29 +175,37 @@ bool needs_project_volumes(const CreateRules& rules) {
 
 struct HostFilter::State {
   State(const CreateRules& of_container, std::span<const HostFacts> all)
-      : rules(of_container),
-        hosts(all),
-        bonds(bonds_of(rules, hosts)),
-        hard(first_against(bonds, false, hosts.size())),
-        any(first_against(bonds, true, hosts.size())),
-        judge(rules, hosts) {}
+      : rules(of_container), hosts(all), bonds(bonds_of(rules, hosts)), judge(rules, hosts) {}
 
-  FilterOutcome judge_all(bool with_soft);
+  bool is_overruled(const Bond& bond);
+  FilterOutcome judge_all(const std::vector<Bond>& holding, bool with_soft);
+  FilterOutcome find_with(const std::vector<Bond>& holding);
   FilterOutcome find();
 
   const CreateRules& rules;
   std::span<const HostFacts> hosts;
   const std::vector<Bond> bonds;
-  const FirstAgainst hard;
-  const FirstAgainst any;
   RuleJudge judge;
 };
 
-FilterOutcome HostFilter::State::judge_all(bool with_soft) {
+bool HostFilter::State::is_overruled(const Bond& bond) {
+  if (!bond.yields || !rules.has_own_rules()) return false;
+  if (!bond.places.empty()) {
+    return std::ranges::none_of(
+        bond.places, [this](std::size_t place) { return meets_hard_rules(judge, place); });
+  }
+  // Of a host that is away only the name is known.
+  HostFacts absent;
+  absent.name = bond.absent_host;
+  RuleJudge by_name(rules, std::span(&absent, 1));
+  return !meets_hard_rules(by_name, 0);
+}
+
+FilterOutcome HostFilter::State::judge_all(const std::vector<Bond>& holding, bool with_soft) {
   FilterOutcome outcome;
+  const FirstAgainst elsewhere = first_against(holding, with_soft, hosts.size());
   for (std::size_t i = 0; i < hosts.size() && !judge.is_over(); ++i) {
-    const Bond* elsewhere = with_soft ? any[i] : hard[i];
-    if (auto reason = reason_against(i, hosts[i], elsewhere, with_soft, judge)) {
+    if (auto reason = reason_against(i, hosts[i], elsewhere[i], with_soft, judge)) {
       outcome.refusals.push_back({hosts[i].name, std::move(*reason)});
     } else {
       outcome.fitting.push_back(i);
@@ -193,17 +214,25 @@ FilterOutcome HostFilter::State::judge_all(bool with_soft) {
   return outcome;
 }
 
-FilterOutcome HostFilter::State::find() {
-  FilterOutcome outcome = judge_all(true);
+FilterOutcome HostFilter::State::find_with(const std::vector<Bond>& holding) {
+  FilterOutcome outcome = judge_all(holding, true);
   if (outcome.fitting.empty() && has_soft_rules(rules)) {
-    outcome = judge_all(false);
+    outcome = judge_all(holding, false);
     outcome.soft_dropped = true;
   }
-  if (!outcome.soft_dropped && !outcome.fitting.empty() && has_soft_rules(rules)) {
-    for (const std::size_t place : judge_all(false).fitting) {
-      const bool fits = std::binary_search(outcome.fitting.begin(), outcome.fitting.end(), place);
-      if (!fits) outcome.spare.push_back(place);
-    }
+  return outcome;
+}
+
+FilterOutcome HostFilter::State::find() {
+  std::vector<Bond> holding = bonds;
+  std::erase_if(holding, [this](const Bond& each) { return is_overruled(each); });
+  FilterOutcome outcome = find_with(holding);
+  const bool has_folders =
+      std::erase_if(holding, [](const Bond& each) { return each.is_for_folder; }) > 0;
+  if (outcome.fitting.empty() && has_folders) outcome = find_with(holding);
+  if (outcome.fitting.empty() || (!has_folders && !has_soft_rules(rules))) return outcome;
+  for (const std::size_t place : judge_all(holding, false).fitting) {
+    if (!std::ranges::binary_search(outcome.fitting, place)) outcome.spare.push_back(place);
   }
   return outcome;
 }

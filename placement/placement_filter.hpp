@@ -33,6 +33,7 @@ struct ContainerFacts {
 struct VolumeFacts {
   std::string project;  ///< Compose's; empty: none.
   VolumeHome home;
+  std::optional<bool> has_data = {};  ///< Nothing: the host was not asked, or has not said.
 };
 
 struct HostFacts {
@@ -44,12 +45,14 @@ struct HostFacts {
   std::string architecture;
   std::string kernel_version;
   std::string storage_driver;
-  /// Stopped ones, too. Those that the rules are about; unless the new container has rules of its
-  /// own, also those that mount one of its volumes or are in one of its networks.
+  /// Stopped ones, too. Those that the rules are about, and those that mount one of the new
+  /// container's volumes; unless it has rules of its own, also those in one of its networks.
   std::vector<ContainerFacts> containers;
   std::set<std::string> images;  ///< Ids ("sha256:…"), tags and digests. Only when needs_images().
   /// By name: those that the container mounts, and its project's when needs_project_volumes().
   std::map<std::string, VolumeFacts> volumes;
+  bool is_silent = false;                 ///< It has not said which volumes it has.
+  std::set<std::string> missing_folders;  ///< Those of the container that the host does not have.
   bool in_pool = true;
   bool daemon_up = true;
   /// Why the host itself did not take the container (a port, memory); empty: it was not asked or
@@ -73,7 +76,8 @@ struct FilterOutcome {
   std::vector<std::size_t> fitting;  ///< Indices, in the order of the hosts.
   /// The fitting hosts where the container reaches those that it speaks to; empty: all are as good.
   std::vector<std::size_t> preferred;
-  /// Hosts that only soft rules exclude, for when none of the fitting ones takes the container.
+  /// Hosts that only soft rules or folders exclude, for when none of the fitting ones takes the
+  /// container.
   std::vector<std::size_t> spare;
   std::vector<Refusal> refusals;  ///< Why the others do not fit, in the same order.
   bool soft_dropped = false;      ///< No host met the soft rules as well.
@@ -86,9 +90,10 @@ struct FilterOutcome {
 /// its first digits, repository with or without tag), or a label of containers.
 ///
 /// A container must go to the host of the containers that it depends on, unless no host has them:
-/// then the daemon reports that in its own words. It must go to the host with the contents of its
-/// volumes, and should go to that of the containers in its networks (kept_together). With rules of
-/// its own, these choose among several hosts with the volume, and its networks do not count.
+/// then the daemon reports that in its own words. It goes to the host with its data (data_places),
+/// whatever its soft rules say; only a hard rule that excludes that host takes it elsewhere.
+/// Without rules of its own it should go to the host of the containers in its networks
+/// (kept_together).
 FilterOutcome filter_hosts(const CreateRules& rules, std::span<const HostFacts> hosts);
 
 /// Purpose: the same in pieces, for callers on a shared thread. Keeps references to both arguments.

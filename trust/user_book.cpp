@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/split.hpp"
 #include "trust/users_file.hpp"
 
 namespace dockherd::trust {
@@ -46,6 +47,18 @@ Error forbidden(std::string message) {
   Error error(errc::docker_refused, std::move(message));
   error.docker_status = 403;
   return error;
+}
+
+Result<void> may_take_name(const UserBook& users, const std::string& caller,
+                           std::string_view name) {
+  const std::string_view after_one = halves_of(name, '.').second;
+  for (const std::string_view owner :
+       {halves_of(after_one, '.').second, name.starts_with("cluster-") ? after_one : ""}) {
+    if (owner != caller && users.find(std::string(owner)) != nullptr)
+      return forbidden("the name " + std::string(name) + " is kept for the clusters of " +
+                       std::string(owner) + ": take one with another ending");
+  }
+  return {};
 }
 
 }  // namespace dockherd::trust

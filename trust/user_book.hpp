@@ -45,4 +45,8 @@ class UserBook {
 /// The error when a user may not do something: 403, and nothing was changed.
 Error forbidden(std::string message);
 
+/// Fails (403) when another user's clusters get such names: NODE.CLUSTER.USER for containers and
+/// volumes, cluster-CLUSTER.USER for networks. For operators, who could else block them.
+Result<void> may_take_name(const UserBook& users, const std::string& caller, std::string_view name);
+
 }  // namespace dockherd::trust

@@ -18,6 +18,9 @@ inline constexpr std::size_t hosts_of_a_card = 3;
 /// For this long a removed card is remembered. Cards in use are written more often than that.
 inline constexpr std::chrono::minutes card_memory{10};
 
+/// See Card::is_lasting_removal().
+inline constexpr std::chrono::days lasting_removal{90};
+
 /// Orders the versions of a card. A writer takes a new term, and counts its writes in it from 1.
 struct Stamp {
   std::int64_t term = 0;
@@ -42,6 +45,19 @@ struct Card {
   bool has_stray_copies = false;
 
   std::set<std::string> all_hosts() const;
+
+  /// Whether a majority of its hosts may have been forgotten since it was written.
+  bool may_be_outdated(std::int64_t now) const {
+    return !body.is_null() &&
+           (hosts.size() < hosts_of_a_card || std::chrono::seconds(now - written) > card_memory);
+  }
+
+  /// A removal that hosts have missed which are a majority of their old copy. They would bring the
+  /// card back if the removal were forgotten as soon as others are.
+  bool is_lasting_removal(std::int64_t now) const {
+    return body.is_null() && has_stray_copies && !is_void && hosts.size() < hosts_of_a_card &&
+           std::chrono::seconds(now - written) < lasting_removal;
+  }
   /// Whether they are a majority of its hosts, and of the former ones. Of two hosts the first by
   /// name is enough. Without a majority, all that are not `forgotten` are needed: a majority of
   /// those alone could have missed a version that a forgotten host has helped to write.

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/cards/work_steps.hpp"
 #include "base/hex.hpp"
+#include "base/own_volumes.hpp"
 #include "trust/ownership.hpp"
 
 namespace dockherd::agent {
@@ -12,8 +14,6 @@ namespace {
 
 constexpr const char* card_label = "dockherd.card";
 constexpr const char* card_prefix = "dockherd-card-";
-/// No user has this name, and no agent lets an operator give a volume another owner.
-constexpr const char* card_owner = "(herd)";
 
 /// The name of each volume of that card, up to its random end.
 std::string volume_stem(std::string key) {
@@ -43,7 +43,7 @@ asio::awaitable<void> CardCopies::load() {
   for (const json& volume : *volumes) {
     const json& labels = member_at(volume, {"Labels"});
     std::string name = find_text(volume, "Name");
-    if (find_text(labels, trust::owner_label) != card_owner || !name.starts_with(card_prefix))
+    if (find_text(labels, trust::owner_label) != herd_as_owner || !name.starts_with(card_prefix))
       continue;
     auto copy = copy_in_label(find_text(labels, card_label), "the volume " + name);
     if (!copy) {
@@ -115,7 +115,7 @@ asio::awaitable<void> CardCopies::write(std::shared_ptr<Held> held) {
   const std::int64_t changes = held->changes;
   std::string name = volume_stem(held->copy.key) + hex_of(parts_.herd.random());
   json volume{{"Name", name}, {"Labels", {{card_label, dump_json(held->copy)}}}};
-  trust::set_owner(volume, card_owner);
+  trust::set_owner(volume, herd_as_owner);
   held->written = co_await own.post("/volumes/create", std::move(volume));
   if (held->written) held->saved = changes;
   if (held->written && !held->is_dropped) held->volume.swap(name);
@@ -148,6 +148,7 @@ asio::awaitable<void> CardCopies::tidy() {
   for (const auto& [key, held] : all) {
     if (!held->outdated.empty()) co_await remove_outdated(held);
     if (!held->copy.card.body.is_null() ||
+        held->copy.card.is_lasting_removal(wall_seconds(parts_.herd)) ||
         parts_.herd.clock.now() - held->changed < 2 * card_memory)
       continue;
     if (held->is_dropped && held->outdated.empty()) {

@@ -160,6 +160,7 @@ void CardTable::forget_old() {
              now - met_[host] > 10 * cards_look;
     };
     return now - known.heard > card_memory &&
+           !known.card->is_lasting_removal(wall_seconds(herd_)) &&
            (known.card->body.is_null() ||
             std::all_of(known.card->hosts.begin(), known.card->hosts.end(), is_silent));
   });

@@ -101,7 +101,10 @@ asio::awaitable<Result<Card>> CardWriter::begin_term(std::string key,
     return read_copies(expected, votes_in(answers, true), forgotten_, wall_seconds(herd_));
   };
   const std::function enough = [&](const StepAnswers& answers) {
-    return read(answers).is_complete;
+    // Hosts that were forgotten can be a majority of a card that the others have removed since. So
+    // every host that is there is heard, unless three hosts have written the card lately.
+    const CardReading reading = read(answers);
+    return reading.is_complete && !reading.newest.may_be_outdated(wall_seconds(herd_));
   };
   for (std::set<std::string> asked = expected.all_hosts();;) {
     const auto answers =

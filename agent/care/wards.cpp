@@ -8,7 +8,7 @@ namespace dockherd::agent {
 void Wards::listed(const docker_client::ContainerSummary& summary) {
   const auto has = [&summary](const char* label) { return summary.labels.contains(label); };
   const bool may_be_cured = herd_.settings.unhealthy != placement::Cure::ignore &&
-                            summary.raw.find("health") != std::string::npos;
+                            summary.health != docker_client::Health::none;
   if (!may_be_cured && !has(placement::unhealthy_label) && !has(placement::disk_label) &&
       !has(placement::bandwidth_label) && !wards_.contains(summary.id))
     return;
@@ -21,8 +21,8 @@ void Wards::listed(const docker_client::ContainerSummary& summary) {
   if (!ward.care.cure)
     ward.care.cure = ward.care.is_resident ? placement::Cure::ignore : herd_.settings.unhealthy;
   ward.runs = summary.state == "running";
-  ward.is_healthy = find_text(*entry, "Status").ends_with("(healthy)");
-  ward.is_unhealthy = find_text(*entry, "Status").ends_with("(unhealthy)");
+  ward.is_healthy = summary.health == docker_client::Health::healthy;
+  ward.is_unhealthy = summary.health == docker_client::Health::unhealthy;
   ward.serves_a_move =
       !summary.names.empty() && serves_a_move(summary.names.front(), find_text(labels, move_label));
   ward.addresses.clear();
@@ -46,15 +46,7 @@ void Wards::removed(const std::string& id) {
 }
 
 void Wards::warn(const std::string& id, const std::string& kind, const std::string& text) {
-  if (!wards_.contains(id)) return;
-  ContainerWarnings& warnings = herd_.warnings[id];
-  warnings.owner = wards_.at(id).owner;
-  if (text.empty()) {
-    warnings.by_kind.erase(kind);
-  } else if (std::exchange(warnings.by_kind[kind], text) != text) {
-    herd_.log->warn("container warning name={} kind={} text={}", herd_.name_of(id), kind,
-                    loggable(text, 512));
-  }
+  if (wards_.contains(id)) herd_.warn_of(id, wards_.at(id).owner, kind, text);
 }
 
 }  // namespace dockherd::agent

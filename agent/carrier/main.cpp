@@ -1,12 +1,18 @@
-// dockherd-carrier send FOLDER SECONDS | receive FOLDER | count FOLDER
+// dockherd-carrier send FOLDER SECONDS | receive FOLDER | count FOLDER | sync
 //
-// send     reads orders of one letter: m measures, r sends a round, l the last one. SECONDS: see
-// Sender. receive  reads the sender's output. count    counts the entries of the folders in FOLDER.
+// - send reads orders of one letter: m measures, r sends a round, l the last one. SECONDS: see
+// Sender.
+// - receive reads the sender's output.
+// - count counts the entries of the folders in FOLDER.
+// - sync writes the file system under its container to the disk, which has the other containers'
+// files, too.
 //
 // Each step ends with a line on standard error: "ok NUMBER", or what has failed. The program ends
 // with its input.
 #include <fcntl.h>
+#include <unistd.h>
 #include <cstdio>
+#include <system_error>
 #include <vector>
 
 #include "agent/carrier/receiver.hpp"
@@ -25,8 +31,12 @@ void say_ok(std::uint64_t number) {
 }
 
 void run(const std::vector<std::string>& words) {
-  const OwnedDescriptor root = open_entry(AT_FDCWD, words.at(1), O_DIRECTORY);
-  if (words.front() == "count") {
+  const bool syncs = words.front() == "sync";
+  const OwnedDescriptor root = open_entry(AT_FDCWD, syncs ? "/" : words.at(1), O_DIRECTORY);
+  if (syncs) {
+    if (::syncfs(root.get()) != 0) throw std::system_error(errno, std::generic_category(), "sync");
+    say_ok(0);
+  } else if (words.front() == "count") {
     std::size_t entries = 0;
     for (const std::string& name : names_in(root.get()))
       entries += names_in(open_entry(root.get(), name, O_DIRECTORY).get()).size();

@@ -5,6 +5,7 @@
 #include "agent/claims/judges.hpp"
 #include "agent/state/notice_codec.hpp"
 #include "base/hex.hpp"
+#include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "base/limits.hpp"
 #include "base/text.hpp"
@@ -99,7 +100,7 @@ asio::awaitable<Result<std::shared_ptr<NameClaims::Ticket>>> NameClaims::claim(s
       refused.message = (*body)["error"].get<std::string>();
     }
     // This node knows of no container with the name: perhaps it has heard of a removal first.
-    const bool is_certain = refused.message.find(being_created) != refused.message.npos;
+    const bool is_certain = body && member_at(*body, {"is_claimed"}) == true;
     if (is_certain || taken(name) || herd_.clock.now() >= heard_by) co_return refused;
     co_await herd_.clock.sleep_until(herd_.clock.now() + ask_judge_again);
   }
@@ -115,7 +116,11 @@ VerbReply NameClaims::judge(const ClaimNameVerb& verb) {
   const auto [claim, free] =
       claims_.try_emplace(verb.name, Claim{verb.token, now + limits::longest_create});
   if (!free && claim->second.token != verb.token) {
-    return http_api::error_reply(conflict(verb.name, being_created));
+    VerbReply reply = http_api::error_reply(conflict(verb.name, being_created));
+    json body = *parse_json(reply.body);
+    body["is_claimed"] = true;
+    reply.body = dump_json(body);
+    return reply;
   }
   return {200, "{}"};
 }

@@ -170,7 +170,8 @@ ClusterPart ClusterHost::part_of(const Cluster& cluster) const {
     part.is_moving |= node.empty() && !is_task(each.name, each.label(task_label));
     if (node.empty()) continue;
     part.nodes.push_back({node, id, parts_.herd.settings.hostname, each.label(cluster_node_label),
-                          each.state, each.status, idle_.quiet_seconds(id)});
+                          each.state, each.status, idle_.quiet_seconds(id),
+                          std::string(docker_client::health_name(each.health))});
     own.insert(node);
   }
   if (own.empty() && cluster.home != parts_.herd.settings.hostname) return part;
@@ -197,7 +198,18 @@ asio::awaitable<Result<json>> ClusterHost::survey(std::vector<std::string> names
   json all = json::object();
   for (const std::string& name : names) {
     const auto cluster = parts_.read<Cluster>(clusters_prefix + name);
-    if (cluster && !cluster->id.empty()) all[name] = part_of(*cluster);
+    if (!cluster || cluster->id.empty()) continue;
+    ClusterPart part = part_of(*cluster);
+    for (SeenNode& node : part.nodes) {
+      if (!cluster->stopped.empty() || (node.state != "exited" && node.state != "restarting"))
+        continue;
+      const HostDaemon own(parts_);
+      const auto inspection = co_await own.inspect(node.id);
+      if (!inspection) co_return inspection.error();
+      if (!inspection->is_null())
+        node.exit_code = static_cast<std::int64_t>(amount_at(*inspection, {"State", "ExitCode"}));
+    }
+    all[name] = part;
   }
   co_return all;
 }
@@ -239,8 +251,10 @@ asio::awaitable<std::map<std::string, ClusterView>> survey_clusters(const WorkPa
   for (const Cluster& cluster : clusters) {
     names.push_back(cluster.name);
     for (const auto& [node, host] : cluster.placed) {
-      if (parts.writer.is_forgotten(host)) views[cluster.name][host] = {};
+      if (parts.writer.is_forgotten(host)) views[cluster.name][host].is_forgotten = true;
     }
+    if (parts.writer.is_forgotten(cluster.home))
+      views[cluster.name][cluster.home].is_forgotten = true;
   }
   if (names.empty()) co_return views;
   json question{{"names", std::move(names)}};

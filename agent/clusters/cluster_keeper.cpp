@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agent/work/owners.hpp"
+#include "agent/work/shared_time.hpp"
 #include "base/durations.hpp"
 #include "base/parallel.hpp"
 #include "base/text.hpp"
@@ -118,12 +119,14 @@ asio::awaitable<Result<void>> ClusterKeeper::tend(Cluster cluster) {
     });
     for (const auto& [node, host] : plan.placed) now.used.insert(host);
     if (!now.home.empty()) now.used.insert(now.home);
+    now.is_home_forgotten = plan.is_home_forgotten;
     // Another keeper may have finished meanwhile.
     if (now.wish != cluster.wish || now.fulfilled == now.wish) return Result<void>();
     now.started.insert(started.begin(), started.end());
     now.problem = applied ? "" : shortened(applied.error().message, 1'000);
     now.is_refused = !applied && applied.error().code == errc::docker_refused &&
                      applied.error().docker_status != 409 && applied.error().docker_status != 503;
+    now.is_refused |= plan.is_home_forgotten && now.stopped.empty();
     if (plan.missing.empty() || now.is_refused) now.fulfilled = now.wish;
     if (plan.missing.empty()) now.is_up = now.stopped.empty();
     return Result<void>();
@@ -197,10 +200,14 @@ bool ClusterKeeper::is_idle(const Cluster& cluster, const ClusterPlan& plan) {
 
 asio::awaitable<Result<void>> ClusterKeeper::follow_clock(Cluster cluster,
                                                           const ClusterPlan& plan) {
-  const std::int64_t left = cluster.expires - parts_.now();
+  const std::int64_t notice = std::min(cluster.lifetime / 4, longest_notice_seconds);
+  std::int64_t left = cluster.expires - parts_.now();
+  if (cluster.expires != 0 && left <= (cluster.warned_of == cluster.expires ? 0 : notice)) {
+    const SharedTime time = co_await ask_time(parts_, clusters_prefix + cluster.name);
+    left = cluster.expires - time.earliest;
+  }
   const bool expires = cluster.expires != 0 && left <= 0 && cluster.warned_of == cluster.expires;
-  const bool warns = cluster.expires != cluster.warned_of && cluster.expires != 0 &&
-                     left <= std::min(cluster.lifetime / 4, longest_notice_seconds);
+  const bool warns = cluster.expires != cluster.warned_of && cluster.expires != 0 && left <= notice;
   if (!expires && !warns && !is_idle(cluster, plan)) co_return Result<void>();
   std::string event, text;
   const CardEdit edit = editing(cluster, [&](Cluster& now) -> Result<void> {

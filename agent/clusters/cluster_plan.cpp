@@ -2,16 +2,28 @@
 
 #include <algorithm>
 
+#include "base/split.hpp"
+#include "docker_client/container_health.hpp"
+
 namespace dockherd::agent {
 
 namespace {
 
+/// Of an agent that sends only Docker's text.
+SeenNode with_values(SeenNode node) {
+  if (!node.health.empty()) return node;
+  node.health = docker_client::health_name(docker_client::health_in_status(node.status));
+  if (node.state == "exited" || node.state == "restarting")
+    node.exit_code = digits_of(halves_of(halves_of(node.status, '(').second, ')').first);
+  return node;
+}
+
 bool has_succeeded(const SeenNode& node) {
-  return node.status.starts_with("Exited (0)");
+  return node.state == "exited" && node.exit_code == 0;
 }
 
 bool lacks_its_program(const SeenNode& node) {
-  return node.status.starts_with("Restarting (126)") || node.status.starts_with("Restarting (127)");
+  return node.state == "restarting" && (node.exit_code == 126 || node.exit_code == 127);
 }
 
 bool is_active(const SeenNode& node) {
@@ -19,8 +31,8 @@ bool is_active(const SeenNode& node) {
 }
 
 bool is_well(const SeenNode& node) {
-  return node.state == "running" && !node.status.ends_with("starting)") &&
-         !node.status.ends_with("(unhealthy)");
+  return node.state == "running" &&
+         docker_client::is_ready(docker_client::health_named(node.health));
 }
 
 class ClusterPlanner {
@@ -33,12 +45,19 @@ class ClusterPlanner {
       if (!view_.contains(host)) plan_.placed[node] = host;
     }
     for (const auto& [host, part] : view_) {
-      for (const SeenNode& node : part.nodes) take(node);
+      for (const SeenNode& node : part.nodes) take(with_values(node));
     }
     for (const auto& [node, host] : plan_.placed) {
       if (!view_.contains(host)) miss(node, "its host " + host + " does not answer");
     }
-    if (cluster_.stopped.empty()) {
+    const auto home = view_.find(cluster_.home);
+    plan_.is_home_forgotten =
+        home == view_.end() ? cluster_.is_home_forgotten : home->second.is_forgotten;
+    if (cluster_.stopped.empty() && plan_.is_home_forgotten) {
+      plan_.changes.clear();
+      plan_.missing.push_back(cluster_.without_home());
+      plan_.has_failed = true;
+    } else if (cluster_.stopped.empty()) {
       for (const auto& [node, service] : wanted_) bring_up(node, service);
       if (!cluster_.home.empty() && !view_.contains(cluster_.home))
         miss("its files", "their home " + cluster_.home + " does not answer");
@@ -109,8 +128,7 @@ class ClusterPlanner {
         (has_succeeded(node) && restart != "always" && restart != "unless-stopped"))
       return;
     miss(name, node.status + "; see \"dockherd logs " + cluster_.container_of(name) + "\"");
-    plan_.has_failed |=
-        has_ended(node) || node.status.ends_with("(unhealthy)") || lacks_its_program(node);
+    plan_.has_failed |= has_ended(node) || node.health == "unhealthy" || lacks_its_program(node);
   }
 
   void check(const std::string& host, const ClusterPart& part) {

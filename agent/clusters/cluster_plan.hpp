@@ -15,17 +15,21 @@ namespace dockherd::agent {
 struct SeenNode {
   std::string name;  ///< "node-2".
   std::string id, host, mark, state;
-  std::string status;      ///< Docker's: "Exited (1) 5 seconds ago".
-  std::int64_t quiet = 0;  ///< For so many seconds it has done next to nothing.
+  std::string status;       ///< Docker's: "Exited (1) 5 seconds ago".
+  std::int64_t quiet = 0;   ///< For so many seconds it has done next to nothing.
+  std::string health = {};  ///< "none", or Docker's word. Agents of 0.2 send neither this nor
+  std::int64_t exit_code =
+      -1;  ///< this, which is known of ended nodes of a cluster that is to run.
 };
-DOCKHERD_RECORD(SeenNode, name, id, host, mark, state, status, quiet)
+DOCKHERD_RECORD(SeenNode, name, id, host, mark, state, status, quiet, health, exit_code)
 
 /// What one host has of a cluster.
 struct ClusterPart {
   std::vector<SeenNode> nodes;
   std::set<std::string> unresolved;  ///< Nodes that its containers do not find by name.
   std::string files_problem;
-  bool is_moving = false;  ///< One of its containers is.
+  bool is_moving = false;     ///< One of its containers is.
+  bool is_forgotten = false;  ///< The host has not answered, and is not waited for.
 };
 DOCKHERD_RECORD(ClusterPart, nodes, unresolved, files_problem, is_moving)
 
@@ -41,6 +45,7 @@ struct ClusterPlan {
   std::vector<NodeChange> changes;   ///< They do not depend on each other.
   std::vector<std::string> missing;  ///< Sentences. None: it is as its card says.
   bool has_failed = false;           ///< Waiting will not help.
+  bool is_home_forgotten = false;
   std::map<std::string, SeenNode> nodes;
   std::map<std::string, std::string> placed;
 };

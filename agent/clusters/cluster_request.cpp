@@ -29,14 +29,20 @@ Error wrong_service(const std::string& name, const std::string& what) {
 }
 
 std::map<std::string, std::string> volumes_of(const json& declared, const Work& cluster,
+                                              ClusterRequest& request,
                                               std::vector<std::string>& unsupported) {
   std::map<std::string, std::string> names;
   for (const auto& [name, volume] : declared.items()) {
     note_unsupported(volume, "name external", "volumes." + name + ".", unsupported);
     Fields given(volume);
-    names[name] = given.has("name")        ? given.text("name")
-                  : given.flag("external") ? name
-                                           : name + "." + cluster.name;
+    // Older files have the name inside "external".
+    Fields external(given.any("external"));
+    const bool is_external = given.any("external").is_object() || given.flag("external");
+    names[name] = given.has("name")      ? given.text("name")
+                  : external.has("name") ? external.text("name")
+                  : is_external          ? name
+                                         : name + "." + cluster.name;
+    if (is_external) request.external_volumes[name] = names[name];
   }
   return names;
 }
@@ -74,7 +80,7 @@ Result<void> add_service(const std::string& name, const json& given,
   const json& extension = member_at(given, {"x-dockherd"});
   const json& job = member_at(extension, {"job"});
   note_unsupported(extension, "job", where + "x-dockherd.", unsupported);
-  note_unsupported(job, "array parallel retries time priority results lost schedule",
+  note_unsupported(job, "array parallel retries time priority results log_size lost schedule",
                    where + "x-dockherd.job.", unsupported);
   auto service = read_service(given, where, volumes, unsupported);
   if (!service) return service.error();
@@ -119,7 +125,7 @@ Result<ClusterRequest> read_compose(const json& file, const Work& cluster) {
   note_unsupported(top.any("x-dockherd"), "share workspace workspace_image idle expire",
                    "x-dockherd.", unsupported);
   read_settings(settings, request);
-  const auto volumes = volumes_of(top.any("volumes"), cluster, unsupported);
+  const auto volumes = volumes_of(top.any("volumes"), cluster, request, unsupported);
   Result<void> verdict = settings.verdict();
   for (const auto& [name, service] : services.items()) {
     if (auto added = add_service(name, service, volumes, request, unsupported); verdict)

@@ -5,10 +5,14 @@
 #include "agent/claims/user_rules.hpp"
 #include "agent/clusters/cluster_request.hpp"
 #include "agent/jobs/job_request.hpp"
+#include "agent/moving/host_daemon.hpp"
 #include "agent/verbs/template_store.hpp"
 #include "agent/work/owners.hpp"
+#include "agent/work/shared_time.hpp"
 #include "base/durations.hpp"
 #include "base/text.hpp"
+#include "docker_client/docker_requests.hpp"
+#include "trust/ownership.hpp"
 #include "trust/token.hpp"
 
 namespace dockherd::agent {
@@ -57,8 +61,9 @@ std::string home_for_files(const WorkParts& parts) {
   return home.empty() ? parts.herd.settings.hostname : home;
 }
 
+/// `time`: from which its lifetime counts.
 Result<void> take_request(const WorkParts& parts, const ClusterRequest& request,
-                          const trust::Principal& caller, Cluster& cluster) {
+                          const trust::Principal& caller, std::int64_t time, Cluster& cluster) {
   const NodeSettings& settings = parts.herd.settings;
   auto idle = within_setting(request.idle, settings.cluster_idle, caller, "idle");
   if (!idle) return idle.error();
@@ -67,7 +72,7 @@ Result<void> take_request(const WorkParts& parts, const ClusterRequest& request,
   cluster.idle = *idle;
   // A repeat takes no time away that the cluster was given.
   if (cluster.expires != 0 || cluster.touched == 0 || request.lifetime) {
-    if (*lifetime != 0) cluster.expires = std::max(cluster.expires, parts.now() + *lifetime);
+    if (*lifetime != 0) cluster.expires = std::max(cluster.expires, time + *lifetime);
     if (request.lifetime == 0) cluster.expires = 0;
     if (*lifetime != 0) cluster.lifetime = *lifetime;
   }
@@ -117,6 +122,29 @@ asio::awaitable<Result<void>> judge_cluster(const WorkParts& parts, const Cluste
   co_return co_await parts.quotas.has_room(after.owner, more);
 }
 
+/// A create would make an empty volume of that name.
+asio::awaitable<Result<void>> check_external(const WorkParts& parts, const ClusterRequest& request,
+                                             const trust::Principal& caller) {
+  const std::vector<engine_api::HerdNode> nodes = parts.hosts.nodes();
+  for (const auto& [key, name] : request.external_volumes) {
+    bool exists = false;
+    for (auto node = nodes.begin(); node != nodes.end() && !exists; ++node) {
+      if (!node->daemon_up) continue;
+      const HostDaemon host(parts, *node);
+      const auto volume = co_await host.find("/volumes/" + docker_client::url_encode(name));
+      exists = volume && !volume->is_null() &&
+               (caller.is_admin() ||
+                find_text(member_at(*volume, {"Labels"}), trust::owner_label) == caller.name);
+    }
+    if (!exists)
+      co_return Error(errc::bad_request,
+                      "volumes." + key + " is external, and no host that answers has a volume " +
+                          quote_json(name) + ": create it first")
+          .at_field("volumes." + key);
+  }
+  co_return Result<void>();
+}
+
 Result<std::vector<Job>> jobs_of(const WorkParts& parts, const ClusterRequest& request,
                                  const trust::Principal& caller, const Cluster& cluster) {
   std::vector<Job> jobs;
@@ -155,7 +183,9 @@ asio::awaitable<Result<void>> set_up_cluster(const WorkParts& parts, WorkVerb ve
   Cluster cluster = before;
   if (before.id.empty()) static_cast<Work&>(cluster) = *work;
   if (before.deleted != 0) co_return conflict("the cluster " + name + " is still being deleted");
-  if (auto done = take_request(parts, *request, caller, cluster); !done) co_return done.error();
+  const SharedTime time = co_await ask_time(parts, key);
+  if (auto done = take_request(parts, *request, caller, time.latest, cluster); !done)
+    co_return done.error();
   cluster.is_of_a_file = is_file;
   const Error exists =
       conflict("there is another cluster " + name +
@@ -163,11 +193,13 @@ asio::awaitable<Result<void>> set_up_cluster(const WorkParts& parts, WorkVerb ve
   const bool is_same =
       json(before.services) == json(cluster.services) && before.share == cluster.share;
   if (!before.id.empty() && !(is_file ? before.is_of_a_file : is_same)) co_return exists;
+  if (auto done = co_await check_external(parts, *request, caller); !done) co_return done.error();
   auto jobs = jobs_of(parts, *request, caller, cluster);
   if (!jobs) co_return jobs.error();
   if (auto done = co_await judge_cluster(parts, before, cluster); !done) co_return done.error();
-  const CardEdit update =
-      editing(cluster, [&](Cluster& now) { return take_request(parts, *request, caller, now); });
+  const CardEdit update = editing(cluster, [&](Cluster& now) {
+    return take_request(parts, *request, caller, time.latest, now);
+  });
   const CardEdit edit = [&](json& body) -> Result<void> {
     if (body.is_null() && before.id.empty()) body = cluster;
     if (find_text(body, "id") != cluster.id) return exists;
@@ -212,9 +244,10 @@ asio::awaitable<Result<void>> extend_cluster(const WorkParts& parts, Cluster clu
                              parts.herd.settings.cluster_expire, caller, "expire");
   if (!time) co_return time.error();
   if (auto done = fields.verdict(); !done) co_return done.error();
+  const SharedTime shared = co_await ask_time(parts, clusters_prefix + cluster.name);
   const CardEdit edit = editing(cluster, [&](Cluster& now) {
     now.lifetime = *time;
-    now.expires = *time == 0 ? 0 : parts.now() + *time;
+    now.expires = *time == 0 ? 0 : shared.latest + *time;
     return Result<void>();
   });
   co_return co_await parts.writer.change(clusters_prefix + cluster.name, edit);

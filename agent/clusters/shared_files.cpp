@@ -11,7 +11,7 @@ namespace {
 constexpr std::int64_t files_tool_processes = 8'192;
 
 std::string files_server(const Cluster& cluster) {
-  return "dockherd-home-" + cluster.id;
+  return home_volume_of(cluster.id);
 }
 
 json files_tool(const Cluster& cluster, const std::vector<std::string>& command,

@@ -18,8 +18,6 @@ namespace {
 
 constexpr std::chrono::milliseconds work_look{250};
 constexpr std::chrono::seconds slow_work_look{1};
-/// A new agent has met the others, and heard of their cards, by then.
-constexpr std::chrono::seconds cards_known_after{2};
 
 Error bad_step(Error malformed) {
   malformed.code = errc::bad_request;
@@ -41,6 +39,8 @@ struct WorkService::Parts {
   asio::awaitable<Result<json>> take_step(std::string step, json body);
   asio::awaitable<Result<json>> take_step_on_body(std::string step, json body);
   bool forget(const std::string& host);
+  std::vector<std::string> images_needed();
+  std::vector<WorkData> data_here();
 
   CardCopies copies;
   CardTable cards;
@@ -103,6 +103,7 @@ asio::awaitable<Result<json>> WorkService::Parts::take_step(std::string step, js
     if (!orders) co_return bad_step(orders.error());
     co_return task_host.round(*orders, fields.text("keeper"));
   }
+  if (step == "time") co_return json(parts.now());
   if (step == "survey") co_return co_await cluster_host.survey(fields.texts("names"));
   if (step == "image") co_return co_await cluster_host.fetch_image(fields.text("image"));
   if (step == "log" || step == "files") {
@@ -149,6 +150,34 @@ bool WorkService::Parts::forget(const std::string& host) {
   return is_awaited;
 }
 
+std::vector<std::string> WorkService::Parts::images_needed() {
+  std::set<std::string> images;
+  for (const auto& [name, entry] : book.read()) {
+    const Job& job = *entry.job;
+    if (job.deleted == 0 && (job.progress.ended == 0 || !job.schedule.empty()))
+      images.insert(find_text(job.container, "Image"));
+  }
+  return {images.begin(), images.end()};
+}
+
+std::vector<WorkData> WorkService::Parts::data_here() {
+  const std::string& own = herd.settings.hostname;
+  std::vector<WorkData> data;
+  for (const auto& card : cards.all(clusters_prefix)) {
+    const auto cluster = body_of<Cluster>(*card);
+    if (!cluster || cluster->deleted != 0 || cluster->home != own) continue;
+    data.push_back({home_volume_of(cluster->id), "the files of the cluster " + cluster->name,
+                    "copy them by dockherd scp, and delete the cluster"});
+  }
+  for (const auto& [name, entry] : book.read()) {
+    const Job& job = *entry.job;
+    if (job.deleted != 0 || job.results.empty() || !job.used.contains(own)) continue;
+    data.push_back({files_volume_of(job), "the results of the job " + name,
+                    "copy them by dockherd job fetch, and delete the job"});
+  }
+  return data;
+}
+
 WorkService::WorkService(const MoveParts& node, Reservations& reservations,
                          NetworkService& networks, WorkPort& port, Execute execute)
     : own_(std::make_unique<Parts>(node, reservations, networks, port, std::move(execute))) {
@@ -164,6 +193,8 @@ WorkService::WorkService(const MoveParts& node, Reservations& reservations,
     if (topic == topic_task_ended) own.dispatcher.task_ended(string_of(body).value_or(""));
   };
   herd.on_forgotten = [&own](const std::string& host) { return own.forget(host); };
+  herd.images_needed = [&own] { return own.images_needed(); };
+  herd.work_data = [&own] { return own.data_here(); };
   node.executor.provide_by([&own](const json& body, TimePoint deadline) {
     return own.cluster_host.provide_for(body, deadline);
   });
@@ -195,9 +226,12 @@ void WorkService::listed(const docker_client::ContainerSummary& container) {
     return;
   const auto entry = ObjectText::sliced(container.raw);
   own_->parts.containers[container.id] = {
-      container.names.front(), container.state,
-      entry ? string_of(entry->find("Status")).value_or("") : "", container.created,
-      container.labels};
+      container.names.front(),
+      container.state,
+      entry ? string_of(entry->find("Status")).value_or("") : "",
+      container.created,
+      container.labels,
+      container.health};
 }
 
 void WorkService::removed(const std::string& id) {

@@ -1,10 +1,12 @@
-// Sees to it that no two hosts give the same address in a network that leads to both. Daemons
-// choose from ranges of their own; but an address that a user has set each daemon judges by its own
-// containers only.
+// Sees to it that no two hosts give the same address in a network that leads to both, and that each
+// host can use all of the subnet. Daemons choose from ranges of their own, and know only their own
+// containers. See engine_api/networks/borrowed_address.hpp.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
+#include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -25,22 +27,37 @@ class AddressGuard {
                const NetworkService& networks)
       : herd_(herd), docker_(docker), claims_(claims), networks_(networks) {}
 
-  /// Reserves an address in a network of this host for the container, as long as the ticket lives.
-  /// Fails with docker_refused (403) when another container has it. Null: nobody else can have it.
-  asio::awaitable<Result<Ticket>> claim(std::string network, std::string address,
-                                        std::string container);
+  /// Begins to look for containers that have got another host's address.
+  void start();
 
-  /// Does so for all addresses that were set for a container of this host, before it is started.
+  /// Reserves the address of a container that joins a network of this host, as long as the ticket
+  /// lives. `endpoint` gets one if the daemon cannot choose it, and outlives the call. Fails with
+  /// docker_refused (403) when another container has it, or none is free. May be null.
+  asio::awaitable<Result<Ticket>> before_connect(std::string network, json& endpoint,
+                                                 std::string container);
+  /// Does so for all networks of a container of this host, before it is started.
   asio::awaitable<Result<Tickets>> before_start(std::string container);
-
   /// To be called when the container runs: the others hear of it within moments.
   static void used(const Tickets& tickets);
 
  private:
+  asio::awaitable<Result<Ticket>> claim(std::uint32_t vni, std::string address,
+                                        std::string container);
+  asio::awaitable<Result<Ticket>> choose(OwnNetwork network, json& endpoint, std::string container,
+                                         bool must_borrow);
+  asio::awaitable<std::set<std::string>> addresses_at_daemon(std::string network);
+  asio::awaitable<Result<json>> inspect(std::string container);
+  asio::awaitable<Result<void>> reconnect(std::string network, std::string container,
+                                          json endpoint);
+  asio::awaitable<void> watch();
+  asio::awaitable<void> give_other_address(OwnNetwork network, std::string container);
+
   Herd& herd_;
   docker_client::Docker& docker_;
   NameClaims& claims_;
   const NetworkService& networks_;
+  /// By VNI. Each start that leaves the choice to the daemon holds a copy until it has ended.
+  std::map<std::uint32_t, Ticket> starting_;
 };
 
 }  // namespace dockherd::agent

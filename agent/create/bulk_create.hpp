@@ -23,6 +23,7 @@
 #include "agent/verbs/replies.hpp"
 #include "agent/verbs/template_render.hpp"
 #include "agent/verbs/verbs.hpp"
+#include "engine_api/containers/host_finder.hpp"
 
 namespace dockherd::agent {
 
@@ -43,7 +44,8 @@ struct BulkPlan {
   std::optional<std::set<NodeId>> eligible;    ///< Only these hosts may get it.
   std::set<NodeId> preferred;                  ///< Other hosts only when none of these takes it.
   std::map<NodeId, std::string> not_eligible;  ///< Why the others may not, where known.
-  std::string preference;                      ///< Why `preferred` come first; may be empty.
+  std::shared_ptr<const engine_api::HostChoice> choice;  ///< What the hosts have said; may be null.
+  std::string preference;            ///< Why `preferred` come first; may be empty.
   std::vector<std::string> reasons;  ///< Why not other hosts, as "h1: why", for the label.
   bool expand_body = false;          ///< It is a template: placeholders in it are replaced.
   TemplateOverrides overrides;

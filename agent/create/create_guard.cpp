@@ -68,6 +68,8 @@ asio::awaitable<Result<CreateGuard::Judged>> CreateGuard::judge(CreateOneVerb as
   if (!references) co_return references.error();
   if (auto claimed = trust::claim_for(*user, body); !claimed) co_return claimed.error();
   if (auto within = states_what_is_counted(body, rules->quota); !within) co_return within.error();
+  if (auto free = trust::may_take_name(users_of(herd_), user->name, verb.name); !free)
+    co_return free.error();
   auto ids = co_await own_containers(std::move(references->containers), user->name, deadline);
   if (!ids) co_return ids.error();
   auto networks = co_await own_networks(std::move(references->networks), user->name, deadline);
@@ -101,7 +103,8 @@ asio::awaitable<Result<void>> CreateGuard::own_networks(std::set<std::string> na
     const std::string known_as = string_member(*network, "Name");
     const bool open = known_as == "bridge" || known_as == "none";
     if (!open && owner_of(*network) != owner) {
-      co_return not_there("network " + name + " not found");
+      // Not 404, which clients take for a missing image.
+      co_return trust::forbidden("network " + name + " not found");
     }
   }
   co_return Result<void>();
@@ -115,6 +118,8 @@ asio::awaitable<Result<std::set<std::string>>> CreateGuard::missing_volumes(
     const auto volume = co_await ask(std::move(request));
     if (!volume) co_return volume.error();
     if (volume->empty()) {
+      if (auto free = trust::may_take_name(users_of(herd_), owner, name); !free)
+        co_return free.error();
       missing.insert(name);
     } else if (owner_of(*volume) != owner) {
       co_return trust::refused("the volume " + name, "it is not yours");

@@ -38,7 +38,15 @@ asio::awaitable<Result<void>> HostChooser::choose(BulkPlan& plan, placement::Cre
       plan.not_eligible[node] = refusal.reason;
     }
   }
+  plan.choice = std::make_shared<const engine_api::HostChoice>(*std::move(choice));
   co_return Result<void>();
+}
+
+asio::awaitable<void> HostChooser::settle(std::shared_ptr<const engine_api::HostChoice> choice,
+                                          CreateReply& reply) {
+  if (finder_ == nullptr || choice == nullptr || reply.status != 200) co_return;
+  const auto warnings = co_await finder_->settle(*choice, reply.host);
+  add_warnings(reply, warnings);
 }
 
 Result<engine_api::HostChoice> HostChooser::choose_by_directory(

@@ -29,6 +29,11 @@ class HostChooser {
   asio::awaitable<Result<void>> choose(BulkPlan& plan, placement::CreateRules rules, json body,
                                        std::string only_of, engine_api::Ties ties);
 
+  /// To be called with the reply to a create of that choice: see HostFinder::settle(). The warnings
+  /// go into the reply.
+  asio::awaitable<void> settle(std::shared_ptr<const engine_api::HostChoice> choice,
+                               CreateReply& reply);
+
  private:
   Result<engine_api::HostChoice> choose_by_directory(const placement::CreateRules& rules) const;
   void add_containers(std::vector<placement::HostFacts>& hosts) const;

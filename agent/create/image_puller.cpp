@@ -46,6 +46,12 @@ asio::awaitable<Result<void>> ImagePuller::pull(std::string image, docker_client
   }
 }
 
+std::optional<Error> ImagePuller::failure_of(const std::string& image) const {
+  const auto pull = pulls_.find(docker_client::pull_request(image, TimePoint()).target);
+  if (pull == pulls_.end() || !pull->second->result || *pull->second->result) return std::nullopt;
+  return pull->second->result->error();
+}
+
 std::shared_ptr<ImagePuller::Pull> ImagePuller::start(const std::string& key, std::string image,
                                                       docker_client::Headers headers) {
   auto pull = std::make_shared<Pull>(herd_.tasks.executor(), std::move(headers));
@@ -85,7 +91,10 @@ asio::awaitable<Result<void>> ImagePuller::fetch(std::string image,
     const auto here = co_await docker_.call(docker_client::inspect_image_request(image, deadline));
     if (here && here->ok()) co_return Result<void>();
   }
-  co_return co_await ask_daemon(std::move(image), std::move(headers));
+  auto pulled = co_await ask_daemon(std::move(image), std::move(headers));
+  // The copy from the host that has it may succeed the next time.
+  if (!pulled && sought.is_in_herd) co_return Error(errc::peer_lost, pulled.error().message);
+  co_return pulled;
 }
 
 asio::awaitable<Result<void>> ImagePuller::ask_daemon(std::string image,

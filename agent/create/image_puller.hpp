@@ -32,6 +32,10 @@ class ImagePuller {
   asio::awaitable<Result<void>> pull(std::string image, docker_client::Headers headers,
                                      TimePoint until);
 
+  /// Why a pull of the image has just failed. Its docker_status is from 401 to 404 when no host has
+  /// the image and the registry has refused it.
+  std::optional<Error> failure_of(const std::string& image) const;
+
  private:
   struct Pull {
     Pull(const asio::any_io_executor& executor, docker_client::Headers credentials)

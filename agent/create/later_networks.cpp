@@ -68,7 +68,7 @@ asio::awaitable<Result<DockerResponse>> create_on_networks(docker_client::Docker
   if (!has_several(docker.version().api_version)) {
     later = take_later_networks(body);
     // Clients of older versions only send back the address from an inspection, and do not mean to
-    // set it.
+    // set it. The agent's own calls have no version.
     if (has_several(create.api_version)) move_mac_address(body);
   }
   create.body = dump_json(body);

@@ -113,6 +113,8 @@ std::string VerbExecutor::node_info() const {
     row["error"] = status.daemon_error;
   }
   if (!networks_.unreached().empty()) row["networks_do_not_reach"] = networks_.unreached();
+  if (!networks_.refusal().empty()) row["networks_error"] = networks_.refusal();
+  if (const auto names = networks_.oversized(); !names.empty()) row["networks_without_mtu"] = names;
   if (const std::string why = entry_.failure(); !why.empty()) row["ports_do_not_answer"] = why;
   const auto doubled = networks_.doubled_addresses();
   if (!doubled.empty()) row["doubled_addresses"] = doubled;

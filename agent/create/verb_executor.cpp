@@ -3,15 +3,21 @@
 #include <algorithm>
 
 #include "agent/create/later_networks.hpp"
+#include "agent/create/local_data.hpp"
+#include "agent/state/reschedule_rules.hpp"
 #include "agent/verbs/key_labels.hpp"
 #include "agent/verbs/verb_outcome.hpp"
+#include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "base/run_both.hpp"
+#include "base/text.hpp"
 #include "docker_client/api_version.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
+#include "engine_api/networks/asked.hpp"
 #include "http_api/responses.hpp"
 #include "placement/cpu_weight.hpp"
+#include "placement/create_rules.hpp"
 
 namespace dockherd::agent {
 
@@ -306,7 +312,47 @@ asio::awaitable<VerbReply> VerbExecutor::create_one(CreateOneVerb verb, TimePoin
   }
   auto judged = co_await guard_.judge(std::move(verb), deadline);
   if (!judged) co_return failure(judged.error());
-  verb = std::move(judged->verb);
+  if (judged->verb.platform.empty())
+    judged->verb.platform = engine_api::platform_asked(judged->verb.body);
+  auto warning = co_await check_image(judged->verb, deadline);
+  if (!warning) co_return failure(warning.error());
+  co_return co_await create_judged(*std::move(judged), *std::move(warning), deadline);
+}
+
+asio::awaitable<Result<std::string>> VerbExecutor::check_image(const CreateOneVerb& verb,
+                                                               TimePoint deadline) {
+  const std::string image = image_of_body(verb.body).value_or("");
+  // A move has brought the image that the container ran on, whatever its tag means by now.
+  if (verb.again ||
+      serves_a_move(verb.name, find_text(member_at(verb.body, {"Labels"}), move_label)))
+    co_return std::string();
+  auto warning = co_await images_.bring_up_to_date(image, end_of_wait(herd_.clock.now(), deadline));
+  if (!warning || !verb.platform.empty()) co_return warning;
+  if (const auto why = co_await images_.why_not_here(image, deadline))
+    co_return Error(errc::declined, *why);
+  co_return warning;
+}
+
+/// Only the inspection has the anonymous volumes that an image asks for.
+asio::awaitable<std::string> VerbExecutor::rescheduling_warning(const json& body, std::string id,
+                                                                TimePoint deadline) {
+  std::map<std::string, std::string> labels;
+  for (const auto& [key, value] : member_at(body, {"Labels"}).items()) {
+    if (value.is_string()) labels.emplace(key, value.get<std::string>());
+  }
+  if (!has_reschedule_policy(labels, placement::reschedule_always)) co_return std::string();
+  const auto response = co_await docker_.call(docker_client::inspect_request(id, deadline));
+  const auto inspection = parse_json(response ? response->body : "");
+  if (!inspection) co_return std::string();
+  const auto data = co_await local_data_of(docker_, *inspection, deadline);
+  if (data.empty()) co_return std::string();
+  co_return "reschedule:on-node-failure starts it on another host without what is in " +
+      join(data) + "; reschedule:if-stateless waits for its host instead";
+}
+
+asio::awaitable<VerbReply> VerbExecutor::create_judged(CreateGuard::Judged judged,
+                                                       std::string warning, TimePoint deadline) {
+  CreateOneVerb& verb = judged.verb;
   const auto why = verb.again ? std::nullopt : reservations_.why_not(verb.name, verb.body);
   if (why) {
     // The client pulls the image only when every host says that it lacks it, so this one must say
@@ -317,12 +363,17 @@ asio::awaitable<VerbReply> VerbExecutor::create_one(CreateOneVerb verb, TimePoin
   }
   reservations_.choose_processors(verb.name, verb.body);
   std::string missing_image;
-  const auto response =
-      co_await create_counted(verb, std::move(judged->volumes), missing_image, deadline);
+  auto response = co_await create_counted(verb, std::move(judged.volumes), missing_image, deadline);
   if (!response) co_return with_image(failure(response.error()), missing_image);
+  std::string created = docker_client::created_id(response->body).value_or("");
+  if (response->ok()) {
+    std::vector<std::string> warnings(2, warning);
+    warnings.back() = co_await rescheduling_warning(verb.body, created, deadline);
+    std::erase(warnings, "");
+    response->body = docker_client::with_warnings(std::move(response->body), warnings);
+  }
   VerbReply reply = with_image(docker_reply(herd_.settings.hostname, *response), missing_image);
   if (reply.status != 200 || !verb.start) co_return reply;
-  std::string created = docker_client::created_id(response->body).value_or("");
   co_return co_await start_created(std::move(created), std::move(reply), deadline);
 }
 
@@ -346,6 +397,7 @@ asio::awaitable<Result<DockerResponse>> VerbExecutor::create_with_volumes(
   placement::give_cpu_weight(body, herd_.own_status().cpus);
   co_await networks_.prepare(body);
   co_await entry_.prepare(body);
+  engine_api::remember_for_successors(body, verb.platform);
   auto request = docker_client::create_request(verb.name, "", deadline, verb.platform)
                      .with_headers(verb.headers)
                      .with_api_version(verb.api_version);

@@ -9,6 +9,7 @@
 
 #include "agent/create/address_guard.hpp"
 #include "agent/create/create_guard.hpp"
+#include "agent/create/image_check.hpp"
 #include "agent/create/image_puller.hpp"
 #include "agent/entry/entry_service.hpp"
 #include "agent/network/network_service.hpp"
@@ -32,9 +33,11 @@ class VerbExecutor {
         entry_(entry),
         addresses_(addresses),
         guard_(herd, docker),
-        puller_(herd, docker) {}
+        puller_(herd, docker),
+        images_(herd, docker) {}
 
   ImagePuller& puller() { return puller_; }
+  ImageCheck& images() { return images_; }
 
   /// Called before each create, to make what the container needs on this host.
   using Provider =
@@ -88,6 +91,12 @@ class VerbExecutor {
   /// mark. If another container has the name: `conflict`.
   asio::awaitable<Result<docker_client::DockerResponse>> made_before(
       const CreateOneVerb& verb, docker_client::DockerResponse conflict, TimePoint deadline);
+  /// Returns a warning for the user, or nothing.
+  asio::awaitable<Result<std::string>> check_image(const CreateOneVerb& verb, TimePoint deadline);
+  asio::awaitable<std::string> rescheduling_warning(const json& body, std::string id,
+                                                    TimePoint deadline);
+  asio::awaitable<VerbReply> create_judged(CreateGuard::Judged judged, std::string warning,
+                                           TimePoint deadline);
   static VerbReply with_image(VerbReply reply, const std::string& missing_image);
   asio::awaitable<VerbReply> start_created(std::string id, VerbReply created, TimePoint deadline);
   std::optional<Error> cannot_signal(const ContainerVerb& verb) const;
@@ -102,6 +111,7 @@ class VerbExecutor {
   AddressGuard& addresses_;
   CreateGuard guard_;
   ImagePuller puller_;
+  ImageCheck images_;
   Provider provide_;
 };
 

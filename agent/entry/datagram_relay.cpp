@@ -64,12 +64,27 @@ std::shared_ptr<DatagramRelay::Port> DatagramRelay::open() {
   return port;
 }
 
+/// Resolvers ask each question from a new port, so most clients never come back. A quarter goes at
+/// a time, as finding them takes a look at all.
+void DatagramRelay::drop_idlest(Port& port) {
+  std::vector<std::pair<TimePoint, Endpoint>> by_use;
+  by_use.reserve(port.clients.size());
+  for (const auto& [from, client] : port.clients) by_use.emplace_back(client->last_used, from);
+  const auto end = by_use.begin() + std::ssize(by_use) / 4;
+  std::nth_element(by_use.begin(), end, by_use.end());
+  for (auto each = by_use.begin(); each != end; ++each) {
+    boost::system::error_code ignored;
+    port.clients.extract(each->second).mapped()->socket.close(ignored);
+  }
+}
+
 /// A client stays with its container, as long as that is served.
 std::shared_ptr<DatagramRelay::Client> DatagramRelay::client_of(const std::shared_ptr<Port>& port,
                                                                 const Endpoint& from) {
   const auto known = port->clients.find(from);
   if (known != port->clients.end()) return known->second;
-  if (port->clients.size() >= most_datagram_clients || port->targets.empty()) return nullptr;
+  if (port->targets.empty()) return nullptr;
+  if (port->clients.size() >= most_datagram_clients) drop_idlest(*port);
   const EntryTarget& target = port->targets[port->next++ % port->targets.size()];
   boost::system::error_code failure;
   const auto address = asio::ip::make_address(target.address, failure);
@@ -113,7 +128,8 @@ asio::awaitable<void> DatagramRelay::answer(std::shared_ptr<Port> port,
     client->last_used = clock_.now();
     port->socket.send_to(asio::buffer(datagram_, size), to, 0, failure);
   }
-  port->clients.erase(to);
+  const auto known = port->clients.find(to);
+  if (known != port->clients.end() && known->second == client) port->clients.erase(known);
 }
 
 }  // namespace dockherd::agent

@@ -48,6 +48,7 @@ class DatagramRelay {
   };
 
   std::shared_ptr<Port> open();
+  static void drop_idlest(Port& port);
   std::shared_ptr<Client> client_of(const std::shared_ptr<Port>& port, const Endpoint& from);
   asio::awaitable<void> take(std::shared_ptr<Port> port);
   asio::awaitable<void> answer(std::shared_ptr<Port> port, std::shared_ptr<Client> client,

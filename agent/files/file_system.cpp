@@ -60,17 +60,17 @@ void set(Field& field, std::int64_t value) {
   field = static_cast<Field>(value);
 }
 
-std::int64_t inode_in(const fuse_file_info* file) {
+std::int64_t handle_in(const fuse_file_info* file) {
   return file == nullptr ? 0 : static_cast<std::int64_t>(file->fh);
 }
 
-int get_attributes(const char* path, struct stat* status, fuse_file_info*) {
+int get_attributes(const char* path, struct stat* status, fuse_file_info* file) {
   if (path != nullptr && path == std::string_view("/")) {
     status->st_mode = S_IFDIR | 0555;
     status->st_ino = status->st_nlink = 1;
     return 0;
   }
-  const Reply reply = ask(Call::attributes, path);
+  const Reply reply = ask(Call::attributes, path, {handle_in(file)});
   const auto told = plain_in<Attributes>(reply);
   set(status->st_ino, told.inode);
   set(status->st_mode, told.mode);
@@ -106,6 +106,7 @@ int list_folder(const char* path, void* list, fuse_fill_dir_t add, off_t, fuse_f
 int open_with(const char* path, std::int64_t how, mode_t mode, fuse_file_info* file) {
   if ((file->flags & O_EXCL) != 0) how |= only_new;
   if ((file->flags & O_TRUNC) != 0) how |= empties;
+  if ((file->flags & O_ACCMODE) != O_RDONLY) how |= for_writing;
   const Reply reply = ask(Call::open, path, {how, mode});
   set(file->fh, reply.result);
   // Only the server knows where the end is.
@@ -115,14 +116,14 @@ int open_with(const char* path, std::int64_t how, mode_t mode, fuse_file_info* f
 
 int read_file(const char* path, char* into, std::size_t size, off_t offset, fuse_file_info* file) {
   const Reply reply =
-      ask(Call::read, path, {inode_in(file), offset, static_cast<std::int64_t>(size)});
+      ask(Call::read, path, {handle_in(file), offset, static_cast<std::int64_t>(size)});
   return reply.result < 0 ? status_of(reply) : static_cast<int>(reply.data.copy(into, size));
 }
 
 int write_file(const char* path, const char* bytes, std::size_t size, off_t offset,
                fuse_file_info* file) {
   return static_cast<int>(ask(Call::write, path,
-                              {inode_in(file), (file->flags & O_APPEND) != 0 ? -1 : offset},
+                              {handle_in(file), (file->flags & O_APPEND) != 0 ? -1 : offset},
                               {bytes, size})
                               .result);
 }
@@ -169,9 +170,11 @@ fuse_operations operations() {
   all.create = [](Path path, mode_t mode, File file) {
     return open_with(path, creates, mode, file);
   };
-  all.fsync = all.fsyncdir = [](Path path, int, File) { return change(Call::sync, path); };
+  all.fsync = all.fsyncdir = [](Path path, int, File file) {
+    return change(Call::sync, path, {handle_in(file)});
+  };
   all.truncate = [](Path path, off_t size, File file) {
-    return change(Call::truncate, path, {inode_in(file), size});
+    return change(Call::truncate, path, {handle_in(file), size});
   };
   all.mkdir = [](Path path, mode_t mode) { return change(Call::make_folder, path, {mode}); };
   all.unlink = [](Path path) { return change(Call::remove, path); };

@@ -1,5 +1,6 @@
 // What the two ends of shared files say. A connection begins with the cluster's secret. Each call
-// names its file by path, so the server keeps nothing between calls.
+// names its file by path, and an open file by a handle, too, which tells it from another file at
+// that path. So the server keeps nothing between calls.
 #pragma once
 
 #include <array>
@@ -20,16 +21,16 @@ inline constexpr std::int64_t most_path_bytes = 8'192, most_call_bytes = 1 << 20
 
 /// With what their numbers and their data are.
 enum class Call : std::int64_t {
-  hello,  ///< Data: the secret.
-  attributes,
+  hello,       ///< Data: the secret.
+  attributes,  ///< Handle or 0.
   list,
   read_link,
   space,
-  read,         ///< Inode, offset, size.
-  sync,         ///< Up to here, calls may be repeated.
-  open,         ///< Opening, mode. Returns the inode.
-  write,        ///< Inode, offset or -1 for the end.
-  truncate,     ///< Inode or 0, size.
+  read,         ///< Handle, offset, size.
+  sync,         ///< Handle or 0. Up to here, calls may be repeated.
+  open,         ///< Opening, mode. Returns a handle.
+  write,        ///< Handle, offset or -1 for the end.
+  truncate,     ///< Handle or 0, size.
   make_folder,  ///< Mode.
   remove,
   remove_folder,
@@ -41,7 +42,7 @@ enum class Call : std::int64_t {
   set_times,  ///< Seconds and nanoseconds of access and of modification.
 };
 
-enum Opening : std::int64_t { creates = 1, only_new = 2, empties = 4 };
+enum Opening : std::int64_t { creates = 1, only_new = 2, empties = 4, for_writing = 8 };
 
 using Numbers = std::array<std::int64_t, 4>;
 

@@ -8,6 +8,7 @@
 #include <csignal>
 #include <cstdio>
 
+#include "agent/files/handles.hpp"
 #include "agent/files/protocol.hpp"
 #include "base/owned_descriptor.hpp"
 
@@ -26,9 +27,12 @@ std::int64_t inode_of(const struct stat& status) {
   return wide(status.st_ino) & INT64_MAX;
 }
 
-std::int64_t tell_attributes(const char* path, std::string& reply) {
+std::int64_t tell_attributes(const char* path, std::int64_t handle, std::string& reply) {
   struct stat is {};
-  if (::lstat(path, &is) < 0) return -1;
+  const OwnedDescriptor file =
+      handle == 0 ? OwnedDescriptor() : open_by_handle(path, handle, O_RDONLY);
+  if (handle == 0 ? ::lstat(path, &is) < 0 : !file.is_open() || ::fstat(file.get(), &is) < 0)
+    return -1;
   reply = bytes_of(Attributes{inode_of(is),
                               is.st_mode,
                               wide(is.st_nlink),
@@ -79,8 +83,7 @@ std::int64_t open_file(const char* path, const CallHead& head) {
   if (!file.is_open())
     file = OwnedDescriptor(
         ::open(path, O_NOFOLLOW | ((how & empties) != 0 ? O_WRONLY | O_TRUNC : O_RDONLY)));
-  struct stat is {};
-  return !file.is_open() || ::fstat(file.get(), &is) < 0 ? -1 : inode_of(is);
+  return file.is_open() ? handle_of(file.get(), (how & for_writing) != 0) : -1;
 }
 
 std::int64_t cut_to(std::string& reply, std::int64_t size) {
@@ -90,14 +93,10 @@ std::int64_t cut_to(std::string& reply, std::int64_t size) {
 
 std::int64_t use_file(const char* path, const CallHead& head, const std::string& data,
                       std::string& reply) {
-  const std::int64_t inode = head.numbers[0], offset = head.numbers[1];
-  const OwnedDescriptor file(::open(path, O_NOFOLLOW |
-                                              (head.call <= Call::sync ? O_RDONLY : O_WRONLY) |
-                                              (offset < 0 ? O_APPEND : 0)));
-  struct stat is {};
-  if (!file.is_open() || ::fstat(file.get(), &is) < 0) return -1;
-  errno = ESTALE;  // Another host has replaced it.
-  if (inode != 0 && inode != inode_of(is)) return -1;
+  const std::int64_t handle = head.numbers[0], offset = head.numbers[1];
+  const OwnedDescriptor file = open_by_handle(
+      path, handle, (head.call <= Call::sync ? O_RDONLY : O_WRONLY) | (offset < 0 ? O_APPEND : 0));
+  if (!file.is_open()) return -1;
   if (head.call == Call::sync) return ::fsync(file.get());
   if (head.call == Call::truncate) return ::ftruncate(file.get(), offset);
   if (head.call == Call::write)
@@ -114,7 +113,7 @@ std::int64_t carry_out(const CallHead& head, const char* path, const std::string
     case Call::hello:
       return 0;
     case Call::attributes:
-      return tell_attributes(path, reply);
+      return tell_attributes(path, first, reply);
     case Call::list:
       return tell_entries(path, reply);
     case Call::space:

@@ -36,6 +36,10 @@ void JobProgress::finish(const Outcome& outcome, std::int64_t retries) {
     return;
   }
   failed.add(next.task, next.task);
+  if (outcome.is_of_all_tasks) {
+    failed.add(std::exchange(waiting, {}));
+    for (const Attempt& each : std::exchange(again, {})) failed.add(each.task, each.task);
+  }
   failures.push_back(outcome);
   if (failures.size() > failures_kept) failures.erase(failures.begin());
 }

@@ -44,10 +44,11 @@ struct Outcome {
   std::int64_t code = -1;  ///< The exit code, if there is one.
   std::string lines = {};  ///< The last of a failure.
   Attempt attempt = {};
+  bool is_of_all_tasks = false;  ///< Those that wait would end the same way, and fail with it.
 
   bool operator==(const Outcome&) const = default;
 };
-DOCKHERD_RECORD(Outcome, end, reason, code, lines, attempt)
+DOCKHERD_RECORD(Outcome, end, reason, code, lines, attempt, is_of_all_tasks)
 
 /// Tasks that are nowhere in it are done.
 struct JobProgress {

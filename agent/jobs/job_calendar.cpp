@@ -5,6 +5,7 @@
 
 #include "agent/jobs/schedule.hpp"
 #include "agent/work/owners.hpp"
+#include "agent/work/shared_time.hpp"
 #include "base/hex.hpp"
 
 namespace dockherd::agent {
@@ -82,12 +83,18 @@ asio::awaitable<Result<void>> tell_end(const WorkParts& parts, const Webhook& we
 }
 
 /// Unless it has been run again meanwhile.
-asio::awaitable<Result<void>> delete_old(const WorkParts& parts, const Job& job) {
-  const CardEdit edit = editing(job, [ended = job.progress.ended, time = parts.now()](Job& now) {
+asio::awaitable<Result<void>> delete_old(const WorkParts& parts, std::shared_ptr<const Job> job,
+                                         bool by_its_age) {
+  if (by_its_age) {
+    const SharedTime time = co_await ask_time(parts, jobs_prefix + job->name);
+    if (std::chrono::seconds(time.earliest - job->progress.ended) <= jobs_stay)
+      co_return Error(errc::declined, "the other hosts' clocks do not say that it is old");
+  }
+  const CardEdit edit = editing(*job, [ended = job->progress.ended, time = parts.now()](Job& now) {
     if (now.progress.ended == ended) now.deleted = time;
     return Result<void>();
   });
-  return parts.writer.try_change(jobs_prefix + job.name, edit, true);
+  co_return co_await parts.writer.try_change(jobs_prefix + job->name, edit, true);
 }
 
 }  // namespace
@@ -103,9 +110,10 @@ void follow_calendar(const WorkParts& parts, Keeper& keeper, const Webhook& webh
     if (job->deleted != 0 || !job->schedule.empty()) continue;
     if (end == 0) ++open[job->part_of];
     if (end == 0 || !card->is_sure) continue;
-    if (std::chrono::seconds(now - end) > jobs_stay ||
-        (job->fired != 0 && ++ended[job->part_of] > firings_kept)) {
-      keeper.begin(card->key, delete_old(parts, *job));
+    if (job->fired != 0 && ++ended[job->part_of] > firings_kept) {
+      keeper.begin(card->key, delete_old(parts, job, false));
+    } else if (std::chrono::seconds(now - end) > jobs_stay) {
+      keeper.begin(card->key, delete_old(parts, job, true), tells_again_after);
     } else if (!job->progress.is_told && webhook.is_set() && now - end < told_within_seconds) {
       keeper.begin("webhook", tell_end(parts, webhook, job), tells_again_after);
     }

@@ -1,6 +1,8 @@
 #include "agent/jobs/job_fields.hpp"
 
 #include "agent/jobs/schedule.hpp"
+#include "agent/jobs/task_log.hpp"
+#include "base/quantity.hpp"
 
 namespace dockherd::agent {
 
@@ -29,6 +31,12 @@ Job read_job(Fields& fields, json container) {
   job.holds_lost = fields.text("lost") == "hold";
   fields.expect(!fields.has("lost") || job.holds_lost || fields.text("lost") == "again", "lost",
                 "again or hold");
+  if (fields.has("log_size")) {
+    const std::string size = fields.text("log_size");
+    fields.expect(size == "all" || bytes_of(size) >= 64 << 10, "log_size",
+                  "a size from 64k on, as 100m, or all");
+    job.container["Labels"][log_size_label] = size;
+  }
   job.schedule = fields.text("schedule");
   fields.expect(
       !fields.has("schedule") || Schedule::of(job.schedule), "schedule",

@@ -1,4 +1,4 @@
-// Reads array, parallel, retries, time, priority, results, lost and schedule. Pure.
+// Reads array, parallel, retries, time, priority, results, log_size, lost and schedule. Pure.
 #pragma once
 
 #include "agent/jobs/job.hpp"

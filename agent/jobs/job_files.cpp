@@ -1,7 +1,9 @@
 #include "agent/jobs/job_files.hpp"
 
 #include "agent/jobs/task_container.hpp"
+#include "agent/jobs/task_log.hpp"
 #include "agent/work/tools.hpp"
+#include "agent/work/work_port.hpp"
 #include "base/hex.hpp"
 #include "base/split.hpp"
 #include "base/work_names.hpp"
@@ -11,15 +13,11 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr std::size_t most_log_bytes_shown = 512u << 10;
-
-std::string files_volume(const Job& job) {
-  return "dockherd-job-" + job.name + "-" + job.id;
-}
+constexpr std::size_t most_log_bytes_shown = 512u << 10, log_part_bytes = 4u << 20;
 
 json with_files(const Job& job, const char* mode) {
   json body{{"Labels", {{job_label, job.name}}}};
-  body["HostConfig"]["Binds"].push_back(files_volume(job) + ":/files:" + mode);
+  body["HostConfig"]["Binds"].push_back(files_volume_of(job) + ":/files:" + mode);
   return body;
 }
 
@@ -27,7 +25,63 @@ std::string new_tool_name(const WorkParts& parts, const Job& job) {
   return "dockherd-job-" + job.id + "-" + hex_of(parts.herd.random());
 }
 
+asio::awaitable<Result<void>> write_files(const WorkParts& parts, std::string writer,
+                                          std::map<std::string, std::string> files) {
+  engine_api::NodeCall upload("PUT", "/containers/" + writer + "/archive?path=/files");
+  upload.content_type = "application/x-tar";
+  upload.body = engine_api::archive_of(files);
+  const HostDaemon own(parts);
+  if (auto written = co_await own.call(std::move(upload)); !written) co_return written.error();
+  co_return Result<void>();
+}
+
+/// The end of a running task's log, which may be of any size.
+asio::awaitable<Result<std::string>> end_of_log(const WorkParts& parts, const Job& job,
+                                                std::string container) {
+  if (log_size_of(job) == usual_log_size) co_return co_await output_of(parts, std::move(container));
+  std::string end;
+  const WorkPort::OutputSink keep =
+      [&end](std::string_view piece) -> asio::awaitable<Result<void>> {
+    end += piece;
+    if (end.size() > 2 * log_part_bytes) end.erase(0, log_part_bytes);
+    co_return Result<void>();
+  };
+  const auto read = co_await parts.outside.read_output(std::move(container), keep);
+  if (!read && read.error().docker_status == 0) co_return read.error();
+  co_return end;
+}
+
 }  // namespace
+
+asio::awaitable<Result<std::string>> take_log(const WorkParts& parts, const Job& job,
+                                              Attempt attempt, std::string container) {
+  if (log_size_of(job) == usual_log_size) co_return co_await output_of(parts, std::move(container));
+  const std::string writer = new_tool_name(parts, job);
+  const std::string task = std::to_string(attempt.task), serial = std::to_string(attempt.serial);
+  std::string rest;
+  std::int64_t number = 0, stored_bytes = 0;
+  const WorkPort::OutputSink keep = [&](std::string_view piece) -> asio::awaitable<Result<void>> {
+    rest += piece;
+    if (rest.size() < 2 * log_part_bytes) co_return Result<void>();
+    std::map<std::string, std::string> files;
+    stored_bytes +=
+        size_at_daemon(files["earlier/" + task + "." + serial + "/" + std::to_string(++number)] =
+                           rest.substr(0, log_part_bytes));
+    rest.erase(0, log_part_bytes);
+    co_return co_await write_files(parts, writer, std::move(files));
+  };
+  auto read = co_await create_tool(parts, writer, with_files(job, "rw"));
+  if (read) read = co_await parts.outside.read_output(std::move(container), keep);
+  if (read && number > 0 && may_be_cut(job, stored_bytes + size_at_daemon(rest))) {
+    std::map<std::string, std::string> mark;
+    mark["logs/" + task + "/" + serial + ".cut"];
+    read = co_await write_files(parts, writer, std::move(mark));
+  }
+  const HostDaemon own(parts);
+  co_await own.discard(writer);
+  if (!read) co_return read.error();
+  co_return rest;
+}
 
 asio::awaitable<Result<void>> keep_files(const WorkParts& parts, const Job& job, Attempt attempt,
                                          std::string log, bool with_results) {
@@ -35,13 +89,11 @@ asio::awaitable<Result<void>> keep_files(const WorkParts& parts, const Job& job,
   // A daemon locks a container while it reads or writes an archive, so these are two.
   const std::string writer = new_tool_name(parts, job), reader = new_tool_name(parts, job),
                     task = std::to_string(attempt.task), serial = std::to_string(attempt.serial);
-  engine_api::NodeCall upload("PUT", "/containers/" + writer + "/archive?path=/files");
-  upload.content_type = "application/x-tar";
-  upload.body = engine_api::archive_of({{"logs/" + task + "/" + serial, std::move(log)}});
+  std::map<std::string, std::string> files;
+  if (may_be_cut(job, size_at_daemon(log))) files["logs/" + task + "/" + serial + ".cut"];
+  files["logs/" + task + "/" + serial] = std::move(log);
   auto kept = co_await create_tool(parts, writer, with_files(job, "rw"));
-  if (kept) {
-    if (auto written = co_await own.call(std::move(upload)); !written) kept = written.error();
-  }
+  if (kept) kept = co_await write_files(parts, writer, std::move(files));
   if (kept && with_results) {
     json body = with_files(job, "ro");
     body["HostConfig"]["Binds"][0] =
@@ -58,19 +110,22 @@ asio::awaitable<Result<json>> read_log(const WorkParts& parts, Job job, std::int
                                        std::int64_t lines) {
   const HostDaemon own(parts);
   json newest{{"serial", 0}};
-  const auto take = [&](std::int64_t serial, std::string_view log) {
-    if (serial > newest["serial"])
-      newest = {{"serial", serial}, {"log", last_lines(log, lines, most_log_bytes_shown)}};
+  const auto take = [&](std::int64_t serial, std::string_view log, bool is_cut) {
+    if (serial <= newest["serial"]) return;
+    const std::string shown = last_lines(log, lines, most_log_bytes_shown);
+    const bool is_shortened = shown.size() == most_log_bytes_shown && log.size() > shown.size();
+    newest = {
+        {"serial", serial}, {"log", shown}, {"is_cut", is_cut}, {"is_shortened", is_shortened}};
   };
   for (const Attempt& attempt : job.progress.running) {
     if (attempt.task != task || attempt.host != own.name()) continue;
-    auto log = co_await output_of(parts, task_name(job, attempt));
+    auto log = co_await end_of_log(parts, job, task_name(job, attempt));
     if (!log) co_return log.error();
     if (log->empty()) break;
-    take(attempt.serial, *log);
+    take(attempt.serial, *log, may_be_cut(job, size_at_daemon(*log)));
     co_return newest;
   }
-  auto volume = co_await own.find("/volumes/" + files_volume(job));
+  auto volume = co_await own.find("/volumes/" + files_volume_of(job));
   if (!volume) co_return volume.error();
   if (volume->is_null()) co_return newest;
   const std::string reader = new_tool_name(parts, job);
@@ -80,18 +135,20 @@ asio::awaitable<Result<json>> read_log(const WorkParts& parts, Job job, std::int
                                         std::to_string(task));
   co_await own.discard(reader);
   if (!archive && archive.error().docker_status != 404) co_return archive.error();
-  for (const auto& [path, log] : engine_api::files_in(archive ? *archive : std::string_view()))
-    take(digits_of(halves_of(path, '/').second), log);
+  const auto files =
+      engine_api::files_in(archive ? std::string_view(*archive) : std::string_view());
+  for (const auto& [path, log] : files)
+    take(digits_of(halves_of(path, '/').second), log, files.contains(path + ".cut"));
   co_return newest;
 }
 
 asio::awaitable<Result<json>> offer_files(const WorkParts& parts, Job job) {
   const HostDaemon own(parts);
-  auto volume = co_await own.find("/volumes/" + files_volume(job));
+  auto volume = co_await own.find("/volumes/" + files_volume_of(job));
   if (!volume || volume->is_null()) co_return volume;
   json labels{{job_label, job.name}};
   co_return co_await offer_volume(parts, tool_name(parts.herd, "job", job.id), job.owner,
-                                  files_volume(job) + ":/files:ro", std::move(labels));
+                                  files_volume_of(job) + ":/files:ro", std::move(labels));
 }
 
 }  // namespace dockherd::agent

@@ -10,11 +10,21 @@
 
 namespace dockherd::agent {
 
+inline std::string files_volume_of(const Job& job) {
+  return "dockherd-job-" + job.name + "-" + job.id;
+}
+
+/// Reads the log of an ended container, and returns its last part. The parts before, if it is
+/// large, are kept as earlier/TASK.SERIAL/NUMBER.
+asio::awaitable<Result<std::string>> take_log(const WorkParts& parts, const Job& job,
+                                              Attempt attempt, std::string container);
+
+/// A log that may lack its beginning gets an empty file SERIAL.cut beside it.
 asio::awaitable<Result<void>> keep_files(const WorkParts& parts, const Job& job, Attempt attempt,
                                          std::string log, bool with_results);
 
-/// {"serial", "log"} of the task's last attempt on this host, running or ended; serial 0: there is
-/// none.
+/// {"serial", "log", "is_cut", "is_shortened"} of the task's last attempt on this host, running or
+/// ended; serial 0: there is none.
 asio::awaitable<Result<json>> read_log(const WorkParts& parts, Job job, std::int64_t task,
                                        std::int64_t lines);
 

@@ -207,7 +207,10 @@ asio::awaitable<Result<json>> JobVerbs::logs(Job job, Fields& fields) {
   for (const auto& [host, answer] : all->at("hosts").items()) {
     if (amount_at(answer, {"serial"}) <= serial) continue;
     serial = amount_at(answer, {"serial"});
-    newest.update({{"host", host}, {"log", find_text(answer, "log")}});
+    newest.update({{"host", host},
+                   {"log", find_text(answer, "log")},
+                   {"is_cut", member_at(answer, {"is_cut"}) == true},
+                   {"is_shortened", member_at(answer, {"is_shortened"}) == true}});
   }
   co_return newest;
 }

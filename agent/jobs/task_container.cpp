@@ -1,5 +1,6 @@
 #include "agent/jobs/task_container.hpp"
 
+#include "agent/jobs/task_log.hpp"
 #include "base/durations.hpp"
 #include "base/work_names.hpp"
 
@@ -48,8 +49,7 @@ json task_body(const Job& job, const Attempt& attempt) {
   body["Healthcheck"] = {{"Test", json::array({"NONE"})}};
   host_config.erase("RestartPolicy");
   body["Tty"] = false;
-  host_config["LogConfig"] = {{"Type", "json-file"},
-                              {"Config", {{"max-size", "4m"}, {"max-file", "2"}}}};
+  host_config["LogConfig"] = log_config_of(job);
   if (!job.results.empty())
     host_config["Mounts"].push_back(
         {{"Type", "volume"}, {"Source", task_name(job, attempt)}, {"Target", job.results}});

@@ -65,7 +65,10 @@ void TaskHost::obey(KnownJob& job, const JobOrder& order) {
   for (const Attempt& attempt : order.attempts) {
     const std::string name = task_name(*job.job, attempt);
     if (attempt.serial <= job.serial || runs_.contains(name)) continue;
-    runs_[name] = std::make_shared<TaskRun>(parts_, job.job, attempt);
+    const TimePoint now = herd_.clock.now();
+    const bool waits_for_registry =
+        now - job.lacks_image_since.value_or(now) < herd_.settings.pull_timeout;
+    runs_[name] = std::make_shared<TaskRun>(parts_, job.job, attempt, waits_for_registry);
     herd_.tasks.spawn("task", carry_out(name, runs_[name]));
   }
   job.serial = std::max(job.serial, order.serial);
@@ -80,6 +83,9 @@ asio::awaitable<void> TaskHost::carry_out(std::string name, std::shared_ptr<Task
   co_await run->run();
   if (const auto& outcome = run->outcome(); outcome && jobs_.contains(run->job().id)) {
     KnownJob& job = jobs_[run->job().id];
+    job.lacks_image_since = run->lacks_image() && outcome->end == TaskEnd::returned
+                                ? std::optional(job.lacks_image_since.value_or(herd_.clock.now()))
+                                : std::nullopt;
     if (outcome->end != TaskEnd::returned) {
       job.pause = {};
     } else if (!outcome->reason.empty() && herd_.clock.now() >= job.refuses_until) {
@@ -105,12 +111,11 @@ std::string TaskHost::refusal_of(const KnownJob& known) const {
     return "its hours end before a task's time";
   json body = job.container;
   if (const auto rules = placement::read_create_rules(body); rules && rules->has_own_rules()) {
-    const auto allowed = engine_api::hosts_allowed(*rules, {parts_.hosts.self()});
-    const std::string own = herd_.settings.hostname + ": ";
-    if (!allowed) {
-      const std::size_t at = allowed.error().message.rfind(own);
-      return allowed.error().message.substr(at == own.npos ? 0 : at + own.size());
-    }
+    const std::vector own(1, engine_api::facts_of(parts_.hosts.self()));
+    const placement::FilterOutcome outcome = placement::filter_hosts(*rules, own);
+    if (outcome.fitting.empty())
+      return outcome.refusals.empty() ? placement::no_host_text(outcome)
+                                      : outcome.refusals.front().reason;
   }
   return herd_.clock.now() < known.refuses_until ? known.refusal : "";
 }

@@ -33,6 +33,7 @@ class TaskHost {
     std::string refusal;
     TimePoint refuses_until{};
     Duration pause{};
+    std::optional<TimePoint> lacks_image_since;
   };
 
   KnownJob* known(const std::string& id, const std::string& name);

@@ -29,13 +29,15 @@ const std::optional<Outcome> goes_on;
 
 }  // namespace
 
-TaskRun::TaskRun(const WorkParts& parts, std::shared_ptr<const Job> job, Attempt attempt)
+TaskRun::TaskRun(const WorkParts& parts, std::shared_ptr<const Job> job, Attempt attempt,
+                 bool waits_for_registry)
     : parts_(parts),
       own_(parts),
       job_(std::move(job)),
       attempt_(std::move(attempt)),
       name_(task_name(*job_, attempt_)),
-      news_(parts.herd.tasks.executor()) {}
+      news_(parts.herd.tasks.executor()),
+      waits_for_registry_(waits_for_registry) {}
 
 void TaskRun::note(const docker_client::DockerEvent& event) {
   if (event.id != id_) return;
@@ -112,6 +114,20 @@ TaskRun::Step TaskRun::refused(const Error& error) {
   return Outcome{TaskEnd::returned, error.message};
 }
 
+/// Unless a lost host may have the image, the registry's no is final: the other hosts were asked
+/// for it first.
+TaskRun::Step TaskRun::without_image(const Error& error) {
+  const auto pull = parts_.executor.puller().failure_of(find_text(job_->container, "Image"));
+  if (!pull) return refused(error);
+  lacks_image_ = true;
+  const bool is_unknown =
+      pull->docker_status >= 401 && pull->docker_status <= 404 && parts_.hosts.lost_hosts().empty();
+  if (!is_unknown && waits_for_registry_) return refused(error);
+  Outcome outcome{TaskEnd::hopeless, error.message};
+  outcome.is_of_all_tasks = true;
+  return outcome;
+}
+
 asio::awaitable<TaskRun::Step> TaskRun::create() {
   if (exit_.was_cancelled) co_return Outcome{TaskEnd::returned};
   id_.clear();
@@ -131,6 +147,7 @@ asio::awaitable<TaskRun::Step> TaskRun::create() {
   const auto made = answer_in(reply.status, reply.body);
   if (!made && made.error().docker_status == 400)
     co_return Outcome{TaskEnd::hopeless, made.error().message};
+  if (!made && made.error().docker_status == 404) co_return without_image(made.error());
   if (!made) co_return refused(made.error());
   id_ = find_text(member_at(*made, {"Response", "Body"}), "Id");
   co_return goes_on;
@@ -138,7 +155,12 @@ asio::awaitable<TaskRun::Step> TaskRun::create() {
 
 asio::awaitable<TaskRun::Step> TaskRun::start() {
   if (exit_.was_cancelled || is_dropped_) co_return Outcome{TaskEnd::returned};
+  const auto addresses = co_await parts_.hosts.claim_addresses_of(id_);
+  if (!addresses) co_return refused(addresses.error());
   const auto started = co_await own_.tell(id_, "start");
+  for (const auto& address : *addresses) {
+    if (started) address->used();
+  }
   may_have_run_ = started || started.error().docker_status == 0;
   if (started) co_return goes_on;
   if (may_have_run_ || started.error().docker_status == 404) co_return started.error();
@@ -171,7 +193,7 @@ asio::awaitable<Outcome> TaskRun::with_files_kept(Outcome outcome) {
   Result<void> kept = Error();
   for (int tries = 0; !kept && tries < tries_to_keep && !is_dropped_;
        tries += parts_.herd.own_status().daemon_up) {
-    if (!log) log = co_await output_of(parts_, id_);
+    if (!log) log = co_await take_log(parts_, *job_, attempt_, id_);
     kept = log ? Result<void>() : log.error();
     // An empty log is kept only to stand for an earlier one.
     if (log && (!log->empty() || has_results || attempt_.number() > 1))

@@ -14,7 +14,10 @@ namespace dockherd::agent {
 /// One thread only.
 class TaskRun {
  public:
-  TaskRun(const WorkParts& parts, std::shared_ptr<const Job> job, Attempt attempt);
+  /// `waits_for_registry`: when the registry does not answer, the task is returned and does not
+  /// fail.
+  TaskRun(const WorkParts& parts, std::shared_ptr<const Job> job, Attempt attempt,
+          bool waits_for_registry);
 
   /// Returns when it has ended and its files are kept, or when it is dropped.
   asio::awaitable<void> run();
@@ -29,6 +32,7 @@ class TaskRun {
   const Job& job() const { return *job_; }
   const Attempt& attempt() const { return attempt_; }
   const std::optional<Outcome>& outcome() const { return outcome_; }
+  bool lacks_image() const { return lacks_image_; }
   bool is_dropped() const { return is_dropped_; }
   /// Its host counts what it takes.
   bool is_counted() const;
@@ -42,6 +46,7 @@ class TaskRun {
   asio::awaitable<Step> watch(json state);
   asio::awaitable<Outcome> with_files_kept(Outcome outcome);
   Step refused(const Error& error);
+  Step without_image(const Error& error);
 
   const WorkParts& parts_;
   const HostDaemon own_;
@@ -49,11 +54,12 @@ class TaskRun {
   const Attempt attempt_;
   const std::string name_;
   Wakeup news_;
+  const bool waits_for_registry_;
   std::string id_;  // Once the container is known.
   TaskExit exit_;
   std::optional<Outcome> outcome_;
   int refusals_ = 0;
-  bool may_have_run_ = false, is_dropped_ = false;
+  bool may_have_run_ = false, is_dropped_ = false, lacks_image_ = false;
 };
 
 }  // namespace dockherd::agent

@@ -30,7 +30,9 @@ asio::awaitable<Result<void>> check_volumes(const WorkParts& parts, const Job& j
     if (volume != task_name(job, attempt) && volume != shared_volume_of(job.cluster_id))
       rules.volumes.push_back(volume);
   }
-  if (rules.volumes.empty() || all->has_own_rules()) co_return Result<void>();
+  if (rules.volumes.empty()) co_return Result<void>();
+  rules.constraints = all->constraints;
+  rules.whitelists = all->whitelists;
 
   const std::string first = rules.volumes.front();
   const NodeId self = parts.herd.self();
@@ -41,6 +43,7 @@ asio::awaitable<Result<void>> check_volumes(const WorkParts& parts, const Job& j
     co_return done.error();
   if (plan.not_eligible.contains(self)) co_return Error(errc::declined, plan.not_eligible[self]);
 
+  if (all->has_own_rules()) co_return Result<void>();
   // Tasks that begin at the same moment must not make a new volume on several hosts.
   const HostDaemon own(parts);
   const auto here = co_await own.find("/volumes/" + first);

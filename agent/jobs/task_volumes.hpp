@@ -6,8 +6,8 @@
 
 namespace dockherd::agent {
 
-/// Fails when the attempt would get an empty volume here in place of one on another host. A job
-/// with rules of its own runs where these say.
+/// Fails when the attempt would get an empty volume here in place of one on another host. Only a
+/// hard rule that excludes that host takes a task elsewhere.
 asio::awaitable<Result<void>> check_volumes(const WorkParts& parts, const Job& job,
                                             const Attempt& attempt);
 

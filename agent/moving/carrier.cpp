@@ -33,6 +33,24 @@ asio::awaitable<Result<void>> remove_carrier(const HostDaemon& host, const MoveR
   co_return done;
 }
 
+asio::awaitable<Result<void>> sync_files(const HostDaemon& host, const MoveRecord& record) {
+  const std::string name = record.carrier_name(host.node().self);
+  auto done = co_await host.discard(name);  // Of an earlier try.
+  if (done) done = co_await import_carrier(host, record);
+  if (done) {
+    Carrier carrier(host);
+    const json host_config = json::object();
+    done = co_await carrier.start(record, "sync", std::vector<std::string>(), host_config);
+    if (done) {
+      if (const auto synced = co_await carrier.answer(); !synced) done = synced.error();
+    }
+  }
+  const auto removed = co_await host.discard(name);
+  co_await host.remove("/images/" + record.carrier_image());
+  if (done) done = removed;
+  co_return done;
+}
+
 asio::awaitable<Result<void>> Carrier::start(const MoveRecord& record, std::string job,
                                              std::vector<std::string> volumes,
                                              const json& host_config) {

@@ -12,13 +12,16 @@ asio::awaitable<Result<void>> import_carrier(const HostDaemon& host, const MoveR
 /// Container and image, if they are there.
 asio::awaitable<Result<void>> remove_carrier(const HostDaemon& host, const MoveRecord& record);
 
+/// Has the host write its containers' own files to its disk, by a carrier that is removed again.
+asio::awaitable<Result<void>> sync_files(const HostDaemon& host, const MoveRecord& record);
+
 /// Lifecycle: start() once. Its program ends with this object; the container stays. One thread
 /// only.
 class Carrier {
  public:
   explicit Carrier(const HostDaemon& host) : host_(host) {}
 
-  /// `job`: send, receive or count. `host_config`: the moving container's.
+  /// `job`: send, receive, count or sync. `host_config`: the moving container's.
   asio::awaitable<Result<void>> start(const MoveRecord& record, std::string job,
                                       std::vector<std::string> volumes, const json& host_config);
 

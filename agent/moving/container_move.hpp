@@ -2,6 +2,8 @@
 // rest, also after a failure.
 #pragma once
 
+#include <vector>
+
 #include "agent/moving/volume_copy.hpp"
 
 namespace dockherd::agent {
@@ -27,18 +29,25 @@ class ContainerMove {
   /// May be left out.
   asio::awaitable<Result<void>> copy_ahead();
   asio::awaitable<Result<void>> check_unchanged();
-  /// The only one that touches the old container.
-  asio::awaitable<Result<void>> hand_over();
+  /// The only one that touches the old containers. `group`: those that share volumes, with the one
+  /// whose record has them first.
+  static asio::awaitable<Result<void>> hand_over(std::vector<ContainerMove*> group);
 
  private:
   asio::awaitable<Result<void>> bring_image();
+  asio::awaitable<Result<void>> replace_lost_image();
   asio::awaitable<Result<void>> send_image();
   json successors_body() const;
   asio::awaitable<Result<void>> create_beside();
   asio::awaitable<Result<void>> create_successor(bool with_volumes);
   asio::awaitable<Result<void>> copy_files();
-  asio::awaitable<Result<void>> stop_and_copy();
+  asio::awaitable<Result<void>> hand_over_running();
+  asio::awaitable<Result<void>> stop();
+  asio::awaitable<Result<void>> check_still_stopped();
+  asio::awaitable<Result<void>> leave();
+  asio::awaitable<Result<void>> take_name();
   asio::awaitable<Result<void>> start_successor();
+  asio::awaitable<Result<void>> wait_until_ready();
 
   const HostDaemon& from_;
   const HostDaemon& to_;
@@ -48,8 +57,12 @@ class ContainerMove {
   const MoveParts& parts_;
   VolumeCopy volumes_;
   std::optional<TimePoint> stopped_;
-  std::string image_;      // As the new host knows it.
-  std::string successor_;  // Its id.
+  TimePoint started_{};
+  json last_start_;              // The old one's, as its daemon gave it after the stop.
+  bool has_lost_image_ = false;  // The old host's daemon has it no more.
+  std::string platform_;         // Of an image that is not for the host's architecture.
+  std::string image_;            // As the new host knows it.
+  std::string successor_;        // Its id.
 };
 
 /// The body of POST /containers/ID/update.

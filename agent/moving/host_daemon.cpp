@@ -96,8 +96,9 @@ asio::awaitable<Result<json>> HostDaemon::inspect_image(const std::string& image
   return find("/images/" + docker_client::url_encode(image) + "/json");
 }
 
-asio::awaitable<Result<std::vector<json>>> HostDaemon::volumes_with(std::string label) const {
-  const json filters{{"label", json::array({label})}};
+asio::awaitable<Result<std::vector<json>>> HostDaemon::volumes_where(std::string filter,
+                                                                     std::string value) const {
+  const json filters{{filter, json::array({value})}};
   const auto list =
       co_await get("/volumes?filters=" + docker_client::url_encode(dump_json(filters)));
   if (!list && list.error().docker_status != 404) co_return list.error();

@@ -51,7 +51,11 @@ class HostDaemon {
   }
 
   asio::awaitable<Result<json>> inspect_image(const std::string& image) const;
-  asio::awaitable<Result<std::vector<json>>> volumes_with(std::string label) const;
+  asio::awaitable<Result<std::vector<json>>> volumes_where(std::string filter,
+                                                           std::string value) const;
+  asio::awaitable<Result<std::vector<json>>> volumes_with(std::string label) const {
+    return volumes_where("label", std::move(label));
+  }
   /// The daemon walks all volumes for it, and before Docker 23 all containers, too.
   asio::awaitable<Result<VolumeSizes>> volume_sizes() const;
 

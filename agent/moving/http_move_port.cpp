@@ -1,6 +1,7 @@
 #include "agent/moving/http_move_port.hpp"
 
 #include "agent/moving/host_daemon.hpp"
+#include "docker_client/docker_codec.hpp"
 #include "engine_api/images/archive_stream.hpp"
 #include "engine_api/images/build_progress.hpp"
 #include "engine_api/images/image_copy.hpp"
@@ -26,15 +27,33 @@ asio::awaitable<Result<void>> HttpMovePort::copy_files(engine_api::FoundContaine
 asio::awaitable<Result<void>> HttpMovePort::pass_archive(
     engine_api::FoundContainer from, std::string what, engine_api::FoundContainer to,
     std::string folder, engine_api::TarFilter::Keeps keeps, std::uint64_t& bytes) {
-  const std::string &source = from.node.view.name, &target = to.node.view.name;
+  http::RequestHead head("PUT", "/containers/" + to.id + "/archive?path=" + folder);
+  return pass_on(std::move(from), std::move(what), std::move(to.node), std::move(head),
+                 std::move(keeps), bytes);
+}
+
+asio::awaitable<Result<void>> HttpMovePort::copy_as_image(engine_api::FoundContainer from,
+                                                          HerdNode to, std::string image,
+                                                          std::uint64_t& bytes) {
+  http::RequestHead head("POST", "/images/create?fromSrc=-&repo=" + image);
+  return pass_on(
+      std::move(from), "/export", std::move(to), std::move(head),
+      [](const std::string&) { return true; }, bytes);
+}
+
+asio::awaitable<Result<void>> HttpMovePort::pass_on(engine_api::FoundContainer from,
+                                                    std::string what, HerdNode to,
+                                                    http::RequestHead head,
+                                                    engine_api::TarFilter::Keeps keeps,
+                                                    std::uint64_t& bytes) {
+  const std::string &source = from.node.view.name, &target = to.view.name;
   http::UpstreamCall download(context_.upstreams, engine_api::upstream_of(context_, from.node));
-  http::UpstreamCall upload(context_.upstreams, engine_api::upstream_of(context_, to.node));
+  http::UpstreamCall upload(context_.upstreams, engine_api::upstream_of(context_, to));
   auto done = co_await engine_api::begin_download(context_, from.node, download,
                                                   "/containers/" + from.id + what);
   if (!done) co_return of_host(source, done.error());
-  http::RequestHead head("PUT", "/containers/" + to.id + "/archive?path=" + folder);
   head.headers = {{"Content-Type", "application/x-tar"}, {"Transfer-Encoding", "chunked"}};
-  engine_api::add_node_header(to.node, head.headers);
+  engine_api::add_node_header(to, head.headers);
   done = co_await upload.send(std::move(head), "",
                               context_.clock.now() + limits::host_connect_timeout);
   if (!done) co_return of_host(target, done.error());
@@ -64,6 +83,9 @@ asio::awaitable<Result<void>> HttpMovePort::pass_archive(
   if (!answer) co_return of_host(target, answer.error());
   if (!answer->ok()) co_return refusal_by(target, std::move(*answer));
   if (!filter.is_whole()) co_return incomplete;
+  // An import reports its failure in an answer of 200.
+  if (const auto failure = docker_client::pull_failure(answer->body))
+    co_return of_host(target, Error(errc::declined, *failure));
   co_return done;
 }
 

@@ -18,6 +18,8 @@ class HttpMovePort final : public MovePort {
                                            engine_api::FoundContainer to,
                                            engine_api::TarFilter::Keeps keeps,
                                            std::uint64_t& bytes) override;
+  asio::awaitable<Result<void>> copy_as_image(engine_api::FoundContainer from, HerdNode to,
+                                              std::string image, std::uint64_t& bytes) override;
   asio::awaitable<Result<std::shared_ptr<http::UpstreamCall>>> attach(
       HerdNode host, std::string container) override;
 
@@ -28,6 +30,10 @@ class HttpMovePort final : public MovePort {
                                              std::uint64_t& bytes);
 
  private:
+  asio::awaitable<Result<void>> pass_on(engine_api::FoundContainer from, std::string what,
+                                        HerdNode to, http::RequestHead head,
+                                        engine_api::TarFilter::Keeps keeps, std::uint64_t& bytes);
+
   engine_api::ApiContext& context_;
 };
 

@@ -44,6 +44,7 @@ asio::awaitable<Result<std::vector<FittingHost>>> fitting_hosts(const MoveParts&
   auto rules = placement::read_create_rules(body);
   if (!rules) co_return rules.error();
   rules->volumes.clear();  // They go along.
+  rules->folders.clear();  // The move is forced.
   const bool needs_links =
       std::any_of(rules->networks.begin(), rules->networks.end(),
                   [&parts](const auto& network) { return parts.hosts.is_linked(network); });
@@ -78,6 +79,50 @@ asio::awaitable<Result<std::vector<FittingHost>>> fitting_hosts(const MoveParts&
     if (!best.empty()) co_return best;
   }
   co_return Error(errc::declined, placement::no_host_text(others));
+}
+
+asio::awaitable<Result<std::vector<FittingHost>>> hosts_for_group(
+    const MoveParts& parts, const std::vector<MovePlan>& plans, std::string named,
+    const Arrivals& arrivals) {
+  std::vector<std::vector<FittingHost>> of_each;
+  for (const MovePlan& plan : plans) {
+    auto hosts = co_await fitting_hosts(parts, plan, named, arrivals);
+    if (plans.size() == 1) co_return hosts;
+    if (!hosts)
+      co_return Error(errc::declined,
+                      plan.name + ", which shares a volume: " + hosts.error().message);
+    of_each.push_back(*std::move(hosts));
+  }
+  // A list has only the best hosts, so the others are asked about those of the shortest.
+  const std::vector<FittingHost> candidates =
+      *std::ranges::min_element(of_each, {}, [](const auto& each) { return each.size(); });
+  std::vector<FittingHost> common;
+  for (const FittingHost& host : candidates) {
+    bool fits = true;
+    for (std::size_t i = 0; fits && i < plans.size(); ++i) {
+      if (std::ranges::any_of(of_each[i], [&host](const auto& each) {
+            return each.node.view.id == host.node.view.id;
+          }))
+        continue;
+      const auto there = co_await fitting_hosts(parts, plans[i], host.node.view.name, arrivals);
+      fits = there.has_value();
+    }
+    if (fits) common.push_back(host);
+  }
+  if (common.empty())
+    co_return Error(errc::declined, "no host fits all the containers that share its volumes");
+  co_return common;
+}
+
+std::vector<FittingHost> hosts_for_volume(const MoveParts& parts, const std::string& named) {
+  std::vector<FittingHost> hosts;
+  for (engine_api::HerdNode& node : parts.hosts.nodes()) {
+    if (!node.self && node.in_pool && node.daemon_up && node.is_after_0_1 &&
+        (named.empty() || node.view.name == named))
+      hosts.push_back({std::move(node), true});
+  }
+  rank_hosts(hosts, parts.herd, Arrivals());
+  return hosts;
 }
 
 void rank_hosts(std::vector<FittingHost>& hosts, const Herd& herd, const Arrivals& arrivals) {

@@ -20,6 +20,14 @@ asio::awaitable<Result<std::vector<FittingHost>>> fitting_hosts(const MoveParts&
                                                                 std::string named,
                                                                 const Arrivals& arrivals);
 
+/// The same for containers that go to one host. Each has room there by itself.
+asio::awaitable<Result<std::vector<FittingHost>>> hosts_for_group(
+    const MoveParts& parts, const std::vector<MovePlan>& plans, std::string named,
+    const Arrivals& arrivals);
+
+/// For a volume that no container mounts; may be none.
+std::vector<FittingHost> hosts_for_volume(const MoveParts& parts, const std::string& named);
+
 void rank_hosts(std::vector<FittingHost>& hosts, const Herd& herd, const Arrivals& arrivals);
 
 }  // namespace dockherd::agent

@@ -53,13 +53,10 @@ bool is_shared(const json& volume) {
   return placement::is_shared_volume(find_text(volume, "Scope"), find_member(volume, "Options"));
 }
 
-bool is_plain_volume(const json& volume) {
-  return find_text(volume, "Driver") == "local" && member_at(volume, {"Options"}).empty();
-}
-
 /// What another container of the host has to do with this one; empty: nothing that a move breaks.
-std::string tie_with(const json& other, const MovePlan& plan,
-                     const std::set<std::string>& own_networks) {
+/// If they go `together`, one that shares a volume is noted in the plan.
+std::string tie_with(const json& other, MovePlan& plan, const std::set<std::string>& own_networks,
+                     bool together) {
   const json& names = member_at(other, {"Names"});
   if (find_text(other, "Id") == plan.id)
     return names.size() > 1 ? "another container is linked to it" : "";
@@ -73,9 +70,11 @@ std::string tie_with(const json& other, const MovePlan& plan,
     const auto is_it = [&mount](const json& volume) {
       return find_text(volume, "Name") == find_text(mount, "Name");
     };
-    if (std::any_of(plan.copied_volumes.begin(), plan.copied_volumes.end(), is_it)) {
-      return name + " has its volume " + find_text(mount, "Name") + ", too";
-    }
+    if (std::none_of(plan.copied_volumes.begin(), plan.copied_volumes.end(), is_it)) continue;
+    if (!together)
+      return name + " has its volume " + find_text(mount, "Name") + ", too (together moves both)";
+    plan.sharers.insert(find_text(other, "Id"));
+    return "";
   }
   const json& joined = member_at(other, {"NetworkSettings", "Networks"});
   const auto shared =
@@ -102,7 +101,8 @@ std::string hosts_part(const MovePlan& plan) {
   return own == plan.other_volumes.end() ? "" : "the volume " + find_text(*own, "Name");
 }
 
-std::string why_it_stays(const MovePlan& plan, const MoveFacts& facts, bool is_forced) {
+std::string why_it_stays(MovePlan& plan, const MoveFacts& facts, const MoveOptions& options) {
+  const bool is_forced = options.force || plan.stays;
   const std::string status = find_text(member_at(plan.inspection, {"State"}), "Status");
   const json& labels = member_at(plan.inspection, {"Config", "Labels"});
   if (is_leaving(plan.name, plan.id) || serves_a_move(plan.name, find_text(labels, move_label)))
@@ -145,7 +145,8 @@ std::string why_it_stays(const MovePlan& plan, const MoveFacts& facts, bool is_f
     if (std::none_of(marks.begin(), marks.end(), is_in_entry))
       continue;  // Parsing takes far longer.
     const auto other = parse_json(entry);
-    if (std::string tie = other ? tie_with(*other, plan, own_networks) : ""; !tie.empty())
+    if (std::string tie = other ? tie_with(*other, plan, own_networks, options.together) : "";
+        !tie.empty())
       return tie;
   }
   return "";
@@ -203,7 +204,7 @@ std::string why_it_stops(const MovePlan& plan, const FileChanges& changes, MoveO
   for (const json& endpoint : member_at(plan.body, {"NetworkingConfig", "EndpointsConfig"})) {
     const json& set = member_at(endpoint, {"IPAMConfig"});
     has_address = has_address || !find_text(set, "IPv4Address").empty() ||
-                  !find_text(set, "IPv6Address").empty();
+                  !find_text(set, "IPv6Address").empty() || endpoint.contains("MacAddress");
   }
   if (has_address) return "it has a fixed address";
   if (std::string held = held_on_host(plan.body.at("HostConfig")); plan.stays && !held.empty())
@@ -280,12 +281,16 @@ Result<FileChanges> read_changes(std::string_view list, const json& inspection) 
   return changes;
 }
 
+bool is_plain_volume(const json& volume) {
+  return find_text(volume, "Driver") == "local" && member_at(volume, {"Options"}).empty();
+}
+
 std::string image_wanted(const json& origin, const MoveOptions& options) {
   return options.image->empty() ? find_text(origin, "Name") : *options.image;
 }
 
 Result<MovePlan> plan_move(MoveFacts facts, const MoveOptions& options) {
-  const auto specification = specification_of(facts.inspection);
+  const auto specification = specification_of(facts.inspection, facts.cpus);
   if (!specification) return specification.error();
   auto body = parse_json(specification->body);
   if (!body) return body.error();
@@ -305,7 +310,7 @@ Result<MovePlan> plan_move(MoveFacts facts, const MoveOptions& options) {
   for (const json& volume : facts.volumes) {
     (is_plain_volume(volume) ? plan.copied_volumes : plan.other_volumes).push_back(volume);
   }
-  if (std::string why = why_it_stays(plan, facts, options.force || plan.stays); !why.empty())
+  if (std::string why = why_it_stays(plan, facts, options); !why.empty())
     return Error(errc::declined, std::move(why));
   const json& config = member_at(plan.inspection, {"Config"});
   if (!find_text(config, "MacAddress").empty())

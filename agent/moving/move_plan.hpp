@@ -28,6 +28,7 @@ struct MoveFacts {
   json origin;                ///< See origin_of().
   json new_image;             ///< The inspection of an update's; null when the host lacks it.
   std::vector<json> volumes;  ///< The inspections of those that it mounts.
+  std::int64_t cpus = 0;      ///< The host's.
   std::string_view containers = "[]";  ///< The host's list of all.
   std::set<std::string> linked_networks;
   std::set<std::string> lost;  ///< The ids of lost hosts' containers.
@@ -49,10 +50,15 @@ struct MovePlan {
   std::string
       stops_because;  ///< "its volume data is copied"; empty: it starts first, or does not run.
   std::vector<json> copied_volumes;
+  std::set<std::string>
+      sharers;  ///< The ids of containers that mount a copied volume, and go along.
   std::vector<json> other_volumes;  ///< Their contents are not on this host's daemon.
 
   bool starts_first() const { return runs && stops_because.empty(); }
 };
+
+/// Whether the contents of a volume, by its inspection, are files of its own daemon.
+bool is_plain_volume(const json& volume);
 
 /// The name of the image that an update is to use.
 std::string image_wanted(const json& origin, const MoveOptions& options);

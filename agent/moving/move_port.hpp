@@ -27,6 +27,9 @@ class MovePort {
                                                    engine_api::FoundContainer to,
                                                    engine_api::TarFilter::Keeps keeps,
                                                    std::uint64_t& bytes) = 0;
+  /// Makes an image of all files of a container, on another host, and counts them in `bytes`.
+  virtual asio::awaitable<Result<void>> copy_as_image(engine_api::FoundContainer from, HerdNode to,
+                                                      std::string image, std::uint64_t& bytes) = 0;
   /// The call's connection has the container's standard streams.
   virtual asio::awaitable<Result<std::shared_ptr<http::UpstreamCall>>> attach(
       HerdNode host, std::string container) = 0;

@@ -13,16 +13,23 @@ class MovePreview {
   explicit MovePreview(const MoveParts& parts) : parts_(parts), own_(parts) {}
 
   asio::awaitable<Result<void>> plan(MoveStatus& move, json& fits) {
+    if (move.has_ended()) co_return Result<void>();  // Data that cannot move.
+    if (move.is_volume) co_return plan_volume(move);
     if (!containers_) containers_ = co_await own_.get("/containers/json?all=1");
     if (!containers_) co_return containers_.error();
-    const auto found = co_await read_plan(own_, move, *containers_);
-    if (!found) co_return found.error();
+    const auto group = co_await read_group(own_, move, *containers_);
+    if (!group) co_return group.error();
+    const MovePlan* found = &group->front();
     move.state = MoveState::planned;
     note_plan(move, *found);
     if (found->is_current) co_return Result<void>();
-    auto hosts = co_await fitting_hosts(parts_, *found, move.options.to, planned_);
+    const std::string named =
+        with_others_.contains(move.id) ? with_others_[move.id] : move.options.to;
+    auto hosts = co_await hosts_for_group(parts_, *group, named, planned_);
     if (!hosts) co_return hosts.error();
     move.to = hosts->front().node.view.name;
+    for (const MovePlan& member : *group) with_others_[member.id] = move.to;
+    if (group->size() > 1) move.remark = together_with(*group, move.id);
     ++planned_[move.to];
     co_await estimate(move, *found);
     for (const FittingHost& host : *hosts) {
@@ -32,6 +39,14 @@ class MovePreview {
   }
 
  private:
+  Result<void> plan_volume(MoveStatus& move) const {
+    const std::vector<FittingHost> hosts = hosts_for_volume(parts_, move.options.to);
+    if (hosts.empty()) return Error(errc::declined, "no other host is in the pool");
+    move.state = MoveState::planned;
+    move.to = hosts.front().node.view.name;
+    return {};
+  }
+
   asio::awaitable<void> estimate(MoveStatus& move, const MovePlan& found) {
     std::uint64_t volumes = 0, files = 0, image = 0;
     if (!sizes_ && !found.copied_volumes.empty()) sizes_ = co_await own_.volume_sizes();
@@ -54,6 +69,7 @@ class MovePreview {
   Result<std::string> containers_ = Error();
   Result<VolumeSizes> sizes_ = Error();
   Arrivals planned_;
+  std::map<std::string, std::string> with_others_;  // The hosts of groups, by their members' ids.
 };
 
 }  // namespace

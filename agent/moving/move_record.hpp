@@ -3,6 +3,10 @@
 //
 // The record is the label of an empty volume on the old host. The old container's name is the point
 // of decision: until it is a leaving_name(), the move is taken back.
+//
+// Containers that share a volume move as a group, and all end alike. The first one's record has all
+// the volumes, and the records of the others. A volume that no container mounts moves by a record
+// without a container.
 #pragma once
 
 #include <optional>
@@ -21,7 +25,7 @@ inline std::string arrival_mark(const std::string& token) {
 
 struct MoveRecord {
   std::string token;  ///< Hexadecimal digits, unique to this try.
-  std::string id;     ///< The old container's.
+  std::string id;     ///< The old container's; empty: only volumes move.
   std::string name;
   std::string owner;
   std::string to;    ///< A hostname.
@@ -34,6 +38,7 @@ struct MoveRecord {
   bool stays = false;            ///< An update: both containers are on this host.
   bool was_handed_over = false;  ///< The old container was seen with a leaving_name().
   bool is_taken_back = false;    ///< Only the new host is left to be cleared.
+  std::vector<MoveRecord> companions;
 
   std::string volume_name() const {
     return "dockherd-move-" + token + (is_taken_back ? "-back" : "");
@@ -70,6 +75,10 @@ enum class MoveEnding { finish, take_back, wait };
 /// the move fail.
 MoveEnding ending_of(const MoveRecord& record, const SeenContainer& old,
                      const std::optional<SeenContainer>& successor, bool has_failed);
+
+/// How a group ends, by how each member would. `is_finishing`: an old container is gone whose
+/// successor has its name, so there is no way back.
+MoveEnding ending_of_group(const std::vector<MoveEnding>& members, bool is_finishing);
 
 /// Whether nothing is lost with what a move that is taken back has left on the new host.
 bool may_discard(const MoveRecord& record, const SeenContainer& old, const SeenContainer& successor,

@@ -7,6 +7,7 @@
 #include "agent/moving/move_preview.hpp"
 #include "agent/moving/mover.hpp"
 #include "agent/moving/rebalancer.hpp"
+#include "agent/moving/unused_volumes.hpp"
 #include "engine_api/herd/owned_view.hpp"
 #include "http_api/responses.hpp"
 #include "trust/ownership.hpp"
@@ -68,6 +69,7 @@ Mover& MoveService::start(const MoveParts& parts) {
 }
 
 asio::awaitable<void> MoveService::entered_pool(bool was_out) {
+  ++herd_.returns;
   if (!mover_) co_return;
   if (was_out) mover_->cancel_waiting();
   co_await switch_->switch_on();
@@ -75,7 +77,8 @@ asio::awaitable<void> MoveService::entered_pool(bool was_out) {
 
 asio::awaitable<void> MoveService::drain_before_stop(TimePoint deadline) {
   MoveVerb drain;
-  drain.action = MoveAction::drain;
+  drain.action = MoveAction::drain;  // Without a subject: containers only, as the host comes back.
+  drain.guests = Guests::move;
   co_await set_pool(false);
   co_await begin(drain, trust::Principal());
   while (mover_->is_busy() && herd_.clock.now() < deadline) co_await parts_->pause(drained_look);
@@ -164,6 +167,22 @@ asio::awaitable<Result<void>> MoveService::set_pool(bool in_pool) {
   co_return Result<void>();
 }
 
+/// What the host has besides its containers. What cannot be looked at or shared is a failed move.
+asio::awaitable<void> MoveService::add_the_rest(const MoveVerb& verb,
+                                                std::vector<MoveStatus>& wishes) {
+  const auto fail = [&](const char* what, const Error& error) {
+    MoveStatus& failed = wishes.emplace_back(volume_wish(herd_, what));
+    failed.state = MoveState::failed;
+    failed.error = error.message;
+  };
+  const auto data = co_await data_without_containers(*parts_, verb.options.force);
+  if (data) wishes.insert(wishes.end(), data->begin(), data->end());
+  if (!data) fail("its volumes", data.error());
+  if (verb.dry_run) co_return;
+  if (const auto shared = co_await share_networks(*parts_); !shared && !verb.options.force)
+    fail("its networks", shared.error());
+}
+
 asio::awaitable<Result<json>> MoveService::begin(const MoveVerb& verb,
                                                  const trust::Principal& user) {
   const bool is_rebalance = verb.action == MoveAction::rebalance;
@@ -186,8 +205,11 @@ asio::awaitable<Result<json>> MoveService::begin(const MoveVerb& verb,
         wishes.push_back(mover_->wish(each.id, each.owner));
     }
   }
+  if (verb.action == MoveAction::drain && !verb.subject.empty())
+    co_await add_the_rest(verb, wishes);
   for (MoveStatus& wish : wishes) {
     wish.options = verb.options;
+    wish.options.together = verb.options.together || verb.guests == Guests::move;
     wish.to = verb.options.to;
     wish.image = verb.options.image.value_or("");
     wish.user = user;

@@ -14,6 +14,7 @@ namespace dockherd::agent {
 class HostSwitch;
 class Mover;
 struct MoveParts;
+struct MoveStatus;
 
 /// After drainOnStop, for containers that stand still.
 inline constexpr std::chrono::minutes longest_wind_down{10};
@@ -41,6 +42,7 @@ class MoveService {
   asio::awaitable<Result<json>> rows_for(MoveVerb verb);
   asio::awaitable<Result<void>> switch_host(const MoveVerb& verb, const trust::Principal& user);
   asio::awaitable<Result<void>> set_pool(bool in_pool);
+  asio::awaitable<void> add_the_rest(const MoveVerb& verb, std::vector<MoveStatus>& wishes);
   asio::awaitable<Result<json>> begin(const MoveVerb& verb, const trust::Principal& user);
 
   Herd& herd_;

@@ -24,6 +24,7 @@ json MoveStatus::row(TimePoint now) const {
   }
   return {{"id", id},
           {"name", name},
+          {"kind", is_volume ? "volume" : "container"},
           {"from", from},
           {"to", to},
           {"image", image},

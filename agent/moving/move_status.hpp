@@ -18,7 +18,8 @@ enum class MoveState { planned, waiting, moving, undecided, moved, updated, curr
 
 struct MoveStatus {
   std::string id, name, owner, from, to;
-  std::string image;  ///< Of an update.
+  std::string image;       ///< Of an update.
+  bool is_volume = false;  ///< One that no container mounts. Its id is "volume:NAME".
   MoveOptions options;
   trust::Principal user;  ///< Who has asked for it.
   MoveState state = MoveState::waiting;

@@ -4,7 +4,9 @@
 #include "agent/claims/user_rules.hpp"
 #include "agent/moving/container_move.hpp"
 #include "agent/moving/move_hosts.hpp"
+#include "agent/moving/new_record.hpp"
 #include "agent/moving/plan_reader.hpp"
+#include "agent/moving/unused_volumes.hpp"
 #include "base/hex.hpp"
 #include "engine_api/herd/event_query.hpp"
 #include "engine_api/herd/herd_turn.hpp"
@@ -21,29 +23,6 @@ constexpr std::size_t most_moves_kept = 1000;
 constexpr std::chrono::seconds end_again_after{1};
 constexpr int looks_at_last_move = 60;
 constexpr std::chrono::milliseconds other_copy_look{100};
-
-MoveRecord record_for(const MovePlan& plan, const std::string& to, std::string token,
-                      std::int64_t now_nano) {
-  MoveRecord record;
-  record.token = std::move(token);
-  record.id = plan.id;
-  record.name = plan.name;
-  record.to = to;
-  placement::VolumeHome home{to, engine_api::event_time_text(now_nano)};
-  for (const json& volume : plan.copied_volumes) {
-    record.volumes.push_back(find_text(volume, "Name"));
-    // The newest label counts, and the last one may be of a host whose clock is ahead.
-    const auto last = placement::read_home(home_of_volume(volume));
-    home.chosen_when = std::max(home.chosen_when, last.chosen_when + "1");
-  }
-  record.home = home.label();
-  record.restart_policy = member_at(plan.body, {"HostConfig", "RestartPolicy"});
-  record.ran = plan.runs;
-  record.stays = plan.stays;
-  record.may_lose_files = plan.may_lose_files;
-  record.starts_first = plan.starts_first();
-  return record;
-}
 
 }  // namespace
 
@@ -62,15 +41,22 @@ asio::awaitable<void> Mover::recover() {
   for (const json& volume : *volumes) {
     auto record = record_in(volume);
     if (!record) continue;
-    const auto move = std::make_shared<Move>(wish(record->id, record->owner));
+    const bool is_volume = record->id.empty();
+    const auto move = std::make_shared<Move>(is_volume ? volume_wish(herd_, record->volumes.front())
+                                                       : wish(record->id, record->owner));
     if (record->stays) move->options.image.emplace();
-    move->name = record->name;
+    if (!is_volume) move->name = record->name;
     move->to = record->to;
     move->error = "its agent ended during the move";
     move->state = record->is_taken_back ? MoveState::failed : MoveState::undecided;
     if (!record->is_taken_back) {
       std::erase_if(moves_, [&move](const auto& asked) { return asked->id == move->id; });
       moves_.push_back(move);
+      for (const MoveRecord& each : record->companions) {
+        MoveStatus companion = wish(each.id, each.owner);
+        companion.name = each.name;
+        add_companion(*move, std::move(companion));
+      }
     }
     herd_.tasks.spawn("end of a move", resume(move, *std::move(record)));
   }
@@ -90,6 +76,9 @@ MoveStatus Mover::wish(const std::string& id, std::string owner) const {
 std::vector<MoveStatus> Mover::list() const {
   std::vector<MoveStatus> all;
   all.reserve(moves_.size());
+  for (const auto& move : moves_) {
+    for (const auto& companion : move->companions) companion->progress = move->progress;
+  }
   for (const auto& move : moves_) all.push_back(*move);
   return all;
 }
@@ -147,7 +136,8 @@ asio::awaitable<void> Mover::wind_down(TimePoint deadline) {
 void Mover::begin_next() {
   if (!has_recovered_ || herd_.stopping || winds_down_) return;
   std::map<std::string, std::int64_t> moving;  // By user, so that none holds up another.
-  for (const auto& move : moves_) moving[move->user.name] += move->state == MoveState::moving;
+  for (const auto& move : moves_)
+    moving[move->user.name] += move->state == MoveState::moving && !move->is_companion;
   for (const auto& move : moves_) {
     if (move->state != MoveState::waiting || moving[move->user.name] >= move->options.parallel)
       continue;
@@ -159,9 +149,12 @@ void Mover::begin_next() {
 }
 
 asio::awaitable<void> Mover::run(std::shared_ptr<Move> move) {
-  const auto done = co_await carry_out(move);
-  if (!done) move->error = done.error().message;
-  if (move->state == MoveState::moving) note(*move, {MoveEnding::take_back, true, move->remark});
+  Result<void> done;
+  if (move->is_volume) done = co_await carry_volume(move);
+  if (!move->is_volume) done = co_await carry_out(move);
+  if (!done && !move->is_companion) move->error = done.error().message;
+  if (move->state == MoveState::moving && !move->is_companion)
+    note(*move, {MoveEnding::take_back, true, move->remark});
   begin_next();
 }
 
@@ -171,11 +164,16 @@ asio::awaitable<Result<void>> Mover::carry_out(std::shared_ptr<Move> move) {
   if (auto fetched = co_await fetch_image(*move); !fetched) co_return fetched;
   const auto turn = co_await wait_for_quota(*move);
   if (!turn) co_return turn.error();
-  const auto plan = co_await plan_when_its_turn(*move);
-  if (!plan) co_return plan.error();
-  note_plan(*move, *plan);
-  if (plan->is_current) co_return Result<void>();
-  auto hosts = co_await fitting_hosts(parts_, *plan, move->options.to, Arrivals());
+  const auto plans = co_await plan_when_its_turn(*move);
+  if (move->is_companion) co_return Result<void>();  // Another move has taken it along meanwhile.
+  if (!plans) co_return plans.error();
+  note_plan(*move, plans->front());
+  if (plans->front().is_current) co_return Result<void>();
+  if (auto gathered = gather(*move, *plans); !gathered) co_return gathered;
+  for (const auto& companion : move->companions) {
+    if (auto ended = co_await wait_for_last_move(*companion); !ended) co_return ended;
+  }
+  auto hosts = co_await hosts_for_group(parts_, *plans, move->options.to, Arrivals());
   if (!hosts) co_return hosts.error();
   Arrivals arrivals;
   for (const auto& other : moves_) {
@@ -185,8 +183,41 @@ asio::awaitable<Result<void>> Mover::carry_out(std::shared_ptr<Move> move) {
   rank_hosts(*hosts, herd_, arrivals);
   bool tries_next = true;
   for (std::size_t i = 0; tries_next && i < std::min(hosts->size(), most_hosts_tried); ++i)
-    tries_next = co_await try_host(move, *plan, (*hosts)[i].node);
+    tries_next = co_await try_host(move, *plans, (*hosts)[i].node);
   co_return Result<void>();
+}
+
+/// Makes the moves of the other containers of a group part of this one.
+Result<void> Mover::gather(Move& move, const std::vector<MovePlan>& plans) {
+  for (const auto& other : moves_) {
+    const bool is_member =
+        std::ranges::count(plans, other->id, &MovePlan::id) > 0 && other.get() != &move;
+    if (is_member && !other->has_ended() &&
+        (other->is_companion || !other->companions.empty() || !other->options.together))
+      return Error(errc::declined,
+                   other->name + " shares a volume with it, and is part of another move");
+  }
+  for (std::size_t i = 1; i < plans.size(); ++i) {
+    add_companion(move, wish(plans[i].id,
+                             find_text(member_at(plans[i].body, {"Labels"}), trust::owner_label)));
+    move.companions.back()->stops_because = plans[i].stops_because;
+  }
+  if (plans.size() > 1) move.remark = together_with(plans, move.id);
+  return {};
+}
+
+void Mover::add_companion(Move& move, MoveStatus companion) {
+  std::erase_if(moves_, [&companion](const auto& each) {
+    return each->id == companion.id && each->has_ended();
+  });
+  auto known = std::ranges::find(moves_, companion.id, [](const auto& each) { return each->id; });
+  if (known == moves_.end())
+    known = moves_.insert(known, std::make_shared<Move>(std::move(companion)));
+  (*known)->is_companion = true;
+  (*known)->state = move.state;
+  (*known)->to = move.to;
+  (*known)->stopped_image.clear();
+  move.companions.push_back(*known);
 }
 
 asio::awaitable<Result<void>> Mover::wait_for_last_move(Move& move) {
@@ -241,16 +272,19 @@ asio::awaitable<Result<std::shared_ptr<void>>> Mover::wait_for_quota(Move& move)
 }
 
 /// Containers count as copies of one service when they have the same owner and image.
-asio::awaitable<Result<MovePlan>> Mover::plan_when_its_turn(Move& move) {
+asio::awaitable<Result<std::vector<MovePlan>>> Mover::plan_when_its_turn(Move& move) {
   const HostDaemon own(parts_);
   for (;;) {
     const auto containers = co_await own.get("/containers/json?all=1");
     if (!containers) co_return containers.error();
-    auto plan = co_await read_plan(own, move, *containers);
-    if (!plan || plan->stops_because.empty() || !move.stopped_image.empty()) co_return plan;
-    const std::string image = move.owner + "/" + find_text(plan->inspection, "Image");
-    const auto is_stopped = [&image](const auto& other) {
-      return other->stopped_image == image && other->state == MoveState::moving;
+    auto plans = co_await read_group(own, move, *containers);
+    if (!plans || plans->front().stops_because.empty() || !move.stopped_image.empty() ||
+        move.is_companion)
+      co_return plans;
+    const std::string image = move.owner + "/" + find_text(plans->front().inspection, "Image");
+    const auto is_stopped = [&image, &move](const auto& other) {
+      return other->stopped_image == image && other->state == MoveState::moving &&
+             !move.is_companion;
     };
     bool is_fresh = true;
     for (; std::any_of(moves_.begin(), moves_.end(), is_stopped); is_fresh = false) {
@@ -262,33 +296,68 @@ asio::awaitable<Result<MovePlan>> Mover::plan_when_its_turn(Move& move) {
         co_return Error(errc::declined,
                         "the move of " + other->name + ", which has the same image, is undecided");
     }
-    move.stopped_image = image;
-    if (is_fresh) co_return plan;
+    if (!move.is_companion) move.stopped_image = image;
+    if (is_fresh) co_return plans;
   }
 }
 
 /// True when the host has refused before the container was touched.
-asio::awaitable<bool> Mover::try_host(std::shared_ptr<Move> move, const MovePlan& plan,
-                                      HerdNode host) {
+asio::awaitable<bool> Mover::try_host(std::shared_ptr<Move> move,
+                                      const std::vector<MovePlan>& plans, HerdNode host) {
   const HostDaemon from(parts_), to(parts_, std::move(host));
-  const std::chrono::nanoseconds now = herd_.clock.wall_now().time_since_epoch();
-  MoveRecord record =
-      record_for(plan, to.name(), hex_of(herd_.random()).substr(0, 12), now.count());
-  record.owner = move->owner;
-  auto steps = std::make_unique<ContainerMove>(from, to, plan, record, move->progress);
+  MoveRecord record = new_record(herd_, plans, to.name());
+  std::list<ContainerMove> steps;
+  std::vector<ContainerMove*> group;
+  group.push_back(&steps.emplace_back(from, to, plans.front(), record, move->progress));
+  for (std::size_t i = 1; i < plans.size(); ++i)
+    group.push_back(
+        &steps.emplace_back(from, to, plans[i], record.companions[i - 1], move->progress));
   move->to = to.name();
+  for (const auto& companion : move->companions) companion->to = to.name();
   move->arriving_name = record.arriving_name();
   auto done = co_await from.post("/volumes/create", record_volume(record));
-  if (done) done = co_await steps->prepare();
+  for (ContainerMove* each : group) {
+    if (done) done = co_await each->prepare();
+  }
   move->arriving_name.clear();
   const bool is_refused = !done;
-  if (done && move->options.precopies) done = co_await steps->copy_ahead();
-  if (done) done = co_await steps->check_unchanged();
+  if (done && move->options.precopies) done = co_await group.front()->copy_ahead();
+  for (ContainerMove* each : group) {
+    if (done) done = co_await each->check_unchanged();
+  }
   if (done && winds_down_) done = Error(errc::declined, "its agent stops");
   move->is_handed_over = done.has_value();
-  if (!done) record.ran = false;  // If it does not run, somebody else has stopped it.
-  if (done) done = co_await steps->hand_over();
-  steps.reset();
+  if (done) done = co_await ContainerMove::hand_over(group);
+  steps.clear();
+  if (!move->is_handed_over) {  // If one does not run, somebody else has stopped it.
+    record.ran = false;
+    for (MoveRecord& companion : record.companions) companion.ran = false;
+  }
+  co_return co_await end_try(std::move(move), std::move(record), std::move(done), is_refused);
+}
+
+asio::awaitable<Result<void>> Mover::carry_volume(std::shared_ptr<Move> move) {
+  const auto plan = co_await plan_unused_volume(parts_, move->name);
+  if (!plan) co_return plan.error();
+  const std::vector plans(1, *plan);
+  const std::vector<FittingHost> hosts = hosts_for_volume(parts_, move->options.to);
+  if (hosts.empty()) co_return Error(errc::declined, "no other host is in the pool");
+  bool tries_next = true;
+  for (std::size_t i = 0; tries_next && i < std::min(hosts.size(), most_hosts_tried); ++i) {
+    const HostDaemon from(parts_), to(parts_, hosts[i].node);
+    MoveRecord record = new_record(herd_, plans, to.name());
+    move->to = to.name();
+    auto done = co_await from.post("/volumes/create", record_volume(record));
+    if (done) done = co_await copy_unused_volume(from, to, *plan, record, move->progress);
+    record.was_handed_over = done.has_value();
+    tries_next = co_await end_try(move, std::move(record), done, !done);
+  }
+  co_return Result<void>();
+}
+
+/// True when the next host is to be tried.
+asio::awaitable<bool> Mover::end_try(std::shared_ptr<Move> move, MoveRecord record,
+                                     Result<void> done, bool is_refused) {
   if (!done) move->error += (move->error.empty() ? "" : "; ") + done.error().message;
   move->progress.step = done ? "removing the old one" : "taking it back";
   // A call that broke off says nothing about the new container.
@@ -304,12 +373,15 @@ asio::awaitable<bool> Mover::try_host(std::shared_ptr<Move> move, const MovePlan
 asio::awaitable<void> Mover::resume(std::shared_ptr<Move> move, MoveRecord record) {
   const HostDaemon own(parts_);
   const TimePoint begun = herd_.clock.now();
-  bool may_stop = record.ran && !record.is_taken_back;
-  while (may_stop) {
-    const auto old = co_await own.inspect(record.id);
-    may_stop = old && !record.starts_first && seen_in(*old).runs &&
-               herd_.clock.now() - begun < stop_timeout_of(*old) + 2 * end_again_after;
-    if (may_stop) co_await parts_.pause(end_again_after);
+  std::vector<MoveRecord> members = record.companions;
+  members.push_back(record);
+  for (const MoveRecord& member : members) {
+    for (bool may_stop = member.ran && !record.is_taken_back; may_stop;) {
+      const auto old = co_await own.inspect(member.id);
+      may_stop = old && !member.starts_first && seen_in(*old).runs &&
+                 herd_.clock.now() - begun < stop_timeout_of(*old) + 2 * end_again_after;
+      if (may_stop) co_await parts_.pause(end_again_after);
+    }
   }
   co_await end_later(std::move(move), std::move(record));
 }
@@ -330,6 +402,11 @@ asio::awaitable<void> Mover::end_later(std::shared_ptr<Move> move, MoveRecord re
 }
 
 void Mover::note(Move& move, const MoveOutcome& outcome) {
+  for (const auto& companion : move.companions) {
+    companion->error = move.error;
+    companion->progress = move.progress;
+    note(*companion, outcome);
+  }
   const MoveState before = move.state;
   // An update that succeeds keeps its plan's remark.
   if (outcome.ending != MoveEnding::finish || before != MoveState::moving ||
@@ -343,7 +420,11 @@ void Mover::note(Move& move, const MoveOutcome& outcome) {
     return;
   }
   move.state = outcome.ending == MoveEnding::wait ? MoveState::undecided : MoveState::failed;
-  if (move.error.empty()) move.error = "it did not stay ready on " + move.to;
+  // Without an error the new container was ready, and the remark says what has happened since.
+  if (move.error.empty())
+    move.error = move.state == MoveState::undecided
+                     ? "the move could not be finished yet"
+                     : "it has stopped on " + move.to + ", or that host has not answered";
   if (move.state == before) return;
   herd_.log->warn("not {} name={} error={} remark={}", move.options.image ? "updated" : "moved",
                   move.name, loggable(move.error, 512), loggable(move.remark, 512));

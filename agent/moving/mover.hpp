@@ -39,6 +39,8 @@ class Mover {
     std::string stopped_image;  ///< No other container of it is stopped meanwhile.
     std::string arriving_name;  ///< Until it is among the new host's containers.
     bool is_handed_over = false;
+    std::vector<std::shared_ptr<Move>> companions;  ///< They share its fate.
+    bool is_companion = false;
   };
 
   void begin_next();
@@ -48,9 +50,14 @@ class Mover {
   asio::awaitable<Result<std::shared_ptr<void>>> wait_for_quota(Move& move);
   asio::awaitable<Result<void>> wait_for_last_move(Move& move);
   asio::awaitable<Result<void>> fetch_image(Move& move);
-  asio::awaitable<Result<MovePlan>> plan_when_its_turn(Move& move);
-  asio::awaitable<bool> try_host(std::shared_ptr<Move> move, const MovePlan& plan,
+  asio::awaitable<Result<std::vector<MovePlan>>> plan_when_its_turn(Move& move);
+  Result<void> gather(Move& move, const std::vector<MovePlan>& plans);
+  void add_companion(Move& move, MoveStatus companion);
+  asio::awaitable<bool> try_host(std::shared_ptr<Move> move, const std::vector<MovePlan>& plans,
                                  engine_api::HerdNode host);
+  asio::awaitable<Result<void>> carry_volume(std::shared_ptr<Move> move);
+  asio::awaitable<bool> end_try(std::shared_ptr<Move> move, MoveRecord record, Result<void> done,
+                                bool is_refused);
   asio::awaitable<void> resume(std::shared_ptr<Move> move, MoveRecord record);
   asio::awaitable<void> end_later(std::shared_ptr<Move> move, MoveRecord record);
   void note(Move& move, const MoveOutcome& outcome);

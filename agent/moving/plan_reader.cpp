@@ -1,13 +1,18 @@
 #include "agent/moving/plan_reader.hpp"
 
+#include <algorithm>
+
 #include "agent/claims/user_rules.hpp"
 #include "agent/moving/update_body.hpp"
+#include "base/text.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "trust/create_policy.hpp"
 
 namespace dockherd::agent {
 
 namespace {
+
+constexpr std::size_t most_in_a_group = 64;
 
 /// An admin may have given the container rights that its owner must not take to another host or
 /// image.
@@ -18,6 +23,21 @@ Result<void> judge_for(const trust::Principal& user, const Herd& herd, const jso
       trust::judge_create(body, rules == nullptr ? trust::Allowance() : rules->allow);
   if (!judged) return judged.error();
   return {};
+}
+
+/// What this agent remembers of an image that its daemon has dropped, or another host knows; else
+/// null.
+asio::awaitable<json> lost_image(const MoveParts& parts, std::string id) {
+  const auto known = parts.herd.image_settings.find(id);
+  if (known != parts.herd.image_settings.end() && !known->second.is_null()) co_return known->second;
+  const std::vector<engine_api::HerdNode> nodes = parts.hosts.nodes();
+  for (const engine_api::HerdNode& node : nodes) {
+    if (node.self || !node.daemon_up) continue;
+    const HostDaemon other(parts, node);
+    const auto image = co_await other.inspect_image(id);
+    if (image && !image->is_null()) co_return *image;
+  }
+  co_return json();
 }
 
 }  // namespace
@@ -51,10 +71,16 @@ asio::awaitable<Result<MovePlan>> read_plan(const HostDaemon& from, const MoveSt
   facts.containers = containers;
   auto image = co_await from.inspect_image(find_text(*inspection, "Image"));
   if (!image) co_return image.error();
+  if (image->is_null()) image = co_await lost_image(from.parts(), find_text(*inspection, "Image"));
   facts.origin = origin_of(*inspection, *image);
+  facts.cpus = from.node().view.cpus;
   if (move.options.image) {
-    if (image->is_null())
-      co_return Error(errc::declined, "its image is gone, so its own settings are not known");
+    if (find_text(facts.origin, "Id").empty()) {
+      co_return Error(
+          errc::declined,
+          "no host has its image any more, so it is not known which of its settings are its own: "
+          "create it anew, as \"docker compose up\" does");
+    }
     image = co_await from.inspect_image(image_wanted(facts.origin, move.options));
     if (!image) co_return image.error();
     facts.new_image = *image;
@@ -69,12 +95,60 @@ asio::awaitable<Result<MovePlan>> read_plan(const HostDaemon& from, const MoveSt
   co_return plan;
 }
 
+asio::awaitable<Result<std::vector<MovePlan>>> read_group(const HostDaemon& from,
+                                                          const MoveStatus& move,
+                                                          std::string_view containers) {
+  std::vector<MovePlan> plans;
+  std::vector<std::string> ids{move.id};
+  for (std::size_t next = 0; next < ids.size(); ++next) {
+    if (next == most_in_a_group)
+      co_return Error(errc::declined, "more than " + std::to_string(most_in_a_group) +
+                                          " containers share volumes with it");
+    MoveStatus member = move;
+    member.id = ids[next];
+    auto plan = co_await read_plan(from, member, containers);
+    if (plan && !move.user.is_admin() &&
+        find_text(plan->body["Labels"], trust::owner_label) != move.user.name)
+      co_return Error(errc::declined, "a container of another user shares a volume with it");
+    if (!plan && next == 0) co_return plan.error();
+    if (!plan) {
+      const std::string name =
+          move.user.is_admin() ? from.parts().herd.name_of(member.id) : "another container";
+      co_return Error(errc::declined,
+                      name + " shares a volume with it, and cannot move: " + plan.error().message);
+    }
+    for (const std::string& id : plan->sharers) {
+      if (std::ranges::count(ids, id) == 0) ids.push_back(id);
+    }
+    plans.push_back(*std::move(plan));
+  }
+  // The first one's move copies the volumes of all.
+  std::vector<json>& volumes = plans.front().copied_volumes;
+  for (std::size_t i = 1; i < plans.size(); ++i) {
+    for (const json& volume : plans[i].copied_volumes) {
+      const auto is_it = [&volume](const json& each) {
+        return find_text(each, "Name") == find_text(volume, "Name");
+      };
+      if (std::ranges::none_of(volumes, is_it)) volumes.push_back(volume);
+    }
+  }
+  co_return plans;
+}
+
 void note_plan(MoveStatus& move, const MovePlan& plan) {
   move.stops_because = plan.stops_because;
   if (plan.updates) move.image = find_text(plan.body, "Image");
   if (plan.is_current) move.state = MoveState::current;
   if (!plan.is_current && !plan.dropped.empty())
     move.remark = "files outside of volumes are dropped, as " + plan.dropped;
+}
+
+std::string together_with(const std::vector<MovePlan>& group, const std::string& id) {
+  std::vector<std::string> names;
+  for (const MovePlan& plan : group) {
+    if (plan.id != id) names.push_back(plan.name);
+  }
+  return "together with " + join(names);
 }
 
 }  // namespace dockherd::agent

@@ -14,6 +14,15 @@ asio::awaitable<Result<FileChanges>> changes_of(const HostDaemon& from, const js
 asio::awaitable<Result<MovePlan>> read_plan(const HostDaemon& from, const MoveStatus& move,
                                             std::string_view containers);
 
+/// The same for the container, and after it for all that share volumes with it or with these, if
+/// the move's options let them go together. The first plan has the volumes of all.
+asio::awaitable<Result<std::vector<MovePlan>>> read_group(const HostDaemon& from,
+                                                          const MoveStatus& move,
+                                                          std::string_view containers);
+
 void note_plan(MoveStatus& move, const MovePlan& plan);
+
+/// "together with web, worker", for the group's member of that id.
+std::string together_with(const std::vector<MovePlan>& group, const std::string& id);
 
 }  // namespace dockherd::agent

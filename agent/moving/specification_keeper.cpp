@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "agent/create/local_data.hpp"
 #include "base/limits.hpp"
 #include "base/move_names.hpp"
 #include "docker_client/docker_requests.hpp"
+#include "placement/create_rules.hpp"
 
 namespace dockherd::agent {
 
@@ -26,6 +28,15 @@ bool has_passing_name(const docker_client::ContainerSummary& summary) {
   const auto token = summary.labels.find(move_label);
   return is_leaving(summary.names.front(), summary.id) ||
          (token != summary.labels.end() && serves_a_move(summary.names.front(), token->second));
+}
+
+/// `host`: where the successor leaves its data behind; empty: it has none.
+void mark_data(Specification& specification, const std::string& host) {
+  auto body = parse_json(specification.body);
+  if (!body) return;
+  (*body)["Labels"].erase(started_empty_label);
+  if (!host.empty()) (*body)["Labels"][started_empty_label] = host;
+  specification.body = dump_json(*body);
 }
 
 std::size_t size_of(const Specification& specification) {
@@ -57,6 +68,7 @@ void SpecificationKeeper::listed(const docker_client::ContainerSummary& summary)
   std::string now = listed_as(summary);
   if (own.listed_as == now) return;
   own.listed_as = std::move(now);
+  own.waits_for_data = has_reschedule_policy(summary.labels, placement::reschedule_if_stateless);
   to_inspect_.insert(summary.id);
   wake();
 }
@@ -125,19 +137,25 @@ asio::awaitable<void> SpecificationKeeper::look_at(std::string id) {
   auto request =
       docker_client::inspect_request(id, herd_.clock.now() + limits::docker_inspect_timeout);
   const auto response = co_await docker_.call(std::move(request));
-  const auto own = own_.find(id);
-  if (own == own_.end()) co_return;  // Removed meanwhile.
+  if (!own_.contains(id)) co_return;  // Removed meanwhile.
   if (!response || response->status >= 500) {
     to_inspect_.insert(id);
     co_await herd_.clock.sleep_until(herd_.clock.now() + limits::docker_retry);
     co_return;
   }
   const auto inspection = response->ok() ? parse_json(response->body) : Result<json>(json());
-  auto specification = inspection ? specification_of(*inspection) : inspection.error();
+  auto specification =
+      inspection ? specification_of(*inspection, herd_.own_status().cpus) : inspection.error();
   if (!specification) {
     herd_.log->debug("no specification id={} error={}", id, specification.error().message);
     co_return;
   }
+  const auto data = co_await local_data_of(docker_, *inspection,
+                                           herd_.clock.now() + limits::docker_inspect_timeout);
+  const auto own = own_.find(id);
+  // Without a specification nobody reschedules it. A container's mounts never change.
+  if (own == own_.end() || (!data.empty() && own->second.waits_for_data)) co_return;
+  mark_data(*specification, data.empty() ? "" : herd_.settings.hostname);
   specification->keepers = own->second.told.keepers;
   if (*specification == own->second.told) co_return;
   own->second.told = std::move(*specification);

@@ -54,7 +54,8 @@ class SpecificationKeeper {
  private:
   struct Own {
     std::string listed_as;  // State and names: when they change it is inspected again.
-    Specification told;     // As sent to the keepers; without keepers: not sent yet.
+    bool waits_for_data = false;
+    Specification told;  // As sent to the keepers; without keepers: not sent yet.
   };
 
   asio::awaitable<void> tell_changes();

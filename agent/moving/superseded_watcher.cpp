@@ -32,6 +32,7 @@ docker_client::DockerRequest rename_request(const std::string& id, const std::st
 }  // namespace
 
 void SupersededWatcher::listed(const docker_client::ContainerSummary& summary) {
+  data_warnings_.listed(summary);
   const auto label = summary.labels.find(supersedes_label);
   const bool retired =
       !summary.names.empty() && summary.names.front().find(retired_mark) != std::string::npos;
@@ -84,6 +85,7 @@ asio::awaitable<void> SupersededWatcher::start_if_left(std::string id) {
 void SupersededWatcher::removed(const std::string& id) {
   replacing_.erase(id);
   replaced_.erase(id);
+  data_warnings_.removed(id);
 }
 
 void SupersededWatcher::on_joined(const NodeId& peer) {
@@ -171,13 +173,13 @@ void SupersededWatcher::begin_to_retire(const std::string& id) {
   herd_.tasks.spawn("superseded", retire(id, replaced->second));
 }
 
-/// Asks the daemon whether the container wants rescheduling, and has the new one's name and owner.
-asio::awaitable<bool> SupersededWatcher::is_replaced(std::string id, Replacing by) {
+/// Null unless the container wants rescheduling, and has the new one's name and owner.
+asio::awaitable<json> SupersededWatcher::inspect_if_replaced(std::string id, Replacing by) {
   auto request = docker_client::inspect_request(id, herd_.clock.now() + retire_timeout);
   const auto response = co_await docker_.call(std::move(request));
-  if (!response || !response->ok()) co_return false;
+  if (!response || !response->ok()) co_return json();
   const auto inspection = parse_json(response->body);
-  if (!inspection || !inspection->is_object()) co_return false;
+  if (!inspection || !inspection->is_object()) co_return json();
   std::map<std::string, std::string> labels;
   const json* config = find_member(*inspection, "Config");
   const json* given = config == nullptr ? nullptr : find_member(*config, "Labels");
@@ -190,7 +192,8 @@ asio::awaitable<bool> SupersededWatcher::is_replaced(std::string id, Replacing b
   const bool same_owner = by.owner == (owner == labels.end() ? "" : owner->second);
   const auto name = inspection->find("Name");
   const bool same_name = name != inspection->end() && name->is_string() && *name == "/" + by.name;
-  co_return asks_for_rescheduling(labels) && same_owner&& same_name;
+  if (!asks_for_rescheduling(labels) || !same_owner || !same_name) co_return json();
+  co_return *inspection;
 }
 
 asio::awaitable<Result<void>> SupersededWatcher::call(docker_client::DockerRequest request) {
@@ -211,13 +214,13 @@ asio::awaitable<Result<void>> SupersededWatcher::stop_for_good(std::string id) {
 }
 
 asio::awaitable<void> SupersededWatcher::retire(std::string id, Replacing by) {
-  const bool replaced = co_await is_replaced(id, by);
-  if (!replaced) {
+  const json inspection = co_await inspect_if_replaced(id, by);
+  if (inspection.is_null()) {
     retiring_.erase(id);
     co_return;
   }
   const std::string new_name = by.name + std::string(retired_mark) + id.substr(0, 12);
-  const bool remove = herd_.settings.remove_superseded;
+  const bool remove = herd_.settings.remove_superseded && volumes_mounted(inspection).empty();
   herd_.log->warn("superseded while this host was away, {} name={} id={} by={}",
                   remove ? "stopping and removing it" : "stopping and renaming it",
                   loggable(by.name), id.substr(0, 12), by.id.substr(0, 12));

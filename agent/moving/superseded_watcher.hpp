@@ -1,6 +1,6 @@
 // When a lost host returns and one of its containers runs elsewhere, the old container is stopped
-// and renamed, or removed (setting `superseded`). A new container that was made and never started
-// is started.
+// and renamed, or removed (setting `superseded`) unless it has volumes. A new container that was
+// made and never started is started.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "agent/moving/data_warnings.hpp"
 #include "agent/state/docker_watcher.hpp"
 #include "agent/state/herd.hpp"
 #include "agent/state/reschedule_rules.hpp"
@@ -30,7 +31,7 @@ inline constexpr std::string_view topic_superseded = "superseded";
 class SupersededWatcher {
  public:
   SupersededWatcher(Herd& herd, docker_client::Docker& docker, DockerWatcher& watcher)
-      : herd_(herd), docker_(docker), watcher_(watcher) {}
+      : herd_(herd), docker_(docker), watcher_(watcher), data_warnings_(herd, docker) {}
 
   /// This node's daemon lists the container, or has it no longer.
   void listed(const docker_client::ContainerSummary& summary);
@@ -56,13 +57,14 @@ class SupersededWatcher {
   void begin_to_start(const docker_client::ContainerSummary& summary);
   asio::awaitable<void> start_if_left(std::string id);
   asio::awaitable<void> retire(std::string id, Replacing by);
-  asio::awaitable<bool> is_replaced(std::string id, Replacing by);
+  asio::awaitable<json> inspect_if_replaced(std::string id, Replacing by);
   asio::awaitable<Result<void>> call(docker_client::DockerRequest request);
   asio::awaitable<Result<void>> stop_for_good(std::string id);
 
   Herd& herd_;
   docker_client::Docker& docker_;
   DockerWatcher& watcher_;
+  DataWarnings data_warnings_;
   std::map<std::string, Replacing> replacing_;  // By the new id.
   std::map<std::string, Replacing> replaced_;   // By the old id.
   std::set<std::string> retiring_;

@@ -114,8 +114,13 @@ std::string encode_dns_answer(const DnsQuestion& question, const DnsAnswer& answ
                               std::size_t longest) {
   std::string records;
   std::uint16_t count = 0;
+  bool is_truncated = false;
   for (const std::string& address : answer.addresses) {
-    add_record(records, question.type, address_bytes(address));
+    std::string record;
+    add_record(record, question.type, address_bytes(address));
+    is_truncated = header_bytes + question.raw.size() + records.size() + record.size() > longest;
+    if (is_truncated) break;
+    records += record;
     ++count;
   }
   if (!answer.pointer.empty()) {
@@ -127,6 +132,7 @@ std::string encode_dns_answer(const DnsQuestion& question, const DnsAnswer& answ
   std::uint16_t flags = flag_response | flag_authoritative | flag_recursion_available;
   if (question.wants_recursion) flags |= flag_recursion_wanted;
   if (answer.is_refused) flags |= code_refused;
+  if (is_truncated) flags |= flag_truncated;
   if (header_bytes + question.raw.size() + records.size() > longest) {
     flags |= flag_truncated;
     records.clear();

@@ -35,7 +35,8 @@ struct DnsAnswer {
 
 inline constexpr std::size_t dns_datagram_bytes = 512;
 
-/// An answer that is longer than `longest` bytes only says so, and the client asks again by TCP.
+/// An answer that is longer than `longest` bytes has the addresses that fit, and says that there
+/// are more. Most clients then ask again by TCP; busybox and musl before 1.2.4 take what they have.
 std::string encode_dns_answer(const DnsQuestion& question, const DnsAnswer& answer,
                               std::size_t longest);
 

@@ -6,36 +6,18 @@
 #include "base/json_reader.hpp"
 #include "base/limits.hpp"
 #include "base/move_names.hpp"
+#include "docker_client/container_health.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/networks/asked.hpp"
 #include "engine_api/networks/served_names.hpp"
+#include "trust/ownership.hpp"
 
 namespace dockherd::agent {
 
 namespace {
 
 using engine_api::object_in;
-
-bool has_one_name_server(const json& inspection) {
-  const json* host_config = object_in(&inspection, "HostConfig");
-  const json* servers = host_config == nullptr ? nullptr : find_member(*host_config, "Dns");
-  return servers != nullptr && servers->size() == 1;
-}
-
-/// Questions for names outside would be a way out of internal networks.
-bool leads_outside(const json& inspection, const std::vector<OwnNetwork>& networks) {
-  const json* joined = object_in(object_in(&inspection, "NetworkSettings"), "Networks");
-  if (joined == nullptr) return false;
-  for (const auto& [name, endpoint] : joined->items()) {
-    bool is_internal = find_text(endpoint, "Gateway").empty();
-    for (const OwnNetwork& network : networks) {
-      if (network.name == name) is_internal = network.is_internal;
-    }
-    if (!is_internal) return true;
-  }
-  return false;
-}
 
 std::vector<Endpoint> endpoints_in(const json& inspection,
                                    const std::vector<OwnNetwork>& networks) {
@@ -44,7 +26,8 @@ std::vector<Endpoint> endpoints_in(const json& inspection,
   const json* running = state == nullptr ? nullptr : find_member(*state, "Running");
   const json* joined = object_in(object_in(&inspection, "NetworkSettings"), "Networks");
   if (running == nullptr || *running != true || joined == nullptr) return endpoints;
-  const json* health = object_in(state, "Health");
+  const auto health =
+      docker_client::health_named(find_text(member_at(*state, {"Health"}), "Status"));
   const std::string name = find_text(inspection, "Name");
   // A new container may not listen yet. It gets its name when it is ready.
   const bool is_on_the_move =
@@ -59,8 +42,7 @@ std::vector<Endpoint> endpoints_in(const json& inspection,
     endpoint.names = engine_api::names_in_network(inspection, network.name);
     endpoint.address = find_text(*settings, "IPAddress");
     endpoint.address6 = find_text(*settings, "GlobalIPv6Address");
-    endpoint.is_unhealthy =
-        (health != nullptr && find_text(*health, "Status") == "unhealthy") || is_on_the_move;
+    endpoint.is_unhealthy = !docker_client::is_ready(health) || is_on_the_move;
     if (!endpoint.address.empty()) endpoints.push_back(std::move(endpoint));
   }
   return endpoints;
@@ -88,7 +70,8 @@ void EndpointWatcher::listed(const docker_client::ContainerSummary& container) {
 
 void EndpointWatcher::removed(const std::string& container) {
   changed_.erase(container);
-  asking_here_.erase(container);
+  askers_.erase(container);
+  herd_.warn_of(container, "", "names", "");
   if (signatures_.erase(container) > 0) tell_(container, {});
 }
 
@@ -132,10 +115,14 @@ asio::awaitable<void> EndpointWatcher::look_up(std::string container) {
   }
   // It may have ended while the daemon answered.
   if (!signatures_.contains(container)) co_return;
-  asking_here_.erase(container);
-  if (has_one_name_server(*inspection) && leads_outside(*inspection, networks_)) {
-    asking_here_.insert(container);
-  }
+  const NameAsker& asker = askers_[container] =
+      name_asker_in(*inspection, networks_, outside_.servers());
+  herd_.warn_of(
+      container, find_text(member_at(*inspection, {"Config", "Labels"}), trust::owner_label),
+      "names",
+      asker.misses_other_hosts
+          ? "it finds no names of other hosts: create it through the herd, in a herd-wide network"
+          : "");
   tell_(container, endpoints_in(*inspection, networks_));
 }
 

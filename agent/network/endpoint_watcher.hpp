@@ -10,7 +10,9 @@
 #include <string>
 #include <vector>
 
+#include "agent/network/name_asker.hpp"
 #include "agent/network/networks_notice.hpp"
+#include "agent/network/outside_names.hpp"
 #include "agent/network/own_networks.hpp"
 #include "agent/state/herd.hpp"
 #include "docker_client/docker.hpp"
@@ -24,8 +26,12 @@ class EndpointWatcher {
   /// All endpoints of a container, which replace those told before.
   using Tell = std::function<void(const std::string& container, std::vector<Endpoint> endpoints)>;
 
-  EndpointWatcher(Herd& herd, docker_client::Docker& docker, Tell tell)
-      : herd_(herd), docker_(docker), tell_(std::move(tell)), wake_(herd.tasks.executor(), 1) {}
+  EndpointWatcher(Herd& herd, docker_client::Docker& docker, OutsideNames& outside, Tell tell)
+      : herd_(herd),
+        docker_(docker),
+        outside_(outside),
+        tell_(std::move(tell)),
+        wake_(herd.tasks.executor(), 1) {}
 
   void start();
   void listed(const docker_client::ContainerSummary& container);
@@ -33,10 +39,8 @@ class EndpointWatcher {
   /// Looks at all containers anew: they were listed before their networks were known.
   void set_networks(std::vector<OwnNetwork> networks);
 
-  /// Whether the agent is the container's only name server, and a network of it leads outside.
-  bool asks_only_here(const std::string& container) const {
-    return asking_here_.contains(container);
-  }
+  /// By the ids of the running containers that are in such networks.
+  const std::map<std::string, NameAsker>& askers() const { return askers_; }
 
  private:
   asio::awaitable<void> look_up_names();
@@ -45,11 +49,12 @@ class EndpointWatcher {
 
   Herd& herd_;
   docker_client::Docker& docker_;
+  OutsideNames& outside_;
   Tell tell_;
   std::vector<OwnNetwork> networks_;
   std::map<std::string, std::string> signatures_;  // Of containers that are in a network.
   std::set<std::string> changed_;
-  std::set<std::string> asking_here_;
+  std::map<std::string, NameAsker> askers_;
   bool all_changed_ = false;
   asio::experimental::channel<void(boost::system::error_code)> wake_;
 };

@@ -10,7 +10,9 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr std::chrono::seconds between_rounds{15};
+constexpr std::chrono::seconds between_rounds{15}, after_a_failure{2};
+/// A host that has just come back, or is about to be lost, fails a round or two.
+constexpr int failures_that_count = 3;
 constexpr std::chrono::seconds longest_answer{2};
 constexpr std::uint16_t name_server_port = 53;
 
@@ -20,29 +22,38 @@ void LinkProbe::start() {
   herd_.tasks.spawn("link probe", run());
 }
 
+std::set<std::string> LinkProbe::unreached() const {
+  std::set<std::string> hosts;
+  for (const auto& [node, rounds] : failures_) {
+    if (rounds >= failures_that_count && herd_.nodes.find(node) != nullptr)
+      hosts.insert(herd_.hostname_of(node));
+  }
+  return hosts;
+}
+
 /// One host after the other: this costs next to nothing, and nobody waits for it.
 asio::awaitable<void> LinkProbe::run() {
   for (;;) {
-    co_await herd_.clock.sleep_until(herd_.clock.now() + between_rounds);
-    std::set<std::string> unreached;
+    co_await herd_.clock.sleep_until(herd_.clock.now() +
+                                     (failures_.empty() ? between_rounds : after_a_failure));
     // All networks take the same way, so one that has all hosts will do.
     std::map<NodeId, std::string> gateways;
     for (const OwnNetwork& network : linker_.own()) {
       auto others = directory_.gateways_of(network.vni);
-      if (linker_.is_linked(network) && others.size() > gateways.size())
+      if (network.has_gateway && linker_.is_linked(network) && others.size() > gateways.size())
         gateways = std::move(others);
     }
+    std::erase_if(failures_,
+                  [&gateways](const auto& each) { return !gateways.contains(each.first); });
     for (const auto& [node, gateway] : gateways) {
       if (node == herd_.self()) continue;
       const bool reached = co_await answers(gateway);
-      if (!reached && herd_.nodes.find(node) != nullptr) unreached.insert(herd_.hostname_of(node));
-    }
-    if (unreached != unreached_ && !unreached.empty()) {
-      for (const std::string& host : unreached) {
-        herd_.log->warn("networks do not reach a host host={}", loggable(host));
+      if (reached || herd_.nodes.find(node) == nullptr) {
+        failures_.erase(node);
+      } else if (++failures_[node] == failures_that_count) {
+        herd_.log->warn("networks do not reach a host host={}", loggable(herd_.hostname_of(node)));
       }
     }
-    unreached_ = std::move(unreached);
   }
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
+#include <map>
 #include <set>
 #include <string>
 
@@ -19,8 +20,8 @@ class LinkProbe {
       : herd_(herd), linker_(linker), directory_(directory) {}
 
   void start();
-  /// Hostnames, as of the last round.
-  const std::set<std::string>& unreached() const { return unreached_; }
+  /// Hostnames, as of the last rounds.
+  std::set<std::string> unreached() const;
 
  private:
   asio::awaitable<void> run();
@@ -29,7 +30,7 @@ class LinkProbe {
   Herd& herd_;
   const NetworkLinker& linker_;
   const NetworkDirectory& directory_;
-  std::set<std::string> unreached_;
+  std::map<NodeId, int> failures_;  // Rounds in a row.
 };
 
 }  // namespace dockherd::agent

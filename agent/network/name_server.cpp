@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string/case_conv.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
@@ -11,12 +12,15 @@
 #include "base/counted.hpp"
 #include "base/with_deadline.hpp"
 #include "engine_api/networks/address_ranges.hpp"
+#include "engine_api/networks/borrowed_address.hpp"
 
 namespace dockherd::agent {
 
 namespace {
 
-constexpr std::size_t most_asking_outside = 256;
+constexpr std::size_t most_slow_answers = 256;
+/// A new agent has heard of the other hosts' containers by then. dockerd waits 4 s for an answer.
+constexpr std::chrono::seconds herd_is_heard_in{3};
 /// A container may ask before the agent has heard of its start.
 constexpr std::chrono::seconds start_is_heard_in{1};
 constexpr std::chrono::milliseconds start_look{10};
@@ -26,8 +30,7 @@ constexpr std::chrono::milliseconds after_failure{100};
 
 bool is_within(const std::string& subnet, const std::string& address) {
   const auto whole = engine_api::parse_subnet(subnet);
-  const auto one = engine_api::parse_subnet(address + "/32");
-  return whole && one && engine_api::overlap(*whole, *one);
+  return whole && engine_api::is_in_subnet(*whole, address);
 }
 
 }  // namespace
@@ -66,7 +69,7 @@ asio::awaitable<void> NameServer::serve(LinkPort& port, std::vector<OwnNetwork> 
     return !stays;
   });
   for (OwnNetwork& network : networks) {
-    if (!serves(network)) co_await open(port, std::move(network));
+    if (network.has_gateway && !serves(network)) co_await open(port, std::move(network));
   }
 }
 
@@ -99,40 +102,74 @@ asio::awaitable<bool> NameServer::open(LinkPort& port, OwnNetwork network) {
   co_return true;
 }
 
-NameServer::Reply NameServer::answer(const Served& served, std::string_view message,
-                                     const std::string& asker, std::size_t longest) {
-  const auto question = decode_question(message);
-  if (!question) return {};
-  DnsAnswer found;
-  // Containers of other networks reach this address, too. They are told nothing.
-  const bool is_member = is_within(served.network.subnet, asker);
-  found.is_refused = true;
-  if (is_member) found = answer_for(directory_, *question, served.network.vni, asker);
-  std::shuffle(found.addresses.begin(), found.addresses.end(), herd_.random);
-  return {encode_dns_answer(*question, found, longest),
-          is_member && found.is_refused && outside_.need_the_agent()};
-}
-
-/// Empty when there is no answer, or the container has other servers to ask.
-asio::awaitable<std::string> NameServer::ask_outside(std::uint32_t vni, std::string asker,
-                                                     std::string question, bool by_tcp) {
-  if (asking_outside_ >= most_asking_outside) co_return std::string();
-  const Counted asking(asking_outside_);
-  const TimePoint heard_by = herd_.clock.now() + start_is_heard_in;
-  while (!directory_.at_address(asker, vni) && herd_.clock.now() < heard_by) {
-    co_await herd_.clock.sleep_until(herd_.clock.now() + start_look);
+/// Null for a container that is not known yet, and for any other sender.
+const NameAsker* NameServer::asker_at(const Served& served, const std::string& address) const {
+  const auto& askers = endpoints_.askers();
+  if (const auto endpoint = directory_.at_address(address, served.network.vni)) {
+    const auto found = askers.find(endpoint->container);
+    return found == askers.end() ? nullptr : &found->second;
   }
-  const auto endpoint = directory_.at_address(asker, vni);
-  if (!endpoint || !endpoints_.asks_only_here(endpoint->container)) co_return std::string();
-  co_return co_await outside_.ask(std::move(question), by_tcp);
+  for (const auto& [id, asker] : askers) {
+    if (asker.gateway == served.network.gateway && std::ranges::count(asker.addresses, address) > 0)
+      return &asker;
+  }
+  return nullptr;
 }
 
-asio::awaitable<void> NameServer::answer_from_outside(std::shared_ptr<Served> served,
-                                                      asio::ip::udp::endpoint asker,
-                                                      std::string question, std::string refusal) {
-  std::string text = co_await ask_outside(served->network.vni, asker.address().to_string(),
-                                          std::move(question), false);
-  if (text.empty()) text = std::move(refusal);
+NameServer::Reply NameServer::answer(const Served& served, std::string_view message,
+                                     const std::string& address, std::size_t longest) {
+  auto question = decode_question(message);
+  if (!question) return {};
+  const NameAsker* asker = asker_at(served, address);
+  const bool is_redirected = asker != nullptr && !asker->redirected_server.empty();
+  DnsAnswer found;
+  found.is_refused = true;
+  // Containers of other networks reach this address, too. They are told nothing.
+  if (!is_redirected && !is_within(served.network.subnet, address))
+    return {encode_dns_answer(*question, found, longest)};
+  if (asker != nullptr) {
+    const auto link = asker->links.find(boost::to_lower_copy(question->name));
+    if (link != asker->links.end()) question->name = link->second;
+  }
+  found = answer_for(directory_, *question, served.network.vni,
+                     is_redirected ? asker->address : address);
+  std::shuffle(found.addresses.begin(), found.addresses.end(), herd_.random);
+  Reply reply{encode_dns_answer(*question, found, longest)};
+  if (!found.is_refused) return reply;
+  const bool may_be_ours = question->name.find('.') == std::string::npos ||
+                           question->name.ends_with("." + served.network.name);
+  const bool is_young = herd_.clock.now() - herd_.started < herd_is_heard_in;
+  reply.is_early =
+      (may_be_ours && is_young) || (asker == nullptr && (may_be_ours || outside_.need_the_agent()));
+  if (is_redirected) reply.servers.push_back(asker->redirected_server);
+  if (asker != nullptr && asker->asks_only_here) reply.servers = outside_.servers().loopback;
+  return reply;
+}
+
+/// For a question that answer() has refused: waits while it is too early for that, and then asks
+/// the servers that the container cannot ask itself.
+asio::awaitable<std::string> NameServer::answer_slowly(std::shared_ptr<Served> served,
+                                                       std::string address, std::string question,
+                                                       bool by_tcp) {
+  const std::size_t longest = by_tcp ? longest_dns_message : dns_datagram_bytes;
+  Reply reply = answer(*served, question, address, longest);
+  if (slow_answers_ >= most_slow_answers) co_return reply.message;
+  const Counted slow(slow_answers_);
+  const TimePoint heard_by =
+      std::max<TimePoint>(herd_.clock.now() + start_is_heard_in, herd_.started + herd_is_heard_in);
+  while (reply.is_early && herd_.clock.now() < heard_by) {
+    co_await herd_.clock.sleep_until(herd_.clock.now() + start_look);
+    reply = answer(*served, question, address, longest);
+  }
+  std::string text = co_await outside_.ask(reply.servers, std::move(question), by_tcp);
+  if (text.empty()) co_return reply.message;
+  co_return text;
+}
+
+asio::awaitable<void> NameServer::send_slowly(std::shared_ptr<Served> served,
+                                              asio::ip::udp::endpoint asker, std::string question) {
+  const std::string text =
+      co_await answer_slowly(served, asker.address().to_string(), std::move(question), false);
   boost::system::error_code ignored;
   served->udp.send_to(asio::buffer(text), asker, 0, ignored);
 }
@@ -152,10 +189,10 @@ asio::awaitable<void> NameServer::answer_datagrams(std::shared_ptr<Served> serve
       continue;
     }
     const std::string_view question(message.data(), size);
-    Reply reply = answer(*served, question, asker.address().to_string(), dns_datagram_bytes);
-    if (reply.asks_outside) {
-      herd_.tasks.spawn("a name outside", answer_from_outside(served, asker, std::string(question),
-                                                              std::move(reply.message)));
+    const Reply reply = answer(*served, question, asker.address().to_string(), dns_datagram_bytes);
+    if (reply.is_early || !reply.servers.empty()) {
+      herd_.tasks.spawn("a name that takes time",
+                        send_slowly(served, asker, std::string(question)));
     } else if (!reply.message.empty()) {
       // What cannot be sent at once is lost, as datagrams may be: the client asks again.
       served->udp.send_to(asio::buffer(reply.message), asker, 0, failure);
@@ -183,21 +220,18 @@ asio::awaitable<void> NameServer::answer_connection(std::shared_ptr<Served> serv
                                                     asio::ip::tcp::socket client) {
   const Counted open(connections_);
   const TimePoint deadline = herd_.clock.now() + longest_connection;
-  co_await with_deadline(herd_.clock, answer_once(*served, client), deadline);
+  co_await with_deadline(herd_.clock, answer_once(served, client), deadline);
 }
 
-/// One question and its answer. Both arguments outlive it.
-asio::awaitable<void> NameServer::answer_once(const Served& served, asio::ip::tcp::socket& client) {
+/// One question and its answer. `client` outlives it.
+asio::awaitable<void> NameServer::answer_once(std::shared_ptr<Served> served,
+                                              asio::ip::tcp::socket& client) {
   const std::string question = co_await read_dns_message(client);
   boost::system::error_code failure;
   const std::string asker = client.remote_endpoint(failure).address().to_string();
-  Reply reply = answer(served, question, asker, longest_dns_message);
-  if (failure || reply.message.empty()) co_return;
-  if (reply.asks_outside) {
-    std::string text = co_await ask_outside(served.network.vni, asker, question, true);
-    if (!text.empty()) reply.message = std::move(text);
-  }
-  co_await write_dns_message(client, std::move(reply.message));
+  if (failure) co_return;
+  std::string text = co_await answer_slowly(served, asker, question, true);
+  if (!text.empty()) co_await write_dns_message(client, std::move(text));
 }
 
 }  // namespace dockherd::agent

@@ -48,8 +48,9 @@ class NameServer {
   };
 
   struct Reply {
-    std::string message;        ///< Empty: none is sent.
-    bool asks_outside = false;  ///< It is a refusal, and the host's own server may know better.
+    std::string message;    ///< Empty: none is sent.
+    bool is_early = false;  ///< It is a refusal, and the name or the asker may be heard of soon.
+    std::vector<std::string> servers = {};  ///< It is a refusal, and these may know better.
   };
 
   asio::awaitable<bool> open(LinkPort& port, OwnNetwork network);
@@ -57,14 +58,14 @@ class NameServer {
   asio::awaitable<void> accept_connections(std::shared_ptr<Served> served);
   asio::awaitable<void> answer_connection(std::shared_ptr<Served> served,
                                           asio::ip::tcp::socket client);
-  asio::awaitable<void> answer_once(const Served& served, asio::ip::tcp::socket& client);
-  asio::awaitable<void> answer_from_outside(std::shared_ptr<Served> served,
-                                            asio::ip::udp::endpoint asker, std::string question,
-                                            std::string refusal);
-  asio::awaitable<std::string> ask_outside(std::uint32_t vni, std::string asker,
-                                           std::string question, bool by_tcp);
-  Reply answer(const Served& served, std::string_view message, const std::string& asker,
+  asio::awaitable<void> answer_once(std::shared_ptr<Served> served, asio::ip::tcp::socket& client);
+  asio::awaitable<void> send_slowly(std::shared_ptr<Served> served, asio::ip::udp::endpoint asker,
+                                    std::string question);
+  asio::awaitable<std::string> answer_slowly(std::shared_ptr<Served> served, std::string address,
+                                             std::string question, bool by_tcp);
+  Reply answer(const Served& served, std::string_view message, const std::string& address,
                std::size_t longest);
+  const NameAsker* asker_at(const Served& served, const std::string& address) const;
 
   Herd& herd_;
   const NetworkDirectory& directory_;
@@ -72,7 +73,7 @@ class NameServer {
   OutsideNames& outside_;
   std::map<std::string, std::shared_ptr<Served>> served_;  // By gateway.
   std::size_t connections_ = 0;
-  std::size_t asking_outside_ = 0;
+  std::size_t slow_answers_ = 0;
 };
 
 }  // namespace dockherd::agent

@@ -210,12 +210,35 @@ std::optional<Endpoint> NetworkDirectory::at_address(std::string_view address,
   return endpoint_of(*holders->second.begin());
 }
 
+std::vector<NetworkDirectory::HeldAddress> NetworkDirectory::addresses_in(std::uint32_t vni) const {
+  std::vector<HeldAddress> held;
+  for (auto each = by_address_.lower_bound(Place(vni, ""));
+       each != by_address_.end() && each->first.first == vni; ++each) {
+    for (const auto& [node, key] : each->second)
+      held.push_back({each->first.second, node, key.first, nodes_.at(node).is_away});
+  }
+  for (const auto& [node, known] : nodes_) {
+    const auto network = known.networks.find(vni);
+    if (network != known.networks.end())
+      held.push_back({network->second.gateway, node, "", known.is_away});
+  }
+  return held;
+}
+
 std::vector<std::string> NetworkDirectory::doubled_addresses() const {
   std::vector<std::string> doubled;
   for (const auto& [place, holders] : by_address_) {
-    const bool has_several =
-        holders.size() > 1 && holders.begin()->first != holders.rbegin()->first;
-    if (has_several) doubled.push_back(place.second + " in " + network_name(place.first));
+    if (holders.size() < 2) continue;
+    // What a node had when its agent went away may be gone, or be reported by its next agent.
+    std::set<NodeId> nodes;
+    std::set<std::string> containers;
+    for (const auto& [node, key] : holders) {
+      if (nodes_.at(node).is_away) continue;
+      nodes.insert(node);
+      containers.insert(key.first);
+    }
+    if (nodes.size() > 1 && containers.size() > 1)
+      doubled.push_back(place.second + " in " + network_name(place.first));
   }
   return doubled;
 }

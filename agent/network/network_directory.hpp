@@ -44,6 +44,15 @@ class NetworkDirectory {
   /// The container with that address in the network; the first one when several have it.
   std::optional<Endpoint> at_address(std::string_view address, std::uint32_t vni) const;
 
+  struct HeldAddress {
+    std::string address;
+    NodeId node;
+    std::string container;  ///< Empty: it is the node's gateway.
+    bool is_away = false;
+  };
+  /// All IPv4 addresses that are in use in the network.
+  std::vector<HeldAddress> addresses_in(std::uint32_t vni) const;
+
   /// Addresses that containers of several nodes have in one network: after a split each side may
   /// have given it.
   std::vector<std::string> doubled_addresses() const;

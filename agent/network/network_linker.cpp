@@ -63,8 +63,12 @@ void NetworkLinker::note(const Result<void>& done) {
   if (done) all_anew_ = false;
   if (failure == failure_) return;
   failure_ = failure;
+  refusal_ = !done && done.error().code == errc::declined ? failure : "";
   if (done) {
     herd_.log->info("networks are connected with other hosts");
+  } else if (!refusal_.empty()) {
+    herd_.log->warn("networks are not all connected with other hosts error={}",
+                    loggable(failure, 512));
   } else {
     herd_.log->info("networks end at this host reason={}", loggable(failure, 512));
   }
@@ -136,22 +140,26 @@ asio::awaitable<Result<void>> NetworkLinker::bring_in_line() {
   for (const NodeId& gone : hosts_.update(herd_.nodes, herd_.self(), herd_.clock.now())) {
     directory_.remove_node(gone);
   }
-  auto done = co_await remove_unused();
-  if (done) done = co_await open_way();
+  // One refusal does not keep the other networks from being connected. And a network that is made
+  // while the host withdraws its address stays host-local for good.
+  Result<void> outcome = co_await remove_unused();
+  Result<void> done = outcome;
+  if (outcome || outcome.error().code == errc::declined) done = co_await open_way();
   if (!done) {
     tell("", "");
     co_return done;
   }
-  if (own_.empty()) co_return done;
+  if (own_.empty()) co_return outcome;
   done = co_await lead_to_hosts();
   if (done) done = co_await close_agents_ports();
   if (!done) co_return done;
   for (const OwnNetwork& network : std::vector<OwnNetwork>(own_)) {
     if (is_linked(network) && !all_anew_ && !to_learn_anew_.contains(network.vni)) continue;
     done = co_await connect(network);
-    if (!done) co_return done;
+    if (!done) outcome = done;
+    if (!done && done.error().code != errc::declined) break;
   }
-  co_return done;
+  co_return outcome;
 }
 
 /// Takes back the connections of networks that are removed: dockerd removes the bridge only.
@@ -182,6 +190,14 @@ asio::awaitable<Result<void>> NetworkLinker::open_way() {
     if (answer->words.size() != 1) co_return Error(errc::declined, "dockherd-net gave no key");
     key = answer->words.front();
   }
+  if (all_anew_) link_mtu_ = mtu_at(settings.link_address);
+  const auto mtu = static_cast<std::uint32_t>(tunnel_mtu_on(link_mtu_, own_));
+  if (!key.empty() && (mtu != tunnel_mtu_ || all_anew_)) {
+    // A dockherd-net of an older version refuses this, and keeps the MTU for links of 1500.
+    const auto answer = co_await port_->ask(NetRequest(SetTunnelMtu{mtu}));
+    if (!answer) link_mtu_ = std::min(link_mtu_, dockers_mtu);
+    tunnel_mtu_ = mtu;
+  }
   tell(settings.link_address, key);
   co_return Result<void>();
 }
@@ -191,6 +207,7 @@ void NetworkLinker::tell(const std::string& address, const std::string& key) {
   NodeStatus now = status;
   now.link_address = address;
   now.link_key = key;
+  now.network_mtu = network_mtu_on(link_mtu_, herd_.settings.encrypts_links);
   if (const auto routes = read_text_file("/proc/self/net/route", limits::json_bytes)) {
     now.subnets = read_routes(*routes);
   }

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <set>
+#include "agent/network/link_mtu.hpp"
 #include "agent/network/link_port.hpp"
 #include "agent/network/linked_hosts.hpp"
 #include "agent/network/network_directory.hpp"
@@ -40,6 +41,8 @@ class NetworkLinker {
 
   const std::vector<OwnNetwork>& own() const { return own_; }
   const OwnNetwork* own(const std::string& name) const;
+  /// What dockherd-net has last refused; empty when all is well, or when it is not there.
+  const std::string& refusal() const { return refusal_; }
   /// Whether the network leads to all hosts that have it.
   bool is_linked(const OwnNetwork& network) const;
   /// Waits a moment for a network that was made just now. Null: it ends at this host.
@@ -76,6 +79,9 @@ class NetworkLinker {
   std::set<std::uint32_t> to_learn_anew_;
   bool all_anew_ = true;  // Do everything again, also what seems to be done.
   std::string failure_;   // Why networks end at this host; empty: they do not.
+  std::string refusal_;
+  std::int64_t link_mtu_ = dockers_mtu;
+  std::uint32_t tunnel_mtu_ = 0;  // As last asked for.
   asio::experimental::channel<void(boost::system::error_code)> wake_;
 };
 

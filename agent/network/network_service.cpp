@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agent/network/link_mtu.hpp"
 #include "agent/state/docker_watcher.hpp"
 #include "engine_api/networks/asked.hpp"
 #include "engine_api/networks/served_names.hpp"
@@ -32,11 +33,11 @@ std::vector<std::string> networks_in(const json& body) {
 NetworkService::NetworkService(Herd& herd, docker_client::Docker& docker)
     : herd_(herd),
       linker_(herd, docker, directory_),
-      endpoints_(herd, docker,
+      outside_(herd.clock),
+      endpoints_(herd, docker, outside_,
                  [this](const std::string& container, std::vector<Endpoint> endpoints) {
                    take_endpoints(container, std::move(endpoints));
                  }),
-      outside_(herd.clock),
       names_(herd, directory_, endpoints_, outside_),
       probe_(herd, linker_, directory_) {
   linker_.on_own_networks([this] { own_changed(); });
@@ -98,6 +99,40 @@ void NetworkService::take_endpoints(const std::string& container, std::vector<En
     told_[container] = std::move(joined);
   }
   tell(std::move(change));
+  if (!is_redirecting_ && wanted_redirects() != redirected_) {
+    is_redirecting_ = true;
+    herd_.tasks.spawn("redirected names", redirect_names());
+  }
+}
+
+RedirectNames NetworkService::wanted_redirects() const {
+  RedirectNames wanted;
+  for (const auto& [id, asker] : endpoints_.askers()) {
+    const auto server = plain_address(asker.redirected_server),
+               gateway = plain_address(asker.gateway);
+    for (const std::string& text : asker.addresses) {
+      const auto address = plain_address(text);
+      if (address && server && gateway && wanted.questions.size() < most_linked_hosts)
+        wanted.questions.push_back({*address, *server, *gateway});
+    }
+  }
+  return wanted;
+}
+
+/// After a failure the next change of an endpoint tries again.
+asio::awaitable<void> NetworkService::redirect_names() {
+  for (RedirectNames wanted; (wanted = wanted_redirects()) != redirected_;) {
+    const auto done = co_await port_->ask(NetRequest(wanted));
+    if (!done) {
+      if (!wanted.questions.empty())
+        herd_.log->warn(
+            "containers that joined a network later find no names of other hosts error={}",
+            loggable(done.error().message, 256));
+      break;
+    }
+    redirected_ = wanted;
+  }
+  is_redirecting_ = false;
 }
 
 void NetworkService::tell_everything(const NodeId& to) {
@@ -140,6 +175,16 @@ void NetworkService::on_away(const NodeId& node) {
 bool NetworkService::is_linked(const std::string& name) const {
   const OwnNetwork* network = linker_.own(name);
   return network != nullptr && linker_.is_linked(*network);
+}
+
+std::vector<std::string> NetworkService::oversized() const {
+  std::vector<std::string> names;
+  for (const OwnNetwork& network : linker_.own()) {
+    if (herd_.settings.encrypts_links && network.mtu == 0 &&
+        herd_.own_status().network_mtu < dockers_mtu)
+      names.push_back(network.name);
+  }
+  return names;
 }
 
 std::uint32_t NetworkService::vni_of(const std::string& name) const {

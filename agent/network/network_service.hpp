@@ -49,7 +49,15 @@ class NetworkService {
   /// Whether this host has any network that leads to others.
   bool has_linked() const { return !linker_.own().empty(); }
   /// The hosts that this host's networks do not reach, though they should.
-  const std::set<std::string>& unreached() const { return probe_.unreached(); }
+  std::set<std::string> unreached() const { return probe_.unreached(); }
+  /// What dockherd-net has last refused; empty when all is well, or when it is not there.
+  const std::string& refusal() const { return linker_.refusal(); }
+  /// Networks with Docker's default MTU, whose longest packets the tunnel does not carry.
+  std::vector<std::string> oversized() const;
+  const std::vector<OwnNetwork>& own() const { return linker_.own(); }
+  /// Null: the network ends at this host.
+  const OwnNetwork* own(const std::string& name) const { return linker_.own(name); }
+  const NetworkDirectory& directory() const { return directory_; }
   /// Addresses that containers of several hosts have, as after a split: "10.0.0.5 in shop".
   std::vector<std::string> doubled_addresses() const { return directory_.doubled_addresses(); }
   /// Whether containers of this host find that name in the network.
@@ -71,15 +79,19 @@ class NetworkService {
   void own_changed();
   void take_endpoints(const std::string& container, std::vector<Endpoint> endpoints);
   asio::awaitable<void> serve_names();
+  RedirectNames wanted_redirects() const;
+  asio::awaitable<void> redirect_names();
 
   Herd& herd_;
   LinkPort* port_ = nullptr;
   NetworkDirectory directory_;
   NetworkLinker linker_;
-  EndpointWatcher endpoints_;
   OutsideNames outside_;
+  EndpointWatcher endpoints_;
   NameServer names_;
   LinkProbe probe_;
+  std::optional<RedirectNames> redirected_;  // As dockherd-net was last told; nothing: never.
+  bool is_redirecting_ = false;
   std::map<std::string, std::set<std::uint32_t>>
       told_;                           // Containers, and the networks they are in.
   std::map<NodeId, TimePoint> asked_;  // When a node was asked for everything.

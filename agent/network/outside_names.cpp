@@ -27,6 +27,7 @@ std::string text_of_file(const char* path) {
 Resolvers read_hosts_servers() {
   Resolvers servers = read_resolvers(text_of_file("/etc/resolv.conf"));
   auto of_daemon = read_daemons_resolvers(text_of_file("/etc/docker/daemon.json"));
+  servers.are_the_daemons = !of_daemon.empty();
   if (!of_daemon.empty()) servers.reachable = std::move(of_daemon);
   if (servers.reachable.empty()) {
     servers.reachable = read_resolvers(text_of_file("/run/systemd/resolve/resolv.conf")).reachable;
@@ -69,11 +70,11 @@ const Resolvers& OutsideNames::servers() {
   return servers_;
 }
 
-asio::awaitable<std::string> OutsideNames::ask(std::string question, bool by_tcp) {
+asio::awaitable<std::string> OutsideNames::ask(std::vector<std::string> servers,
+                                               std::string question, bool by_tcp) {
   const TimePoint deadline = clock_.now() + longest_look_up;
   const auto exchange = by_tcp ? ask_by_tcp : ask_by_udp;
-  const std::vector<std::string> loopback = servers().loopback;
-  for (const std::string& server : loopback) {
+  for (const std::string& server : servers) {
     auto asking = exchange(asio::ip::make_address(server), question);
     auto answer = co_await with_deadline(clock_, std::move(asking), deadline);
     if (answer && !answer->empty()) co_return std::move(*answer);

@@ -22,8 +22,9 @@ class OutsideNames {
   /// Whether containers may depend on the agent to ask one of them.
   bool need_the_agent() { return !servers().loopback.empty(); }
 
-  /// The answer of the first server on loopback that gives one; else empty.
-  asio::awaitable<std::string> ask(std::string question, bool by_tcp);
+  /// The answer of the first of these servers that gives one; else empty.
+  asio::awaitable<std::string> ask(std::vector<std::string> servers, std::string question,
+                                   bool by_tcp);
 
  private:
   Clock& clock_;

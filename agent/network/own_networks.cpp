@@ -9,6 +9,7 @@
 #include "base/hex.hpp"
 #include "base/json_reader.hpp"
 #include "base/object_text.hpp"
+#include "docker_client/container_health.hpp"
 #include "engine_api/networks/network_span.hpp"
 #include "trust/users.hpp"
 
@@ -27,7 +28,18 @@ void read_ipam(std::string_view ipam, OwnNetwork& network) {
     if (subnet.empty() || subnet.find(':') != std::string::npos) continue;
     network.subnet = subnet;
     network.gateway = string_of(pool->find("Gateway")).value_or("");
+    network.range = string_of(pool->find("IPRange")).value_or(subnet);
   }
+}
+
+void read_options(const ObjectText& options, OwnNetwork& network) {
+  const auto option = [&options](std::string_view key) {
+    return string_of(options.find(key)).value_or("");
+  };
+  network.mtu = integer_of(option(engine_api::mtu_option)).value_or(0);
+  const std::string inhibits = option("com.docker.network.bridge.inhibit_ipv4");
+  network.has_gateway = option("com.docker.network.bridge.gateway_mode_ipv4") != "isolated" &&
+                        inhibits.find_first_of("1tT") != 0;
 }
 
 }  // namespace
@@ -48,6 +60,9 @@ Result<std::vector<OwnNetwork>> read_own_networks(std::string_view list) {
     const auto labels = ObjectText::sliced(object->find("Labels"));
     if (labels) network.owner = string_of(labels->find(trust::owner_label)).value_or("");
     read_ipam(object->find("IPAM"), network);
+    network.span = *span;
+    if (const auto options = ObjectText::sliced(object->find("Options")))
+      read_options(*options, network);
     if (network.id.size() == 64 && !network.gateway.empty()) networks.push_back(std::move(network));
   }
   return networks;
@@ -71,8 +86,9 @@ std::string endpoint_signature(std::string_view entry, const std::vector<OwnNetw
   if (signature.empty()) return signature;
   // Other networks decide whether it has a way outside.
   for (const std::string_view name : joined->keys()) signature.append(name);
-  const bool is_unhealthy = object->find("Status").find("(unhealthy)") != std::string_view::npos;
-  return signature.append(object->find("Names")).append(is_unhealthy ? "-" : "+");
+  const bool is_ready = docker_client::is_ready(
+      docker_client::health_in_status(string_of(object->find("Status")).value_or("")));
+  return signature.append(object->find("Names")).append(is_ready ? "+" : "-");
 }
 
 Resolvers read_resolvers(std::string_view resolv_conf) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/error.hpp"
+#include "engine_api/networks/network_span.hpp"
 
 namespace dockherd::agent {
 
@@ -18,6 +19,10 @@ struct OwnNetwork {
   std::string subnet;      ///< Of all hosts: "10.77.0.0/16".
   std::string owner = {};  ///< The herd's user whose it is; empty: nobody's.
   bool is_internal = false;
+  bool has_gateway = true;  ///< Its bridge has that address. Without it no names are served there.
+  std::string range = {};   ///< From which this host's daemon gives addresses.
+  std::int64_t mtu = 0;     ///< 0: Docker's default.
+  engine_api::NetworkSpan span = {};
 
   /// The kernel's name of its bridge.
   std::string bridge() const { return "br-" + id.substr(0, 12); }
@@ -35,6 +40,7 @@ std::string endpoint_signature(std::string_view entry, const std::vector<OwnNetw
 struct Resolvers {
   std::vector<std::string> reachable;
   std::vector<std::string> loopback;
+  bool are_the_daemons = false;  ///< `reachable` is from the daemon's own setting.
 };
 Resolvers read_resolvers(std::string_view resolv_conf);
 /// The setting "dns" of a daemon.json.

@@ -15,10 +15,10 @@ namespace dockherd::agent {
 
 namespace {
 
-/// The port's own MTU is that of Docker's bridges. Then the kernel (5.9 and later) tells a
-/// container when a packet is too long for the way between hosts. With less it would drop it in
-/// silence.
-constexpr std::uint32_t port_mtu = 1'500;
+/// The port takes the longest packets that a network may have. Then the kernel (5.9 and later)
+/// tells a container when a packet is too long for the way between hosts. With less it would drop
+/// it in silence.
+constexpr std::uint32_t port_mtu = largest_link_mtu;
 const std::string everybody(6, '\0');
 constexpr std::uint8_t tunnel_prefix_bits = 48;
 
@@ -29,6 +29,14 @@ Error failed_at(const std::string& what, int number) {
 Result<void> done(const std::string& what, int number) {
   if (number != 0) return failed_at(what, number);
   return {};
+}
+
+/// A short dump is seldom interrupted, however many containers the host has.
+void ask_for_kind(NetlinkMessage& dump, std::string_view kind) {
+  dump.body<ifinfomsg>();
+  nlattr* info = dump.begin_nest(IFLA_LINKINFO);
+  dump.put(IFLA_INFO_KIND, kind);
+  dump.end_nest(info);
 }
 
 /// What distinguishes a port that was made for the same hosts' addresses. It is seen in `ip link`.
@@ -98,7 +106,23 @@ Result<void> Links::connect(const ConnectBridge& wanted) {
     change.put(IFLA_MASTER, bridge->index);
     if (const int error = netlink_.ask(change)) return failed_at(name, error);
   }
+  if (!wanted.gone.empty()) {
+    if (const int error = forget_cards(port->index)) return failed_at(name, error);
+  }
   return lead_to(port->index, wanted);
+}
+
+/// The bridge has a table of its own, beside the port's. A container that has come to this host and
+/// sends nothing would be looked for behind the port.
+int Links::forget_cards(std::uint32_t port) {
+  NetlinkMessage flush(RTM_NEWLINK, 0);
+  flush.body<ifinfomsg>().ifi_index = static_cast<int>(port);
+  nlattr* info = flush.begin_nest(IFLA_LINKINFO);
+  nlattr* data = flush.begin_nest(IFLA_INFO_SLAVE_DATA);
+  flush.put_bytes(IFLA_BRPORT_FLUSH, "");
+  flush.end_nest(data);
+  flush.end_nest(info);
+  return netlink_.ask(flush);
 }
 
 Result<void> Links::add_port(const ConnectBridge& wanted, std::uint32_t bridge) {
@@ -194,7 +218,7 @@ Result<void> Links::disconnect(std::uint32_t vni) {
 
 Result<std::vector<std::uint32_t>> Links::connected() {
   NetlinkMessage look(RTM_GETLINK, NLM_F_DUMP);
-  look.body<ifinfomsg>();
+  ask_for_kind(look, "vxlan");
   std::vector<std::uint32_t> found;
   const int error = netlink_.ask(look, [&found](const nlmsghdr& answer) {
     const Link link = read(answer);
@@ -237,10 +261,19 @@ Result<void> Links::use_tunnel(const IpAddress& address) {
   return done("the tunnel's address (is IPv6 switched off?)", error);
 }
 
+Result<void> Links::set_tunnel_mtu(std::uint32_t mtu) {
+  const auto tunnel = find(tunnel_name);
+  if (!tunnel) return failed_at(std::string(tunnel_name), ENODEV);
+  NetlinkMessage change(RTM_NEWLINK, 0);
+  change.body<ifinfomsg>().ifi_index = static_cast<int>(tunnel->index);
+  change.put(IFLA_MTU, mtu);
+  return done("the tunnel's MTU", netlink_.ask(change));
+}
+
 bool Links::is_on_bridge(const IpAddress& address) {
   std::set<std::uint32_t> bridges;
   NetlinkMessage links(RTM_GETLINK, NLM_F_DUMP);
-  links.body<ifinfomsg>();
+  ask_for_kind(links, "bridge");
   netlink_.ask(links, [&bridges](const nlmsghdr& answer) {
     const Link link = read(answer);
     if (link.kind == "bridge" && link.name.starts_with("br-")) bridges.insert(link.index);

@@ -26,6 +26,7 @@ class Links {
   /// Gives the tunnel its address and takes it into use.
   Result<void> use_tunnel(const IpAddress& address);
 
+  Result<void> set_tunnel_mtu(std::uint32_t mtu);
   /// Whether a Docker bridge has the address.
   bool is_on_bridge(const IpAddress& address);
 
@@ -52,6 +53,7 @@ class Links {
   std::vector<Neighbour> neighbours(std::uint32_t port);
   int change_neighbour(std::uint16_t type, std::uint16_t flags, std::uint32_t port,
                        const Neighbour& neighbour);
+  int forget_cards(std::uint32_t port);
   int remove(const Link& link);
 
   Netlink netlink_;

@@ -23,7 +23,9 @@ constexpr std::string_view usage =
     "\n"
     "Connects this host's Docker networks with those of the herd's other hosts, as the\n"
     "agent beside it asks on that socket. Needs CAP_NET_ADMIN.\n"
-    "Started by systemd's dockherd-net.socket it gets the socket from there.\n";
+    "Started by systemd's dockherd-net.socket it gets the socket from there.\n"
+    "With a folder in STATE_DIRECTORY, and started before Docker, it holds containers'\n"
+    "look-ups after a boot until the agent answers them.\n";
 
 bool is_given_by_systemd() {
   const char* process = std::getenv("LISTEN_PID");
@@ -65,5 +67,8 @@ int main(int count, char** arguments) {
   if (!listener) return fail(listener.error().message);
   auto links = dockherd::agent::Links::open();
   if (!links) return fail(links.error().message);
-  return fail(dockherd::agent::NetServer(std::move(*links), std::move(*listener)).run().message);
+  const char* state = std::getenv("STATE_DIRECTORY");
+  dockherd::agent::NetServer server(std::move(*links), std::move(*listener),
+                                    state == nullptr ? "" : state);
+  return fail(server.run().message);
 }

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <map>
+#include <string>
 #include <utility>
 
 #include "agent/privileged/links.hpp"
@@ -17,6 +18,13 @@ inline constexpr std::uint16_t names_port = 7453;
 
 class NameSockets {
  public:
+  /// The addresses are noted in a file of that folder, unless it is empty.
+  explicit NameSockets(std::string state_folder) : state_folder_(std::move(state_folder)) {}
+
+  /// After a boot Docker starts containers before the agent runs. So that their first look-ups wait
+  /// for it, this opens the sockets of the last run, whose bridges are not there yet.
+  void restore(Links& links);
+  static Result<void> redirect(Links& links, const RedirectNames& wanted);
   /// A socket that stays this object's; the agent gets a copy.
   Result<int> bind(Links& links, const BindNames& wanted);
 
@@ -26,6 +34,10 @@ class NameSockets {
   bool empty() const { return sockets_.empty(); }
 
  private:
+  Result<int> open(const BindNames& wanted);
+  void save() const;
+
+  std::string state_folder_;
   std::map<std::pair<IpAddress, bool>, OwnedDescriptor> sockets_;
 };
 

@@ -21,6 +21,8 @@ namespace {
 constexpr std::size_t most_clients = 16;
 /// For so long after the last agent is gone its sockets and ports wait for the next one.
 constexpr int restart_ms = 5'000;
+/// After a boot the agent starts when Docker has started its containers.
+constexpr int boot_ms = 60'000;
 
 using Done = Result<std::vector<std::string>>;
 
@@ -73,11 +75,13 @@ Result<OwnedDescriptor> listen_at(const std::string& path) {
 }
 
 Error NetServer::run() {
-  for (;;) {
+  names_.restore(links_);
+  for (int patience_ms = boot_ms;;) {
+    if (!clients_.empty()) patience_ms = restart_ms;
     std::vector<pollfd> watched{{listener_.get(), POLLIN, 0}};
     for (const OwnedDescriptor& client : clients_) watched.push_back({client.get(), POLLIN, 0});
     const bool keeps_for_next = clients_.empty() && !(names_.empty() && redirects_.empty());
-    const int ready = ::poll(watched.data(), watched.size(), keeps_for_next ? restart_ms : -1);
+    const int ready = ::poll(watched.data(), watched.size(), keeps_for_next ? patience_ms : -1);
     if (ready == 0) {
       if (!names_.empty()) names_.close_all();
       redirects_.remove_all();
@@ -164,6 +168,14 @@ NetServer::Answer NetServer::carry_out(const RedirectPorts& request) {
 
 NetServer::Answer NetServer::carry_out(const LimitRates& request) {
   return {done_or_why(limit_rates(request))};
+}
+
+NetServer::Answer NetServer::carry_out(const SetTunnelMtu& request) {
+  return {done_or_why(links_.set_tunnel_mtu(request.mtu))};
+}
+
+NetServer::Answer NetServer::carry_out(const RedirectNames& request) {
+  return {done_or_why(NameSockets::redirect(links_, request))};
 }
 
 }  // namespace dockherd::agent

@@ -14,8 +14,9 @@ namespace dockherd::agent {
 
 class NetServer {
  public:
-  NetServer(Links links, OwnedDescriptor listener)
-      : links_(std::move(links)), listener_(std::move(listener)) {}
+  /// `state_folder`: see NameSockets.
+  NetServer(Links links, OwnedDescriptor listener, std::string state_folder)
+      : links_(std::move(links)), listener_(std::move(listener)), names_(std::move(state_folder)) {}
 
   /// Returns when waiting fails, with the reason.
   Error run();
@@ -40,6 +41,8 @@ class NetServer {
   Answer carry_out(const RedirectPorts& request);
   Answer carry_out(const CloseToBridges& request);
   Answer carry_out(const LimitRates& request);
+  Answer carry_out(const SetTunnelMtu& request);
+  Answer carry_out(const RedirectNames& request);
 
   Links links_;
   OwnedDescriptor listener_;

@@ -12,6 +12,9 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::size_t largest_answer = 32u << 10;
+/// The kernel marks a dump as interrupted when its table changes meanwhile, as with each start of a
+/// container.
+constexpr int most_dumps = 50;
 
 void walk(const void* begin, std::size_t size, const std::function<void(const nlattr&)>& take) {
   const char* end = static_cast<const char*>(begin) + size;
@@ -22,9 +25,11 @@ void walk(const void* begin, std::size_t size, const std::function<void(const nl
   for (; mnl_attr_ok(attribute, left()); attribute = mnl_attr_next(attribute)) take(*attribute);
 }
 
-int pass_on(const nlmsghdr* answer, void* take) {
-  const auto& call = *static_cast<const Netlink::Take*>(take);
-  if (call) call(*answer);
+int collect(const nlmsghdr* answer, void* into) {
+  auto& answers = *static_cast<std::vector<char>*>(into);
+  const char* bytes = static_cast<const char*>(static_cast<const void*>(answer));
+  answers.insert(answers.end(), bytes, bytes + answer->nlmsg_len);
+  answers.resize(MNL_ALIGN(answers.size()));
   return MNL_CB_OK;
 }
 
@@ -45,31 +50,54 @@ void NetlinkMessage::put_port(std::uint16_t type, std::uint16_t port) {
 }
 
 Result<Netlink> Netlink::open(int family) {
-  Netlink netlink(mnl_socket_open2(family, SOCK_CLOEXEC));
-  if (netlink.socket_ == nullptr ||
-      mnl_socket_bind(netlink.socket_.get(), 0, MNL_SOCKET_AUTOPID) < 0) {
-    return Error(errc::internal, std::string("netlink: ") + std::strerror(errno));
+  Netlink netlink(family);
+  if (const int error = netlink.reopen()) {
+    return Error(errc::internal, std::string("netlink: ") + std::strerror(error));
   }
   return netlink;
 }
 
-int Netlink::ask(NetlinkMessage& message, const Take& take) {
-  nlmsghdr& header = message.header();
-  if ((header.nlmsg_flags & NLM_F_DUMP) != NLM_F_DUMP) header.nlmsg_flags |= NLM_F_ACK;
-  header.nlmsg_seq = ++sequence_;
-  if (mnl_socket_sendto(socket_.get(), &header, header.nlmsg_len) < 0) return errno;
+int Netlink::reopen() {
+  socket_.reset(mnl_socket_open2(family_, SOCK_CLOEXEC));
+  if (socket_ != nullptr && mnl_socket_bind(socket_.get(), 0, MNL_SOCKET_AUTOPID) == 0) return 0;
+  const int error = errno;
+  socket_.reset();
+  return error;
+}
+
+int Netlink::exchange(nlmsghdr& request, std::vector<char>& answers) {
+  if (const int error = socket_ == nullptr ? reopen() : 0) return error;
+  request.nlmsg_seq = ++sequence_;
+  if (mnl_socket_sendto(socket_.get(), &request, request.nlmsg_len) < 0) return errno;
   alignas(nlmsghdr) std::array<char, largest_answer> answer;
   const unsigned int own = mnl_socket_get_portid(socket_.get());
   for (;;) {
     const ssize_t size = mnl_socket_recvfrom(socket_.get(), answer.data(), answer.size());
     if (size < 0) return errno;
-    // libmnl takes the callback's argument as void*, and pass_on() changes nothing.
-    void* argument = const_cast<Take*>(&take);
     const int more = mnl_cb_run(answer.data(), static_cast<std::size_t>(size), sequence_, own,
-                                pass_on, argument);
+                                collect, &answers);
     if (more < 0) return errno;
     if (more == MNL_CB_STOP) return 0;
   }
+}
+
+int Netlink::ask(NetlinkMessage& message, const Take& take) {
+  nlmsghdr& header = message.header();
+  if ((header.nlmsg_flags & NLM_F_DUMP) != NLM_F_DUMP) header.nlmsg_flags |= NLM_F_ACK;
+  std::vector<char> answers;
+  int error = EINTR;
+  for (int tries = 0; error == EINTR && tries < most_dumps; ++tries) {
+    answers.clear();
+    error = exchange(header, answers);
+    // The rest of the answer may still be in the socket, and would be taken for the next one.
+    if (error != 0) socket_.reset();
+  }
+  for (std::size_t at = 0; error == 0 && take && at < answers.size();) {
+    const auto& answer = *static_cast<const nlmsghdr*>(static_cast<const void*>(&answers[at]));
+    take(answer);
+    at += MNL_ALIGN(answer.nlmsg_len);
+  }
+  return error;
 }
 
 void for_each_attribute(const nlmsghdr& message, std::size_t body,

@@ -10,6 +10,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "agent/privileged/requests.hpp"
 
@@ -56,11 +57,16 @@ class Netlink {
   static Result<Netlink> open(int family = NETLINK_ROUTE);
 
   using Take = std::function<void(const nlmsghdr& answer)>;
-  /// Waits until the kernel has done it. Returns 0 or an errno. `take` gets each answer.
+  /// Waits until the kernel has done it. Returns 0 or an errno. `take` gets each answer, and none
+  /// when it fails. A dump that the kernel reports as inconsistent is repeated.
   int ask(NetlinkMessage& message, const Take& take = nullptr);
 
  private:
-  explicit Netlink(mnl_socket* socket) : socket_(socket, mnl_socket_close) {}
+  explicit Netlink(int family) : family_(family), socket_(nullptr, mnl_socket_close) {}
+  int reopen();
+  int exchange(nlmsghdr& request, std::vector<char>& answers);
+
+  int family_;
 
   std::unique_ptr<mnl_socket, int (*)(mnl_socket*)> socket_;
   std::uint32_t sequence_ = 0;

@@ -6,9 +6,11 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 
+#include <cstdio>
 #include <cstring>
 #include <set>
 
+#include "agent/privileged/flows.hpp"
 #include "agent/privileged/programs.hpp"
 
 namespace dockherd::agent {
@@ -89,12 +91,29 @@ Result<std::vector<std::string>> Redirects::set(const RedirectPorts& wanted) {
   }
   if (auto done = run_program({"nft", "-f", "-"}, table + "}\n"); !done) return done.error();
   rules_ = rules;
+  note_udp_ports(free);
   return left_out;
 }
 
 void Redirects::remove_all() {
   if (rules_ && rules_->empty()) return;
   if (run_program({"nft", "-f", "-"}, empty_table)) rules_ = "";
+  note_udp_ports({});
+}
+
+/// Senders that have begun before a port's rule was changed would go on where they went then.
+void Redirects::note_udp_ports(const std::vector<Redirect>& ports) {
+  auto before = std::exchange(udp_ports_, {});
+  std::set<std::uint16_t> changed;
+  for (const Redirect& each : ports) {
+    if (!each.is_udp) continue;
+    udp_ports_.emplace(each.from, each.to);
+    if (before.erase({each.from, each.to}) == 0) changed.insert(each.from);
+  }
+  for (const auto& [from, to] : before) changed.insert(from);
+  // The rules hold all the same, so the agent is not told.
+  if (const auto done = forget_udp_flows(changed); !done)
+    std::fputs(("dockherd-net: " + done.error().message + "\n").c_str(), stderr);
 }
 
 }  // namespace dockherd::agent

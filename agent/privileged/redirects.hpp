@@ -3,7 +3,9 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "agent/privileged/netlink.hpp"
@@ -21,6 +23,9 @@ class Redirects {
   bool empty() const { return !rules_ || rules_->empty(); }
 
  private:
+  void note_udp_ports(const std::vector<Redirect>& ports);
+
+  std::set<std::pair<std::uint16_t, std::uint16_t>> udp_ports_;  // From and to.
   std::optional<std::string> rules_;  // As they are set; nothing: this program has just started.
 };
 

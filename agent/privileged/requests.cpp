@@ -230,6 +230,39 @@ std::string encoded(const LimitRates& request) {
   return text;
 }
 
+std::string encoded(const SetTunnelMtu& request) {
+  return "tunnel-mtu " + std::to_string(request.mtu);
+}
+
+std::string encoded(const RedirectNames& request) {
+  std::string text = "redirect-names";
+  for (const auto& [container, server, gateway] : request.questions) {
+    for (const IpAddress& address : {container, server, gateway})
+      add_word(text, address.to_string());
+  }
+  return text;
+}
+
+Result<NetRequest> read_tunnel_mtu(Words& words) {
+  const std::string_view word = words.next();
+  const std::uint32_t mtu = number_of(word).value_or(0);
+  if (mtu < smallest_tunnel_mtu || mtu > largest_link_mtu)
+    words.fail(word, "an MTU from 1280 to 9000");
+  return words.done(SetTunnelMtu{mtu});
+}
+
+Result<NetRequest> read_name_redirects(Words& words) {
+  const auto next = [&words] {
+    IpAddress address = words.host();
+    if (!address.is_v4()) words.fail(address.to_string(), "an IPv4 address");
+    return address;
+  };
+  // The members of a braced list are read in their order.
+  return words.done(RedirectNames{words.all<NameRedirect>([&next] {
+    return NameRedirect{next(), next(), next()};
+  })});
+}
+
 Result<NetRequest> read_rates(Words& words) {
   LimitRates request;
   while (!words.empty()) {
@@ -381,11 +414,13 @@ Result<NetRequest> decode_request(std::string_view text) {
   if (what == "tunnel") return words.done(OpenTunnel{words.port()});
   if (what == "names") return read_names(words);
   if (what == "redirect") return read_redirects(words);
+  if (what == "tunnel-mtu") return read_tunnel_mtu(words);
+  if (what == "redirect-names") return read_name_redirects(words);
   if (what == "rates") return read_rates(words);
   if (what == "close") return read_close(words);
   return wrong(what,
-               "connect, disconnect, list, only-from, tunnel, tunnel-hosts, names, redirect, rates "
-               "or close");
+               "connect, disconnect, list, only-from, tunnel, tunnel-hosts, tunnel-mtu, names, "
+               "redirect, redirect-names, rates or close");
 }
 
 std::string encode_answer(const Result<std::vector<std::string>>& answer) {

@@ -75,6 +75,15 @@ struct OpenTunnel {
   bool operator==(const OpenTunnel&) const = default;
 };
 
+/// IPv6, which the tunnel has inside, needs the first; the second is that of jumbo frames.
+inline constexpr std::uint32_t smallest_tunnel_mtu = 1'280, largest_link_mtu = 9'000;
+
+/// Sets the MTU of the tunnel, which must be open.
+struct SetTunnelMtu {
+  std::uint32_t mtu = smallest_tunnel_mtu;
+  bool operator==(const SetTunnelMtu&) const = default;
+};
+
 struct TunnelHost {
   std::string key;  ///< WireGuard's public key in base64.
   IpAddress address;
@@ -98,6 +107,19 @@ struct BindNames {
   IpAddress address;
 
   bool operator==(const BindNames&) const = default;
+};
+
+/// What a container asks of one name server goes to the agent instead. All are IPv4 addresses.
+struct NameRedirect {
+  IpAddress container, server, gateway;
+  bool operator==(const NameRedirect&) const = default;
+};
+
+/// From now on these questions are redirected, and no others. It holds as long as an agent is
+/// there.
+struct RedirectNames {
+  std::vector<NameRedirect> questions;
+  bool operator==(const RedirectNames&) const = default;
 };
 
 /// What comes for a port of this host goes to another port of it.
@@ -151,7 +173,7 @@ struct LimitRates {
 
 using NetRequest =
     std::variant<ConnectBridge, Disconnect, ListConnected, TakeOnlyFrom, OpenTunnel, SetTunnelHosts,
-                 BindNames, RedirectPorts, CloseToBridges, LimitRates>;
+                 BindNames, RedirectPorts, CloseToBridges, LimitRates, SetTunnelMtu, RedirectNames>;
 
 std::string encode_request(const NetRequest& request);
 /// Fails with bad_request, which names the word at fault.

@@ -8,6 +8,7 @@
 #include "agent/state/notice_codec.hpp"
 #include "base/json_reader.hpp"
 #include "base/with_deadline.hpp"
+#include "docker_client/api_version.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "trust/users.hpp"
@@ -207,6 +208,10 @@ void DockerWatcher::wake() {
 asio::awaitable<Result<void>> DockerWatcher::carry_out(const ListFreshness::Look& look) {
   const std::string filter = look.of_all() ? std::string() : id_filter(look.ids);
   auto request = docker_client::list_containers_request(true, filter, call_deadline());
+  // From this version on, entries have their Health.
+  if (docker_client::ApiVersion::parse(docker_.version().newest_api_version) >=
+      docker_client::ApiVersion{1, 52})
+    request.api_version = "1.52";
   auto response = co_await docker_.call(std::move(request).as_own_look());
   if (!response) co_return response.error();
   auto listed = co_await read_list(herd_.tasks.executor(), *std::move(response));
@@ -440,7 +445,8 @@ void DockerWatcher::set_daemon_up() {
   NodeStatus& status = herd_.own_status();
   const docker_client::DaemonVersion version = docker_.version();
   if (status.daemon_up && status.docker_version == version.version &&
-      status.docker_api_version == version.api_version) {
+      status.docker_api_version == version.api_version &&
+      status.newest_api_version == version.newest_api_version) {
     return;
   }
   if (!status.daemon_up) herd_.tasks.spawn("docker facts", learn_facts());
@@ -448,6 +454,7 @@ void DockerWatcher::set_daemon_up() {
   status.daemon_error.clear();
   status.docker_version = version.version;
   status.docker_api_version = version.api_version;
+  status.newest_api_version = version.newest_api_version;
   herd_.log->info("daemon up version={} api={} containers={}", version.version, version.api_version,
                   table_.size());
   herd_.bus.notify_all(std::string(topic_status), encode_status(status));

@@ -8,6 +8,7 @@
 #include <map>
 #include <random>
 #include <string>
+#include <utility>
 
 #include "agent/state/container_directory.hpp"
 #include "agent/state/former_hosts.hpp"
@@ -16,6 +17,7 @@
 #include "agent/state/node_table.hpp"
 #include "agent/state/placement.hpp"
 #include "base/clock.hpp"
+#include "base/json_reader.hpp"
 #include "base/log.hpp"
 #include "base/task_group.hpp"
 #include "bus/event_bus.hpp"
@@ -51,10 +53,17 @@ struct HerdCounters {
   std::uint64_t rescheduled = 0;
 };
 
-/// What agent/care has to say about a container.
+/// What list-warnings has to say about a container.
 struct ContainerWarnings {
   std::string owner;
   std::map<std::string, std::string> by_kind;
+};
+
+/// Data of a job or a cluster that is on this host alone.
+struct WorkData {
+  std::string volume;
+  std::string what;    ///< "the results of the job sim".
+  std::string advice;  ///< How to save it.
 };
 
 /// Owned by Node; outlives every service. One thread only.
@@ -98,6 +107,20 @@ struct Herd {
   std::string name_of(const std::string& container) const {
     const auto names = directory.names_of(self(), container);
     return names.empty() ? container.substr(0, 12) : names.front();
+  }
+
+  /// Sets one kind of warning about a container of this node; an empty text takes it back.
+  void warn_of(const std::string& container, const std::string& owner, const std::string& kind,
+               const std::string& text) {
+    if (text.empty()) {
+      if (const auto known = warnings.find(container); known != warnings.end())
+        known->second.by_kind.erase(kind);
+      return;
+    }
+    warnings[container].owner = owner;
+    if (std::exchange(warnings[container].by_kind[kind], text) != text)
+      log->warn("container warning name={} kind={} text={}", name_of(container), kind,
+                loggable(text, 512));
   }
 
   /// The sum that other nodes get when what they know of this one is right.
@@ -165,6 +188,14 @@ struct Herd {
   std::function<void(const NodeId& peer)> on_peer_met;
   std::function<void(const std::string& topic, const std::string& body)> on_notice;
   std::function<bool(const std::string& hostname)> on_forgotten;
+  /// What an update needs of the images that this host's containers run on, by the images' ids.
+  std::map<std::string, json> image_settings;
+  /// Answered by agent/clusters. Each may be null.
+  std::function<std::vector<std::string>()> images_needed;
+  std::function<std::vector<WorkData>()> work_data;
+  /// Counts the moments after which this host may have missed a build or a pull: when it meets a
+  /// peer, and when it enters the pool.
+  std::uint64_t returns = 0;
   CreatesUnderWay creating_here;  ///< By this node's own daemon, for any caller.
   HerdCounters counters;
   std::map<std::string, ContainerWarnings> warnings;  ///< Of this node, by id.

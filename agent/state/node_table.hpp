@@ -30,13 +30,16 @@ struct NodeStatus {
   bool daemon_up = false;      ///< Its daemon answered last time.
   std::string daemon_error;    ///< Why it did not.
   std::string docker_version;
-  std::string docker_api_version;
+  std::string docker_api_version;  ///< Of the agent's own calls.
+  /// The newest that its agent and its daemon take from clients; empty: that of the agent's calls.
+  std::string newest_api_version;
   bool insecure = false;
   bool is_after_0_1 = false;  ///< Its agent is newer than 0.1.0. On the bus: "relays_builds".
   /// Where other hosts send what containers in common networks say to each other; empty: this host
   /// has no dockherd-net.
   std::string link_address;
   std::string link_key;              ///< The tunnel's public key, in a herd with a key.
+  std::int64_t network_mtu = 0;      ///< What its link leaves for containers; 0: it does not say.
   std::vector<std::string> subnets;  ///< That it reaches by other ways than Docker's networks.
   std::int64_t cpus = 0;  ///< What its daemon says of the host; 0 and empty: not known yet.
   std::int64_t memory_bytes = 0;

@@ -4,7 +4,11 @@
 
 #include "base/fnv1a.hpp"
 #include "base/hex.hpp"
+#include "engine_api/networks/asked.hpp"
+#include "engine_api/networks/borrowed_address.hpp"
 #include "placement/cpu_set.hpp"
+#include "placement/cpu_weight.hpp"
+#include "placement/create_rules.hpp"
 #include "trust/users.hpp"
 
 namespace dockherd::agent {
@@ -12,12 +16,12 @@ namespace dockherd::agent {
 namespace {
 
 constexpr const char* policies_label = "com.docker.swarm.reschedule-policies";
-constexpr std::string_view policy = "on-node-failure";
 constexpr std::size_t longest_list_of_superseded = 8;
-constexpr std::size_t id_digits = 64;
+constexpr std::size_t id_digits = 64, short_id_digits = 12;
 
 /// The members of an endpoint that the user sets; the others are the daemon's.
-constexpr const char* endpoint_members[] = {"IPAMConfig", "Links", "Aliases", "DriverOpts"};
+constexpr const char* endpoint_members[] = {"IPAMConfig", "Links", "Aliases", "DriverOpts",
+                                            "GwPriority"};
 
 std::string text_in(const json& object, const char* key) {
   const auto found = object.find(key);
@@ -35,8 +39,7 @@ json aliases_without(const json& aliases, const std::string& id) {
   json kept = json::array();
   if (!aliases.is_array()) return kept;
   for (const json& alias : aliases) {
-    const bool of_id = alias.is_string() && id.starts_with(alias.get_ref<const std::string&>());
-    if (!of_id) kept.push_back(alias);
+    if (alias != id.substr(0, short_id_digits)) kept.push_back(alias);
   }
   return kept;
 }
@@ -52,6 +55,7 @@ json endpoints_of(const json& inspection, const std::string& id) {
     }
     if (endpoint.contains("Aliases"))
       endpoint["Aliases"] = aliases_without(endpoint["Aliases"], id);
+    engine_api::drop_borrowed(endpoint);
     endpoints[network] = std::move(endpoint);
   }
   return endpoints;
@@ -70,6 +74,12 @@ std::string superseding(const json& labels, const std::string& id) {
 }  // namespace
 
 bool asks_for_rescheduling(const std::map<std::string, std::string>& labels) {
+  return has_reschedule_policy(labels, placement::reschedule_always) ||
+         has_reschedule_policy(labels, placement::reschedule_if_stateless);
+}
+
+bool has_reschedule_policy(const std::map<std::string, std::string>& labels,
+                           std::string_view policy) {
   if (labels.contains("reschedule:" + std::string(policy))) return true;
   const auto stored = labels.find(policies_label);
   if (stored == labels.end()) return false;
@@ -79,7 +89,8 @@ bool asks_for_rescheduling(const std::map<std::string, std::string>& labels) {
 
 void drop_supersedes(json& body) {
   auto* labels = const_cast<json*>(find_member(body, "Labels"));
-  if (labels != nullptr && labels->is_object()) labels->erase(supersedes_label);
+  if (labels == nullptr || !labels->is_object()) return;
+  for (const char* label : {supersedes_label, started_empty_label}) labels->erase(label);
 }
 
 void give_swarm_id(json& body, std::mt19937_64& random) {
@@ -95,7 +106,7 @@ void give_swarm_id(json& body, std::mt19937_64& random) {
   (*labels)[swarm_id_label] = std::move(id);
 }
 
-Result<Specification> specification_of(const json& inspection) {
+Result<Specification> specification_of(const json& inspection, std::int64_t cpus) {
   if (!inspection.is_object() || !object_in(inspection, "Config").contains("Image")) {
     return Error(errc::bad_request, "Config.Image is missing").at_field("Config.Image");
   }
@@ -108,7 +119,9 @@ Result<Specification> specification_of(const json& inspection) {
   specification.runs = status == "running" || status == "restarting" || status == "paused";
 
   json body = object_in(inspection, "Config");
-  if (specification.id.starts_with(text_in(body, "Hostname"))) body.erase("Hostname");
+  const std::string hostname = text_in(body, "Hostname");
+  if (hostname.empty() || hostname == specification.id.substr(0, short_id_digits))
+    body.erase("Hostname");
   body.erase("MacAddress");
   // `--entrypoint ""` is shown as null, and with that a create would take the image's.
   if (body.contains("Entrypoint") && body["Entrypoint"].is_null())
@@ -131,6 +144,8 @@ Result<Specification> specification_of(const json& inspection) {
     if (found != host_config.end() && !found->empty()) host_config.erase(found);
   }
   body["NetworkingConfig"]["EndpointsConfig"] = endpoints_of(inspection, specification.id);
+  engine_api::restore_mac_addresses(body);
+  placement::restore_cpu_shares(body, cpus);
   specification.body = dump_json(body);
   return specification;
 }

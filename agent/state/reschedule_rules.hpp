@@ -17,24 +17,28 @@
 #include "base/error.hpp"
 #include "base/ids.hpp"
 #include "base/json_reader.hpp"
+#include "base/move_names.hpp"
 
 namespace dockherd::agent {
 
 /// The ids of the containers that this one replaces, the newest last, with commas between.
 inline constexpr const char* supersedes_label = "dockherd.supersedes";
 
-/// A superseded container gets a new name: its old one, this mark, and the first digits of its id.
-inline constexpr std::string_view retired_mark = "-superseded-";
+/// On a container that was rescheduled without its data: the host that has that.
+inline constexpr const char* started_empty_label = "dockherd.started-empty";
 
 /// How many agents keep a container's specification besides its owner: two of them may be lost
 /// together with the owner.
 inline constexpr std::size_t specification_keepers = 3;
 
-/// By a label: com.docker.swarm.reschedule-policies, or reschedule:on-node-failure as the docker
-/// command writes it.
+/// Whether a container has the policy by a label: com.docker.swarm.reschedule-policies, or
+/// reschedule:POLICY as the docker command writes it.
+bool has_reschedule_policy(const std::map<std::string, std::string>& labels,
+                           std::string_view policy);
+/// Whether it has either of those that reschedule.
 bool asks_for_rescheduling(const std::map<std::string, std::string>& labels);
 
-/// Takes the label supersedes_label out of a create body: no request may bring its own.
+/// Takes supersedes_label and started_empty_label out of a create body: no request may bring them.
 void drop_supersedes(json& body);
 
 /// Classic Swarm's label for an id that stays the same when a container is created again elsewhere.
@@ -55,8 +59,8 @@ struct Specification {
 };
 
 /// Out of GET /containers/ID/json. What the daemon made up for this host alone (the hostname of the
-/// id, addresses, aliases of the id) is left out.
-Result<Specification> specification_of(const json& inspection);
+/// id, addresses, aliases of the id) is left out. `cpus`: the host's, if it is known.
+Result<Specification> specification_of(const json& inspection, std::int64_t cpus = 0);
 
 std::string encode_specification(const Specification& specification);
 /// Errors name the member.

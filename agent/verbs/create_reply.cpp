@@ -2,6 +2,8 @@
 
 #include "agent/verbs/replies.hpp"
 #include "base/json_reader.hpp"
+#include "base/object_text.hpp"
+#include "docker_client/docker_codec.hpp"
 #include "http_api/responses.hpp"
 
 namespace dockherd::agent {
@@ -35,6 +37,16 @@ CreateReply read_create_reply(int status, const std::string& body, const std::st
 
 CreateReply failed_create(const Error& error) {
   return read_create_reply(http_api::http_status(error), error_envelope(error), error.node);
+}
+
+void add_warnings(CreateReply& reply, const std::vector<std::string>& warnings) {
+  auto envelope = ObjectText::sliced(reply.envelope);
+  auto response = envelope ? ObjectText::sliced(envelope->find("Response")) : std::nullopt;
+  if (warnings.empty() || !response) return;
+  reply.docker_body = docker_client::with_warnings(reply.docker_body, warnings);
+  response->set("Body", reply.docker_body);
+  envelope->set("Response", response->text());
+  reply.envelope = envelope->text();
 }
 
 }  // namespace dockherd::agent

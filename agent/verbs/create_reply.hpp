@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/error.hpp"
 
@@ -28,5 +29,8 @@ CreateReply read_create_reply(int status, const std::string& body, const std::st
 
 /// For a create that no host has answered.
 CreateReply failed_create(const Error& error);
+
+/// Adds to the "Warnings" of Docker's answer, also in the envelope.
+void add_warnings(CreateReply& reply, const std::vector<std::string>& warnings);
 
 }  // namespace dockherd::agent

@@ -29,6 +29,7 @@ std::vector<std::string_view> move_fields(const MoveVerb& verb) {
     return {"action", "hostname", "moves", "tolerance", "interrupt", "dry_run"};
   std::vector<std::string_view> fields{"action", verb.is_about_a_container() ? "id" : "hostname"};
   if (verb.action == switch_off) fields.emplace_back("guests");
+  if (verb.action == move) fields.emplace_back("together");
   if (verb.action == update) fields.emplace_back("image");
   if (verb.is_about_a_container() || verb.action == drain)
     fields.insert(fields.end(),
@@ -42,6 +43,7 @@ Result<void> read_move_options(const JsonReader& request, MoveOptions& options) 
   DOCKHERD_READ(force, request.boolean("force"));
   DOCKHERD_READ(parallel, request.integer("parallel", 1, most_parallel_moves));
   DOCKHERD_READ(interrupts, request.boolean("interrupt"));
+  DOCKHERD_READ(together, request.boolean("together"));
   DOCKHERD_READ(precopies, request.boolean("precopy"));
   if (!read_choice(order_words, order.value_or(""), options.order))
     return request.wrong("order", R"("start-first" or "stop-first")");
@@ -49,6 +51,7 @@ Result<void> read_move_options(const JsonReader& request, MoveOptions& options) 
   options.force = force.value_or(false);
   options.parallel = parallel.value_or(options.parallel);
   options.interrupts = interrupts.value_or(true);
+  options.together = together.value_or(false);
   options.precopies = precopies.value_or(true);
   return {};
 }
@@ -99,6 +102,7 @@ std::string encode_verb(const MoveVerb& verb) {
                  {"interrupt", verb.action == MoveAction::rebalance ? verb.bounds.interrupts
                                                                     : options.interrupts},
                  {"precopy", options.precopies},
+                 {"together", options.together},
                  {"image", options.image.value_or("")},
                  {"moves", verb.bounds.moves},
                  {"tolerance", verb.bounds.tolerance},
@@ -106,6 +110,7 @@ std::string encode_verb(const MoveVerb& verb) {
                  {"dry_run", verb.dry_run}};
   json text;
   for (const std::string_view field : move_fields(verb)) text[field] = all.at(field);
+  if (!options.together) text.erase("together");  // Older agents do not know it.
   put_user(text, verb.user);
   return dump_json(text);
 }

@@ -113,6 +113,7 @@ struct MoveOptions {
   bool force = false;         ///< Also without what it has of its host.
   std::int64_t parallel = 2;  ///< It begins when fewer containers are leaving its host.
   bool interrupts = true;     ///< It may stand still.
+  bool together = false;      ///< Containers that share a volume with it go along.
   bool precopies = true;      ///< Volumes are copied while it runs, too.
   /// An update, to this image; empty: to what its tag means now. It stays on its host unless `to`
   /// is set.

@@ -17,7 +17,7 @@ struct WorkFields {
 constexpr WorkFields work_fields[] = {
     {"run-job", true,
      "name image cmd env labels volumes memory cpus gpus network host workdir cluster array "
-     "parallel retries time priority after results lost schedule"},
+     "parallel retries time priority after results log_size lost schedule"},
     {"list-jobs", false, ""},
     {"inspect-job", false, "name"},
     {"job-logs", false, "name task tail"},

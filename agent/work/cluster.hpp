@@ -22,6 +22,11 @@ inline std::string shared_volume_of(const std::string& cluster_id) {
   return "dockherd-shared-" + cluster_id;
 }
 
+/// Has the files themselves, on the cluster's home.
+inline std::string home_volume_of(const std::string& cluster_id) {
+  return "dockherd-home-" + cluster_id;
+}
+
 /// Equal nodes, which are called SERVICE-1, SERVICE-2…
 struct Service {
   json container;  ///< Docker's create body.
@@ -33,12 +38,13 @@ DOCKHERD_RECORD(Service, container, replicas, needs)
 struct Cluster : Work {
   std::map<std::string, Service> services;
   bool is_of_a_file = false;
-  json limits = json::object();  ///< See default_limits().
-  std::string share;             ///< Where nodes have the shared files; empty: there are none.
-  std::string storage;           ///< The setting sharedFiles; or
-  std::string home;              ///< the host that has them.
-  std::string secret;            ///< Between the ends of dockherd-files.
-  std::string domain;            ///< The workspace's.
+  json limits = json::object();    ///< See default_limits().
+  std::string share;               ///< Where nodes have the shared files; empty: there are none.
+  std::string storage;             ///< The setting sharedFiles; or
+  std::string home;                ///< the host that has them.
+  bool is_home_forgotten = false;  ///< So the files are gone, unless that host returns.
+  std::string secret;              ///< Between the ends of dockherd-files.
+  std::string domain;              ///< The workspace's.
   std::int64_t idle = 0, lifetime = 0;  ///< Seconds; 0: no limit.
   std::int64_t expires = 0, warned_of = 0;
   std::int64_t touched = 0;              ///< By its owner.
@@ -63,6 +69,12 @@ struct Cluster : Work {
   json body_of(const std::string& node, const std::string& service) const;
   /// What its jobs and its workspace take over from the nodes: image, variables and limits.
   json inheritance() const;
+  /// Why it cannot run when its home is forgotten.
+  std::string without_home() const {
+    return "its files were on " + home +
+           ", which is forgotten: bring that host back, or delete the cluster and create it again";
+  }
+
   /// Has the keeper compare it with the hosts again.
   void renew_wish();
   /// All nodes are to run.
@@ -71,6 +83,7 @@ struct Cluster : Work {
 };
 DOCKHERD_RECORD(Cluster, id, name, owner, created, deleted, used, services, is_of_a_file, limits,
                 share, storage, home, secret, domain, idle, lifetime, expires, warned_of, touched,
-                stopped, wish, fulfilled, is_up, placed, started, problem, is_refused)
+                stopped, wish, fulfilled, is_up, placed, started, problem, is_refused,
+                is_home_forgotten)
 
 }  // namespace dockherd::agent

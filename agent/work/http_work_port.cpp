@@ -3,6 +3,7 @@
 #include "agent/moving/http_move_port.hpp"
 #include "base/wakeup.hpp"
 #include "docker_client/docker_codec.hpp"
+#include "docker_client/output_frames.hpp"
 #include "engine_api/images/archive_stream.hpp"
 #include "engine_api/images/build_progress.hpp"
 #include "engine_api/images/image_copy.hpp"
@@ -86,6 +87,28 @@ asio::awaitable<Result<std::string>> HttpWorkPort::read_small(std::string contai
   auto archive = co_await download.read_whole(limits::refusal_bytes, context_.task_deadline());
   if (!archive) co_return archive.error();
   co_return std::move(archive->body);
+}
+
+asio::awaitable<Result<void>> HttpWorkPort::read_output(std::string container, OutputSink sink) {
+  const engine_api::HerdNode self = context_.herd.self();
+  std::string framed;
+  http::UpstreamCall download(context_.upstreams, engine_api::upstream_of(context_, self));
+  auto done = co_await engine_api::begin_download(
+      context_, self, download, "/containers/" + container + "/logs?stdout=1&stderr=1");
+  if (!done) co_return done;
+  download.decode_into(&framed, limits::upstream_response_bytes);
+  docker_client::OutputFrames frames;
+  for (bool goes_on = true; goes_on && done;) {
+    const std::string_view arrived = co_await download.read_raw();
+    goes_on = !arrived.empty();
+    std::string text;
+    std::string_view rest = framed;
+    while (const auto piece = frames.next(rest)) text += piece->bytes;
+    framed.clear();
+    done = co_await sink(text);
+  }
+  if (done && !download.complete()) co_return Error(errc::daemon_lost, "the log broke off");
+  co_return done;
 }
 
 asio::awaitable<Result<void>> HttpWorkPort::judge_image(std::string user, std::string image,

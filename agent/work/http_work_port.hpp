@@ -19,6 +19,7 @@ class HttpWorkPort final : public WorkPort {
   asio::awaitable<Result<void>> copy_folder(std::string from, std::string folder, std::string to,
                                             std::string into) override;
   asio::awaitable<Result<std::string>> read_small(std::string container, std::string path) override;
+  asio::awaitable<Result<void>> read_output(std::string container, OutputSink sink) override;
   asio::awaitable<Result<void>> judge_image(std::string user, std::string image,
                                             std::int64_t bytes) override;
   asio::awaitable<Result<void>> spread_image(std::string host, std::string image) override;

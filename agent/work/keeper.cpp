@@ -57,6 +57,10 @@ asio::awaitable<void> Keeper::carry_out(std::string key, asio::awaitable<Result<
 }
 
 void Keeper::rewrite(const std::string& key) {
+  // An agent that has not met the others yet would make its own copy the newest.
+  if (parts_.herd.nodes.nodes().size() == 1 &&
+      parts_.herd.clock.now() - parts_.herd.started < cards_known_after)
+    return;
   if (is_free(key) && under_way_ < most_chores)
     begin(key, parts_.writer.try_change(
                    key, [](json&) { return Result<void>(); }, false));

@@ -12,6 +12,9 @@
 
 namespace dockherd::agent {
 
+/// A new agent has met the others, and heard of their cards, by then.
+inline constexpr std::chrono::seconds cards_known_after{2};
+
 /// Runs one chore at a time for each card. One thread only.
 class Keeper {
  public:

@@ -113,8 +113,9 @@ Result<void> judge_container(const Herd& herd, const std::string& owner, json bo
   if (auto done = placement::check_care_labels(body); !done) return done.error();
   auto rules = placement::read_create_rules(body);
   if (!rules) return rules.error();
-  if (rules->reschedule_policy == "on-node-failure")
-    return Error(errc::bad_request, "tasks and nodes take no rule reschedule:on-node-failure");
+  if (!rules->reschedule_policy.empty() && rules->reschedule_policy != "off")
+    return Error(errc::bad_request,
+                 "tasks and nodes take no rule reschedule:" + rules->reschedule_policy);
   const trust::User* user = users_of(herd).find(owner);
   if (user == nullptr) return {};
   if (auto done = states_what_is_counted(body, user->quota); !done) return done.error();

@@ -2,6 +2,7 @@
 
 #include "base/fnv1a.hpp"
 #include "base/hex.hpp"
+#include "docker_client/api_version.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "docker_client/output_frames.hpp"
@@ -121,9 +122,11 @@ asio::awaitable<Result<void>> remove_all_of(const WorkParts& parts, std::string 
     // One that another container uses stays. After a power cut Docker 20.10 counts a volume's
     // mounts wrongly.
     auto removed = co_await own.remove("/volumes/" + name);
-    if (!removed && removed.error().docker_status != 409 &&
-        !removed.error().message.ends_with("active mounts"))
-      co_return removed;
+    const int status = removed ? 204 : removed.error().docker_status;
+    const bool may_count_wrongly =
+        status == 500 && docker_client::ApiVersion::parse(own.node().api_version) <=
+                             docker_client::ApiVersion{1, 41};
+    if (!removed && status != 409 && !may_count_wrongly) co_return removed;
   }
   co_return Result<void>();
 }

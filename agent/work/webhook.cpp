@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "agent/state/reschedule_rules.hpp"
 #include "base/work_names.hpp"
 
 namespace dockherd::agent {
@@ -43,6 +44,18 @@ asio::awaitable<void> Webhook::insist(std::string event, std::string text, json 
 }
 
 void Webhook::note(const docker_client::DockerEvent& event) {
+  if (const auto old_host = event.attributes.find(started_empty_label);
+      old_host != event.attributes.end() && event.action == "create") {
+    const std::string& here = parts_.herd.settings.hostname;
+    tell("container-started-empty",
+         event.name + " is rescheduled to " + here + " without its data, which is on " +
+             old_host->second,
+         {{"id", event.id},
+          {"name", event.name},
+          {"host", here},
+          {"data_host", old_host->second},
+          {"owner", find_text(json(event.attributes), trust::owner_label)}});
+  }
   if (!is_set() || (event.action != "kill" && event.action != "die")) return;
   const TimePoint now = parts_.herd.clock.now();
   std::erase_if(silenced_, [now](const auto& each) { return now - each.second > failure_silence; });

@@ -10,6 +10,7 @@
 #include "agent/cards/card_writer.hpp"
 #include "agent/work/work.hpp"
 #include "agent/work/work_port.hpp"
+#include "docker_client/container_health.hpp"
 
 namespace dockherd::agent {
 
@@ -19,6 +20,7 @@ struct WorkContainer {
   std::string status;  ///< "Up 2 minutes (healthy)".
   std::int64_t created = 0;
   std::map<std::string, std::string> labels;
+  docker_client::Health health = docker_client::Health::none;
 
   std::string label(std::string_view key) const {
     const auto found = labels.find(std::string(key));

@@ -3,7 +3,9 @@
 
 #include <boost/asio/awaitable.hpp>
 #include <cstdint>
+#include <functional>
 #include <string>
+#include <string_view>
 
 #include "base/clock.hpp"
 #include "base/error.hpp"
@@ -23,6 +25,10 @@ class WorkPort {
   /// The archive of a file in any host's container. Fails beyond 1 MiB.
   virtual asio::awaitable<Result<std::string>> read_small(std::string container,
                                                           std::string path) = 0;
+  /// Hands the log of one of this host's containers to `sink`, piece by piece, until that fails.
+  using OutputSink = std::function<asio::awaitable<Result<void>>(std::string_view piece)>;
+  virtual asio::awaitable<Result<void>> read_output(std::string container, OutputSink sink) = 0;
+
   /// Whether an operator may have that image.
   virtual asio::awaitable<Result<void>> judge_image(std::string user, std::string image,
                                                     std::int64_t bytes) = 0;

@@ -24,6 +24,7 @@ CommandMaker make_unregister_command;
 CommandMaker make_forget_command;
 CommandMaker make_images_command;
 CommandMaker make_network_command;
+CommandMaker make_volume_command;
 CommandMaker make_templates_command;
 CommandMaker make_events_command;
 CommandMaker make_top_command;

@@ -170,6 +170,7 @@ int CreateCommand::show_plan(HerdClient& herd, json request) const {
 int CreateCommand::tell(const json& answer, std::set<std::string>& shown) const {
   int code = exit_code::done;
   std::map<std::string, int> made;
+  std::set<std::string> warned;
   for (const json& item : list_member(answer, "containers")) {
     const std::string host = text_member(item, "dockerInstance");
     const std::string id = text_member(member(member(item, "Response"), "Body"), "Id");
@@ -177,6 +178,11 @@ int CreateCommand::tell(const json& answer, std::set<std::string>& shown) const 
       print(id + "\n");
       shown.insert(id);
       ++made[host];
+      for (const json& warning :
+           list_member(member(member(item, "Response"), "Body"), "Warnings")) {
+        if (warned.insert(value_text(warning)).second)
+          remark("warning: " + printable(value_text(warning)));
+      }
     } else {
       code = complain((host.empty() ? "" : host + ": ") + text_member(item, "error"),
                       exit_code::failed);

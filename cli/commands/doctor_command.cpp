@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "cli/commands/commands.hpp"
+#include "cli/health/data_diagnosis.hpp"
 #include "cli/health/diagnosis.hpp"
 #include "cli/health/host_metrics.hpp"
 #include "cli/health/own_files.hpp"
@@ -21,7 +22,7 @@ namespace dockherd::cli {
 
 namespace {
 
-constexpr std::chrono::seconds view_limit{5};
+constexpr std::chrono::seconds view_limit{5}, volumes_limit{30};
 
 std::string whole_advice(const Finding& finding) {
   std::string text = finding.advice;
@@ -55,6 +56,17 @@ std::string table_of(const Findings& findings) {
     for (const std::string& command : finding.commands) add("  " + printable(command));
   }
   return align(rows, wants_colour());
+}
+
+/// Agents of older versions, and operators, are not told of conflicts.
+Findings judge_volumes(HerdClient& herd) {
+  HerdRequest request;
+  request.target = "/system/volume-conflicts";
+  request.time_limit = volumes_limit;
+  const auto reply = herd.call(request);
+  const auto conflicts = reply ? answer_of(*reply) : reply.error();
+  const auto warnings = herd.verb(json{{"action", "list-warnings"}});
+  return judge_data(conflicts ? *conflicts : json(), warnings ? *warnings : json());
 }
 
 class DoctorCommand final : public HerdCommand {
@@ -156,7 +168,7 @@ Findings DoctorCommand::judge_nodes(HerdClient& herd) const {
   }
   Findings found = judge_herd(*answer, views, text_member(*answer, "dockerInstance"));
   for (const Findings& more :
-       {judge_running_agent(conf_, views),
+       {judge_volumes(herd), judge_running_agent(conf_, views),
         judge_own_network(nodes, own_cluster_file(conf_), own_keys(conf_))}) {
     found.insert(found.end(), more.begin(), more.end());
   }

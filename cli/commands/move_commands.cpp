@@ -32,7 +32,8 @@ int ask_to_move(HerdClient& herd, const json& request, json& moves) {
 struct MoveFlags {
   std::string to, order;
   std::optional<int> parallel;
-  bool force = false, never_stops = false, copies_stopped = false, dry_run = false;
+  bool force = false, never_stops = false, copies_stopped = false, dry_run = false,
+       together = false;
 
   void declare(CLI::App& app, const char* without_host) {
     app.add_option("--to", to, std::string("the new host; without it ") + without_host)
@@ -63,6 +64,7 @@ struct MoveFlags {
               {"precopy", !copies_stopped}};
     if (parallel) verb["parallel"] = *parallel;
     if (dry_run) verb["dry_run"] = true;
+    if (together) verb["together"] = true;
     return verb;
   }
 };
@@ -72,6 +74,8 @@ class MoveCommand final : public HerdCommand {
   void declare_own(CLI::App& app) override {
     add_selection_options(app, selection_);
     flags_.declare_for_leaving(app);
+    app.add_flag("--together", flags_.together,
+                 "take the containers along that share a volume with it");
   }
 
   int ask(HerdClient& herd) override {
@@ -99,15 +103,16 @@ class UpdateCommand final : public HerdCommand {
  protected:
   void declare_own(CLI::App& app) override {
     add_selection_options(app, selection_);
-    auto* image =
-        app.add_option("--image", image_, "the new image; without it what each one's tag means now")
-            ->type_name("IMAGE");
-    app.add_flag("-a,--all", all_, "all that run an image whose tag has moved")->excludes(image);
+    app.add_option("--image", image_, "the new image; without it what each one's tag means now")
+        ->type_name("IMAGE");
+    app.add_flag("-a,--all", all_, "all that run an image whose tag has moved; not with --image");
     flags_.declare(app, "each stays where it is");
     app.add_flag("-y,--yes", yes_, "do not ask first when containers are selected");
   }
 
   int ask(HerdClient& herd) override {
+    if (all_ && !image_.empty())
+      return complain("--image excludes --all: name or select the containers", exit_code::usage);
     if (all_ && !selection_.state) selection_.state = "running";
     const auto chosen = find_chosen(herd, selection_);
     if (!chosen) return complain(chosen.error());
@@ -203,7 +208,7 @@ class DrainCommand final : public HerdCommand {
     int code = ask_to_move(herd, question, left);
     for (const json& row : left) {
       const std::string id = text_member(row, "id");
-      if (!ids.contains(id))
+      if (!ids.contains(id) && text_member(row, "kind") != "volume")
         code = std::max(code, ask_to_move(herd, flags_.request("move-container", "id", id), moves));
     }
     return std::max(code, follow_moves(herd, moves));

@@ -42,9 +42,10 @@ std::string move_note(const json& move) {
   std::vector<std::string> notes;
   if (state == "planned") {
     notes.push_back(text_member(move, "image"));
-    notes.push_back(stops.empty() ? "not interrupted"
-                                  : "stands still for " +
-                                        about_seconds(move, "standstill_seconds") + ": " + stops);
+    notes.push_back(text_member(move, "kind") == "volume" ? "a volume that no container mounts"
+                    : stops.empty()                       ? "not interrupted"
+                                                          : "stands still for " +
+                                          about_seconds(move, "standstill_seconds") + ": " + stops);
     if (number_member(move, "total_bytes") > 0)
       notes.push_back(member_as_bytes(move, "total_bytes") + " to copy");
   } else if (!has_failed(move) && number_member(move, "standstill_seconds") > 0) {

@@ -238,35 +238,60 @@ Findings judge_names(const json& answer) {
            "Call one of them HOST/NAME."}};
 }
 
-/// Says nothing of herds in which every network ends at its host.
+/// What is wrong with the networks of a host that has dockherd-net.
+void judge_networks_of(const json& node, Findings& found) {
+  const std::string host = text_member(node, "hostname");
+  if (const std::string error = text_member(node, "networks_error"); !error.empty()) {
+    found.push_back({"networks",
+                     Verdict::problem,
+                     "dockherd-net on " + host + " fails: " + error,
+                     "Its log there may say more:",
+                     {"journalctl -u dockherd-net -n 20"}});
+  }
+  for (const json& other : list_member(node, "networks_do_not_reach")) {
+    if (!other.is_string()) continue;
+    found.push_back(
+        {"networks", Verdict::problem,
+         "containers on " + host + " do not reach those on " + other.get<std::string>(),
+         "Let UDP 7401 (networkPort) in from the herd's hosts there, and port 7453 from "
+         "Docker's bridges (br-*)."});
+  }
+}
+
+/// The strings that any node has in that list.
+std::vector<std::string> told_by_any(const json& nodes, std::string_view key) {
+  std::set<std::string> all;
+  for (const json& node : nodes) {
+    for (const json& each : list_member(node, key)) {
+      if (each.is_string()) all.insert(each.get<std::string>());
+    }
+  }
+  return {all.begin(), all.end()};
+}
+
+/// Says nothing of herds in which no host has dockherd-net, nor of hosts that do not answer.
 Findings judge_networks(const json& nodes) {
+  const std::vector<std::string> answering = answering_hosts(nodes);
   std::vector<std::string> without;
   Findings found;
   for (const json& node : nodes) {
     const std::string host = text_member(node, "hostname");
-    const json* links = find_member(node, "links_networks");
-    if (links == nullptr || *links != true) without.push_back(host);
-    for (const json& other : list_member(node, "networks_do_not_reach")) {
-      if (!other.is_string()) continue;
-      found.push_back(
-          {"networks", Verdict::problem,
-           "containers on " + host + " do not reach those on " + other.get<std::string>(),
-           "Let UDP 7401 (networkPort) in from the herd's hosts there, and port 7453 from "
-           "Docker's bridges (br-*)."});
-    }
+    if (std::count(answering.begin(), answering.end(), host) == 0) continue;
+    if (member(node, "links_networks") != true && text_member(node, "networks_error").empty())
+      without.push_back(host);
+    judge_networks_of(node, found);
   }
-  if (without.size() == nodes.size()) return {};
-  std::set<std::string> doubled;
-  for (const json& node : nodes) {
-    for (const json& address : list_member(node, "doubled_addresses")) {
-      if (address.is_string()) doubled.insert(address.get<std::string>());
-    }
-  }
-  if (!doubled.empty()) {
+  if (without.size() == answering.size()) return found;
+  if (const auto names = told_by_any(nodes, "networks_without_mtu"); !names.empty()) {
     found.push_back(
-        {"networks", Verdict::problem,
-         "several containers have the address " + join({doubled.begin(), doubled.end()}),
-         "Remove one of them, and make it anew."});
+        {"networks", Verdict::warning,
+         "long packets without \"don't fragment\" are lost between hosts in " + host_list(names),
+         "An older version has created these networks. Remove them and create them again."});
+  }
+  if (const auto doubled = told_by_any(nodes, "doubled_addresses"); !doubled.empty()) {
+    found.push_back({"networks", Verdict::problem,
+                     "several containers have the address " + join(doubled),
+                     "Remove one of them, and make it anew."});
   }
   if (!without.empty()) {
     found.push_back({"networks",

@@ -27,6 +27,7 @@ std::string head_of(const HerdRequest& request, const HerdAddress& node, const c
   const std::string host = node.base_url.substr(node.base_url.find("://") + 3);
   std::string head = request.method + " " + request.target + " HTTP/1.1\r\nHost: " + host + "\r\n";
   for (; own != nullptr; own = own->next) head += std::string(own->data) + "\r\n";
+  for (const std::string& header : request.headers) head += header + "\r\n";
   return head + "Content-Type: application/json\r\nContent-Length: " +
          std::to_string(request.body.size()) + "\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n";
 }

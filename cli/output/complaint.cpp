@@ -46,6 +46,7 @@ constexpr FieldFlag field_flags[] = {
     {"parallel", "--parallel"},
     {"ports", "--publish"},
     {"priority", "--priority"},
+    {"log_size", "--log-size"},
     {"restart", "--restart"},
     {"results", "--results"},
     {"retries", "--retries"},

@@ -33,6 +33,7 @@ Result<int> Console::run(const std::string& container) {
     if (order_.terminal && order_.input) raw.emplace();
     pass();
   }
+  if (frames_.was_cut() || terminal_.was_cut()) return cut_output();
   return exit_code();
 }
 
@@ -52,7 +53,7 @@ void Console::pass() {
 void Console::show(std::string_view arrived) {
   if (arrived.empty()) return;
   if (order_.terminal) {
-    pass_on(docker_client::Output::output, arrived);
+    pass_on(docker_client::Output::output, terminal_.take(arrived));
     return;
   }
   while (const auto piece = frames_.next(arrived)) pass_on(piece->of, piece->bytes);

@@ -41,6 +41,7 @@ class Console {
   std::string exec_;
   HijackedConnection connection_;
   docker_client::OutputFrames frames_;
+  docker_client::TerminalOutput terminal_;
   std::string unsent_;
   bool input_ended_ = false;
   bool end_told_ = false;

@@ -4,6 +4,7 @@
 
 #include "cli/output/json_access.hpp"
 #include "docker_client/docker_requests.hpp"
+#include "docker_client/output_frames.hpp"
 
 namespace dockherd::cli {
 
@@ -49,6 +50,7 @@ HerdRequest start_exec_request(const std::string& exec, const ExecOrder& order) 
   request.method = "POST";
   request.target = "/exec/" + docker_client::url_encode(exec) + "/start";
   request.body = dump_json(json{{"Detach", false}, {"Tty", order.terminal}});
+  request.headers.push_back(std::string(docker_client::end_marks_header) + ": 1");
   return request;
 }
 

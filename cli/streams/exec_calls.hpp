@@ -31,6 +31,12 @@ Result<std::string> id_of_exec(const Result<HerdReply>& reply);
 /// The program's exit code; nothing while it runs, or when the reply does not say.
 std::optional<int> exit_code_in(const Result<HerdReply>& reply);
 
+inline Error cut_output() {
+  return {errc::peer_lost,
+          "the connection to the program was lost, so its output is not complete and how it ended "
+          "is not known"};
+}
+
 /// Purpose: finds out the exit code of a program whose output has ended.
 class ExecEnd {
  public:

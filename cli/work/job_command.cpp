@@ -105,6 +105,9 @@ int show_log(const json& answer, bool was_named) {
     remark("task " + said(answer, "task") + "; name another by its number");
   }
   print(text_member(answer, "log"));
+  if (member(answer, "is_shortened") == true)
+    remark("these are the last 512 KiB: \"dockherd job fetch\" copies the log");
+  if (member(answer, "is_cut") == true) remark(std::string("this log ") + cut_log_remark);
   return remark_missing(answer) ? exit_code::failed : exit_code::done;
 }
 
@@ -160,6 +163,8 @@ class JobCommand final : public VerbCommands {
               "among your jobs the highest goes first (0)");
     add_list(run, "--after", "after", "JOB", "once that is done; given once for each");
     add_field(run, "--results", "results", "PATH", "a folder of each task that is kept: /out");
+    add_field(run, "--log-size", "log_size", "SIZE",
+              "so much of each task's log is kept, or all (4 MB)");
     add_field(run, "--lost", "lost", "WHAT", "tasks of a lost host: again or hold (again)");
     add_field(run, "--schedule", "schedule", "CRON", "at these times, in UTC: '30 2 * * *'");
     add_container_fields(run);

@@ -66,6 +66,28 @@ void note_files(const fs::path& folder, Newest& newest) {
   }
 }
 
+/// A large log is kept in parts: HOST/earlier/TASK.SERIAL/1, 2…, and last HOST/logs/TASK/SERIAL.
+void join_parts(const fs::path& log) {
+  const fs::path task = log.parent_path(), earlier = task.parent_path().parent_path() / "earlier";
+  const fs::path parts = earlier / (task.filename().string() + "." + log.filename().string());
+  if (!fs::is_directory(fs::symlink_status(earlier)) ||
+      entries_of(parts) == fs::directory_iterator())
+    return;
+  const fs::path joined = task.parent_path().parent_path().string() + ".joined";
+  std::ofstream whole(joined, std::ios::binary);
+  const auto append = [&whole](const fs::path& part) {
+    if (fs::file_size(part) > 0) whole << std::ifstream(part, std::ios::binary).rdbuf();
+    fs::remove(part);
+  };
+  for (int number = 1; fs::is_regular_file(fs::symlink_status(parts / std::to_string(number)));
+       ++number)
+    append(parts / std::to_string(number));
+  append(log);
+  whole.close();
+  if (!whole) throw fs::filesystem_error("", joined, std::make_error_code(std::errc::io_error));
+  fs::rename(joined, log);
+}
+
 /// As the log of an earlier attempt has.
 bool has_other_bytes(const fs::path& file, const fs::path& other) {
   if (!fs::is_regular_file(fs::symlink_status(file))) return false;
@@ -78,6 +100,7 @@ int fetch_by(const fs::path& scratch, HerdClient& herd, const json& offer, const
   int code = remark_missing(offer) ? exit_code::failed : exit_code::done, hosts = 0, results = 0,
       logs = 0, kept = 0;
   Newest newest;
+  std::vector<std::string> cut;
   for (const auto& [host, container] : member(offer, "hosts").items()) {
     const fs::path part = scratch / std::to_string(++hosts);
     if (const auto unpacked = unpack(herd, container, part); !unpacked) {
@@ -88,6 +111,9 @@ int fetch_by(const fs::path& scratch, HerdClient& herd, const json& offer, const
   }
   for (const auto& [name, found] : newest) {
     const bool is_log = name.ends_with(".log");
+    if (is_log) join_parts(found.second);
+    if (is_log && fs::exists(fs::symlink_status(found.second.string() + ".cut")))
+      cut.push_back(name);
     if (is_log && has_other_bytes(folder / name, found.second))
       fs::rename(folder / name, folder / (name + ".old"));
     const bool is_there = fs::exists(fs::symlink_status(folder / name));
@@ -96,6 +122,8 @@ int fetch_by(const fs::path& scratch, HerdClient& herd, const json& offer, const
   }
   print(folder.string() + ": results of " + std::to_string(results) + " tasks, logs of " +
         std::to_string(logs) + "\n");
+  if (!cut.empty())
+    remark(shortened(join(cut), 200) + (cut.size() > 1 ? ": each " : " ") + cut_log_remark);
   if (kept > 0) remark(std::to_string(kept) + " were there already, and stay as they are");
   return code;
 }

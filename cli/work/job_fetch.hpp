@@ -11,4 +11,7 @@ namespace dockherd::cli {
 /// `offer` is the answer to job-files. Returns the exit code.
 int fetch_job(HerdClient& herd, const json& offer, const std::filesystem::path& folder);
 
+inline constexpr const char* cut_log_remark =
+    "has reached its size, so its beginning may be missing: \"--log-size all\" keeps all";
+
 }  // namespace dockherd::cli

@@ -24,15 +24,17 @@ namespace {
 
 constexpr std::string_view ssh_domain = ".dockherd";
 
-/// Runs as root in the node. Its files are in memory, so no saved image has them.
+/// Runs as root in the node. Its files are in memory, so no saved image has them. An exec's umask
+/// can be 0, and sshd refuses a folder that others may write to.
 constexpr const char* sshd_script = R"(
 [ -x /usr/sbin/sshd ] || { echo "dockherd: this node has no /usr/sbin/sshd: install openssh-server there" >&2; exit 1; }
-mkdir -p /run/sshd /dev/.ssh
+umask 022
+mkdir -p /run/sshd /dev/.ssh; chmod 755 /run/sshd /dev/.ssh 2> /dev/null || true
 own=$(mktemp -d /dev/.ssh/XXXXXX); trap 'rm -r $own' EXIT; chmod 755 $own; cd $own
 ssh-keygen -q -t ed25519 -N '' -f host
 echo "$KEY" > keys
 printf 'SetEnv "PATH=%s" DOCKHERD_NODE=%s\nSubsystem sftp internal-sftp\n' "$PATH" "$DOCKHERD_NODE" > config
-/usr/sbin/sshd -i -f $own/config -h $own/host -o AuthorizedKeysFile=$own/keys -o StrictModes=no -o AuthenticationMethods=publickey
+/usr/sbin/sshd -i -e -o LogLevel=FATAL -f $own/config -h $own/host -o AuthorizedKeysFile=$own/keys -o StrictModes=no -o AuthenticationMethods=publickey
 )";
 
 constexpr const char* pack_script =
@@ -186,8 +188,9 @@ class SshCommand final : public OpenSshCommand {
       rest_.insert(rest_.begin(), {"ssh", ssh_host(node_)});
       return run_with_settings(herd, rest_);
     }
-    order.command = {"sh", "-c",
-                     rest_.empty() ? "exec $(command -v bash || echo sh)" : join(rest_, " ")};
+    order.command = {
+        "sh", "-c",
+        "umask 022; " + (rest_.empty() ? "exec $(command -v bash || echo sh)" : join(rest_, " "))};
     order.input = true;
     order.terminal = rest_.empty() && input_is_terminal();
     if (order.terminal) remark("this node has no sshd, so this is a plain shell");

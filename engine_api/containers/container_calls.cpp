@@ -5,10 +5,12 @@
 #include "base/json_reader.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
+#include "docker_client/output_frames.hpp"
 #include "engine_api/containers/container_view.hpp"
 #include "engine_api/containers/owner_inspection.hpp"
 #include "engine_api/herd/docker_error.hpp"
 #include "engine_api/herd/herd_calls.hpp"
+#include "trust/user_book.hpp"
 
 namespace dockherd::engine_api {
 
@@ -127,6 +129,10 @@ asio::awaitable<void> ContainerCalls::rename(ApiRequest& request, FoundContainer
   }
   std::string name = query_value(request.query, "name").value_or("");
   if (name.starts_with('/')) name.erase(0, 1);
+  if (!request.only_of.empty() && context_.users != nullptr) {
+    const auto free = trust::may_take_name(*context_.users, request.only_of, name);
+    if (!free) co_return co_await answer_error(context_, request.exchange, free.error());
+  }
   const auto ticket = co_await context_.herd.claim_name(name);
   if (!ticket) {
     // Only callers who may see everything are told which container has the name.
@@ -167,6 +173,7 @@ asio::awaitable<void> ContainerCalls::pass_to(ApiRequest& request, FoundContaine
       passed_head(request.exchange, std::move(target), may_be_hijacked(request.route.call)));
   add_node_header(container.node, request.exchange.caller().principal, order.head.headers);
   order.may_be_hijacked = may_be_hijacked(request.route.call);
+  order.resets_when_cut = request.route.call == Call::exec_hijack;
   if (is_brief(request.route)) order.deadline = context_.clock.now() + longest_short_call;
   if (request.route.call == Call::container_remove && !removes_link(request)) {
     order.on_status = [this, &container](unsigned status) {
@@ -218,6 +225,9 @@ asio::awaitable<void> ContainerCalls::pass_to_daemon(ApiRequest& request, std::s
   http_api::RelayOrder order(context_.settings.daemon,
                              passed_head(request.exchange, std::move(target), hijack));
   order.may_be_hijacked = hijack;
+  order.resets_when_cut = request.route.call == Call::exec_hijack;
+  if (order.resets_when_cut && !request.exchange.header(docker_client::end_marks_header).empty())
+    order.end_mark = docker_client::end_mark;
   if (is_brief(request.route)) order.deadline = context_.clock.now() + longest_short_call;
   if (!id.empty() && request.route.call == Call::container_rename) {
     std::string name = query_value(request.query, "name").value_or("");

@@ -6,9 +6,12 @@
 #include <queue>
 
 #include "base/json_reader.hpp"
+#include "base/move_names.hpp"
 #include "base/object_text.hpp"
 #include "engine_api/herd/network_id.hpp"
 #include "engine_api/networks/asked.hpp"
+#include "engine_api/networks/borrowed_address.hpp"
+#include "placement/cpu_weight.hpp"
 
 namespace dockherd::engine_api {
 
@@ -109,6 +112,14 @@ std::string networks_with_ids(std::string_view networks) {
     text.append(key).append("\":");
     const auto name = string_of("\"" + std::string(key) + "\"");
     auto endpoint = ObjectText::sliced(value);
+    std::string as_asked;
+    if (value.find(borrowed_option) != value.npos) {
+      if (auto settings = parse_json(value)) {
+        drop_borrowed(*settings);
+        as_asked = dump_json(*settings);
+        endpoint = ObjectText::sliced(as_asked);
+      }
+    }
     if (name && endpoint && endpoint->find("NetworkID").size() > 2) {
       endpoint->set("NetworkID", quote_json(herd_network_id(*name)));
       text += endpoint->text();
@@ -125,6 +136,31 @@ std::string settings_with_ids(std::string_view settings) {
   if (!object || object->find("Networks").size() <= 2) return std::string(settings);
   object->set("Networks", networks_with_ids(object->find("Networks")));
   return object->text();
+}
+
+void show_cpu_shares(ObjectText& inspection, const NodeView& node) {
+  const auto config = ObjectText::sliced(inspection.find("Config"));
+  const auto labels = config ? ObjectText::sliced(config->find("Labels")) : std::nullopt;
+  auto host_config = ObjectText::sliced(inspection.find("HostConfig"));
+  const auto shares = host_config ? integer_of(host_config->find("CpuShares")) : std::nullopt;
+  if (!labels || !shares) return;
+  const std::string label = string_of(labels->find(placement::cpus_label)).value_or("");
+  host_config->set("CpuShares",
+                   std::to_string(placement::shares_as_asked(*shares, label, node.cpus)));
+  inspection.set("HostConfig", host_config->text());
+}
+
+/// Turns ["/web"] into ["/h1/web"], as Classic Swarm had it.
+std::string prefixed_names(std::string_view names, std::string_view prefix) {
+  const auto elements = slice_json_array(names);
+  if (!elements) return std::string(names);
+  std::string text = "[";
+  for (const std::string_view name : *elements) {
+    if (!name.starts_with("\"/")) continue;
+    append_element(text, prefix);
+    text += name.substr(1);
+  }
+  return text + "]";
 }
 
 /// The prefix that names get, with the quote that opens them: "/h1.
@@ -148,6 +184,8 @@ std::string herd_list_entry(std::string_view entry, const NodeView& node, NameSt
     text.append(key).append("\":");
     if (key == "Names" && style == NameStyle::node_prefixed) {
       text += both_names(value, name_prefix(node));
+    } else if (key == "Names" && style == NameStyle::prefixed_only) {
+      text += prefixed_names(value, name_prefix(node));
     } else if (key == "Status" && style == NameStyle::node_prefixed) {
       text += status_with_node(value, node.name);
     } else if (key == "Ports" && value.size() > 2) {
@@ -174,6 +212,7 @@ std::string herd_inspection(std::string_view body, const NodeView& node, PortsAn
   auto inspection = ObjectText::sliced(asked.empty() ? body : std::string_view(asked));
   if (!inspection || inspection->find("Id").empty()) return std::string(body);
   inspection->set_before("Name", "Node", node_object(node));
+  if (body.find(placement::cpus_label) != body.npos) show_cpu_shares(*inspection, node);
   if (auto network = ObjectText::sliced(inspection->find("NetworkSettings"))) {
     const std::string_view ports = network->find("Ports");
     if (!ports.empty() && answer == PortsAnswer::at_own_host) {
@@ -194,7 +233,7 @@ std::string lost_list_entry(std::string_view known, const std::string& id,
   if (!entry) {
     std::vector<std::string> shown;
     for (const std::string& name : names) {
-      shown.push_back("/" + name);
+      if (style != NameStyle::prefixed_only) shown.push_back("/" + name);
       if (style == NameStyle::plain) continue;
       shown.push_back(std::string("/").append(hostname).append("/").append(name));
     }
@@ -284,6 +323,18 @@ Merged merge_lists(std::span<const ListOfHost> lists, std::optional<std::size_t>
   }
   merged.body += "]\n";
   return merged;
+}
+
+Standing standing_of(const json& entry) {
+  const std::string id = find_text(entry, "Id");
+  const std::string token = find_text(member_at(entry, {"Labels"}), move_label);
+  for (const json& listed : member_at(entry, {"Names"})) {
+    if (!listed.is_string()) continue;
+    const auto& name = listed.get_ref<const std::string&>();
+    if (is_superseded(name, id)) return Standing::superseded;
+    if (is_leaving(name, id) || serves_a_move(name, token)) return Standing::in_a_move;
+  }
+  return Standing::own;
 }
 
 }  // namespace dockherd::engine_api

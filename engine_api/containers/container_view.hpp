@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/json_path.hpp"
 #include "engine_api/herd/host_answer.hpp"
 #include "engine_api/herd/node_view.hpp"
 
@@ -58,5 +59,11 @@ struct ListOfHost {
 /// the hosts. At most `limit` elements. A host whose text is no list is left out. Only the time of
 /// creation is read from an element: 10,000 elements of a kilobyte take some milliseconds.
 Merged merge_lists(std::span<const ListOfHost> lists, std::optional<std::size_t> limit);
+
+/// Whether a container stands for itself, or another one has or gets its place.
+enum class Standing { own, in_a_move, superseded };
+
+/// Of an entry of a list.
+Standing standing_of(const json& entry);
 
 }  // namespace dockherd::engine_api

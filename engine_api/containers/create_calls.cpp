@@ -15,9 +15,11 @@
 #include "engine_api/herd/event_query.hpp"
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/host_facts.hpp"
+#include "engine_api/herd/host_scope.hpp"
 #include "engine_api/herd/needed_version.hpp"
 #include "engine_api/herd/network_id.hpp"
 #include "engine_api/herd/owner_lookup.hpp"
+#include "engine_api/images/architecture.hpp"
 #include "engine_api/images/missing_image.hpp"
 #include "engine_api/networks/herd_networks.hpp"
 #include "placement/kept_together.hpp"
@@ -48,20 +50,6 @@ void rename_network(json& body, const std::string& id, const std::string& name) 
   endpoints->erase(id);
 }
 
-/// Adds warnings to the answer to a create. Clients show them.
-void add_warnings(CreateAnswer& answer, const std::vector<std::string>& warnings) {
-  auto body = ObjectText::sliced(answer.body);
-  if (warnings.empty() || !body) return;
-  std::vector<std::string> all;
-  for (const std::string_view own :
-       elements_of(body->find("Warnings")).value_or(std::vector<std::string_view>())) {
-    all.emplace_back(own);
-  }
-  for (const std::string& warning : warnings) all.push_back(quote_json(warning));
-  body->set("Warnings", array_text(all));
-  answer.body = body->text() + "\n";
-}
-
 bool contains(const std::vector<std::string>& texts, const std::string& text) {
   return std::find(texts.begin(), texts.end(), text) != texts.end();
 }
@@ -69,6 +57,23 @@ bool contains(const std::vector<std::string>& texts, const std::string& text) {
 /// How long the daemons may take to say where a name was last. Without an answer the container may
 /// go anywhere.
 constexpr std::chrono::seconds longest_memory{1};
+
+/// Other hosts would run the image by emulation, if at all.
+void prefer_platform(CreateOrder& order, const std::vector<HerdNode>& nodes) {
+  const std::string architecture = architecture_in_platform(order.platform);
+  std::vector<std::string> native;
+  for (const HerdNode& node : nodes) {
+    if (image_architecture(node.facts.architecture) == architecture &&
+        contains(order.eligible, node.view.id))
+      native.push_back(node.view.id);
+  }
+  if (architecture.empty() || native.empty() || native.size() == order.eligible.size()) return;
+  std::erase_if(order.preferred,
+                [&native](const std::string& id) { return !contains(native, id); });
+  if (!order.preferred.empty()) return;
+  order.preferred = std::move(native);
+  order.preference = "its platform is " + order.platform;
+}
 
 CreateAnswer refused(const Error& error) {
   const int otherwise = error.code == errc::bad_request ? 400 : 503;
@@ -169,6 +174,8 @@ asio::awaitable<CreateAnswer> CreateCalls::place(ApiRequest& request, json body,
                                     : ticket.error().message;
     co_return CreateAnswer(status, docker_message(message));
   }
+  if (const auto scoped = take_network_scopes(body, rules); !scoped)
+    co_return refused(scoped.error());
   co_await name_networks(body, rules);
   co_await name_endpoints(body);
   auto choice = co_await hosts_.find(rules, body, request.only_of);
@@ -190,13 +197,14 @@ asio::awaitable<CreateAnswer> CreateCalls::place(ApiRequest& request, json body,
       }
     }
   }
+  prefer_platform(order, context_.herd.nodes());
   order.body = std::move(body);
   order.caller = request.exchange.caller().principal;
   CreateAnswer answer = co_await create_with_image(std::move(order));
   if (answer.status == 201 && *ticket) (*ticket)->used();
   if (answer.status == 201) {
-    if (is_linked_host(answer.host)) rules.linked_networks = std::move(choice->linked_networks);
-    add_warnings(answer, placement::out_of_reach(rules, choice->facts, answer.host));
+    const auto warnings = co_await hosts_.settle(*choice, answer.host);
+    answer.body = docker_client::with_warnings(std::move(answer.body), warnings);
   }
   co_return answer;
 }
@@ -209,13 +217,6 @@ asio::awaitable<CreateAnswer> CreateCalls::create_with_image(CreateOrder order) 
   const SoughtImage sought = co_await seek_image(context_, find_text(order.body, "Image"));
   if (!sought.is_in_herd) co_return answer;
   co_return co_await context_.herd.create(std::move(order));
-}
-
-bool CreateCalls::is_linked_host(const std::string& hostname) const {
-  const std::vector<HerdNode> nodes = context_.herd.nodes();
-  return std::any_of(nodes.begin(), nodes.end(), [&hostname](const HerdNode& node) {
-    return node.view.name == hostname && node.links_networks;
-  });
 }
 
 /// Looks for earlier tries of the request. Without an idempotency key there are none.
@@ -279,6 +280,20 @@ asio::awaitable<void> CreateCalls::name_endpoints(json& body) {
     }
     *id = "";
   }
+}
+
+/// "h1/shop" is the network shop of that host, so the container goes there.
+Result<void> CreateCalls::take_network_scopes(json& body, placement::CreateRules& rules) const {
+  for (std::string& network : rules.networks) {
+    const auto scope = host_scope(context_, network);
+    if (!scope) continue;
+    auto rule = placement::RuleExpression::parse("node==" + scope->node.view.name);
+    if (!rule) return rule.error();
+    rules.constraints.push_back(*std::move(rule));
+    rename_network(body, network, scope->name);
+    network = scope->name;
+  }
+  return {};
 }
 
 asio::awaitable<void> CreateCalls::name_networks(json& body, placement::CreateRules& rules) {

@@ -7,10 +7,12 @@
 #include "base/hex.hpp"
 #include "base/limits.hpp"
 #include "base/object_text.hpp"
+#include "base/own_volumes.hpp"
 #include "base/text.hpp"
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/host_facts.hpp"
 #include "engine_api/herd/owner_lookup.hpp"
+#include "engine_api/volumes/volume_contents.hpp"
 #include "placement/volume_home.hpp"
 
 namespace dockherd::engine_api {
@@ -22,6 +24,11 @@ constexpr std::size_t bytes_at_once = 64u << 10;
 /// With more labels than this, all containers are asked for. Up to then each label is asked for on
 /// its own: a daemon's filter finds only containers that have all given labels.
 constexpr std::size_t most_labels = 3;
+/// The hosts are asked for so many of a container's folders.
+constexpr std::size_t most_folders = 32;
+/// A create waits so long for the sizes of volumes. A home that has not told them counts as having
+/// data.
+constexpr std::chrono::seconds longest_weighing{10};
 
 using Take = void (*)(placement::HostFacts& host, const json& element);
 
@@ -88,7 +95,12 @@ void take_image(placement::HostFacts& host, const json& image) {
 void take_volume(placement::HostFacts& host, const json& volume) {
   if (placement::is_shared_volume(member_text(volume, "Scope"), find_member(volume, "Options")))
     return;
-  placement::VolumeFacts& known = host.volumes[member_text(volume, "Name")];
+  const std::string name = member_text(volume, "Name");
+  placement::VolumeFacts& known = host.volumes[name];
+  if (name.starts_with(home_record_prefix)) {
+    known.home = recorded_home(volume);
+    return;
+  }
   const json* labels = find_member(volume, "Labels");
   if (labels == nullptr || !labels->is_object()) return;
   known.project = member_text(*labels, std::string(placement::project_label).c_str());
@@ -106,8 +118,9 @@ class FactFinder {
 
   asio::awaitable<void> add_containers(const placement::CreateRules& rules);
   asio::awaitable<void> add_images();
+  asio::awaitable<void> add_folder(std::string folder);
   asio::awaitable<void> add_volumes(json filters, bool of_everybody);
-  std::vector<placement::HostFacts> found() { return std::move(facts_); }
+  std::vector<placement::HostFacts> found();
 
  private:
   asio::awaitable<void> add_filtered(json filters);
@@ -125,7 +138,9 @@ asio::awaitable<void> FactFinder::add_all_of(NodeCall call, std::string_view wit
     const auto host = std::find_if(
         facts_.begin(), facts_.end(),
         [&answer](const placement::HostFacts& known) { return known.name == answer.hostname; });
-    if (answer.status != 200 || host == facts_.end()) continue;
+    if (host == facts_.end()) continue;
+    if (answer.status != 200 && take == take_volume) host->is_silent = true;
+    if (answer.status != 200) continue;
     std::string_view list = answer.body;
     if (!within.empty()) {
       const auto object = ObjectText::sliced(list);
@@ -174,6 +189,32 @@ asio::awaitable<void> FactFinder::add_containers(const placement::CreateRules& r
 asio::awaitable<void> FactFinder::add_images() {
   NodeCall call("GET", "/images/json");
   co_await add_all_of(std::move(call), "", take_image);
+}
+
+/// Docker has no call for that. But it refuses a create whose folder is missing (400) before it
+/// looks for the image (404), which no host has. A host that says anything else may have the
+/// folder.
+asio::awaitable<void> FactFinder::add_folder(std::string folder) {
+  const json mount{{"Type", "bind"}, {"Source", folder}, {"Target", "/folder"}};
+  NodeCall call("POST", "/containers/create");
+  call.body = dump_json(json{{"Image", "sha256:" + std::string(64, '0')},
+                             {"HostConfig", {{"Mounts", json::array({mount})}}}});
+  const auto answers = co_await call_all(context_, std::move(call), context_.task_deadline());
+  for (const HostAnswer& answer : answers) {
+    const auto host = std::ranges::find(facts_, answer.hostname, &placement::HostFacts::name);
+    if (answer.status == 400 && host != facts_.end()) host->missing_folders.insert(folder);
+  }
+}
+
+/// A record of a home counts where its volume is.
+std::vector<placement::HostFacts> FactFinder::found() {
+  for (placement::HostFacts& host : facts_) {
+    for (auto& [name, volume] : host.volumes) {
+      const auto record = host.volumes.find(std::string(home_record_prefix) + name);
+      if (record != host.volumes.end()) volume.home.take_newer(record->second.home);
+    }
+  }
+  return std::move(facts_);
 }
 
 asio::awaitable<void> FactFinder::add_volumes(json filters, bool of_everybody) {
@@ -235,11 +276,9 @@ std::optional<std::vector<json>> container_filters(const placement::CreateRules&
   for (const std::string& label : labels) {
     filters.push_back(any_of("label", std::vector<std::string>(1, label)));
   }
-  // Volumes and networks decide about the host only when the request has no rules of its own.
+  if (!rules.volumes.empty()) filters.push_back(any_of("volume", rules.volumes));
+  // Networks decide about the host only when the request has no rules of its own.
   const bool by_neighbours = !rules.has_own_rules();
-  if (by_neighbours && !rules.volumes.empty()) {
-    filters.push_back(any_of("volume", rules.volumes));
-  }
   if ((by_neighbours || placement::needs_containers(rules)) && !rules.networks.empty()) {
     filters.push_back(any_of("network", rules.networks));
   }
@@ -252,7 +291,8 @@ asio::awaitable<std::vector<placement::HostFacts>> find_facts(ApiContext& contex
   FactFinder finder(context, std::move(only_of));
   co_await finder.add_containers(rules);
   if (placement::needs_images(rules)) co_await finder.add_images();
-  // Ask only for these volumes: a host may have very many.
+  // Ask only for these volumes: a host may have very many. A name in that filter also finds the
+  // record of the volume's home.
   if (!rules.volumes.empty()) {
     // Other users' volumes count, too: the host that has such a volume refuses the container, while
     // another host would make a second volume of that name.
@@ -262,7 +302,35 @@ asio::awaitable<std::vector<placement::HostFacts>> find_facts(ApiContext& contex
     const std::string label = std::string(placement::project_label) + "=" + rules.project;
     co_await finder.add_volumes(any_of("label", std::vector<std::string>(1, label)), false);
   }
+  const std::size_t folders =
+      context.herd.nodes().size() > 1 ? std::min(rules.folders.size(), most_folders) : 0;
+  for (std::size_t i = 0; i < folders; ++i) co_await finder.add_folder(rules.folders[i]);
   co_return finder.found();
+}
+
+asio::awaitable<void> weigh_volumes(ApiContext& context, std::vector<placement::HostFacts>& facts,
+                                    std::vector<std::string> volumes) {
+  std::vector<HerdNode> holders;
+  std::vector<placement::HostFacts*> of_holders;
+  for (HerdNode& node : context.herd.nodes()) {
+    const auto host = std::ranges::find(facts, node.view.id, &placement::HostFacts::id);
+    const auto is_there = [&host](const std::string& volume) {
+      return host->volumes.contains(volume);
+    };
+    if (host == facts.end() || std::ranges::none_of(volumes, is_there)) continue;
+    holders.push_back(std::move(node));
+    of_holders.push_back(&*host);
+  }
+  const auto usages =
+      co_await volume_usages(context, std::move(holders), context.clock.now() + longest_weighing);
+  for (std::size_t i = 0; i < usages.size(); ++i) {
+    for (const std::string& volume : volumes) {
+      if (!usages[i] || !usages[i]->contains(volume) || !of_holders[i]->volumes.contains(volume))
+        continue;
+      const std::int64_t bytes = usages[i]->at(volume).bytes;
+      if (bytes >= 0) of_holders[i]->volumes[volume].has_data = bytes > 0;
+    }
+  }
 }
 
 }  // namespace dockherd::engine_api

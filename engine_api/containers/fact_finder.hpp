@@ -18,6 +18,11 @@ asio::awaitable<std::vector<placement::HostFacts>> find_facts(ApiContext& contex
                                                               placement::CreateRules rules,
                                                               std::string only_of);
 
+/// Asks the hosts that have these volumes whether they have data in them. `facts` outlives the
+/// call.
+asio::awaitable<void> weigh_volumes(ApiContext& context, std::vector<placement::HostFacts>& facts,
+                                    std::vector<std::string> volumes);
+
 /// Docker's filters for the containers that the rules are about, to be asked for one after the
 /// other. Nothing when the rules need to know all containers. Pure.
 std::optional<std::vector<json>> container_filters(const placement::CreateRules& rules);

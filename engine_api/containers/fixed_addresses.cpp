@@ -1,6 +1,7 @@
 #include "engine_api/containers/fixed_addresses.hpp"
 
 #include "base/object_text.hpp"
+#include "engine_api/networks/borrowed_address.hpp"
 #include "engine_api/networks/herd_networks.hpp"
 #include "engine_api/networks/network_span.hpp"
 
@@ -13,8 +14,7 @@ std::map<std::string, std::string> fixed_addresses(const json& body) {
       networking == nullptr ? nullptr : find_member(*networking, "EndpointsConfig");
   if (endpoints == nullptr || !endpoints->is_object()) return addresses;
   for (const auto& [network, endpoint] : endpoints->items()) {
-    const json* settings = find_member(endpoint, "IPAMConfig");
-    const std::string address = settings == nullptr ? "" : find_text(*settings, "IPv4Address");
+    const std::string address = address_set_in(endpoint);
     if (!address.empty()) addresses.emplace(network, address);
   }
   return addresses;

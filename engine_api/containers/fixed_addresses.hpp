@@ -1,5 +1,5 @@
 // Addresses that a user sets for a container in a network over several hosts. Each host's daemon
-// gives the addresses of its own range by itself, so such an address belongs to that host.
+// gives the addresses of its own range by itself, so such an address is best on that host.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>

@@ -4,6 +4,7 @@
 
 #include "base/json_path.hpp"
 #include "base/limits.hpp"
+#include "base/text.hpp"
 #include "base/work_names.hpp"
 #include "docker_client/api_version.hpp"
 #include "docker_client/docker_codec.hpp"
@@ -12,6 +13,8 @@
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/needed_version.hpp"
 #include "engine_api/networks/herd_networks.hpp"
+#include "engine_api/volumes/volume_contents.hpp"
+#include "placement/data_places.hpp"
 #include "placement/placement_reason.hpp"
 
 namespace dockherd::engine_api {
@@ -39,10 +42,13 @@ asio::awaitable<Result<HostChoice>> HostFinder::find(placement::CreateRules rule
                                                      std::string only_of, Ties ties) {
   std::vector<std::string> networks = rules.networks;
   for (const std::string& network : networks) {
-    if (context_.herd.is_linked(network)) rules.linked_networks.insert(network);
+    if (!context_.herd.is_linked(network)) continue;
+    (context_.herd.serves_names(network) ? rules.linked_networks : rules.nameless_networks)
+        .insert(network);
   }
   if (ties == Ties::none) {
     rules.volumes.clear();
+    rules.folders.clear();
     rules.networks.clear();
     rules.project.clear();
   }
@@ -55,13 +61,13 @@ asio::awaitable<Result<HostChoice>> HostFinder::find(placement::CreateRules rule
       co_await find_facts(context_, rules, std::move(only_of));
   HostChoice choice;
   choice.facts = std::move(facts);
-  choice.linked_networks = rules.linked_networks;
+  choice.rules = rules;
   docker_client::Slots::Slot turn;
   if (!rules.service.empty()) {
     turn = co_await place_copy_.acquire(context_.clock.now() + longest_wait);
     copies_.add_to(choice.facts, rules, context_.clock.now());
   }
-  auto found = co_await judge(rules, choice.facts);
+  auto found = co_await judge_with_data(choice);
   if (!found) co_return found.error();
   if (found->preferred.size() == 1) {
     copies_.note(rules, choice.facts[found->preferred.front()].id, context_.clock.now());
@@ -82,12 +88,15 @@ asio::awaitable<Result<HostChoice>> HostFinder::find(placement::CreateRules rule
   leave_out_older(choice, body);
   if (!rules.linked_networks.empty()) {
     prefer_linked_hosts(choice);
-    co_await keep_to_ranges(choice, fixed_addresses(body));
+    if (!rules.has_own_rules()) co_await prefer_range(choice, fixed_addresses(body));
   }
   if (networks.empty()) {
-    // The containers are needed later only to find those that its networks do not reach. In a large
-    // herd they take megabytes, so a create without networks drops them.
-    for (placement::HostFacts& host : choice.facts) host.containers.clear();
+    // In a large herd the containers take megabytes. Without networks, settle() needs only those
+    // that have volumes.
+    for (placement::HostFacts& host : choice.facts)
+      std::erase_if(host.containers, [&rules](const auto& each) {
+        return rules.volumes.empty() || each.volumes.empty();
+      });
   } else {
     co_await bring_networks(choice, std::move(networks));
   }
@@ -96,6 +105,54 @@ asio::awaitable<Result<HostChoice>> HostFinder::find(placement::CreateRules rule
     co_return Error(errc::declined, placement::no_host_text(*found));
   }
   co_return choice;
+}
+
+asio::awaitable<Result<placement::FilterOutcome>> HostFinder::judge_with_data(HostChoice& choice) {
+  auto found = co_await judge(choice.rules, choice.facts);
+  if (!found || found->took_too_long) co_return found;
+  if (placement::volumes_in_doubt(choice.rules, choice.facts, *found).empty()) co_return found;
+  co_await weigh_volumes(context_, choice.facts, choice.rules.volumes);
+  co_return co_await judge(choice.rules, choice.facts);
+}
+
+asio::awaitable<std::vector<std::string>> HostFinder::settle(const HostChoice& choice,
+                                                             std::string host) {
+  placement::CreateRules rules = choice.rules;
+  std::vector<std::string> warnings = placement::data_warnings(rules, choice.facts, host);
+  const std::vector<HerdNode> nodes = context_.herd.nodes();
+  std::set<std::string> fresh(rules.volumes.begin(), rules.volumes.end());
+  for (const placement::DataPlaces& data : placement::places_of_data(rules, choice.facts)) {
+    fresh.erase(data.name);
+    const bool is_only_here = data.is_empty || (data.places.size() == 1 &&
+                                                choice.facts[data.places.front()].name == host);
+    if (data.is_folder || data.home == host || !is_only_here) continue;
+    std::vector<HerdNode> holders;
+    placement::VolumeHome before;
+    bool was_weighed = false;
+    for (const HerdNode& node : nodes) {
+      const auto facts = std::ranges::find(choice.facts, node.view.id, &placement::HostFacts::id);
+      const bool has_it = facts != choice.facts.end() && facts->volumes.contains(data.name);
+      if (has_it) before.take_newer(facts->volumes.at(data.name).home);
+      was_weighed = was_weighed || (has_it && facts->volumes.at(data.name).has_data.has_value());
+      if (has_it || node.view.name == host) holders.push_back(node);
+    }
+    if (was_weighed) co_await record_home(context_, std::move(holders), data.name, host, before);
+  }
+  std::vector<std::string> away;
+  for (const LostHost& lost : context_.herd.lost_hosts()) away.push_back(lost.name);
+  for (const placement::HostFacts& each : choice.facts) {
+    if (each.is_silent) away.push_back(each.name);
+  }
+  if (away.empty()) fresh.clear();
+  for (const std::string& volume : fresh)
+    warnings.push_back("volume " + volume + " is new and empty; " + join(away) +
+                       " did not answer, and may have one of that name");
+  const auto node =
+      std::ranges::find_if(nodes, [&host](const HerdNode& each) { return each.view.name == host; });
+  if (node == nodes.end() || !node->links_networks) rules.linked_networks.clear();
+  for (std::string& sentence : placement::out_of_reach(rules, choice.facts, host))
+    warnings.push_back(std::move(sentence));
+  co_return warnings;
 }
 
 /// `rules` and `facts` outlive it.
@@ -132,21 +189,21 @@ void HostFinder::leave_out_older(HostChoice& choice, const json& body) const {
   }
 }
 
-/// Takes out the hosts that may not have the container's addresses.
-asio::awaitable<void> HostFinder::keep_to_ranges(HostChoice& choice,
-                                                 std::map<std::string, std::string> addresses) {
+/// Prefers the host in whose range the container's address is: its daemon then knows that the
+/// address is taken.
+asio::awaitable<void> HostFinder::prefer_range(HostChoice& choice,
+                                               std::map<std::string, std::string> addresses) {
   std::erase_if(addresses, [&choice](const auto& address) {
-    return !choice.linked_networks.contains(address.first);
+    return !choice.rules.linked_networks.contains(address.first);
   });
   if (addresses.empty()) co_return;
   const auto hosts = co_await hosts_of_addresses(context_, std::move(addresses));
   for (const auto& [address, host] : hosts) {
     for (const HerdNode& node : context_.herd.nodes()) {
-      if (node.view.name == host || std::erase(choice.eligible, node.view.id) == 0) continue;
-      std::erase(choice.preferred, node.view.id);
-      std::string reason = address;
-      reason.append(" is in the range of ").append(host);
-      choice.refusals.push_back({node.view.name, std::move(reason)});
+      if (node.view.name != host || std::ranges::count(choice.eligible, node.view.id) == 0)
+        continue;
+      choice.preferred.assign(1, node.view.id);
+      choice.preference = address + " is in its range";
     }
   }
 }

@@ -21,7 +21,7 @@ struct HostChoice {
   std::string preference;              ///< Why these come first; may be empty.
   std::vector<placement::FilterOutcome::Refusal> refusals;  ///< Why each of the others may not.
   std::vector<placement::HostFacts> facts;
-  std::set<std::string> linked_networks;  ///< Networks of the container that lead to all hosts.
+  placement::CreateRules rules;  ///< As far as they have counted, with its linked networks.
 };
 
 /// What decides about the host besides a container's rules and the containers that it depends on.
@@ -46,11 +46,16 @@ class HostFinder {
                                            std::string only_of,
                                            Ties ties = Ties::volumes_and_networks);
 
+  /// To be called when the container has been created on `host`, which becomes the home of its
+  /// volumes that were empty. Returns warnings for the user. `choice` outlives the call.
+  asio::awaitable<std::vector<std::string>> settle(const HostChoice& choice, std::string host);
+
  private:
+  asio::awaitable<Result<placement::FilterOutcome>> judge_with_data(HostChoice& choice);
   asio::awaitable<Result<placement::FilterOutcome>> judge(
       const placement::CreateRules& rules, const std::vector<placement::HostFacts>& facts);
-  asio::awaitable<void> keep_to_ranges(HostChoice& choice,
-                                       std::map<std::string, std::string> addresses);
+  asio::awaitable<void> prefer_range(HostChoice& choice,
+                                     std::map<std::string, std::string> addresses);
   void prefer_linked_hosts(HostChoice& choice) const;
   void leave_out_older(HostChoice& choice, const json& body) const;
   asio::awaitable<void> bring_networks(HostChoice& choice, std::vector<std::string> networks);

@@ -41,6 +41,18 @@ Error docker_refusal(int status, std::string message) {
   return error;
 }
 
+/// Compose takes each container with its labels for a copy of the service. It would remove a
+/// healthy one as too many, and start the superseded one.
+bool is_hidden_from_compose(std::string_view entry, const ListQuery& wanted) {
+  const auto labels = member_at(wanted.filters, {"label"}).items();
+  const bool is_compose = std::any_of(labels.begin(), labels.end(), [](const auto& label) {
+    return label.key().starts_with("com.docker.compose.project");
+  });
+  if (!is_compose) return false;
+  const auto container = parse_json(entry);
+  return container && standing_of(*container) != Standing::own;
+}
+
 /// The list as the herd shows it, without entries that are out of bounds. Entries of another node
 /// come in this form already.
 std::string decorated(std::string_view list, const HerdNode& node, const ApiContext& context,
@@ -49,6 +61,7 @@ std::string decorated(std::string_view list, const HerdNode& node, const ApiCont
   if (!entries) return "[]";
   std::string out = "[";
   for (const std::string_view entry : *entries) {
+    if (is_hidden_from_compose(entry, wanted)) continue;
     std::string shown(entry);
     if (node.self) {
       shown = with_created_nano(herd_list_entry(entry, node.view, context.settings.names),

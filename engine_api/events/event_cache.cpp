@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/object_text.hpp"
+#include "base/own_volumes.hpp"
 #include "engine_api/events/event_text.hpp"
 #include "engine_api/herd/event_query.hpp"
 
@@ -28,6 +29,8 @@ EventText::EventText(std::string told) : line(std::move(told)) {
   time_nano = integer_of(event->find("timeNano"));
   time = time_nano ? time_nano : nanos_of(integer_of(event->find("time")));
   const auto actor = ObjectText::sliced(event->find("Actor")).value_or(ObjectText());
+  is_of_own_volume = event->find("Type") == "\"volume\"" &&
+                     is_own_volume(string_of(actor.find("ID")).value_or(""));
   for (const std::string_view part :
        {event->find("Type"), event->find("Action"), actor.find("ID")}) {
     identity += "\n";

@@ -21,7 +21,8 @@ struct EventText {
   std::string line;                       ///< Without a line end.
   std::optional<std::int64_t> time_nano;  ///< Its "timeNano".
   std::optional<std::int64_t> time;       ///< "timeNano", or else "time", in nanoseconds.
-  std::string identity;  ///< Tells events of the same time apart; the same at every node.
+  std::string identity;           ///< Tells events of the same time apart; the same at every node.
+  bool is_of_own_volume = false;  ///< It is about one of the herd's records.
 };
 using SharedEvent = std::shared_ptr<const EventText>;
 

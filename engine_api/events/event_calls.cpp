@@ -1,5 +1,6 @@
 #include "engine_api/events/event_calls.hpp"
 
+#include "engine_api/events/event_text.hpp"
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/networks/herd_networks.hpp"
 
@@ -11,6 +12,12 @@ namespace {
 constexpr std::size_t few_events = 8;
 /// So many bytes of kept events are sent before others have their turn.
 constexpr std::size_t told_at_once = 64u << 10;
+
+/// Nothing for clients before API 1.52.
+std::optional<EventFormat> format_for(const ApiRequest& request) {
+  if (!request.speaks({1, 52})) return std::nullopt;
+  return EventFormat::accepted(request.exchange.header("Accept"));
+}
 
 }  // namespace
 
@@ -25,7 +32,7 @@ asio::awaitable<void> EventCalls::serve(ApiRequest& request) {
   EventListener listener(streams_, std::move(order));
   request.exchange.on_client_gone(listener.ender());
   const bool begun = co_await begin(request, listener);
-  if (begun) co_await tell(request.exchange, listener);
+  if (begun) co_await tell(request, listener);
   request.exchange.on_client_gone(nullptr);
 }
 
@@ -54,16 +61,20 @@ asio::awaitable<bool> EventCalls::begin(ApiRequest& request, EventListener& list
   for (const auto& [host, why] : failures) {
     missing.push_back(std::string(host).append(" (").append(why).append(")"));
   }
-  http::HeaderList headers = own_headers(context_.herd, "application/json");
+  http::HeaderList headers =
+      own_headers(context_.herd, format_for(request).value_or(EventFormat()).content_type);
   add_warning(headers, missing_hosts(context_, std::move(missing)));
   co_return co_await request.exchange.begin(200, std::move(headers));
 }
 
-asio::awaitable<void> EventCalls::tell(http_api::Exchange& exchange, EventListener& listener) {
+asio::awaitable<void> EventCalls::tell(ApiRequest& request, EventListener& listener) {
+  http_api::Exchange& exchange = request.exchange;
+  const std::optional<EventFormat> format = format_for(request);
   while (!listener.ended()) {
     if (listener.held() > few_events) co_await context_.turns.next();
     const bool last = listener.over();
     for (HerdEvent& event : listener.take()) {
+      if (format) event.line = format->of(event.line);
       // Each in a chunk of its own, as dockerd sends them: clients rely on it.
       event.line += '\n';
       const bool sent = co_await exchange.write(event.line);

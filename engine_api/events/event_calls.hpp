@@ -24,7 +24,7 @@ class EventCalls {
 
  private:
   asio::awaitable<bool> begin(ApiRequest& request, EventListener& listener);
-  asio::awaitable<void> tell(http_api::Exchange& exchange, EventListener& listener);
+  asio::awaitable<void> tell(ApiRequest& request, EventListener& listener);
 
   ApiContext& context_;
   EventKeeper& keeper_;

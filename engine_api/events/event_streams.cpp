@@ -10,6 +10,7 @@
 #include "engine_api/events/event_text.hpp"
 #include "engine_api/herd/call_lines.hpp"
 #include "engine_api/herd/herd_calls.hpp"
+#include "engine_api/volumes/merge_volumes.hpp"
 
 namespace dockherd::engine_api {
 
@@ -213,7 +214,9 @@ asio::awaitable<bool> EventStreams::push(StreamPtr stream, SourcePtr source, std
   const bool mark = is_mark(line);
   const SharedEvent event = mark ? EventCache::of_herd(std::move(line)) : texts_.of(line, node);
   if (!event) co_return true;
-  while (!stream->ended) {
+  const bool is_shown =
+      !event->is_of_own_volume || asks_for_own_volumes(stream->order.query.filters());
+  while (is_shown && !stream->ended) {
     const bool taken = stream->merge.push(node.id, event, context_.clock.now());
     stream->wake();
     if (taken) break;

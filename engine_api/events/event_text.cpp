@@ -80,6 +80,29 @@ std::string collision_event(std::string_view action, const NodeView& node, std::
   return event.replace(0, 1, old_members);
 }
 
+EventFormat EventFormat::accepted(std::string_view accept) {
+  EventFormat format;
+  std::size_t first = accept.npos;
+  for (const std::string_view type :
+       {"application/jsonl", "application/x-ndjson", "application/json-seq"}) {
+    if (accept.find(type) >= first) continue;
+    first = accept.find(type);
+    format.content_type = type;
+  }
+  return format;
+}
+
+std::string EventFormat::of(std::string_view line) const {
+  const ObjectText event = ObjectText::sliced(line).value_or(ObjectText());
+  ObjectText shown;
+  for (const std::string_view key : event.keys()) {
+    if (key != "status" && key != "id" && key != "from")
+      shown.set(key, std::string(event.find(key)));
+  }
+  // RFC 7464 puts a record separator before each text.
+  return (content_type == "application/json-seq" ? "\x1e" : "") + shown.text();
+}
+
 std::string gap_event(std::int64_t since_nano, std::int64_t until_nano) {
   return herd_line("gap",
                    "\"since\":" + quote_json(event_time_text(since_nano)) +

@@ -25,6 +25,17 @@ std::string node_event(std::string_view action, const NodeView& node, std::int64
 std::string collision_event(std::string_view action, const NodeView& node, std::string_view id,
                             std::string_view name, std::string_view others, std::int64_t time_nano);
 
+/// How a client of API 1.52 or later gets events.
+struct EventFormat {
+  /// By the client's Accept header: the first stream of JSON that it names, else plain JSON.
+  static EventFormat accepted(std::string_view accept);
+
+  /// Without the members status, id and from, and framed for the content type.
+  std::string of(std::string_view line) const;
+
+  std::string_view content_type = "application/json";
+};
+
 /// The Type of events that only agents and listeners to kept events understand.
 inline constexpr std::string_view herd_type = "herd";
 

@@ -47,6 +47,7 @@ constexpr AccessEntry reach_table[] = {
     {Call::list_images, "*", all, all},
     {Call::image, "/json", all, all},
     {Call::image, "/history", all, all},
+    {Call::image, "/attestations", all, all},
     {Call::image_create, "*", none, own},  // Only pulls: access_guard refuses imports.
     // engine_api/images/own_images judges these.
     {Call::build, "*", none, own},
@@ -64,6 +65,7 @@ constexpr AccessEntry reach_table[] = {
     {Call::volume_create, "*", none, own},
     {Call::volume_remove, "*", none, own},
 
+    {Call::volume_conflicts, "*", all, none},
     {Call::no_plugin, "*", all, all},
     {Call::not_offered, "*", all, all},  // The answer says so.
     {Call::unknown, "*", all, all},

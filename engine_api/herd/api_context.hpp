@@ -8,6 +8,7 @@
 #include "base/log.hpp"
 #include "base/task_group.hpp"
 #include "base/turns.hpp"
+#include "docker_client/api_version.hpp"
 #include "engine_api/herd/docker_routes.hpp"
 #include "engine_api/herd/herd_port.hpp"
 #include "http/upstream_pool.hpp"
@@ -71,6 +72,11 @@ struct ApiRequest {
   bool reworded = false;  ///< Pass on `query`, which was changed, not the received one.
   /// Only this user's things may be shown or changed. Empty: everybody's.
   std::string only_of;
+
+  /// Whether the client has named this API version or a later one.
+  bool speaks(docker_client::ApiVersion version) const {
+    return docker_client::ApiVersion::parse(route.version) >= version;
+  }
 
   /// The target to send to a daemon.
   std::string passed_target() const;

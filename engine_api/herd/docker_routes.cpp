@@ -76,6 +76,7 @@ constexpr RouteEntry route_table[] = {
     {"GET", "/images/", "/get", true, Call::image},
     {"GET", "/images/", "/history", true, Call::image},
     {"GET", "/images/", "/json", true, Call::image},
+    {"GET", "/images/", "/attestations", true, Call::image},
     {"POST", "/images/", "/push", true, Call::image},
     {"POST", "/images/", "/tag", true, Call::image_tag},
     {"DELETE", "/images/", "", true, Call::image_remove},
@@ -97,6 +98,8 @@ constexpr RouteEntry route_table[] = {
     {"GET", "/volumes", "", false, Call::list_volumes},
     {"POST", "/volumes/create", "", false, Call::volume_create},
     {"POST", "/volumes/prune", "", false, Call::prune},
+    {"POST", "/volumes/", "/keep", true, Call::volume_keep},
+    {"GET", "/system/volume-conflicts", "", false, Call::volume_conflicts},
     {"GET", "/volumes/", "", true, Call::volume_inspect},
     {"DELETE", "/volumes/", "", true, Call::volume_remove},
 

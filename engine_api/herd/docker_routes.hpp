@@ -56,6 +56,8 @@ enum class Call {
   volume_inspect,
   volume_create,
   volume_remove,
+  volume_keep,
+  volume_conflicts,
 
   no_plugin,    ///< 404: "docker inspect NAME" tries plugins last.
   not_offered,  ///< Swarm and the like: refused as by a daemon outside of a swarm.

@@ -41,6 +41,9 @@ class EventQuery {
   /// In nanoseconds since 1970; nothing when the stream has no end.
   std::optional<std::int64_t> until() const { return until_; }
   bool has_since() const { return !query_value(query_, "since").value_or("").empty(); }
+  /// The client's filters, as text.
+  std::string filters() const { return query_value(query_, "filters").value_or(""); }
+
   /// The query for a node's daemon; `since_nano` replaces the client's `since`.
   Query for_daemon(const NodeView& node, std::optional<std::int64_t> since_nano) const;
 

@@ -45,6 +45,7 @@ struct HerdNode {
   bool is_after_0_1 = false;  ///< Its agent knows BuildKit, chains of images and moves.
   /// It has dockherd-net, which connects its networks with those of other hosts.
   bool links_networks = false;
+  std::int64_t network_mtu = 0;  ///< What its link leaves for containers; 0: not known.
   /// Subnets that it reaches by other ways than Docker's networks: "192.168.1.0/24".
   std::vector<std::string> subnets;
 };
@@ -182,6 +183,10 @@ class HerdPort {
 
   /// Whether containers in the network reach each other from host to host.
   virtual bool is_linked(const std::string& network) const = 0;
+  /// Whether they also find each other by name: not in a network without a gateway's address.
+  virtual bool serves_names(const std::string& network) const = 0;
+  /// The images that schedules and jobs will need, although no container may have them now.
+  virtual std::vector<std::string> images_needed() const = 0;
   /// Whether this host answers for the published ports of all hosts.
   virtual bool serves_all_ports() const = 0;
   /// To be called when another host's container runs, before its client hears of it: waits until
@@ -202,11 +207,12 @@ class HerdPort {
   };
   using Tickets = std::vector<std::shared_ptr<NameTicket>>;
   virtual asio::awaitable<Result<std::shared_ptr<NameTicket>>> claim_name(std::string name) = 0;
-  /// The same for an address that a user sets for a container of this node, in a network that leads
-  /// to other hosts. Fails with docker_refused (403).
+  /// The same for the address of a container of this node that joins a network that leads to other
+  /// hosts. `endpoint`, Docker's settings, gets one when the daemon cannot choose it, and outlives
+  /// the call. Fails with docker_refused (403).
   virtual asio::awaitable<Result<std::shared_ptr<NameTicket>>> claim_address(
-      std::string network, std::string address, std::string container) = 0;
-  /// The same for all addresses that were set for a container of this node, before it is started.
+      std::string network, json& endpoint, std::string container) = 0;
+  /// The same for all addresses of a container of this node, before it is started.
   virtual asio::awaitable<Result<Tickets>> claim_addresses_of(std::string container) = 0;
 
   /// Begins a create that a client may repeat without making a second container. `request` is the

@@ -4,6 +4,7 @@
 
 #include "base/limits.hpp"
 #include "trust/ownership.hpp"
+#include "trust/user_book.hpp"
 
 namespace dockherd::engine_api {
 
@@ -29,6 +30,8 @@ asio::awaitable<bool> take_ownership(ApiContext& context, ApiRequest& request, J
   if (!body.value.is_object() && !request.restricted) co_return true;
   Result<void> judged;
   if (request.restricted) judged = judge(body.value);
+  if (judged && request.restricted && context.users != nullptr)
+    judged = trust::may_take_name(*context.users, caller.name, find_text(body.value, "Name"));
   if (judged) judged = trust::claim_for(caller, body.value);
   if (judged) {
     body.text = dump_json(body.value);

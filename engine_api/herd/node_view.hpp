@@ -21,8 +21,8 @@ struct NodeView {
   std::map<std::string, std::string> labels = {};  ///< The engine's.
 };
 
-/// Whether lists show "/h1/web" or "/web".
-enum class NameStyle { node_prefixed, plain };
+/// Whether lists show "/web" and "/h1/web", only the first, or only the second.
+enum class NameStyle { node_prefixed, plain, prefixed_only };
 
 /// As a JSON object: {"k":"v"}.
 std::string labels_text(const std::map<std::string, std::string>& labels);
@@ -30,5 +30,10 @@ std::string labels_text(const std::map<std::string, std::string>& labels);
 /// The object "Node" that Classic Swarm has in inspections: ID, IP, Addr, Name, Cpus, Memory,
 /// Labels.
 std::string node_object(const NodeView& node);
+
+/// A name in another node's list without its host: "/h1/web" and "/web" are "web".
+inline std::string_view own_name_in(std::string_view listed) {
+  return listed.substr(listed.rfind('/') + 1);
+}
 
 }  // namespace dockherd::engine_api

@@ -98,7 +98,13 @@ asio::awaitable<void> BuildCalls::build(ApiRequest& request, HerdNode builder,
     co_await answer_error(context_, exchange, passed.error(), builder.view.name);
   } else if (*passed) {
     const bool built = !progress.failed() && !exchange.client_is_gone();
-    if (built) co_await spread(request, std::move(builder), std::move(others), progress);
+    std::string lines = progress.last_lines();
+    if (built) lines = co_await spread(request, std::move(builder), std::move(others), progress);
+    // Each in a chunk of its own, as dockerd sends them.
+    for (std::size_t size = 0; !lines.empty(); lines.erase(0, size)) {
+      size = std::min(lines.find('\n'), lines.size() - 1) + 1;
+      co_await exchange.write(std::string_view(lines).substr(0, size));
+    }
     co_await exchange.end();
   }
 }
@@ -140,23 +146,28 @@ asio::awaitable<bool> BuildCalls::pass_progress(ApiRequest& request, http::Upstr
   while (there) {
     const std::string_view raw = co_await call.read_raw();
     if (raw.empty()) break;
-    progress.feed(decoded);
-    there = co_await exchange.write(decoded);
+    const std::string passed = progress.feed(decoded);
+    if (!passed.empty()) there = co_await exchange.write(passed);
     decoded.clear();
   }
   call.decode_into(nullptr, 0);
-  progress.finish();
+  const std::string rest = progress.finish();
+  if (there && !rest.empty()) there = co_await exchange.write(rest);
   if (there && call.complete()) co_return true;
   exchange.break_off();
   co_return false;
 }
 
-asio::awaitable<void> BuildCalls::spread(ApiRequest& request, HerdNode builder,
-                                         std::vector<HerdNode> others,
-                                         const BuildProgress& progress) {
+/// Returns the last lines of the answer.
+asio::awaitable<std::string> BuildCalls::spread(ApiRequest& request, HerdNode builder,
+                                                std::vector<HerdNode> others,
+                                                const BuildProgress& progress) {
   http_api::Exchange& exchange = request.exchange;
   std::vector<std::string> tags = tags_of(request.query);
-  if (tags.empty() && progress.image_id().empty()) co_return;  // It has made no image.
+  if (tags.empty() && progress.image_id().empty())
+    co_return progress.last_lines();  // It has made no image.
+  const std::string image = tags.empty() ? progress.image_id() : tags.front();
+  others = co_await hosts_for_built(context_, builder, image, std::move(others));
   const std::string built_on = builder.view.name;
   const auto copy = std::make_shared<ImageCopy>(context_, std::move(builder), std::move(others),
                                                 progress.image_id(), std::move(tags));
@@ -167,11 +178,12 @@ asio::awaitable<void> BuildCalls::spread(ApiRequest& request, HerdNode builder,
   for (const std::string& hostname : copy->loaded()) lines += loaded_line(hostname);
   // Scripts take the whole output of a quiet build or an import for the image's id.
   if (query_flag(request.query, "q") || is_import(request)) lines.clear();
+  lines += progress.last_lines();
   if (!copy->failures().empty()) {
     lines += error_line("made on " + built_on +
                         ", but not all hosts got the image: " + failures_text(copy->failures()));
   }
-  co_await exchange.write(lines);
+  co_return lines;
 }
 
 }  // namespace dockherd::engine_api

@@ -30,8 +30,8 @@ class BuildCalls {
                                            const HerdNode& builder, BuildProgress& progress);
   asio::awaitable<bool> pass_progress(ApiRequest& request, http::UpstreamCall& call,
                                       BuildProgress& progress);
-  asio::awaitable<void> spread(ApiRequest& request, HerdNode builder, std::vector<HerdNode> others,
-                               const BuildProgress& progress);
+  asio::awaitable<std::string> spread(ApiRequest& request, HerdNode builder,
+                                      std::vector<HerdNode> others, const BuildProgress& progress);
 
   ApiContext& context_;
   const BuildKitCalls& buildkit_;

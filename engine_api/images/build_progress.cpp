@@ -1,5 +1,6 @@
 #include "engine_api/images/build_progress.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/hex.hpp"
@@ -16,33 +17,41 @@ constexpr std::string_view built_start = "Successfully built ";  // Before API 1
 
 }  // namespace
 
-void BuildProgress::feed(std::string_view bytes) {
+std::string BuildProgress::feed(std::string_view bytes) {
+  std::string passed;
   while (!bytes.empty()) {
-    const auto end = bytes.find('\n');
-    const std::string_view piece = bytes.substr(0, end);
-    if (pending_.size() + piece.size() > limits::docker_event_bytes) too_long_ = true;
-    if (!too_long_) pending_ += piece;
-    if (end == bytes.npos) return;
-    finish();
-    bytes.remove_prefix(end + 1);
+    const std::string_view piece =
+        bytes.substr(0, std::min(bytes.find('\n'), bytes.size() - 1) + 1);
+    bytes.remove_prefix(piece.size());
+    pending_ += piece;
+    too_long_ = too_long_ || pending_.size() > limits::docker_event_bytes;
+    if (too_long_) passed += std::exchange(held_, {}) + std::exchange(pending_, {});
+    if (piece.ends_with('\n')) passed += finish();
   }
+  return passed;
 }
 
-void BuildProgress::finish() {
+std::string BuildProgress::finish() {
   const std::string line = std::exchange(pending_, {});
-  if (!std::exchange(too_long_, false)) take(line);
+  if (std::exchange(too_long_, false) || line.empty()) return "";
+  if (!take(line) || held_.size() > limits::docker_event_bytes)
+    return std::exchange(held_, {}) + line;
+  held_ += line;
+  return "";
 }
 
-void BuildProgress::take(std::string_view line) {
+bool BuildProgress::take(std::string_view line) {
   const auto object = ObjectText::parsed(line);
-  if (!object) return;
+  if (!object) return false;
   if (!object->find("error").empty() || !object->find("errorDetail").empty()) failed_ = true;
   if (const auto aux = ObjectText::sliced(object->find("aux"))) {
     const auto id = string_of(aux->find("ID"));
     if (id && id->starts_with(digest_start)) image_id_ = *id;
   }
-  if (const auto stream = string_of(object->find("stream"))) take_stream(*stream);
   if (const auto status = string_of(object->find("status"))) take_stream(*status);
+  const std::string stream = string_of(object->find("stream")).value_or("");
+  take_stream(stream);
+  return stream.starts_with(built_start) || stream.starts_with("Successfully tagged ");
 }
 
 void BuildProgress::take_stream(std::string_view text) {

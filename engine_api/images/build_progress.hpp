@@ -8,12 +8,16 @@
 namespace dockherd::engine_api {
 
 /// Reads the lines that POST /build answers; they may come in any pieces. A line that is too long
-/// is ignored.
+/// is passed on unread.
 class BuildProgress {
  public:
-  void feed(std::string_view bytes);
+  /// Both return what is to go on to the client now. The lines "Successfully built" and
+  /// "Successfully tagged" are held back while nothing else follows: clients look for them at the
+  /// very end.
+  std::string feed(std::string_view bytes);
   /// After the last byte.
-  void finish();
+  std::string finish();
+  const std::string& last_lines() const { return held_; }
 
   /// The build has told of an error.
   bool failed() const { return failed_; }
@@ -21,10 +25,11 @@ class BuildProgress {
   const std::string& image_id() const { return image_id_; }
 
  private:
-  void take(std::string_view line);
+  /// Returns whether it is one of the last lines.
+  bool take(std::string_view line);
   void take_stream(std::string_view text);
 
-  std::string pending_;
+  std::string pending_, held_;
   bool too_long_ = false;  ///< The current line.
   bool failed_ = false;
   std::string image_id_;

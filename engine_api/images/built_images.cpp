@@ -148,6 +148,7 @@ asio::awaitable<void> BuiltImages::bring(std::string id, std::vector<std::string
   std::vector<HerdNode> others = pool_of(context_);
   std::erase_if(others, [](const HerdNode& node) { return node.self; });
   const Ending ending(*this, id + " " + join(names, " "), end);
+  others = co_await hosts_for_built(context_, context_.herd.self(), id, std::move(others));
   const auto images =
       std::make_shared<ImageCopy>(context_, context_.herd.self(), std::move(others), id, names);
   const bool in_time = co_await with_deadline(context_.clock, ImageCopy::run(images),

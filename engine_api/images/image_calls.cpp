@@ -13,6 +13,7 @@
 #include "engine_api/herd/host_failures.hpp"
 #include "engine_api/images/image_ids.hpp"
 #include "engine_api/images/merge_images.hpp"
+#include "engine_api/images/tag_meaning.hpp"
 
 namespace dockherd::engine_api {
 
@@ -86,6 +87,8 @@ asio::awaitable<ImageCalls::Holders> ImageCalls::holders_of(std::string name) {
   NodeCall call("GET", inspect_path(name));
   const auto answers =
       co_await call_nodes(context_, nodes, std::move(call), context_.task_deadline());
+  for (const std::size_t i : hosts_up_to_date(nodes, answers))
+    holders.up_to_date.push_back(nodes[i]);
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     if (answers[i].status == 200) {
       holders.nodes.push_back(nodes[i]);
@@ -172,18 +175,15 @@ asio::awaitable<void> ImageCalls::ask_lacking(ApiRequest& request, const Holders
   co_await relay_to(context_, request.exchange, std::move(node), std::move(target));
 }
 
-/// Needs no search for holders, as a host's inspection is already the answer. All nodes ask the
-/// same host first, because hosts with different image stores have different ids for one image.
+/// All nodes show the same host's inspection, because hosts with different image stores have
+/// different ids for one image.
 asio::awaitable<void> ImageCalls::inspect(ApiRequest& request) {
-  std::vector<HerdNode> nodes = in_order_of_trust(context_.herd.nodes());
-  std::vector<HerdNode> first{nodes.front()};
-  nodes.erase(nodes.begin());
+  const std::vector<HerdNode> nodes = in_order_of_trust(context_.herd.nodes());
   const NodeCall call("GET", request.passed_target());
-  auto answers = co_await call_nodes(context_, std::move(first), call, context_.task_deadline());
-  if (answers.front().status >= 400 && !nodes.empty()) {
-    auto others = co_await call_nodes(context_, std::move(nodes), call, context_.task_deadline());
-    std::move(others.begin(), others.end(), std::back_inserter(answers));
-  }
+  auto answers = co_await call_nodes(context_, nodes, call, context_.task_deadline());
+  if (const auto current = hosts_up_to_date(nodes, answers); !current.empty())
+    co_return co_await answer_json(context_, request.exchange, 200,
+                                   inspection_with_digests(answers, current));
   // Prefer a success, then a 404, then any other error.
   const auto rank = [](const HostAnswer& answer) {
     return answer.status < 400 ? 0 : answer.status == 404 ? 1 : 2;
@@ -219,7 +219,7 @@ asio::awaitable<void> ImageCalls::one(ApiRequest& request) {
   if (holders.nodes.empty()) {
     co_await ask_lacking(request, holders, std::move(target));
   } else {
-    co_await relay_to(context_, request.exchange, nearest(holders.nodes), std::move(target));
+    co_await relay_to(context_, request.exchange, nearest(holders.current()), std::move(target));
   }
 }
 
@@ -234,7 +234,7 @@ asio::awaitable<void> ImageCalls::several(ApiRequest& request) {
   for (const std::string& name : names) {
     Holders some = co_await holders_of(name);
     if (some.nodes.empty()) nowhere.emplace_back("names", name);
-    have_all = common(std::move(have_all), some.nodes);
+    have_all = common(std::move(have_all), some.current());
     holders.push_back(std::move(some));
   }
   if (names.empty() || !nowhere.empty()) {
@@ -285,7 +285,7 @@ asio::awaitable<void> ImageCalls::tag(ApiRequest& request) {
   Holders holders = co_await find_holders(request);
   if (holders.nodes.empty()) co_return;
   const TimePoint deadline = context_.clock.now() + longest_removal;
-  auto answers = co_await pass_on(request, holders.nodes, deadline);
+  auto answers = co_await pass_on(request, holders.current(), deadline);
   auto elsewhere = co_await pass_elsewhere(request, holders, deadline);
   std::move(elsewhere.begin(), elsewhere.end(), std::back_inserter(answers));
   Merged merged = merge_image_tags(answers);

@@ -34,6 +34,9 @@ class ImageCalls {
     bool ambiguous = false;            ///< The name is a prefix of several images' ids.
     /// Hosts that have the image under another id, because of their image store, each with that id.
     std::vector<std::pair<HerdNode, std::string>> elsewhere;
+    std::vector<HerdNode> up_to_date;  ///< Those of `nodes` that have what the tag means.
+
+    const std::vector<HerdNode>& current() const { return up_to_date.empty() ? nodes : up_to_date; }
   };
 
   asio::awaitable<Holders> holders_of(std::string name);

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <ctime>
+#include <functional>
 #include <map>
 #include "base/limits.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/herd_calls.hpp"
+#include "engine_api/images/architecture.hpp"
 #include "engine_api/images/build_progress.hpp"
 #include "engine_api/images/known_layers.hpp"
 #include "engine_api/images/layerless_image.hpp"
@@ -86,6 +88,21 @@ void ImageCopy::give_up_absent() {
     failures_.emplace_back(node.view.name, 503, "its agent has left the herd");
     return true;
   });
+}
+
+asio::awaitable<std::vector<HerdNode>> hosts_for_built(ApiContext& context, HerdNode builder,
+                                                       std::string image,
+                                                       std::vector<HerdNode> hosts) {
+  std::vector<HerdNode> all = hosts;
+  all.push_back(builder);
+  if (!has_several_architectures(all)) co_return hosts;
+  NodeCall inspect("GET", "/images/" + docker_client::url_encode(image) + "/json?manifests=1");
+  const HostAnswer answer =
+      co_await call_host(context, std::move(builder), std::move(inspect), context.task_deadline());
+  const auto built = parse_json(answer.body);
+  const auto runs = [&built](const HerdNode& host) { return runs_natively(*built, host); };
+  if (built && std::ranges::any_of(all, runs)) std::erase_if(hosts, std::not_fn(runs));
+  co_return hosts;
 }
 
 std::string copy_report(const std::vector<std::string>& loaded,
@@ -255,6 +272,10 @@ asio::awaitable<bool> ImageCopy::send_layerless() {
   NodeCall load("POST", "/images/load?quiet=1");
   load.body = layerless_archive(found.body, names_);
   load.content_type = "application/x-tar";
+  // The archive makes an image with another id, so the tags are to mean that one on the source,
+  // too.
+  if (!names_.empty())
+    co_await call_host(context_, source_, load, context_.clock.now() + tag_timeout);
   const auto answers =
       co_await call_nodes(context_, nodes_, std::move(load), context_.clock.now() + tag_timeout);
   for (const HostAnswer& answer : answers) note_answer(answer);

@@ -57,6 +57,13 @@ class ImageCopy {
   std::vector<HostFailure> failures_;
 };
 
+/// Those of `hosts` that are to get an image that was just built: not those of another
+/// architecture, which may have their own image under that tag. All, when no host runs it without
+/// emulation.
+asio::awaitable<std::vector<HerdNode>> hosts_for_built(ApiContext& context, HerdNode builder,
+                                                       std::string image,
+                                                       std::vector<HerdNode> hosts);
+
 /// {"Loaded": [HOST], "Failed": {HOST: why}}. Pure.
 std::string copy_report(const std::vector<std::string>& loaded,
                         const std::vector<HostFailure>& failures);

@@ -9,12 +9,15 @@
 #include "engine_api/images/build_progress.hpp"
 #include "engine_api/images/image_copy.hpp"
 #include "engine_api/images/image_ids.hpp"
+#include "engine_api/images/tag_meaning.hpp"
 
 namespace dockherd::engine_api {
 
 namespace {
 
 constexpr std::chrono::minutes longest_seek{10};  // For the turn, and again for the copy.
+/// All hosts of a large bulk ask at once, so each asks only so many.
+constexpr std::size_t hosts_asked_for_a_tag = 9;
 
 /// An archive has tags only, so a copy would not be found by the digest.
 bool is_by_digest(const std::string& image) {
@@ -42,7 +45,7 @@ std::shared_ptr<ImageCopy> copy_from(ApiContext& context, const HerdNode& source
                                      std::move(names));
 }
 
-/// A host that has another image under that name keeps it.
+/// A host that has another image under that name keeps it until it creates a container of it.
 asio::awaitable<MissingImage> find_missing(ApiContext& context, std::string image) {
   const std::vector<HerdNode> nodes = in_order_of_trust(context.herd.nodes());
   NodeCall inspect("GET", "/images/" + docker_client::url_encode(image) + "/json");
@@ -51,19 +54,13 @@ asio::awaitable<MissingImage> find_missing(ApiContext& context, std::string imag
   std::map<std::string, std::size_t> sources;  // By architecture.
   std::map<std::string, std::vector<HerdNode>> lacking;
   MissingImage missing;
-  // A host that was away, or out of the pool, may have missed a pull.
-  const auto rank = [&](std::size_t i) {
-    const auto told = ObjectText::sliced(answers[i].body);
-    return std::pair(nodes[i].in_pool, told ? told->find("Created") : "");
-  };
+  for (const std::size_t i : hosts_up_to_date(nodes, answers))
+    sources.try_emplace(nodes[i].facts.architecture, i);
   for (std::size_t i = 0; i < nodes.size(); ++i) {
-    const std::string& architecture = nodes[i].facts.architecture;
-    if (answers[i].status == 200) {
-      std::size_t& best = sources.try_emplace(architecture, i).first->second;
-      if (rank(i) > rank(best)) best = i;
-    } else if (nodes[i].in_pool && answers[i].status == 404) {
-      lacking[architecture].push_back(nodes[i]);
-    } else if (nodes[i].in_pool) {
+    if (answers[i].status == 200 || !nodes[i].in_pool) continue;
+    if (answers[i].status == 404) {
+      lacking[nodes[i].facts.architecture].push_back(nodes[i]);
+    } else {
       missing.left_out.push_back(failure_of(answers[i]));
     }
   }
@@ -134,6 +131,34 @@ asio::awaitable<SoughtImage> seek_image(ApiContext& context, std::string image) 
   // After a pull that has failed, the hosts need not fail one after the other.
   if (!sought.is_in_herd && !has_waited) sought.turn = turn;
   co_return sought;
+}
+
+asio::awaitable<Result<std::string>> bring_tag_up_to_date(ApiContext& context, std::string image) {
+  const HerdNode self = context.herd.self();
+  std::vector<HerdNode> hosts = in_order_of_trust(context.herd.nodes());
+  std::erase_if(hosts, [&self](const HerdNode& each) {
+    return !each.daemon_up || each.facts.architecture != self.facts.architecture;
+  });
+  std::ranges::stable_sort(
+      hosts, {}, [](const HerdNode& each) { return std::pair(!each.self, !each.in_pool); });
+  hosts.resize(std::min(hosts.size(), hosts_asked_for_a_tag));
+  if (hosts.size() < 2 || !hosts.front().self) co_return std::string();
+  const NodeCall inspect("GET", "/images/" + docker_client::url_encode(image) + "/json");
+  const auto answers = co_await call_nodes(context, hosts, inspect, context.task_deadline());
+  const std::vector<std::size_t> current = hosts_up_to_date(hosts, answers);
+  if (answers.front().status != 200 || current.empty() || current.front() == 0)
+    co_return std::string();
+  const HerdNode& source = hosts[current.front()];
+  const auto copy =
+      copy_from(context, source, std::vector(1, self), image, answers[current.front()].body);
+  const bool in_time = co_await with_deadline(context.clock, ImageCopy::run(copy),
+                                              context.clock.now() + longest_seek);
+  if (!in_time) copy->close();
+  if (in_time && copy->failures().empty()) co_return source.view.name;
+  co_return Error(
+      errc::declined,
+      "its " + image + " is not the herd's, and that of " + source.view.name +
+          " did not arrive: " + (in_time ? failures_text(copy->failures()) : "it took too long"));
 }
 
 }  // namespace dockherd::engine_api

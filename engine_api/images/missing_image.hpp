@@ -20,4 +20,8 @@ struct SoughtImage {
 /// For creates that lack an image. Many may ask at once, on any nodes: one of them copies or pulls.
 asio::awaitable<SoughtImage> seek_image(ApiContext& context, std::string image);
 
+/// Gives this host the image that the tag means in the herd, if it has another one under that name.
+/// Returns the host that it came from; empty when there was nothing to do.
+asio::awaitable<Result<std::string>> bring_tag_up_to_date(ApiContext& context, std::string image);
+
 }  // namespace dockherd::engine_api

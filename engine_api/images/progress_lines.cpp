@@ -35,6 +35,10 @@ std::optional<std::string> error_of(const ObjectText& object) {
   if (const auto detail = ObjectText::sliced(object.find("errorDetail"))) {
     if (auto message = string_of(detail->find("message"))) return message;
   }
+  // With containerd's store a load that cannot unpack its image says so only in its progress.
+  if (auto stream = string_of(object.find("stream"));
+      stream && stream->starts_with("Error unpacking image "))
+    return stream->substr(0, stream->find('\n'));
   return string_of(object.find("error"));
 }
 

@@ -141,6 +141,36 @@ void restore_asked(json& body) {
   }
 }
 
+void remember_for_successors(json& body, const std::string& platform) {
+  json by_network = json::object();
+  if (const json* endpoints = endpoints_of(body)) {
+    for (const auto& [network, endpoint] : endpoints->items()) {
+      if (std::string mac = find_text(endpoint, "MacAddress"); !mac.empty())
+        by_network[network] = std::move(mac);
+    }
+  }
+  if (!by_network.empty()) remember_asked(body, "macs", std::move(by_network));
+  if (const std::string mac = find_text(body, "MacAddress"); !mac.empty())
+    remember_asked(body, "mac", mac);
+  if (!platform.empty()) remember_asked(body, "platform", platform);
+}
+
+void restore_mac_addresses(json& body) {
+  const json asked = asked_in(object_in(&body, "Labels"));
+  if (std::string mac = find_text(asked, "mac"); !mac.empty()) body["MacAddress"] = std::move(mac);
+  const json* by_network = object_in(&asked, "macs");
+  if (by_network == nullptr) return;
+  for (const auto& [network, mac] : by_network->items()) {
+    // The docker command calls the default network "default".
+    json* endpoint = named_in(endpoints_of(body), network == "default" ? "bridge" : network);
+    if (endpoint != nullptr) (*endpoint)["MacAddress"] = mac;
+  }
+}
+
+std::string platform_asked(const json& body) {
+  return find_text(asked_in(object_in(&body, "Labels")), "platform");
+}
+
 std::string list_entry_as_asked(std::string entry) {
   if (entry.find(asked_label) == entry.npos) return entry;
   auto shown = ObjectText::sliced(entry);

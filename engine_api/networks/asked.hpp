@@ -24,6 +24,13 @@ json asked_in(const json* labels);
 /// Changes a create's body back. Others stay as they are.
 void restore_asked(json& body);
 
+/// What an inspection does not tell later: the MAC addresses in a create's body, which look like
+/// those that a daemon makes up, and the platform of its query. Call it after all other changes.
+void remember_for_successors(json& body, const std::string& platform);
+/// Both are for a body that was made of such a container's inspection.
+void restore_mac_addresses(json& body);
+std::string platform_asked(const json& body);
+
 /// Changes a container's inspection, as its daemon gives it, to what was asked for.
 std::string inspection_as_asked(std::string_view inspection);
 

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "base/object_text.hpp"
 #include "engine_api/herd/named_things.hpp"
@@ -42,6 +43,28 @@ void add_containers(ObjectText& all, std::string_view containers, const std::str
   }
 }
 
+/// Adds a host's counts of addresses (API 1.52) to those of the hosts before. Every host counts the
+/// addresses of the subnet itself and of the gateway, so only its containers are added as in use.
+void add_status(json& all, const ObjectText& network) {
+  const auto status = parse_json(network.find("Status"));
+  if (!status || !member_at(*status, {"IPAM", "Subnets"}).is_object()) return;
+  const auto containers = ObjectText::sliced(network.find("Containers"));
+  for (const auto& [subnet, counts] : member_at(*status, {"IPAM", "Subnets"}).items()) {
+    json& known = all["IPAM"]["Subnets"][subnet];
+    if (known.is_null()) {
+      known = counts;
+      continue;
+    }
+    const auto plus = [&known](const char* key, std::uint64_t more) {
+      const std::uint64_t before = amount_at(known, {key});
+      return before + std::min(more, UINT64_MAX - before);
+    };
+    known = {{"IPsInUse", plus("IPsInUse", containers ? containers->keys().size() : 0)},
+             {"DynamicIPsAvailable",
+              plus("DynamicIPsAvailable", amount_at(counts, {"DynamicIPsAvailable"}))}};
+  }
+}
+
 /// A host's list with the herd's ids. A daemon may have several networks of one name: only the
 /// first gets the herd's id, and the others keep their own.
 std::string with_herd_ids(std::string_view list) {
@@ -75,6 +98,7 @@ Merged merge_networks(std::span<const HostAnswer> answers) {
 Merged merge_network_inspections(std::span<const HostAnswer> answers) {
   std::optional<ObjectText> network;
   ObjectText containers;
+  json status;
   ObjectText ranges;  // Of a network over several hosts.
   std::vector<std::string> nodes;
   auto left_out = take_good_answers(answers, NotFound::may_lack_it, [&](const HostAnswer& answer) {
@@ -83,6 +107,7 @@ Merged merge_network_inspections(std::span<const HostAnswer> answers) {
     if (!is_object_or_nothing(object->find("Containers"))) return false;
     add_containers(containers, object->find("Containers"), answer.hostname);
     nodes.push_back(answer.hostname);
+    add_status(status, *object);
     if (const auto span = span_in(object->find("Labels"))) {
       const auto range = span->ranges.find(answer.hostname);
       if (range != span->ranges.end()) {
@@ -94,6 +119,7 @@ Merged merge_network_inspections(std::span<const HostAnswer> answers) {
   });
   if (!network) return nothing_found(answers);
   if (!containers.keys().empty()) network->set("Containers", containers.text());
+  if (!status.is_null()) network->set("Status", dump_json(status));
   network->set("Nodes", strings_text(nodes));
   if (!ranges.keys().empty()) network->set("Ranges", ranges.text());
   return merged_into(with_herd_network_id(as_asked(network->text())), std::move(left_out));

@@ -15,6 +15,7 @@
 #include "engine_api/herd/needed_version.hpp"
 #include "engine_api/herd/network_id.hpp"
 #include "engine_api/herd/owner_lookup.hpp"
+#include "engine_api/networks/asked.hpp"
 #include "engine_api/networks/merge_networks.hpp"
 #include "engine_api/networks/network_subnets.hpp"
 #include "placement/volume_home.hpp"
@@ -427,16 +428,13 @@ asio::awaitable<void> NetworkCalls::take_service_alias(json& endpoint, std::stri
 asio::awaitable<Result<NetworkClaim>> NetworkCalls::prepare_connection(JsonBody& body,
                                                                        std::string container,
                                                                        std::string network) {
-  json* endpoint = find_member(body.value, "EndpointConfig");
-  if (endpoint == nullptr || !endpoint->is_object() || !context_.herd.is_linked(network)) {
-    co_return NetworkClaim();
-  }
-  co_await take_service_alias(*endpoint, container);
+  if (!body.value.is_object() || !context_.herd.is_linked(network)) co_return NetworkClaim();
+  json& endpoint = made_object(body.value, "EndpointConfig");
+  co_await take_service_alias(endpoint, container);
+  auto claim =
+      co_await context_.herd.claim_address(std::move(network), endpoint, std::move(container));
   body.text = dump_json(body.value);
-  const json* addresses = find_member(*endpoint, "IPAMConfig");
-  std::string address = addresses == nullptr ? "" : find_text(*addresses, "IPv4Address");
-  co_return co_await context_.herd.claim_address(std::move(network), std::move(address),
-                                                 std::move(container));
+  co_return claim;
 }
 
 asio::awaitable<HostAnswer> NetworkCalls::connect_at(FoundContainer container, std::string network,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/asio/ip/network_v6.hpp>
 
+#include "base/json_path.hpp"
 #include "base/object_text.hpp"
 #include "engine_api/herd/network_id.hpp"
 
@@ -49,24 +50,18 @@ std::string made_ipv6_subnet(const std::string& name) {
          id.substr(10, 4) + "::/64";
 }
 
-/// The part of the subnet that hosts' ranges are in, and the addresses in it that are not free.
-struct Room {
-  Subnet within;
-  std::vector<Subnet> taken;
-};
-
-void take_address(Room& room, const std::string& text) {
+void take_address(AddressRoom& room, const std::string& text) {
   boost::system::error_code wrong;
   const auto address = boost::asio::ip::make_address_v4(text, wrong);
   if (!wrong) room.taken.emplace_back(address, static_cast<unsigned short>(32));
 }
 
 /// Nothing when the pool's addresses are not understood: the daemon says what is wrong.
-std::optional<Room> room_in(const json& pool) {
+std::optional<AddressRoom> room_in(const json& pool) {
   const std::string range = find_text(pool, "IPRange");
   const auto within = parse_subnet(range.empty() ? find_text(pool, "Subnet") : range);
   if (!within) return std::nullopt;
-  Room room{*within, {}};
+  AddressRoom room{*within, {}};
   take_address(room, find_text(pool, "Gateway"));
   const json* others = find_member(pool, "AuxiliaryAddresses");
   if (others != nullptr && others->is_object()) {
@@ -122,10 +117,12 @@ json ipv6_on_host(json pool, const Subnet& range, bool keeps_gateway) {
 std::string encode_span(const NetworkSpan& span) {
   json ranges = json::object();
   for (const auto& [host, range] : span.ranges) ranges[host] = range.to_string();
-  return dump_json(json{{"vni", span.vni},
-                        {"pools", span.pools},
-                        {"gateway_host", span.gateway_host},
-                        {"ranges", std::move(ranges)}});
+  json text{{"vni", span.vni},
+            {"pools", span.pools},
+            {"gateway_host", span.gateway_host},
+            {"ranges", std::move(ranges)}};
+  if (span.mtu > 0) text["mtu"] = span.mtu;
+  return dump_json(text);
 }
 
 std::optional<NetworkSpan> decode_span(std::string_view text) {
@@ -144,6 +141,7 @@ std::optional<NetworkSpan> decode_span(std::string_view text) {
   NetworkSpan span;
   span.vni = static_cast<std::uint32_t>(**vni);
   span.pools = *pools;
+  span.mtu = static_cast<std::int64_t>(amount_at(*document, {"mtu"}));
   span.gateway_host = gateway_host->value_or("");
   for (const auto& [host, range] : (*ranges)->items()) {
     const auto read = range.is_string() ? parse_subnet(range.get<std::string>()) : std::nullopt;
@@ -195,10 +193,23 @@ bool names_subnet(const json& body) {
   return pool != nullptr && !find_text(*pool, "Subnet").empty();
 }
 
+std::int64_t choose_mtu(const json& body, const std::vector<std::int64_t>& of_hosts) {
+  constexpr std::int64_t least_for_ipv6 = 1'280;
+  const json* options = find_member(body, "Options");
+  if (of_hosts.empty() || (options != nullptr && find_member(*options, mtu_option) != nullptr))
+    return 0;
+  const std::int64_t mtu = *std::min_element(of_hosts.begin(), of_hosts.end());
+  return mtu > 0 && is_set(body, "EnableIPv6") ? std::max(mtu, least_for_ipv6) : mtu;
+}
+
+std::optional<AddressRoom> address_room_of(const NetworkSpan& span) {
+  const json* pool = ipv4_pool(span.pools);
+  return pool == nullptr ? std::nullopt : room_in(*pool);
+}
+
 Result<void> add_ranges(NetworkSpan& span, const std::vector<std::string>& joining,
                         std::size_t hosts) {
-  const json* pool = ipv4_pool(span.pools);
-  auto room = pool == nullptr ? std::nullopt : room_in(*pool);
+  auto room = address_room_of(span);
   if (!room) return Error(errc::bad_request, "the network's subnet is not understood");
   for (const auto& [host, range] : span.ranges) room->taken.push_back(range);
   for (const std::string& host : joining) {
@@ -261,6 +272,7 @@ json body_on_host(json body, const NetworkSpan& span, const std::string& host) {
   };
   member_of(object_in(body, "IPAM"), "Config") = std::move(pools);
   object_in(body, "Labels")[std::string(span_label)] = encode_span(span);
+  if (span.mtu > 0) object_in(body, "Options")[std::string(mtu_option)] = std::to_string(span.mtu);
   return body;
 }
 
@@ -277,6 +289,10 @@ std::string as_asked(std::string_view network) {
     ipam->set("Config", dump_json(span->pools));
     const std::string text = ipam->text();
     object->set("IPAM", text);
+  }
+  if (auto options = ObjectText::sliced(object->find("Options")); options && span->mtu > 0) {
+    options->erase(mtu_option);
+    object->set("Options", options->text());
   }
   object->set("Labels", left);
   return object->text();

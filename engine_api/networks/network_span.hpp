@@ -20,6 +20,8 @@ inline constexpr std::string_view span_label = "dockherd.span";
 /// A user's label: with the value "host" a network ends at each host.
 inline constexpr std::string_view scope_label = "dockherd.scope";
 
+inline constexpr std::string_view mtu_option = "com.docker.network.driver.mtu";
+
 struct NetworkSpan {
   std::uint32_t vni = 0;  ///< Tells the networks apart on the way between hosts.
   /// Docker's IPAM.Config as one daemon alone would have it. Clients are shown this.
@@ -28,6 +30,8 @@ struct NetworkSpan {
   std::string gateway_host;
   /// By host, of all that had the network when this was written. They stay a lost host's.
   std::map<std::string, Subnet> ranges;
+  /// The MTU that the herd has chosen, which clients are not shown; 0: it has chosen none.
+  std::int64_t mtu = 0;
 
   bool operator==(const NetworkSpan&) const = default;
 };
@@ -50,9 +54,21 @@ bool names_subnet(const json& body);
 /// cannot be.
 Result<NetworkSpan> plan_span(const json& body, const std::vector<std::string>& hosts,
                               const std::vector<Subnet>& taken);
-/// The same for hosts that join it later. `hosts`: all that will have it.
+/// The MTU for a network of this body on hosts that leave so much for containers; 0 when the body
+/// has one, or no host says.
+std::int64_t choose_mtu(const json& body, const std::vector<std::int64_t>& of_hosts);
+
+/// Gives ranges to hosts that join it later. `hosts`: all that will have it.
 Result<void> add_ranges(NetworkSpan& span, const std::vector<std::string>& joining,
                         std::size_t hosts);
+
+/// Where containers may get addresses that nobody has named, and those there that are reserved.
+struct AddressRoom {
+  Subnet within;
+  std::vector<Subnet> taken;
+};
+/// Nothing when the network's addresses are not understood.
+std::optional<AddressRoom> address_room_of(const NetworkSpan& span);
 
 /// The body of POST /networks/create for one host.
 json body_on_host(json body, const NetworkSpan& span, const std::string& host);

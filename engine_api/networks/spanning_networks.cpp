@@ -66,6 +66,11 @@ Plan plan_network(const json& body, const std::vector<HerdNode>& hosts, KnownNet
     return plan;
   }
   span->vni = choose_vni(find_text(body, "Name"), moment, known.vnis);
+  std::vector<std::int64_t> mtus;
+  for (const HerdNode& host : hosts) {
+    if (host.links_networks) mtus.push_back(host.network_mtu);
+  }
+  span->mtu = choose_mtu(body, mtus);
   plan.chose_subnet = !names_subnet(body);
   plan.span = std::move(*span);
   plan.warning = without_links(hosts);

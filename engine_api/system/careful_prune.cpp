@@ -4,11 +4,15 @@
 #include <iterator>
 #include <set>
 
+#include "base/durations.hpp"
 #include "base/text.hpp"
 #include "docker_client/docker_requests.hpp"
+#include "docker_client/docker_status.hpp"
 #include "engine_api/herd/docker_error.hpp"
+#include "engine_api/herd/event_query.hpp"
 #include "engine_api/herd/list_query.hpp"
 #include "engine_api/system/merge_prune.hpp"
+#include "engine_api/volumes/volume_contents.hpp"
 
 namespace dockherd::engine_api {
 
@@ -29,12 +33,14 @@ struct PruneFilters {
   bool known = false;  ///< There are no other filters.
   std::vector<std::string> with;
   std::vector<std::string> without;
+  std::optional<std::int64_t> until;
 
   bool take(const PruneCandidate& candidate) const {
     const auto has = [&candidate](const std::string& label) {
       return candidate_has_label(candidate, label);
     };
-    return known && candidate.prunable && std::all_of(with.begin(), with.end(), has) &&
+    return known && candidate.prunable && (!until || candidate.created <= *until) &&
+           std::all_of(with.begin(), with.end(), has) &&
            std::none_of(without.begin(), without.end(), has);
   }
 };
@@ -52,7 +58,18 @@ std::optional<bool> flag_in(const std::vector<std::string>& values) {
   return yes;
 }
 
-PruneFilters read_prune_filters(const ApiRequest& request, bool anonymous_only) {
+/// A time as daemons read it from the filter until: a duration before now, seconds since 1970, or a
+/// date with its zone.
+std::optional<std::int64_t> time_until(const std::string& text, std::int64_t now_nano) {
+  if (const auto time = read_event_time(text)) return time;
+  if (const auto ago = duration_of(text)) return now_nano - std::chrono::nanoseconds(*ago).count();
+  const auto date = docker_client::parse_docker_time(text).time_since_epoch();
+  if (date <= date.zero()) return std::nullopt;
+  return std::chrono::nanoseconds(date).count();
+}
+
+PruneFilters read_prune_filters(const ApiRequest& request, bool anonymous_only,
+                                std::int64_t now_nano) {
   PruneFilters wanted;
   auto filters = read_filters(query_value(request.query, "filters").value_or(""));
   if (!filters) return wanted;
@@ -61,7 +78,10 @@ PruneFilters read_prune_filters(const ApiRequest& request, bool anonymous_only) 
   std::optional<bool> all = true;
   if (anonymous_only) all = flag_in(take_filter(*filters, "all"));
   if (all && !*all) wanted.with.emplace_back(anonymous_label);
-  wanted.known = all && filters->empty();
+  const auto until = request.route.path == "/volumes/prune" ? std::vector<std::string>()
+                                                            : take_filter(*filters, "until");
+  if (until.size() == 1) wanted.until = time_until(until.front(), now_nano);
+  wanted.known = all && filters->empty() && (until.empty() || wanted.until);
   return wanted;
 }
 
@@ -85,16 +105,29 @@ std::set<std::string> used_names(const std::vector<PrunedHost>& hosts) {
   return used;
 }
 
-/// Removes each with a request of its own. Returns the names of those that were removed.
+/// Removes each with a request of its own, and notes it in `answer` as a daemon's prune would.
 asio::awaitable<json> remove_each(ApiContext& context, HerdNode node, std::string folder,
-                                  std::vector<std::string> names, TimePoint deadline) {
-  json removed = json::array();
-  for (const std::string& name : names) {
-    NodeCall call("DELETE", folder + "/" + docker_client::url_encode(name));
-    const auto answer = co_await call_node(context, node, std::move(call), deadline);
-    if (answer && answer->ok()) removed.push_back(name);
+                                  std::vector<PruneCandidate> things, std::string removed_list,
+                                  json answer, TimePoint deadline) {
+  if (folder == "/volumes" && !things.empty()) {
+    auto usages = co_await volume_usages(context, std::vector(1, node), deadline);
+    for (PruneCandidate& volume : things) {
+      if (usages.front()) volume.bytes = (*usages.front())[volume.name].bytes;
+    }
   }
-  co_return removed;
+  json& removed = answer[removed_list] = json::array();
+  std::int64_t bytes = 0;
+  for (const PruneCandidate& thing : things) {
+    NodeCall call("DELETE", folder + "/" + docker_client::url_encode(thing.name));
+    const auto done = co_await call_node(context, node, std::move(call), deadline);
+    if (!done || !done->ok()) continue;
+    removed.push_back(thing.name);
+    bytes += std::max<std::int64_t>(thing.bytes, 0);
+    if (node.self && folder == "/containers")
+      context.herd.changed(thing.name, ContainerChange::removed);
+  }
+  if (answer.contains("SpaceReclaimed")) answer["SpaceReclaimed"] = bytes;
+  co_return answer;
 }
 
 }  // namespace
@@ -106,6 +139,10 @@ std::optional<PruneCandidate> read_candidate(const json& element) {
   candidate.name = name->get<std::string>();
   const json* labels = find_member(element, "Labels");
   if (labels != nullptr && labels->is_object()) candidate.labels = *labels;
+  candidate.created =
+      std::chrono::nanoseconds(
+          docker_client::parse_docker_time(find_text(element, "Created")).time_since_epoch())
+          .count();
   return candidate;
 }
 
@@ -123,28 +160,31 @@ asio::awaitable<Merged> prune_carefully(ApiContext& context, ApiRequest& request
   std::vector<HostAnswer> answers;
   std::vector<std::string> left_alone;
   for (const PrunedHost& host : hosts) {
-    const bool in_use_elsewhere = std::any_of(
-        host.candidates->begin(), host.candidates->end(),
-        [&used](const PruneCandidate& each) { return !each.used && used.contains(each.name); });
-    if (!in_use_elsewhere && host.daemon_may_prune) {
+    const PruneFilters filters =
+        read_prune_filters(request, host.anonymous_only, context.wall_nano());
+    const bool would_take_too_much =
+        std::ranges::any_of(*host.candidates, [&](const PruneCandidate& each) {
+          return !each.used && (used.contains(each.name) ||
+                                (each.is_spared && (!filters.known || filters.take(each))));
+        });
+    if (!would_take_too_much && host.daemon_may_prune) {
       NodeCall prune("POST", request.target(request.route.path, request.query));
       auto pruned = co_await call_host(context, host.node, std::move(prune), deadline);
       answers.push_back(std::move(pruned));
       continue;
     }
-    const PruneFilters filters = read_prune_filters(request, host.anonymous_only);
     if (!filters.known) {
-      left_alone.push_back(host.node.view.name +
-                           " (other hosts use what it does not, and it cannot leave that out with "
-                           "this filter)");
+      left_alone.push_back(
+          host.node.view.name +
+          " (other hosts use what it does not, or the herd needs it, and it cannot "
+          "leave that out with this filter)");
     }
-    std::vector<std::string> names;
-    for (const PruneCandidate& each : *host.candidates) {
-      if (!used.contains(each.name) && filters.take(each)) names.push_back(each.name);
-    }
-    json removed = co_await remove_each(context, host.node, folder, std::move(names), deadline);
-    json body = other_members;
-    body[removed_list] = std::move(removed);
+    std::vector<PruneCandidate> things = *host.candidates;
+    std::erase_if(things, [&](const PruneCandidate& each) {
+      return each.is_spared || used.contains(each.name) || !filters.take(each);
+    });
+    const json body = co_await remove_each(context, host.node, folder, std::move(things),
+                                           removed_list, other_members, deadline);
     answers.push_back(HostAnswer{host.node.view.name, 200, dump_json(body)});
   }
   Merged merged = merge_prunes(answers);

@@ -1,6 +1,7 @@
 #include "engine_api/system/merge_prune.hpp"
 
 #include <algorithm>
+#include <list>
 #include <optional>
 #include <set>
 #include <utility>
@@ -97,7 +98,8 @@ class DiskUsage {
   /// False, with nothing added, when it is not understood. `usage` is valid JSON.
   bool add(const ObjectText& usage, const NodeView& node) {
     const std::string_view images = text_or_null(usage, "Images");
-    const std::string_view volumes = text_or_null(usage, "Volumes");
+    const std::string_view volumes =
+        shown_volumes_.emplace_back(without_own_volumes(text_or_null(usage, "Volumes")));
     const std::string_view containers = text_or_null(usage, "Containers");
     const auto entries = slice_json_array(containers == "null" ? "[]" : containers);
     if (!entries || !ImageMerge().add(node.name, images) ||
@@ -140,6 +142,7 @@ class DiskUsage {
   NameStyle style_;
   MergedMembers members_;
   ImageMerge images_{ImageMerge::Sizes::all};
+  std::list<std::string> shown_volumes_;  ///< `volumes_` refers to these texts.
   NamedThings volumes_;
   std::vector<std::pair<std::string, std::string>> containers_;  ///< Host, its list.
 };

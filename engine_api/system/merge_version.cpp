@@ -74,7 +74,7 @@ Merged merge_version(std::span<const HostAnswer> answers, const HerdView& herd) 
     if (is_older_version(newest->version, host.version)) newest = &host;
     api = std::max(api, host.api);
   }
-  api = std::min(api, docker_client::newest_known_api_version());
+  api = std::min(api, docker_client::newest_served_api_version());
   ObjectText all = newest->body;
   all.set("ApiVersion", quote_json(api.text()));
   all.set("MinAPIVersion", quote_json(oldest.text()));

@@ -1,9 +1,16 @@
 #include "engine_api/system/prune_volumes.hpp"
 
+#include <map>
+#include <set>
+
+#include "base/json_path.hpp"
+#include "base/own_volumes.hpp"
 #include "docker_client/api_version.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/create_on_all_hosts.hpp"
 #include "engine_api/system/careful_prune.hpp"
+#include "engine_api/volumes/merge_volumes.hpp"
+#include "engine_api/volumes/volume_contents.hpp"
 
 namespace dockherd::engine_api {
 
@@ -51,6 +58,42 @@ void choose_volumes(const ApiContext& context, const ApiRequest& request, Pruned
   host.daemon_may_prune = !host.anonymous_only || prunes_anonymous_only(own);
 }
 
+/// Spares the herd's own volumes, and those whose data is on a host that is away: their label is
+/// what keeps a container from starting on them without a word.
+void spare_volumes(std::vector<PrunedHost>& hosts, bool spares_own) {
+  std::map<std::string, placement::VolumeHome> homes;
+  std::set<std::string> present;
+  for (const PrunedHost& host : hosts) {
+    if (!host.candidates) return;
+    present.insert(host.node.view.name);
+    for (const PruneCandidate& volume : *host.candidates) {
+      const bool is_record = volume.name.starts_with(home_record_prefix);
+      homes[volume.name.substr(is_record ? home_record_prefix.size() : 0)].take_newer(
+          placement::read_home(find_text(volume.labels, placement::home_label)));
+    }
+  }
+  for (PrunedHost& host : hosts) {
+    for (PruneCandidate& volume : *host.candidates) {
+      const std::string& home = homes[volume.name].host;
+      volume.is_spared =
+          is_own_volume(volume.name) ? spares_own : !home.empty() && !present.contains(home);
+    }
+  }
+}
+
+/// The volumes whose home is in a record.
+std::set<std::string> with_home_records(const std::vector<PrunedHost>& hosts) {
+  std::set<std::string> names;
+  for (const PrunedHost& host : hosts) {
+    if (!host.candidates) continue;
+    for (const PruneCandidate& volume : *host.candidates) {
+      if (volume.name.starts_with(home_record_prefix))
+        names.insert(volume.name.substr(home_record_prefix.size()));
+    }
+  }
+  return names;
+}
+
 }  // namespace
 
 asio::awaitable<Merged> prune_volumes(ApiContext& context, ApiRequest& request,
@@ -73,9 +116,18 @@ asio::awaitable<Merged> prune_volumes(ApiContext& context, ApiRequest& request,
       for (PruneCandidate& volume : *volumes) hosts[i].candidates->push_back(std::move(volume));
     }
   }
+  spare_volumes(hosts, !asks_for_own_volumes(query_value(request.query, "filters").value_or("")));
+  const std::set<std::string> recorded = with_home_records(hosts);
   json space{{"SpaceReclaimed", 0}};
-  co_return co_await prune_carefully(context, request, std::move(hosts), "VolumesDeleted",
-                                     std::move(space), deadline);
+  Merged pruned = co_await prune_carefully(context, request, std::move(hosts), "VolumesDeleted",
+                                           std::move(space), deadline);
+  const auto answer = parse_json(pruned.body);
+  const json removed = answer ? member_at(*answer, {"VolumesDeleted"}) : json();
+  for (const json& name : removed) {
+    if (name.is_string() && recorded.contains(name.get<std::string>()))
+      co_await remove_home_record(context, nodes, name.get<std::string>());
+  }
+  co_return pruned;
 }
 
 }  // namespace dockherd::engine_api

@@ -12,8 +12,11 @@
 #include "engine_api/system/merge_info.hpp"
 #include "engine_api/system/merge_prune.hpp"
 #include "engine_api/system/merge_version.hpp"
+#include "engine_api/system/prune_containers.hpp"
+#include "engine_api/system/prune_images.hpp"
 #include "engine_api/system/prune_networks.hpp"
 #include "engine_api/system/prune_volumes.hpp"
+#include "engine_api/system/usage_by_type.hpp"
 
 namespace dockherd::engine_api {
 
@@ -158,7 +161,9 @@ asio::awaitable<void> SystemCalls::info(ApiRequest& request) {
 }
 
 asio::awaitable<void> SystemCalls::disk_usage(ApiRequest& request) {
-  NodeCall call("GET", request.target("/system/df", request.query));
+  const bool by_type = request.speaks({1, 52});
+  NodeCall call("GET", by_type ? "/system/df?" + format_query(request.query)
+                               : request.target("/system/df", request.query));
   const auto answers =
       co_await call_all(context_, std::move(call), context_.clock.now() + longest_walk);
   std::vector<NodeView> views;
@@ -167,6 +172,8 @@ asio::awaitable<void> SystemCalls::disk_usage(ApiRequest& request) {
   if (merged.status == 200 && !request.only_of.empty()) {
     merged.body = disk_usage_of(merged.body, request.only_of);
   }
+  if (merged.status == 200 && by_type)
+    merged.body = with_usage_by_type(merged.body, query_flag(request.query, "verbose"));
   co_await answer_merged(context_, request.exchange, std::move(merged));
 }
 
@@ -182,6 +189,12 @@ asio::awaitable<void> SystemCalls::prune(ApiRequest& request) {
     co_await answer_merged(context_, request.exchange, std::move(pruned));
     co_return;
   }
+  std::optional<Merged> pruned;
+  if (request.route.path == "/containers/prune")
+    pruned = co_await prune_containers_carefully(context_, request, deadline);
+  if (request.route.path == "/images/prune")
+    pruned = co_await prune_images(context_, request, deadline);
+  if (pruned) co_return co_await answer_merged(context_, request.exchange, *std::move(pruned));
   NodeCall call("POST", request.target(request.route.path, request.query));
   const std::vector<HerdNode> nodes = context_.herd.nodes();
   const auto answers = co_await call_nodes(context_, nodes, std::move(call), deadline);

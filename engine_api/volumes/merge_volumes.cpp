@@ -5,8 +5,11 @@
 
 #include "base/json_reader.hpp"
 #include "base/object_text.hpp"
+#include "base/own_volumes.hpp"
+#include "engine_api/herd/list_query.hpp"
 #include "engine_api/herd/named_things.hpp"
 #include "placement/volume_home.hpp"
+#include "trust/ownership.hpp"
 
 namespace dockherd::engine_api {
 
@@ -34,10 +37,34 @@ Merged merge_volumes(std::span<const HostAnswer> answers) {
   return merged_into(list->text(), std::move(left_out));
 }
 
-Merged merge_volume_inspections(std::span<const HostAnswer> answers) {
+bool asks_for_own_volumes(const std::string& filters) {
+  auto read = read_filters(filters);
+  if (!read) return false;
+  for (const char* key : {"name", "volume", "label"}) {
+    for (const std::string& value : take_filter(*read, key)) {
+      // Users' volumes have an owner, too.
+      if (value.find("dockherd") != value.npos && !value.starts_with(trust::owner_label))
+        return true;
+    }
+  }
+  return false;
+}
+
+std::string without_own_volumes(std::string_view list) {
+  const auto elements = list.find("\"dockherd-") == list.npos ? std::nullopt : elements_of(list);
+  if (!elements) return std::string(list);
+  std::vector<std::string> shown;
+  for (const std::string_view element : *elements) {
+    const auto volume = ObjectText::sliced(element);
+    if (!volume || !is_own_volume(string_of(volume->find("Name")).value_or("")))
+      shown.emplace_back(element);
+  }
+  return array_text(shown);
+}
+
+Merged merge_volume_inspections(std::span<const HostAnswer> answers, placement::VolumeHome home) {
   std::vector<ObjectText> copies;
   std::vector<std::string> nodes;
-  placement::VolumeHome home;
   auto left_out = take_good_answers(answers, NotFound::may_lack_it, [&](const HostAnswer& answer) {
     auto object = ObjectText::parsed(answer.body);
     if (!object || !string_of(object->find("Name"))) return false;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/object_text.hpp"
+#include "base/own_volumes.hpp"
 #include "base/text.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/create_on_all_hosts.hpp"
@@ -16,6 +17,7 @@
 #include "engine_api/herd/owned_view.hpp"
 #include "engine_api/herd/owner_lookup.hpp"
 #include "engine_api/volumes/merge_volumes.hpp"
+#include "engine_api/volumes/volume_contents.hpp"
 #include "placement/create_rules.hpp"
 #include "placement/volume_home.hpp"
 #include "trust/call_policy.hpp"
@@ -105,7 +107,15 @@ HostAnswer refusal_by(const std::string& hostname, int status, std::string_view 
 }  // namespace
 
 asio::awaitable<void> VolumeCalls::list(ApiRequest& request) {
-  const auto answers = co_await filtered_lists(context_, request, "Volumes");
+  auto answers = co_await filtered_lists(context_, request, "Volumes");
+  if (!asks_for_own_volumes(query_value(request.query, "filters").value_or(""))) {
+    for (HostAnswer& answer : answers) {
+      auto list = ObjectText::sliced(answer.body);
+      if (!list || list->find("Volumes").empty()) continue;
+      list->set("Volumes", without_own_volumes(list->find("Volumes")));
+      answer.body = list->text();
+    }
+  }
   Merged merged = merge_volumes(answers);
   if (merged.status == 200 && !request.only_of.empty()) {
     merged.body = volumes_of(merged.body, request.only_of);
@@ -120,7 +130,27 @@ asio::awaitable<void> VolumeCalls::inspect(ApiRequest& request) {
     co_await answer_no_volume(request);
     co_return;
   }
-  co_await answer_merged(context_, request.exchange, merge_volume_inspections(answers));
+  Merged merged = co_await as_inspected(request.route.name, answers);
+  co_await answer_merged(context_, request.exchange, std::move(merged));
+}
+
+/// `answers`: of all hosts to an inspection of the volume.
+asio::awaitable<Merged> VolumeCalls::as_inspected(std::string volume,
+                                                  std::vector<HostAnswer> answers) {
+  // All that have the volume have the record of its home, if there is one.
+  std::vector<HerdNode> holders = context_.herd.nodes();
+  std::erase_if(holders, [&answers](const HerdNode& node) {
+    const auto answer = std::ranges::find(answers, node.view.name, &HostAnswer::hostname);
+    return answer == answers.end() || answer->status != 200;
+  });
+  placement::VolumeHome home;
+  if (holders.size() > 1) {
+    NodeCall call("GET", volume_target(std::string(home_record_prefix) + volume));
+    const HostAnswer record =
+        co_await call_host(context_, holders.front(), std::move(call), context_.task_deadline());
+    if (const auto read = parse_json(record.body)) home = recorded_home(*read);
+  }
+  co_return merge_volume_inspections(answers, std::move(home));
 }
 
 asio::awaitable<VolumeCalls::Holders> VolumeCalls::holders_of(std::string volume) {
@@ -255,11 +285,22 @@ asio::awaitable<void> VolumeCalls::create(ApiRequest& request) {
     return NodeCall("DELETE", volume_target(*name));
   };
   HostAnswer answer = co_await create_on_all_hosts(context_, std::move(order));
-  if (auto made = ObjectText::sliced(answer.body); made && answer.status == 201) {
-    placement::show_home(*made, placement::home_of(*made).host);
-    answer.body = made->text() + "\n";
-  }
+  if (answer.status == 201)
+    answer.body = co_await as_created(std::move(answer.body), wanted->only.has_value());
   co_await answer_as(context_, request.exchange, std::move(answer));
+}
+
+/// The answer to a create is the volume's inspection: tools compare the two.
+asio::awaitable<std::string> VolumeCalls::as_created(std::string answer, bool is_of_one_host) {
+  auto made = ObjectText::sliced(answer);
+  if (!made || is_of_one_host) co_return answer;
+  const std::string name = string_of(made->find("Name")).value_or("");
+  NodeCall look("GET", volume_target(name));
+  auto answers = co_await call_all(context_, std::move(look), context_.task_deadline());
+  Merged inspected = co_await as_inspected(name, std::move(answers));
+  if (inspected.status == 200) co_return std::move(inspected.body);
+  placement::show_home(*made, placement::home_of(*made).host);
+  co_return made->text() + "\n";
 }
 
 /// The error, in dockerd's words, when containers of a host use the volume or a host does not
@@ -324,9 +365,11 @@ asio::awaitable<void> VolumeCalls::remove(ApiRequest& request) {
       co_return;
     }
   }
-  auto answers =
-      co_await call_nodes(context_, std::move(holders), std::move(call), change_deadline(context_));
-  co_await answer_as(context_, request.exchange, removal_answer(std::move(answers)));
+  auto answers = co_await call_nodes(context_, holders, std::move(call), change_deadline(context_));
+  HostAnswer removed = removal_answer(std::move(answers));
+  if (removed.status == 204)
+    co_await remove_home_record(context_, std::move(holders), request.route.name);
+  co_await answer_as(context_, request.exchange, std::move(removed));
 }
 
 }  // namespace dockherd::engine_api

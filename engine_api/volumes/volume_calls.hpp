@@ -30,6 +30,8 @@ class VolumeCalls {
   };
   asio::awaitable<void> answer_no_volume(ApiRequest& request);
   asio::awaitable<bool> may_make(const ApiRequest& request, std::string volume);
+  asio::awaitable<Merged> as_inspected(std::string volume, std::vector<HostAnswer> answers);
+  asio::awaitable<std::string> as_created(std::string answer, bool is_of_one_host);
   asio::awaitable<Holders> holders_of(std::string volume);
   asio::awaitable<Result<void>> give_home(json& body, std::vector<HerdNode> hosts,
                                           std::string only_of);

@@ -78,10 +78,10 @@ class Host:
             raise RuntimeError((self.directory / "console").read_text())
         processes.remember(self._init_file, init)
         self.lab.network.plug(self.number, init, self.lab.static_neighbours)
+        if self.lab.linked and isinstance(self.daemon, Dockerd):
+            self.start_net(self.net_program)  # Before Docker, as in the package.
         if self.daemon:
             self.daemon.start()
-        if self.lab.linked and isinstance(self.daemon, Dockerd):
-            self.start_net(self.net_program)
 
     def finish_on(self):
         """Waits until the daemon of a host that begin_on() booted can be used."""
@@ -131,6 +131,11 @@ class Host:
         if megabits:
             self.run("tc", "qdisc", "add", "dev", "eth0", "root", "tbf", "rate", f"{megabits}mbit",
                      "burst", "128k", "latency", "50ms")
+
+    def set_mtu(self, mtu: int) -> None:
+        """Of its link, at both ends."""
+        self.lab.network.ip(f"link set port{self.number} mtu {mtu}")
+        self.run("ip", "link", "set", "eth0", "mtu", str(mtu))
 
     def sent(self) -> int:
         """The bytes that it has sent so far."""
@@ -219,7 +224,10 @@ class Host:
             until(lambda: not processes.is_running(running), 30, what="dockherd-net ends")
             self.run("rm", "-f", socket)
         self.net_program = program
-        processes.remember(pid_file, self.spawn(program, "--socket", socket, log=self.directory / "net.log")[1])
+        state = self.directory / "net-state"
+        state.mkdir(exist_ok=True)
+        processes.remember(pid_file, self.spawn("env", f"STATE_DIRECTORY={state}", program, "--socket", socket,
+                                                log=self.directory / "net.log")[1])
         until(lambda: self.run("test", "-S", socket, check=False).returncode == 0, 30,
               what=f"dockherd-net of {self.name}")
 

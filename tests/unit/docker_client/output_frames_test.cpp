@@ -49,5 +49,28 @@ TEST(OutputFrames, what_is_none_is_said) {
   }
 }
 
+TEST(EndMarks, tell_a_cut_output_from_a_whole_one_and_from_one_without_marks) {
+  const std::string mark(end_mark), zeros = std::string("\1\0\0\0\0\0\0\10", 8) + mark;
+  const auto is_cut = [](std::string_view arrived) {
+    OutputFrames frames;
+    while (frames.next(arrived)) continue;
+    return frames.was_cut();
+  };
+  EXPECT_FALSE(is_cut(mark + zeros + mark));
+  EXPECT_FALSE(is_cut(zeros));
+  EXPECT_TRUE(is_cut(mark + zeros));
+}
+
+TEST(EndMarks, are_taken_out_of_a_terminals_output_in_any_pieces) {
+  const std::string mark(end_mark);
+  TerminalOutput output;
+  std::string shown;
+  for (const char byte : mark + "text") shown += output.take({&byte, 1});
+  EXPECT_TRUE(output.was_cut());
+  shown += output.take(mark);
+  EXPECT_EQ(shown, "text");
+  EXPECT_FALSE(output.was_cut());
+}
+
 }  // namespace
 }  // namespace dockherd::docker_client

@@ -4,6 +4,7 @@
 #include <stdexcept>
 
 #include "engine_api/herd/docker_error.hpp"
+#include "engine_api/networks/borrowed_address.hpp"
 
 namespace dockherd::engine_api {
 
@@ -114,7 +115,8 @@ asio::awaitable<Result<std::shared_ptr<HerdPort::NameTicket>>> FakeHerd::claim_n
 }
 
 asio::awaitable<Result<std::shared_ptr<HerdPort::NameTicket>>> FakeHerd::claim_address(
-    std::string, std::string address, std::string) {
+    std::string, json& endpoint, std::string) {
+  const std::string address = address_set_in(endpoint);
   if (taken_addresses.contains(address)) {
     co_return docker_error(403, "Address already in use: " + address);
   }

@@ -47,7 +47,9 @@ class FakeHerd final : public HerdPort {
 
   asio::awaitable<Result<std::shared_ptr<NameTicket>>> claim_name(std::string name) override;
   asio::awaitable<Result<std::shared_ptr<NameTicket>>> claim_address(
-      std::string network, std::string address, std::string container) override;
+      std::string network, json& endpoint, std::string container) override;
+  bool serves_names(const std::string&) const override { return true; }
+  std::vector<std::string> images_needed() const override { return {}; }
   asio::awaitable<Result<Tickets>> claim_addresses_of(std::string container) override;
   asio::awaitable<Result<RepeatedCreate>> begin_once(std::string key, std::string request,
                                                      trust::Principal caller) override;

@@ -54,6 +54,17 @@ TEST(SharedFiles, an_export_becomes_the_options_of_dockers_local_driver) {
   EXPECT_THAT(options["o"].get<std::string>(), testing::StartsWith("addr=nas,"));
 }
 
+TEST(ClusterPlan, does_not_wait_for_a_forgotten_home) {
+  Cluster cluster;
+  cluster.home = "h2";
+  cluster.services["node"].container = {{"Image", "busybox"}};
+  ClusterView view;
+  view["h2"].is_forgotten = true;
+  const ClusterPlan plan = plan_cluster(cluster, view);
+  EXPECT_TRUE(plan.has_failed && plan.changes.empty());
+  EXPECT_EQ(plan.missing, std::vector(1, cluster.without_home()));
+}
+
 }  // namespace
 
 }  // namespace dockherd::agent

@@ -110,5 +110,14 @@ TEST(CollisionEvent, is_that_of_a_container_with_its_host_and_the_others) {
             expected);
 }
 
+TEST(EventFormat, drops_the_old_members_and_frames_as_the_client_accepts) {
+  const std::string line = R"({"status":"die","id":"a","from":"b","Action":"die"})";
+  EXPECT_EQ(EventFormat::accepted("*/*").of(line), R"({"Action":"die"})");
+  EXPECT_EQ(EventFormat::accepted("application/json-seq, application/jsonl").of(line),
+            "\x1e{\"Action\":\"die\"}");
+  EXPECT_EQ(EventFormat::accepted("application/jsonl, application/json-seq").content_type,
+            "application/jsonl");
+}
+
 }  // namespace
 }  // namespace dockherd::engine_api

@@ -1,0 +1,83 @@
+#include "agent/network/name_asker.hpp"
+
+#include <algorithm>
+#include <boost/algorithm/string/case_conv.hpp>
+
+#include "base/address.hpp"
+#include "base/json_path.hpp"
+
+namespace dockherd::agent {
+namespace {
+
+/// What dockerd gives a container of the default bridge when the host has only servers on loopback.
+constexpr const char* dockers_default_server = "8.8.8.8";
+
+/// Questions for names outside would be a way out of internal networks.
+bool leads_outside(const json& joined, const std::vector<OwnNetwork>& networks) {
+  for (const auto& [name, endpoint] : joined.items()) {
+    bool is_internal = find_text(endpoint, "Gateway").empty();
+    for (const OwnNetwork& network : networks) {
+      if (network.name == name) is_internal = network.is_internal;
+    }
+    if (!is_internal) return true;
+  }
+  return false;
+}
+
+/// A link is "db:database", or "/db:/web/database" as inspections have some.
+void add_links(const json& links, NameAsker& asker) {
+  for (const json& link : links) {
+    const std::string text = link.is_string() ? link.get<std::string>() : "";
+    const std::size_t colon = text.find(':');
+    if (colon == text.npos) continue;
+    const auto last_part = [](const std::string& path) { return path.substr(path.rfind('/') + 1); };
+    asker.links[boost::to_lower_copy(last_part(text.substr(colon + 1)))] =
+        last_part(text.substr(0, colon));
+  }
+}
+
+/// Empty when the daemon asks on the host's loopback.
+std::string first_server(const json& host_config, const Resolvers& host) {
+  const json& own = member_at(host_config, {"Dns"});
+  if (own.is_array() && !own.empty())
+    return own.front().is_string() ? own.front().get<std::string>() : "";
+  const std::string mode = find_text(host_config, "NetworkMode");
+  const bool has_loopback = mode != "default" && mode != "bridge" && !host.loopback.empty();
+  if (has_loopback && !host.are_the_daemons) return "";
+  return host.reachable.empty() ? dockers_default_server : host.reachable.front();
+}
+
+}  // namespace
+
+NameAsker name_asker_in(const json& inspection, const std::vector<OwnNetwork>& networks,
+                        const Resolvers& host) {
+  NameAsker asker;
+  const json& joined = member_at(inspection, {"NetworkSettings", "Networks"});
+  const json& host_config = member_at(inspection, {"HostConfig"});
+  add_links(member_at(host_config, {"Links"}), asker);
+  for (const json& endpoint : joined) add_links(member_at(endpoint, {"Links"}), asker);
+
+  const std::string server = first_server(host_config, host);
+  const auto is_first = [&server](const OwnNetwork& each) { return each.gateway == server; };
+  if (std::any_of(networks.begin(), networks.end(), is_first)) {
+    asker.asks_only_here =
+        member_at(host_config, {"Dns"}).size() == 1 && leads_outside(joined, networks);
+    return asker;
+  }
+  const auto served = std::find_if(
+      networks.begin(), networks.end(),
+      [&joined](const OwnNetwork& each) { return each.has_gateway && joined.contains(each.name); });
+  if (served == networks.end()) return asker;
+  asker.misses_other_hosts = !parse_ip(server, IpVersion::four) || is_loopback(server);
+  if (asker.misses_other_hosts) return asker;
+  asker.redirected_server = server;
+  asker.gateway = served->gateway;
+  asker.address = find_text(joined.at(served->name), "IPAddress");
+  for (const json& endpoint : joined) {
+    std::string address = find_text(endpoint, "IPAddress");
+    if (!address.empty()) asker.addresses.push_back(std::move(address));
+  }
+  return asker;
+}
+
+}  // namespace dockherd::agent

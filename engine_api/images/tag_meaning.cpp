@@ -1,0 +1,115 @@
+#include "engine_api/images/tag_meaning.hpp"
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+#include "base/hex.hpp"
+#include "base/json_path.hpp"
+#include "base/object_text.hpp"
+#include "docker_client/docker_codec.hpp"
+#include "engine_api/images/image_ids.hpp"
+#include "engine_api/images/merge_images.hpp"
+
+namespace dockherd::engine_api {
+namespace {
+
+constexpr std::size_t fewest_image_digits = 12;
+
+struct ImageVersion {
+  WallTime created{}, tagged{};  // `tagged` stays 0 where no host knows.
+  std::vector<std::size_t> hosts;
+};
+
+WallTime time_in(const ObjectText& object, std::string_view key) {
+  return std::max(WallTime(),
+                  docker_client::parse_docker_time(string_of(object.find(key)).value_or("")));
+}
+
+/// The same for images that run alike: with the same files and settings. Ids differ between the two
+/// kinds of store, and between hosts that have each imported one archive.
+std::string version_key(const ObjectText& image) {
+  const auto root = ObjectText::sliced(image.find("RootFS"));
+  std::string key(root ? root->find("Layers") : "");
+  const auto config = parse_json(image.find("Config"));
+  if (!config) return key;
+  for (const char* name : {"Cmd", "Entrypoint", "Env", "ExposedPorts", "Healthcheck", "Labels",
+                           "StopSignal", "User", "Volumes", "WorkingDir"}) {
+    // Daemons differ in how they write what is not set.
+    const json& value = member_at(*config, {name});
+    if (!value.empty() && value != "") key.append(name).append(dump_json(value));
+  }
+  return key;
+}
+
+void add_version(const ObjectText& image, const HerdNode& host, std::size_t index,
+                 std::map<std::string, ImageVersion>& versions) {
+  ImageVersion& version = versions[version_key(image)];
+  version.created = std::max(version.created, time_in(image, "Created"));
+  version.hosts.push_back(index);
+  const auto metadata = ObjectText::sliced(image.find("Metadata"));
+  const auto tags = elements_of(image.find("RepoTags"));
+  const bool is_of_this_tag =
+      is_store_of_containerd(host.facts.storage_driver) || (tags && tags->size() == 1);
+  if (metadata && is_of_this_tag)
+    version.tagged = std::max(version.tagged, time_in(*metadata, "LastTagTime"));
+}
+
+const ImageVersion& meant_version(const std::map<std::string, ImageVersion>& versions) {
+  const auto best_by = [&versions](auto rank) -> const ImageVersion& {
+    return std::ranges::max_element(versions, {},
+                                    [&rank](const auto& each) { return rank(each.second); })
+        ->second;
+  };
+  const auto is_dated = [](const auto& each) { return each.second.tagged > WallTime(); };
+  if (std::ranges::all_of(versions, is_dated))
+    return best_by([](const ImageVersion& each) { return each.tagged; });
+  const ImageVersion& youngest = best_by([](const ImageVersion& each) { return each.created; });
+  if (youngest.tagged > WallTime()) return youngest;  // It was built under this tag.
+  return best_by(
+      [](const ImageVersion& each) { return std::pair(each.hosts.size(), each.created); });
+}
+
+}  // namespace
+
+bool is_tag(std::string_view image) {
+  return !image.empty() && image.find('@') == image.npos && !image.starts_with("sha256:") &&
+         !(image.size() >= fewest_image_digits && is_hex(image));
+}
+
+std::vector<std::size_t> hosts_up_to_date(std::span<const HerdNode> hosts,
+                                          std::span<const HostAnswer> answers) {
+  std::map<std::string, std::map<std::string, ImageVersion>> by_architecture;
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    const auto image =
+        answers[i].status == 200 ? ObjectText::sliced(answers[i].body) : std::nullopt;
+    if (image) add_version(*image, hosts[i], i, by_architecture[hosts[i].facts.architecture]);
+  }
+  std::vector<std::size_t> current;
+  for (const auto& [architecture, versions] : by_architecture) {
+    const ImageVersion& meant = meant_version(versions);
+    current.insert(current.end(), meant.hosts.begin(), meant.hosts.end());
+  }
+  std::ranges::sort(current);
+  return current;
+}
+
+std::string inspection_with_digests(std::span<const HostAnswer> answers,
+                                    const std::vector<std::size_t>& hosts) {
+  const std::string& first = answers[hosts.front()].body;
+  auto shown = ObjectText::sliced(first);
+  ImageNames digests;
+  digests.add(shown->find("RepoDigests"));
+  const std::size_t own = digests.real().size();
+  for (const std::size_t host : hosts) {
+    const auto other = ObjectText::sliced(answers[host].body);
+    if (version_key(*other) == version_key(*shown) &&
+        time_in(*other, "Created") == time_in(*shown, "Created"))
+      digests.add(other->find("RepoDigests"));
+  }
+  if (digests.real().size() == own) return first;
+  shown->set("RepoDigests", digests.text());
+  return shown->text() + "\n";
+}
+
+}  // namespace dockherd::engine_api

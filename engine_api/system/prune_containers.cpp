@@ -1,0 +1,70 @@
+#include "engine_api/system/prune_containers.hpp"
+
+#include <algorithm>
+
+#include "base/json_path.hpp"
+#include "base/move_names.hpp"
+#include "docker_client/docker_requests.hpp"
+#include "engine_api/containers/container_view.hpp"
+#include "engine_api/herd/event_query.hpp"
+#include "engine_api/system/careful_prune.hpp"
+
+namespace dockherd::engine_api {
+
+namespace {
+
+std::vector<PruneCandidate> stopped_containers_in(const HostAnswer& answer) {
+  std::vector<PruneCandidate> stopped;
+  const auto list = parse_json(answer.body);
+  if (answer.status != 200 || !list || !list->is_array()) return stopped;
+  for (const json& entry : *list) {
+    const json& mounts = member_at(entry, {"Mounts"});
+    const bool has_volumes = std::any_of(mounts.begin(), mounts.end(), [](const json& mount) {
+      return find_text(mount, "Type") == "volume";
+    });
+    const Standing standing = standing_of(entry);
+    PruneCandidate& container = stopped.emplace_back();
+    container.name = find_text(entry, "Id");
+    if (member_at(entry, {"Labels"}).is_object()) container.labels = member_at(entry, {"Labels"});
+    container.created = static_cast<std::int64_t>(amount_at(entry, {"Created"}) * nanos_per_second);
+    container.bytes = static_cast<std::int64_t>(amount_at(entry, {"SizeRw"}));
+    container.is_spared =
+        standing == Standing::in_a_move || (standing == Standing::superseded && has_volumes);
+  }
+  return stopped;
+}
+
+}  // namespace
+
+asio::awaitable<std::optional<Merged>> prune_containers_carefully(ApiContext& context,
+                                                                  ApiRequest& request,
+                                                                  TimePoint deadline) {
+  const std::string stopped =
+      "/containers/json?all=1&filters=" +
+      docker_client::url_encode(R"({"status":["created","exited","dead"]})");
+  const std::vector<HerdNode> nodes = context.herd.nodes();
+  NodeCall list("GET", stopped);
+  const auto answers =
+      co_await call_nodes(context, nodes, std::move(list), context.task_deadline());
+  std::vector<PrunedHost> hosts;
+  bool spares = false;
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    PrunedHost& host = hosts.emplace_back(nodes[i]);
+    host.candidates = stopped_containers_in(answers[i]);
+    // A daemon that has not answered may only be slow, and is asked again, too.
+    if (!nodes[i].daemon_up || (answers[i].status == 200 &&
+                                std::ranges::none_of(*host.candidates, &PruneCandidate::is_spared)))
+      continue;
+    NodeCall with_sizes("GET", stopped + "&size=1");
+    const HostAnswer again = co_await call_host(context, nodes[i], std::move(with_sizes), deadline);
+    host.candidates = stopped_containers_in(again);
+    host.daemon_may_prune = again.status == 200;
+    spares = spares || std::ranges::any_of(*host.candidates, &PruneCandidate::is_spared);
+  }
+  if (!spares) co_return std::nullopt;
+  json space{{"SpaceReclaimed", 0}};
+  co_return co_await prune_carefully(context, request, std::move(hosts), "ContainersDeleted",
+                                     std::move(space), deadline);
+}
+
+}  // namespace dockherd::engine_api

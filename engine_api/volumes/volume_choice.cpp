@@ -1,0 +1,223 @@
+#include "engine_api/volumes/volume_choice.hpp"
+
+#include <algorithm>
+
+#include "base/json_path.hpp"
+#include "base/move_names.hpp"
+#include "base/own_volumes.hpp"
+#include "docker_client/docker_codec.hpp"
+#include "docker_client/docker_requests.hpp"
+#include "engine_api/herd/host_failures.hpp"
+#include "engine_api/herd/host_scope.hpp"
+#include "engine_api/volumes/volume_contents.hpp"
+
+namespace dockherd::engine_api {
+namespace {
+
+constexpr std::chrono::seconds longest_conflict_search{20};
+
+Error choice_refused(int status, std::string message) {
+  Error error(errc::docker_refused, std::move(message));
+  error.docker_status = status;
+  return error;
+}
+
+class VolumeChoice {
+ public:
+  VolumeChoice(ApiContext& context, HostScope kept) : context_(context), kept_(std::move(kept)) {}
+
+  asio::awaitable<Result<void>> make() {
+    auto outcome = co_await look();
+    if (outcome) outcome = check();
+    // First, so that new containers go to the right host even if a later step fails.
+    std::vector<HerdNode> holders;
+    for (const Copy& copy : copies_) holders.push_back(copy.host);
+    if (!outcome) co_return outcome;
+    const bool is_recorded =
+        co_await record_home(context_, std::move(holders), kept_.name, kept_.node.view.name, home_);
+    if (!is_recorded)
+      co_return choice_refused(503, "not all hosts have taken the choice: ask again");
+    for (const Copy& copy : copies_) {
+      if (outcome && !is_kept(copy)) outcome = co_await clear(copy);
+    }
+    for (const Return& each : returns_) {
+      if (outcome) outcome = co_await bring_back(each);
+    }
+    co_return outcome;
+  }
+
+  const std::vector<std::string>& done() const { return done_; }
+
+ private:
+  struct User {
+    std::string id, name;
+  };
+  struct Copy {
+    HerdNode host;
+    json volume;
+    std::vector<User> users = {};
+  };
+  /// A superseded container that takes the place of its successor again.
+  struct Return {
+    User old;
+    json successor;
+  };
+
+  bool is_kept(const Copy& copy) const { return copy.host.view.id == kept_.node.view.id; }
+  std::string path() const { return "/volumes/" + docker_client::url_encode(kept_.name); }
+
+  /// Null for a 404.
+  asio::awaitable<Result<json>> ask(HerdNode host, std::string method, std::string target,
+                                    json body = json()) {
+    NodeCall call(std::move(method), std::move(target));
+    if (!body.is_null()) call.body = dump_json(body);
+    const HostAnswer answer = co_await call_host(context_, std::move(host), std::move(call),
+                                                 context_.clock.now() + longest_walk);
+    if (answer.status == 404 || answer.body.empty()) co_return json();
+    if (answer.status >= 400)
+      co_return choice_refused(answer.status, answer.hostname + ": " + failure_of(answer).message);
+    co_return parse_json(answer.body);
+  }
+
+  asio::awaitable<Result<void>> look() {
+    const json filters{{"volume", json::array({kept_.name})}};
+    const std::string users =
+        "/containers/json?all=1&filters=" + docker_client::url_encode(dump_json(filters));
+    const std::string record_path =
+        "/volumes/" + docker_client::url_encode(std::string(home_record_prefix) + kept_.name);
+    const std::vector<HerdNode> nodes = context_.herd.nodes();
+    for (const HerdNode& node : nodes) {
+      const auto volume = co_await ask(node, "GET", path());
+      if (!volume) co_return volume.error();
+      if (volume->is_null()) continue;
+      const auto list = co_await ask(node, "GET", users);
+      if (!list) co_return list.error();
+      const auto record = co_await ask(node, "GET", record_path);
+      if (record) home_.take_newer(recorded_home(*record));
+      home_.take_newer(
+          placement::read_home(find_text(member_at(*volume, {"Labels"}), placement::home_label)));
+      Copy& copy = copies_.emplace_back(Copy{node, *volume});
+      for (const json& each : *list) {
+        const json& names = member_at(each, {"Names"});
+        const bool is_named = names.is_array() && !names.empty() && names.front().is_string();
+        copy.users.push_back(
+            {find_text(each, "Id"),
+             is_named ? std::string(own_name_in(names.front().get_ref<const std::string&>()))
+                      : ""});
+      }
+    }
+    co_return Result<void>();
+  }
+
+  /// The superseded container of the kept host that had this name.
+  const User* predecessor_of(const User& user) const {
+    const auto kept =
+        std::ranges::find_if(copies_, [this](const Copy& each) { return is_kept(each); });
+    const auto old = std::ranges::find_if(kept->users, [&user](const User& each) {
+      return is_superseded(each.name, each.id) &&
+             each.name.starts_with(user.name + std::string(retired_mark));
+    });
+    return old == kept->users.end() ? nullptr : &*old;
+  }
+
+  Result<void> check() const {
+    if (std::ranges::none_of(copies_, [this](const Copy& each) { return is_kept(each); }))
+      return choice_refused(404, kept_.node.view.name + " has no volume " + kept_.name);
+    for (const Copy& copy : copies_) {
+      if (find_text(copy.volume, "Driver") != "local" ||
+          !member_at(copy.volume, {"Options"}).empty())
+        return choice_refused(
+            400, kept_.name + " on " + copy.host.view.name +
+                     " has a driver or options of its own, and its contents are not Docker's");
+      for (const User& user : copy.users) {
+        if (is_kept(copy) || is_superseded(user.name, user.id) || predecessor_of(user) != nullptr)
+          continue;
+        return choice_refused(409, user.name + " mounts " + kept_.name + " on " +
+                                       copy.host.view.name + ": remove that container first");
+      }
+    }
+    return {};
+  }
+
+  /// An empty volume stays, so that this host knows the home while that is away.
+  asio::awaitable<Result<void>> clear(const Copy& copy) {
+    for (const User& user : copy.users) {
+      const std::string container = "/containers/" + user.id;
+      auto answer = co_await ask(copy.host, "GET", container + "/json");
+      if (const User* old = predecessor_of(user); answer && old != nullptr)
+        returns_.push_back({*old, *answer});
+      if (answer) answer = co_await ask(copy.host, "DELETE", container + "?force=1");
+      if (!answer) co_return answer.error();
+      const FoundContainer gone{copy.host, user.id, user.id};
+      copy.host.self ? context_.herd.changed(user.id, ContainerChange::removed)
+                     : context_.herd.removed(gone);
+      done_.push_back("removed the container " + user.name + " on " + copy.host.view.name);
+    }
+    const json empty{{"Name", kept_.name}, {"Labels", member_at(copy.volume, {"Labels"})}};
+    auto answer = co_await ask(copy.host, "DELETE", path());
+    if (answer) answer = co_await ask(copy.host, "POST", "/volumes/create", empty);
+    if (!answer) co_return answer.error();
+    done_.push_back("emptied " + kept_.name + " on " + copy.host.view.name);
+    co_return Result<void>();
+  }
+
+  asio::awaitable<Result<void>> bring_back(const Return& each) {
+    const std::string container = "/containers/" + each.old.id,
+                      name = find_text(each.successor, "Name").erase(0, 1);
+    const json policy{
+        {"RestartPolicy", member_at(each.successor, {"HostConfig", "RestartPolicy"})}};
+    auto answer = co_await ask(kept_.node, "POST",
+                               container + "/rename?name=" + docker_client::url_encode(name));
+    if (answer) answer = co_await ask(kept_.node, "POST", container + "/update", policy);
+    if (answer && member_at(each.successor, {"State", "Running"}) == true)
+      answer = co_await ask(kept_.node, "POST", container + "/start");
+    if (!answer) co_return answer.error();
+    const FoundContainer back{kept_.node, each.old.id, each.old.id};
+    context_.herd.renamed(back, name);
+    done_.push_back(name + " is back on " + kept_.node.view.name);
+    co_return Result<void>();
+  }
+
+  ApiContext& context_;
+  HostScope kept_;
+  placement::VolumeHome home_;
+  std::vector<Copy> copies_;
+  std::vector<Return> returns_;
+  std::vector<std::string> done_;
+};
+
+}  // namespace
+
+asio::awaitable<void> serve_volume_conflicts(ApiContext& context, ApiRequest& request) {
+  const std::vector<HerdNode> nodes = context.herd.nodes();
+  std::map<std::string, VolumeUsages> by_host;
+  std::vector<std::string> left_out;
+  if (nodes.size() > 1) {
+    auto usages =
+        co_await volume_usages(context, nodes, context.clock.now() + longest_conflict_search);
+    for (std::size_t i = 0; i < nodes.size(); ++i) {
+      if (usages[i]) by_host[nodes[i].view.name] = *std::move(usages[i]);
+      if (!usages[i] && nodes[i].daemon_up) left_out.push_back(nodes[i].view.name);
+    }
+  }
+  const json answer{{"Conflicts", volume_conflicts(by_host)}, {"Missing", left_out}};
+  co_await answer_json(context, request.exchange, 200, dump_json(answer) + "\n");
+}
+
+asio::awaitable<void> serve_keep_volume(ApiContext& context, ApiRequest& request) {
+  auto scope = host_scope(context, request.route.name);
+  if (!scope) {
+    co_return co_await answer_error(
+        context, request.exchange, 400,
+        "expected HOST/VOLUME with a host of the herd, got " + quote_json(request.route.name));
+  }
+  VolumeChoice choice(context, *std::move(scope));
+  const auto made = co_await choice.make();
+  for (const std::string& sentence : choice.done())
+    context.log->info("a volume was chosen step={}", loggable(sentence, 256));
+  if (!made) co_return co_await answer_error(context, request.exchange, made.error());
+  const json answer{{"Done", choice.done()}};
+  co_await answer_json(context, request.exchange, 200, dump_json(answer) + "\n");
+}
+
+}  // namespace dockherd::engine_api

@@ -1,0 +1,170 @@
+#include "placement/data_places.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "base/text.hpp"
+
+namespace dockherd::placement {
+namespace {
+
+template <typename Wanted>
+Places places_with(std::span<const HostFacts> hosts, Wanted wanted) {
+  Places places;
+  for (std::size_t i = 0; i < hosts.size(); ++i) {
+    if (wanted(hosts[i])) places.push_back(i);
+  }
+  return places;
+}
+
+/// The hosts where containers mount each of these volumes. If running ones do, only they count.
+class VolumeUsers {
+ public:
+  VolumeUsers(const std::vector<std::string>& volumes, std::span<const HostFacts> hosts) {
+    for (const std::string& volume : volumes) users_.try_emplace(volume);
+    for (std::size_t place = 0; place < hosts.size(); ++place) {
+      for (const ContainerFacts& container : hosts[place].containers) note(container, place);
+    }
+  }
+
+  const Places& of(const std::string& volume) const {
+    const Users& users = users_.find(volume)->second;
+    return users.running.empty() ? users.all : users.running;
+  }
+
+ private:
+  struct Users {
+    Places running;
+    Places all;
+  };
+
+  void note(const ContainerFacts& container, std::size_t place) {
+    const auto add = [place](Places& places) {
+      if (places.empty() || places.back() != place) places.push_back(place);
+    };
+    for (const std::string& volume : container.volumes) {
+      const auto found = users_.find(volume);
+      if (found == users_.end()) continue;
+      add(found->second.all);
+      if (container.is_running) add(found->second.running);
+    }
+  }
+
+  std::map<std::string, Users> users_;
+};
+
+/// Without a container that mounts it.
+void place_unused(DataPlaces& found, const Places& holders, bool has_label,
+                  std::span<const HostFacts> hosts) {
+  const auto has_data = [&](std::size_t place) {
+    const auto volume = hosts[place].volumes.find(found.name);
+    if (volume != hosts[place].volumes.end()) return volume->second.has_data;
+    return hosts[place].is_silent ? std::nullopt : std::optional(false);
+  };
+  if (found.places.empty()) return;  // Its home is away.
+  const std::size_t home = found.places.front();
+  if (hosts[home].is_silent) return;
+  const bool were_asked =
+      std::ranges::any_of(holders, [&](std::size_t each) { return has_data(each).has_value(); });
+  if (!were_asked) {
+    found.is_presumed = true;
+    found.is_doubtful = !has_label || has_data(home).has_value();
+    return;
+  }
+  if (has_data(home) != false) return;
+  found.places.clear();
+  for (const std::size_t holder : holders) {
+    if (has_data(holder) == true) found.places.push_back(holder);
+  }
+  found.is_empty = found.places.empty();
+  found.binds = !found.is_empty;
+  if (found.is_empty) found.places.push_back(home);
+}
+
+DataPlaces places_of_volume(const std::string& volume, const Places& holders, const Places& users,
+                            std::span<const HostFacts> hosts) {
+  DataPlaces found;
+  found.name = volume;
+  VolumeHome home;
+  std::vector<std::string> names;
+  for (const std::size_t holder : holders) {
+    home.take_newer(hosts[holder].volumes.at(volume).home);
+    names.push_back(hosts[holder].name);
+  }
+  found.is_only = holders.size() == 1 && home.host.empty();
+  // When no home was chosen, this gives the same host each time.
+  found.home = home.host.empty() ? home_among(names, volume) : home.host;
+  found.places =
+      places_with(hosts, [&found](const HostFacts& host) { return host.name == found.home; });
+  if (found.is_only) return found;
+  if (users.empty()) {
+    place_unused(found, holders, !home.host.empty(), hosts);
+  } else {
+    found.places = users;
+  }
+  return found;
+}
+
+}  // namespace
+
+std::string DataPlaces::sentence(std::span<const HostFacts> hosts) const {
+  std::vector<std::string> names;
+  for (const std::size_t place : places) names.push_back(hosts[place].name);
+  return (is_folder ? "" : "volume ") + name + " is on " +
+         (names.empty() ? home + ", which is not here" : join(names));
+}
+
+std::vector<DataPlaces> places_of_data(const CreateRules& rules, std::span<const HostFacts> hosts) {
+  std::vector<DataPlaces> all;
+  const VolumeUsers users(rules.volumes, hosts);
+  for (const std::string& volume : rules.volumes) {
+    const Places holders = places_with(
+        hosts, [&volume](const HostFacts& host) { return host.volumes.contains(volume); });
+    if (!holders.empty()) all.push_back(places_of_volume(volume, holders, users.of(volume), hosts));
+  }
+  // When nothing else decides, the home of the first volume by name does.
+  if (!all.empty() && !rules.has_own_rules() && std::ranges::none_of(all, &DataPlaces::binds))
+    std::ranges::min_element(all, {}, &DataPlaces::name)->binds = true;
+  for (const std::string& folder : rules.folders) {
+    const Places having = places_with(hosts, [&folder](const HostFacts& host) {
+      return host.daemon_up && !host.missing_folders.contains(folder);
+    });
+    const bool is_missed = std::ranges::any_of(
+        hosts, [&folder](const HostFacts& host) { return host.missing_folders.contains(folder); });
+    if (!having.empty() && is_missed) all.push_back({folder, true, having, ""});
+  }
+  return all;
+}
+
+std::vector<std::string> volumes_in_doubt(const CreateRules& rules,
+                                          std::span<const HostFacts> hosts,
+                                          const FilterOutcome& outcome) {
+  const std::vector<DataPlaces> all = places_of_data(rules, hosts);
+  const bool is_contested = rules.has_own_rules() || !rules.dependencies.empty() || all.size() > 1;
+  const auto is_left = [&outcome](const DataPlaces& data) {
+    return outcome.fitting.empty() ||
+           !std::ranges::binary_search(data.places, outcome.fitting.front());
+  };
+  std::vector<std::string> volumes;
+  for (const DataPlaces& data : all) {
+    if (!data.is_presumed) continue;
+    if (data.is_doubtful || (is_contested && (outcome.soft_dropped || is_left(data))))
+      volumes.push_back(data.name);
+  }
+  return volumes;
+}
+
+std::vector<std::string> data_warnings(const CreateRules& rules, std::span<const HostFacts> hosts,
+                                       const std::string& host) {
+  std::vector<std::string> sentences;
+  for (const DataPlaces& data : places_of_data(rules, hosts)) {
+    const bool is_here = std::ranges::any_of(
+        data.places, [&](std::size_t place) { return hosts[place].name == host; });
+    if (is_here || data.is_empty) continue;
+    sentences.push_back(data.sentence(hosts) + ": on " + host +
+                        " the container does not get its contents");
+  }
+  return sentences;
+}
+
+}  // namespace dockherd::placement

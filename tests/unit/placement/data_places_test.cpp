@@ -1,0 +1,69 @@
+#include "placement/data_places.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace dockherd::placement {
+
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+/// Three hosts that all have the volume rows, whose home is h2.
+class PlacesOfData : public testing::Test {
+ protected:
+  PlacesOfData() {
+    for (const char* name : {"h1", "h2", "h3"}) {
+      HostFacts& host = hosts.emplace_back();
+      host.id = host.name = name;
+      host.volumes["rows"].home = {"h2", "1"};
+    }
+  }
+
+  static CreateRules rules_with(const std::string& mount, const std::string& rule) {
+    json body{{"Env", json::array({rule})},
+              {"HostConfig", {{"Binds", json::array({mount + ":/d"})}}}};
+    return read_create_rules(body).value();
+  }
+
+  void put_data_on(std::size_t place) {
+    for (std::size_t i = 0; i < hosts.size(); ++i) hosts[i].volumes["rows"].has_data = i == place;
+  }
+
+  std::vector<HostFacts> hosts;
+};
+
+TEST_F(PlacesOfData, come_before_a_soft_rule_unless_the_volume_is_empty) {
+  const CreateRules rules = rules_with("rows", "constraint:node==~h1");
+  EXPECT_THAT(volumes_in_doubt(rules, hosts, filter_hosts(rules, hosts)), ElementsAre("rows"));
+  put_data_on(1);
+  EXPECT_THAT(filter_hosts(rules, hosts).fitting, ElementsAre(1));
+  put_data_on(hosts.size());
+  EXPECT_THAT(filter_hosts(rules, hosts).fitting, ElementsAre(0));
+  EXPECT_THAT(data_warnings(rules, hosts, "h1"), IsEmpty());
+}
+
+TEST_F(PlacesOfData, yield_to_a_hard_rule_with_a_warning) {
+  const CreateRules rules = rules_with("rows", "constraint:node!=h3");
+  put_data_on(2);
+  EXPECT_THAT(filter_hosts(rules, hosts).fitting, ElementsAre(0, 1));
+  EXPECT_THAT(data_warnings(rules, hosts, "h1"),
+              ElementsAre("volume rows is on h3: on h1 the container does not get its contents"));
+}
+
+TEST_F(PlacesOfData, are_waited_for_while_their_host_is_away) {
+  hosts.erase(hosts.begin() + 1);
+  EXPECT_THAT(filter_hosts(rules_with("rows", "constraint:node==~h1"), hosts).fitting, IsEmpty());
+  EXPECT_THAT(filter_hosts(rules_with("rows", "constraint:node!=h1"), hosts).fitting, IsEmpty());
+}
+
+TEST_F(PlacesOfData, include_folders_but_none_of_the_system) {
+  for (const std::size_t place : {0u, 1u}) hosts[place].missing_folders = {"/srv/x", "/var/run/x"};
+  EXPECT_THAT(filter_hosts(rules_with("/srv/x", "A=b"), hosts).fitting, ElementsAre(2));
+  EXPECT_THAT(filter_hosts(rules_with("/var/run/x", "A=b"), hosts).fitting, ElementsAre(0, 1, 2));
+}
+
+}  // namespace
+
+}  // namespace dockherd::placement
