@@ -1,12 +1,13 @@
 """What of the program's commands goes on for a while: logs, exec, events, top, doctor."""
 
 import json
+import pathlib
 import re
 import signal
 
 import pytest
 
-from herd import SLEEP
+from herd import SLEEP, Herd
 from herdlab import until
 from test_cli import asking
 
@@ -128,6 +129,22 @@ def test_wait_and_exec_when_the_container_s_agent_dies(breakable_herd, tmp_path)
         herd.wait_until_whole()
         dockherd("kill", "job")
         assert waiting.outcome().text == "137"
+
+
+@pytest.mark.parametrize("options", [(), ("-i",), ("-t",)])
+def test_an_exec_fails_when_its_output_was_cut_although_the_program_has_succeeded(breakable_herd: Herd, tmp_path: pathlib.Path,
+                                                                                  options: tuple[str, ...]) -> None:
+    herd = breakable_herd
+    herd.create_on(2, "db", start=True)
+    with asking(herd[1], tmp_path).begin("exec", *options, "db", "sh", "-c", "echo begun; until [ -e /tmp/go ]; do sleep 0.1; done") as dump:
+        dump.expect("begun")
+        dump.signal(signal.SIGSTOP)  # So it sees nothing of the agent's absence but the end of the output.
+        herd[2].kill()
+        herd.hosts[2].docker("exec", "db", "touch", "/tmp/go")
+        herd.repair()
+        dump.signal(signal.SIGCONT)
+        cut = dump.outcome()
+    assert cut.code == 125 and cut.text == "begun" and cut.err, cut
 
 
 def test_followers_go_on_when_their_node_dies(breakable_herd, tmp_path):

@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+from typing import Any
 
 import pytest
 
@@ -104,6 +105,7 @@ def test_the_herds_own_storage_is_used_where_there_is_one(work: WorkingHerd, bob
 def test_ssh_and_scp_need_no_port(work: WorkingHerd, bob: Cli, tmp_path: pathlib.Path) -> None:
     work.hosts[0].daemon.load(package_image("sshd:latest", "openssh-server"))
     bob("cluster", "create", "lab", "--image", "sshd", "--host", "host1", "--wait")
+    bob("exec", "node-1.lab.bob", "sh", "-c", "umask 0; mkdir -p /run/sshd")  # As an exec with the umask 0 makes it.
     login = bob("ssh", "lab/node-1", '[ "$SSH_CONNECTION" ] && hostname; exit 7', check=False)
     assert (login.text, login.err, login.code) == ("node-1", "", 7)
     (tmp_path / "data").write_bytes(os.urandom(2 << 20))
@@ -173,3 +175,28 @@ def test_operators_have_images_below_their_name_within_a_quota(work: WorkingHerd
     docker("rmi", "ann/big")
     docker("tag", "ann/saved", "ann/more")
     assert "quota.images" in work.ask()("POST", "/commit?container=other&repo=bob/a").json["message"]
+
+
+def test_an_external_volume_is_the_one_that_exists(work: WorkingHerd) -> None:
+    def up() -> Any:
+        file = {"services": {"db": {"image": "busybox", "volumes": ["rows:/d"]}}, "volumes": {"rows": {"external": {"name": "old-rows"}}}}
+        return work.ask("root").verb("up", name="shop", body=file)
+
+    assert 'no host that answers has a volume "old-rows"' in up().json["error"]
+    work.hosts[1].docker("volume", "create", "old-rows")
+    assert up().status == 200
+    until(lambda: "old-rows" in work.hosts[1].docker("ps", "-a", "--no-trunc", "--format", "{{.Mounts}}"), 60)
+    work.clear()
+    work.hosts[1].docker("volume", "rm", "old-rows")
+
+
+def test_an_operator_cannot_take_the_names_of_anothers_clusters(work: WorkingHerd) -> None:
+    ask = work.ask()
+    for reply in (ask.create("node-1.lab.ann"), ask("POST", "/networks/create", {"Name": "cluster-lab.ann"}),
+                  ask("POST", "/volumes/create", {"Name": "rows.lab.ann"})):
+        assert reply.status == 403 and "kept for the clusters of ann" in reply.json["message"]
+    assert ask.create("web.ann").status == 201
+    assert ask("POST", "/containers/web.ann/rename?name=node-1.lab.ann").status == 403
+    assert ask("DELETE", "/containers/web.ann").status == 204
+    mistyped = ask.create("web", NetworkMode="shopp")
+    assert (mistyped.status, "network shopp not found" in mistyped.json["message"]) == (403, True)

@@ -67,5 +67,6 @@ def test_a_build_from_the_api_passes_its_own_lines_first(one_docker, herd):
     assert reply.status == 200
     lines = [json.loads(line) for line in reply.text.splitlines()]
     assert lines[0]["stream"].startswith("Step 1/2"), lines
-    assert any("aux" in line for line in lines) and "image loaded" in lines[-1]["stream"], lines
+    assert any("aux" in line for line in lines) and "image loaded" in lines[-3]["stream"], lines
+    assert lines[-1]["stream"] == "Successfully tagged api:v1\n"
     one_docker("rmi", "api:v1")

@@ -226,7 +226,7 @@ def test_a_volume_in_use_on_one_host_is_pruned_on_none(docker, herd):
     docker("run", "-d", *on(herd.hosts[0]), "-v", "data:/d", "busybox", "sleep", "3600")
     docker("volume", "prune", "-f", "--filter", "label!=keep", *docker.named_volumes_too())
     # A daemon does not prune what is mounted from elsewhere.
-    assert everywhere(herd, "volume", "ls", "-q") == [{"data", "mounted"}] * len(herd.hosts)
+    assert [names - {"dockherd-home-of-data"} for names in everywhere(herd, "volume", "ls", "-q")] == [{"data", "mounted"}] * len(herd.hosts)
 
 
 def test_what_a_volume_holds_survives_its_container(docker, herd):

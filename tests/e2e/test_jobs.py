@@ -1,5 +1,6 @@
 """Jobs on real daemons, while nothing breaks."""
 
+import json
 import pathlib
 import time
 
@@ -7,8 +8,8 @@ import pytest
 
 from docker_cli import Cli
 from herdlab import until
-from working import bob, work, workers  # noqa: F401
-from working_herd import WorkingHerd
+from working import bob, command_of, work, workers  # noqa: F401
+from working_herd import TOKENS, WorkingHerd
 
 
 @pytest.mark.old_docker
@@ -145,3 +146,46 @@ def test_each_gpu_that_a_daemon_tells_of_is_given_once(work: WorkingHerd) -> Non
 def test_the_webhook_hears_of_a_container_that_fails(work: WorkingHerd) -> None:
     work.hosts[0].docker("run", "--rm", "--name", "shop", "busybox", "sh", "-c", "exit 3", check=False)
     assert work.told("container-failed")["text"] == "shop on host1 has ended with exit code 3"
+
+
+def test_a_log_is_kept_whole_or_said_to_be_cut(work: WorkingHerd, bob: Cli, tmp_path: pathlib.Path) -> None:
+    script = "yes $(printf %0999d 0) | head -n 13000 | cat -n"
+    work.run("cut", script, network="none")
+    bob("job", "run", "whole", "--image", "busybox", "--log-size", "all", "--wait", "--", "sh", "-c", script)
+    work.job("cut", state="done")
+    assert "its beginning may be missing" in bob("job", "fetch", "cut", tmp_path / "cut").err
+    assert "its beginning may be missing" in bob("job", "logs", "cut", "-n", 1).err
+    assert bob("job", "fetch", "whole", tmp_path / "whole").err == ""
+    assert [int(line.split()[0]) for line in (tmp_path / "whole/1.log").read_text().splitlines()] == list(range(1, 13001))
+    shown = bob("job", "logs", "whole")
+    assert shown.lines[-1].split()[0] == "13000" and "the last 512 KiB" in shown.err
+
+
+@pytest.mark.old_docker
+def test_the_herd_keeps_its_records_to_itself_and_a_prune_spares_what_jobs_need(work: WorkingHerd, bob: Cli, tmp_path: pathlib.Path) -> None:
+    docker = Cli(work.agents[0], tmp_path)
+    (tmp_path / "config.json").write_text(json.dumps({"HttpHeaders": {"Authorization": f"Bearer {TOKENS['root']}"}}))
+    began = int(time.time())
+    docker("tag", "busybox", "report")
+    work.run("report", "true", image="report", schedule="@yearly")
+    work.run("sum", "echo 3 > /out/sum", results="/out", network="none")
+    host = work.job("sum", state="done") and next(each for each in work.hosts if "dockherd-job-" in each.docker("volume", "ls"))
+    docker("volume", "create", "unused")
+    assert docker("volume", "ls", "-q").lines == ["unused"]
+    assert len(docker("volume", "ls", "-q", "--filter", "label=dockherd.card").lines) >= 2
+    assert [each["Name"] for each in work.ask("root")("GET", "/system/df").json["Volumes"]] == ["unused"]
+    events = docker("events", "--since", began, "--until", int(time.time()) + 1, "--filter", "type=volume", "--format", "{{.Actor.ID}}").lines
+    assert "unused" in events and not [each for each in events if each.startswith("dockherd-")]
+    until(lambda: not work.everywhere("ps", "-aq"), 30, what="ended tasks are removed")
+    docker("volume", "prune", "-f", *docker.named_volumes_too())
+    assert "unused" not in work.everywhere("volume", "ls", "-q")
+    drained = command_of("root", work, tmp_path)("drain", host.name, "--wait", check=False)
+    work.verb("register", "root", hostname=host.name)
+    assert drained.code == 1 and "the results of the job sum.bob" in drained.err
+    bob("job", "fetch", "sum", tmp_path / "got")
+    assert (tmp_path / "got/1/sum").read_text() == "3\n"
+    docker("image", "prune", "-af")
+    left = work.everywhere("images", "--format", "{{.Repository}}")
+    for each in work.hosts:
+        each.docker("tag", "report", "busybox")
+    assert left.count("report") == 3 and not work.everywhere("ps", "-aq")

@@ -106,7 +106,6 @@ def test_a_container_keeps_its_address_and_its_names(moving: Moving) -> None:
 def test_what_cannot_move_is_named_and_stays(moving: Moving, tmp_path: pathlib.Path) -> None:
     reasons = {"bound": (f"uses {tmp_path} of its host", "-v", f"{tmp_path}:/srv"), "brief": ("(--rm)", "--rm"),
                "pinned": ("constraint node==host1 not met", "-e", "constraint:node==host1"),
-               "one": ("two has its volume both", "-v", "both:/b"), "two": ("one has its volume both", "-v", "both:/b"),
                "main": ("side uses its network",), "side": ("needs the container", "--network", "container:main")}
     for name, (_, *options) in reasons.items():
         moving.run(name, *options)

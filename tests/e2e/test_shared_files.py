@@ -77,6 +77,34 @@ def test_a_reader_never_goes_on_in_a_file_that_has_replaced_its_own(share: Share
         reader.read()
 
 
+def test_a_file_that_is_replaced_by_a_shorter_one_does_not_just_end(share: Share) -> None:
+    (share.one / "long").write_bytes(bytes(1 << 20))
+    with open(share.other / "long", "rb", 0) as reader:
+        assert len(reader.read(100)) == 100
+        (share.one / "long").unlink()
+        (share.one / "long").write_text("short")  # Most file systems give it the same inode.
+        with pytest.raises(OSError, match=os.strerror(errno.ESTALE)):
+            reader.read(100)
+
+
+@pytest.mark.parametrize("mode", ["ab", "wb"])
+def test_a_writer_goes_on_in_its_file_when_another_host_renames_it(share: Share, mode: str) -> None:
+    log, archive = share.one / f"{mode}.log", share.one / f"{mode}.archive"
+    archive.mkdir()
+    with open(share.other / log.name, mode, 0) as writer:
+        writer.write(b"1")
+        log.rename(share.one / f"{mode}.old")
+        writer.write(b"2")
+        log.write_text("the next")
+        (share.one / f"{mode}.old").rename(archive / "old")
+        writer.write(b"3")
+        os.fsync(writer)
+        assert (log.read_text(), (archive / "old").read_text()) == ("the next", "123")
+        (archive / "old").unlink()
+        with pytest.raises(OSError, match=os.strerror(errno.ESTALE)):
+            writer.write(b"4")
+
+
 @pytest.mark.parametrize("secret, path, result", [(b"sesame", b"/", 0), (b"sesame", b"/../../etc", -errno.ENOENT), (b"other", b"/", None)])
 def test_the_server_wants_its_secret_and_stays_in_its_folder(share: Share, secret: bytes, path: bytes, result: int | None) -> None:
     with socket.create_connection((share.address, 7490), 30) as connection:

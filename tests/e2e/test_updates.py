@@ -48,12 +48,7 @@ def test_a_web_server_is_updated_without_a_lost_request(moving: Moving, tmp_path
 
 
 @pytest.mark.old_docker
-def test_all_whose_tag_has_moved_are_updated_with_their_volumes_and_ports(moving: Moving,
-                                                                          request: pytest.FixtureRequest) -> None:
-    # Each run names this among its skipped tests. Once the fault is fixed, the test fails until these lines go.
-    request.applymarker(pytest.mark.xfail(
-        moving.old.daemon.has_containerd_store, raises=AssertionError, strict=True,
-        reason="known fault: with containerd's store, update refuses a container whose image has lost its tag"))
+def test_all_whose_tag_has_moved_are_updated_with_their_volumes_and_ports(moving: Moving) -> None:
     release(moving, "shop:1", 1, Volumes={"/data": {}})
     shop(moving, "db", "-p", "9400:80", "--restart", "always")
     shop(moving, "moved")
@@ -120,3 +115,29 @@ def test_compose_goes_back_to_the_image_in_its_file(moving: Moving, tmp_path: pa
     moving.dockherd("update", "web", "--image", "shop:2")
     compose("-f", file, "up", "-d")
     assert moving.shell("web", "echo $RELEASE") == "1"
+
+
+@pytest.mark.old_docker
+def test_a_host_that_has_missed_a_build_runs_what_the_tag_means(moving: Moving) -> None:
+    def build(number: int) -> str:
+        return moving.docker("build", "-t", "app:live", "-", stdin=f"FROM busybox\nENV RELEASE={number}").lines[-1]
+
+    assert build(1) == "Successfully tagged app:live"
+    moving.dockherd("unregister", "host1")
+    build(2)
+    moving.dockherd("register", "host1")
+    ended = moving.docker("run", "--name", "app", "--network", "none", "-e", "constraint:node==host1", "app:live", "sh", "-c", "echo $RELEASE")
+    assert ended.text == "2" and "host1 had another image under app:live" in ended.err
+    assert moving.inspect("app")["Image"] == moving.inspect("app:live")["Id"]
+
+
+def test_a_container_whose_image_has_lost_its_tag_moves(moving: Moving) -> None:
+    release(moving, "shop:1", 1)
+    shop(moving, "old")
+    moving.shell("old", "echo kept > /note")
+    release(moving, "shop:1", 2)
+    moving.dockherd("drain", "host1", "--wait")
+    moving.dockherd("register", "host1")
+    assert moving.shell("old", "echo $RELEASE $(cat /note)") == "1 kept"
+    moving.dockherd("update", "--all")
+    assert moving.shell("old", "echo $RELEASE") == "2"

@@ -9,8 +9,13 @@ DOCUMENTS = "It compares today's programs with the documents of its release."
 NAMES_IN_LISTS = "Since 4737167 `docker ps` shows NAME, and HOST/NAME with --no-trunc; the status tells the host."
 AS_OUTSIDE_OF_A_SWARM = "Since 4737167 these calls are answered as a daemon outside of a swarm answers them."
 # Tests of a release that today's programs are meant to fail, each with the reason. A name stands for all its parameters.
+SINCE_4737167 = {
+    "test_docker_build_spread.py::test_a_build_from_the_api_passes_its_own_lines_first": "A build now ends with Docker's own last line.",
+    "test_docker_networks.py::test_a_volume_in_use_on_one_host_is_pruned_on_none": "The daemons now also have a record of the volume's home.",
+}
 OUTDATED: dict[str, dict[str, str]] = {
     "3a5604a": {
+        **SINCE_4737167,
         "test_cli.py::test_on_a_terminal_it_asks_first_and_shows_bars": "Since 4737167 the question names the containers.",
         "test_cli.py::test_the_documents_have_every_option": DOCUMENTS,
         "test_metrics.py::test_documents_and_agent_have_the_same_metrics": DOCUMENTS,
@@ -24,7 +29,12 @@ OUTDATED: dict[str, dict[str, str]] = {
         "test_slow_daemons.py::test_a_daemon_that_takes_half_a_minute_is_waited_for_in_bounds_and_is_not_dead":
             "Since 4737167 a start waits for a slow daemon, where it was reported as failed and then took place.",
     },
-    "4737167": {},
+    "4737167": {
+        **SINCE_4737167,
+        "test_cli.py::test_the_documents_have_every_option": DOCUMENTS,
+        "test_metrics.py::test_documents_and_agent_have_the_same_metrics": DOCUMENTS,
+        "test_moving.py::test_what_cannot_move_is_named_and_stays": "A drain now moves containers that share a volume.",
+    },
 }
 
 

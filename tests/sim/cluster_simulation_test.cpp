@@ -189,6 +189,32 @@ TEST(Clusters, a_stray_node_and_a_missing_one_are_found) {
                                    "not wanted: node-9.lab on host1, stopped"));
 }
 
+TEST(Clusters, expire_by_the_time_that_most_clocks_have) {
+  for (const auto offset : {24h, -24h}) {
+    ClusterSimulation simulation(1);
+    WiredHerd& world = simulation.world;
+    SimHost& keeper = *world.hosts.front();
+    keeper.clock_offset = offset;
+    keeper.end_agent(Ending::killed);
+    world.heal();
+    world.time.run_for(5s);
+    // The wrong clock is the keeper's when it is ahead, and that of the asked host when it is
+    // behind.
+    world.ask(
+        offset > 0h ? *world.hosts.back() : keeper,
+        {{"action", "create-cluster"}, {"name", "lab"}, {"image", "busybox"}, {"expire", "2m"}});
+    if (offset < 0h) keeper.stop_agent(nullptr);
+    const auto listed = [&world] {
+      return world.ask(*world.hosts.back(), {{"action", "list-clusters"}}).at("clusters");
+    };
+    world.time.run_for(90s);
+    ASSERT_EQ(listed().size(), 1u);
+    EXPECT_NE(listed()[0]["state"], "deleting");
+    world.time.run_for(90s);
+    EXPECT_TRUE(listed().empty() || listed()[0]["state"] == "deleting") << listed();
+  }
+}
+
 }  // namespace
 
 }  // namespace dockherd::sim

@@ -224,6 +224,35 @@ TEST(WorkingHerd, a_job_goes_on_when_two_hosts_of_its_card_are_forgotten) {
   EXPECT_EQ(simulation.jobs(*hosts[2])[0]["state"], "done");
 }
 
+TEST(WorkingHerd, a_removed_schedule_stays_removed_when_a_forgotten_host_returns) {
+  for (const std::size_t away : {0u, 1u}) {
+    JobSimulation simulation(4, 2);
+    SimHost &gone = *simulation.world.hosts[away], &other = *simulation.world.hosts[1 - away];
+    simulation.submit(other, "tick", {{"schedule", "@yearly"}});
+    simulation.pass(2s);
+    gone.end_agent(Ending::power_off);
+    simulation.pass(10s);
+    simulation.world.ask(other, {{"action", "forget"}, {"hostname", gone.hostname()}});
+    simulation.world.ask(other, {{"action", "delete-job"}, {"name", "tick"}});
+    simulation.world.time.run_for(30min);
+    simulation.world.heal();
+    simulation.pass(30s);
+    EXPECT_THAT(simulation.jobs(gone), testing::IsEmpty()) << away;
+    EXPECT_THAT(simulation.jobs(other), testing::IsEmpty()) << away;
+  }
+}
+
+TEST(WorkingHerd, a_job_whose_image_nobody_has_fails_with_all_its_tasks) {
+  JobSimulation simulation(5, 3);
+  SimHost& host = simulation.world.any_host();
+  simulation.world.ask(
+      host, {{"action", "run-job"}, {"name", "typo"}, {"image", "nobodys"}, {"array", "1-1000"}});
+  simulation.pass(20s);
+  const json job = simulation.jobs(host).at(0);
+  EXPECT_EQ(job["state"], "failed") << job;
+  EXPECT_EQ(job["failed"], 1000);
+}
+
 }  // namespace
 
 }  // namespace dockherd::sim

@@ -1,0 +1,123 @@
+"""No container starts on an empty volume unasked while its data is on another host."""
+
+import json
+
+import pytest
+
+from docker_cli import on
+from herdlab import throughout, until
+from moving_herd import Moving, containers, moving, three  # noqa: F401
+
+
+def write(moving: Moving, index: int, mount: str, text: str) -> None:
+    """At that host's daemon, behind the herd's back."""
+    moving.herd.hosts[index].docker("run", "--rm", "--network", "none", "-v", f"{mount}:/d", "busybox", "sh", "-c", f"echo {text} > /d/note")
+
+
+def read(moving: Moving, mount: str, *options: str) -> tuple[str, str]:
+    """What a new container finds, and what the docker command says beside it."""
+    ended = moving.docker("run", "--rm", "--network", "none", "-v", f"{mount}:/d", *options, "busybox", "cat", "/d/note", check=False)
+    return ended.text, ended.err
+
+
+@pytest.mark.old_docker
+def test_data_comes_before_a_soft_rule_and_a_hard_rule_against_it_is_warned_of(moving: Moving) -> None:
+    moving.docker("volume", "create", "rows")
+    moving.run("db", "-v", "rows:/d")
+    moving.shell("db", "echo kept > /d/note")
+    moving.dockherd("drain", "host1", "--wait")
+    moving.dockherd("register", "host1")
+    moving.docker("rm", "-f", "db")
+    assert read(moving, "rows", "-e", "constraint:node==~host1") == ("kept", "")
+    found, said = read(moving, "rows", *on(moving.old))
+    assert found == "" and "on host1 the container does not get its contents" in said
+
+
+def test_a_folder_that_one_container_has_written_is_found_by_the_next(moving: Moving) -> None:
+    write(moving, 1, "/var/lib/written-once", "kept")
+    moving.docker("create", *on(moving.new), "busybox")  # So host2 is not the emptiest.
+    assert read(moving, "/var/lib/written-once") == ("kept", "")
+
+
+def test_doctor_tells_of_two_contents_and_one_command_chooses(moving: Moving) -> None:
+    moving.docker("volume", "create", "--label", "dockherd.home=host1", "rows")
+    write(moving, 0, "rows", "first")
+    write(moving, 1, "rows", "second")
+    assert "dockherd volume keep HOST/rows" in moving.dockherd("doctor", check=False).out
+    moving.docker("create", "--name", "user", *on(moving.old), "-v", "rows:/d", "busybox")
+    assert "user mounts rows on host1" in moving.dockherd("volume", "keep", "host2/rows", check=False).err
+    moving.docker("rm", "user")
+    moving.dockherd("volume", "keep", "host2/rows")
+    assert read(moving, "rows") == ("second", "")
+    assert moving.herd[2].get("/volumes/rows").json["Home"] == "host2"
+    assert "rows" not in moving.dockherd("doctor", check=False).out
+    assert moving.docker("volume", "ls", "-q").lines == ["rows"]
+    moving.docker("volume", "prune", "-f", *moving.docker.named_volumes_too())
+    assert not any(host.docker("volume", "ls", "-q") for host in moving.herd.hosts)
+
+
+@pytest.mark.old_docker
+def test_a_drain_takes_along_shared_volumes_unused_ones_and_networks(moving: Moving) -> None:
+    moving.run("writer", "-v", "shared:/d", script="while :; do echo line >> /d/log; sleep 0.1; done")
+    moving.run("reader", "-v", "shared:/d:ro")
+    write(moving, 0, "unused", "kept")
+    moving.old.docker("network", "create", "only-here")
+    assert "together moves both" in moving.dockherd("move", "reader", check=False).err
+    before = int(moving.shell("reader", "wc -l < /d/log"))
+    moving.dockherd("drain", "host1", "--to", "host2", "--wait")
+    moving.comes_to([], ["reader running", "writer running"], [])
+    after = int(moving.shell("reader", "wc -l < /d/log"))
+    assert after >= before > 0
+    until(lambda: int(moving.shell("reader", "wc -l < /d/log")) > after, 30, what="both have one volume again")
+    assert moving.new.docker("run", "--rm", "-v", "unused:/d", "busybox", "cat", "/d/note") == "kept"
+    assert "only-here" in moving.new.docker("network", "ls")
+    moving.dockherd("register", "host1")
+    assert read(moving, "unused") == ("kept", "")
+
+
+def test_an_empty_start_is_told_until_somebody_chooses(moving: Moving) -> None:
+    def run(name: str, policy: str, *options: str) -> str:
+        return moving.docker("run", "-d", "--name", name, "-e", "constraint:node==~host1", "-e", f"reschedule:{policy}", "--network", "none",
+                             "--stop-signal", "KILL", "-l", "com.docker.compose.project=shop", *options, "busybox", "sleep", "3600").err
+
+    assert "reschedule:if-stateless" in run("db", "on-node-failure", "-v", "rows:/d")
+    assert run("waits", "if-stateless", "-v", "other:/d") == run("web", "if-stateless") == ""
+    moving.shell("db", "echo kept > /d/note")
+    old = moving.inspect("db")["Id"]
+    until(lambda: len(moving.docker("ps", "-q").lines) == 3, 30)
+    throughout(lambda: moving.inspect("db")["Id"] == old, 1)  # Meanwhile the others hear how to make them.
+    moving.old.off()
+    until(lambda: sorted(containers(moving.new) + containers(moving.third)) == ["db running", "web running"], 60)
+    until(lambda: "its data is on host1" in moving.warnings()["db"], 30)
+    assert any("dockherd_data_warnings 1" in agent.get("/metrics").text for agent in (moving.herd[1], moving.herd[2]))
+    moving.old.on()
+    moving.herd.repair()
+    retired = f"db-superseded-{old[:12]}"
+    until(lambda: retired in moving.warnings() and len([each for each in containers(moving.old) if "superseded" in each]) == 2, 60)
+    compose_sees = moving.docker("ps", "-a", "--filter", "label=com.docker.compose.project=shop", "--format", "{{.Names}}").lines
+    assert sorted(compose_sees) == ["db", "waits", "web"]
+    moving.docker("start", "waits")
+    moving.docker("container", "prune", "-f")
+    moving.docker("volume", "prune", "-f", *moving.docker.named_volumes_too())
+    assert containers(moving.old) == [f"{retired} exited", "waits running"]
+    moving.dockherd("volume", "keep", "host1/rows")
+    assert (moving.inspect("db")["Id"], moving.shell("db", "cat /d/note")) == (old, "kept")
+    until(lambda: not moving.warnings(), 30)
+
+
+def test_a_volume_of_a_forgotten_host_is_not_silently_empty(moving: Moving) -> None:
+    moving.docker("volume", "create", "--label", "dockherd.home=host1", "rows")
+    write(moving, 0, "rows", "kept")
+    assert moving.herd[0].stop() == 0
+    moving.dockherd("forget", "host1", check=False)
+    moving.docker("volume", "prune", "-f", *moving.docker.named_volumes_too())
+    assert "volume rows is on host1" in read(moving, "rows")[1]
+    assert "volume rows is on host1" in read(moving, "rows", *on(moving.new))[1]
+
+
+def test_a_host_is_named_with_a_network_and_a_volumes_create_answers_as_its_inspection(moving: Moving) -> None:
+    moving.docker("network", "create", "host1/near")
+    moving.docker("create", "--name", "member", "--net", "host1/near", "busybox")
+    assert containers(moving.old) == ["member created"]
+    made = moving.herd[1].request("POST", "/volumes/create", json.dumps({"Name": "rows"}), {"Content-Type": "application/json"}).json
+    assert made == moving.herd[1].get("/volumes/rows").json
