@@ -62,6 +62,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Nearly all memory of the host of {{ $labels.instance }} is promised to containers"
+      - alert: DockherdContainerStartedEmpty
+        expr: dockherd_data_warnings > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A container was rescheduled without its data: see dockherd warnings, and {{ $labels.instance }}"
       - alert: DockherdStatisticsMissing
         expr: dockherd_container_statistics_missing > 0
         for: 10m
