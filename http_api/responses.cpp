@@ -87,11 +87,14 @@ Response in_form(int status, std::string_view sentence, bool for_docker) {
 }  // namespace
 
 Response unauthorized_response(bool for_docker) {
-  return in_form(401,
-                 "this herd must know who calls: send the header \"Authorization: Bearer TOKEN\" "
-                 "with a token of \"dockherd token add\", or a client certificate",
-                 for_docker)
-      .with_header("WWW-Authenticate", "Bearer realm=\"dockherd\"");
+  std::string why =
+      "this herd must know who calls: send the header \"Authorization: Bearer TOKEN\" "
+      "with a token of \"dockherd token add\", or a client certificate";
+  if (for_docker)
+    why +=
+        ". Newer versions of buildx do not send HttpHeaders: use a client certificate for builds, "
+        "or DOCKER_BUILDKIT=0";
+  return in_form(401, why, for_docker).with_header("WWW-Authenticate", "Bearer realm=\"dockherd\"");
 }
 
 Response over_limit_response(const OverLimit& over, bool for_docker) {

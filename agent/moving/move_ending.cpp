@@ -7,6 +7,7 @@
 #include "agent/moving/volume_copy.hpp"
 #include "agent/state/reschedule_rules.hpp"
 #include "base/move_names.hpp"
+#include "base/own_volumes.hpp"
 #include "base/text.hpp"
 #include "placement/volume_home.hpp"
 
@@ -242,6 +243,8 @@ asio::awaitable<Result<void>> EndOfMove::empty_old_volume(std::string name) {
     outcome_.remark = "another container on " + from_.name() + " has the old volume " + name;
     co_return Result<void>();
   }
+  // The move's choice of the home is newer than any record of it.
+  if (done) done = co_await from_.remove("/volumes/" + std::string(home_record_prefix) + name);
   if (done && !home.empty())
     done = co_await from_.post("/volumes/create", volume_like(*volume, record_.home));
   co_return done;

@@ -4,6 +4,7 @@
 
 #include "base/fnv1a.hpp"
 #include "base/hex.hpp"
+#include "base/json_path.hpp"
 #include "engine_api/networks/asked.hpp"
 #include "engine_api/networks/borrowed_address.hpp"
 #include "placement/cpu_set.hpp"
@@ -42,6 +43,20 @@ json aliases_without(const json& aliases, const std::string& id) {
     if (alias != id.substr(0, short_id_digits)) kept.push_back(alias);
   }
   return kept;
+}
+
+/// Whether a daemon has filled in these masked or read-only paths. Its list differs by version and
+/// host, but always has the `usual` ones, and none outside of /proc and /sys.
+bool is_daemons_list(const json& paths, std::initializer_list<const char*> usual) {
+  const auto is_listed = [&paths](const char* path) {
+    return std::find(paths.begin(), paths.end(), path) != paths.end();
+  };
+  const auto is_of_kernel = [](const json& path) {
+    const std::string text = path.is_string() ? path.get<std::string>() : "";
+    return text.starts_with("/proc/") || text.starts_with("/sys/");
+  };
+  return std::ranges::all_of(usual, is_listed) &&
+         std::all_of(paths.begin(), paths.end(), is_of_kernel);
 }
 
 json endpoints_of(const json& inspection, const std::string& id) {
@@ -138,11 +153,12 @@ Result<Specification> specification_of(const json& inspection, std::int64_t cpus
     host_config.erase("CgroupnsMode");
   }
   if (placement::is_leftover(text_in(host_config, "CpusetCpus"))) host_config.erase("CpusetCpus");
-  // A list here is the daemon's own, unless the user has emptied it.
-  for (const char* paths : {"MaskedPaths", "ReadonlyPaths"}) {
-    const auto found = host_config.find(paths);
-    if (found != host_config.end() && !found->empty()) host_config.erase(found);
-  }
+  if (is_daemons_list(member_at(host_config, {"MaskedPaths"}),
+                      {"/proc/kcore", "/proc/keys", "/proc/timer_list", "/sys/firmware"}))
+    host_config.erase("MaskedPaths");
+  if (is_daemons_list(member_at(host_config, {"ReadonlyPaths"}),
+                      {"/proc/bus", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger"}))
+    host_config.erase("ReadonlyPaths");
   body["NetworkingConfig"]["EndpointsConfig"] = endpoints_of(inspection, specification.id);
   engine_api::restore_mac_addresses(body);
   placement::restore_cpu_shares(body, cpus);

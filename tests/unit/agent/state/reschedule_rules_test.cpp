@@ -172,7 +172,8 @@ TEST(RescheduleRules, nobody_writes_the_label_of_what_is_superseded_himself) {
 
 TEST(RescheduleRules, the_daemons_own_lists_of_paths_are_left_out_and_the_users_empty_ones_kept) {
   json inspected = inspection();
-  inspected["HostConfig"]["MaskedPaths"] = {"/proc/kcore"};
+  inspected["HostConfig"]["MaskedPaths"] = {"/proc/kcore", "/proc/keys", "/proc/timer_list",
+                                            "/sys/firmware"};
   inspected["HostConfig"]["ReadonlyPaths"] = json::array();
   const json body = json::parse(specification_of(inspected).value().body);
   EXPECT_FALSE(body["HostConfig"].contains("MaskedPaths"));
