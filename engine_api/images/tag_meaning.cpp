@@ -37,7 +37,8 @@ std::string version_key(const ObjectText& image) {
                            "StopSignal", "User", "Volumes", "WorkingDir"}) {
     // Daemons differ in how they write what is not set.
     const json& value = member_at(*config, {name});
-    if (!value.empty() && value != "") key.append(name).append(dump_json(value));
+    const bool is_set = value.is_string() ? !find_text(*config, name).empty() : !value.empty();
+    if (is_set) key.append(name).append(dump_json(value));
   }
   return key;
 }

@@ -69,10 +69,11 @@ class NetworkedHerd {
   std::size_t hosts_that_get(const std::string& address) {
     engine_api::HerdPort::Tickets given;
     std::size_t answered = 0;
+    json endpoint{{"IPAMConfig", {{"IPv4Address", address}}}};
     for (const auto& host : hosts_) {
       SimProcess& process = host->process();
       asio::co_spawn(process.executor(),
-                     process.node().docker_herd().claim_address("net0", address, host->hostname()),
+                     process.node().docker_herd().claim_address("net0", endpoint, host->hostname()),
                      [&](const std::exception_ptr&, const auto& ticket) {
                        ++answered;
                        if (ticket) given.push_back(*ticket);

@@ -60,7 +60,10 @@ const std::vector<std::function<std::string(const std::string&)>>& readers() {
       [=](const std::string& body) { return beside_a_good_one(body, merge_networks); },
       [=](const std::string& body) { return beside_a_good_one(body, merge_network_inspections); },
       [=](const std::string& body) { return beside_a_good_one(body, merge_volumes); },
-      [=](const std::string& body) { return beside_a_good_one(body, merge_volume_inspections); },
+      [=](const std::string& body) {
+        return beside_a_good_one(body,
+                                 [](auto answers) { return merge_volume_inspections(answers); });
+      },
       [=](const std::string& body) { return beside_a_good_one(body, merge_prunes); },
       [=](const std::string& body) {
         return beside_a_good_one(body, [](std::span<const HostAnswer> answers) {

@@ -341,10 +341,10 @@ TEST(PlacementFilter, of_several_hosts_with_a_volume_one_has_its_contents) {
   const std::string data = R"("Binds":["data:/data"])";
   const std::string both = R"("Binds":["logs:/logs","data:/data"])";
   EXPECT_THAT(fitting(data), ElementsAre("h2"));
-  EXPECT_THAT(fitting(both), ElementsAre("h2")) << "the first by name";
+  EXPECT_THAT(fitting(both), ElementsAre()) << "each may have data at its home";
   EXPECT_THAT(fitting(R"("Binds":["twice:/d"])"), ElementsAre(home_among({"h1", "h2"}, "twice")))
       << "nobody has chosen: the same one each time";
-  EXPECT_THAT(fitting(data, R"(,"Env":["constraint:node!=h1"])"), ElementsAre("h2", "h3"));
+  EXPECT_THAT(fitting(data, R"(,"Env":["constraint:node!=h1"])"), ElementsAre("h2"));
   EXPECT_EQ(no_host_text(outcome(R"("Binds":["gone:/d"])")),
             "no host fits: h1: volume gone is on h9, which is not here; h2: volume gone is on h9, "
             "which is not here; h3: volume gone is on h9, which is not here");
@@ -356,6 +356,7 @@ TEST(PlacementFilter, of_several_hosts_with_a_volume_one_has_its_contents) {
   EXPECT_THAT(fitting(data), ElementsAre("h3")) << "the newest";
 
   hosts[0].containers[0].volumes = {"data"};
+  for (HostFacts& each : hosts) each.volumes["logs"].has_data = false;
   EXPECT_THAT(fitting(both), ElementsAre("h1")) << "where it is used";
   hosts[1].containers[0].volumes = {"data"};
   hosts[1].containers[0].is_running = true;

@@ -136,7 +136,7 @@ TEST(DnsAnswer, may_be_empty_or_a_refusal) {
   EXPECT_EQ(refusal.size(), query_head.size() + question.raw.size());
 }
 
-TEST(DnsAnswer, that_is_too_long_only_says_so) {
+TEST(DnsAnswer, that_is_too_long_says_so_and_has_what_fits) {
   const DnsQuestion question = question_for(web_in_shop, DnsType::a);
   DnsAnswer answer;
   answer.addresses.assign(40, "10.77.0.2");
@@ -145,7 +145,8 @@ TEST(DnsAnswer, that_is_too_long_only_says_so) {
   EXPECT_EQ(encode_dns_answer(question, answer, whole.size()), whole);
   const std::string cut = encode_dns_answer(question, answer, whole.size() - 1);
   EXPECT_EQ(flags_of(cut), 0x8780);
-  EXPECT_EQ(cut.substr(4), "\x00\x01\x00\x00\x00\x00\x00\x00"s + question.raw);
+  answer.addresses.pop_back();
+  EXPECT_EQ(cut.substr(4), encode_dns_answer(question, answer, 65'535).substr(4));
 }
 
 TEST(AddressInName, is_written_from_its_end) {
