@@ -34,12 +34,12 @@ TEST_F(ImageCalls, list_has_each_image_once) {
       "[{\"Id\":\"sha256:1\",\"RepoTags\":[\"a:1\"],\"Created\":1,\"Nodes\":[\"h1\",\"h2\"]}]\n");
 }
 
-TEST_F(ImageCalls, inspect_of_what_this_host_has_asks_no_other) {
+TEST_F(ImageCalls, inspect_asks_all_as_the_tag_may_mean_anothers_image) {
   first.on("GET /images/a/json", 200, inspection("1"));
   second.on("GET /images/a/json", 200, inspection("2"));
   begin();
   EXPECT_EQ(ask("GET", "/images/a/json").body, inspection("1"));
-  EXPECT_TRUE(second.calls().empty());
+  EXPECT_FALSE(second.calls().empty());
 }
 
 TEST_F(ImageCalls, inspect_of_what_another_host_has_is_its_answer) {

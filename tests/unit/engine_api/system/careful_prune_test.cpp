@@ -124,7 +124,7 @@ TEST_F(CarefulPrune, removes_nothing_while_a_host_does_not_say_what_it_uses) {
       EXPECT_EQ(parsed(answer.body)["message"],
                 "h3 did not answer and may use what would be removed");
     }
-    host("h2").answer("GET /v1.27/networks", 504, "{}");
+    host("h2").answer("GET /networks", 504, "{}");
     const auto networks = co_await ask("POST", "/networks/prune");
     EXPECT_EQ(networks.status, 503);
     for (const char* name : {"h1", "h2", "h3"}) {
@@ -140,7 +140,7 @@ TEST_F(CarefulPrune, of_networks_says_which_host_cannot_be_pruned_with_a_filter)
     host("h2").networks = {{"app", "a2"}, {"old", "o2"}};
     host("h1").answer("POST ", 200, R"({"NetworksDeleted":[]})");
     const auto left =
-        co_await ask("POST", "/networks/prune?filters=%7B%22until%22%3A%5B%221h%22%5D%7D");
+        co_await ask("POST", "/networks/prune?filters=%7B%22newer%22%3A%5B%221h%22%5D%7D");
     EXPECT_EQ(left.status, 200);
     EXPECT_THAT(warning_of(left), HasSubstr("h2 (other hosts use"));
     EXPECT_TRUE(host("h2").networks.contains("old"));
@@ -154,7 +154,6 @@ TEST_F(CarefulPrune, of_networks_looks_at_each_where_a_daemon_is_too_new_to_list
   with_hosts({"h1", "h2"}, [this]() -> asio::awaitable<void> {
     host("h1").networks = {{"app", "a1"}};
     host("h1").network_containers["app"] = R"({"c1":{}})";
-    host("h1").answer("GET /v1.27/networks", 400, R"({"message":"client version is too old"})");
     host("h1").answer("POST ", 200, R"({"NetworksDeleted":[]})");
     host("h2").networks = {{"app", "a2"}, {"old", "o2"}};
     const auto answer = co_await ask("POST", "/networks/prune");

@@ -11,6 +11,13 @@ using testing::IsEmpty;
 
 class VolumesOfTheHerd : public HerdOnLoopback {};
 
+/// A create is followed by an inspection, which has none.
+std::string last_body_at(const ScriptedHost& host) {
+  const auto last = std::find_if(host.seen.rbegin(), host.seen.rend(),
+                                 [](const auto& each) { return !each.body.empty(); });
+  return last == host.seen.rend() ? "{}" : last->body;
+}
+
 TEST_F(VolumesOfTheHerd, those_of_one_name_are_one) {
   with_hosts({"h1", "h2"}, [this]() -> asio::awaitable<void> {
     host("h1").volumes = {{"data", "local"}};
@@ -43,7 +50,7 @@ TEST_F(VolumesOfTheHerd, a_name_that_docker_makes_up_is_the_same_on_all_hosts) {
     const auto answer = co_await ask("POST", "/volumes/create", R"({"Labels":{"a":"b"}})");
     EXPECT_EQ(parsed(answer.body)["Name"], "made-up-by-h1");
     EXPECT_TRUE(host("h2").volumes.contains("made-up-by-h1"));
-    EXPECT_THAT(host("h2").seen.back().body, HasSubstr(R"("a":"b")"));
+    EXPECT_THAT(last_body_at(host("h2")), HasSubstr(R"("a":"b")"));
   });
 }
 
@@ -71,7 +78,7 @@ TEST_F(VolumesOfTheHerd, one_that_is_there_gets_no_empty_ones_beside_it) {
 TEST_F(VolumesOfTheHerd, each_copy_says_which_hosts_contents_count) {
   with_hosts({"h1", "h2"}, [this]() -> asio::awaitable<void> {
     const auto home_at = [this](const char* name) {
-      json order = parsed(host(name).seen.back().body);
+      json order = parsed(last_body_at(host(name)));
       const placement::VolumeHome home =
           placement::read_home(order["Labels"].value("dockherd.home", "none"));
       EXPECT_FALSE(home.chosen_when.empty());
@@ -104,7 +111,7 @@ TEST_F(VolumesOfTheHerd, each_copy_says_which_hosts_contents_count) {
     EXPECT_EQ(parsed(wrong.body)["message"],
               "label dockherd.home: expected one of the hosts h1, h2, got \"h9\"");
     co_await ask("POST", "/volumes/create", R"({"Name":"www","DriverOpts":{"type":"nfs"}})");
-    EXPECT_THAT(host("h1").seen.back().body, testing::Not(HasSubstr("dockherd.home")));
+    EXPECT_THAT(last_body_at(host("h1")), testing::Not(HasSubstr("dockherd.home")));
   });
 }
 
