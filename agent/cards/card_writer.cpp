@@ -17,6 +17,13 @@ Result<CardVote> vote_in(const Result<json>& answer, bool to_promise) {
   return vote_from(*answer, to_promise);
 }
 
+bool is_refused_by_any(const StepAnswers& answers) {
+  return std::ranges::any_of(answers, [](const auto& each) {
+    const auto vote = vote_in(each.second, true);
+    return vote && !vote->yes;
+  });
+}
+
 std::set<std::string> voters_of(const std::map<std::string, Card>& votes) {
   std::set<std::string> hosts;
   for (const auto& [host, card] : votes) hosts.insert(host);
@@ -104,13 +111,18 @@ asio::awaitable<Result<Card>> CardWriter::begin_term(std::string key,
     // Hosts that were forgotten can be a majority of a card that the others have removed since. So
     // every host that is there is heard, unless three hosts have written the card lately.
     const CardReading reading = read(answers);
-    return reading.is_complete && !reading.newest.may_be_outdated(wall_seconds(herd_));
+    return reading.is_complete && reading.newest.hosts.size() >= hosts_of_a_card &&
+           !reading.newest.may_be_outdated(wall_seconds(herd_));
   };
   for (std::set<std::string> asked = expected.all_hosts();;) {
     const auto answers =
         co_await ask_hosts(herd_, asked, "promise", question, herd_.settings.task_timeout, enough);
     CardReading reading = read(answers);
     Card& card = reading.newest;
+    // Of two hosts the first is enough. But the other may know of an old card of that name with a
+    // higher term, which a host that returns would put in the place of the new one.
+    if (card.hosts.size() < hosts_of_a_card && is_refused_by_any(answers))
+      co_return not_agreed(card, answers, true);
     if (reading.is_complete) {
       card.is_sure = true;
       if (card.is_void && !expected.is_void && card.stamp != Stamp()) {
