@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agent/state/reschedule_rules.hpp"
 #include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "base/limits.hpp"
@@ -59,6 +60,11 @@ asio::awaitable<Result<AddressGuard::Ticket>> AddressGuard::claim(std::uint32_t 
     auto ticket = co_await claims_.claim(subject);
     const auto holder = networks_.holder_of(vni, address);
     if (holder && holder->container != container) {
+      // A rescheduled container takes over the address of the one on the lost host.
+      const auto own = co_await inspect(container);
+      const auto replaced = superseded_ids(
+          own ? find_text(member_at(*own, {"Config", "Labels"}), supersedes_label) : "");
+      if (std::ranges::count(replaced, holder->container) > 0) co_return Ticket();
       co_return address_in_use(address, "is " + holder->names.front() + "'s");
     }
     if (ticket) co_return ticket;

@@ -129,10 +129,20 @@ asio::awaitable<void> NetworkCalls::list(ApiRequest& request) {
 }
 
 asio::awaitable<void> NetworkCalls::inspect(ApiRequest& request) {
-  const NetworkSearch search = co_await find_network(context_, request.route.name, request.query);
+  NetworkSearch search = co_await find_network(context_, request.route.name, request.query);
   if (!request.only_of.empty() && !is_visible(search, request.only_of)) {
     co_await answer_no_network(request);
     co_return;
+  }
+  if (request.speaks({1, 52})) {  // Only from this version on an inspection has its Status.
+    NodeCall call("GET", request.target("/networks/" + docker_client::url_encode(search.reference),
+                                        request.query));
+    auto newer =
+        co_await call_nodes(context_, search.nodes, std::move(call), context_.task_deadline());
+    for (std::size_t i = 0; i < newer.size(); ++i) {
+      if (search.answers[i].status == 200 && newer[i].status == 200)
+        search.answers[i] = std::move(newer[i]);
+    }
   }
   Merged merged = merge_network_inspections(search.answers);
   if (merged.status == 200 && !request.only_of.empty()) {
