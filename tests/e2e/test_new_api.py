@@ -2,6 +2,7 @@
 
 import json
 import pathlib
+import time
 from collections.abc import Iterator
 
 import pytest
@@ -41,6 +42,5 @@ def test_the_herd_answers_in_the_newest_version_of_its_daemons(herd: Herd, one_d
     assert ("Status" in herd[1].get(f"/v{newest}/networks/shop").json) == is_new
     listed = until(lambda: [each for each in herd[1].get(f"/v{newest}/containers/json").json if "(healthy)" in each["Status"]], 30)
     assert listed[0].get("Health", {}).get("Status") == ("healthy" if is_new else None)
-    until_now = listed[0]["Created"] + 1
-    events = herd[1].get(f"/v{newest}/events?since={until_now - 2}&until={until_now}").text.splitlines()
+    events = herd[1].get(f"/v{newest}/events?since={listed[0]['Created']}&until={time.time():.3f}").text.splitlines()
     assert {"status" in event for event in map(json.loads, events) if event["Type"] == "container"} == {not is_new}

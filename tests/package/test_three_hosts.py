@@ -39,7 +39,8 @@ def findings(machine, command="dockherd doctor"):
     told = machine.run(command + " --format json", check=False).stdout
     found = {}
     for each in map(json.loads, told.splitlines()):
-        if each["Verdict"] != "ok":
+        # The fake daemons tell no sizes of volumes.
+        if each["Verdict"] != "ok" and "no sizes came in time" not in each["Text"]:
             found.setdefault(each["Check"], []).append(each["Text"] + "; " + each["Advice"])
     return found
 
