@@ -14,6 +14,7 @@ set(pure
          agent/privileged/requests.cpp
          agent/verbs/work_verbs.cpp agent/work/cluster.cpp agent/work/fields.cpp
          agent/jobs/job.cpp agent/jobs/job_fields.cpp agent/jobs/schedule.cpp agent/jobs/task_container.cpp agent/jobs/task_set.cpp
+         agent/jobs/task_log.cpp
          agent/clusters/cluster_plan.cpp agent/clusters/cluster_request.cpp agent/clusters/compose_service.cpp
          cli/work/compose_variables.cpp base/durations.cpp placement/hours.cpp
          base/address.cpp base/commented_json.cpp base/error.cpp base/hex.cpp base/ids.cpp
@@ -26,7 +27,7 @@ set(pure
          config/tls_conf.cpp config/yaml_reader.cpp
          docker_client/api_version.cpp docker_client/container_stats.cpp docker_client/create_body.cpp
          docker_client/docker.cpp docker_client/docker_codec.cpp docker_client/docker_requests.cpp docker_client/docker_status.cpp
-         docker_client/output_frames.cpp
+         docker_client/container_health.cpp docker_client/output_frames.cpp
          engine_api/containers/container_view.cpp
          engine_api/events/event_cache.cpp engine_api/events/event_cursor.cpp engine_api/events/event_log.cpp
          engine_api/events/event_merge.cpp engine_api/events/event_text.cpp
@@ -36,7 +37,7 @@ set(pure
          engine_api/herd/node_filters.cpp engine_api/herd/node_view.cpp engine_api/herd/owned_view.cpp
          engine_api/images/build_progress.cpp engine_api/images/merge_images.cpp
          engine_api/images/progress_lines.cpp engine_api/images/tar_filter.cpp
-         engine_api/networks/address_ranges.cpp engine_api/networks/asked.cpp
+         engine_api/networks/address_ranges.cpp engine_api/networks/asked.cpp engine_api/networks/borrowed_address.cpp
          engine_api/networks/merge_networks.cpp engine_api/networks/network_span.cpp
          engine_api/networks/published_ports.cpp engine_api/networks/served_names.cpp
          engine_api/system/merge_info.cpp engine_api/system/merge_prune.cpp engine_api/system/merge_version.cpp
@@ -48,6 +49,7 @@ set(pure
          http_api/browser_guard.cpp http_api/client_limits.cpp http_api/head_reader.cpp http_api/responses.cpp
          http_api/routes.cpp
          placement/container_places.cpp placement/create_rules.cpp placement/kept_together.cpp
+         placement/cpu_weight.cpp placement/data_places.cpp
          placement/placement_filter.cpp placement/reservation.cpp placement/rule_expression.cpp
          placement/care_labels.cpp placement/cpu_set.cpp placement/rule_judge.cpp placement/volume_home.cpp
          trust/atomic_file.cpp trust/call_policy.cpp trust/create_policy.cpp trust/herd_key.cpp trust/herd_tls.cpp
