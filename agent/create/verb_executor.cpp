@@ -282,6 +282,15 @@ VerbReply VerbExecutor::with_image(VerbReply reply, const std::string& missing_i
   return reply;
 }
 
+std::optional<VerbReply> VerbExecutor::decline_for_load(const CreateOneVerb& verb) const {
+  const std::size_t load = herd_.directory.count(herd_.self()) + herd_.creating_here.hidden();
+  if (!verb.max_load || load <= *verb.max_load) return std::nullopt;
+  VerbReply reply =
+      failure(Error(errc::declined, herd_.settings.hostname + " has more containers"));
+  reply.body = with_members(reply.body, "\"load\":" + std::to_string(load));
+  return reply;
+}
+
 asio::awaitable<VerbReply> VerbExecutor::create_one(CreateOneVerb verb, TimePoint deadline) {
   const NodeStatus& status = herd_.own_status();
   const TimePoint known_by = end_of_wait(herd_.clock.now(), deadline);
@@ -297,12 +306,7 @@ asio::awaitable<VerbReply> VerbExecutor::create_one(CreateOneVerb verb, TimePoin
   if (herd_.clock.now() >= deadline) {
     co_return failure(Error(errc::not_begun, "the deadline passed before this one was begun"));
   }
-  const std::size_t load = herd_.directory.count(herd_.self()) + herd_.creating_here.hidden();
-  if (verb.max_load && load > *verb.max_load) {
-    VerbReply reply = failure(Error(errc::declined, status.hostname + " has more containers"));
-    reply.body = with_members(reply.body, "\"load\":" + std::to_string(load));
-    co_return reply;
-  }
+  if (auto declined = decline_for_load(verb)) co_return *std::move(declined);
   if (auto labels = check_entry_labels(verb.body); !labels) co_return failure(labels.error());
   if (auto labels = placement::check_care_labels(verb.body); !labels)
     co_return failure(labels.error());
@@ -353,6 +357,8 @@ asio::awaitable<std::string> VerbExecutor::rescheduling_warning(const json& body
 asio::awaitable<VerbReply> VerbExecutor::create_judged(CreateGuard::Judged judged,
                                                        std::string warning, TimePoint deadline) {
   CreateOneVerb& verb = judged.verb;
+  // Other creates may have begun during the checks. Nothing waits from here until this one counts.
+  if (auto declined = decline_for_load(verb)) co_return *std::move(declined);
   const auto why = verb.again ? std::nullopt : reservations_.why_not(verb.name, verb.body);
   if (why) {
     // The client pulls the image only when every host says that it lacks it, so this one must say

@@ -91,6 +91,7 @@ class VerbExecutor {
   /// mark. If another container has the name: `conflict`.
   asio::awaitable<Result<docker_client::DockerResponse>> made_before(
       const CreateOneVerb& verb, docker_client::DockerResponse conflict, TimePoint deadline);
+  std::optional<VerbReply> decline_for_load(const CreateOneVerb& verb) const;
   /// Returns a warning for the user, or nothing.
   asio::awaitable<Result<std::string>> check_image(const CreateOneVerb& verb, TimePoint deadline);
   asio::awaitable<std::string> rescheduling_warning(const json& body, std::string id,
