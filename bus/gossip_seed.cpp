@@ -143,8 +143,9 @@ void GossipSeed::redial_after(Clock::duration delay) {
     if (socket_) take_turn();
     if (alive.expired() || closed_ || up_) return;
     resolver_.cancel();
-    // A refusal says nothing before all keys have been tried.
-    const bool unknown = refused_ && tries_ % keys_->size() != 0;
+    // A seed that is stopping hangs up, too. So each key is tried twice before that is reported.
+    refusals_ = refused_ ? refusals_ + 1 : 0;
+    const bool unknown = refused_ && refusals_ % (2 * keys_->size()) != 0;
     if (unknown) {
       dial();
       return;

@@ -71,7 +71,8 @@ class GossipSeed {
   std::unique_ptr<ZmqSocket> socket_;
   std::unique_ptr<SocketMonitor> handshake_;  // With keys, until up.
   unsigned tries_ = 0;
-  bool refused_ = false;  // The last try reached the seed, but the handshake failed.
+  bool refused_ = false;      // The last try reached the seed, but the handshake failed.
+  std::size_t refusals_ = 0;  // Such tries in a row.
   Clock::duration delay_;
   Clock::time_point last_heard_;
   bool up_ = false;

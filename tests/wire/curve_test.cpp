@@ -143,6 +143,20 @@ TEST_F(Curve, an_agent_without_a_key_is_not_in) {
   EXPECT_EQ(one.said.times("was refused"), 1u) << one.said.text();
 }
 
+TEST_F(Curve, a_caller_that_hangs_up_during_the_handshake_is_not_said_to_have_another_key) {
+  Node one(loop, {herd_key()});
+  const std::string endpoint = one.transport->endpoint();
+  const auto port = static_cast<std::uint16_t>(std::stoi(endpoint.substr(endpoint.rfind(':') + 1)));
+  asio::ip::tcp::socket caller(loop);
+  caller.connect({asio::ip::address_v4::loopback(), port});
+  run_for(loop, milliseconds(200));
+  caller.close();
+  Node two(loop, {herd_key()});
+  ASSERT_TRUE(each_hears_the_other(one, two));
+  run_for(loop, milliseconds(200));
+  EXPECT_EQ(one.said.times("another key"), 0u) << one.said.text();
+}
+
 TEST_F(Curve, while_keys_are_changed_neighbouring_steps_understand_each_other) {
   const HerdKeys steps[] = {
       {herd_key()}, {herd_key(), other_key()}, {other_key(), herd_key()}, {other_key()}};
@@ -301,11 +315,21 @@ TEST_F(Curve, members_find_each_other_by_a_seed_also_while_keys_are_changed) {
       run_until(loop, [&] { return two.listener.saw(three.id) && three.listener.saw(two.id); }));
 }
 
+TEST_F(Curve, a_seed_that_stops_during_the_handshake_is_not_said_to_have_another_key) {
+  asio::ip::tcp::acceptor seed(loop, {asio::ip::address_v4::loopback(), 5671});
+  seed.async_accept(
+      [&seed](const boost::system::error_code&, const asio::ip::tcp::socket&) { seed.close(); });
+  Gossiper two(loop, {herd_key()}, 2, "", {"127.0.0.1:5671"});
+  ASSERT_TRUE(run_until(loop, [&] { return two.said.times("gossip seed lost") > 0; }));
+  EXPECT_EQ(two.said.times("another key"), 0u) << two.said.text();
+}
+
 TEST_F(Curve, a_seed_refuses_those_with_another_key_or_none_and_both_sides_say_so_once) {
   Gossiper seed(loop, {herd_key()}, 1, "127.0.0.1:5671", {});
   Gossiper two(loop, {other_key()}, 2, "", {"127.0.0.1:5671"});
   Gossiper three(loop, {}, 3, "", {"127.0.0.1:5671"});
   run_for(loop, milliseconds(2'500));
+  run_until(loop, [&] { return two.said.times("gossip seed lost") > 0; });
   for (const Gossiper* gossiper : {&seed, &two, &three}) {
     EXPECT_TRUE(gossiper->listener.sightings.empty());
   }

@@ -170,14 +170,18 @@ TEST_F(Transports, a_peer_that_replaces_its_link_is_not_reported) {
   two.transport->send(one.id, frames_of({"hello"}));
   ASSERT_TRUE(run_until(loop, [&] { return one.listener.count == 1 && two.listener.count == 1; }));
   run_for(loop, std::chrono::milliseconds(1'100));
-  // Handover: the same identity from another connection.
-  for (std::size_t round = 2; round < 6; ++round) {
-    two.transport->connect(one.id, one.transport->endpoint());
-    two.transport->send(one.id, frames_of({"again"}));
-    ASSERT_TRUE(run_until(loop, [&] { return one.listener.count == round; }));
-  }
+  // Handover: the same identity from another connection. The old one is still open then, so that
+  // the new one cannot get its descriptor, which would leave open which of the two has closed.
+  TransportNode again(loop, 2);
+  again.transport->connect(one.id, one.transport->endpoint());
+  again.transport->send(one.id, frames_of({"again"}));
+  ASSERT_TRUE(run_until(loop, [&] { return one.listener.count == 2; }));
+  two.transport->disconnect(one.id);
   run_for(loop, std::chrono::milliseconds(500));
   EXPECT_TRUE(one.listener.closed.empty());
+
+  again.transport->disconnect(one.id);
+  EXPECT_TRUE(run_until(loop, [&] { return !one.listener.closed.empty(); }));
 }
 
 TEST_F(Transports, stopping_from_inside_a_callback_is_safe) {
