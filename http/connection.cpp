@@ -2,6 +2,7 @@
 
 #include <netinet/tcp.h>
 #include <poll.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -152,6 +153,21 @@ void Connection::reset_at_close(bool resets) {
 /// Closes without waiting for the other side to read what was written, because it does not.
 void Connection::reset() {
   reset_at_close(true);
+  close();
+}
+
+void Connection::probe_often() {
+  boost::system::error_code ignored;  // A unix socket has no probes.
+  socket_.set_option(KeepIdle(1), ignored);
+  socket_.set_option(KeepInterval(1), ignored);
+  socket_.set_option(KeepCount(keep_idle_seconds + keep_probes * keep_interval_seconds - 1),
+                     ignored);
+}
+
+void Connection::abandon() {
+  int unsent = 0;
+  if (is_open() && ::ioctl(socket_.native_handle(), TIOCOUTQ, &unsent) == 0 && unsent > 0)
+    reset_at_close(true);
   close();
 }
 

@@ -100,12 +100,19 @@ class Connection {
   void shut_send();
   /// Whether a close, also that by the death of this process, resets the connection.
   void reset_at_close(bool resets);
+  /// Has the system ask each second whether a silent other side still knows of the connection. It
+  /// is given up after the same time as otherwise.
+  void probe_often();
+  /// Closes, and drops what has not been sent yet.
+  void abandon();
   /// Ends both directions; waits under way end, too. May be called again.
   void close();
   bool is_open() const { return socket_.is_open(); }
   /// The connection ended without a close_notify, so what came may be only a part of what was sent.
   /// Known with TLS only.
   bool truncated() const { return truncated_; }
+  /// The other side has said that it sends no more, and has not been cut off.
+  bool has_ended_whole() const { return channel_ ? !truncated_ : heard_end_; }
   /// Nothing has come, not even the other side's end. For a connection that nobody reads.
   bool is_quiet();
   /// The state of the other side, whatever has been read. Makes a system call, but does not wait.

@@ -85,7 +85,7 @@ asio::awaitable<Result<std::unique_ptr<UpstreamPool::Lease>>> UpstreamPool::conn
 void UpstreamPool::break_off(const std::string& address) {
   idle_.erase(address);
   for (Lease* lease : leases_) {
-    if (lease->address_ == address && !lease->outlives_loss_) lease->connection_->close();
+    if (lease->address_ == address && !lease->outlives_loss_) lease->connection_->abandon();
   }
 }
 

@@ -169,7 +169,10 @@ asio::awaitable<void> Exchange::relay_hijacked(http::UpstreamCall& call, const R
     open = co_await client_->write(bytes_of(buffer), "");
     buffer.clear();
   }
-  const bool is_whole = !upstream->truncated() && upstream->is_open();
+  // A daemon resets the connection when it has left input unread, an agent only when it is cut.
+  const bool is_whole = upstream->is_open() && (http::UpstreamPool::is_daemon(order.address)
+                                                    ? !upstream->truncated()
+                                                    : upstream->has_ended_whole());
   if (open && is_whole && !order.end_mark.empty())
     open = co_await client_->write(order.end_mark, "");
   if (is_whole && order.resets_when_cut) client_->reset_at_close(false);

@@ -18,6 +18,9 @@ void Upload::pass_body(std::shared_ptr<RequestBody> body, Connections upstreams,
                        std::optional<Duration> patience) {
   state_->active = true;
   state_->patience = patience;
+  // A daemon locks a container while it waits for the rest of an archive. The client may have given
+  // up while the network was down.
+  if (!body->complete()) client_->probe_often();
   state_->upstreams = std::move(upstreams);
   tasks_.spawn("http upload", copy_body(std::move(body), state_));
 }

@@ -7,6 +7,7 @@ import signal
 
 import pytest
 
+from docker_cli import Cli
 from herd import SLEEP, Herd
 from herdlab import until
 from test_cli import asking
@@ -145,6 +146,20 @@ def test_an_exec_fails_when_its_output_was_cut_although_the_program_has_succeede
         dump.signal(signal.SIGCONT)
         cut = dump.outcome()
     assert cut.code == 125 and cut.text == "begun" and cut.err, cut
+
+
+def test_a_docker_exec_through_another_node_fails_when_its_output_was_cut(breakable_herd: Herd, tmp_path: pathlib.Path) -> None:
+    herd = breakable_herd
+    herd.create_on(2, "db", start=True)
+    with Cli(herd[1], tmp_path).begin("exec", "db", "sh", "-c", "echo begun; until [ -e /tmp/go ]; do sleep 0.1; done") as dump:
+        dump.expect("begun")
+        dump.signal(signal.SIGSTOP)
+        herd[2].kill()
+        herd.hosts[2].docker("exec", "db", "touch", "/tmp/go")
+        herd.repair()
+        dump.signal(signal.SIGCONT)
+        cut = dump.outcome()
+    assert cut.code != 0 and "reset" in cut.err, cut
 
 
 def test_followers_go_on_when_their_node_dies(breakable_herd, tmp_path):
