@@ -8,6 +8,7 @@
 #include "base/limits.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "docker_client/docker_status.hpp"
+#include "engine_api/networks/asked.hpp"
 #include "engine_api/networks/borrowed_address.hpp"
 
 namespace dockherd::agent {
@@ -21,7 +22,7 @@ constexpr std::chrono::seconds doubled_look{2};
 /// So many containers may have started without being in the directory yet. A range with less room
 /// is counted at the daemon.
 constexpr std::size_t starts_unheard_of = 128;
-/// Other starts may have claimed the first ones.
+/// At a time. Other starts may have claimed the first ones.
 constexpr std::size_t most_addresses_tried = 256;
 
 Error address_in_use(const std::string& address, const std::string& by) {
@@ -40,12 +41,16 @@ class StartUnderWay final : public NameClaims::Ticket {
   void used() override {}
 };
 
-/// The settings with which a container was connected, out of those in its inspection.
-json settings_of(const json& endpoint) {
+/// The settings with which a container was connected to a network, out of its inspection.
+json settings_of(const json& inspection, const std::string& network) {
+  const json& endpoint = member_at(inspection, {"NetworkSettings", "Networks", network});
   json settings = json::object();
   for (const char* member : {"IPAMConfig", "Links", "Aliases", "DriverOpts", "GwPriority"}) {
     if (endpoint.contains(member)) settings[member] = endpoint.at(member);
   }
+  const json asked = engine_api::asked_in(&member_at(inspection, {"Config", "Labels"}));
+  const std::string mac = find_text(member_at(asked, {"macs"}), network);
+  if (!mac.empty()) settings["MacAddress"] = mac;
   return settings;
 }
 
@@ -113,12 +118,11 @@ asio::awaitable<Result<AddressGuard::Ticket>> AddressGuard::choose(OwnNetwork ne
   Ticket start = starting_[network.vni];
   const auto starts = static_cast<std::size_t>(start.use_count() - 1);
   const std::size_t capacity = engine_api::capacity_of(*range);
-  std::set<std::string> taken;
   std::size_t used = 0;
-  for (const auto& held : networks_.directory().addresses_in(network.vni)) {
-    if (held.container == container && !must_borrow) continue;
-    taken.insert(held.address);
-    if (!engine_api::is_in_subnet(*range, held.address)) continue;
+  const bool leaves_its_own = must_borrow;
+  for (const auto& held :
+       networks_.directory().addresses_in(network.vni, engine_api::common_beginning(*range))) {
+    if (held.container == container || !engine_api::is_in_subnet(*range, held.address)) continue;
     used += held.container.empty() ? 0u : 1u;
     must_borrow = must_borrow || held.node != herd_.self();
   }
@@ -129,15 +133,31 @@ asio::awaitable<Result<AddressGuard::Ticket>> AddressGuard::choose(OwnNetwork ne
   if (!must_borrow && used + starts <= capacity) co_return start;
   start.reset();
 
-  taken.merge(here);
-  std::vector<std::string> free =
-      engine_api::free_addresses(network.span, taken, most_addresses_tried);
-  if (!before.empty() && !taken.contains(before)) free.insert(free.begin(), before);
-  for (const std::string& address : free) {
-    auto ticket = co_await claims_.claim(address_subject(network.vni, address));
-    if (!ticket || networks_.holder_of(network.vni, address)) continue;
-    engine_api::set_borrowed(endpoint, address);
-    co_return ticket;
+  for (const auto& held : networks_.directory().addresses_in(network.vni)) {
+    if (held.container != container || leaves_its_own) here.insert(held.address);
+  }
+  co_return co_await borrow(std::move(network), endpoint, std::move(here), before);
+}
+
+/// Tries `before` first, if it is not empty.
+asio::awaitable<Result<AddressGuard::Ticket>> AddressGuard::borrow(OwnNetwork network,
+                                                                   json& endpoint,
+                                                                   std::set<std::string> taken,
+                                                                   std::string before) {
+  for (;;) {
+    std::vector<std::string> free =
+        engine_api::free_addresses(network.span, taken, most_addresses_tried);
+    if (!before.empty() && !taken.contains(before)) free.insert(free.begin(), before);
+    if (free.empty()) break;
+    // Starts that come at once would otherwise all try the same ones in turn.
+    std::shuffle(free.begin() + 1, free.end(), herd_.random);
+    for (const std::string& address : free) {
+      taken.insert(address);
+      auto ticket = co_await claims_.claim(address_subject(network.vni, address));
+      if (!ticket || networks_.holder_of(network.vni, address)) continue;
+      engine_api::set_borrowed(endpoint, address);
+      co_return ticket;
+    }
   }
   Error full(errc::docker_refused, "no available IPv4 addresses in the network " + network.name +
                                        ": all of " + network.subnet + " are in use");
@@ -160,21 +180,28 @@ asio::awaitable<Result<AddressGuard::Ticket>> AddressGuard::before_connect(std::
   co_return co_await claim(own->vni, std::move(address), std::move(container));
 }
 
-/// A daemon changes the settings of an endpoint in no other way.
-asio::awaitable<Result<void>> AddressGuard::reconnect(std::string network, std::string container,
-                                                      json endpoint) {
-  const json body{
-      {"Container", container}, {"EndpointConfig", std::move(endpoint)}, {"Force", true}};
-  for (const char* step : {"/disconnect", "/connect"}) {
-    docker_client::DockerRequest request("POST",
-                                         "/networks/" + docker_client::url_encode(network) + step,
-                                         herd_.clock.now() + limits::longest_create);
-    request.body = dump_json(body);
-    const auto response = co_await docker_.call(std::move(request));
-    if (!response) co_return response.error();
-    if (!response->ok()) co_return docker_client::refusal_of(*response);
-  }
+asio::awaitable<Result<void>> AddressGuard::tell_network(std::string network, std::string step,
+                                                         std::string container, json endpoint) {
+  docker_client::DockerRequest request(
+      "POST", "/networks/" + docker_client::url_encode(network) + "/" + step,
+      herd_.clock.now() + limits::longest_create);
+  request.body = dump_json(
+      json{{"Container", container}, {"EndpointConfig", std::move(endpoint)}, {"Force", true}});
+  const auto response = co_await docker_.call(std::move(request));
+  if (!response) co_return response.error();
+  if (!response->ok()) co_return docker_client::refusal_of(*response);
   co_return Result<void>();
+}
+
+/// A daemon changes the settings of an endpoint in no other way. After a failure the container has
+/// those from `before` again.
+asio::awaitable<Result<void>> AddressGuard::reconnect(std::string network, std::string container,
+                                                      json endpoint, json before) {
+  auto done = co_await tell_network(network, "disconnect", container, json::object());
+  if (done) done = co_await tell_network(network, "connect", container, std::move(endpoint));
+  if (!done)
+    co_await tell_network(std::move(network), "connect", std::move(container), std::move(before));
+  co_return done;
 }
 
 asio::awaitable<Result<AddressGuard::Tickets>> AddressGuard::before_start(std::string container) {
@@ -186,7 +213,7 @@ asio::awaitable<Result<AddressGuard::Tickets>> AddressGuard::before_start(std::s
   const bool runs = member_at(*inspection, {"State", "Running"}) == true;
   const json& networks = member_at(*inspection, {"NetworkSettings", "Networks"});
   for (const auto& [name, shown] : networks.items()) {
-    const json before = settings_of(shown);
+    const json before = settings_of(*inspection, name);
     json endpoint = before;
     if (runs && (engine_api::address_set_in(endpoint).empty() || engine_api::is_borrowed(endpoint)))
       continue;
@@ -194,7 +221,7 @@ asio::awaitable<Result<AddressGuard::Tickets>> AddressGuard::before_start(std::s
     if (!ticket) co_return ticket.error();
     if (*ticket) tickets.push_back(std::move(*ticket));
     if (engine_api::address_set_in(endpoint) == engine_api::address_set_in(before)) continue;
-    if (auto done = co_await reconnect(name, id, endpoint); !done) co_return done.error();
+    if (auto done = co_await reconnect(name, id, endpoint, before); !done) co_return done.error();
   }
   co_return tickets;
 }
@@ -212,7 +239,7 @@ asio::awaitable<void> AddressGuard::watch() {
     const std::set<std::string> before = std::exchange(suspects, {});
     for (const OwnNetwork& network : std::vector<OwnNetwork>(networks_.own())) {
       std::map<std::string, std::string> own, others;  // Containers by address.
-      for (const auto& held : networks_.directory().addresses_in(network.vni)) {
+      for (const auto& held : networks_.directory().shared_addresses_in(network.vni)) {
         if (!held.is_away)
           (held.node == herd_.self() ? own : others)[held.address] = held.container;
       }
@@ -231,13 +258,14 @@ asio::awaitable<void> AddressGuard::give_other_address(OwnNetwork network, std::
   const auto inspection = co_await inspect(container);
   if (!inspection) co_return;
   const json& shown = member_at(*inspection, {"NetworkSettings", "Networks", network.name});
-  json endpoint = settings_of(shown);
+  const json before = settings_of(*inspection, network.name);
+  json endpoint = before;
   if (shown.is_null() ||
       (!engine_api::address_set_in(endpoint).empty() && !engine_api::is_borrowed(endpoint)))
     co_return;
   const auto ticket = co_await choose(network, endpoint, container, true);
   if (!ticket) co_return;
-  const auto done = co_await reconnect(network.name, container, endpoint);
+  const auto done = co_await reconnect(network.name, container, endpoint, before);
   if (done && *ticket) (*ticket)->used();
   herd_.log->warn(
       "another host has a container's address name={} network={} address={} now={}",

@@ -47,8 +47,12 @@ class AddressGuard {
                                          bool must_borrow);
   asio::awaitable<std::set<std::string>> addresses_at_daemon(std::string network);
   asio::awaitable<Result<json>> inspect(std::string container);
-  asio::awaitable<Result<void>> reconnect(std::string network, std::string container,
-                                          json endpoint);
+  asio::awaitable<Result<Ticket>> borrow(OwnNetwork network, json& endpoint,
+                                         std::set<std::string> taken, std::string before);
+  asio::awaitable<Result<void>> tell_network(std::string network, std::string step,
+                                             std::string container, json endpoint);
+  asio::awaitable<Result<void>> reconnect(std::string network, std::string container, json endpoint,
+                                          json before);
   asio::awaitable<void> watch();
   asio::awaitable<void> give_other_address(OwnNetwork network, std::string container);
 

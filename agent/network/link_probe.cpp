@@ -33,9 +33,10 @@ std::set<std::string> LinkProbe::unreached() const {
 
 /// One host after the other: this costs next to nothing, and nobody waits for it.
 asio::awaitable<void> LinkProbe::run() {
-  for (;;) {
-    co_await herd_.clock.sleep_until(herd_.clock.now() +
-                                     (failures_.empty() ? between_rounds : after_a_failure));
+  for (TimePoint whole_round = herd_.clock.now() + between_rounds;;) {
+    co_await herd_.clock.sleep_until(failures_.empty() ? whole_round
+                                                       : herd_.clock.now() + after_a_failure);
+    const bool is_whole = herd_.clock.now() >= whole_round;
     // All networks take the same way, so one that has all hosts will do.
     std::map<NodeId, std::string> gateways;
     for (const OwnNetwork& network : linker_.own()) {
@@ -46,7 +47,7 @@ asio::awaitable<void> LinkProbe::run() {
     std::erase_if(failures_,
                   [&gateways](const auto& each) { return !gateways.contains(each.first); });
     for (const auto& [node, gateway] : gateways) {
-      if (node == herd_.self()) continue;
+      if (node == herd_.self() || (!is_whole && !failures_.contains(node))) continue;
       const bool reached = co_await answers(gateway);
       if (reached || herd_.nodes.find(node) == nullptr) {
         failures_.erase(node);
@@ -54,6 +55,7 @@ asio::awaitable<void> LinkProbe::run() {
         herd_.log->warn("networks do not reach a host host={}", loggable(herd_.hostname_of(node)));
       }
     }
+    if (is_whole) whole_round = herd_.clock.now() + between_rounds;
   }
 }
 

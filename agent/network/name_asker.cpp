@@ -58,11 +58,11 @@ NameAsker name_asker_in(const json& inspection, const std::vector<OwnNetwork>& n
   for (const json& endpoint : joined) add_links(member_at(endpoint, {"Links"}), asker);
 
   const std::string server = first_server(host_config, host);
-  const auto is_first = [&server](const OwnNetwork& each) { return each.gateway == server; };
-  if (std::any_of(networks.begin(), networks.end(), is_first)) {
-    asker.asks_only_here =
-        member_at(host_config, {"Dns"}).size() == 1 && leads_outside(joined, networks);
-    return asker;
+  const auto first = std::ranges::find(networks, server, &OwnNetwork::gateway);
+  const bool has_way_out = leads_outside(joined, networks);
+  if (first != networks.end()) {
+    asker.asks_only_here = member_at(host_config, {"Dns"}).size() == 1 && has_way_out;
+    if (joined.contains(first->name)) return asker;
   }
   const auto served = std::find_if(
       networks.begin(), networks.end(),
@@ -71,6 +71,7 @@ NameAsker name_asker_in(const json& inspection, const std::vector<OwnNetwork>& n
   asker.misses_other_hosts = !parse_ip(server, IpVersion::four) || is_loopback(server);
   if (asker.misses_other_hosts) return asker;
   asker.redirected_server = server;
+  asker.is_forwarded = has_way_out && first == networks.end();
   asker.gateway = served->gateway;
   asker.address = find_text(joined.at(served->name), "IPAddress");
   for (const json& endpoint : joined) {

@@ -21,6 +21,8 @@ struct NameAsker {
 
   /// The name server whose questions are redirected; empty: none is.
   std::string redirected_server;
+  /// The agent passes on to it what it cannot answer. That would be a way out of internal networks.
+  bool is_forwarded = false;
   std::string gateway;                 ///< Where they go.
   std::string address;                 ///< The container's in that gateway's network.
   std::vector<std::string> addresses;  ///< In all its networks: a question may come from any.

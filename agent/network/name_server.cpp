@@ -141,7 +141,7 @@ NameServer::Reply NameServer::answer(const Served& served, std::string_view mess
   const bool is_young = herd_.clock.now() - herd_.started < herd_is_heard_in;
   reply.is_early =
       (may_be_ours && is_young) || (asker == nullptr && (may_be_ours || outside_.need_the_agent()));
-  if (is_redirected) reply.servers.push_back(asker->redirected_server);
+  if (is_redirected && asker->is_forwarded) reply.servers.push_back(asker->redirected_server);
   if (asker != nullptr && asker->asks_only_here) reply.servers = outside_.servers().loopback;
   return reply;
 }

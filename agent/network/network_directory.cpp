@@ -68,7 +68,9 @@ void NetworkDirectory::put(const NodeId& node, const Endpoint& endpoint) {
   for (const std::string& name : endpoint.names) {
     by_name_[Place(endpoint.vni, lower_case(name))].insert(holder);
   }
-  by_address_[Place(endpoint.vni, endpoint.address)].insert(holder);
+  const Place place(endpoint.vni, endpoint.address);
+  by_address_[place].insert(holder);
+  if (by_address_[place].size() > 1) shared_.insert(place);
   by_container_[endpoint.container].insert(endpoint.vni);
   OfNode& known = nodes_[node];
   known.endpoints.emplace(key, endpoint);
@@ -84,7 +86,9 @@ void NetworkDirectory::take(const NodeId& node, const EndpointKey& key) {
   for (const std::string& name : endpoint.names) {
     take_out(by_name_, Place(endpoint.vni, lower_case(name)), holder);
   }
-  take_out(by_address_, Place(endpoint.vni, endpoint.address), holder);
+  const Place place(endpoint.vni, endpoint.address);
+  if (by_address_.at(place).size() <= 2) shared_.erase(place);
+  take_out(by_address_, place, holder);
   // Another node may report the same container, as an agent does that has started anew.
   const auto networks = by_container_.find(endpoint.container);
   if (networks != by_container_.end()) {
@@ -210,25 +214,39 @@ std::optional<Endpoint> NetworkDirectory::at_address(std::string_view address,
   return endpoint_of(*holders->second.begin());
 }
 
-std::vector<NetworkDirectory::HeldAddress> NetworkDirectory::addresses_in(std::uint32_t vni) const {
+std::vector<NetworkDirectory::HeldAddress> NetworkDirectory::addresses_in(
+    std::uint32_t vni, const std::string& beginning) const {
   std::vector<HeldAddress> held;
-  for (auto each = by_address_.lower_bound(Place(vni, ""));
-       each != by_address_.end() && each->first.first == vni; ++each) {
+  for (auto each = by_address_.lower_bound(Place(vni, beginning));
+       each != by_address_.end() && each->first.first == vni &&
+       each->first.second.starts_with(beginning);
+       ++each) {
     for (const auto& [node, key] : each->second)
       held.push_back({each->first.second, node, key.first, nodes_.at(node).is_away});
   }
   for (const auto& [node, known] : nodes_) {
     const auto network = known.networks.find(vni);
-    if (network != known.networks.end())
+    if (network != known.networks.end() && network->second.gateway.starts_with(beginning))
       held.push_back({network->second.gateway, node, "", known.is_away});
+  }
+  return held;
+}
+
+std::vector<NetworkDirectory::HeldAddress> NetworkDirectory::shared_addresses_in(
+    std::uint32_t vni) const {
+  std::vector<HeldAddress> held;
+  for (const Place& place : shared_) {
+    if (place.first != vni) continue;
+    for (const auto& [node, key] : by_address_.at(place))
+      held.push_back({place.second, node, key.first, nodes_.at(node).is_away});
   }
   return held;
 }
 
 std::vector<std::string> NetworkDirectory::doubled_addresses() const {
   std::vector<std::string> doubled;
-  for (const auto& [place, holders] : by_address_) {
-    if (holders.size() < 2) continue;
+  for (const Place& place : shared_) {
+    const std::set<Holder>& holders = by_address_.at(place);
     // What a node had when its agent went away may be gone, or be reported by its next agent.
     std::set<NodeId> nodes;
     std::set<std::string> containers;

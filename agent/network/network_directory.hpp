@@ -50,8 +50,10 @@ class NetworkDirectory {
     std::string container;  ///< Empty: it is the node's gateway.
     bool is_away = false;
   };
-  /// All IPv4 addresses that are in use in the network.
-  std::vector<HeldAddress> addresses_in(std::uint32_t vni) const;
+  /// The IPv4 addresses that are in use in the network, and whose text has that beginning.
+  std::vector<HeldAddress> addresses_in(std::uint32_t vni, const std::string& beginning = "") const;
+  /// Those that several containers have.
+  std::vector<HeldAddress> shared_addresses_in(std::uint32_t vni) const;
 
   /// Addresses that containers of several nodes have in one network: after a split each side may
   /// have given it.
@@ -77,6 +79,7 @@ class NetworkDirectory {
   std::map<NodeId, OfNode> nodes_;
   std::map<Place, std::set<Holder>> by_name_;
   std::map<Place, std::set<Holder>> by_address_;
+  std::set<Place> shared_;  // Those of by_address_ that have several holders.
   std::map<std::string, std::multiset<std::uint32_t>, std::less<>> by_container_;  // Its networks.
 };
 

@@ -192,11 +192,13 @@ asio::awaitable<Result<void>> NetworkLinker::open_way() {
   }
   if (all_anew_) link_mtu_ = mtu_at(settings.link_address);
   const auto mtu = static_cast<std::uint32_t>(tunnel_mtu_on(link_mtu_, own_));
-  if (!key.empty() && (mtu != tunnel_mtu_ || all_anew_)) {
+  const bool asks =
+      key.empty() ? all_anew_ && link_mtu_ > dockers_mtu : mtu != tunnel_mtu_ || all_anew_;
+  if (asks) {
     // A dockherd-net of an older version refuses this, and keeps the MTU for links of 1500.
     const auto answer = co_await port_->ask(NetRequest(SetTunnelMtu{mtu}));
     if (!answer) link_mtu_ = std::min(link_mtu_, dockers_mtu);
-    tunnel_mtu_ = mtu;
+    if (!key.empty()) tunnel_mtu_ = mtu;
   }
   tell(settings.link_address, key);
   co_return Result<void>();

@@ -36,6 +36,14 @@ bool is_in_subnet(const Subnet& subnet, const std::string& address) {
   return one && overlap(subnet, *one);
 }
 
+std::string common_beginning(const Subnet& subnet) {
+  std::string text;
+  const auto bytes = subnet.address().to_bytes();
+  for (std::size_t i = 0; i < std::min<std::size_t>(subnet.prefix_length() / 8, 3); ++i)
+    text += std::to_string(bytes.at(i)) + ".";
+  return text;
+}
+
 std::size_t capacity_of(const Subnet& range) {
   // Its first address and the gateway; its last may be the subnet's broadcast address.
   constexpr std::size_t reserved = 3;

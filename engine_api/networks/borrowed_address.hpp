@@ -27,6 +27,8 @@ void drop_borrowed(json& endpoint);
 
 bool is_in_subnet(const Subnet& subnet, const std::string& address);
 
+/// What the texts of all its addresses begin with: "10.1.2." for 10.1.2.64/27.
+std::string common_beginning(const Subnet& subnet);
 /// How many containers a daemon can give addresses of this range, at least.
 std::size_t capacity_of(const Subnet& range);
 

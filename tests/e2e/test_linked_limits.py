@@ -156,3 +156,33 @@ def test_networks_that_are_made_while_containers_start_all_lead_to_other_hosts(l
             each.result()
     until(lambda: all(host.run("ip", "-o", "link", "show", "type", "vxlan").stdout.count("\n") == 40 for host in linked.hosts), 60)
     throughout(lambda: not any(node.get("networks_error") for node in linked.agents[0].nodes().values()), 1)
+
+
+@pytest.mark.long  # The unit tests of name_asker have the case.
+def test_a_container_that_has_left_its_first_network_finds_names_in_the_next(linked: LinkedHerd) -> None:
+    for network in ("first", "shop"):
+        linked.docker("network", "create", network)
+    linked.serve(linked.hosts[0], "web")
+    linked.run(linked.hosts[1], "client", network="first")
+    linked.docker("network", "connect", "shop", "client")
+    linked.docker("network", "disconnect", "first", "client")
+    linked.finds("client", "http://web/", "web")
+
+
+@pytest.mark.long  # It starts 40 containers; the unit tests of dns_message have the truncated answer.
+def test_busybox_gets_addresses_of_a_name_that_has_forty(linked: LinkedHerd) -> None:
+    linked.docker("network", "create", "shop")
+    with ThreadPoolExecutor(4) as pool:
+        addresses = set(pool.map(lambda number: linked.run(linked.hosts[number % 2], f"c{number}", "--network-alias", "web"), range(40)))
+    linked.run(linked.hosts[2], "client")
+    found = until(lambda: len(each := linked.resolve("client", "web")) > 20 and each, 30)
+    assert set(found) <= addresses
+
+
+@pytest.mark.long  # Few networks have no gateway.
+def test_a_network_without_a_gateway_leads_to_other_hosts_and_a_create_says_that_it_has_no_names(linked: LinkedHerd) -> None:
+    linked.docker("network", "create", "-o", "com.docker.network.bridge.inhibit_ipv4=true", "shop")
+    linked.serve(linked.hosts[0], "web")
+    second = linked.docker("run", "-d", "--name", "client", "--network", "shop", *on(linked.hosts[1]), "busybox", "sleep", "3600")
+    linked.finds("client", f"http://{linked.address('web')}/", "web")
+    assert "has no names of other hosts" in second.err

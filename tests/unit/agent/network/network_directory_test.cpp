@@ -166,5 +166,14 @@ TEST_F(NetworkDirectoryTest, tells_of_addresses_that_two_hosts_have_given) {
   EXPECT_THAT(directory.doubled_addresses(), IsEmpty());
 }
 
+TEST_F(NetworkDirectoryTest, an_address_is_shared_while_two_containers_have_it) {
+  EXPECT_THAT(directory.shared_addresses_in(shop_vni), IsEmpty());
+  directory.apply(h2, notice_with({web2, endpoint_of('e', shop_vni, "10.77.0.2", {"twin"})}));
+  EXPECT_EQ(directory.shared_addresses_in(shop_vni).size(), 2u);
+  EXPECT_THAT(directory.shared_addresses_in(back_vni), IsEmpty());
+  directory.remove_node(h1);
+  EXPECT_THAT(directory.shared_addresses_in(shop_vni), IsEmpty());
+}
+
 }  // namespace
 }  // namespace dockherd::agent

@@ -1,0 +1,31 @@
+#include "cli/health/diagnosis.hpp"
+
+#include <gmock/gmock.h>
+
+namespace dockherd::cli {
+namespace {
+
+/// What doctor has against the networks of these rows of list-nodes.
+std::vector<std::string> faults_of_networks(const char* nodes) {
+  std::vector<std::string> texts;
+  for (const Finding& each : judge_herd({{"nodes", json::parse(nodes)}}, {}, "h1")) {
+    if (each.check == "networks" && each.verdict != Verdict::ok) texts.push_back(each.text);
+  }
+  return texts;
+}
+
+TEST(Diagnosis, a_lost_host_is_not_said_to_lack_dockherd_net) {
+  EXPECT_THAT(faults_of_networks(R"([{"hostname":"h1","links_networks":true},
+                                     {"hostname":"h2","state":"lost"}])"),
+              testing::IsEmpty());
+  EXPECT_THAT(faults_of_networks(R"([{"hostname":"h1","links_networks":true},{"hostname":"h2"}])"),
+              testing::ElementsAre(testing::HasSubstr("h2")));
+}
+
+TEST(Diagnosis, networks_have_a_line_when_dockherd_net_fails_on_all_hosts) {
+  EXPECT_THAT(faults_of_networks(R"([{"hostname":"h1","networks_error":"Protocol error"}])"),
+              testing::ElementsAre("dockherd-net on h1 fails: Protocol error"));
+}
+
+}  // namespace
+}  // namespace dockherd::cli
