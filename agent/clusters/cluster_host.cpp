@@ -201,13 +201,14 @@ asio::awaitable<Result<json>> ClusterHost::survey(std::vector<std::string> names
     if (!cluster || cluster->id.empty()) continue;
     ClusterPart part = part_of(*cluster);
     for (SeenNode& node : part.nodes) {
-      if (!cluster->stopped.empty() || (node.state != "exited" && node.state != "restarting"))
+      const bool is_coming_up = node.state == "running" && cluster->fulfilled != cluster->wish;
+      if (!cluster->stopped.empty() ||
+          (!is_coming_up && node.state != "exited" && node.state != "restarting"))
         continue;
       const HostDaemon own(parts_);
       const auto inspection = co_await own.inspect(node.id);
       if (!inspection) co_return inspection.error();
-      if (!inspection->is_null())
-        node.exit_code = static_cast<std::int64_t>(amount_at(*inspection, {"State", "ExitCode"}));
+      if (!inspection->is_null()) take_inspection(node, *inspection, parts_.herd.clock.wall_now());
     }
     all[name] = part;
   }

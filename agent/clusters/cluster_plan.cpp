@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "base/json_path.hpp"
 #include "base/split.hpp"
 #include "docker_client/container_health.hpp"
+#include "docker_client/docker_status.hpp"
 
 namespace dockherd::agent {
 
@@ -157,6 +159,18 @@ class ClusterPlanner {
 
 ClusterPlan plan_cluster(const Cluster& cluster, const ClusterView& view) {
   return ClusterPlanner(cluster, view).make();
+}
+
+void take_inspection(SeenNode& node, const json& inspection, WallTime now) {
+  constexpr std::chrono::seconds runs_again_for{3};
+  const json& state = member_at(inspection, {"State"});
+  const std::string status = find_text(state, "Status");
+  if (!status.empty()) node.state = status;
+  node.exit_code = static_cast<std::int64_t>(amount_at(state, {"ExitCode"}));
+  const WallTime started = docker_client::parse_docker_time(find_text(state, "StartedAt"));
+  if (status == "running" && amount_at(inspection, {"RestartCount"}) > 0 &&
+      now - started < runs_again_for)
+    node.state = "restarting";
 }
 
 }  // namespace dockherd::agent

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "agent/work/cluster.hpp"
+#include "base/clock.hpp"
 
 namespace dockherd::agent {
 
@@ -51,5 +52,9 @@ struct ClusterPlan {
 };
 
 ClusterPlan plan_cluster(const Cluster& cluster, const ClusterView& view);
+
+/// Adds what a list of containers does not tell. A program that ends again and again runs for a
+/// moment each time, so a node counts as restarting until it has run for some seconds.
+void take_inspection(SeenNode& node, const json& inspection, WallTime now);
 
 }  // namespace dockherd::agent

@@ -184,6 +184,8 @@ TEST(Clusters, a_stray_node_and_a_missing_one_are_found) {
   world.time.run_for(20s);
   for (const auto& host : world.hosts) host->daemon().remove("node-1.lab", {});
   world.hosts.front()->daemon().create("node-9.lab", "busybox", {});
+  world.time.touch_all();
+  world.time.run_for(50ms);  // The agents hear of it, but have not mended it yet.
   EXPECT_THAT(simulation.complaints(),
               testing::ElementsAre(testing::StartsWith("lab is not as it was asked for"),
                                    "not wanted: node-9.lab on host1, stopped"));

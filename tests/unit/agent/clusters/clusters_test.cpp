@@ -65,6 +65,19 @@ TEST(ClusterPlan, does_not_wait_for_a_forgotten_home) {
   EXPECT_EQ(plan.missing, std::vector(1, cluster.without_home()));
 }
 
+TEST(ClusterPlan, a_node_that_has_only_just_been_restarted_is_not_seen_running) {
+  const auto state_after = [](int restarts, int seconds) {
+    SeenNode node;
+    const json state{{"Status", "running"}, {"StartedAt", "1970-01-01T00:01:00Z"}};
+    take_inspection(node, {{"RestartCount", restarts}, {"State", state}},
+                    WallTime(std::chrono::seconds(60 + seconds)));
+    return node.state;
+  };
+  EXPECT_EQ(state_after(0, 0), "running");
+  EXPECT_EQ(state_after(2, 1), "restarting");
+  EXPECT_EQ(state_after(2, 5), "running");
+}
+
 }  // namespace
 
 }  // namespace dockherd::agent
