@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/own_volumes.hpp"
 #include "base/split.hpp"
 #include "trust/users_file.hpp"
 
@@ -51,6 +52,10 @@ Error forbidden(std::string message) {
 
 Result<void> may_take_name(const UserBook& users, const std::string& caller,
                            std::string_view name) {
+  name.remove_prefix(name.rfind('/') + 1);  // HOST/NAME.
+  if (name.starts_with(home_record_prefix))
+    return forbidden("names that begin with " + std::string(home_record_prefix) +
+                     " are the herd's own");
   const std::string_view after_one = halves_of(name, '.').second;
   for (const std::string_view owner :
        {halves_of(after_one, '.').second, name.starts_with("cluster-") ? after_one : ""}) {

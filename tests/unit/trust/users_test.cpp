@@ -162,6 +162,17 @@ TEST(Tokens, only_the_bearer_scheme_carries_one) {
   EXPECT_FALSE(bearer_token(""));
 }
 
+TEST(UserBook, keeps_names_for_the_clusters_of_other_users_and_for_the_herd) {
+  Users users;
+  users["ann"].role = users["bob"].role = Role::operator_;
+  const UserBook book = UserBook::of(users);
+  for (const char* name :
+       {"node.lab.ann", "cluster-lab.ann", "h1/cluster-lab.ann", "dockherd-home-of-db"})
+    EXPECT_FALSE(may_take_name(book, "bob", name)) << name;
+  for (const char* name : {"node.lab.bob", "h1/cluster-lab.bob", "shop.example.org", "for.ann"})
+    EXPECT_TRUE(may_take_name(book, "bob", name)) << name;
+}
+
 TEST(UserBook, another_agents_word_gives_no_more_than_the_own_file) {
   Users users;
   users["ann"].role = Role::viewer;
