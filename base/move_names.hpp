@@ -35,4 +35,7 @@ inline bool is_superseded(std::string_view name, std::string_view id) {
   return name.ends_with(std::string(retired_mark).append(id.substr(0, 12)));
 }
 
+/// Before the tag of an image that a move had to make or to rename.
+inline constexpr const char* moved_image_prefix = "dockherd-moved:";
+
 }  // namespace dockherd

@@ -69,13 +69,17 @@ void place_unused(DataPlaces& found, const Places& holders, bool has_label,
   if (!were_asked) {
     found.is_presumed = true;
     found.is_doubtful = !has_label || has_data(home).has_value();
-    return;
   }
   if (has_data(home) != false) return;
-  found.places.clear();
-  for (const std::size_t holder : holders) {
-    if (has_data(holder) == true) found.places.push_back(holder);
-  }
+  const auto holders_that_say = [&](std::optional<bool> answer) {
+    Places places = holders;
+    std::erase_if(places, [&](std::size_t each) { return has_data(each) != answer; });
+    return places;
+  };
+  found.places = holders_that_say(true);
+  // A daemon takes longest to tell the size when there is much data.
+  found.is_unsure = found.places.empty();
+  if (found.is_unsure) found.places = holders_that_say(std::nullopt);
   found.is_empty = found.places.empty();
   found.binds = !found.is_empty;
   if (found.is_empty) found.places.push_back(home);
@@ -110,7 +114,8 @@ DataPlaces places_of_volume(const std::string& volume, const Places& holders, co
 std::string DataPlaces::sentence(std::span<const HostFacts> hosts) const {
   std::vector<std::string> names;
   for (const std::size_t place : places) names.push_back(hosts[place].name);
-  return (is_folder ? "" : "volume ") + name + " is on " +
+  return (is_folder ? "" : "volume ") + name +
+         (is_unsure && !is_empty ? " may be on " : " is on ") +
          (names.empty() ? home + ", which is not here" : join(names));
 }
 
@@ -127,7 +132,7 @@ std::vector<DataPlaces> places_of_data(const CreateRules& rules, std::span<const
     std::ranges::min_element(all, {}, &DataPlaces::name)->binds = true;
   for (const std::string& folder : rules.folders) {
     const Places having = places_with(hosts, [&folder](const HostFacts& host) {
-      return host.daemon_up && !host.missing_folders.contains(folder);
+      return host.daemon_up && !host.is_silent && !host.missing_folders.contains(folder);
     });
     const bool is_missed = std::ranges::any_of(
         hosts, [&folder](const HostFacts& host) { return host.missing_folders.contains(folder); });

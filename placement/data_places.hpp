@@ -22,7 +22,8 @@ struct DataPlaces {
   /// No container mounts the volume, and no host has been asked whether it has data in it.
   bool is_presumed = false;
   bool is_doubtful = false;  ///< It is presumed, and no label names a host that has the volume.
-  bool is_empty = false;     ///< No host has data in the volume.
+  bool is_unsure = false;  ///< Its home has no data, and `places` have not said whether they have.
+  bool is_empty = false;   ///< No host has data in the volume.
 
   /// "volume data is on host1".
   std::string sentence(std::span<const HostFacts> hosts) const;

@@ -44,6 +44,17 @@ asio::awaitable<Result<std::string>> ImageCheck::bring_up_to_date(std::string im
       ", and has taken that of " + *source;
 }
 
+asio::awaitable<json> ImageCheck::replacement_of(std::string image) {
+  if (hosts_ == nullptr || !engine_api::is_tag(image)) co_return json();
+  const std::string text = co_await engine_api::replacing_image(*hosts_, image);
+  const auto inspection = parse_json(text);
+  if (!inspection) co_return json();
+  if (const auto last = comparisons_.find(image);
+      last != comparisons_.end() && last->second->source)
+    comparisons_.erase(last);
+  co_return *inspection;
+}
+
 asio::awaitable<void> ImageCheck::compare(std::string image,
                                           std::shared_ptr<Comparison> comparison) {
   auto source = co_await engine_api::bring_tag_up_to_date(*hosts_, image);

@@ -24,6 +24,10 @@ class ImageCheck {
   /// the user. Fails with image_pulling when the copy still goes on at `until`.
   asio::awaitable<Result<std::string>> bring_up_to_date(std::string image, TimePoint until);
 
+  /// The inspection of the image that would replace it, and else null. Asks the other hosts anew,
+  /// and so does the next bring_up_to_date().
+  asio::awaitable<json> replacement_of(std::string image);
+
   /// Why the container should run on another host: the image is for an architecture that such a
   /// host has and this one has not.
   asio::awaitable<std::optional<std::string>> why_not_here(std::string image, TimePoint deadline);

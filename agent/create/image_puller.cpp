@@ -94,6 +94,7 @@ asio::awaitable<Result<void>> ImagePuller::fetch(std::string image,
   auto pulled = co_await ask_daemon(std::move(image), std::move(headers));
   // The copy from the host that has it may succeed the next time.
   if (!pulled && sought.is_in_herd) co_return Error(errc::peer_lost, pulled.error().message);
+  if (!pulled && sought.is_unsure) co_return Error(errc::daemon_down, pulled.error().message);
   co_return pulled;
 }
 

@@ -33,7 +33,7 @@ class ImagePuller {
                                      TimePoint until);
 
   /// Why a pull of the image has just failed. Its docker_status is from 401 to 404 when no host has
-  /// the image and the registry has refused it.
+  /// the image and the registry has refused it; its code is peer_lost when a host has it.
   std::optional<Error> failure_of(const std::string& image) const;
 
  private:

@@ -10,10 +10,16 @@
 
 namespace dockherd::agent {
 
-/// "the volume rows", "the folder /srv/x": its volumes, named or anonymous, but none of a file
-/// server or a plugin, and the folders that it may write to. A volume that the daemon does not
+struct LocalData {
+  std::vector<std::string> things;         ///< "the volume rows", "the folder /srv/x".
+  std::vector<std::string> named_volumes;  ///< The names of those among them.
+  bool empty() const { return things.empty(); }
+};
+
+/// Its volumes, named or anonymous, but none of a file server or a plugin, and the folders that it
+/// may write to. `container`: its inspection or list entry. A volume that the daemon does not
 /// describe by `deadline` counts.
-boost::asio::awaitable<std::vector<std::string>> local_data_of(docker_client::Docker& docker,
-                                                               json inspection, TimePoint deadline);
+boost::asio::awaitable<LocalData> local_data_of(docker_client::Docker& docker, json container,
+                                                TimePoint deadline);
 
 }  // namespace dockherd::agent

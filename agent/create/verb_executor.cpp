@@ -351,7 +351,7 @@ asio::awaitable<std::string> VerbExecutor::rescheduling_warning(const json& body
   const auto data = co_await local_data_of(docker_, *inspection, deadline);
   if (data.empty()) co_return std::string();
   co_return "reschedule:on-node-failure starts it on another host without what is in " +
-      join(data) + "; reschedule:if-stateless waits for its host instead";
+      join(data.things) + "; reschedule:if-stateless waits for its host instead";
 }
 
 asio::awaitable<VerbReply> VerbExecutor::create_judged(CreateGuard::Judged judged,

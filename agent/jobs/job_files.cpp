@@ -35,14 +35,19 @@ asio::awaitable<Result<void>> write_files(const WorkParts& parts, std::string wr
   co_return Result<void>();
 }
 
-/// The end of a running task's log, which may be of any size.
+/// The end of a running task's log, which may be of any size. `whole` gets the size_at_daemon() of
+/// all.
 asio::awaitable<Result<std::string>> end_of_log(const WorkParts& parts, const Job& job,
-                                                std::string container) {
-  if (log_size_of(job) == usual_log_size) co_return co_await output_of(parts, std::move(container));
+                                                std::string container, std::int64_t& whole) {
+  if (log_size_of(job) == usual_log_size) {
+    auto log = co_await output_of(parts, std::move(container));
+    if (log) whole = size_at_daemon(*log);
+    co_return log;
+  }
   std::string end;
-  const WorkPort::OutputSink keep =
-      [&end](std::string_view piece) -> asio::awaitable<Result<void>> {
+  const WorkPort::OutputSink keep = [&](std::string_view piece) -> asio::awaitable<Result<void>> {
     end += piece;
+    whole += size_at_daemon(piece);
     if (end.size() > 2 * log_part_bytes) end.erase(0, log_part_bytes);
     co_return Result<void>();
   };
@@ -119,10 +124,11 @@ asio::awaitable<Result<json>> read_log(const WorkParts& parts, Job job, std::int
   };
   for (const Attempt& attempt : job.progress.running) {
     if (attempt.task != task || attempt.host != own.name()) continue;
-    auto log = co_await end_of_log(parts, job, task_name(job, attempt));
+    std::int64_t whole = 0;
+    auto log = co_await end_of_log(parts, job, task_name(job, attempt), whole);
     if (!log) co_return log.error();
     if (log->empty()) break;
-    take(attempt.serial, *log, may_be_cut(job, size_at_daemon(*log)));
+    take(attempt.serial, *log, may_be_cut(job, whole));
     co_return newest;
   }
   auto volume = co_await own.find("/volumes/" + files_volume_of(job));

@@ -118,7 +118,7 @@ TaskRun::Step TaskRun::refused(const Error& error) {
 /// for it first.
 TaskRun::Step TaskRun::without_image(const Error& error) {
   const auto pull = parts_.executor.puller().failure_of(find_text(job_->container, "Image"));
-  if (!pull) return refused(error);
+  if (!pull || pull->code == errc::peer_lost) return refused(error);  // Another host has it.
   lacks_image_ = true;
   const bool is_unknown =
       pull->docker_status >= 401 && pull->docker_status <= 404 && parts_.hosts.lost_hosts().empty();

@@ -146,7 +146,7 @@ asio::awaitable<Result<void>> ContainerMove::hand_over(std::vector<ContainerMove
   co_return done;
 }
 
-/// The image keeps its name, unless that has come to mean another image on one of the hosts.
+/// The image keeps its name, unless that has come to mean another image.
 asio::awaitable<Result<void>> ContainerMove::bring_image() {
   const std::string& id = plan_.image_id;
   const auto used = co_await from_.inspect_image(id);
@@ -161,8 +161,12 @@ asio::awaitable<Result<void>> ContainerMove::bring_image() {
   if (plan_.updates ? is_same_build(*there, *used) : have_same_files(*there, *used))
     co_return Result<void>();
   const auto here = co_await from_.inspect_image(engine_api::with_tag(image_));
-  const bool is_a_tag =
-      here && find_text(*here, "Id") == id && image_.find("sha256:") == image_.npos;
+  bool is_a_tag = here && find_text(*here, "Id") == id && image_.find("sha256:") == image_.npos;
+  if (is_a_tag && there->is_null()) {
+    // The copy would get the tag last, and so become what the tag means in the herd.
+    const json newer = co_await parts_.executor.images().replacement_of(image_);
+    is_a_tag = newer.is_null();
+  }
   if (!is_a_tag || !there->is_null()) {
     image_ = moved_image_prefix + id.substr(id.find(':') + 1, 12);
     auto tagged = co_await from_.post("/images/" + id + "/tag?" + repo_and_tag(image_));

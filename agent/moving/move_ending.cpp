@@ -137,7 +137,7 @@ asio::awaitable<Result<MoveEnding>> EndOfMove::decide() {
 }
 
 /// The agent may have ended between the starts of a group. Those that run may have written, so the
-/// move goes on.
+/// move goes on, unless the daemon refuses a start.
 asio::awaitable<bool> EndOfMove::start_the_rest() {
   const auto has_left = [](const Member& each) {
     return is_leaving(each.old.name, each.old.id) && !each.old.runs;
@@ -149,8 +149,8 @@ asio::awaitable<bool> EndOfMove::start_the_rest() {
   bool has_started = false;
   for (const Member& member : members_) {
     if (!member.record->ran || has_run(member) || member.successor->id.empty()) continue;
-    co_await to_->tell(member.successor->id, "start");
-    has_started = true;
+    const auto started = co_await to_->tell(member.successor->id, "start");
+    has_started = has_started || started || started.error().code != errc::docker_refused;
   }
   co_return has_started;
 }
@@ -252,9 +252,14 @@ asio::awaitable<Result<void>> EndOfMove::empty_old_volume(std::string name) {
 
 /// The old containers run again before the new host is cleared, which may be away for long.
 asio::awaitable<Result<void>> EndOfMove::take_back() {
+  // One of a group may have served clients before another has failed.
+  const bool has_served =
+      members_.size() > 1 && std::ranges::any_of(members_, [](const Member& each) {
+        return each.successor && each.successor->is_ready();
+      });
   const bool discards =
-      sees_new_host() && std::ranges::all_of(members_, [this](const Member& each) {
-        return may_discard(*each.record, each.old, *each.successor, has_failed_);
+      sees_new_host() && std::ranges::all_of(members_, [&](const Member& each) {
+        return may_discard(*each.record, each.old, *each.successor, has_failed_ && !has_served);
       });
   Result<void> cleared = Error(errc::not_sent, record_.to + " is cleared when it answers");
   Result<void> done;

@@ -50,6 +50,8 @@ struct MovePlan {
   std::string
       stops_because;  ///< "its volume data is copied"; empty: it starts first, or does not run.
   std::vector<json> copied_volumes;
+  /// A privileged container may have written to them, with attributes that only such a one sees.
+  bool copies_all_attributes = false;
   std::set<std::string>
       sharers;  ///< The ids of containers that mount a copied volume, and go along.
   std::vector<json> other_volumes;  ///< Their contents are not on this host's daemon.

@@ -1,6 +1,8 @@
 // What is known of a move or an update, and the row that clients get of it. Pure.
 #pragma once
 
+#include <memory>
+
 #include "agent/verbs/verbs.hpp"
 #include "base/clock.hpp"
 
@@ -16,10 +18,13 @@ struct MoveProgress {
 
 enum class MoveState { planned, waiting, moving, undecided, moved, updated, current, failed };
 
+struct VolumeSizing;
+
 struct MoveStatus {
   std::string id, name, owner, from, to;
-  std::string image;       ///< Of an update.
-  bool is_volume = false;  ///< One that no container mounts. Its id is "volume:NAME".
+  std::string image;                     ///< Of an update.
+  bool is_volume = false;                ///< One that no container mounts. Its id is "volume:NAME".
+  std::shared_ptr<VolumeSizing> sizing;  ///< Of such a one.
   MoveOptions options;
   trust::Principal user;  ///< Who has asked for it.
   MoveState state = MoveState::waiting;

@@ -7,6 +7,7 @@
 #include "agent/moving/new_record.hpp"
 #include "agent/moving/plan_reader.hpp"
 #include "agent/moving/unused_volumes.hpp"
+#include "agent/moving/update_body.hpp"
 #include "base/hex.hpp"
 #include "engine_api/herd/event_query.hpp"
 #include "engine_api/herd/herd_turn.hpp"
@@ -240,15 +241,24 @@ asio::awaitable<Result<void>> Mover::wait_for_last_move(Move& move) {
 }
 
 asio::awaitable<Result<void>> Mover::fetch_image(Move& move) {
-  const std::string image = move.options.image.value_or("");
-  if (image.empty()) co_return Result<void>();
+  if (!move.options.image) co_return Result<void>();
   const HostDaemon own(parts_);
+  const auto inspection = co_await own.inspect(move.id);
+  if (!inspection) co_return inspection.error();
+  const std::string image = image_wanted(origin_of(*inspection, json()), move.options);
+  const TimePoint deadline = herd_.clock.now() + 3 * herd_.settings.pull_timeout;
+  const json newer = co_await parts_.executor.images().replacement_of(image);
+  if (!newer.is_null()) {
+    move.progress.step = "fetching " + image;
+    const auto current = co_await parts_.executor.images().bring_up_to_date(image, deadline);
+    if (!current) co_return current.error();
+  }
+  if (move.options.image->empty()) co_return Result<void>();
   const auto here = co_await own.inspect_image(image);
   if (!here) co_return here.error();
   if (!here->is_null()) co_return Result<void>();
   move.progress.step = "fetching " + image;
-  co_return co_await parts_.executor.puller().pull(
-      image, docker_client::Headers(), herd_.clock.now() + 3 * herd_.settings.pull_timeout);
+  co_return co_await parts_.executor.puller().pull(image, docker_client::Headers(), deadline);
 }
 
 /// The new container is made even when the quota is used up. So a user has one move at a time, and
@@ -337,8 +347,12 @@ asio::awaitable<bool> Mover::try_host(std::shared_ptr<Move> move,
 }
 
 asio::awaitable<Result<void>> Mover::carry_volume(std::shared_ptr<Move> move) {
-  const auto plan = co_await plan_unused_volume(parts_, move->name);
+  const auto plan = co_await plan_unused_volume(parts_, *move);
   if (!plan) co_return plan.error();
+  if (plan->is_current) {
+    move->state = MoveState::current;
+    co_return Result<void>();
+  }
   const std::vector plans(1, *plan);
   const std::vector<FittingHost> hosts = hosts_for_volume(parts_, move->options.to);
   if (hosts.empty()) co_return Error(errc::declined, "no other host is in the pool");

@@ -81,7 +81,12 @@ asio::awaitable<Result<MovePlan>> read_plan(const HostDaemon& from, const MoveSt
           "no host has its image any more, so it is not known which of its settings are its own: "
           "create it anew, as \"docker compose up\" does");
     }
-    image = co_await from.inspect_image(image_wanted(facts.origin, move.options));
+    const std::string wanted = image_wanted(facts.origin, move.options);
+    image = json();
+    // An update that is carried out has fetched the herd's image by now.
+    if (move.state != MoveState::moving)
+      image = co_await from.parts().executor.images().replacement_of(wanted);
+    if (image->is_null()) image = co_await from.inspect_image(wanted);
     if (!image) co_return image.error();
     facts.new_image = *image;
   }
@@ -125,6 +130,8 @@ asio::awaitable<Result<std::vector<MovePlan>>> read_group(const HostDaemon& from
   // The first one's move copies the volumes of all.
   std::vector<json>& volumes = plans.front().copied_volumes;
   for (std::size_t i = 1; i < plans.size(); ++i) {
+    plans.front().copies_all_attributes |=
+        member_at(plans[i].body, {"HostConfig", "Privileged"}) == true;
     for (const json& volume : plans[i].copied_volumes) {
       const auto is_it = [&volume](const json& each) {
         return find_text(each, "Name") == find_text(volume, "Name");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agent/create/local_data.hpp"
 #include "agent/state/notice_codec.hpp"
 #include "base/limits.hpp"
 #include "docker_client/docker_codec.hpp"
@@ -220,7 +221,9 @@ asio::awaitable<void> SupersededWatcher::retire(std::string id, Replacing by) {
     co_return;
   }
   const std::string new_name = by.name + std::string(retired_mark) + id.substr(0, 12);
-  const bool remove = herd_.settings.remove_superseded && volumes_mounted(inspection).empty();
+  const LocalData data =
+      co_await local_data_of(docker_, inspection, herd_.clock.now() + retire_timeout);
+  const bool remove = herd_.settings.remove_superseded && data.empty();
   herd_.log->warn("superseded while this host was away, {} name={} id={} by={}",
                   remove ? "stopping and removing it" : "stopping and renaming it",
                   loggable(by.name), id.substr(0, 12), by.id.substr(0, 12));

@@ -14,8 +14,11 @@
 namespace dockherd::agent {
 namespace {
 
-/// A volume whose size is not known by then counts as having data.
+/// The drain is answered by then. Its moves wait for the sizes as long as the daemon takes.
 constexpr std::chrono::seconds longest_sizing{20};
+/// Before Docker 23 a daemon refuses to count while it counts for another client.
+constexpr int most_sizings = 30;
+constexpr std::chrono::seconds size_again_after{1};
 constexpr std::size_t anonymous_digits = 64;
 
 asio::awaitable<Result<json>> containers_with(const HostDaemon& host, const std::string& volume) {
@@ -30,6 +33,16 @@ asio::awaitable<placement::VolumeHome> home_on(const HostDaemon& host, json volu
       co_await host.find("/volumes/" + std::string(home_record_prefix) + find_text(volume, "Name"));
   if (record) home.take_newer(engine_api::recorded_home(*record));
   co_return home;
+}
+
+asio::awaitable<void> find_sizes(const MoveParts& parts, std::shared_ptr<VolumeSizing> sizing) {
+  const HostDaemon own(parts);
+  for (int count = 1;; ++count) {
+    sizing->sizes = co_await own.volume_sizes();
+    if (sizing->sizes || sizing->sizes.error().docker_status != 500 || count == most_sizings) break;
+    co_await parts.pause(size_again_after);
+  }
+  sizing->end->come();
 }
 
 }  // namespace
@@ -49,19 +62,23 @@ asio::awaitable<Result<std::vector<MoveStatus>>> data_without_containers(const M
   const auto list = co_await own.volumes_where("dangling", "true");
   if (!list) co_return list.error();
   std::vector<MoveStatus> moves;
-  std::optional<Result<VolumeSizes>> sizes;
+  std::shared_ptr<VolumeSizing> sizing;
   for (const json& volume : *list) {
     const std::string name = find_text(volume, "Name");
     const bool is_anonymous = name.size() == anonymous_digits && is_hex(name);
     if (is_anonymous || is_own_volume(name) || !is_plain_volume(volume)) continue;
-    if (!sizes)
-      sizes = co_await with_deadline(parts.herd.clock, own.volume_sizes(),
-                                     parts.herd.clock.now() + longest_sizing);
-    if (!sizes) sizes = Error();
+    if (!sizing) {
+      sizing =
+          std::make_shared<VolumeSizing>(std::make_shared<SharedEnd>(parts.herd.tasks.executor()));
+      parts.herd.tasks.spawn("sizes of volumes", find_sizes(parts, sizing));
+      co_await with_deadline(parts.herd.clock, SharedEnd::wait(sizing->end),
+                             parts.herd.clock.now() + longest_sizing);
+    }
     const placement::VolumeHome home = co_await home_on(own, volume);
-    if (*sizes && (**sizes)[name] == 0 && home.host != own.name()) continue;
+    if (sizing->is_empty(name) && home.host != own.name()) continue;
     MoveStatus& move = moves.emplace_back(volume_wish(parts.herd, name));
-    if (*sizes) move.progress.total_bytes = (**sizes)[name];
+    move.sizing = sizing;
+    if (sizing->sizes) move.progress.total_bytes = (*sizing->sizes)[name];
   }
   if (is_forced || !parts.herd.work_data) co_return moves;
   const std::vector<WorkData> of_work = parts.herd.work_data();
@@ -96,8 +113,11 @@ asio::awaitable<Result<void>> share_networks(const MoveParts& parts) {
   co_return Result<void>();
 }
 
-asio::awaitable<Result<MovePlan>> plan_unused_volume(const MoveParts& parts, std::string name) {
+asio::awaitable<Result<MovePlan>> plan_unused_volume(const MoveParts& parts, MoveStatus& move) {
   const HostDaemon own(parts);
+  const std::string name = move.name;
+  move.progress.step = "waiting for the sizes of the volumes";
+  co_await SharedEnd::wait(move.sizing->end);
   const auto volume = co_await own.find("/volumes/" + name);
   if (!volume) co_return volume.error();
   if (volume->is_null()) co_return Error(errc::not_found, "it was removed");
@@ -119,6 +139,12 @@ asio::awaitable<Result<MovePlan>> plan_unused_volume(const MoveParts& parts, std
     if (home.host.empty() || !users || !users->empty()) other = host.name();
   }
   if (!home.host.empty() && home.host != own.name()) other = home.host;
+  MovePlan plan;
+  plan.is_current = move.sizing->is_empty(name) && (!other.empty() || home.host.empty());
+  if (plan.is_current) co_return plan;
+  if (!other.empty() && !move.sizing->sizes)
+    co_return Error(errc::declined, "it is not known whether it has other contents here than on " +
+                                        other + ": " + move.sizing->sizes.error().message);
   if (!other.empty())
     co_return Error(
         errc::declined,
@@ -130,10 +156,8 @@ asio::awaitable<Result<MovePlan>> plan_unused_volume(const MoveParts& parts, std
     for (const HostDaemon& host : lacking)
       co_await host.post("/volumes/create", volume_like(*volume, home.label()));
   }
-  MovePlan plan;
   plan.copied_volumes.push_back(volume_like(*volume, home.label()));
-  // Any container may have written to it, so all kinds of attributes are copied.
-  plan.body["HostConfig"]["Privileged"] = true;
+  plan.copies_all_attributes = true;
   co_return plan;
 }
 

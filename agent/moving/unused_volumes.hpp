@@ -10,8 +10,19 @@
 #include "agent/moving/move_plan.hpp"
 #include "agent/moving/move_record.hpp"
 #include "agent/moving/move_status.hpp"
+#include "base/shared_end.hpp"
 
 namespace dockherd::agent {
+
+/// One count of this host's volumes, which all moves of a drain share.
+struct VolumeSizing {
+  explicit VolumeSizing(std::shared_ptr<SharedEnd> counted) : end(std::move(counted)) {}
+  bool is_empty(const std::string& volume) const {
+    return sizes && (!sizes->contains(volume) || sizes->at(volume) == 0);
+  }
+  std::shared_ptr<SharedEnd> end;
+  Result<VolumeSizes> sizes = Error();
+};
 
 MoveStatus volume_wish(const Herd& herd, const std::string& volume);
 
@@ -23,10 +34,11 @@ asio::awaitable<Result<std::vector<MoveStatus>>> data_without_containers(const M
 /// Creates this host's networks on the hosts that lack them.
 asio::awaitable<Result<void>> share_networks(const MoveParts& parts);
 
-/// Fails when the volume's contents that count are another host's. Hosts that do not know the
-/// volume get an empty one that names this host as its home: so if the move fails, and this host
-/// never comes back, nobody gets an empty volume without a word.
-asio::awaitable<Result<MovePlan>> plan_unused_volume(const MoveParts& parts, std::string name);
+/// The plan `is_current` when there is nothing to move. Fails when the volume has data, and the
+/// contents that count are another host's. Hosts that do not know the volume get an empty one that
+/// names this host as its home: so if the move fails, and this host never comes back, nobody gets
+/// an empty volume without a word.
+asio::awaitable<Result<MovePlan>> plan_unused_volume(const MoveParts& parts, MoveStatus& move);
 
 /// The arguments outlive the call.
 asio::awaitable<Result<void>> copy_unused_volume(const HostDaemon& from, const HostDaemon& to,

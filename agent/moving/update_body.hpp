@@ -4,11 +4,10 @@
 #include <string>
 
 #include "base/json_path.hpp"
+#include "base/move_names.hpp"
 
 namespace dockherd::agent {
 
-/// Before the tag of an image that a move had to make or to rename.
-inline constexpr const char* moved_image_prefix = "dockherd-moved:";
 /// On a container of such an image: origin_of() the one that it was made from.
 inline constexpr const char* origin_label = "dockherd.image";
 

@@ -65,7 +65,8 @@ asio::awaitable<Result<void>> VolumeCopy::prepare(const MovePlan& plan) {
     if (done) done = co_await make_volume(to_, volume_like(volume, ""));
   }
   if (!done || record_.volumes.empty()) co_return done;
-  const json& host_config = plan.body.at("HostConfig");
+  json host_config = member_at(plan.body, {"HostConfig"});
+  if (plan.copies_all_attributes) host_config["Privileged"] = true;
   done = co_await import_carrier(to_, record_);
   for (const json& volume : plan.copied_volumes) {
     if (done) done = co_await remove_if_empty(volume, host_config);

@@ -96,7 +96,7 @@ class MoveWatch {
       code_ =
           complain(name + (state == "failed" ? failure : state) + ": " + note, exit_code::failed);
     } else if (state == "current") {
-      print(name + "has the current " + image + "\n");
+      print(name + (image.empty() ? "is empty on this host" : "has the current " + image) + "\n");
     } else {
       print(name + state + " to " + (state == "moved" ? text_member(move, "to") : image) + "\n");
       if (!note.empty()) remark(name + note);

@@ -199,10 +199,18 @@ asio::awaitable<void> FactFinder::add_folder(std::string folder) {
   NodeCall call("POST", "/containers/create");
   call.body = dump_json(json{{"Image", "sha256:" + std::string(64, '0')},
                              {"HostConfig", {{"Mounts", json::array({mount})}}}});
-  const auto answers = co_await call_all(context_, std::move(call), context_.task_deadline());
+  // A host that is frozen is waited for once.
+  std::vector<HerdNode> nodes = context_.herd.nodes();
+  std::erase_if(nodes, [this](const HerdNode& node) {
+    const auto host = std::ranges::find(facts_, node.view.name, &placement::HostFacts::name);
+    return host == facts_.end() || host->is_silent;
+  });
+  const auto answers =
+      co_await call_nodes(context_, std::move(nodes), std::move(call), context_.task_deadline());
   for (const HostAnswer& answer : answers) {
     const auto host = std::ranges::find(facts_, answer.hostname, &placement::HostFacts::name);
-    if (answer.status == 400 && host != facts_.end()) host->missing_folders.insert(folder);
+    if (answer.status == 400) host->missing_folders.insert(folder);
+    if (answer.status > 500) host->is_silent = true;
   }
 }
 
@@ -277,8 +285,9 @@ std::optional<std::vector<json>> container_filters(const placement::CreateRules&
     filters.push_back(any_of("label", std::vector<std::string>(1, label)));
   }
   if (!rules.volumes.empty()) filters.push_back(any_of("volume", rules.volumes));
-  // Networks decide about the host only when the request has no rules of its own.
-  const bool by_neighbours = !rules.has_own_rules();
+  // Networks decide about the host only when the request has no rules of its own. Of one
+  // without names the user is warned in any case.
+  const bool by_neighbours = !rules.has_own_rules() || !rules.nameless_networks.empty();
   if ((by_neighbours || placement::needs_containers(rules)) && !rules.networks.empty()) {
     filters.push_back(any_of("network", rules.networks));
   }
@@ -302,8 +311,8 @@ asio::awaitable<std::vector<placement::HostFacts>> find_facts(ApiContext& contex
     const std::string label = std::string(placement::project_label) + "=" + rules.project;
     co_await finder.add_volumes(any_of("label", std::vector<std::string>(1, label)), false);
   }
-  const std::size_t folders =
-      context.herd.nodes().size() > 1 ? std::min(rules.folders.size(), most_folders) : 0;
+  const bool is_alone = context.herd.nodes().size() == 1 && context.herd.lost_hosts().empty();
+  const std::size_t folders = is_alone ? 0 : std::min(rules.folders.size(), most_folders);
   for (std::size_t i = 0; i < folders; ++i) co_await finder.add_folder(rules.folders[i]);
   co_return finder.found();
 }

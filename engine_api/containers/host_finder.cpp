@@ -125,7 +125,8 @@ asio::awaitable<std::vector<std::string>> HostFinder::settle(const HostChoice& c
     fresh.erase(data.name);
     const bool is_only_here = data.is_empty || (data.places.size() == 1 &&
                                                 choice.facts[data.places.front()].name == host);
-    if (data.is_folder || data.home == host || !is_only_here) continue;
+    if (data.is_folder || data.home == host || !is_only_here || (data.is_unsure && !data.is_empty))
+      continue;
     std::vector<HerdNode> holders;
     placement::VolumeHome before;
     bool was_weighed = false;
@@ -144,6 +145,14 @@ asio::awaitable<std::vector<std::string>> HostFinder::settle(const HostChoice& c
     if (each.is_silent) away.push_back(each.name);
   }
   if (away.empty()) fresh.clear();
+  for (const std::string& folder : rules.folders) {
+    const auto lacks = [&folder](const placement::HostFacts& each) {
+      return each.is_silent || !each.daemon_up || each.missing_folders.contains(folder);
+    };
+    if (!away.empty() && std::ranges::all_of(choice.facts, lacks))
+      warnings.push_back("the folder " + folder + " is new and empty; " + join(away) +
+                         " did not answer, and may have it");
+  }
   for (const std::string& volume : fresh)
     warnings.push_back("volume " + volume + " is new and empty; " + join(away) +
                        " did not answer, and may have one of that name");

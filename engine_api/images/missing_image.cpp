@@ -28,6 +28,7 @@ struct MissingImage {
   std::vector<std::shared_ptr<ImageCopy>>
       copies;                         ///< One for each architecture that has the image.
   std::vector<HostFailure> left_out;  ///< Hosts in the pool that no copy is for.
+  bool is_unsure = false;             ///< A host has not said whether it has the image.
 };
 
 std::shared_ptr<ImageCopy> copy_from(ApiContext& context, const HerdNode& source,
@@ -57,6 +58,7 @@ asio::awaitable<MissingImage> find_missing(ApiContext& context, std::string imag
   for (const std::size_t i : hosts_up_to_date(nodes, answers))
     sources.try_emplace(nodes[i].facts.architecture, i);
   for (std::size_t i = 0; i < nodes.size(); ++i) {
+    missing.is_unsure |= answers[i].status >= 500;
     if (answers[i].status == 200 || !nodes[i].in_pool) continue;
     if (answers[i].status == 404) {
       lacking[nodes[i].facts.architecture].push_back(nodes[i]);
@@ -81,6 +83,31 @@ asio::awaitable<bool> is_here(ApiContext& context, std::string image) {
   const HostAnswer answer =
       co_await call_host(context, context.herd.self(), std::move(inspect), context.task_deadline());
   co_return answer.status == 200;
+}
+
+struct ImageAtHost {
+  HerdNode host;
+  std::string inspection;
+};
+
+/// The image that the tag means in the herd, if this host has another one under that name.
+asio::awaitable<std::optional<ImageAtHost>> meant_elsewhere(ApiContext& context,
+                                                            std::string image) {
+  const HerdNode self = context.herd.self();
+  std::vector<HerdNode> hosts = in_order_of_trust(context.herd.nodes());
+  std::erase_if(hosts, [&self](const HerdNode& each) {
+    return !each.daemon_up || each.facts.architecture != self.facts.architecture;
+  });
+  std::ranges::stable_sort(
+      hosts, {}, [](const HerdNode& each) { return std::pair(!each.self, !each.in_pool); });
+  hosts.resize(std::min(hosts.size(), hosts_asked_for_a_tag));
+  if (hosts.size() < 2 || !hosts.front().self) co_return std::nullopt;
+  const NodeCall inspect("GET", "/images/" + docker_client::url_encode(image) + "/json");
+  const auto answers = co_await call_nodes(context, hosts, inspect, context.task_deadline());
+  const std::vector<std::size_t> current = hosts_up_to_date(hosts, answers);
+  if (answers.front().status != 200 || current.empty() || current.front() == 0)
+    co_return std::nullopt;
+  co_return ImageAtHost{hosts[current.front()], answers[current.front()].body};
 }
 
 }  // namespace
@@ -109,7 +136,13 @@ asio::awaitable<void> serve_copy(ApiContext& context, ApiRequest& request) {
 
 asio::awaitable<SoughtImage> seek_image(ApiContext& context, std::string image) {
   SoughtImage sought;
-  if (image.empty() || is_by_digest(image) || context.herd.nodes().size() == 1) co_return sought;
+  if (image.empty() || context.herd.nodes().size() == 1) co_return sought;
+  if (is_by_digest(image)) {
+    const MissingImage missing = co_await find_missing(context, image);
+    sought.is_in_herd = !missing.copies.empty();
+    sought.is_unsure = missing.is_unsure;
+    co_return sought;
+  }
   const std::string subject = "image " + with_tag(image);
   const bool was_here = co_await is_here(context, image);
   const TimePoint deadline = context.clock.now() + longest_seek;
@@ -128,29 +161,18 @@ asio::awaitable<SoughtImage> seek_image(ApiContext& context, std::string image) 
     if (!in_time) copy->close();
   }
   sought.is_in_herd = !missing.copies.empty();
+  sought.is_unsure = missing.is_unsure;
   // After a pull that has failed, the hosts need not fail one after the other.
   if (!sought.is_in_herd && !has_waited) sought.turn = turn;
   co_return sought;
 }
 
 asio::awaitable<Result<std::string>> bring_tag_up_to_date(ApiContext& context, std::string image) {
-  const HerdNode self = context.herd.self();
-  std::vector<HerdNode> hosts = in_order_of_trust(context.herd.nodes());
-  std::erase_if(hosts, [&self](const HerdNode& each) {
-    return !each.daemon_up || each.facts.architecture != self.facts.architecture;
-  });
-  std::ranges::stable_sort(
-      hosts, {}, [](const HerdNode& each) { return std::pair(!each.self, !each.in_pool); });
-  hosts.resize(std::min(hosts.size(), hosts_asked_for_a_tag));
-  if (hosts.size() < 2 || !hosts.front().self) co_return std::string();
-  const NodeCall inspect("GET", "/images/" + docker_client::url_encode(image) + "/json");
-  const auto answers = co_await call_nodes(context, hosts, inspect, context.task_deadline());
-  const std::vector<std::size_t> current = hosts_up_to_date(hosts, answers);
-  if (answers.front().status != 200 || current.empty() || current.front() == 0)
-    co_return std::string();
-  const HerdNode& source = hosts[current.front()];
+  const auto meant = co_await meant_elsewhere(context, image);
+  if (!meant) co_return std::string();
+  const HerdNode& source = meant->host;
   const auto copy =
-      copy_from(context, source, std::vector(1, self), image, answers[current.front()].body);
+      copy_from(context, source, std::vector(1, context.herd.self()), image, meant->inspection);
   const bool in_time = co_await with_deadline(context.clock, ImageCopy::run(copy),
                                               context.clock.now() + longest_seek);
   if (!in_time) copy->close();
@@ -159,6 +181,12 @@ asio::awaitable<Result<std::string>> bring_tag_up_to_date(ApiContext& context, s
       errc::declined,
       "its " + image + " is not the herd's, and that of " + source.view.name +
           " did not arrive: " + (in_time ? failures_text(copy->failures()) : "it took too long"));
+}
+
+asio::awaitable<std::string> replacing_image(ApiContext& context, std::string image) {
+  const auto meant = co_await meant_elsewhere(context, std::move(image));
+  if (!meant) co_return std::string();
+  co_return meant->inspection;
 }
 
 }  // namespace dockherd::engine_api

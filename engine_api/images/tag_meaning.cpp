@@ -6,6 +6,7 @@
 
 #include "base/hex.hpp"
 #include "base/json_path.hpp"
+#include "base/move_names.hpp"
 #include "base/object_text.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "engine_api/images/image_ids.hpp"
@@ -18,6 +19,7 @@ constexpr std::size_t fewest_image_digits = 12;
 
 struct ImageVersion {
   WallTime created{}, tagged{};  // `tagged` stays 0 where no host knows.
+  WallTime got_any_tag{};
   std::vector<std::size_t> hosts;
 };
 
@@ -43,17 +45,20 @@ std::string version_key(const ObjectText& image) {
   return key;
 }
 
-void add_version(const ObjectText& image, const HerdNode& host, std::size_t index,
+void add_version(const ObjectText& image, std::size_t index,
                  std::map<std::string, ImageVersion>& versions) {
   ImageVersion& version = versions[version_key(image)];
   version.created = std::max(version.created, time_in(image, "Created"));
   version.hosts.push_back(index);
   const auto metadata = ObjectText::sliced(image.find("Metadata"));
   const auto tags = elements_of(image.find("RepoTags"));
-  const bool is_of_this_tag =
-      is_store_of_containerd(host.facts.storage_driver) || (tags && tags->size() == 1);
-  if (metadata && is_of_this_tag)
-    version.tagged = std::max(version.tagged, time_in(*metadata, "LastTagTime"));
+  // That time is of any tag of the image, and a move adds one of its own.
+  if (!metadata || !tags ||
+      image.find("RepoTags").find(moved_image_prefix) != std::string_view::npos)
+    return;
+  const WallTime last = time_in(*metadata, "LastTagTime");
+  version.got_any_tag = std::max(version.got_any_tag, last);
+  if (tags->size() == 1) version.tagged = std::max(version.tagged, last);
 }
 
 const ImageVersion& meant_version(const std::map<std::string, ImageVersion>& versions) {
@@ -66,7 +71,10 @@ const ImageVersion& meant_version(const std::map<std::string, ImageVersion>& ver
   if (std::ranges::all_of(versions, is_dated))
     return best_by([](const ImageVersion& each) { return each.tagged; });
   const ImageVersion& youngest = best_by([](const ImageVersion& each) { return each.created; });
-  if (youngest.tagged > WallTime()) return youngest;  // It was built under this tag.
+  // It was built under this tag, unless the tag was given back to an older image since.
+  const WallTime last =
+      best_by([](const ImageVersion& each) { return each.got_any_tag; }).got_any_tag;
+  if (last > WallTime() && youngest.got_any_tag == last) return youngest;
   return best_by(
       [](const ImageVersion& each) { return std::pair(each.hosts.size(), each.created); });
 }
@@ -84,7 +92,7 @@ std::vector<std::size_t> hosts_up_to_date(std::span<const HerdNode> hosts,
   for (std::size_t i = 0; i < answers.size(); ++i) {
     const auto image =
         answers[i].status == 200 ? ObjectText::sliced(answers[i].body) : std::nullopt;
-    if (image) add_version(*image, hosts[i], i, by_architecture[hosts[i].facts.architecture]);
+    if (image) add_version(*image, i, by_architecture[hosts[i].facts.architecture]);
   }
   std::vector<std::size_t> current;
   for (const auto& [architecture, versions] : by_architecture) {

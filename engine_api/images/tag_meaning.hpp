@@ -18,9 +18,9 @@ bool is_tag(std::string_view image);
 /// `answers`: of `hosts`, to an inspection of the tag. Returns the indices of the hosts that have
 /// the image that the tag means for their architecture, in their order.
 ///
-/// That is the image that got the tag last, where the daemons' records tell: containerd's store has
-/// that time for each tag, the classic store only for each image, and none for a pull or a load.
-/// Else it is the image of the most hosts, and then the youngest.
+/// That is the image that got the tag last, where the daemons' records tell: they have one such
+/// time for all tags of an image, and the classic store has none for a pull or a load. Else it is
+/// the image of the most hosts, and then the youngest.
 std::vector<std::size_t> hosts_up_to_date(std::span<const HerdNode> hosts,
                                           std::span<const HostAnswer> answers);
 

@@ -13,7 +13,8 @@ namespace dockherd::engine_api {
 
 namespace {
 
-std::vector<PruneCandidate> stopped_containers_in(const HostAnswer& answer) {
+std::vector<PruneCandidate> stopped_containers_in(const HostAnswer& answer,
+                                                  std::string_view move_records) {
   std::vector<PruneCandidate> stopped;
   const auto list = parse_json(answer.body);
   if (answer.status != 200 || !list || !list->is_array()) return stopped;
@@ -28,8 +29,9 @@ std::vector<PruneCandidate> stopped_containers_in(const HostAnswer& answer) {
     if (member_at(entry, {"Labels"}).is_object()) container.labels = member_at(entry, {"Labels"});
     container.created = static_cast<std::int64_t>(amount_at(entry, {"Created"}) * nanos_per_second);
     container.bytes = static_cast<std::int64_t>(amount_at(entry, {"SizeRw"}));
-    container.is_spared =
-        standing == Standing::in_a_move || (standing == Standing::superseded && has_volumes);
+    container.is_spared = standing == Standing::in_a_move ||
+                          move_records.find(container.name) != move_records.npos ||
+                          (standing == Standing::superseded && has_volumes);
   }
   return stopped;
 }
@@ -46,20 +48,26 @@ asio::awaitable<std::optional<Merged>> prune_containers_carefully(ApiContext& co
   NodeCall list("GET", stopped);
   const auto answers =
       co_await call_nodes(context, nodes, std::move(list), context.task_deadline());
+  // A container that stands still for its move has its own name yet. The move's record has its id.
+  NodeCall moves("GET", "/volumes?filters=" + docker_client::url_encode(dump_json(
+                                                  json{{"label", json::array({move_label})}})));
+  const auto records =
+      co_await call_nodes(context, nodes, std::move(moves), context.task_deadline());
   std::vector<PrunedHost> hosts;
   bool spares = false;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     PrunedHost& host = hosts.emplace_back(nodes[i]);
-    host.candidates = stopped_containers_in(answers[i]);
+    host.candidates = stopped_containers_in(answers[i], records[i].body);
     // A daemon that has not answered may only be slow, and is asked again, too.
     if (!nodes[i].daemon_up || (answers[i].status == 200 &&
                                 std::ranges::none_of(*host.candidates, &PruneCandidate::is_spared)))
       continue;
     NodeCall with_sizes("GET", stopped + "&size=1");
     const HostAnswer again = co_await call_host(context, nodes[i], std::move(with_sizes), deadline);
-    host.candidates = stopped_containers_in(again);
+    host.candidates = stopped_containers_in(again, records[i].body);
     host.daemon_may_prune = again.status == 200;
-    spares = spares || std::ranges::any_of(*host.candidates, &PruneCandidate::is_spared);
+    spares = spares || again.status != 200 ||
+             std::ranges::any_of(*host.candidates, &PruneCandidate::is_spared);
   }
   if (!spares) co_return std::nullopt;
   json space{{"SpaceReclaimed", 0}};

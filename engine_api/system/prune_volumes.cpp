@@ -11,6 +11,7 @@
 #include "engine_api/system/careful_prune.hpp"
 #include "engine_api/volumes/merge_volumes.hpp"
 #include "engine_api/volumes/volume_contents.hpp"
+#include "trust/ownership.hpp"
 
 namespace dockherd::engine_api {
 
@@ -68,6 +69,7 @@ void spare_volumes(std::vector<PrunedHost>& hosts, bool spares_own) {
     present.insert(host.node.view.name);
     for (const PruneCandidate& volume : *host.candidates) {
       const bool is_record = volume.name.starts_with(home_record_prefix);
+      if (is_record && find_text(volume.labels, trust::owner_label) != herd_as_owner) continue;
       homes[volume.name.substr(is_record ? home_record_prefix.size() : 0)].take_newer(
           placement::read_home(find_text(volume.labels, placement::home_label)));
     }

@@ -5,6 +5,7 @@
 #include "base/json_path.hpp"
 #include "base/move_names.hpp"
 #include "base/own_volumes.hpp"
+#include "base/text.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/host_failures.hpp"
@@ -29,6 +30,7 @@ class VolumeChoice {
   asio::awaitable<Result<void>> make() {
     auto outcome = co_await look();
     if (outcome) outcome = check();
+    if (outcome) outcome = co_await check_contents();
     // First, so that new containers go to the right host even if a later step fails.
     std::vector<HerdNode> holders;
     for (const Copy& copy : copies_) holders.push_back(copy.host);
@@ -39,9 +41,6 @@ class VolumeChoice {
       co_return choice_refused(503, "not all hosts have taken the choice: ask again");
     for (const Copy& copy : copies_) {
       if (outcome && !is_kept(copy)) outcome = co_await clear(copy);
-    }
-    for (const Return& each : returns_) {
-      if (outcome) outcome = co_await bring_back(each);
     }
     co_return outcome;
   }
@@ -56,11 +55,6 @@ class VolumeChoice {
     HerdNode host;
     json volume;
     std::vector<User> users = {};
-  };
-  /// A superseded container that takes the place of its successor again.
-  struct Return {
-    User old;
-    json successor;
   };
 
   bool is_kept(const Copy& copy) const { return copy.host.view.id == kept_.node.view.id; }
@@ -139,19 +133,46 @@ class VolumeChoice {
     return {};
   }
 
+  /// Every host has an empty volume of that name, so a mistyped host would delete all data.
+  asio::awaitable<Result<void>> check_contents() {
+    std::vector<HerdNode> holders;
+    for (const Copy& copy : copies_) {
+      if (is_kept(copy) && !copy.users.empty()) co_return Result<void>();
+      holders.push_back(copy.host);
+    }
+    const auto usages =
+        co_await volume_usages(context_, std::move(holders), context_.clock.now() + longest_walk);
+    std::vector<std::string> with_data;
+    for (std::size_t i = 0; i < copies_.size(); ++i) {
+      const bool is_known = usages[i] && usages[i]->contains(kept_.name);
+      if (is_known && usages[i]->at(kept_.name).bytes == 0) continue;
+      if (is_kept(copies_[i]) && is_known) co_return Result<void>();
+      if (is_kept(copies_[i]))
+        co_return choice_refused(
+            503, kept_.node.view.name + " has not told the size of " + kept_.name + ": ask again");
+      with_data.push_back(copies_[i].host.view.name);
+    }
+    if (with_data.empty()) co_return Result<void>();
+    co_return choice_refused(409, kept_.name + " is empty on " + kept_.node.view.name +
+                                      ", and has data on " + join(with_data) +
+                                      "; to delete that: docker volume rm " + kept_.name);
+  }
+
   /// An empty volume stays, so that this host knows the home while that is away.
   asio::awaitable<Result<void>> clear(const Copy& copy) {
     for (const User& user : copy.users) {
       const std::string container = "/containers/" + user.id;
       auto answer = co_await ask(copy.host, "GET", container + "/json");
-      if (const User* old = predecessor_of(user); answer && old != nullptr)
-        returns_.push_back({*old, *answer});
+      const json inspection = answer ? *answer : json();
       if (answer) answer = co_await ask(copy.host, "DELETE", container + "?force=1");
       if (!answer) co_return answer.error();
       const FoundContainer gone{copy.host, user.id, user.id};
       copy.host.self ? context_.herd.changed(user.id, ContainerChange::removed)
                      : context_.herd.removed(gone);
       done_.push_back("removed the container " + user.name + " on " + copy.host.view.name);
+      const User* old = predecessor_of(user);
+      if (old == nullptr || inspection.is_null()) continue;
+      if (auto back = co_await bring_back(*old, inspection); !back) co_return back;
     }
     const json empty{{"Name", kept_.name}, {"Labels", member_at(copy.volume, {"Labels"})}};
     auto answer = co_await ask(copy.host, "DELETE", path());
@@ -161,18 +182,18 @@ class VolumeChoice {
     co_return Result<void>();
   }
 
-  asio::awaitable<Result<void>> bring_back(const Return& each) {
-    const std::string container = "/containers/" + each.old.id,
-                      name = find_text(each.successor, "Name").erase(0, 1);
-    const json policy{
-        {"RestartPolicy", member_at(each.successor, {"HostConfig", "RestartPolicy"})}};
+  /// A superseded container takes the place of its successor again.
+  asio::awaitable<Result<void>> bring_back(const User& old, const json& successor) {
+    const std::string container = "/containers/" + old.id,
+                      name = find_text(successor, "Name").erase(0, 1);
+    const json policy{{"RestartPolicy", member_at(successor, {"HostConfig", "RestartPolicy"})}};
     auto answer = co_await ask(kept_.node, "POST",
                                container + "/rename?name=" + docker_client::url_encode(name));
     if (answer) answer = co_await ask(kept_.node, "POST", container + "/update", policy);
-    if (answer && member_at(each.successor, {"State", "Running"}) == true)
+    if (answer && member_at(successor, {"State", "Running"}) == true)
       answer = co_await ask(kept_.node, "POST", container + "/start");
     if (!answer) co_return answer.error();
-    const FoundContainer back{kept_.node, each.old.id, each.old.id};
+    const FoundContainer back{kept_.node, old.id, old.id};
     context_.herd.renamed(back, name);
     done_.push_back(name + " is back on " + kept_.node.view.name);
     co_return Result<void>();
@@ -182,7 +203,6 @@ class VolumeChoice {
   HostScope kept_;
   placement::VolumeHome home_;
   std::vector<Copy> copies_;
-  std::vector<Return> returns_;
   std::vector<std::string> done_;
 };
 

@@ -90,7 +90,11 @@ asio::awaitable<bool> record_home(ApiContext& context, std::vector<HerdNode> hos
   create.body = dump_json(record);
   const auto answers =
       co_await call_nodes(context, std::move(hosts), std::move(create), change_deadline(context));
-  co_return std::ranges::all_of(answers, [](const HostAnswer& each) { return each.status == 201; });
+  co_return std::ranges::all_of(answers, [&chosen](const HostAnswer& each) {
+    // A daemon answers with the volume that is there, if it could not be removed.
+    const auto made = parse_json(each.status == 201 ? each.body : "");
+    return made && recorded_home(*made).label() == chosen.label();
+  });
 }
 
 json volume_conflicts(const std::map<std::string, VolumeUsages>& by_host) {

@@ -34,9 +34,9 @@ def test_data_comes_before_a_soft_rule_and_a_hard_rule_against_it_is_warned_of(m
 
 
 def test_a_folder_that_one_container_has_written_is_found_by_the_next(moving: Moving) -> None:
-    write(moving, 1, "/var/lib/written-once", "kept")
+    write(moving, 1, "/etc/docker/written-once", "kept")  # Hosts of a lab share most other folders.
     moving.docker("create", *on(moving.new), "busybox")  # So host2 is not the emptiest.
-    assert read(moving, "/var/lib/written-once") == ("kept", "")
+    assert read(moving, "/etc/docker/written-once") == ("kept", "")
 
 
 def test_doctor_tells_of_two_contents_and_one_command_chooses(moving: Moving) -> None:
@@ -47,6 +47,7 @@ def test_doctor_tells_of_two_contents_and_one_command_chooses(moving: Moving) ->
     moving.docker("create", "--name", "user", *on(moving.old), "-v", "rows:/d", "busybox")
     assert "user mounts rows on host1" in moving.dockherd("volume", "keep", "host2/rows", check=False).err
     moving.docker("rm", "user")
+    assert "rows is empty on host3, and has data on host1, host2" in moving.dockherd("volume", "keep", "host3/rows", check=False).err
     moving.dockherd("volume", "keep", "host2/rows")
     assert read(moving, "rows") == ("second", "")
     assert moving.herd[2].get("/volumes/rows").json["Home"] == "host2"
@@ -82,21 +83,24 @@ def test_an_empty_start_is_told_until_somebody_chooses(moving: Moving) -> None:
 
     assert "reschedule:if-stateless" in run("db", "on-node-failure", "-v", "rows:/d")
     assert run("waits", "if-stateless", "-v", "other:/d") == run("web", "if-stateless") == ""
+    assert "the volume at /d" in run("cache", "on-node-failure", "-v", "/d")
     moving.shell("db", "echo kept > /d/note")
+    old_cache = moving.inspect("cache")["Id"][:12]
     old = moving.inspect("db")["Id"]
-    until(lambda: len(moving.docker("ps", "-q").lines) == 3, 30)
+    until(lambda: len(moving.docker("ps", "-q").lines) == 4, 30)
     throughout(lambda: moving.inspect("db")["Id"] == old, 1)  # Meanwhile the others hear how to make them.
     moving.old.off()
-    until(lambda: sorted(containers(moving.new) + containers(moving.third)) == ["db running", "web running"], 60)
-    until(lambda: "its data is on host1" in moving.warnings()["db"], 30)
-    assert any("dockherd_data_warnings 1" in agent.get("/metrics").text for agent in (moving.herd[1], moving.herd[2]))
+    until(lambda: sorted(containers(moving.new) + containers(moving.third)) == ["cache running", "db running", "web running"], 60)
+    until(lambda: "its data is on host1" in moving.warnings()["db"] and f"docker rm {old_cache}" in moving.warnings()["cache"], 30)
+    assert sum(int(agent.get("/metrics").text.partition("\ndockherd_data_warnings ")[2].split()[0]) for agent in moving.herd.agents[1:]) == 2
     moving.old.on()
     moving.herd.repair()
     retired = f"db-superseded-{old[:12]}"
-    until(lambda: retired in moving.warnings() and len([each for each in containers(moving.old) if "superseded" in each]) == 2, 60)
+    until(lambda: retired in moving.warnings() and len([each for each in containers(moving.old) if "superseded" in each]) == 3, 60)
     compose_sees = moving.docker("ps", "-a", "--filter", "label=com.docker.compose.project=shop", "--format", "{{.Names}}").lines
-    assert sorted(compose_sees) == ["db", "waits", "web"]
+    assert sorted(compose_sees) == ["cache", "db", "waits", "web"]
     moving.docker("start", "waits")
+    moving.docker("rm", old_cache)
     moving.docker("container", "prune", "-f")
     moving.docker("volume", "prune", "-f", *moving.docker.named_volumes_too())
     assert containers(moving.old) == [f"{retired} exited", "waits running"]
@@ -113,6 +117,20 @@ def test_a_volume_of_a_forgotten_host_is_not_silently_empty(moving: Moving) -> N
     moving.docker("volume", "prune", "-f", *moving.docker.named_volumes_too())
     assert "volume rows is on host1" in read(moving, "rows")[1]
     assert "volume rows is on host1" in read(moving, "rows", *on(moving.new))[1]
+
+
+@pytest.mark.long  # The unit tests of placement/data_places have the case of a host that does not answer.
+def test_a_folder_that_only_a_lost_host_may_have_is_not_silently_empty(moving: Moving) -> None:
+    write(moving, 0, "/etc/docker/written-away", "kept")
+    moving.herd[0].kill()
+    until(lambda: moving.herd[2].nodes()["host1"]["state"] == "lost", 30)
+    assert "the folder /etc/docker/written-away is new and empty; host1 did not answer" in read(moving, "/etc/docker/written-away")[1]
+
+
+def test_a_drain_leaves_an_empty_volume_whose_data_is_elsewhere(moving: Moving) -> None:
+    moving.docker("volume", "create", "--label", "dockherd.home=host1", "rows")
+    moving.new.docker("create", "-v", "rows:/d", "busybox")
+    assert moving.dockherd("drain", "host1", "--wait").lines == ["rows: is empty on this host"]
 
 
 def test_a_host_is_named_with_a_network_and_a_volumes_create_answers_as_its_inspection(moving: Moving) -> None:

@@ -137,6 +137,8 @@ def test_an_image_without_layers_arrives_too(mixed, clients, tmp_path, buildkit)
         docker("build", "-t", "app", ".", where="app", DOCKER_BUILDKIT=buildkit)
         labels = [each.docker("inspect", "app", "--format", "{{json .Config.Labels}}") for each in mixed.hosts]
         assert [json.loads(each) for each in labels] == [{"made": "here"}] * 3
+        ids = {(each.daemon.has_containerd_store, each.docker("inspect", "app", "--format", "{{.Id}}")) for each in mixed.hosts}
+        assert len(ids) == 2, "one for each kind of image store"
         docker("rmi", "-f", "app")
 
 

@@ -8,6 +8,7 @@ import pytest
 from herdlab import until
 from herdlab.image import busybox_tar, image_archive, random_layer
 from linked_herd import SERVE
+from herdlab.host import Host
 from moving_herd import Moving, containers, moving, three  # noqa: F401
 from test_linked_shop import Asking
 
@@ -65,11 +66,20 @@ def test_volumes_are_copied_while_it_writes_and_nothing_is_lost(moving: Moving) 
     assert int(moving.new.docker("logs", "db").split()[0]) in (last, last + 1, last + 2)
 
 
-def test_deleted_files_stay_deleted(moving: Moving) -> None:
+def test_deleted_files_stay_deleted_and_the_others_are_synced(moving: Moving) -> None:
     moving.run("work")
     moving.shell("work", "rm /bin/vi; echo kept > /note")
-    moving.dockherd("move", "work")
+    began = str(time.time())
+    moving.dockherd("move", "work", "--to", "host2")
     assert moving.shell("work", "test ! -e /bin/vi; cat /note") == "kept"
+
+    def first(host: Host, event: str, name: str) -> int:
+        told = host.docker("events", "--since", began, "--until", str(time.time()), "--filter", f"event={event}",
+                           "--format", "{{.TimeNano}} {{.Actor.Attributes.name}}")
+        return min(int(line.split()[0]) for line in told.splitlines() if f" {name}" in line)
+
+    # A power cut in the lab loses no file. The carrier's only job in a move without volumes is to sync.
+    assert first(moving.new, "start", "dockherd-carrier") < first(moving.old, "destroy", "work")
 
 
 def test_a_file_whose_name_is_not_utf8_comes_along(moving: Moving) -> None:
@@ -156,3 +166,9 @@ def test_a_host_with_ten_web_servers_is_drained_without_a_lost_request(moving: M
     assert set(moving.docker("logs", "--since", began, "client").lines) == {"shop"}
     assert not any(moving.row(f"web{number}")["stops_because"] for number in range(10))
     assert sorted(moving.herd.counts()) == [0, 5, 6] and not moving.herd[1].nodes()["host1"]["in_pool"]
+
+
+def test_a_setting_brings_back_the_names_with_their_hosts(moving: Moving) -> None:
+    with moving.settings(prefixedNames=True):
+        moving.docker("create", "--name", "web", "-e", "constraint:node==host1", "busybox")
+        assert moving.docker.asking(moving.herd[0])("ps", "-a", "--format", "{{.Names}}").lines == ["host1/web"]

@@ -1,9 +1,13 @@
 """Moves that break: one container runs in the end, with its data, and two never write at once."""
 
+import os
+import signal
+
 import pytest
 
 from herdlab import throughout, until
 from moving_herd import Moving, containers, moving, three  # noqa: F401
+from promise import Stopwatch, assert_promise
 from test_image_chain import FAULTS
 
 pytestmark = pytest.mark.sanitized
@@ -184,3 +188,81 @@ def test_nobody_gets_a_volume_that_is_half_copied(moving: Moving) -> None:
     moving.old.limit(None)
     moving.comes_to([], [], [])
     assert moving.docker("run", "--rm", "-v", "data:/data", "busybox", *FILES.split()).text == files
+
+
+def pair(moving: Moving, *options: str) -> str:
+    """db, and backup with these options, which shares its volume. Their move is begun."""
+    files = database(moving)
+    moving.run("backup", "-v", "data:/data", *options)
+    assert moving.herd[2].verb("move-container", id="db", to="host2", precopy=False, together=True).status == 200
+    return files
+
+
+def test_what_one_of_a_group_has_written_is_kept_when_another_fails(moving: Moving) -> None:
+    pair(moving, *GATED)
+    until(lambda: containers(moving.new).count("backup running") == 1, 60)
+    moving.new.docker("exec", "db", "touch", "/data/newer")
+    successors = {name: moving.new.docker("ps", "-q", "--filter", f"name=^{name}$") for name in ("backup", "db")}
+    moving.new.docker("kill", "backup")
+    moving.comes_to(["backup running", "db running"], [f"{name}-superseded-{short} exited" for name, short in successors.items()], [])
+    moving.new.docker("run", "--rm", "--network", "none", "-v", "data:/data", "busybox", "ls", "/data/newer")
+
+
+@pytest.mark.long  # A fault at these moments is in the usual run for one container.
+@pytest.mark.parametrize("side, fault", [("old", "agent"), ("old", "host"), ("new", "link")])
+@pytest.mark.parametrize("is_started", [False, True])
+def test_a_group_ends_on_one_host_whatever_breaks(moving: Moving, side: str, fault: str, is_started: bool) -> None:
+    moving.old.limit(None if is_started else 8)
+    files = pair(moving, *GATED)
+    until(lambda: "backup running" in containers(moving.new) if is_started else moving.row("db")["bytes"] > 0, 60)
+    FAULTS[fault](getattr(moving, side))
+    if side == "new":
+        until(lambda: moving.row("db")["state"] != "moving", 60)
+    moving.herd.repair()
+    moving.old.limit(None)
+    both = ["backup running", "db running"]
+    if is_started:
+        moving.new.docker("exec", "backup", "touch", "/dev/shm/well")
+    moving.comes_to([] if is_started else both, both if is_started else [], [])
+    assert moving.shell("backup", FILES) == files
+
+
+@pytest.mark.long  # It is taken back as in test_what_one_of_a_group_has_written_is_kept_when_another_fails.
+def test_a_group_is_taken_back_when_its_last_one_cannot_start(moving: Moving) -> None:
+    server, pid = moving.new.spawn("python3", "-m", "http.server", "-b", "127.0.0.1", "9099", log=moving.new.directory / "port.log")
+    try:
+        pair(moving, "-p", "127.0.0.1:9099:80")
+        until(lambda: moving.row("db")["state"] == "failed", 60)
+        assert containers(moving.old) == ["backup running", "db running"]
+    finally:
+        os.kill(pid, signal.SIGKILL)
+        server.wait(10)
+
+
+def test_a_prune_spares_a_container_that_stands_still_for_its_move(moving: Moving) -> None:
+    files = database(moving)
+    moving.old.limit(8)
+    begin(moving)
+    until(lambda: moving.row("db")["bytes"] > 0, 60)
+    moving.docker("container", "prune", "-f")
+    moving.old.limit(None)
+    moving.comes_to([], ["db running"], [])
+    assert moving.shell("db", FILES) == files
+
+
+@pytest.mark.long  # It waits for a cut of 13 s. test_a_fault_while_volumes_are_copied… has the take-back.
+def test_a_move_ends_soon_after_a_cut_during_the_copy_of_files(moving: Moving) -> None:
+    def attempt() -> float:
+        moving.old.limit(8)
+        begin(moving)
+        until(lambda: moving.row("db")["bytes"] > 500_000, 60)
+        moving.new.cut()
+        throughout(lambda: "db" in moving.old.docker("ps", "-a"), 13)  # TCP has doubled its pauses meanwhile.
+        moving.new.heal()
+        with Stopwatch() as settling:
+            moving.comes_to(["db running"], [], [])
+        return settling.seconds
+
+    moving.run("db", "-v", "data:/data")
+    moving.shell("db", "head -c 12000000 /dev/urandom > /rows")
+    assert_promise(7, attempt, tries=2)

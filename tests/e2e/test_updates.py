@@ -141,3 +141,36 @@ def test_a_container_whose_image_has_lost_its_tag_moves(moving: Moving) -> None:
     assert moving.shell("old", "echo $RELEASE $(cat /note)") == "1 kept"
     moving.dockherd("update", "--all")
     assert moving.shell("old", "echo $RELEASE") == "2"
+
+
+def missed_release(moving: Moving) -> None:
+    """app runs on host1, which was out of the pool when shop:1 came to mean release 2."""
+    release(moving, "shop:1", 1)
+    shop(moving, "app")
+    moving.dockherd("unregister", "host1")
+    release(moving, "shop:1", 2)
+    moving.dockherd("register", "host1")
+
+
+def test_an_update_goes_by_what_the_tag_means_in_the_herd(moving: Moving) -> None:
+    missed_release(moving)
+    moving.dockherd("update", "--all")
+    assert moving.shell("app", "echo $RELEASE") == "2"
+
+
+@pytest.mark.long  # test_a_container_whose_image_has_lost_its_tag_moves has such a move.
+def test_a_move_does_not_give_a_tag_back_to_an_outdated_image(moving: Moving) -> None:
+    missed_release(moving)
+    moving.new.docker("rmi", "shop:1")
+    moving.dockherd("move", "app", "--to", "host2")
+    assert moving.shell("app", "echo $RELEASE") == "1"
+    assert "RELEASE=2" in moving.inspect("shop:1")["Config"]["Env"]
+
+
+@pytest.mark.long  # The unit tests of tag_meaning tell the architectures apart.
+def test_a_move_keeps_the_platform(moving: Moving) -> None:
+    archive = image_archive("foreign:1", busybox_tar(), architecture="arm64")
+    assert moving.herd[2].request("POST", "/images/load", archive).status == 200
+    moving.docker("create", "--name", "app", "--platform", "linux/arm64", "-e", "constraint:node==~host1", "foreign:1")
+    moving.dockherd("move", "app", "--to", "host2")
+    assert "linux/arm64" in moving.new.docker("inspect", "-f", '{{index .Config.Labels "dockherd.asked"}}', "app")

@@ -98,6 +98,7 @@ DockerResponse DaemonModel::route(const Call& call) {
   if (path == "/containers/json" && get) return list(call);
   if (path == "/containers/create" && call.method == "POST") return create_container(call);
   if (path == "/images/json" && get) return list_images();
+  if (path == "/system/df" && get) return {200, R"({"Volumes":[]})"};
   if (path.starts_with("/networks") && !networks_.is_null())
     return route_network(call, path.substr(9));
   if (path == "/images/create" && call.method == "POST") return pull(call);
@@ -296,6 +297,8 @@ DockerResponse DaemonModel::pull(const Call& call) {
   std::string image = call.target.get("fromImage");
   if (const std::string tag = call.target.get("tag"); !tag.empty()) image += ":" + tag;
   image = with_tag(image);
+  if (image.starts_with("away.invalid/") && settings_.registry.count(image) == 0)
+    return refuse(500, "dial tcp: lookup away.invalid: no such host");
   if (settings_.registry.count(image) == 0) {
     return refuse(404, "pull access denied for " + image.substr(0, image.rfind(':')) +
                            ", repository does not exist or may require 'docker login': denied: "

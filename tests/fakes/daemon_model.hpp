@@ -28,8 +28,9 @@ struct DaemonSettings {
   std::string api_version = "1.41";
   std::string min_api_version = "1.12";
   std::vector<std::string> images = {"busybox:latest"};  ///< Present from the start.
-  std::set<std::string> registry;  ///< Images that a pull finds, "alpine:latest".
-  std::uint64_t random_seed = 1;   ///< For ids; daemons of one herd need different ones.
+  /// Images that a pull finds, "alpine:latest". For others of away.invalid it finds no registry.
+  std::set<std::string> registry;
+  std::uint64_t random_seed = 1;  ///< For ids; daemons of one herd need different ones.
 };
 
 enum class ContainerState { created, running, paused, exited };

@@ -39,8 +39,7 @@ def findings(machine, command="dockherd doctor"):
     told = machine.run(command + " --format json", check=False).stdout
     found = {}
     for each in map(json.loads, told.splitlines()):
-        # The fake daemons tell no sizes of volumes.
-        if each["Verdict"] != "ok" and "no sizes came in time" not in each["Text"]:
+        if each["Verdict"] != "ok":
             found.setdefault(each["Check"], []).append(each["Text"] + "; " + each["Advice"])
     return found
 

@@ -253,6 +253,26 @@ TEST(WorkingHerd, a_job_whose_image_nobody_has_fails_with_all_its_tasks) {
   EXPECT_EQ(job["failed"], 1000);
 }
 
+TEST(WorkingHerd, a_job_waits_for_a_registry_that_is_away_but_not_for_ever) {
+  JobSimulation simulation(5, 3);
+  SimHost& host = simulation.world.any_host();
+  for (const std::string name : {"back", "gone"})
+    simulation.world.ask(
+        host, {{"action", "run-job"}, {"name", name}, {"image", "away.invalid/" + name}});
+  const auto states = [&] {
+    std::map<std::string, std::string> by_name;
+    for (const json& job : simulation.jobs(host)) by_name[job["name"]] = job["state"];
+    return by_name;
+  };
+  simulation.pass(60s);
+  EXPECT_NE(states()["gone"], "failed");
+  for (const auto& each : simulation.world.hosts)
+    each->daemon().add_to_registry("away.invalid/back");
+  simulation.pass(15min);
+  EXPECT_THAT(states(),
+              testing::ElementsAre(testing::Pair("back", "done"), testing::Pair("gone", "failed")));
+}
+
 }  // namespace
 
 }  // namespace dockherd::sim

@@ -55,8 +55,9 @@ def random_layer(size: int, name: str = "data") -> bytes:
 
 def image_archive(name: str, *layers: bytes, day: int = 1, **settings: object) -> bytes:
     digests = [hashlib.sha256(layer).hexdigest() for layer in layers]
+    architecture = settings.pop("architecture", "amd64")
     settings.setdefault("Cmd", ["sleep", "3600"])
-    config = {"architecture": "amd64", "os": "linux", "created": f"2026-01-{day:02}T00:00:00Z", "config": settings,
+    config = {"architecture": architecture, "os": "linux", "created": f"2026-01-{day:02}T00:00:00Z", "config": settings,
               "rootfs": {"type": "layers", "diff_ids": [f"sha256:{digest}" for digest in digests]}}
     manifest = [{"Config": "config.json", "RepoTags": [name], "Layers": digests}]
     return _tar_of({**dict(zip(digests, layers)), "config.json": json.dumps(config).encode(),

@@ -64,6 +64,21 @@ TEST_F(PlacesOfData, include_folders_but_none_of_the_system) {
   EXPECT_THAT(filter_hosts(rules_with("/var/run/x", "A=b"), hosts).fitting, ElementsAre(0, 1, 2));
 }
 
+TEST_F(PlacesOfData, include_a_host_that_has_not_told_its_size_when_the_home_is_empty) {
+  const CreateRules rules = rules_with("rows", "A=b");
+  put_data_on(hosts.size());
+  hosts[2].volumes["rows"].has_data.reset();
+  EXPECT_THAT(filter_hosts(rules, hosts).fitting, ElementsAre(2));
+  EXPECT_THAT(data_warnings(rules, hosts, "h2"),
+              ElementsAre(testing::StartsWith("volume rows may be on h3")));
+}
+
+TEST_F(PlacesOfData, do_not_draw_a_container_to_a_host_that_does_not_answer) {
+  for (const std::size_t place : {0u, 1u}) hosts[place].missing_folders = {"/srv/x"};
+  hosts[2].is_silent = true;
+  EXPECT_THAT(places_of_data(rules_with("/srv/x", "A=b"), hosts), IsEmpty());
+}
+
 }  // namespace
 
 }  // namespace dockherd::placement

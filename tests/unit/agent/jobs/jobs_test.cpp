@@ -6,6 +6,8 @@
 #include "agent/jobs/queue.hpp"
 #include "agent/jobs/schedule.hpp"
 #include "agent/jobs/task_container.hpp"
+#include "agent/jobs/task_log.hpp"
+#include "agent/work/shared_time.hpp"
 
 namespace dockherd::agent {
 
@@ -98,6 +100,25 @@ TEST(CardReading, does_not_bring_back_what_was_removed_long_ago) {
   EXPECT_FALSE(read_copies(old, {{"a", old}, {"b", {}}}, {}, 5'000).is_complete);
   EXPECT_TRUE(read_copies(old, {{"a", old}, {"b", {}}, {"c", {}}}, {}, 5'000).newest.is_void);
   EXPECT_FALSE(read_copies(old, {{"a", old}, {"b", {}}, {"c", old}}, {}, 5'000).newest.is_void);
+}
+
+TEST(TaskLog, may_be_cut_when_it_has_filled_a_file_of_the_daemon) {
+  Job job;
+  // Short lines take much more room there than their text.
+  std::string lines;
+  for (int line = 0; line < 60'000; ++line) lines += "1\n";
+  EXPECT_TRUE(may_be_cut(job, size_at_daemon(lines)));
+  EXPECT_FALSE(may_be_cut(job, size_at_daemon(std::string(lines.size(), '1'))));
+  job.container["Labels"][log_size_label] = "all";
+  EXPECT_FALSE(may_be_cut(job, size_at_daemon(lines)));
+}
+
+TEST(SharedTime, one_clock_that_is_ahead_does_not_count) {
+  constexpr std::int64_t now = 1'000'000, tomorrow = now + 86'400;
+  EXPECT_EQ(shared_time_of(tomorrow, {now, now}).earliest, now);
+  EXPECT_EQ(shared_time_of(tomorrow, {now}).earliest, now);
+  EXPECT_EQ(shared_time_of(now, {tomorrow, tomorrow}).earliest, now);
+  EXPECT_EQ(shared_time_of(0, {now, now}).latest, now);
 }
 
 }  // namespace

@@ -154,5 +154,13 @@ TEST(ProgressRelabel, keeps_a_bounded_number_of_results) {
   EXPECT_EQ(given, "{\"stream\":\"h1: Loaded image: x\\n\"}\r\n");
 }
 
+TEST(ProgressRelabel, an_image_that_cannot_be_unpacked_is_a_failure) {
+  ProgressRelabel progress("h1");
+  progress.feed(R"({"stream":"Error unpacking image app:1: no space left on device\n"})"
+                "\r\n");
+  EXPECT_EQ(progress.failure().value_or(ProgressFailure()).message,
+            "Error unpacking image app:1: no space left on device");
+}
+
 }  // namespace
 }  // namespace dockherd::engine_api

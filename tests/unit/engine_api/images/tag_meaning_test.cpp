@@ -65,6 +65,14 @@ TEST(TagMeaning, a_copy_shows_the_digest_that_another_host_knows) {
   EXPECT_EQ(json::parse(inspection_with_digests(answers, {0, 1}))["RepoDigests"], digests);
 }
 
+TEST(TagMeaning, stays_with_an_older_image_that_got_it_back_while_the_builder_was_away) {
+  HostAnswer previous = tagged_image("old", 1, 3);
+  json image = json::parse(previous.body);
+  image["RepoTags"].push_back("app:previous");  // So the classic store's time may be that tag's.
+  previous.body = dump_json(image);
+  EXPECT_THAT(up_to_date({tagged_image("new", 2, 2), previous, previous}), ElementsAre(1, 2));
+}
+
 }  // namespace
 
 }  // namespace dockherd::engine_api
