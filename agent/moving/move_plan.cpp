@@ -178,12 +178,13 @@ void plan_update(MovePlan& plan, const MoveFacts& facts, const MoveOptions& opti
   const auto built = [](const json& each) {
     return docker_client::parse_docker_time(find_text(each, "Created"));
   };
-  // After a move the tag may mean an older image on this host.
-  const bool is_behind = find_text(plan.body, "Image").starts_with(moved_image_prefix) &&
-                         built(facts.new_image) <= built(facts.origin);
+  // After a move the same image may have another id.
+  const bool was_moved_here = find_text(plan.body, "Image").starts_with(moved_image_prefix) &&
+                              built(facts.new_image) == built(facts.origin);
   const bool is_same =
       image == find_text(facts.origin, "Name") && plan.image_id == find_text(facts.origin, "Id");
-  plan.is_current = is_same || (options.image->empty() && (plan.image_id.empty() || is_behind));
+  plan.is_current =
+      is_same || (options.image->empty() && (plan.image_id.empty() || was_moved_here));
   leave_out_inherited(plan.body, member_at(facts.origin, {"Config"}));
   plan.body["Image"] = image;
   plan.origin = origin_named(image, facts.new_image);

@@ -90,17 +90,17 @@ def test_a_file_whose_name_is_not_utf8_comes_along(moving: Moving) -> None:
 
 
 def test_a_stopped_container_stays_stopped_and_keeps_its_image(moving: Moving) -> None:
-    for host, file in ((moving.old, "mine"), (moving.third, "other")):
+    for host, file in ((moving.third, "other"), (moving.old, "mine")):
         host.daemon.load(image_archive("tool:1", busybox_tar(), random_layer(1, file), Entrypoint=["false"]))
     moving.old.docker("create", "--name", "job", "--entrypoint=", "tool:1", "ls", "/mine")
     until(lambda: moving.docker("inspect", "job", check=False).code == 0, 10)
     moving.dockherd("move", "job", "--to", "host2")
     assert moving.inspect("job")["Config"]["Image"] == "tool:1"
     moving.dockherd("move", "job", "--to", "host3")
+    assert moving.third.docker("run", "--rm", "--entrypoint=", "tool:1", "ls", "/other") == "/other"
     assert moving.dockherd("update", "job").text == "job: has the current tool:1"
     moving.comes_to([], [], ["job created"])
     assert moving.docker("start", "-a", "job").text == "/mine"
-    assert moving.third.docker("run", "--rm", "--entrypoint=", "tool:1", "ls", "/other") == "/other"
 
 
 def test_a_container_keeps_its_address_and_its_names(moving: Moving) -> None:

@@ -144,18 +144,18 @@ def test_a_container_whose_image_has_lost_its_tag_moves(moving: Moving) -> None:
 
 
 def missed_release(moving: Moving) -> None:
-    """app runs on host1, which was out of the pool when shop:1 came to mean release 2."""
-    release(moving, "shop:1", 1)
+    """app runs on host1, which was out of the pool when shop:1 came to mean release 3."""
+    release(moving, "shop:1", 2)
     shop(moving, "app")
     moving.dockherd("unregister", "host1")
-    release(moving, "shop:1", 2)
+    release(moving, "shop:1", 3)
     moving.dockherd("register", "host1")
 
 
 def test_an_update_goes_by_what_the_tag_means_in_the_herd(moving: Moving) -> None:
     missed_release(moving)
     moving.dockherd("update", "--all")
-    assert moving.shell("app", "echo $RELEASE") == "2"
+    assert moving.shell("app", "echo $RELEASE") == "3"
 
 
 @pytest.mark.long  # test_a_container_whose_image_has_lost_its_tag_moves has such a move.
@@ -163,8 +163,11 @@ def test_a_move_does_not_give_a_tag_back_to_an_outdated_image(moving: Moving) ->
     missed_release(moving)
     moving.new.docker("rmi", "shop:1")
     moving.dockherd("move", "app", "--to", "host2")
-    assert moving.shell("app", "echo $RELEASE") == "1"
-    assert "RELEASE=2" in moving.inspect("shop:1")["Config"]["Env"]
+    assert moving.shell("app", "echo $RELEASE") == "2"
+    assert "RELEASE=3" in moving.inspect("shop:1")["Config"]["Env"]
+    release(moving, "shop:1", 1)
+    moving.dockherd("update", "app")
+    assert moving.shell("app", "echo $RELEASE") == "1", "the tag was given back to an older image"
 
 
 @pytest.mark.long  # The unit tests of tag_meaning tell the architectures apart.

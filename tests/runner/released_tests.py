@@ -34,6 +34,8 @@ OUTDATED: dict[str, dict[str, str]] = {
         "test_cli.py::test_the_documents_have_every_option": DOCUMENTS,
         "test_metrics.py::test_documents_and_agent_have_the_same_metrics": DOCUMENTS,
         "test_moving.py::test_what_cannot_move_is_named_and_stays": "A drain now moves containers that share a volume.",
+        "test_moving.py::test_a_stopped_container_stays_stopped_and_keeps_its_image":
+            "It moves an outdated image under its tag, which would now make it the herd's.",
     },
 }
 
