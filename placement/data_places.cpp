@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/move_names.hpp"
 #include "base/text.hpp"
 
 namespace dockherd::placement {
@@ -109,6 +110,16 @@ DataPlaces places_of_volume(const std::string& volume, const Places& holders, co
   return found;
 }
 
+bool has_superseded_user(const std::string& volume, std::span<const HostFacts> hosts,
+                         const std::string& name) {
+  const auto host = std::ranges::find(hosts, name, &HostFacts::name);
+  return host != hosts.end() &&
+         std::ranges::any_of(host->containers, [&volume](const ContainerFacts& each) {
+           return each.volumes.contains(volume) && !each.names.empty() &&
+                  is_superseded(each.names.front(), each.id);
+         });
+}
+
 }  // namespace
 
 std::string DataPlaces::sentence(std::span<const HostFacts> hosts) const {
@@ -165,6 +176,11 @@ std::vector<std::string> data_warnings(const CreateRules& rules, std::span<const
   for (const DataPlaces& data : places_of_data(rules, hosts)) {
     const bool is_here = std::ranges::any_of(
         data.places, [&](std::size_t place) { return hosts[place].name == host; });
+    if (has_superseded_user(data.name, hosts, host))
+      sentences.push_back("volume " + data.name + " on " + host +
+                          " has the data from before a rescheduling, and nothing that was written "
+                          "since. Choose by: dockherd volume keep HOST/" +
+                          data.name);
     if (is_here || data.is_empty) continue;
     sentences.push_back(data.sentence(hosts) + ": on " + host +
                         " the container does not get its contents");

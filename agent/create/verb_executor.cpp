@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agent/create/away_hosts.hpp"
 #include "agent/create/later_networks.hpp"
 #include "agent/create/local_data.hpp"
 #include "agent/state/reschedule_rules.hpp"
@@ -320,6 +321,9 @@ asio::awaitable<VerbReply> VerbExecutor::create_one(CreateOneVerb verb, TimePoin
     judged->verb.platform = engine_api::platform_asked(judged->verb.body);
   auto warning = co_await check_image(judged->verb, deadline);
   if (!warning) co_return failure(warning.error());
+  const std::string of_data =
+      co_await forgotten_data_warning(herd_, docker_, judged->verb.body, deadline);
+  if (!of_data.empty()) *warning += (warning->empty() ? "" : "; ") + of_data;
   co_return co_await create_judged(*std::move(judged), *std::move(warning), deadline);
 }
 
@@ -401,6 +405,7 @@ asio::awaitable<Result<DockerResponse>> VerbExecutor::create_with_volumes(
   }
   json body = verb.body;
   placement::give_cpu_weight(body, herd_.own_status().cpus);
+  co_await inherit_superseded(docker_, body, deadline);
   co_await networks_.prepare(body);
   co_await entry_.prepare(body);
   engine_api::remember_for_successors(body, verb.platform);

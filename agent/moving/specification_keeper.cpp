@@ -4,6 +4,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "agent/create/local_data.hpp"
+#include "base/json_path.hpp"
 #include "base/limits.hpp"
 #include "base/move_names.hpp"
 #include "docker_client/docker_requests.hpp"
@@ -19,6 +20,10 @@ constexpr std::chrono::milliseconds settle_time{100};
 std::string listed_as(const docker_client::ContainerSummary& summary) {
   std::string text = summary.state;
   for (const std::string& name : summary.names) text += "/" + name;
+  const auto entry = parse_json(summary.raw);
+  if (!entry) return text;
+  for (const auto& [network, endpoint] : member_at(*entry, {"NetworkSettings", "Networks"}).items())
+    text += " " + network;
   return text;
 }
 

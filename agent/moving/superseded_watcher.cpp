@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agent/create/away_hosts.hpp"
 #include "agent/create/local_data.hpp"
 #include "agent/state/notice_codec.hpp"
 #include "base/limits.hpp"
@@ -40,7 +41,7 @@ void SupersededWatcher::listed(const docker_client::ContainerSummary& summary) {
   const bool replaces = label != summary.labels.end() && !retired;
   // A container that was never started replaces nothing: only the old one may be running.
   const bool never_ran = summary.state == "created";
-  if (replaces && never_ran) begin_to_start(summary);
+  if (replaces && never_ran && !has_inherited_superseded(summary.labels)) begin_to_start(summary);
   if (replaces && !never_ran && !replacing_.contains(summary.id)) {
     Replacing replacing;
     replacing.id = summary.id;

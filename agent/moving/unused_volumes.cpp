@@ -88,7 +88,7 @@ asio::awaitable<Result<std::vector<MoveStatus>>> data_without_containers(const M
     MoveStatus& move = moves.emplace_back(volume_wish(parts.herd, data.volume));
     move.name = data.what;
     move.state = MoveState::failed;
-    move.error = "they stay on " + own.name() + ": " + data.advice + " (force leaves them)";
+    move.error = "they stay on " + own.name() + ": " + data.advice + " (--force leaves them)";
   }
   co_return moves;
 }

@@ -29,7 +29,10 @@ class VolumeCommand final : public HerdCommand {
     const std::string question = "Keep " + volume_.substr(slash + 1) + " as " +
                                  volume_.substr(0, slash) +
                                  " has it, and delete its contents on all other hosts?";
-    if (!yes_ && somebody_watches() && !confirm(printable(question))) return exit_code::failed;
+    if (!yes_ && !somebody_watches())
+      return complain("this deletes the volume's contents on all other hosts: add --yes",
+                      exit_code::usage);
+    if (!yes_ && !confirm(printable(question))) return exit_code::failed;
     const auto reply =
         herd.call({"POST", "/volumes/" + docker_client::url_encode(volume_) + "/keep", "", {}});
     const auto answer = reply ? answer_of(*reply) : reply.error();

@@ -30,12 +30,12 @@ void RemoteCommand::take(const Result<HerdReply>& reply) {
     } else {
       outcome_ = exec.error();
     }
+  } else if (frames_.was_cut()) {
+    outcome_ = cut_output();
   } else if (!reply) {
     outcome_ = reply.error();
   } else if (reply->status >= 400) {
     outcome_ = refusal_of(*reply);
-  } else if (frames_.was_cut()) {
-    outcome_ = cut_output();
   } else {
     end_.emplace(now);
   }

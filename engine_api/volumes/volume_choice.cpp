@@ -1,6 +1,7 @@
 #include "engine_api/volumes/volume_choice.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "base/json_path.hpp"
 #include "base/move_names.hpp"
@@ -29,8 +30,9 @@ class VolumeChoice {
 
   asio::awaitable<Result<void>> make() {
     auto outcome = co_await look();
-    if (outcome) outcome = check();
-    if (outcome) outcome = co_await check_contents();
+    if (outcome) co_await weigh();
+    if (outcome) outcome = check_contents();
+    if (outcome) outcome = check_users();
     // First, so that new containers go to the right host even if a later step fails.
     std::vector<HerdNode> holders;
     for (const Copy& copy : copies_) holders.push_back(copy.host);
@@ -41,6 +43,11 @@ class VolumeChoice {
       co_return choice_refused(503, "not all hosts have taken the choice: ask again");
     for (const Copy& copy : copies_) {
       if (outcome && !is_kept(copy)) outcome = co_await clear(copy);
+    }
+    // Its successor was removed before, so a superseded container has no place to take.
+    for (const User& user : kept_copy()->users) {
+      if (outcome && is_superseded(user.name, user.id) && !returned_.contains(user.id))
+        outcome = co_await remove(kept_.node, user);
     }
     co_return outcome;
   }
@@ -55,9 +62,16 @@ class VolumeChoice {
     HerdNode host;
     json volume;
     std::vector<User> users = {};
+    std::int64_t bytes = -1;  // Not known.
   };
 
   bool is_kept(const Copy& copy) const { return copy.host.view.id == kept_.node.view.id; }
+  /// Null when that host has no such volume.
+  const Copy* kept_copy() const {
+    const auto kept =
+        std::ranges::find_if(copies_, [this](const Copy& each) { return is_kept(each); });
+    return kept == copies_.end() ? nullptr : &*kept;
+  }
   std::string path() const { return "/volumes/" + docker_client::url_encode(kept_.name); }
 
   /// Null for a 404.
@@ -105,8 +119,7 @@ class VolumeChoice {
 
   /// The superseded container of the kept host that had this name.
   const User* predecessor_of(const User& user) const {
-    const auto kept =
-        std::ranges::find_if(copies_, [this](const Copy& each) { return is_kept(each); });
+    const Copy* kept = kept_copy();
     const auto old = std::ranges::find_if(kept->users, [&user](const User& each) {
       return is_superseded(each.name, each.id) &&
              each.name.starts_with(user.name + std::string(retired_mark));
@@ -114,15 +127,8 @@ class VolumeChoice {
     return old == kept->users.end() ? nullptr : &*old;
   }
 
-  Result<void> check() const {
-    if (std::ranges::none_of(copies_, [this](const Copy& each) { return is_kept(each); }))
-      return choice_refused(404, kept_.node.view.name + " has no volume " + kept_.name);
+  Result<void> check_users() const {
     for (const Copy& copy : copies_) {
-      if (find_text(copy.volume, "Driver") != "local" ||
-          !member_at(copy.volume, {"Options"}).empty())
-        return choice_refused(
-            400, kept_.name + " on " + copy.host.view.name +
-                     " has a driver or options of its own, and its contents are not Docker's");
       for (const User& user : copy.users) {
         if (is_kept(copy) || is_superseded(user.name, user.id) || predecessor_of(user) != nullptr)
           continue;
@@ -133,46 +139,61 @@ class VolumeChoice {
     return {};
   }
 
-  /// Every host has an empty volume of that name, so a mistyped host would delete all data.
-  asio::awaitable<Result<void>> check_contents() {
+  asio::awaitable<void> weigh() {
     std::vector<HerdNode> holders;
-    for (const Copy& copy : copies_) {
-      if (is_kept(copy) && !copy.users.empty()) co_return Result<void>();
-      holders.push_back(copy.host);
-    }
+    holders.reserve(copies_.size());
+    for (const Copy& copy : copies_) holders.push_back(copy.host);
     const auto usages =
         co_await volume_usages(context_, std::move(holders), context_.clock.now() + longest_walk);
-    std::vector<std::string> with_data;
     for (std::size_t i = 0; i < copies_.size(); ++i) {
-      const bool is_known = usages[i] && usages[i]->contains(kept_.name);
-      if (is_known && usages[i]->at(kept_.name).bytes == 0) continue;
-      if (is_kept(copies_[i]) && is_known) co_return Result<void>();
-      if (is_kept(copies_[i]))
-        co_return choice_refused(
-            503, kept_.node.view.name + " has not told the size of " + kept_.name + ": ask again");
-      with_data.push_back(copies_[i].host.view.name);
+      if (usages[i] && usages[i]->contains(kept_.name))
+        copies_[i].bytes = usages[i]->at(kept_.name).bytes;
     }
-    if (with_data.empty()) co_return Result<void>();
-    co_return choice_refused(409, kept_.name + " is empty on " + kept_.node.view.name +
-                                      ", and has data on " + join(with_data) +
-                                      "; to delete that: docker volume rm " + kept_.name);
+  }
+
+  /// Every host has an empty volume of that name, so a mistyped host would delete all data.
+  Result<void> check_contents() const {
+    const Copy* kept = kept_copy();
+    const std::string& host = kept_.node.view.name;
+    if (kept == nullptr) return choice_refused(404, host + " has no volume " + kept_.name);
+    std::vector<std::string> with_data;
+    for (const Copy& copy : copies_) {
+      if (find_text(copy.volume, "Driver") != "local" ||
+          !member_at(copy.volume, {"Options"}).empty())
+        return choice_refused(
+            400, kept_.name + " on " + copy.host.view.name +
+                     " has a driver or options of its own, and its contents are not Docker's");
+      if (!is_kept(copy) && copy.bytes != 0) with_data.push_back(copy.host.view.name);
+    }
+    if (kept->bytes > 0 || !kept->users.empty() || with_data.empty()) return {};
+    if (kept->bytes < 0)
+      return choice_refused(503, host + " has not told the size of " + kept_.name + ": ask again");
+    return choice_refused(409, kept_.name + " is empty on " + host + ", and has data on " +
+                                   join(with_data) + "; to delete that: docker volume rm " +
+                                   kept_.name);
+  }
+
+  asio::awaitable<Result<void>> remove(const HerdNode& host, const User& user) {
+    const auto answer = co_await ask(host, "DELETE", "/containers/" + user.id + "?force=1");
+    if (!answer) co_return answer.error();
+    const FoundContainer gone{host, user.id, user.id};
+    host.self ? context_.herd.changed(user.id, ContainerChange::removed)
+              : context_.herd.removed(gone);
+    done_.push_back("removed the container " + user.name + " on " + host.view.name);
+    co_return Result<void>();
   }
 
   /// An empty volume stays, so that this host knows the home while that is away.
   asio::awaitable<Result<void>> clear(const Copy& copy) {
+    if (copy.bytes == 0 && copy.users.empty()) co_return Result<void>();
     for (const User& user : copy.users) {
-      const std::string container = "/containers/" + user.id;
-      auto answer = co_await ask(copy.host, "GET", container + "/json");
-      const json inspection = answer ? *answer : json();
-      if (answer) answer = co_await ask(copy.host, "DELETE", container + "?force=1");
-      if (!answer) co_return answer.error();
-      const FoundContainer gone{copy.host, user.id, user.id};
-      copy.host.self ? context_.herd.changed(user.id, ContainerChange::removed)
-                     : context_.herd.removed(gone);
-      done_.push_back("removed the container " + user.name + " on " + copy.host.view.name);
+      const auto inspection = co_await ask(copy.host, "GET", "/containers/" + user.id + "/json");
+      if (!inspection) co_return inspection.error();
+      auto done = co_await remove(copy.host, user);
       const User* old = predecessor_of(user);
-      if (old == nullptr || inspection.is_null()) continue;
-      if (auto back = co_await bring_back(*old, inspection); !back) co_return back;
+      if (done && old != nullptr && !inspection->is_null())
+        done = co_await bring_back(*old, *inspection);
+      if (!done) co_return done;
     }
     const json empty{{"Name", kept_.name}, {"Labels", member_at(copy.volume, {"Labels"})}};
     auto answer = co_await ask(copy.host, "DELETE", path());
@@ -195,6 +216,7 @@ class VolumeChoice {
     if (!answer) co_return answer.error();
     const FoundContainer back{kept_.node, old.id, old.id};
     context_.herd.renamed(back, name);
+    returned_.insert(old.id);
     done_.push_back(name + " is back on " + kept_.node.view.name);
     co_return Result<void>();
   }
@@ -203,6 +225,7 @@ class VolumeChoice {
   HostScope kept_;
   placement::VolumeHome home_;
   std::vector<Copy> copies_;
+  std::set<std::string> returned_;  // Superseded containers that have their names again.
   std::vector<std::string> done_;
 };
 
@@ -226,6 +249,12 @@ asio::awaitable<void> serve_volume_conflicts(ApiContext& context, ApiRequest& re
 
 asio::awaitable<void> serve_keep_volume(ApiContext& context, ApiRequest& request) {
   auto scope = host_scope(context, request.route.name);
+  for (const LostHost& lost : context.herd.lost_hosts()) {
+    if (!scope && request.route.name.starts_with(lost.name + "/"))
+      co_return co_await answer_error(
+          context, request.exchange, 503,
+          lost.text() + " has to be back before its contents can be kept");
+  }
   if (!scope) {
     co_return co_await answer_error(
         context, request.exchange, 400,

@@ -1,12 +1,14 @@
 """No container starts on an empty volume unasked while its data is on another host."""
 
 import json
+import pathlib
 
 import pytest
 
-from docker_cli import on
+from docker_cli import Cli, on
 from herdlab import throughout, until
 from moving_herd import Moving, containers, moving, three  # noqa: F401
+from test_linked_shop import COMPOSE
 
 
 def write(moving: Moving, index: int, mount: str, text: str) -> None:
@@ -45,10 +47,11 @@ def test_doctor_tells_of_two_contents_and_one_command_chooses(moving: Moving) ->
     write(moving, 1, "rows", "second")
     assert "dockherd volume keep HOST/rows" in moving.dockherd("doctor", check=False).out
     moving.docker("create", "--name", "user", *on(moving.old), "-v", "rows:/d", "busybox")
-    assert "user mounts rows on host1" in moving.dockherd("volume", "keep", "host2/rows", check=False).err
+    assert "user mounts rows on host1" in moving.dockherd("volume", "keep", "-y", "host2/rows", check=False).err
     moving.docker("rm", "user")
-    assert "rows is empty on host3, and has data on host1, host2" in moving.dockherd("volume", "keep", "host3/rows", check=False).err
-    moving.dockherd("volume", "keep", "host2/rows")
+    assert "rows is empty on host3, and has data on host1, host2" in moving.dockherd("volume", "keep", "-y", "host3/rows", check=False).err
+    assert "add --yes" in moving.dockherd("volume", "keep", "host2/rows", check=False).err
+    assert moving.dockherd("volume", "keep", "-y", "host2/rows").err == "emptied rows on host1\n"
     assert read(moving, "rows") == ("second", "")
     assert moving.herd[2].get("/volumes/rows").json["Home"] == "host2"
     assert "rows" not in moving.dockherd("doctor", check=False).out
@@ -104,7 +107,7 @@ def test_an_empty_start_is_told_until_somebody_chooses(moving: Moving) -> None:
     moving.docker("container", "prune", "-f")
     moving.docker("volume", "prune", "-f", *moving.docker.named_volumes_too())
     assert containers(moving.old) == [f"{retired} exited", "waits running"]
-    moving.dockherd("volume", "keep", "host1/rows")
+    moving.dockherd("volume", "keep", "-y", "host1/rows")
     assert (moving.inspect("db")["Id"], moving.shell("db", "cat /d/note")) == (old, "kept")
     until(lambda: not moving.warnings(), 30)
 
@@ -112,11 +115,14 @@ def test_an_empty_start_is_told_until_somebody_chooses(moving: Moving) -> None:
 def test_a_volume_of_a_forgotten_host_is_not_silently_empty(moving: Moving) -> None:
     moving.docker("volume", "create", "--label", "dockherd.home=host1", "rows")
     write(moving, 0, "rows", "kept")
-    assert moving.herd[0].stop() == 0
+    write(moving, 0, "only-there", "kept")
+    moving.herd[0].kill()
+    until(lambda: all(agent.nodes()["host1"]["state"] == "lost" for agent in moving.herd.agents[1:]), 30)
     moving.dockherd("forget", "host1", check=False)
     moving.docker("volume", "prune", "-f", *moving.docker.named_volumes_too())
     assert "volume rows is on host1" in read(moving, "rows")[1]
     assert "volume rows is on host1" in read(moving, "rows", *on(moving.new))[1]
+    assert "host1 was forgotten, and may have one of that name" in read(moving, "only-there")[1]
 
 
 @pytest.mark.long  # The unit tests of placement/data_places have the case of a host that does not answer.
@@ -139,3 +145,51 @@ def test_a_host_is_named_with_a_network_and_a_volumes_create_answers_as_its_insp
     assert containers(moving.old) == ["member created"]
     made = moving.herd[1].request("POST", "/volumes/create", json.dumps({"Name": "rows"}), {"Content-Type": "application/json"}).json
     assert made == moving.herd[1].get("/volumes/rows").json
+
+
+SHOP = """
+services:
+  db:
+    image: busybox
+    command: sleep 3600
+    stop_signal: SIGKILL
+    environment: ["RELEASE=%d"]
+    labels: ["com.docker.swarm.reschedule-policies=[\\"on-node-failure\\"]"]
+    container_name: db
+    networks: [front, back]
+    volumes: ["rows:/d"]
+volumes:
+  rows: {external: true}
+networks: {front: {}, back: {}}
+"""
+
+
+def test_a_rescheduled_service_is_changed_by_compose_and_its_two_contents_stay_known(moving: Moving, tmp_path: pathlib.Path) -> None:
+    def compose(release: int, *command: str) -> None:
+        (tmp_path / "compose.yml").write_text(SHOP % release)
+        Cli(moving.herd[2], tmp_path, COMPOSE)("-p", "shop", "-f", tmp_path / "compose.yml", *command)
+
+    moving.docker("volume", "create", "--label", "dockherd.home=host1", "rows")
+    moving.docker("network", "create", "later")
+    compose(1, "up", "-d")
+    moving.shell("db", "echo before > /d/note")
+    moving.docker("network", "connect", "later", "db")
+    moving.docker("network", "disconnect", "shop_back", "db")
+    old = moving.inspect("db")["Id"]
+    throughout(lambda: moving.inspect("db")["Id"] == old, 1)  # Meanwhile the others hear how to make it.
+    moving.old.off()
+    until(lambda: "db running" in containers(moving.new) + containers(moving.third), 60)
+    assert set(until(lambda: moving.inspect("db"), 30)["NetworkSettings"]["Networks"]) == {"shop_front", "later"}
+    assert "has to be back" in moving.dockherd("volume", "keep", "-y", "host1/rows", check=False).err
+    compose(2, "up", "-d")
+    moving.shell("db", "echo since > /d/note")
+    until(lambda: "its data is on host1" in moving.warnings()["db"], 30)
+    moving.old.on()
+    moving.herd.repair()
+    until(lambda: containers(moving.old) == [f"db-superseded-{old[:12]} exited"], 60)
+    assert moving.shell("db", "echo $RELEASE $(cat /d/note)") == "2 since"
+    moving.docker("rm", "-f", "db")
+    found, said = read(moving, "rows")
+    assert found == "before" and "nothing that was written since" in said
+    moving.dockherd("volume", "keep", "-y", "host1/rows")
+    assert containers(moving.old) == []
