@@ -193,7 +193,7 @@ def test_nobody_gets_a_volume_that_is_half_copied(moving: Moving) -> None:
 def pair(moving: Moving, *options: str) -> str:
     """db, and backup with these options, which shares its volume. Their move is begun."""
     files = database(moving)
-    moving.run("backup", "-v", "data:/data", *options)
+    moving.run("backup", "-v", "data:/data", *options, script="until [ -e /dev/shm/fail ]; do sleep 0.1; done; exit 3")
     assert moving.herd[2].verb("move-container", id="db", to="host2", precopy=False, together=True).status == 200
     return files
 
@@ -203,7 +203,7 @@ def test_what_one_of_a_group_has_written_is_kept_when_another_fails(moving: Movi
     until(lambda: containers(moving.new).count("backup running") == 1, 60)
     moving.new.docker("exec", "db", "touch", "/data/newer")
     successors = {name: moving.new.docker("ps", "-q", "--filter", f"name=^{name}$") for name in ("backup", "db")}
-    moving.new.docker("kill", "backup")
+    moving.new.docker("exec", "-d", "backup", "touch", "/dev/shm/fail")
     moving.comes_to(["backup running", "db running"], [f"{name}-superseded-{short} exited" for name, short in successors.items()], [])
     moving.new.docker("run", "--rm", "--network", "none", "-v", "data:/data", "busybox", "ls", "/data/newer")
 
