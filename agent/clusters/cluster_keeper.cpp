@@ -91,24 +91,23 @@ asio::awaitable<Result<void>> ClusterKeeper::tend(Cluster cluster) {
   const std::vector asked(1, cluster);
   auto views = co_await survey_clusters(parts_, asked);
   const ClusterPlan plan = plan_cluster(cluster, views[cluster.name]);
-  const bool is_wished = cluster.fulfilled != cluster.wish;
+  const std::vector<NodeChange> due = changes_due(cluster, plan);
   std::set<std::string> started;
   for (const auto& [name, node] : plan.nodes) {
     if (node.state == "running") started.insert(name);
   }
-  const bool creates =
-      is_wished && std::any_of(plan.changes.begin(), plan.changes.end(),
-                               [](const auto& each) { return each.action == "create-container"; });
+  const auto is_due = [&due](std::string_view action) {
+    return std::ranges::count(due, action, &NodeChange::action) > 0;
+  };
+  const bool creates = is_due("create-container");
   if (creates) {
     if (auto done = co_await note_possible_hosts(parts_, cluster); !done) co_return done.error();
   }
   Result<void> applied;
-  if (is_wished && !plan.changes.empty()) {
-    applied = co_await apply(cluster, plan.changes, started);
+  if (!due.empty()) {
+    applied = co_await apply(cluster, due, started);
     // A program that ends at once is not to be seen running.
-    if (std::any_of(plan.changes.begin(), plan.changes.end(),
-                    [](const auto& each) { return each.action == "start-container"; }))
-      co_await parts_.pause(std::chrono::seconds(1));
+    if (is_due("start-container")) co_await parts_.pause(std::chrono::seconds(1));
     if (applied) paces_[cluster.id].next = {};
   }
   const CardEdit edit = editing(cluster, [&](Cluster& now) {

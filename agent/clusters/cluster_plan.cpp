@@ -161,6 +161,15 @@ ClusterPlan plan_cluster(const Cluster& cluster, const ClusterView& view) {
   return ClusterPlanner(cluster, view).make();
 }
 
+std::vector<NodeChange> changes_due(const Cluster& cluster, const ClusterPlan& plan) {
+  std::vector<NodeChange> due = plan.changes;
+  if (cluster.fulfilled == cluster.wish)
+    std::erase_if(due, [&cluster](const NodeChange& change) {
+      return cluster.is_refused || change.action != "shutdown-container";
+    });
+  return due;
+}
+
 void take_inspection(SeenNode& node, const json& inspection, WallTime now) {
   constexpr std::chrono::seconds runs_again_for{3};
   const json& state = member_at(inspection, {"State"});

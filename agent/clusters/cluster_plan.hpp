@@ -53,6 +53,11 @@ struct ClusterPlan {
 
 ClusterPlan plan_cluster(const Cluster& cluster, const ClusterView& view);
 
+/// The changes that are made now. Once the owner's wish is fulfilled, nodes that end are left as
+/// they are. But a node that was created on a host that then went away may turn up at any time, and
+/// is still removed if it is not wanted.
+std::vector<NodeChange> changes_due(const Cluster& cluster, const ClusterPlan& plan);
+
 /// Adds what a list of containers does not tell. A program that ends again and again runs for a
 /// moment each time, so a node counts as restarting until it has run for some seconds.
 void take_inspection(SeenNode& node, const json& inspection, WallTime now);

@@ -54,6 +54,21 @@ TEST(SharedFiles, an_export_becomes_the_options_of_dockers_local_driver) {
   EXPECT_THAT(options["o"].get<std::string>(), testing::StartsWith("addr=nas,"));
 }
 
+TEST(ClusterPlan, removes_a_node_that_turns_up_after_the_wish_was_fulfilled) {
+  Cluster cluster;
+  cluster.services = read_cluster({{"image", "i"}}).value().services;
+  cluster.fulfilled = cluster.wish;
+  ClusterView view;
+  view["b"].nodes.push_back({"node-4", "id", "b", cluster.mark_of("node"), "created", "Created"});
+  const ClusterPlan plan = plan_cluster(cluster, view);
+  ASSERT_EQ(plan.changes.size(), 2u);  // node-1 is missing, too.
+  const auto due = changes_due(cluster, plan);
+  ASSERT_EQ(due.size(), 1u);
+  EXPECT_EQ(due[0].action + " " + due[0].node, "shutdown-container node-4");
+  cluster.is_refused = true;
+  EXPECT_TRUE(changes_due(cluster, plan).empty());
+}
+
 TEST(ClusterPlan, does_not_wait_for_a_forgotten_home) {
   Cluster cluster;
   cluster.home = "h2";
