@@ -95,6 +95,7 @@ asio::awaitable<TaskRun::Step> TaskRun::step() {
   if (find_text(state, "Status") == "created" || started <= WallTime()) {
     exit_.start_error = find_text(state, "Error");
     if (exit_.start_error.empty()) co_return co_await start();
+    if (auto outcome = co_await without_network(); outcome) co_return outcome;
   }
   const auto code = static_cast<std::int64_t>(amount_at(state, {"ExitCode"}));
   // The event of a quick end may still be on its way.
@@ -128,6 +129,22 @@ TaskRun::Step TaskRun::without_image(const Error& error) {
   return outcome;
 }
 
+/// The end of the job, if all hosts answer and none has one of its networks.
+asio::awaitable<std::optional<Outcome>> TaskRun::without_network() {
+  json body = task_body(*job_, attempt_);
+  const auto rules = placement::read_create_rules(body);
+  // A cluster's network comes with its nodes.
+  if (!rules || !job_->cluster.empty() || !parts_.hosts.lost_hosts().empty()) co_return goes_on;
+  for (const std::string& network : rules->networks) {
+    const bool is_unknown = co_await parts_.outside.is_unknown_network(network);
+    if (!is_unknown) continue;
+    Outcome outcome{TaskEnd::hopeless, "no host has the network " + network};
+    outcome.is_of_all_tasks = true;
+    co_return outcome;
+  }
+  co_return goes_on;
+}
+
 asio::awaitable<TaskRun::Step> TaskRun::create() {
   if (exit_.was_cancelled) co_return Outcome{TaskEnd::returned};
   id_.clear();
@@ -147,7 +164,10 @@ asio::awaitable<TaskRun::Step> TaskRun::create() {
   const auto made = answer_in(reply.status, reply.body);
   if (!made && made.error().docker_status == 400)
     co_return Outcome{TaskEnd::hopeless, made.error().message};
-  if (!made && made.error().docker_status == 404) co_return without_image(made.error());
+  if (!made && made.error().docker_status == 404) {
+    if (auto outcome = co_await without_network(); outcome) co_return outcome;
+    co_return without_image(made.error());
+  }
   if (!made) co_return refused(made.error());
   id_ = find_text(member_at(*made, {"Response", "Body"}), "Id");
   co_return goes_on;

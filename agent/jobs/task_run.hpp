@@ -47,6 +47,7 @@ class TaskRun {
   asio::awaitable<Outcome> with_files_kept(Outcome outcome);
   Step refused(const Error& error);
   Step without_image(const Error& error);
+  asio::awaitable<std::optional<Outcome>> without_network();
 
   const WorkParts& parts_;
   const HostDaemon own_;

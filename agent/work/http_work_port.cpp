@@ -64,6 +64,12 @@ asio::awaitable<Result<void>> HttpWorkPort::provide_network(std::string name, st
   co_return Result<void>();
 }
 
+asio::awaitable<bool> HttpWorkPort::is_unknown_network(std::string name) {
+  const auto search = co_await engine_api::find_network(context_, name, engine_api::Query());
+  co_return !search.answers.empty() &&
+      std::ranges::all_of(search.answers, [](const auto& answer) { return answer.status == 404; });
+}
+
 asio::awaitable<Result<void>> HttpWorkPort::copy_folder(std::string from, std::string folder,
                                                         std::string to, std::string into) {
   HttpMovePort archives(context_);

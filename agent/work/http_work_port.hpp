@@ -16,6 +16,7 @@ class HttpWorkPort final : public WorkPort {
       : context_(context), curl_(context.tasks.executor(), 1) {}
 
   asio::awaitable<Result<void>> provide_network(std::string name, std::string owner) override;
+  asio::awaitable<bool> is_unknown_network(std::string name) override;
   asio::awaitable<Result<void>> copy_folder(std::string from, std::string folder, std::string to,
                                             std::string into) override;
   asio::awaitable<Result<std::string>> read_small(std::string container, std::string path) override;

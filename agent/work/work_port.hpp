@@ -19,6 +19,8 @@ class WorkPort {
   /// Gives this host the network over all hosts; makes it if none has it. Fails when it has another
   /// owner.
   virtual asio::awaitable<Result<void>> provide_network(std::string name, std::string owner) = 0;
+  /// Whether every host says that it has no such network.
+  virtual asio::awaitable<bool> is_unknown_network(std::string name) = 0;
   /// Copies a folder of one of this host's containers into a folder of another.
   virtual asio::awaitable<Result<void>> copy_folder(std::string from, std::string folder,
                                                     std::string to, std::string into) = 0;

@@ -93,6 +93,11 @@ def test_a_full_herd_queues_by_priority_and_each_job_says_why(work: WorkingHerd,
     work.job("unknown", why="No such image")
 
 
+def test_a_job_with_a_network_that_no_host_has_fails(work: WorkingHerd) -> None:
+    work.run("typo", "true", "root", array="1-20", network="nosuch")
+    assert "no host has the network nosuch" in str(work.job("typo", "root", state="failed"))
+
+
 def test_the_second_user_gets_half_of_the_slots(work: WorkingHerd) -> None:
     work.run("sim", "sleep 2", array="1-1000", priority=100, network="none")
     work.job("sim", running=6)
