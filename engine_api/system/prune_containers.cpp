@@ -51,22 +51,24 @@ asio::awaitable<std::optional<Merged>> prune_containers_carefully(ApiContext& co
   // A container that stands still for its move has its own name yet. The move's record has its id.
   NodeCall moves("GET", "/volumes?filters=" + docker_client::url_encode(dump_json(
                                                   json{{"label", json::array({move_label})}})));
-  const auto records =
-      co_await call_nodes(context, nodes, std::move(moves), context.task_deadline());
+  const auto records = co_await call_nodes(context, nodes, moves, context.task_deadline());
   std::vector<PrunedHost> hosts;
   bool spares = false;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     PrunedHost& host = hosts.emplace_back(nodes[i]);
     host.candidates = stopped_containers_in(answers[i], records[i].body);
     // A daemon that has not answered may only be slow, and is asked again, too.
-    if (!nodes[i].daemon_up || (answers[i].status == 200 &&
+    if (!nodes[i].daemon_up || (answers[i].status == 200 && records[i].status == 200 &&
                                 std::ranges::none_of(*host.candidates, &PruneCandidate::is_spared)))
       continue;
     NodeCall with_sizes("GET", stopped + "&size=1");
     const HostAnswer again = co_await call_host(context, nodes[i], std::move(with_sizes), deadline);
-    host.candidates = stopped_containers_in(again, records[i].body);
-    host.daemon_may_prune = again.status == 200;
-    spares = spares || again.status != 200 ||
+    HostAnswer moving = records[i];
+    if (moving.status != 200) moving = co_await call_host(context, nodes[i], moves, deadline);
+    host.daemon_may_prune = again.status == 200 && moving.status == 200;
+    host.candidates = host.daemon_may_prune ? stopped_containers_in(again, moving.body)
+                                            : std::vector<PruneCandidate>();
+    spares = spares || !host.daemon_may_prune ||
              std::ranges::any_of(*host.candidates, &PruneCandidate::is_spared);
   }
   if (!spares) co_return std::nullopt;
