@@ -45,7 +45,8 @@ int copy_images(HerdClient& herd, const std::vector<json>& rows) {
 class ImagesCommand final : public HerdCommand {
  protected:
   void declare_own(CLI::App& app) override {
-    app.add_flag("--missing", missing_, "only those that some host lacks");
+    app.add_flag("--missing", missing_,
+                 "only those that some host lacks, or has in an outdated version");
     app.add_flag("--copy", copies_,
                  "copy those with names to the hosts in the pool that lack them");
     add_filter_option(app, filters_, "reference=web*, dangling=true, label=…, before=IMAGE");
@@ -66,7 +67,10 @@ class ImagesCommand final : public HerdCommand {
                        {"Hosts", "ON"},
                        {"Missing", "MISSING ON"}};
     listing.key = "ID";
-    listing.rows = image_rows(*answer, flags_.whole);
+    listing.rows = image_rows(*answer, flags_.whole, [&herd](const std::string& name) {
+      const auto inspection = herd.get("/images/" + name + "/json");
+      return inspection ? *inspection : json();
+    });
     if (missing_ || copies_) {
       std::erase_if(listing.rows, [](const json& row) { return row.at("Missing").empty(); });
     }

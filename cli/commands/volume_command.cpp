@@ -18,7 +18,7 @@ class VolumeCommand final : public HerdCommand {
         ->required()
         ->check(CLI::IsMember({"keep"}).description(""));
     app.add_option("VOLUME", volume_, "HOST/NAME: the contents that stay")->required();
-    app.add_flag("-y,--yes", yes_, "do not ask first");
+    app.add_flag("-y,--yes", yes_, "do not ask first; needed without a terminal");
   }
 
   int ask(HerdClient& herd) override {

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "cli/output/json_access.hpp"
+#include "engine_api/images/tag_meaning.hpp"
 #include "engine_api/system/node_rows.hpp"
 
 namespace dockherd::cli {
@@ -18,8 +19,25 @@ constexpr std::size_t short_image_id = 12;
 struct FoundImage {
   std::set<std::string> ids;
   std::vector<std::string> hosts;
+  std::vector<std::string> ids_of_hosts;
   std::int64_t size_bytes = 0;
 };
+
+/// Ids do not tell: they differ between the two kinds of store.
+std::vector<std::string> hosts_with(const std::string& name, const FoundImage& image,
+                                    const InspectImage& inspect) {
+  const json meant = image.ids.size() > 1 && inspect ? inspect(name) : json();
+  if (!meant.is_object()) return image.hosts;
+  std::map<std::string, bool> is_meant;
+  std::vector<std::string> hosts;
+  for (std::size_t i = 0; i < image.hosts.size(); ++i) {
+    const auto [known, is_new] = is_meant.emplace(image.ids_of_hosts[i], false);
+    if (is_new)
+      known->second = engine_api::run_alike(dump_json(meant), dump_json(inspect(known->first)));
+    if (known->second) hosts.push_back(image.hosts[i]);
+  }
+  return hosts;
+}
 
 std::string image_id(const json& entry, bool whole) {
   const std::string id = text_member(entry, "Id");
@@ -46,9 +64,10 @@ std::vector<std::string> without(const std::vector<std::string>& all,
 
 }  // namespace
 
-std::vector<json> image_rows(const json& answer, bool whole) {
+std::vector<json> image_rows(const json& answer, bool whole, const InspectImage& inspect) {
   std::map<std::string, FoundImage> named;
   std::map<std::string, FoundImage> nameless;
+  std::map<std::string, std::vector<std::string>> hosts_by_id;
   std::vector<std::string> hosts;
   for (const json& host : list_member(answer, "images")) {
     if (number_member(host, "statusCode") != 200) continue;
@@ -56,26 +75,29 @@ std::vector<json> image_rows(const json& answer, bool whole) {
     hosts.push_back(hostname);
     for (const json& entry : list_member(member(host, "Response"), "Body")) {
       const std::string id = image_id(entry, whole);
+      hosts_by_id[id].push_back(hostname);
       std::vector<FoundImage*> places;
       for (const std::string& name : names_of(entry)) places.push_back(&named[name]);
       if (places.empty()) places.push_back(&nameless[id]);
       for (FoundImage* image : places) {
         image->ids.insert(id);
         image->hosts.push_back(hostname);
+        image->ids_of_hosts.push_back(text_member(entry, "Id"));
         image->size_bytes = static_cast<std::int64_t>(number_member(entry, "Size"));
       }
     }
   }
   std::vector<json> rows;
-  const auto add = [&rows, &hosts](const std::string& name, const FoundImage& image) {
+  const auto add = [&rows, &hosts](const std::string& name, const FoundImage& image,
+                                   const std::vector<std::string>& holders) {
     rows.push_back(json{{"Name", name},
                         {"ID", image.ids.size() == 1 ? json(*image.ids.begin()) : json(image.ids)},
                         {"Size", engine_api::size_text(image.size_bytes)},
-                        {"Hosts", image.hosts},
-                        {"Missing", without(hosts, image.hosts)}});
+                        {"Hosts", holders},
+                        {"Missing", without(hosts, holders)}});
   };
-  for (const auto& [name, image] : named) add(name, image);
-  for (const auto& [id, image] : nameless) add("<none>", image);
+  for (const auto& [name, image] : named) add(name, image, hosts_with(name, image, inspect));
+  for (const auto& [id, image] : nameless) add("<none>", image, hosts_by_id[id]);
   return rows;
 }
 

@@ -120,8 +120,8 @@ int fetch_by(const fs::path& scratch, HerdClient& herd, const json& offer, const
     if (!is_there) fs::rename(found.second, folder / name);
     ++(is_there ? kept : is_log ? logs : results);
   }
-  print(folder.string() + ": results of " + std::to_string(results) + " tasks, logs of " +
-        std::to_string(logs) + "\n");
+  print(folder.string() + ": results of " + std::to_string(results) +
+        (results == 1 ? " task, logs of " : " tasks, logs of ") + std::to_string(logs) + "\n");
   if (!cut.empty())
     remark(shortened(join(cut), 200) + (cut.size() > 1 ? ": each " : " ") + cut_log_remark);
   if (kept > 0) remark(std::to_string(kept) + " were there already, and stay as they are");

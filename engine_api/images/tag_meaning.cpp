@@ -86,6 +86,11 @@ bool is_tag(std::string_view image) {
          !(image.size() >= fewest_image_digits && is_hex(image));
 }
 
+bool run_alike(std::string_view one, std::string_view other) {
+  const auto first = ObjectText::sliced(one), second = ObjectText::sliced(other);
+  return first && second && version_key(*first) == version_key(*second);
+}
+
 std::vector<std::size_t> hosts_up_to_date(std::span<const HerdNode> hosts,
                                           std::span<const HostAnswer> answers) {
   std::map<std::string, std::map<std::string, ImageVersion>> by_architecture;

@@ -147,6 +147,22 @@ TEST(ImageRows, say_who_has_an_image_and_who_lacks_it) {
   EXPECT_EQ(rows[2]["Name"], "<none>");
 }
 
+TEST(ImageRows, a_host_with_an_outdated_tag_lacks_the_new_image_and_has_the_old_one) {
+  const json answer = json::parse(R"({"images":[
+      {"statusCode":200,"dockerInstance":"h1","Response":{"Body":[
+          {"Id":"new","RepoTags":["a:1"]}, {"Id":"old"}]}},
+      {"statusCode":200,"dockerInstance":"h2","Response":{"Body":[
+          {"Id":"old","RepoTags":["a:1"]}]}},
+      {"statusCode":200,"dockerInstance":"h3","Response":{"Body":[
+          {"Id":"new-in-the-other-store","RepoTags":["a:1"]}]}}]})");
+  const auto rows = image_rows(answer, false, [](const std::string& image) {
+    return json{{"RootFS", {{"Layers", json::array({image == "old" ? "1" : "2"})}}}};
+  });
+  ASSERT_EQ(rows.size(), 2U);
+  EXPECT_EQ(rows[0]["Missing"], json::array({"h2"}));
+  EXPECT_EQ(rows[1]["Missing"], json::array({"h3"}));
+}
+
 TEST(RowFormat, without_a_field_says_what_there_is) {
   const std::string_view fields[] = {"Name"};
   const auto slip = RowFormat::parse("jsn", fields);
