@@ -1,4 +1,4 @@
-dockherd_folder(base LINKS dockherd_asio nlohmann_json::nlohmann_json spdlog::spdlog EXCLUDE json_syntax.cpp)
+dockherd_folder(base LINKS dockherd_asio nlohmann_json::nlohmann_json dockherd_spdlog EXCLUDE json_syntax.cpp spdlog_library.cpp)
 
 # Looked up at each build; a new commit has this one file compiled.
 set(version ${CMAKE_CURRENT_BINARY_DIR}/version.cpp)

@@ -46,8 +46,8 @@ endif()
 find_package(Threads REQUIRED)
 find_package(PkgConfig REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
+find_package(fmt REQUIRED)
 find_package(spdlog REQUIRED)
-find_package(yaml-cpp REQUIRED)
 find_package(CLI11 REQUIRED)
 pkg_check_modules(ZMQ REQUIRED IMPORTED_TARGET libzmq)
 pkg_check_modules(CZMQ REQUIRED IMPORTED_TARGET libczmq)
@@ -67,3 +67,13 @@ target_include_directories(dockherd_asio SYSTEM INTERFACE ${BOOST_INCLUDE_DIR})
 target_compile_definitions(dockherd_asio INTERFACE
   BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_DISABLE_BOOST_COROUTINE)
 target_link_libraries(dockherd_asio INTERFACE Threads::Threads)
+
+# The shared libraries of fmt, spdlog and yaml-cpp have other names in each release of Debian and Ubuntu. So that one
+# package fits all, they are a part of the programs. Debian has no static spdlog: base/spdlog_library.cpp compiles it.
+add_library(dockherd_spdlog STATIC ${CMAKE_SOURCE_DIR}/base/spdlog_library.cpp)
+target_compile_definitions(dockherd_spdlog PUBLIC SPDLOG_COMPILED_LIB)
+target_compile_options(dockherd_spdlog PRIVATE -ffile-prefix-map=${CMAKE_SOURCE_DIR}=.)
+target_link_libraries(dockherd_spdlog PUBLIC fmt::fmt-header-only Threads::Threads)
+find_library(YAML_CPP_ARCHIVE libyaml-cpp.a REQUIRED)
+add_library(yaml-cpp INTERFACE)
+target_link_libraries(yaml-cpp INTERFACE ${YAML_CPP_ARCHIVE})
