@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <boost/asio/ip/address.hpp>
+#include <boost/asio/ip/network_v4.hpp>
 #include <charconv>
 
 namespace dockherd {
@@ -140,6 +141,18 @@ bool is_loopback(std::string_view host_or_interface) {
   if (host_or_interface == "localhost" || host_or_interface == "lo") return true;
   const auto address = literal(host_or_interface);
   return address && address->is_loopback();
+}
+
+bool is_public_address(std::string_view address) {
+  namespace ip = boost::asio::ip;
+  boost::system::error_code wrong;
+  const ip::address parsed = ip::make_address(address, wrong);
+  if (wrong || parsed.is_unspecified()) return false;
+  if (parsed.is_v6()) return (parsed.to_v6().to_bytes()[0] & 0xe0) == 0x20;  // 2000::/3.
+  return std::ranges::none_of(private_subnets, [&parsed](std::string_view text) {
+    const ip::network_v4 subnet = ip::make_network_v4(text);
+    return (parsed.to_v4().to_uint() & subnet.netmask().to_uint()) == subnet.address().to_uint();
+  });
 }
 
 }  // namespace dockherd

@@ -49,6 +49,19 @@ inline constexpr std::uint16_t docker_tls_port = 2376;
 std::optional<std::string> parse_docker_address(std::string_view text,
                                                 std::uint16_t default_port = docker_port);
 
+/// The addresses that hosts have inside the tunnel. They are from the reserved range 240.0.0.0/4,
+/// so they collide with no LAN, no VPN and no Docker network.
+inline constexpr std::string_view tunnel_subnet = "248.0.0.0/6";
+inline constexpr std::uint32_t tunnel_subnet_start = 0xf800'0000, tunnel_subnet_bits = 6;
+
+/// The IPv4 subnets that the Internet does not reach.
+inline constexpr std::string_view private_subnets[] = {
+    "10.0.0.0/8",    "100.64.0.0/10",  "127.0.0.0/8", "169.254.0.0/16",
+    "172.16.0.0/12", "192.168.0.0/16", tunnel_subnet};
+
+/// False for a private address of either version, and for anything but an address.
+bool is_public_address(std::string_view address);
+
 /// True for a loopback address, "localhost" and the interface "lo".
 bool is_loopback(std::string_view host_or_interface);
 

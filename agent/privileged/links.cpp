@@ -11,6 +11,8 @@
 #include <cstring>
 #include <set>
 
+#include "base/address.hpp"
+
 namespace dockherd::agent {
 
 namespace {
@@ -242,6 +244,24 @@ Result<bool> Links::add_tunnel() {
   return true;
 }
 
+/// A host that was renamed has another address, and the kernel would go on sending from the first.
+void Links::remove_other_addresses(std::uint32_t link, const IpAddress& kept) {
+  NetlinkMessage look(RTM_GETADDR, NLM_F_DUMP);
+  look.body<ifaddrmsg>().ifa_family = AF_INET;
+  netlink_.ask(look, [&](const nlmsghdr& answer) {
+    const auto& of = *static_cast<const ifaddrmsg*>(mnl_nlmsg_get_payload(&answer));
+    for_each_attribute(answer, sizeof(ifaddrmsg), [&](const nlattr& attribute) {
+      if (of.ifa_index != link || mnl_attr_get_type(&attribute) != IFA_LOCAL ||
+          address_in(attribute) == kept)
+        return;
+      NetlinkMessage removal(RTM_DELADDR, 0);
+      removal.body<ifaddrmsg>() = of;
+      removal.put(IFA_LOCAL, address_in(attribute));
+      netlink_.ask(removal);
+    });
+  });
+}
+
 Result<void> Links::use_tunnel(const IpAddress& address) {
   const auto tunnel = find(tunnel_name);
   if (!tunnel) return failed_at(std::string(tunnel_name), ENODEV);
@@ -250,15 +270,18 @@ Result<void> Links::use_tunnel(const IpAddress& address) {
   link.ifi_index = static_cast<int>(tunnel->index);
   link.ifi_flags = link.ifi_change = IFF_UP;
   if (const int error = netlink_.ask(up)) return failed_at(tunnel->name, error);
+  if (address.is_v4()) remove_other_addresses(tunnel->index, address);
   NetlinkMessage addition(RTM_NEWADDR, NLM_F_CREATE | NLM_F_REPLACE);
   auto& own = addition.body<ifaddrmsg>();
-  own.ifa_family = AF_INET6;
-  own.ifa_prefixlen = tunnel_prefix_bits;
+  own.ifa_family = address.is_v4() ? AF_INET : AF_INET6;
+  own.ifa_prefixlen = address.is_v4() ? tunnel_subnet_bits : tunnel_prefix_bits;
   own.ifa_flags = IFA_F_NODAD;
   own.ifa_index = tunnel->index;
   addition.put(IFA_LOCAL, address);
   const int error = netlink_.ask(addition);
-  return done("the tunnel's address (is IPv6 switched off?)", error);
+  return done(
+      address.is_v4() ? "the tunnel's address" : "the tunnel's address (is IPv6 switched off?)",
+      error);
 }
 
 Result<void> Links::set_tunnel_mtu(std::uint32_t mtu) {

@@ -55,6 +55,7 @@ class Links {
                        const Neighbour& neighbour);
   int forget_cards(std::uint32_t port);
   int remove(const Link& link);
+  void remove_other_addresses(std::uint32_t link, const IpAddress& kept);
 
   Netlink netlink_;
 };

@@ -11,16 +11,14 @@
 #include <fstream>
 #include <set>
 
-#include "agent/privileged/programs.hpp"
-
 namespace dockherd::agent {
 
 namespace {
 
 constexpr int waiting_connections = 64;
 constexpr const char* gateways_file = "/gateways";
-constexpr const char* no_name_redirects =
-    "table ip dockherd_late_names { }\ndelete table ip dockherd_late_names\n";
+constexpr const char *names_table = "inet dockherd_names",
+                     *late_names_table = "ip dockherd_late_names";
 
 Error bind_failure(const BindNames& wanted) {
   return {errc::declined, wanted.address.to_string() + " port " + std::to_string(names_port) +
@@ -33,28 +31,25 @@ Error no_bridge(const IpAddress& address) {
 
 /// Port 53 itself stays free, as a container may publish it. Docker's rules for such a container
 /// have the priority -100, and would get these questions, too.
-Result<void> lead_questions_to(const IpAddress& address) {
+Result<void> lead_questions_to(RuleBook& rules, const IpAddress& address) {
   const std::string add = "add rule inet dockherd_names prerouting ip daddr @gateways ";
   const std::string to = " dport 53 redirect to :" + std::to_string(names_port) + "\n";
-  auto done = run_program(
-      {"nft", "-f", "-"},
+  return rules.change(
+      names_table,
       "table inet dockherd_names {\n"
       "  set gateways {\n    type ipv4_addr\n  }\n"
       "  chain prerouting {\n    type nat hook prerouting priority -110; policy accept;\n  }\n}\n"
       "flush chain inet dockherd_names prerouting\n" +
           add + "udp" + to + add + "tcp" + to + "add element inet dockherd_names gateways { " +
           address.to_string() + " }\n");
-  if (!done) return done.error();
-  return {};
 }
 
 }  // namespace
 
 void NameSockets::close_all() {
   sockets_.clear();
-  run_program({"nft", "-f", "-"},
-              std::string("table inet dockherd_names { }\ndelete table inet dockherd_names\n") +
-                  no_name_redirects);
+  rules_.replace(names_table, "");
+  rules_.replace(late_names_table, "");
 }
 
 void NameSockets::restore(Links& links) {
@@ -89,15 +84,11 @@ Result<void> NameSockets::redirect(Links& links, const RedirectNames& wanted) {
              " meta l4proto { udp, tcp } th dport 53 dnat to " + gateway.to_string() + ":" +
              std::to_string(names_port) + "\n";
   }
-  std::string text = no_name_redirects;
-  if (!rules.empty()) {
-    text +=
-        "table ip dockherd_late_names {\n  chain prerouting {\n"
-        "    type nat hook prerouting priority -110; policy accept;\n" +
-        rules + "  }\n}\n";
-  }
-  if (auto done = run_program({"nft", "-f", "-"}, text); !done) return done.error();
-  return {};
+  if (rules.empty()) return rules_.replace(late_names_table, "");
+  return rules_.replace(
+      late_names_table,
+      "  chain prerouting {\n    type nat hook prerouting priority -110; policy accept;\n" + rules +
+          "  }\n");
 }
 
 Result<int> NameSockets::bind(Links& links, const BindNames& wanted) {
@@ -127,7 +118,7 @@ Result<int> NameSockets::open(const BindNames& wanted) {
     return bind_failure(wanted);
   }
   if (wanted.is_tcp && ::listen(made.get(), waiting_connections) != 0) return bind_failure(wanted);
-  if (auto led = lead_questions_to(wanted.address); !led) return led.error();
+  if (auto led = lead_questions_to(rules_, wanted.address); !led) return led.error();
   const int descriptor = made.get();
   sockets_.emplace(std::pair(wanted.address, wanted.is_tcp), std::move(made));
   return descriptor;

@@ -9,8 +9,11 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <chrono>
 #include <cstring>
 
+#include "agent/privileged/filters.hpp"
+#include "agent/privileged/firewall_report.hpp"
 #include "agent/privileged/programs.hpp"
 #include "agent/privileged/tunnel.hpp"
 
@@ -20,9 +23,9 @@ namespace {
 
 constexpr std::size_t most_clients = 16;
 /// For so long after the last agent is gone its sockets and ports wait for the next one.
-constexpr int restart_ms = 5'000;
+constexpr int restart_seconds = 5;
 /// After a boot the agent starts when Docker has started its containers.
-constexpr int boot_ms = 60'000;
+constexpr int boot_seconds = 60;
 
 using Done = Result<std::vector<std::string>>;
 
@@ -74,18 +77,36 @@ Result<OwnedDescriptor> listen_at(const std::string& path) {
   return listener;
 }
 
+void NetServer::each_second() {
+  if (rules_.heal()) {
+    guard_.follow_rules();
+    mesh_.allow_relaying();
+  }
+  const auto routed = mesh_.route();
+  const std::string failure = routed ? "" : routed.error().message;
+  if (std::exchange(mesh_failure_, failure) != failure && !routed) complain_of(failure);
+  seconds_alone_ = clients_.empty() ? seconds_alone_ + 1 : 0;
+  if (seconds_alone_ != (had_client_ ? restart_seconds : boot_seconds)) return;
+  if (!names_.empty()) names_.close_all();
+  if (!redirects_.empty()) redirects_.remove_all();
+}
+
 Error NetServer::run() {
+  using std::chrono::steady_clock;
+  rules_.adopt();
   names_.restore(links_);
-  for (int patience_ms = boot_ms;;) {
-    if (!clients_.empty()) patience_ms = restart_ms;
+  for (steady_clock::time_point next_second = steady_clock::now();;) {
+    had_client_ = had_client_ || !clients_.empty();
+    if (steady_clock::now() >= next_second) {
+      each_second();
+      next_second = steady_clock::now() + std::chrono::seconds(1);
+    }
     std::vector<pollfd> watched{{listener_.get(), POLLIN, 0}};
     for (const OwnedDescriptor& client : clients_) watched.push_back({client.get(), POLLIN, 0});
-    const bool keeps_for_next = clients_.empty() && !(names_.empty() && redirects_.empty());
-    const int ready = ::poll(watched.data(), watched.size(), keeps_for_next ? patience_ms : -1);
-    if (ready == 0) {
-      if (!names_.empty()) names_.close_all();
-      redirects_.remove_all();
-    }
+    const auto left_ms =
+        std::chrono::ceil<std::chrono::milliseconds>(next_second - steady_clock::now()).count();
+    const int ready =
+        ::poll(watched.data(), watched.size(), std::max(static_cast<int>(left_ms), 0));
     if (ready < 0 && errno != EINTR) {
       return {errc::internal, std::string("waiting for requests: ") + std::strerror(errno)};
     }
@@ -139,11 +160,12 @@ NetServer::Answer NetServer::carry_out(const ListConnected&) {
 }
 
 NetServer::Answer NetServer::carry_out(const TakeOnlyFrom& request) {
-  return {done_or_why(take_only_from(request))};
+  return {done_or_why(take_only_from(rules_, request))};
 }
 
 NetServer::Answer NetServer::carry_out(const OpenTunnel& request) {
-  auto key = open_tunnel(links_, request);
+  mesh_.stop();
+  auto key = open_tunnel(links_, rules_, request);
   if (!key) return {key.error()};
   return {std::vector<std::string>{std::move(*key)}};
 }
@@ -159,7 +181,7 @@ NetServer::Answer NetServer::carry_out(const BindNames& request) {
 }
 
 NetServer::Answer NetServer::carry_out(const CloseToBridges& request) {
-  return {done_or_why(close_to_bridges(request))};
+  return {done_or_why(close_to_bridges(rules_, request))};
 }
 
 NetServer::Answer NetServer::carry_out(const RedirectPorts& request) {
@@ -167,7 +189,7 @@ NetServer::Answer NetServer::carry_out(const RedirectPorts& request) {
 }
 
 NetServer::Answer NetServer::carry_out(const LimitRates& request) {
-  return {done_or_why(limit_rates(request))};
+  return {done_or_why(limit_rates(rules_, request))};
 }
 
 NetServer::Answer NetServer::carry_out(const SetTunnelMtu& request) {
@@ -175,7 +197,31 @@ NetServer::Answer NetServer::carry_out(const SetTunnelMtu& request) {
 }
 
 NetServer::Answer NetServer::carry_out(const RedirectNames& request) {
-  return {done_or_why(NameSockets::redirect(links_, request))};
+  return {done_or_why(names_.redirect(links_, request))};
+}
+
+NetServer::Answer NetServer::carry_out(const SetMesh& request) {
+  return {done_or_why(mesh_.set(links_, request))};
+}
+
+NetServer::Answer NetServer::carry_out(const GuardPorts& request) {
+  const auto done = guard_.set(request);
+  return {done ? std::vector<std::string>() : std::vector{done.error().message}};
+}
+
+NetServer::Answer NetServer::carry_out(const CountDropped& request) {
+  if (counted_ != request) {
+    if (auto done = rules_.replace(counting_table, counting_chains(request)); !done)
+      return {done.error()};
+    counted_ = request;
+  }
+  const auto counters = run_program({"nft", std::string("list counters table ") + counting_table});
+  if (!counters) return {counters.error()};
+  std::vector<std::string> words = dropped_in(*counters);
+  if (words.empty()) return {std::move(words)};
+  const auto chains = run_program({"nft", "list", "chains"});
+  words.push_back("firewall=" + firewall_in(chains ? *chains : ""));
+  return {std::move(words)};
 }
 
 }  // namespace dockherd::agent

@@ -7,7 +7,9 @@
 #include <vector>
 
 #include "agent/privileged/links.hpp"
+#include "agent/privileged/mesh.hpp"
 #include "agent/privileged/name_sockets.hpp"
+#include "agent/privileged/port_guard.hpp"
 #include "agent/privileged/redirects.hpp"
 
 namespace dockherd::agent {
@@ -16,7 +18,9 @@ class NetServer {
  public:
   /// `state_folder`: see NameSockets.
   NetServer(Links links, OwnedDescriptor listener, std::string state_folder)
-      : links_(std::move(links)), listener_(std::move(listener)), names_(std::move(state_folder)) {}
+      : links_(std::move(links)),
+        listener_(std::move(listener)),
+        names_(rules_, std::move(state_folder)) {}
 
   /// Returns when waiting fails, with the reason.
   Error run();
@@ -27,6 +31,7 @@ class NetServer {
     int descriptor = -1;  ///< Goes with the answer.
   };
 
+  void each_second();
   void accept();
   /// False when the client is gone.
   bool serve(int client);
@@ -43,12 +48,22 @@ class NetServer {
   Answer carry_out(const LimitRates& request);
   Answer carry_out(const SetTunnelMtu& request);
   Answer carry_out(const RedirectNames& request);
+  Answer carry_out(const SetMesh& request);
+  Answer carry_out(const GuardPorts& request);
+  Answer carry_out(const CountDropped& request);
 
   Links links_;
   OwnedDescriptor listener_;
   std::vector<OwnedDescriptor> clients_;
+  RuleBook rules_;
   NameSockets names_;
-  Redirects redirects_;
+  Redirects redirects_{rules_};
+  PortGuard guard_{rules_};
+  Mesh mesh_{rules_};
+  std::optional<CountDropped> counted_;
+  int seconds_alone_ = 0;  // Without a client.
+  bool had_client_ = false;
+  std::string mesh_failure_;
 };
 
 /// A socket for agents at that path. Its directory must exist; what was at the path is replaced.

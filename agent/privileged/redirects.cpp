@@ -12,6 +12,8 @@
 
 #include "agent/privileged/flows.hpp"
 #include "agent/privileged/programs.hpp"
+#include "base/address.hpp"
+#include "base/text.hpp"
 
 namespace dockherd::agent {
 
@@ -19,8 +21,7 @@ namespace {
 
 using Port = std::pair<bool, std::uint16_t>;  // Whether it is UDP's.
 
-constexpr const char* empty_table =
-    "table inet dockherd_ports { }\ndelete table inet dockherd_ports\n";
+constexpr const char* ports_table = "inet dockherd_ports";
 
 /// The ports on which programs of this host wait for others.
 Result<std::set<Port>> ports_in_use() {
@@ -48,7 +49,8 @@ Result<std::set<Port>> ports_in_use() {
 }
 
 /// A rule for all of one kind; none when there are none.
-std::string rule_for(const std::vector<Redirect>& ports, bool is_udp, bool is_ipv6) {
+std::string rule_for(const std::vector<Redirect>& ports, bool is_udp, bool is_ipv6,
+                     const std::string& condition = "") {
   std::string elements;
   for (const Redirect& each : ports) {
     if (each.is_udp != is_udp || (is_ipv6 && !each.also_ipv6)) continue;
@@ -58,8 +60,37 @@ std::string rule_for(const std::vector<Redirect>& ports, bool is_udp, bool is_ip
   if (elements.empty()) return "";
   const std::string protocol = is_udp ? "udp" : "tcp";
   return "    meta nfproto " + std::string(is_ipv6 ? "ipv6" : "ipv4") + " meta l4proto " +
-         protocol + " fib daddr type local redirect to :" + protocol + " dport map { " + elements +
-         " }\n";
+         protocol + condition + " fib daddr type local redirect to :" + protocol + " dport map { " +
+         elements + " }\n";
+}
+
+/// Docker's rules have the priority -100.
+std::string nat_chain(const std::string& hook, const std::vector<Redirect>& ports) {
+  std::vector<Redirect> open, restricted;
+  // This host's own programs reach private ports at any of its addresses.
+  for (const Redirect& each : ports)
+    (each.is_private && hook != "output" ? restricted : open).push_back(each);
+  const std::string subnets =
+      "{ " + join({std::begin(private_subnets), std::end(private_subnets)}) + " }";
+  const std::string is_private = " ip saddr " + subnets + " ip daddr " + subnets;
+  return "  chain " + hook + " {\n    type nat hook " + hook + " priority -90; policy accept;\n" +
+         rule_for(open, false, false) + rule_for(open, false, true) + rule_for(open, true, false) +
+         rule_for(restricted, false, false, is_private) +
+         rule_for(restricted, true, false, is_private) + "  }\n";
+}
+
+/// Each published UDP port has a local one. A datagram that is sent straight to that would pass by
+/// all conditions.
+std::string direct_datagrams_chain(const std::vector<Redirect>& ports) {
+  std::vector<std::string> local;
+  for (const Redirect& each : ports) {
+    if (each.is_udp) local.push_back(std::to_string(each.to));
+  }
+  if (local.empty()) return "";
+  return "  chain input {\n    type filter hook input priority -10; policy accept;\n    ct status "
+         "dnat accept\n"
+         "    udp dport { " +
+         join(local) + " } drop\n  }\n";
 }
 
 }  // namespace
@@ -80,24 +111,20 @@ Result<std::vector<std::string>> Redirects::set(const RedirectPorts& wanted) {
       free.push_back(each);
     }
   }
-  const std::string rules =
-      rule_for(free, false, false) + rule_for(free, false, true) + rule_for(free, true, false);
-  if (rules == rules_) return left_out;
-  std::string table = std::string(empty_table) + "table inet dockherd_ports {\n";
-  for (const char* hook : {"prerouting", "output"}) {
-    // Docker's rules have the priority -100.
-    table += std::string("  chain ") + hook + " {\n    type nat hook " + hook +
-             " priority -90; policy accept;\n" + rules + "  }\n";
-  }
-  if (auto done = run_program({"nft", "-f", "-"}, table + "}\n"); !done) return done.error();
-  rules_ = rules;
+  const std::string table = free.empty()
+                                ? ""
+                                : nat_chain("prerouting", free) + nat_chain("output", free) +
+                                      direct_datagrams_chain(free);
+  if (table == table_) return left_out;
+  if (auto done = rules_.replace(ports_table, table); !done) return done.error();
+  table_ = table;
   note_udp_ports(free);
   return left_out;
 }
 
 void Redirects::remove_all() {
-  if (rules_ && rules_->empty()) return;
-  if (run_program({"nft", "-f", "-"}, empty_table)) rules_ = "";
+  if (table_ && table_->empty()) return;
+  if (rules_.replace(ports_table, "")) table_ = "";
   note_udp_ports({});
 }
 
@@ -112,8 +139,7 @@ void Redirects::note_udp_ports(const std::vector<Redirect>& ports) {
   }
   for (const auto& [from, to] : before) changed.insert(from);
   // The rules hold all the same, so the agent is not told.
-  if (const auto done = forget_udp_flows(changed); !done)
-    std::fputs(("dockherd-net: " + done.error().message + "\n").c_str(), stderr);
+  if (const auto done = forget_udp_flows(changed); !done) complain_of(done.error().message);
 }
 
 }  // namespace dockherd::agent

@@ -10,23 +10,27 @@
 
 #include "agent/privileged/netlink.hpp"
 #include "agent/privileged/requests.hpp"
+#include "agent/privileged/rule_book.hpp"
 
 namespace dockherd::agent {
 
 class Redirects {
  public:
+  explicit Redirects(RuleBook& rules) : rules_(rules) {}
+
   /// Returns the ports that are in use: "tcp:80".
   Result<std::vector<std::string>> set(const RedirectPorts& wanted);
 
   /// Without an agent nobody answers on these ports.
   void remove_all();
-  bool empty() const { return !rules_ || rules_->empty(); }
+  bool empty() const { return !table_ || table_->empty(); }
 
  private:
   void note_udp_ports(const std::vector<Redirect>& ports);
 
+  RuleBook& rules_;
   std::set<std::pair<std::uint16_t, std::uint16_t>> udp_ports_;  // From and to.
-  std::optional<std::string> rules_;  // As they are set; nothing: this program has just started.
+  std::optional<std::string> table_;  // As it is set; nothing: this program has just started.
 };
 
 }  // namespace dockherd::agent

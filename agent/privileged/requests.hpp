@@ -25,7 +25,7 @@ inline constexpr std::uint32_t first_vni = 0x800000;
 inline constexpr std::uint32_t last_vni = 0xffffff;
 /// Hosts that one network may connect.
 inline constexpr std::size_t most_linked_hosts = 1'024;
-inline constexpr std::size_t longest_request = 128u << 10;
+inline constexpr std::size_t longest_request = 192u << 10;
 /// dockherd-net's own port for VXLAN inside the tunnel is the next one after the tunnel's.
 inline constexpr std::uint16_t last_link_port = 65'534;
 
@@ -128,7 +128,7 @@ struct Redirect {
   bool also_ipv6 = false;
   std::uint16_t from = 0;
   std::uint16_t to = 0;
-
+  bool is_private = false;  ///< Only from private addresses to private ones.
   bool operator==(const Redirect&) const = default;
 };
 
@@ -171,9 +171,60 @@ struct LimitRates {
   bool operator==(const LimitRates&) const = default;
 };
 
+struct MeshHost {
+  IpAddress inside;                       ///< Its address in the tunnel.
+  std::vector<std::string> keys;          ///< Public ones; several while the herd changes its key.
+  std::optional<IpAddress> outside = {};  ///< Where it can be called; nothing: it only calls out.
+  bool operator==(const MeshHost&) const = default;
+};
+
+/// Opens the tunnel for all traffic between hosts, the agents' own included. A host that cannot be
+/// reached directly is reached by way of the first of `hosts` that can.
+struct SetMesh {
+  std::uint16_t port = 0;
+  std::string private_key;
+  IpAddress inside;
+  std::vector<MeshHost> hosts;
+  bool operator==(const SetMesh&) const = default;
+};
+
+/// A redirected port, and the container's address and port behind it.
+struct GuardedPort {
+  bool is_udp = false;
+  std::uint16_t published = 0;
+  IpAddress address;
+  std::uint16_t port = 0;
+  bool operator==(const GuardedPort&) const = default;
+};
+
+/// From now on the rules of the chain DOCKER-USER also decide about what is redirected to the local
+/// ports from `first` to `last`. Where that fails, the answer's words say why.
+struct GuardPorts {
+  std::uint16_t first = 0, last = 0;
+  std::vector<GuardedPort> ports;
+  bool operator==(const GuardPorts&) const = default;
+};
+
+/// Asks how many packets for the herd this host's firewall has dropped: see firewall_report.
+struct CountDropped {
+  std::uint16_t network_port = 0;
+  std::uint16_t entry_port = 0;
+  std::vector<std::uint16_t> agent_ports;  ///< TCP.
+  bool operator==(const CountDropped&) const = default;
+};
+
+/// Where questions to port 53 are answered.
+inline constexpr std::uint16_t names_port = 7453;
+/// For so many published UDP ports a firewall is opened, from the entry's first port on.
+inline constexpr std::uint16_t usual_udp_ports = 256;
+
 using NetRequest =
     std::variant<ConnectBridge, Disconnect, ListConnected, TakeOnlyFrom, OpenTunnel, SetTunnelHosts,
-                 BindNames, RedirectPorts, CloseToBridges, LimitRates, SetTunnelMtu, RedirectNames>;
+                 BindNames, RedirectPorts, CloseToBridges, LimitRates, SetTunnelMtu, RedirectNames,
+                 SetMesh, GuardPorts, CountDropped>;
+
+/// With this ending of a request's first word, hosts that are not named are kept.
+inline constexpr std::string_view keeps_unnamed = "-also";
 
 std::string encode_request(const NetRequest& request);
 /// Fails with bad_request, which names the word at fault.
@@ -187,6 +238,9 @@ Result<std::vector<std::string>> decode_answer(std::string_view text);
 /// The address that the host with this public key has inside the tunnel: it is made of the key, so
 /// no two hosts have the same. Nothing when it is no key.
 std::optional<IpAddress> address_in_tunnel(std::string_view key);
+
+/// Whether it is an address that address_in_tunnel() gives, or one of tunnel_subnet.
+bool is_in_tunnel(const IpAddress& address);
 
 /// The names of what the program makes in the kernel: "dv80001f" and "dockherd0".
 std::string vxlan_name(std::uint32_t vni);

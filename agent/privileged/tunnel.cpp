@@ -3,6 +3,7 @@
 #include <set>
 #include <sstream>
 
+#include "agent/privileged/filters.hpp"
 #include "agent/privileged/programs.hpp"
 
 namespace dockherd::agent {
@@ -30,7 +31,10 @@ Result<std::string> public_key() {
   return key;
 }
 
+}  // namespace
+
 Result<void> make_tunnel(Links& links) {
+  if (links.has_tunnel()) return {};
   const auto added = links.add_tunnel();
   if (!added) return added.error();
   if (!*added) {
@@ -39,17 +43,13 @@ Result<void> make_tunnel(Links& links) {
       return Error(errc::declined, "this kernel has no WireGuard, and " + started.error().message);
     }
   }
-  return give_key();
+  return {};
 }
 
-}  // namespace
-
-Result<std::string> open_tunnel(Links& links, const OpenTunnel& wanted) {
-  if (!links.has_tunnel()) {
-    if (auto made = make_tunnel(links); !made) return made.error();
-  }
+Result<std::string> open_tunnel(Links& links, RuleBook& rules, const OpenTunnel& wanted) {
+  if (auto made = make_tunnel(links); !made) return made.error();
   auto key = public_key();
-  if (key && *key == "(none)") {  // It was cut off before it had one.
+  if (key && *key == "(none)") {
     if (auto given = give_key(); !given) return given.error();
     key = public_key();
   }
@@ -60,7 +60,7 @@ Result<std::string> open_tunnel(Links& links, const OpenTunnel& wanted) {
   const auto listens = run_program({"wg", "set", tunnel, "listen-port", port});
   if (!listens) return listens.error();
   if (auto used = links.use_tunnel(*address); !used) return used.error();
-  const auto guarded = take_only_from_tunnel(static_cast<std::uint16_t>(wanted.port + 1));
+  const auto guarded = take_only_from_tunnel(rules, static_cast<std::uint16_t>(wanted.port + 1));
   if (!guarded) return guarded.error();
   return key;
 }

@@ -1,0 +1,43 @@
+// The tunnel when it carries all traffic between hosts. Its routes are kept here and not in the
+// agent, so that they follow a failure while an agent is away.
+#pragma once
+
+#include <map>
+#include <optional>
+
+#include "agent/privileged/links.hpp"
+#include "agent/privileged/rule_book.hpp"
+#include "base/owned_descriptor.hpp"
+
+namespace dockherd::agent {
+
+class Mesh {
+ public:
+  explicit Mesh(RuleBook& rules) : rules_(rules) {}
+
+  Result<void> set(Links& links, const SetMesh& wanted);
+  /// Leaves the tunnel as it is, to whoever sets it up in another way.
+  void stop() { wanted_.reset(); }
+
+  /// To be called each second.
+  Result<void> route();
+  /// Docker has iptables drop what is forwarded. This lets through what hosts send by way of this
+  /// one.
+  void allow_relaying() const;
+
+ private:
+  /// A connection to a closed port of a relay. Its kernel refuses that, and so shows that it is
+  /// there.
+  struct Probe {
+    OwnedDescriptor socket;
+    int misses = 0;
+  };
+
+  void probe(const std::vector<IpAddress>& relays);
+
+  RuleBook& rules_;
+  std::optional<SetMesh> wanted_;
+  std::map<IpAddress, Probe> probes_;
+};
+
+}  // namespace dockherd::agent
