@@ -1,5 +1,6 @@
 # dockherd-net is small: of the agent it has only the requests that both know.
-set(dockherd_net_sources flows.cpp links.cpp main.cpp name_sockets.cpp net_server.cpp netlink.cpp programs.cpp redirects.cpp tunnel.cpp)
+set(dockherd_net_sources filters.cpp flows.cpp links.cpp main.cpp mesh.cpp name_sockets.cpp net_server.cpp netlink.cpp port_guard.cpp
+    programs.cpp redirects.cpp rule_book.cpp tunnel.cpp)
 dockherd_folder(agent/privileged LINKS dockherd_base EXCLUDE ${dockherd_net_sources})
 list(TRANSFORM dockherd_net_sources PREPEND privileged/)
 add_executable(dockherd-net)
@@ -26,4 +27,5 @@ dockherd_folder(agent/cards LINKS dockherd_agent_moving)
 dockherd_folder(agent/work WITH agent/cards LINKS dockherd_agent_cards dockherd_files_program)
 dockherd_folder(agent/jobs WITH agent/cards LINKS dockherd_agent_work)
 dockherd_folder(agent/clusters WITH agent/cards LINKS dockherd_agent_jobs)
-dockherd_folder(agent LINKS dockherd_agent_care dockherd_agent_clusters dockherd_herd_api)
+dockherd_folder(agent/proxy LINKS dockherd_agent_entry)
+dockherd_folder(agent LINKS dockherd_agent_proxy dockherd_agent_care dockherd_agent_clusters dockherd_herd_api)

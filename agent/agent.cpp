@@ -13,11 +13,10 @@
 #include <memory>
 
 #include "agent/care/cpu_keeper.hpp"
-#include "agent/entry/haproxy_relay.hpp"
 #include "agent/gatekeeper.hpp"
+#include "agent/host_programs.hpp"
 #include "agent/http_servers.hpp"
 #include "agent/moving/move_service.hpp"
-#include "agent/network/link_socket.hpp"
 #include "agent/network_plan.hpp"
 #include "agent/node.hpp"
 #include "agent/node_wiring.hpp"
@@ -39,6 +38,9 @@ namespace dockherd::agent {
 
 namespace {
 
+constexpr std::uint16_t first_free_port = 1'024;
+constexpr std::chrono::seconds outdated_look{1};
+
 docker_client::EngineSettings engine_settings(const config::AgentConfig& config) {
   docker_client::EngineSettings engine;
   engine.address = config.docker;
@@ -52,21 +54,26 @@ docker_client::EngineSettings engine_settings(const config::AgentConfig& config)
 /// Everything of a running agent, in the order in which it is built; stopped in reverse.
 class Agent {
  public:
-  explicit Agent(const config::AgentConfig& config) : config_(config), log_(get_logger("agent")) {}
+  Agent(const config::AgentConfig& config, AgentProcess& process)
+      : config_(config), process_(process), log_(get_logger("agent")) {}
 
   Result<void> build();
-  void run();
+  AgentEnd run();
 
  private:
+  Result<void> build_users();
   Result<void> build_http_apis();
   Result<void> build_discoveries(const bus::NetworkInterface& interface);
-  NodeSettings node_settings(const bus::NetworkInterface& interface) const;
+  NodeSettings node_settings() const;
+  std::string why_outdated() const;
+  asio::awaitable<void> end_when_outdated();
   asio::awaitable<void> run_until_signalled();
   asio::awaitable<void> reload_when_told();
   asio::awaitable<void> write_held_lines();
   asio::awaitable<void> stop();
 
   const config::AgentConfig& config_;
+  AgentProcess& process_;
   Logger log_;
   asio::io_context io_{1};
   SystemClock clock_;
@@ -77,6 +84,11 @@ class Agent {
   ServiceNotifier notifier_{io_.get_executor(), clock_, ServiceSupervisor::from_environment(),
                             log_};
   asio::signal_set hangups_{io_, SIGHUP};
+  asio::signal_set endings_{io_};
+  AgentEnd end_ = AgentEnd::stopped;
+  bool is_ending_ = false;
+  bus::NetworkInterface outside_;
+  std::optional<config::SettingsStore> herd_settings_ = config_.herd_settings;
   TaskGroup tasks_{io_.get_executor(), log_};
   TaskGroup docker_tasks_{io_.get_executor(), log_};  // Docker's API and its upstreams.
   TaskGroup log_tasks_{io_.get_executor(), log_};
@@ -85,8 +97,7 @@ class Agent {
   std::unique_ptr<Gatekeeper> gatekeeper_;
   std::unique_ptr<bus::ZmqTransport> transport_;
   std::vector<std::unique_ptr<bus::Discovery>> discoveries_;
-  std::unique_ptr<LinkSocket> links_;    // Null on loopback.
-  std::unique_ptr<HaproxyRelay> entry_;  // Null on loopback.
+  std::unique_ptr<HostPrograms> programs_;  // Null on loopback.
   std::unique_ptr<Node> node_;
   std::unique_ptr<http::UpstreamPool> upstreams_;
   std::unique_ptr<engine_api::DockerService> docker_api_;
@@ -95,6 +106,28 @@ class Agent {
   http_api::RequestMeter requests_;
   std::unique_ptr<HttpServers> servers_;
 };
+
+Result<void> Agent::build_users() {
+  if (config_.users_file) {
+    auto users = trust::UserBook::open(*config_.users_file);
+    if (!users) return users.error();
+    users_ = std::move(*users);
+    reloaders_.add("the users file", [this] { return users_.reload(); });
+  }
+  const bool asks_certificates = config_.tls && !config_.tls->authority.empty();
+  gatekeeper_ = std::make_unique<Gatekeeper>(users_, asks_certificates);
+  if (!herd_settings_) return {};
+  const auto follow_settings = [this] {
+    users_.change_by([this](trust::Users users) {
+      return herd_settings_->settings().applied_to(std::move(users));
+    });
+    if (programs_ && programs_->mesh())
+      programs_->mesh()->set_hosts(tunnel_hosts(config_, &*herd_settings_));
+  };
+  follow_settings();
+  herd_settings_->on_change(follow_settings);
+  return herd_settings_->note_keys();
+}
 
 Result<void> Agent::build() {
   auto random = make_random_generator();
@@ -105,15 +138,17 @@ Result<void> Agent::build() {
   docker_ =
       std::make_unique<docker_client::EngineClient>(io_.get_executor(), engine_settings(config_));
 
-  if (config_.users_file) {
-    auto users = trust::UserBook::open(*config_.users_file);
-    if (!users) return users.error();
-    users_ = std::move(*users);
-    reloaders_.add("the users file", [this] { return users_.reload(); });
-  }
-  const bool asks_certificates = config_.tls && !config_.tls->authority.empty();
-  gatekeeper_ = std::make_unique<Gatekeeper>(users_, asks_certificates);
+  if (auto built = build_users(); !built) return built;
+  config::SettingsStore* const store = herd_settings_ ? &*herd_settings_ : nullptr;
 
+  const auto outside = outside_interface(config_);
+  if (!outside) return outside.error();
+  outside_ = *outside;
+  if (!outside_.address.is_loopback() || config_.tunnel) {
+    programs_ = std::make_unique<HostPrograms>(docker_tasks_, clock_, config_,
+                                               tunnel_hosts(config_, store));
+    if (auto opened = programs_->open_tunnel(); !opened) return opened;
+  }
   const auto interface = bus_interface(config_);
   if (!interface) return interface.error();
   auto mailbox = mailbox_settings(config_, *interface);
@@ -127,18 +162,13 @@ Result<void> Agent::build() {
 
   NodePorts ports{io_.get_executor(), clock_, *transport_, {}, *docker_, &users_};
   for (const auto& discovery : discoveries_) ports.discoveries.push_back(discovery.get());
-  node_ = std::make_unique<Node>(std::move(ports), node_settings(*interface));
-  if (!interface->address.is_loopback()) {
-    links_ = std::make_unique<LinkSocket>(io_.get_executor(), clock_, config_.network_socket);
-  }
-  if (links_ != nullptr && config_.entry_port != 0) {
-    entry_ = std::make_unique<HaproxyRelay>(docker_tasks_, clock_, *links_, config_.entry_port,
-                                            config_.web_certificates, get_logger("entry"));
-  }
-
+  ports.names = programs_ ? programs_->names() : nullptr;
+  ports.settings = store;
+  node_ = std::make_unique<Node>(std::move(ports), node_settings());
   if (auto built = build_http_apis(); !built) return built.error();
   return servers_->start(http_api::Handlers{*node_, *herd_api_, *upstreams_, gatekeeper_.get(),
-                                            get_logger("audit"), &requests_});
+                                            get_logger("audit"), &requests_},
+                         process_.socket);
 }
 
 Result<void> Agent::build_http_apis() {
@@ -182,6 +212,12 @@ Result<void> Agent::build_discoveries(const bus::NetworkInterface& interface) {
     auto beacon = beacon_settings(config_, interface);
     if (!beacon) return beacon.error();
     beacon->keys = bus_keys_;
+    if (config_.tunnel) beacon->hosts = [this] { return programs_->mesh()->addresses(); };
+    if (!config_.tunnel && !config_.gossip && !beacon->interface.can_broadcast)
+      log_->warn(
+          "no other host is found, as {} cannot broadcast: name seeds or a tunnel in the cluster "
+          "file",
+          beacon->interface.name);
     discoveries_.push_back(std::make_unique<bus::BeaconDiscovery>(
         io_.get_executor(), std::move(*beacon), get_logger("bus")));
   }
@@ -195,13 +231,26 @@ Result<void> Agent::build_discoveries(const bus::NetworkInterface& interface) {
   return {};
 }
 
-NodeSettings Agent::node_settings(const bus::NetworkInterface& interface) const {
+NodeSettings Agent::node_settings() const {
   NodeSettings settings;
   static_cast<config::NodeOptions&>(settings) = config_.node_options();
   settings.id = id_;
-  settings.http_address = advertised_http(config_, interface);
+  settings.http_address = advertised_http(config_, outside_);
   settings.agents_address = servers_->agents_address();
-  settings.link_address = interface.address.to_string();
+  settings.host_address = host_address(config_, outside_);
+  // An advertised address that this host has itself is the one that its packets must come from.
+  const bool is_own = bus::choose_interface(settings.host_address).has_value();
+  settings.link_address = is_own ? settings.host_address : outside_.address.to_string();
+  settings.is_meshed = config_.tunnel.has_value();
+  settings.advertised_address =
+      config_.tunnel ? config::tunnel_address_of(config_.hostname) : config_.bus.advertise;
+  for (const std::string& address : {transport_->endpoint(), settings.agents_address,
+                                     config_.gossip ? config_.gossip->bind.text() : ""}) {
+    const auto called = parse_host_port(address, 0);
+    if (called && called->port >= first_free_port && called->port <= last_link_port &&
+        !config_.tunnel)
+      settings.agent_ports.push_back(called->port);
+  }
   settings.encrypts_links = bus_keys_ != nullptr;
   settings.tls = config_.tls.has_value();
   settings.insecure = config_.lets_everybody_in();
@@ -210,8 +259,11 @@ NodeSettings Agent::node_settings(const bus::NetworkInterface& interface) const 
   return settings;
 }
 
-void Agent::run() {
-  wiring_ = std::make_unique<NodeWiring>(*node_, *docker_api_, links_.get(), entry_.get());
+AgentEnd Agent::run() {
+  wiring_ =
+      std::make_unique<NodeWiring>(*node_, *docker_api_, programs_ ? &programs_->links() : nullptr,
+                                   programs_ ? programs_->relay() : nullptr);
+  if (!process_.is_in_pool) node_->stay_out_of_pool();
   log_->info("started version={} host={} id={} herd={} key={} http={} bus={} docker={}", version(),
              config_.hostname, id_.short_hex(), config_.herd, bus_keys_ ? bus_keys_->id() : "none",
              servers_->local_address(), transport_->endpoint(), config_.docker);
@@ -226,20 +278,52 @@ void Agent::run() {
   tasks_.spawn("run", run_until_signalled());
   tasks_.spawn("reload", reload_when_told());
   log_tasks_.spawn("log", write_held_lines());
+  log_tasks_.spawn("outdated", end_when_outdated());
   io_.run();
+  return end_;
+}
+
+/// Empty when it is not.
+std::string Agent::why_outdated() const {
+  if (herd_settings_ && herd_settings_->settings().values_of("setting") !=
+                            config_.herd_settings->settings().values_of("setting"))
+    return "a setting of the herd has changed";
+  if (outside_.address.is_loopback() || std::ranges::count(bus::list_interfaces(), outside_.address,
+                                                           &bus::NetworkInterface::address) > 0)
+    return "";
+  const auto now = outside_interface(config_);
+  return now ? "this host's address is " + now->address.to_string() + " now" : "";
+}
+
+/// It waits one more round, in which the command that changed a setting sees that all hosts have
+/// it.
+asio::awaitable<void> Agent::end_when_outdated() {
+  for (std::string why; end_ != AgentEnd::outdated;) {
+    co_await clock_.sleep_until(clock_.now() + outdated_look);
+    if (std::exchange(why, why_outdated()).empty() || why.empty() || is_ending_) continue;
+    log_->info("starting anew reason={}", quote_json(why));
+    end_ = AgentEnd::outdated;
+    endings_.cancel();
+  }
 }
 
 asio::awaitable<void> Agent::run_until_signalled() {
-  asio::signal_set signals(io_, SIGINT, SIGTERM);
-  const int signal = co_await signals.async_wait(asio::use_awaitable);
-  log_->info("stopping signal={}", signal == SIGINT ? "SIGINT" : "SIGTERM");
+  endings_.add(SIGINT);
+  endings_.add(SIGTERM);
+  boost::system::error_code outdated;
+  const int signal =
+      co_await endings_.async_wait(asio::redirect_error(asio::use_awaitable, outdated));
+  is_ending_ = true;
+  if (!outdated) {
+    end_ = AgentEnd::stopped;
+    log_->info("stopping signal={}", signal == SIGINT ? "SIGINT" : "SIGTERM");
+  }
   // A second signal ends the program at once.
-  signals.cancel();
-  signals.clear();
+  endings_.clear();
   hangups_.cancel();
   std::signal(SIGINT, SIG_DFL);
   std::signal(SIGTERM, SIG_DFL);
-  if (config_.drain_on_stop.count() > 0) {
+  if (!outdated && config_.drain_on_stop.count() > 0) {
     notifier_.stop_takes(config_.drain_on_stop + longest_wind_down + 2 * limits::drain);
     co_await node_->drain(clock_.now() + config_.drain_on_stop);
   }
@@ -269,8 +353,9 @@ asio::awaitable<void> Agent::write_held_lines() {
 asio::awaitable<void> Agent::stop() {
   // HTTP clients and requests of peers share one drain time.
   const TimePoint drained = clock_.now() + limits::drain;
+  process_.is_in_pool = node_->is_in_pool();
   node_->begin_stop();
-  co_await notifier_.stop();
+  co_await notifier_.stop(end_ == AgentEnd::outdated);
   co_await servers_->stop(drained);
   co_await node_->stop(drained);
   co_await docker_tasks_.close();
@@ -280,9 +365,8 @@ asio::awaitable<void> Agent::stop() {
   docker_api_.reset();
   upstreams_.reset();
   node_.reset();
-  entry_.reset();
-  links_.reset();
   discoveries_.clear();
+  programs_.reset();
   transport_->stop();
   transport_.reset();
   docker_.reset();
@@ -314,22 +398,23 @@ void raise_descriptor_limit() {
 
 }  // namespace
 
-int run_agent(const config::AgentConfig& config) {
+AgentEnd run_agent(const config::AgentConfig& config, AgentProcess& process) {
   std::signal(SIGPIPE, SIG_IGN);
   std::set_terminate(end_at_fault);
   raise_descriptor_limit();
-  int code = EXIT_SUCCESS;
+  AgentEnd end = AgentEnd::failed;
   {
-    Agent agent(config);
+    Agent agent(config, process);
     if (const auto built = agent.build(); !built) {
       get_logger("agent")->error("cannot start: {}", built.error().message);
-      code = EXIT_FAILURE;
+
     } else {
-      agent.run();
+      end = agent.run();
     }
   }
-  finish_log();
-  return code;
+  std::signal(SIGHUP, SIG_IGN);  // Until the next agent takes it.
+  if (end != AgentEnd::outdated) finish_log();
+  return end;
 }
 
 }  // namespace dockherd::agent

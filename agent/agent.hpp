@@ -1,11 +1,24 @@
 // The composition root: the whole program on one screen.
 #pragma once
 
+#include "base/owned_descriptor.hpp"
 #include "config/agent_config.hpp"
 
 namespace dockherd::agent {
 
-/// Runs until SIGTERM or SIGINT. The exit code: 0 after an orderly stop, 1 when the start failed.
-int run_agent(const config::AgentConfig& config);
+enum class AgentEnd {
+  stopped,   ///< By SIGTERM or SIGINT, in order.
+  failed,    ///< It could not start.
+  outdated,  ///< The host's address or a setting of the herd has changed: run it again, with the
+             ///< configuration read anew.
+};
+
+/// What a process keeps from one run of the agent to the next.
+struct AgentProcess {
+  OwnedDescriptor socket;  ///< For clients, from systemd; may be closed.
+  bool is_in_pool = true;
+};
+
+AgentEnd run_agent(const config::AgentConfig& config, AgentProcess& process);
 
 }  // namespace dockherd::agent

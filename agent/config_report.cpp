@@ -115,6 +115,14 @@ void add_network(const config::AgentConfig& config, ConfigReport& report) {
   if (interface && !config.keys.empty()) {
     add_line(report, "agents", describe_agents(config, *interface));
   }
+  if (config.tunnel) {
+    const auto hosts =
+        tunnel_hosts(config, config.herd_settings ? &*config.herd_settings : nullptr);
+    add_line(report, "tunnel",
+             "UDP port " + std::to_string(config.network_port) + ", to " +
+                 std::to_string(hosts.size() - hosts.count(config.hostname)) + " other hosts");
+  }
+  if (!config.socket.empty()) add_line(report, "socket", config.socket);
   std::string beacon = config.beacon ? "on the interface of the bus" : "off";
   // Without an interface for the bus the start fails, and the line for the bus says so.
   if (config.beacon && interface) {

@@ -82,7 +82,8 @@ HerdNode DockerHerd::node_of(const NodeId& id, const NodeStatus& status) const {
   node.view.address = status.address;
   node.view.ip = host_part(status.address);
   // If clients may connect on loopback only, show the address for agents, without a port.
-  if (const std::string ip = host_part(status.called_at());
+  if (const std::string ip =
+          status.host_address.empty() ? host_part(status.called_at()) : status.host_address;
       is_loopback(node.view.ip) && !is_loopback(ip)) {
     node.view.ip = node.view.address = ip;
   }

@@ -24,6 +24,9 @@ Result<Caller> Gatekeeper::authenticate(const Credentials& credentials) {
     return Caller(*principal, address, true);
   }
   if (!users_.in_use() && !asks_certificates_) return Caller({}, address, true);
+  // Who may open the socket may use Docker's own, and is root. A token makes them its user.
+  if (credentials.to_unix_socket && credentials.authorization.empty())
+    return Caller({}, address, false);
   const auto principal = user(credentials);
   if (!principal) return principal.error();
   return Caller(*principal, address, false);

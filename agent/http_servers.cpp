@@ -74,13 +74,29 @@ std::unique_ptr<http_api::Server> HttpServers::make_server(const http_api::Handl
                                             get_logger("http_api"));
 }
 
-Result<void> HttpServers::start(const http_api::Handlers& handlers) {
+Result<void> HttpServers::start_on_socket(const http_api::Handlers& handlers,
+                                          const OwnedDescriptor& passed) {
+  if (config_.socket.empty() && !passed.is_open()) return {};
+  auto listener = config_.socket.empty()
+                      ? http::adopt_unix_listener(executor_, OwnedDescriptor(::dup(passed.get())))
+                      : http::open_unix_listener(executor_, config_.socket);
+  if (!listener) return Error(listener.error()).at_field("socket");
+  http_api::ServerSettings settings;
+  settings.on_unix_socket = true;
+  settings.limits = config_.limits;
+  local_ = make_server(handlers, std::move(settings));
+  local_->start(*std::move(listener));
+  return {};
+}
+
+Result<void> HttpServers::start(const http_api::Handlers& handlers, const OwnedDescriptor& passed) {
   http_api::ServerSettings for_clients;
   for_clients.address = config_.http.text();
   for_clients.tls = clients_tls_;
   for_clients.limits = config_.limits;
   clients_ = make_server(handlers, std::move(for_clients));
   if (auto started = clients_->start(); !started) return started;
+  if (auto started = start_on_socket(handlers, passed); !started) return started;
   if (!agents_listener_) return {};
   http_api::ServerSettings for_agents;
   for_agents.address = agents_listen_;
@@ -93,8 +109,10 @@ Result<void> HttpServers::start(const http_api::Handlers& handlers) {
 
 asio::awaitable<void> HttpServers::stop(TimePoint drain_deadline) {
   clients_->begin_stop();
+  if (local_) local_->begin_stop();
   if (agents_) agents_->begin_stop();
   co_await clients_->stop(drain_deadline);
+  if (local_) co_await local_->stop(drain_deadline);
   if (agents_) co_await agents_->stop(drain_deadline);
 }
 

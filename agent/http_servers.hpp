@@ -1,4 +1,5 @@
-// The two HTTP ports of an agent: for clients, and, where the herd has a key, for other agents.
+// Where an agent serves HTTP: a port and a Unix socket for clients, and, where the herd has a key,
+// a port for other agents.
 #pragma once
 
 #include <boost/asio/any_io_executor.hpp>
@@ -10,6 +11,7 @@
 #include "agent/reloaders.hpp"
 #include "base/clock.hpp"
 #include "base/error.hpp"
+#include "base/owned_descriptor.hpp"
 #include "bus/network_interface.hpp"
 #include "config/agent_config.hpp"
 #include "http_api/server.hpp"
@@ -34,13 +36,16 @@ class HttpServers {
   Result<void> open(const bus::NetworkInterface& interface, Reloaders& reloaders);
   /// "ADDRESS:PORT" that other agents are told; empty without a key.
   const std::string& agents_address() const { return agents_address_; }
-  Result<void> start(const http_api::Handlers& handlers);
+  /// `passed`: the Unix socket that systemd holds, if it is open.
+  Result<void> start(const http_api::Handlers& handlers,
+                     const OwnedDescriptor& passed = OwnedDescriptor());
   /// See http_api::Server::stop().
   asio::awaitable<void> stop(TimePoint drain_deadline);
   /// The address that clients connect to.
   const std::string& local_address() const { return clients_->local_address(); }
 
  private:
+  Result<void> start_on_socket(const http_api::Handlers& handlers, const OwnedDescriptor& passed);
   Result<void> open_for_agents(const bus::NetworkInterface& interface);
   std::unique_ptr<http_api::Server> make_server(const http_api::Handlers& handlers,
                                                 http_api::ServerSettings settings);
@@ -54,6 +59,7 @@ class HttpServers {
   std::string agents_listen_;
   std::string agents_address_;
   std::unique_ptr<http_api::Server> clients_;
+  std::unique_ptr<http_api::Server> local_;
   std::unique_ptr<http_api::Server> agents_;
 };
 

@@ -3,6 +3,8 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 
+#include "agent/privileged/requests.hpp"
+
 namespace dockherd::agent {
 
 namespace {
@@ -38,7 +40,7 @@ Result<void> check_own_address(std::string_view key, const std::string& host) {
 
 }  // namespace
 
-Result<bus::NetworkInterface> bus_interface(const config::AgentConfig& config) {
+Result<bus::NetworkInterface> outside_interface(const config::AgentConfig& config) {
   const std::string& bind = config.bus.bind_address;
   if (!bind.empty() && bind != any_ipv4) return interface_of("bus.bind", bind);
   if (config.beacon && !config.beacon->interface.empty()) {
@@ -48,14 +50,45 @@ Result<bus::NetworkInterface> bus_interface(const config::AgentConfig& config) {
   return interface_of("bus.bind", "");
 }
 
+Result<bus::NetworkInterface> bus_interface(const config::AgentConfig& config) {
+  if (!config.tunnel) return outside_interface(config);
+  bus::NetworkInterface tunnel;
+  tunnel.name = tunnel_name;
+  tunnel.address = boost::asio::ip::make_address_v4(config::tunnel_address_of(config.hostname));
+  tunnel.netmask = boost::asio::ip::address_v4(~0u << (32 - tunnel_subnet_bits));
+  tunnel.can_broadcast = false;
+  return tunnel;
+}
+
+config::TunnelHosts tunnel_hosts(const config::AgentConfig& config,
+                                 const config::SettingsStore* store) {
+  const config::TunnelHosts in_file = config.tunnel.value_or(config::TunnelHosts());
+  return store == nullptr ? in_file : store->settings().applied_to(in_file);
+}
+
+std::string host_address(const config::AgentConfig& config,
+                         const bus::NetworkInterface& interface) {
+  if (!config.bus.advertise.empty()) return config.bus.advertise;
+  if (config.tunnel) {
+    config::TunnelHosts hosts =
+        tunnel_hosts(config, config.herd_settings ? &*config.herd_settings : nullptr);
+    // Behind a NAT only the list has the public address. A private one may have changed since.
+    const std::string& listed = hosts[config.hostname];
+    if (is_public_address(listed) && !is_public_address(interface.address.to_string()) &&
+        parse_ip(listed, IpVersion::four))
+      return listed;
+  }
+  return interface.address.to_string();
+}
+
 bus::ZmqTransportSettings mailbox_settings(const config::AgentConfig& config,
                                            const bus::NetworkInterface& interface) {
   bus::ZmqTransportSettings mailbox;
-  mailbox.address =
-      config.bus.bind_address.empty() ? interface.address.to_string() : config.bus.bind_address;
+  const bool is_given = !config.tunnel && parse_ip(config.bus.bind_address, IpVersion::four);
+  mailbox.address = is_given ? config.bus.bind_address : interface.address.to_string();
   mailbox.port_low = config.bus.first_port;
   mailbox.port_high = config.bus.last_port;
-  mailbox.advertised = config.bus.advertise;
+  if (!config.tunnel) mailbox.advertised = config.bus.advertise;
   if (mailbox.advertised.empty() && mailbox.address == any_ipv4) {
     mailbox.advertised = interface.address.to_string();
   }
@@ -66,7 +99,8 @@ Result<bus::BeaconSettings> beacon_settings(const config::AgentConfig& config,
                                             const bus::NetworkInterface& interface) {
   bus::BeaconSettings beacon;
   beacon.interface = interface;
-  if (!config.beacon->interface.empty() && !is_loopback(config.beacon->interface)) {
+  if (!config.tunnel && !config.beacon->interface.empty() &&
+      !is_loopback(config.beacon->interface)) {
     auto chosen = interface_of("discovery.beacon.interface", config.beacon->interface);
     if (!chosen) return chosen.error();
     beacon.interface = std::move(*chosen);
@@ -99,9 +133,7 @@ Result<void> check_http_address(const config::AgentConfig& config) {
 std::string advertised_http(const config::AgentConfig& config,
                             const bus::NetworkInterface& interface) {
   HostPort http = config.http;
-  if (http.host == any_ipv4 || http.host == any_ipv6) {
-    http.host = config.bus.advertise.empty() ? interface.address.to_string() : config.bus.advertise;
-  }
+  if (http.host == any_ipv4 || http.host == any_ipv6) http.host = host_address(config, interface);
   return http.text();
 }
 

@@ -14,10 +14,21 @@
 
 namespace dockherd::agent {
 
-/// The interface that the bus uses: the configured one, else the beacon's, else that of the default
-/// route, or loopback without keys and "insecure". Fails, like all functions here, with bad_config
-/// and the wrong setting when this host does not have such an interface or address.
+/// The interface by which this host reaches the others: the configured one, else the beacon's, else
+/// that of the default route, or loopback without keys and "insecure". Fails, like all functions
+/// here, with bad_config and the wrong setting when this host does not have such an interface or
+/// address.
+Result<bus::NetworkInterface> outside_interface(const config::AgentConfig& config);
+
+/// The same, or the tunnel's where the herd has one.
 Result<bus::NetworkInterface> bus_interface(const config::AgentConfig& config);
+
+/// The hosts of the tunnel, by the cluster file and the herd's settings.
+config::TunnelHosts tunnel_hosts(const config::AgentConfig& config,
+                                 const config::SettingsStore* store);
+
+/// The address by which this host is known outside. `interface` is outside_interface().
+std::string host_address(const config::AgentConfig& config, const bus::NetworkInterface& interface);
 
 /// The mailbox of the bus on that interface.
 bus::ZmqTransportSettings mailbox_settings(const config::AgentConfig& config,

@@ -60,13 +60,14 @@ struct Node::Parts {
   Parts(NodePorts ports, NodeSettings settings)
       : herd(ports, settings, bus_settings(settings)),
         collisions(herd),
+        herd_settings(herd, ports.settings),
         reservations(herd, ports.docker),
         claims(herd),
         quotas(herd, reservations),
         docker_watcher(herd, ports.docker, reservations),
         keys(herd, ports.docker),
         peer_watcher(herd, docker_watcher, claims, quotas, keys),
-        networks(herd, ports.docker),
+        networks(herd, ports.docker, ports.names),
         entry(herd, ports.docker, networks),
         addresses(herd, ports.docker, claims, networks),
         executor(herd, ports.docker, docker_watcher, reservations, networks, entry, addresses),
@@ -108,10 +109,18 @@ struct Node::Parts {
     });
     peer_watcher.reschedule_with({specifications, rescheduler, superseded});
     peer_watcher.tell_of_networks(networks, entry);
+    peer_watcher.exchange_settings_by(herd_settings);
+  }
+
+  asio::awaitable<Result<json>> serve_work(WorkVerb verb, trust::Principal caller) {
+    if (verb.action.ends_with("-settings"))
+      co_return herd_settings.serve(verb.action, verb.fields, caller);
+    co_return co_await work->serve(std::move(verb), std::move(caller));
   }
 
   Herd herd;
   CollisionWatcher collisions;
+  SettingsExchange herd_settings;
   Reservations reservations;
   NameClaims claims;
   QuotaJudge quotas;
@@ -151,6 +160,7 @@ void Node::start() {
   status.hostname = herd.settings.hostname;
   status.address = herd.settings.http_address;
   status.agents_address = herd.settings.agents_address;
+  status.host_address = herd.settings.host_address;
   status.version = version();
   status.insecure = herd.settings.insecure;
   status.is_after_0_1 = true;
@@ -224,7 +234,7 @@ void Node::work_by(WorkPort& port) {
                    [&own](std::string verb, trust::Principal caller) {
                      return own.cluster.execute(std::move(verb), std::move(caller));
                    });
-  own.cluster.serve_work_by(std::bind_front(&WorkService::serve, &*own.work));
+  own.cluster.serve_work_by(std::bind_front(&Parts::serve_work, &own));
 }
 
 asio::awaitable<void> Node::drain(TimePoint deadline) {
@@ -276,6 +286,14 @@ ServiceState Node::service_state() const {
   state.lost_hosts = herd.nodes.lost(herd.clock.now()).size();
   state.containers = herd.directory.count(herd.self());
   return state;
+}
+
+bool Node::is_in_pool() const {
+  return parts_->herd.own_status().in_pool;
+}
+
+void Node::stay_out_of_pool() {
+  parts_->herd.own_status().in_pool = false;
 }
 
 herd_api::NodeFigures Node::figures() const {

@@ -50,6 +50,9 @@ class Node final : public http_api::ClusterApi, public herd_api::FiguresPort {
                                                     http_api::Caller caller = {}) override;
   std::string greeting() const override;
   ServiceState service_state() const;
+  bool is_in_pool() const;
+  /// For an agent that goes on where another has ended. Call it right after start().
+  void stay_out_of_pool();
   herd_api::NodeFigures figures() const override;
 
   /// For the Docker Engine API; lives as long as the node.

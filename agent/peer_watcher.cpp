@@ -31,6 +31,7 @@ asio::awaitable<void> PeerWatcher::tell_sums() {
     herd_.bus.notify(sum_told_to_, std::string(topic_sum), quote_json(herd_.own_sum()));
     if (networks_ != nullptr) networks_->tell_sum(sum_told_to_);
     if (entry_ != nullptr) entry_->tell_everything(sum_told_to_);
+    if (settings_ != nullptr) settings_->tell_sum(sum_told_to_);
   }
 }
 
@@ -73,6 +74,7 @@ void PeerWatcher::tell_everything(const NodeId& to) {
   herd_.bus.notify(to, std::string(topic_containers), own_containers_.snapshot());
   if (networks_ != nullptr) networks_->tell_everything(to);
   if (entry_ != nullptr) entry_->tell_everything(to);
+  if (settings_ != nullptr) settings_->tell_sum(to);
   ++herd_.returns;
   if (herd_.on_peer_met) herd_.on_peer_met(to);
 }
@@ -129,6 +131,8 @@ void PeerWatcher::on_notice(const NodeId& from, const std::string& topic, const 
     taken = networks_->take(from, body);
   } else if (topic == topic_served && entry_ != nullptr) {
     taken = entry_->take(from, body);
+  } else if (topic == topic_settings && settings_ != nullptr) {
+    taken = settings_->take(from, body);
   } else if (topic == topic_forgotten) {
     taken = forget_host(body);
   } else if (rescheduling_) {

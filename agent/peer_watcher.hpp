@@ -23,6 +23,7 @@
 #include "agent/network/network_service.hpp"
 #include "agent/state/docker_watcher.hpp"
 #include "agent/state/herd.hpp"
+#include "agent/state/settings_exchange.hpp"
 #include "bus/event_bus.hpp"
 
 namespace dockherd::agent {
@@ -50,6 +51,8 @@ class PeerWatcher final : public bus::BusListener {
 
   /// Set before start().
   void reschedule_with(Rescheduling rescheduling) { rescheduling_.emplace(rescheduling); }
+
+  void exchange_settings_by(SettingsExchange& settings) { settings_ = &settings; }
 
   void tell_of_networks(NetworkService& networks, EntryService& entry) {
     networks_ = &networks;
@@ -86,6 +89,7 @@ class PeerWatcher final : public bus::BusListener {
   };
   std::function<void(const std::string& address)> gone_;
   std::optional<Rescheduling> rescheduling_;
+  SettingsExchange* settings_ = nullptr;
   NetworkService* networks_ = nullptr;
   EntryService* entry_ = nullptr;
   std::map<NodeId, Told> told_;

@@ -102,8 +102,8 @@ void ServiceNotifier::stop_takes(std::chrono::microseconds time) {
   if (!supervisor_.socket.empty()) send("EXTEND_TIMEOUT_USEC=" + std::to_string(time.count()));
 }
 
-asio::awaitable<void> ServiceNotifier::stop() {
-  if (!supervisor_.socket.empty()) send("STOPPING=1");
+asio::awaitable<void> ServiceNotifier::stop(bool goes_on) {
+  if (!supervisor_.socket.empty()) send(goes_on ? "WATCHDOG=1" : "STOPPING=1");
   co_await tasks_.close();
 }
 

@@ -44,7 +44,8 @@ class ServiceNotifier {
   void reload_ended();
   /// Asks systemd to wait this long for the stop.
   void stop_takes(std::chrono::microseconds time);
-  asio::awaitable<void> stop();
+  /// `goes_on`: the process does, with another notifier.
+  asio::awaitable<void> stop(bool goes_on = false);
 
  private:
   asio::awaitable<void> notify();

@@ -20,6 +20,8 @@ class OwnedDescriptor {
   }
 
   int get() const { return descriptor_; }
+  /// Hands it to another owner.
+  int release() { return std::exchange(descriptor_, -1); }
   bool is_open() const { return descriptor_ >= 0; }
 
  private:

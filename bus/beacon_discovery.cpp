@@ -18,6 +18,8 @@ namespace {
 using asio::ip::udp;
 using boost::system::error_code;
 
+constexpr std::size_t first_rounds = 5, hosts_in_a_round = 16;
+
 /// The port of "tcp://ADDRESS:PORT"; 0 when there is none.
 std::uint16_t port_of(const std::string& endpoint) {
   std::uint16_t port = 0;
@@ -96,7 +98,10 @@ class BeaconDiscovery::Core : public std::enable_shared_from_this<BeaconDiscover
       if (!error) receive();
     }
     if (!error && !sender_.is_open()) {
-      error = open_shared(sender_, udp::endpoint(settings_.interface.address, settings_.port));
+      // On the beacons' port it would get those that are sent to this address, in place of the
+      // receiver.
+      const std::uint16_t port = settings_.hosts ? 0 : settings_.port;
+      error = open_shared(sender_, udp::endpoint(settings_.interface.address, port));
     }
     if (sender_.is_open()) error = send(mailbox_port_);
     note(error);
@@ -118,11 +123,26 @@ class BeaconDiscovery::Core : public std::enable_shared_from_this<BeaconDiscover
     beacon.port = port;
     beacon.address = mailbox_address_.to_uint();
     const std::string datagram = settings_.keys ? tagged(beacon) : encode_beacon(beacon);
+    if (settings_.hosts) return send_to_hosts(datagram, port == 0 || counters.sent < first_rounds);
     error_code error;
     const udp::endpoint everyone(settings_.interface.broadcast, settings_.port);
     sender_.send_to(asio::buffer(datagram), everyone, 0, error);
     ++(error ? counters.send_errors : counters.sent);
     return error;
+  }
+
+  /// One beacon is enough for two agents to meet, so in a large herd the hosts take turns. A host
+  /// that cannot be reached yet is no fault.
+  error_code send_to_hosts(const std::string& datagram, bool to_all) {
+    const auto hosts = settings_.hosts();
+    for (std::size_t left = to_all ? hosts.size() : std::min(hosts.size(), hosts_in_a_round);
+         left > 0; --left) {
+      error_code ignored;
+      sender_.send_to(asio::buffer(datagram), {hosts[next_host_++ % hosts.size()], settings_.port},
+                      0, ignored);
+    }
+    ++counters.sent;
+    return {};
   }
 
   /// A change of state is logged once.
@@ -211,6 +231,7 @@ class BeaconDiscovery::Core : public std::enable_shared_from_this<BeaconDiscover
   DiscoveryListener* listener_ = nullptr;  // Null when stopped.
   NodeId self_;
   std::uint16_t mailbox_port_ = 0;
+  std::size_t next_host_ = 0;
   asio::ip::address_v4 mailbox_address_;
   LogOnce told_;  // Logged addresses with another key.
   error_code last_error_;

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <memory>
 
 #include "base/clock.hpp"
@@ -20,6 +21,8 @@ struct BeaconSettings {
   Duration announce_interval = std::chrono::milliseconds(1'000);
   /// With keys, only beacons from owners of the herd's key are accepted. Null: all beacons.
   std::shared_ptr<const BusKeys> keys;
+  /// For an interface without broadcasts: the hosts to which beacons are sent one by one.
+  std::function<std::vector<asio::ip::address_v4>()> hosts = nullptr;
 };
 
 struct BeaconCounters {

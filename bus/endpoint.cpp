@@ -31,8 +31,11 @@ bool is_usable_endpoint(std::string_view endpoint) {
   const int third = take_number(rest, '.', 255);
   const int fourth = take_number(rest, ':', 255);
   const int port = take_number(rest, '\0', 65'535);
-  // 0.x means "any" or "this network", from 224 on are multicast, reserved and broadcast.
-  return first > 0 && first < 224 && second >= 0 && third >= 0 && fourth >= 0 && port > 0;
+  // 0.x means "any" or "this network", from 224 on are multicast, reserved and broadcast. The
+  // tunnel has a part of the reserved ones.
+  const bool is_in_tunnel = first >= 248 && first <= 251;
+  return first > 0 && (first < 224 || is_in_tunnel) && second >= 0 && third >= 0 && fourth >= 0 &&
+         port > 0;
 }
 
 std::string with_address(std::string_view endpoint, std::string_view address) {

@@ -56,13 +56,19 @@ std::string describe(const std::vector<NetworkInterface>& interfaces) {
 const NetworkInterface* default_interface(const std::vector<NetworkInterface>& available,
                                           std::string_view default_route) {
   const auto usable = [](const NetworkInterface& interface) {
-    return interface.up && !interface.loopback && interface.can_broadcast;
+    return interface.up && !interface.loopback;
   };
   for (const NetworkInterface& interface : available) {
-    if (usable(interface) && interface.name == default_route) return &interface;
+    if (usable(interface) && interface.can_broadcast && interface.name == default_route)
+      return &interface;
   }
   for (const NetworkInterface& interface : available) {
-    if (usable(interface) && !belongs_to_containers(interface)) return &interface;
+    if (usable(interface) && interface.can_broadcast && !belongs_to_containers(interface))
+      return &interface;
+  }
+  // A rented server often has a single address, in a subnet of its own.
+  for (const NetworkInterface& interface : available) {
+    if (usable(interface) && interface.name == default_route) return &interface;
   }
   return nullptr;
 }
@@ -117,8 +123,8 @@ Result<NetworkInterface> choose_interface(const std::vector<NetworkInterface>& a
   if (wanted.empty()) {
     const NetworkInterface* found = default_interface(available, default_route);
     if (found != nullptr) return *found;
-    return Error(errc::bad_config,
-                 "no network interface is up and can broadcast; " + describe(available));
+    return Error(errc::bad_config, "no network interface has the default route or can broadcast; " +
+                                       describe(available));
   }
   const auto found = std::find_if(available.begin(), available.end(), [&](const auto& interface) {
     return interface.name == wanted || interface.address.to_string() == wanted;

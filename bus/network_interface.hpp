@@ -38,9 +38,9 @@ std::vector<NetworkInterface> list_interfaces();
 /// none.
 std::string default_route_interface(std::string_view routes);
 
-/// By name, by address, or, when `wanted` is empty, the interface of the default route, else the
-/// first that is up, broadcasts, and is no loopback and no bridge of containers.
-/// errc::bad_config names what exists.
+/// By name, by address, or, when `wanted` is empty, the interface of the default route. Where that
+/// cannot broadcast, the first one comes before it that is up, broadcasts, and is no loopback and
+/// no bridge of containers. errc::bad_config names what exists.
 Result<NetworkInterface> choose_interface(const std::vector<NetworkInterface>& available,
                                           std::string_view default_route, std::string_view wanted);
 

@@ -4,6 +4,7 @@
 #include <iterator>
 
 #include "cli/commands/commands.hpp"
+#include "cli/hosts/host_command.hpp"
 #include "cli/work/work_commands.hpp"
 
 namespace dockherd::cli {
@@ -99,6 +100,23 @@ constexpr CommandEntry commands[] = {
      "dockherd nodes\n"
      "dockherd nodes --format '{{.Host}} {{.State}}'\n",
      &make_nodes_command},
+    {"host", herd_group, "Adds servers to the herd by ssh, removes them, and upgrades them.",
+     "dockherd host add root@203.0.113.10 ubuntu@home-box\n"
+     "dockherd host rm home-box\n"
+     "dockherd host upgrade\n",
+     &make_host_command},
+    {"user", herd_group, "Adds and removes users and their tokens, on all hosts.",
+     "dockherd user add ann --role operator\n"
+     "dockherd user rm ann t1\n",
+     &make_user_command},
+    {"config", herd_group, "Changes settings on all hosts.",
+     "dockherd config set rescheduleAfter 30000\n"
+     "dockherd config ls\n",
+     &make_config_command},
+    {"ports", herd_group, "Lists published ports and names on the web, and where they are reached.",
+     "dockherd ports\n"
+     "dockherd ports --public\n",
+     &make_ports_command},
     {"register", herd_group, "Puts hosts into the pool for new containers.",
      "dockherd register host3\n", &make_register_command},
     {"unregister", herd_group, "Takes hosts out of the pool; what runs there runs on.",
@@ -160,6 +178,10 @@ constexpr CommandEntry commands[] = {
      "dockherd agent --key herd.key\n"
      "dockherd agent --conf conf.json --cluster cluster.yaml --check\n",
      &make_agent_command},
+    {"proxy", host_group, "Serves names and ports for the agent, also while that is away.",
+     "dockherd proxy\n", &make_proxy_command},
+    {"dial-stdio", host_group, "Connects its input and output to the agent, for ssh:// addresses.",
+     "dockherd dial-stdio\n", &make_dial_command},
     {"keygen", host_group, "Makes the key of a herd: whoever has the file is in it.",
      "dockherd keygen herd.key\n", &make_keygen_command},
     {"token", host_group, "Tokens by which users are known to the herd.",

@@ -12,6 +12,7 @@
 #include "base/address.hpp"
 #include "base/log.hpp"
 #include "config/node_options.hpp"
+#include "config/settings_store.hpp"
 #include "http_api/client_limits.hpp"
 #include "trust/certificate_tls.hpp"
 #include "trust/herd_key.hpp"
@@ -39,8 +40,9 @@ struct GossipConfig {
 };
 
 struct BusConfig {
-  /// IPv4 address of the mailbox; empty: that of the beacon's interface, or of the interface of the
-  /// default route. "0.0.0.0" listens on all; peers are then told the same address as when empty.
+  /// IPv4 address of the mailbox, or its interface's name; empty: that of the beacon's interface,
+  /// or of the interface of the default route. "0.0.0.0" listens on all; peers are then told the
+  /// same address as when empty.
   std::string bind_address;
   std::uint16_t first_port = first_bus_port;  ///< The first free port in the range is taken.
   std::uint16_t last_port = 65'535;
@@ -65,6 +67,10 @@ struct AgentConfig : NodeOptions {
   trust::HerdKeys keys;
   std::optional<std::filesystem::path> users_file;  ///< `users`: who may call.
   http_api::LimitSettings limits;
+  std::string socket;  ///< `socket`: a Unix socket for clients; empty: systemd's, if it passes one.
+  std::optional<TunnelHosts> tunnel;  ///< `tunnel`: all traffic between hosts goes through it.
+  std::optional<SettingsStore>
+      herd_settings;  ///< As read at the start; nothing without `stateDirectory`.
 
   const NodeOptions& node_options() const { return *this; }
 

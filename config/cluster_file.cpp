@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/json_reader.hpp"
+#include "base/split.hpp"
 #include "base/text_file.hpp"
 #include "config/agent_config.hpp"
 #include "config/conf_file.hpp"
@@ -17,6 +18,10 @@ namespace {
 constexpr std::size_t cluster_bytes = 1u << 20;
 constexpr std::size_t seeds_limit = 1'024;
 constexpr std::size_t interface_bytes = 15;  // IFNAMSIZ with its ending zero is 16.
+
+bool is_interface_name(const std::string& name) {
+  return !name.empty() && name.size() <= interface_bytes && name.find_first_of("/: ") == name.npos;
+}
 
 Result<void> read_beacon(const YamlReader& discovery, ClusterFile& cluster) {
   auto beacon = discovery.mapping("beacon", {"enabled", "port", "interface"});
@@ -31,10 +36,7 @@ Result<void> read_beacon(const YamlReader& discovery, ClusterFile& cluster) {
   if (!interface) return interface.error();
   if (!*interface) return {};
   const std::string& name = **interface;
-  const bool usable =
-      parse_ip(name, IpVersion::four) ||
-      (!name.empty() && name.size() <= interface_bytes && name.find_first_of("/: ") == name.npos);
-  if (!usable || name == "*") {
+  if ((!parse_ip(name, IpVersion::four) && !is_interface_name(name)) || name == "*") {
     return beacon->wrong("interface", "the name or IPv4 address of one interface");
   }
   cluster.beacon_interface = std::move(*interface);
@@ -132,7 +134,11 @@ Result<void> read_bus(const YamlReader& top, ClusterFile& cluster) {
   if (!bind) return bind.error();
   if (*bind) {
     cluster.bus_bind = parse_ip(**bind, IpVersion::four);
-    if (!cluster.bus_bind) return bus->wrong("bind", "an IPv4 address or \"*\"");
+    const bool is_name =
+        is_interface_name(**bind) && (*bind)->find_first_not_of("0123456789.") != std::string::npos;
+    if (!cluster.bus_bind && is_name) cluster.bus_bind = **bind;
+    if (!cluster.bus_bind)
+      return bus->wrong("bind", "an IPv4 address, an interface's name or \"*\"");
   }
   if (auto read = read_port_range(*bus, cluster); !read) return read.error();
   auto advertise = bus->string("advertise");
@@ -142,6 +148,31 @@ Result<void> read_bus(const YamlReader& top, ClusterFile& cluster) {
   if (!cluster.advertise || *cluster.advertise == "0.0.0.0") {
     return bus->wrong("advertise", "an IPv4 address that other hosts can reach");
   }
+  return {};
+}
+
+/// Each host is "NAME=ADDRESS", or "NAME" when it only calls out.
+Result<void> read_tunnel(const YamlReader& top, ClusterFile& cluster) {
+  auto tunnel = top.mapping("tunnel", {"enabled", "hosts"});
+  if (!tunnel) return tunnel.error();
+  auto enabled = tunnel->boolean("enabled");
+  if (!enabled) return enabled.error();
+  auto listed = tunnel->strings("hosts", most_tunnel_hosts);
+  if (!listed) return listed.error();
+  TunnelHosts hosts;
+  for (const std::string& text : listed->value_or(std::vector<std::string>())) {
+    const auto [name, address] = halves_of(text, '=');
+    if (is_group_word(name) && (address.empty() || is_outside_address(std::string(address))) &&
+        hosts.emplace(name, address).second)
+      continue;
+    Error error =
+        tunnel->wrong("hosts", R"(a list of "NAME=IP-ADDRESS" or "NAME", each name once)");
+    error.message += " with " + quote_json(text);
+    return error;
+  }
+  if (auto checked = check_tunnel_hosts(hosts); !checked)
+    return tunnel->fault("hosts", checked.error().message);
+  if (enabled->value_or(top.has("tunnel"))) cluster.tunnel = std::move(hosts);
   return {};
 }
 
@@ -210,8 +241,8 @@ Result<void> read_liveness(const YamlReader& top, bus::LivenessSettings& livenes
 }
 
 Result<ClusterFile> read_cluster_document(const YAML::Node& node, const std::string& file) {
-  auto top = YamlReader::of(node, file, "",
-                            {"herd", "strategy", "discovery", "members", "bus", "liveness"});
+  auto top = YamlReader::of(
+      node, file, "", {"herd", "strategy", "discovery", "members", "bus", "tunnel", "liveness"});
   if (!top) return top.error();
   ClusterFile cluster;
   cluster.file = file;
@@ -228,6 +259,7 @@ Result<ClusterFile> read_cluster_document(const YAML::Node& node, const std::str
   if (chosen == "binpack") cluster.strategy = placement::Strategy::binpack;
   if (auto read = read_discovery(*top, cluster); !read) return read.error();
   if (auto read = read_bus(*top, cluster); !read) return read.error();
+  if (auto read = read_tunnel(*top, cluster); !read) return read.error();
   if (auto read = read_liveness(*top, cluster.liveness); !read) return read.error();
   return cluster;
 }

@@ -11,6 +11,7 @@
 #include "base/address.hpp"
 #include "base/error.hpp"
 #include "bus/event_bus.hpp"
+#include "config/tunnel_hosts.hpp"
 #include "placement/strategy.hpp"
 
 namespace dockherd::config {
@@ -30,12 +31,13 @@ struct ClusterFile {
   std::vector<HostPort> seeds;  ///< `discovery.gossip.seeds`, then `members`, each once.
   std::size_t members = 0;      ///< How many seeds, the last ones, come from `members` only.
 
-  std::optional<std::string> bus_bind;  ///< An IPv4 address.
+  std::optional<std::string> bus_bind;  ///< An IPv4 address, or an interface's name.
   std::optional<std::uint16_t> first_port;
   std::optional<std::uint16_t> last_port;
   std::optional<std::string> advertise;  ///< An IPv4 address.
 
   bus::LivenessSettings liveness;
+  std::optional<TunnelHosts> tunnel;  ///< Nothing: the hosts reach each other directly.
 };
 
 /// Fails with bad_config: "FILE:LINE: KEY must be …". Never throws.

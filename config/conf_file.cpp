@@ -203,6 +203,8 @@ constexpr std::string_view other_keys[] = {"main",
                                            "insecure",
                                            "key",
                                            "users",
+                                           "socket",
+                                           "stateDirectory",
                                            "limits"};
 
 void note_ignored(const JsonReader& reader, ConfFile& conf) {
@@ -243,6 +245,9 @@ Result<ConfFile> read_document(const json& document, const std::string& file) {
   if (auto read = read_path(*reader, "templates", conf.templates); !read) return read.error();
   if (auto read = read_path(*reader, "cluster", conf.cluster); !read) return read.error();
   if (auto read = read_path(*reader, "users", conf.users); !read) return read.error();
+  if (auto read = read_path(*reader, "socket", conf.socket); !read) return read.error();
+  if (auto read = read_path(*reader, "stateDirectory", conf.state_directory); !read)
+    return read.error();
   auto limits = read_limits(*reader);
   if (!limits) return limits.error();
   conf.limits = *limits;

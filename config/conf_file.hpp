@@ -40,6 +40,8 @@ struct ConfFile {
   std::optional<bool> insecure;
   std::vector<std::string> keys;  ///< From `key`: files; the agent serves with the first.
   std::optional<std::string> users;
+  std::optional<std::string> socket;
+  std::optional<std::string> state_directory;
   http_api::LimitSettings limits;
 
   std::vector<std::string> notes;  ///< Keys that are accepted and have no effect.

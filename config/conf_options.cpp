@@ -37,6 +37,15 @@ constexpr TimeOption time_options[] = {
     {"clusterExpire", 0, 366 * one_day, &NodeOptions::cluster_expire, ""},
 };
 
+Result<void> read_checked(const JsonReader& conf, std::string_view key, std::string& into,
+                          std::string_view expected, bool (*fits)(std::string_view)) {
+  auto text = conf.string(key);
+  if (!text) return text.error();
+  if (*text && !fits(**text)) return conf.wrong(key, expected);
+  into = text->value_or(into);
+  return {};
+}
+
 Result<void> read_overcommit(const JsonReader& conf, std::string_view key, NodeOptions& options) {
   const auto percent = conf.integer(key, 0, 1'000);
   if (!percent) return percent.error();
@@ -60,11 +69,14 @@ Result<void> read_superseded(const JsonReader& conf, std::string_view key, NodeO
 Result<void> read_name_style(const JsonReader& conf, std::string_view key, NodeOptions& options) {
   const auto plain = conf.boolean(key);
   if (!plain) return plain.error();
+  const auto style =
+      key == "plainNames" ? engine_api::NameStyle::plain : engine_api::NameStyle::prefixed_only;
+  if (*plain == false && options.name_style == style)
+    options.name_style = engine_api::NameStyle::node_prefixed;
   if (!plain->value_or(false)) return {};
   if (options.name_style != engine_api::NameStyle::node_prefixed)
     return conf.wrong(key, "false, as only one of plainNames and prefixedNames can be true");
-  options.name_style =
-      key == "plainNames" ? engine_api::NameStyle::plain : engine_api::NameStyle::prefixed_only;
+  options.name_style = style;
   return {};
 }
 
@@ -82,6 +94,20 @@ Result<void> read_network_socket(const JsonReader& conf, std::string_view key,
   if (!path) return path.error();
   if (*path && !(*path)->starts_with('/')) return conf.wrong(key, "an absolute path");
   if (*path) options.network_socket = **path;
+  return {};
+}
+
+Result<void> read_proxy_socket(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  return read_checked(conf, key, options.proxy_socket, "an absolute path",
+                      [](std::string_view text) { return text.starts_with('/'); });
+}
+
+Result<void> read_expose(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  const auto word = conf.string(key);
+  if (!word) return word.error();
+  if (*word && **word != "public" && **word != "private")
+    return conf.wrong(key, R"("public" or "private")");
+  if (*word) options.has_private_ports = **word == "private";
   return {};
 }
 
@@ -108,7 +134,8 @@ Result<void> read_web_certificates(const JsonReader& conf, std::string_view key,
 Result<void> read_unhealthy(const JsonReader& conf, std::string_view key, NodeOptions& options) {
   const auto word = conf.string(key);
   if (!word) return word.error();
-  const auto cure = placement::cure_of(word->value_or("ignore"));
+  if (!*word) return {};
+  const auto cure = placement::cure_of(**word);
   if (!cure) return conf.wrong(key, placement::cure_words);
   options.unhealthy = *cure;
   return {};
@@ -162,16 +189,7 @@ Result<void> read_rebalance(const JsonReader& conf, std::string_view key, NodeOp
 Result<void> read_task_slots(const JsonReader& conf, std::string_view key, NodeOptions& options) {
   auto slots = conf.integer(key, 0, 1'000);
   if (!slots) return slots.error();
-  options.task_slots = *slots;
-  return {};
-}
-
-Result<void> read_checked(const JsonReader& conf, std::string_view key, std::string& into,
-                          std::string_view expected, bool (*fits)(std::string_view)) {
-  auto text = conf.string(key);
-  if (!text) return text.error();
-  if (*text && !fits(**text)) return conf.wrong(key, expected);
-  into = text->value_or(into);
+  if (*slots) options.task_slots = *slots;
   return {};
 }
 
@@ -211,6 +229,8 @@ constexpr OtherOption other_options[] = {
     {"superseded", read_superseded},
     {"networkPort", read_network_port},
     {"networkSocket", read_network_socket},
+    {"proxySocket", read_proxy_socket},
+    {"expose", read_expose},
     {"entryPort", read_entry_port},
     {"httpCertificates", read_web_certificates},
     {"plainNames", read_name_style},

@@ -34,6 +34,8 @@ struct NodeOptions {
   std::chrono::milliseconds reschedule_after{2'000};  ///< `rescheduleAfter`: after a host is lost.
   std::uint16_t network_port = 7401;  ///< `networkPort`: UDP, between the hosts' networks.
   std::string network_socket = "/run/dockherd-net.sock";  ///< `networkSocket`: dockherd-net's.
+  std::string proxy_socket = "/run/dockherd-proxy.sock";  ///< `proxySocket`
+  bool has_private_ports = false;                         ///< `expose` is "private".
   std::uint16_t entry_port =
       7480;  ///< `entryPort`: the first of four for all hosts' ports; 0: none.
   std::filesystem::path web_certificates;  ///< `httpCertificates`: a folder.

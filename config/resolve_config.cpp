@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/json_reader.hpp"
+#include "base/text.hpp"
 #include "config/tls_conf.hpp"
 
 namespace dockherd::config {
@@ -239,6 +240,43 @@ void resolve_discovery(const ConfFile& conf, const ClusterFile& cluster, AgentCo
   config.gossip->seeds = cluster.seeds;
 }
 
+/// In the tunnel the hosts know each other's addresses, and send beacons there.
+Result<void> resolve_tunnel(const ConfFile& conf, const ClusterFile& cluster, AgentConfig& config) {
+  config.tunnel = cluster.tunnel;
+  if (!config.tunnel) return {};
+  if (config.key_files.empty())
+    return Error(errc::bad_config,
+                 cluster.file + ": tunnel needs the herd's key: \"dockherd keygen\" makes one")
+        .at_field("tunnel");
+  if (config.gossip) config.notes.push_back(cluster.file + ": gossip is not used in a tunnel");
+  config.gossip.reset();
+  if (!config.beacon) config.beacon.emplace();
+  config.beacon->interval = conf.announce_interval.value_or(config.beacon->interval);
+  return {};
+}
+
+Result<void> load_herd_settings(const ConfFile& conf, const Environment& environment,
+                                AgentConfig& config) {
+  std::filesystem::path directory = environment.state_directory;
+  if (conf.state_directory)
+    directory = std::filesystem::path(conf.file).parent_path() / *conf.state_directory;
+  if (directory.empty()) return {};
+  std::vector<std::string> ids;
+  ids.reserve(config.keys.size());
+  for (const trust::HerdKey& key : config.keys) ids.push_back(key.id());
+  auto store = SettingsStore::open(directory, std::move(ids));
+  if (!store) return store.error();
+  for (const std::string& complaint : store->settings().apply_to(config))
+    config.notes.push_back("a setting of the whole herd is not used: " + complaint);
+  if (const json set = store->settings().values_of("setting"); !set.empty()) {
+    std::vector<std::string> keys;
+    for (const auto& [key, value] : set.items()) keys.push_back(key);
+    config.notes.push_back("set for the whole herd, whatever the files say: " + join(keys));
+  }
+  config.herd_settings = std::move(*store);
+  return {};
+}
+
 /// Fails, and names the key, when an address of the cluster file is not loopback.
 Result<void> check_loopback(const ClusterFile& cluster, const AgentConfig& config) {
   std::vector<KeyedAddress> addresses = {{"bus.bind", cluster.bus_bind},
@@ -285,6 +323,7 @@ Environment read_environment() {
   const char* verify = std::getenv("DOCKER_TLS_VERIFY");
   environment.docker_tls_verify = verify != nullptr && *verify != '\0';
   environment.docker_cert_path = docker_cert_path();
+  if (const char* state = std::getenv("STATE_DIRECTORY")) environment.state_directory = state;
   std::array<char, 256> name{};
   if (::gethostname(name.data(), name.size() - 1) == 0) environment.hostname = name.data();
   return environment;
@@ -309,6 +348,8 @@ Result<AgentConfig> merge_config(const AgentFlags& flags, const ConfFile& conf,
   if (auto done = resolve_log(flags, conf, config); !done) return done.error();
   resolve_bus(cluster, config);
   resolve_discovery(conf, cluster, config);
+  if (auto done = resolve_tunnel(conf, cluster, config); !done) return done.error();
+  if (conf.socket) config.socket = std::filesystem::path(conf.file).parent_path() / *conf.socket;
   if (!config.networked()) {
     if (auto checked = check_loopback(cluster, config); !checked) return checked.error();
   }
@@ -333,6 +374,7 @@ Result<AgentConfig> resolve_config(const AgentFlags& flags, const Environment& e
   if (!config) return config;
   if (auto loaded = load_keys(*config); !loaded) return loaded.error();
   if (config->users_file) note_owner(*config->users_file, *config);
+  if (auto loaded = load_herd_settings(*conf, environment, *config); !loaded) return loaded.error();
   return config;
 }
 

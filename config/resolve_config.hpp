@@ -20,6 +20,7 @@ struct Environment {
   std::string hostname;               ///< gethostname().
   bool docker_tls_verify = false;     ///< $DOCKER_TLS_VERIFY is not empty.
   std::string docker_cert_path = {};  ///< $DOCKER_CERT_PATH, or where the docker command looks.
+  std::string state_directory = {};   ///< $STATE_DIRECTORY, which systemd sets.
 };
 
 Environment read_environment();

@@ -48,14 +48,14 @@ Connection::Connection(Socket socket, const Clock& clock)
   socket_.non_blocking(true, ignored);
 }
 
-Connection::Socket Connection::without_delay(asio::ip::tcp::socket socket) {
+Connection::Socket Connection::without_delay(Socket socket) {
   boost::system::error_code ignored;
   socket.set_option(asio::ip::tcp::no_delay(true), ignored);
   socket.set_option(asio::socket_base::keep_alive(true), ignored);
   socket.set_option(KeepIdle(keep_idle_seconds), ignored);
   socket.set_option(KeepInterval(keep_interval_seconds), ignored);
   socket.set_option(KeepCount(keep_probes), ignored);
-  return Socket(std::move(socket));
+  return socket;
 }
 
 std::string Connection::remote_address() const {

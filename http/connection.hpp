@@ -39,7 +39,7 @@ class Connection {
   Connection& operator=(const Connection&) = delete;
 
   /// Sets TCP_NODELAY, and has the system probe a silent peer.
-  static Socket without_delay(asio::ip::tcp::socket socket);
+  static Socket without_delay(Socket socket);
 
   /// From now on all goes through `channel`. Once, before anything is read or written.
   void secure(std::unique_ptr<TlsChannel> channel);

@@ -1,5 +1,10 @@
 #include "http/listener.hpp"
 
+#include <sys/stat.h>
+
+#include <boost/asio/local/stream_protocol.hpp>
+#include <filesystem>
+
 #include <boost/asio/error.hpp>
 
 #include "http/listen_address.hpp"
@@ -31,6 +36,31 @@ Result<asio::ip::tcp::acceptor> open_listener(const asio::any_io_executor& execu
   if (!failure) acceptor.listen(asio::socket_base::max_listen_connections, failure);
   if (!failure) return acceptor;
   return Error(errc::bad_config, "cannot listen on " + address + " for HTTP: " + explain(failure));
+}
+
+Result<Listener> open_unix_listener(const asio::any_io_executor& executor,
+                                    const std::string& path) {
+  using Local = asio::local::stream_protocol;
+  const auto failed = [&path](const std::string& why) {
+    return Error(errc::bad_config, "cannot listen on " + path + ": " + why);
+  };
+  if (path.size() >= sizeof(sockaddr_un::sun_path)) return failed("the path is too long");
+  boost::system::error_code failure;
+  Local::socket(executor).connect(Local::endpoint(path), failure);
+  if (!failure) return failed(explain(asio::error::address_in_use));
+  if (std::error_code ignored; std::filesystem::is_socket(path, ignored))
+    std::filesystem::remove(path, ignored);
+  Local::acceptor acceptor(executor, Local());
+  const mode_t before = ::umask(0117);
+  acceptor.bind(Local::endpoint(path), failure);
+  ::umask(before);
+  if (!failure) acceptor.listen(asio::socket_base::max_listen_connections, failure);
+  if (failure) return failed(failure.message());
+  return Listener(std::move(acceptor));
+}
+
+Listener adopt_unix_listener(const asio::any_io_executor& executor, OwnedDescriptor socket) {
+  return {executor, asio::generic::stream_protocol(AF_UNIX, 0), socket.release()};
 }
 
 }  // namespace dockherd::http

@@ -14,6 +14,7 @@ struct Credentials {
   std::string_view certificate_name;  ///< From a certificate that has been verified; else empty.
   std::string_view address;           ///< Without its port.
   bool to_agents_port = false;
+  bool to_unix_socket = false;
   std::string_view user;  ///< The user for whom an agent says that it asks.
   std::string_view role;
 };

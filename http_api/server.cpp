@@ -95,8 +95,12 @@ Result<void> Server::start() {
 }
 
 void Server::start(asio::ip::tcp::acceptor listener) {
+  local_address_ = http::format_address(listener.local_endpoint());
+  start(http::Listener(std::move(listener)));
+}
+
+void Server::start(http::Listener listener) {
   acceptor_ = std::move(listener);
-  local_address_ = http::format_address(acceptor_.local_endpoint());
   tasks_.spawn("http accept", accept_all());
 }
 
@@ -108,7 +112,7 @@ asio::awaitable<void> Server::accept_all() {
       continue;
     }
     boost::system::error_code failure;
-    asio::ip::tcp::socket socket =
+    http::Connection::Socket socket =
         co_await acceptor_.async_accept(asio::redirect_error(asio::use_awaitable, failure));
     if (!acceptor_.is_open() || failure == asio::error::operation_aborted) co_return;
     if (failure == asio::error::connection_aborted) continue;  // That client gave up waiting.
@@ -145,7 +149,7 @@ bool Server::make_room() {
   return true;
 }
 
-void Server::admit(asio::ip::tcp::socket socket) {
+void Server::admit(http::Connection::Socket socket) {
   const std::size_t open = session_tasks_.size();
   if (open >= settings_.max_connections + max_refusals) return;
   const bool over_limit = open >= settings_.max_connections && !make_room();
@@ -156,7 +160,7 @@ void Server::admit(asio::ip::tcp::socket socket) {
   }
 }
 
-asio::awaitable<void> Server::run_session(asio::ip::tcp::socket socket, bool over_limit) {
+asio::awaitable<void> Server::run_session(http::Connection::Socket socket, bool over_limit) {
   Session session(http::Connection::without_delay(std::move(socket)), context_);
   const Listed listed(sessions_, session);
   const bool is_one_too_many = !settings_.for_agents && !limits_.may_connect(session.address());

@@ -9,6 +9,7 @@
 
 #include "base/error.hpp"
 #include "base/task_group.hpp"
+#include "http/listener.hpp"
 #include "http_api/session.hpp"
 
 namespace dockherd::http_api {
@@ -38,6 +39,8 @@ class Server {
   Result<void> start();
   /// The same with a listener that is open already, for callers that must know its port before.
   void start(asio::ip::tcp::acceptor listener);
+  /// The same on a Unix socket.
+  void start(http::Listener listener);
 
   /// "127.0.0.1:8080": where start() came to listen, with the port that the system chose for 0.
   const std::string& local_address() const { return local_address_; }
@@ -55,9 +58,9 @@ class Server {
  private:
   asio::awaitable<void> accept_all();
   asio::awaitable<void> wait_for_descriptors(std::string why);
-  void admit(asio::ip::tcp::socket socket);
+  void admit(http::Connection::Socket socket);
   bool make_room();
-  asio::awaitable<void> run_session(asio::ip::tcp::socket socket, bool over_limit);
+  asio::awaitable<void> run_session(http::Connection::Socket socket, bool over_limit);
   asio::awaitable<void> sweep();
 
   Clock& clock_;
@@ -71,7 +74,7 @@ class Server {
   TaskGroup side_tasks_;
   ExchangeContext exchange_context_;
   SessionContext context_;
-  asio::ip::tcp::acceptor acceptor_;
+  http::Listener acceptor_;
   std::string local_address_;
   std::list<Session*> sessions_;  // Each owned by the frame of its run_session().
   TaskGroup session_tasks_;

@@ -18,6 +18,7 @@ struct ServerSettings {
   std::shared_ptr<const trust::TlsHolder> tls;  ///< Null: plain.
   /// Only other agents of this herd may connect. What they say about the user for whom they ask is
   /// believed.
+  bool on_unix_socket = false;
   bool for_agents = false;
 
   std::size_t max_connections = limits::http_connections;

@@ -45,6 +45,7 @@ Result<Caller> Session::identify(const Head& head) const {
   credentials.certificate_name = connection_->client_name();
   credentials.address = address_;
   credentials.to_agents_port = context_.settings.for_agents;
+  credentials.to_unix_socket = context_.settings.on_unix_socket;
   credentials.user =
       http::as_view(head[boost::beast::string_view(user_header.data(), user_header.size())]);
   credentials.role =

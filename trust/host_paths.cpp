@@ -7,11 +7,27 @@ namespace dockherd::trust {
 namespace {
 
 /// /var/run is a link to /run.
-constexpr std::string_view of_docker[] = {
-    "/run/docker.sock", "/var/run/docker.sock", "/run/docker",       "/var/run/docker",
-    "/run/containerd",  "/var/run/containerd",  "/var/lib/docker",   "/var/lib/containerd",
-    "/etc/docker",      "/run/dockherd",        "/var/run/dockherd", "/etc/dockherd",
-    "/var/lib/dockherd"};
+constexpr std::string_view of_docker[] = {"/run/docker.sock",
+                                          "/var/run/docker.sock",
+                                          "/run/docker",
+                                          "/var/run/docker",
+                                          "/run/containerd",
+                                          "/var/run/containerd",
+                                          "/var/lib/docker",
+                                          "/var/lib/containerd",
+                                          "/etc/docker",
+                                          "/run/dockherd",
+                                          "/var/run/dockherd",
+                                          "/etc/dockherd",
+                                          "/var/lib/dockherd",
+                                          "/run/dockherd.sock",
+                                          "/var/run/dockherd.sock",
+                                          "/run/dockherd-proxy.sock",
+                                          "/var/run/dockherd-proxy.sock",
+                                          "/run/dockherd-proxy",
+                                          "/var/run/dockherd-proxy",
+                                          "/run/dockherd-net.sock",
+                                          "/var/run/dockherd-net.sock"};
 
 }  // namespace
 

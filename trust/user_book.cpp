@@ -26,9 +26,15 @@ Result<void> UserBook::reload() {
   if (file_.empty()) return {};
   auto users = read_users_file(file_);
   if (!users) return users.error();
-  users_ = std::move(*users);
+  in_file_ = std::move(*users);
+  users_ = change_ ? change_(in_file_) : in_file_;
   in_use_ = true;
   return {};
+}
+
+void UserBook::change_by(std::function<Users(Users)> change) {
+  change_ = std::move(change);
+  if (!file_.empty()) users_ = change_(in_file_);
 }
 
 const User* UserBook::find(const std::string& name) const {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -25,6 +26,10 @@ class UserBook {
   /// Reads the file again. When that fails (bad_config), the old users stay.
   Result<void> reload();
 
+  /// From now on the users are what `change` makes of those in the file, also after a reload.
+  /// Without a file there are none.
+  void change_by(std::function<Users(Users)> change);
+
   /// There is a users file: whoever calls must be one of its users.
   bool in_use() const { return in_use_; }
   const Users& users() const { return users_; }
@@ -38,7 +43,8 @@ class UserBook {
 
  private:
   std::filesystem::path file_;
-  Users users_;
+  Users in_file_, users_;
+  std::function<Users(Users)> change_;
   bool in_use_ = false;
 };
 

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/cards/records.hpp"
+#include "agent/state/records.hpp"
 
 namespace dockherd::agent {
 

@@ -112,6 +112,13 @@ std::string VerbExecutor::node_info() const {
   } else if (!status.daemon_up) {
     row["error"] = status.daemon_error;
   }
+  if (!status.host_address.empty()) row["host_address"] = status.host_address;
+  if (herd_.settings.is_meshed) row["tunnel"] = true;
+  if (herd_.settings.has_private_ports) row["expose"] = "private";
+  row["serves_ports"] = entry_.is_open();
+  if (!herd_.settings_sum.empty()) row["settings_sum"] = herd_.settings_sum;
+  if (const json firewall = networks_.firewall(); !firewall.is_null()) row["firewall"] = firewall;
+  if (!networks_.names_failure().empty()) row["names_error"] = networks_.names_failure();
   if (!networks_.unreached().empty()) row["networks_do_not_reach"] = networks_.unreached();
   if (!networks_.refusal().empty()) row["networks_error"] = networks_.refusal();
   if (const auto names = networks_.oversized(); !names.empty()) row["networks_without_mtu"] = names;

@@ -44,7 +44,10 @@ std::map<std::uint16_t, std::uint16_t> DatagramRelay::serve(
     if (!port.is_udp) continue;
     std::shared_ptr<Port>& served = ports_[port.port];
     if (served == nullptr) served = open();
-    if (served == nullptr) continue;
+    if (served == nullptr) {
+      ports_.erase(port.port);
+      continue;
+    }
     served->targets = targets;
     boost::system::error_code failure;
     local.emplace(port.port, served->socket.local_endpoint(failure).port());
@@ -56,9 +59,27 @@ std::shared_ptr<DatagramRelay::Port> DatagramRelay::open() {
   boost::system::error_code failure;
   Socket socket(tasks_.executor());
   socket.open(asio::ip::udp::v4(), failure);
-  if (!failure) socket.bind(Endpoint(asio::ip::udp::v4(), 0), failure);
-  if (!failure) socket.non_blocking(true, failure);
   if (failure) return nullptr;
+  for (unsigned port = first_port_; port <= 65'535; ++port) {
+    socket.bind(Endpoint(asio::ip::udp::v4(), static_cast<std::uint16_t>(port)), failure);
+    if (!failure) return begin_to_take(std::move(socket));
+  }
+  return nullptr;
+}
+
+void DatagramRelay::resume(const std::map<std::uint16_t, std::uint16_t>& local,
+                           InheritedSockets& sockets) {
+  for (const auto& [published, port] : local) {
+    OwnedDescriptor socket = sockets.take(SOCK_DGRAM, "0.0.0.0", port);
+    if (socket.is_open())
+      ports_[published] =
+          begin_to_take(Socket(tasks_.executor(), asio::ip::udp::v4(), socket.release()));
+  }
+}
+
+std::shared_ptr<DatagramRelay::Port> DatagramRelay::begin_to_take(Socket socket) {
+  boost::system::error_code ignored;
+  socket.non_blocking(true, ignored);
   auto port = std::make_shared<Port>(std::move(socket));
   tasks_.spawn("datagrams", take(port));
   return port;

@@ -12,6 +12,7 @@
 
 #include "agent/entry/entry_plan.hpp"
 #include "base/clock.hpp"
+#include "base/inherited_sockets.hpp"
 #include "base/task_group.hpp"
 
 namespace dockherd::agent {
@@ -19,7 +20,14 @@ namespace dockherd::agent {
 /// One thread only.
 class DatagramRelay {
  public:
-  DatagramRelay(TaskGroup& tasks, Clock& clock) : tasks_(tasks), clock_(clock) {}
+  /// Each published port takes a local one, from `first_port` on, so that a firewall can be opened
+  /// for them.
+  DatagramRelay(TaskGroup& tasks, Clock& clock, std::uint16_t first_port)
+      : tasks_(tasks), clock_(clock), first_port_(first_port) {}
+
+  /// Takes over the local sockets of what serve() has returned, before this program replaced
+  /// itself.
+  void resume(const std::map<std::uint16_t, std::uint16_t>& local, InheritedSockets& sockets);
 
   /// Serves the UDP ports among these, and no others. Returns the local port for each, where what
   /// comes for it has to be sent.
@@ -48,6 +56,7 @@ class DatagramRelay {
   };
 
   std::shared_ptr<Port> open();
+  std::shared_ptr<Port> begin_to_take(Socket socket);
   static void drop_idlest(Port& port);
   std::shared_ptr<Client> client_of(const std::shared_ptr<Port>& port, const Endpoint& from);
   asio::awaitable<void> take(std::shared_ptr<Port> port);
@@ -56,6 +65,7 @@ class DatagramRelay {
 
   TaskGroup& tasks_;
   Clock& clock_;
+  std::uint16_t first_port_;
   std::map<std::uint16_t, std::shared_ptr<Port>> ports_;
   std::string datagram_ = std::string(65'536, '\0');
 };

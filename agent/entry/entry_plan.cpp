@@ -71,7 +71,9 @@ class Planner {
   void add(const NodeId& node, const ServingHost& host) {
     for (const auto& [id, container] : host.containers) {
       // Two agents beside one daemon both report its containers.
-      if (!known_.insert(id).second) continue;
+      if (!known_.emplace(id, &container).second) continue;
+      if (node != self_ && container.exposure != Exposure::everybody)
+        restricted_.emplace(id, container.exposure);
       Fitness fitness = host.away_since ? Fitness::agent_away : Fitness::ready;
       if (!container.is_ready) fitness = Fitness::not_ready;
       const std::string direct = direct_address(node, container);
@@ -88,12 +90,22 @@ class Planner {
       if (own_ports_.contains(port) || hides_names_of_others(port)) continue;
       auto targets =
           best_of(std::move(candidates), claims_.owner_of(port_text(port)), Fitness::not_ready);
-      if (!targets.empty()) plan.ports.emplace(port, std::move(targets));
+      if (targets.empty()) continue;
+      const ServedContainer& first = *known_.at(targets.front().container);
+      const auto published = std::ranges::find(first.ports, port.port, &PublishedPort::host);
+      plan.inside[port] = {
+          first.addresses.empty() ? targets.front().address : first.addresses.front().address,
+          published->container};
+      if (has_any_of(targets, Exposure::private_ports)) plan.private_ports.insert(port);
+      plan.ports.emplace(port, std::move(targets));
     }
     // A route without containers stays: its clients hear that they are not there now.
     for (auto& [name, candidates] : web_) {
       plan.web.emplace(name, best_of(std::move(candidates), claims_.owner_of(host_of(name)),
                                      Fitness::agent_away));
+    }
+    for (const auto& [name, targets] : plan.web) {
+      if (has_any_of(targets, Exposure::all_private)) plan.private_web.insert(name);
     }
     for (auto& [name, candidates] : own_web_) {
       plan.own_web.emplace(name, best_of(std::move(candidates), claims_.owner_of(host_of(name)),
@@ -103,6 +115,14 @@ class Planner {
   }
 
  private:
+  /// Copies share their clients, so one that is private makes all of them so.
+  bool has_any_of(const std::vector<EntryTarget>& targets, Exposure at_least) const {
+    return std::ranges::any_of(targets, [&](const EntryTarget& target) {
+      const auto found = restricted_.find(target.container);
+      return found != restricted_.end() && found->second >= at_least;
+    });
+  }
+
   /// An operator's port 80 or 443 would get the clients of names on the web that came before it.
   bool hides_names_of_others(const EntryPort& port) const {
     const std::string& owner = claims_.owner_of(port_text(port));
@@ -171,7 +191,8 @@ class Planner {
   const NodeId& self_;
   const std::function<bool(const std::string&)>& is_linked_;
   std::uint16_t own_port_;
-  std::set<std::string> known_;
+  std::map<std::string, const ServedContainer*> known_;
+  std::map<std::string, Exposure> restricted_;  // Other hosts' containers.
   Claims claims_;
   std::set<EntryPort> own_ports_;
   std::map<EntryPort, Candidates> ports_;

@@ -5,11 +5,13 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "agent/entry/served_table.hpp"
+#include "base/address.hpp"
 
 namespace dockherd::agent {
 
@@ -40,6 +42,11 @@ struct EntryPlan {
   WebRoutes web;
   /// Containers of this host that the other hosts' entries reach by this one only.
   WebRoutes own_web;
+
+  std::set<EntryPort> private_ports;  ///< These are served within private networks only.
+  std::set<std::string> private_web;
+  /// For each port a container's own address and port, which rules of a firewall are about.
+  std::map<EntryPort, HostPort> inside;
 
   bool empty() const { return ports.empty() && web.empty() && own_web.empty(); }
   bool operator==(const EntryPlan&) const = default;

@@ -17,6 +17,12 @@ class EntryRelay {
   /// what this host itself has changed since. A failure names what does not work; the rest does.
   virtual asio::awaitable<Result<void>> serve(EntryPlan plan) = 0;
 
+  /// One that outlives the agent keeps a text for the next agent, which it is given with the next
+  /// plan.
+  virtual bool outlives_agent() const { return false; }
+  virtual void remember(const std::string& /*memory*/) {}
+  virtual asio::awaitable<std::string> recall() { co_return std::string(); }
+
   /// Whether the programs for it are installed.
   virtual bool is_there() const = 0;
 

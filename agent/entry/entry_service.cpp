@@ -82,10 +82,21 @@ void EntryService::make_plan() {
   table_.update(herd_.nodes, planned_);
   const auto is_linked = [this](const std::string& name) { return networks_.is_linked(name); };
   plan_ = plan_entry(table_, herd_.self(), is_linked, relay_->own_port());
+  if (relay_->outlives_agent()) relay_->remember(table_.memory(herd_.self()));
+}
+
+/// The last agent's plan is being served. This one's must not lack what it has only not heard of
+/// yet.
+asio::awaitable<void> EntryService::take_over() {
+  const std::string memory = co_await relay_->recall();
+  table_.recall(memory, herd_.clock.now());
+  while (!herd_.daemon_asked() || !networks_.has_tried_to_link())
+    co_await herd_.clock.sleep_until(herd_.clock.now() + looked_again);
 }
 
 asio::awaitable<void> EntryService::run() {
-  bool has_served = false;
+  bool has_served = relay_->outlives_agent();
+  if (has_served) co_await take_over();
   for (;;) {
     const std::uint64_t changes = changes_;
     // Networks are connected without a word to this part.
@@ -126,6 +137,8 @@ void EntryService::listed(const docker_client::ContainerSummary& container) {
   ServedNotice change;
   if (served) {
     if (herd_.is_admins(served->owner)) served->owner.clear();
+    if (herd_.settings.has_private_ports)
+      served->exposure = std::max(served->exposure, Exposure::private_ports);
     change.containers.push_back(std::move(*served));
   } else {
     change.gone.push_back(container.id);

@@ -56,6 +56,7 @@ class EntryService {
   bool has_way() const;
   void wake();
   asio::awaitable<void> run();
+  asio::awaitable<void> take_over();
   void make_plan();
   asio::awaitable<void> wait_for_wake();
   void tell(ServedNotice change);

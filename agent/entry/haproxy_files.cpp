@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "base/text.hpp"
+
 namespace dockherd::agent {
 
 namespace {
@@ -11,12 +13,17 @@ namespace {
 /// Divides by most small numbers, so that each container gets as many turns as the others.
 constexpr std::size_t turns = 60;
 constexpr long most_threads = 4;
+constexpr const char* no_such_name =
+    "  http-request return status 404 content-type text/plain string \"No container has this "
+    "name.\\n\"";
 
 std::string map_value_of(const EntryTarget& target) {
   const std::string proxy = target.proxy.empty() ? "" : "_" + target.proxy;
   return target.address + "_" + std::to_string(target.port) + proxy;
 }
 
+/// All that is written here is understood by HAProxy 2.4, which Ubuntu 22.04 has.
+///
 /// Connections last as long as client and container want: 24 days is the longest that HAProxy
 /// knows.
 std::string beginning(const HaproxySettings& settings, const std::string& name) {
@@ -28,7 +35,6 @@ std::string beginning(const HaproxySettings& settings, const std::string& name) 
          "  nbthread " +
          std::to_string(threads) +
          "\n"
-         "  fd-hard-limit 65536\n"
          "  no numa-cpu-mapping\n"
          "  hard-stop-after 1h\n"
          "defaults\n"
@@ -47,8 +53,13 @@ std::string listen(const HaproxySettings& settings, std::uint16_t port,
 }
 
 std::string backend_text(std::string_view kind, const std::string& name,
-                         const WebSlots::Slots& slots) {
+                         const WebSlots::Slots& slots, bool is_private = false) {
   std::string text = "backend " + WebSlots::backend(kind, name) + "\n";
+  if (is_private) {
+    const std::string subnets =
+        join({std::begin(private_subnets), std::end(private_subnets)}, " ") + " ::1 fc00::/7";
+    text += std::string(no_such_name) + " unless { src " + subnets + " } { dst " + subnets + " }\n";
+  }
   for (std::size_t i = 0; i < slots.size(); ++i) {
     text += "  server s" + std::to_string(i + 1) + " ";
     text += slots[i] ? slots[i]->address + ":" + std::to_string(slots[i]->port) + "\n"
@@ -64,15 +75,13 @@ std::string routing(const std::string& map) {
   return "  http-request disable-l7-retry unless METH_GET\n"
          "  http-request set-var(txn.path) path\n"
          "  http-request set-var(txn.any) str(),concat(,txn.path,/)\n"
-         "  http-request set-var(txn.name) req.hdr(host),host_only,lower,concat(,txn.path,/)\n"
+         "  http-request set-var(txn.name) req.hdr(host),field(1,:),lower,concat(,txn.path,/)\n"
          "  http-request set-var(txn.to) var(txn.name)" +
          look_up +
          "\n"
          "  http-request set-var(txn.to) var(txn.any)" +
-         look_up +
+         look_up + " unless { var(txn.to) -m found }\n" + no_such_name +
          " unless { var(txn.to) -m found }\n"
-         "  http-request return status 404 content-type text/plain string"
-         " \"No container has this name.\\n\" unless { var(txn.to) -m found }\n"
          "  use_backend %[var(txn.to)]\n";
 }
 
@@ -104,19 +113,19 @@ std::string ports_config(const HaproxySettings& settings) {
          "frontend ports\n"
          "  mode tcp\n" +
          listen(ipv4, settings.ports_port) +
-         "  tcp-request connection set-var(sess.port) dst_port\n"
-         "  tcp-request connection set-var(sess.turn) rand(" +
+         "  tcp-request content set-var(sess.port) dst_port\n"
+         "  tcp-request content set-var(sess.turn) rand(" +
          std::to_string(turns) +
          ")\n"
-         "  tcp-request connection set-var(sess.to) var(sess.port),map_str(" +
+         "  tcp-request content set-var(sess.to) var(sess.port),map_str(" +
          map +
          ")\n"
-         "  tcp-request connection set-var(sess.to) var(sess.port),concat(.,sess.turn),map_str(" +
+         "  tcp-request content set-var(sess.to) var(sess.port),concat(.,sess.turn),map_str(" +
          map +
          ") unless { var(sess.to) -m found }\n"
-         "  tcp-request connection reject unless { var(sess.to) -m found }\n"
-         "  tcp-request connection set-dst var(sess.to),field(1,_)\n"
-         "  tcp-request connection set-dst-port var(sess.to),field(2,_)\n"
+         "  tcp-request content reject unless { var(sess.to) -m found }\n"
+         "  tcp-request content set-dst var(sess.to),field(1,_)\n"
+         "  tcp-request content set-dst-port var(sess.to),field(2,_)\n"
          "  use_backend v1 if { var(sess.to),field(3,_) -m str v1 }\n"
          "  use_backend v2 if { var(sess.to),field(3,_) -m str v2 }\n"
          "  default_backend plain\n"
@@ -134,7 +143,7 @@ std::string ports_config(const HaproxySettings& settings) {
 /// A request whose container's host is gone is sent to another one after seconds: that host's
 /// kernel does not answer either.
 std::string web_config(const HaproxySettings& settings, const WebSlots& slots,
-                       bool has_certificates) {
+                       bool has_certificates, const std::set<std::string>& private_web) {
   const std::string secure =
       listen(settings, settings.secure_port,
              " ssl crt " + settings.directory + "/" + certificates_directory +
@@ -161,7 +170,8 @@ std::string web_config(const HaproxySettings& settings, const WebSlots& slots,
                      routing(settings.directory + "/" + web_map_file) + "frontend own\n" +
                      listen(settings, settings.own_port) +
                      routing(settings.directory + "/" + own_map_file);
-  for (const auto& [name, servers] : slots.web()) text += backend_text("web", name, servers);
+  for (const auto& [name, servers] : slots.web())
+    text += backend_text("web", name, servers, private_web.contains(name));
   for (const auto& [name, servers] : slots.own_web()) text += backend_text("own", name, servers);
   return text;
 }

@@ -32,7 +32,7 @@ std::map<std::string, std::string> port_map(const EntryPlan& plan);
 std::string ports_config(const HaproxySettings& settings);
 
 std::string web_config(const HaproxySettings& settings, const WebSlots& slots,
-                       bool has_certificates);
+                       bool has_certificates, const std::set<std::string>& private_web = {});
 
 /// From names on the web to the servers in that configuration.
 std::string web_map(const std::map<std::string, WebSlots::Slots>& routes, std::string_view kind);

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -31,6 +32,7 @@ constexpr std::chrono::seconds longest_command{2};
 constexpr std::chrono::milliseconds haproxy_start_look{5};
 constexpr std::size_t longest_line = 8u << 10;  // HAProxy takes twice as much.
 constexpr std::size_t longest_haproxy_complaint = 400;
+constexpr rlim_t most_descriptors = 65'536;
 constexpr std::size_t most_log_bytes = 64u << 10;
 
 /// Users' search paths often lack the folders for administrators.
@@ -60,7 +62,7 @@ bool HaproxyProcess::runs() {
   return process_ != 0;
 }
 
-/// The kernel ends it when the agent dies: else the next one would find its ports taken.
+/// The kernel ends it when this process dies: else the next one would find its ports taken.
 Result<pid_t> HaproxyProcess::spawn(bool takes_over) {
   std::vector<std::string> command{find_program("haproxy"), "-db", "-f", file(".cfg")};
   if (command.front().empty()) return Error(errc::not_found, "haproxy is not installed");
@@ -80,6 +82,12 @@ Result<pid_t> HaproxyProcess::spawn(bool takes_over) {
   ::prctl(PR_SET_PDEATHSIG, SIGTERM);
   if (::getppid() != agent) ::_exit(EXIT_FAILURE);
   std::signal(SIGPIPE, SIG_DFL);
+  // HAProxy sizes its tables by the hard limit, which can be a billion.
+  if (rlimit files{};
+      ::getrlimit(RLIMIT_NOFILE, &files) == 0 && files.rlim_max > most_descriptors) {
+    files = {most_descriptors, most_descriptors};
+    ::setrlimit(RLIMIT_NOFILE, &files);
+  }
   const int nothing = ::open("/dev/null", O_RDONLY);
   const int output = ::open(log.c_str(), O_WRONLY | O_CREAT | O_TRUNC, 0600);
   ::dup2(nothing, STDIN_FILENO);
@@ -158,6 +166,19 @@ asio::awaitable<Result<std::string>> HaproxyProcess::tell(std::vector<std::strin
     answers += **answer;
   }
   co_return answers;
+}
+
+std::vector<pid_t> HaproxyProcess::processes() const {
+  std::vector<pid_t> all{process_};
+  all.insert(all.end(), former_.begin(), former_.end());
+  return all;
+}
+
+void HaproxyProcess::adopt(const std::vector<pid_t>& processes) {
+  if (processes.empty() || std::ranges::min(processes) < 0) return;
+  process_ = processes.front();
+  former_.assign(processes.begin() + 1, processes.end());
+  reap();  // Also forgets those that are no children, after a crash.
 }
 
 void HaproxyProcess::end() {

@@ -1,4 +1,4 @@
-// Runs HAProxy as a child of the agent, and talks to it. Must not know what it is for.
+// Runs HAProxy as a child of this process, and talks to it. Must not know what it is for.
 #pragma once
 
 #include <sys/types.h>
@@ -35,6 +35,11 @@ class HaproxyProcess {
   asio::awaitable<Result<std::string>> tell(std::vector<std::string> commands);
 
   void end();
+
+  /// The one that serves (0: none), and then those that have connections left.
+  std::vector<pid_t> processes() const;
+  /// They stay this process's children when it replaces its program.
+  void adopt(const std::vector<pid_t>& processes);
 
  private:
   std::string file(const char* ending) const { return directory_ + "/" + name_ + ending; }

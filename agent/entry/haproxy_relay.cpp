@@ -19,6 +19,8 @@ namespace {
 constexpr std::chrono::seconds certificates_look{5};
 /// For so long a name on the web is known after its last container, which may be replaced just now.
 constexpr std::chrono::minutes name_stays{5};
+/// For a firewall's rules names on the web lead there: the first address that Docker gives.
+constexpr const char* some_container = "172.17.0.2";
 
 bool has_ipv6() {
   const auto addresses = read_text_file("/proc/self/net/if_inet6", limits::json_bytes);
@@ -47,12 +49,13 @@ std::vector<std::string> map_changes(const std::string& map,
 }  // namespace
 
 HaproxyRelay::HaproxyRelay(TaskGroup& tasks, Clock& clock, LinkPort& links, std::uint16_t port,
-                           std::filesystem::path certificates, Logger log)
+                           std::filesystem::path certificates, Logger log, std::string directory)
     : clock_(clock),
       links_(links),
       certificates_(std::move(certificates)),
       log_(std::move(log)),
-      datagrams_(tasks, clock) {
+      datagrams_(tasks, clock, port) {
+  settings_.directory = std::move(directory);
   settings_.ports_port = port;
   settings_.web_port = static_cast<std::uint16_t>(port + 1);
   settings_.secure_port = static_cast<std::uint16_t>(port + 2);
@@ -68,16 +71,53 @@ HaproxyRelay::~HaproxyRelay() {
 }
 
 Result<void> HaproxyRelay::make_directory() {
-  if (!settings_.directory.empty()) return {};
+  if (ports_process_ != nullptr) return {};
   std::error_code failure;
-  std::string made = std::filesystem::temp_directory_path(failure) / "dockherd-entry-XXXXXX";
-  if (failure || ::mkdtemp(made.data()) == nullptr) {
-    return Error(errc::internal, made + ": " + std::strerror(errno));
+  if (settings_.directory.empty()) {
+    std::string made = std::filesystem::temp_directory_path(failure) / "dockherd-entry-XXXXXX";
+    if (failure || ::mkdtemp(made.data()) == nullptr)
+      return Error(errc::internal, made + ": " + std::strerror(errno));
+    settings_.directory = made;
   }
-  settings_.directory = made;
-  ports_process_ = std::make_unique<HaproxyProcess>(clock_, made, "ports");
-  web_process_ = std::make_unique<HaproxyProcess>(clock_, made, "web");
+  std::filesystem::create_directories(settings_.directory, failure);
+  ports_process_ = std::make_unique<HaproxyProcess>(clock_, settings_.directory, "ports");
+  web_process_ = std::make_unique<HaproxyProcess>(clock_, settings_.directory, "web");
   return {};
+}
+
+std::string HaproxyRelay::templates() const {
+  return ports_config(settings_) +
+         web_config(settings_, WebSlots({{"/", {std::nullopt}}}, {}), true, {"/"});
+}
+
+RelayState HaproxyRelay::state() const {
+  if (ports_process_ == nullptr) return {};
+  return {ports_are_outdated_ || web_is_outdated_ ? "" : templates(),
+          ports_process_->processes(),
+          web_process_->processes(),
+          port_map_,
+          slots_.web(),
+          slots_.own_web(),
+          private_web_,
+          known_certificates_,
+          has_certificates_,
+          datagram_ports_};
+}
+
+void HaproxyRelay::resume(const RelayState& before, const EntryPlan& plan,
+                          InheritedSockets& sockets) {
+  if (!make_directory()) return;
+  ports_process_->adopt(before.ports_processes);
+  web_process_->adopt(before.web_processes);
+  ports_are_outdated_ = web_is_outdated_ = before.templates != templates();
+  port_map_ = before.port_map;
+  slots_ = WebSlots(before.web, before.own_web);
+  for (const auto& [name, servers] : before.web) names_seen_[name] = clock_.now();
+  private_web_ = before.private_web;
+  known_certificates_ = before.certificates;
+  has_certificates_ = before.has_certificates;
+  datagrams_.resume(before.datagram_ports, sockets);
+  datagram_ports_ = datagrams_.serve(plan.ports);
 }
 
 asio::awaitable<Result<void>> HaproxyRelay::serve(EntryPlan plan) {
@@ -105,7 +145,7 @@ void HaproxyRelay::keep_names(EntryPlan& plan) {
 asio::awaitable<Result<void>> HaproxyRelay::serve_ports(const EntryPlan& plan) {
   const std::string file = settings_.directory + "/" + port_map_file;
   std::map<std::string, std::string> map = port_map(plan);
-  if (ports_process_->runs()) {
+  if (ports_process_->runs() && !ports_are_outdated_) {
     auto commands = map_changes(file, port_map_, map);
     if (commands.empty()) co_return Result<void>();
     const auto told = co_await ports_process_->tell(std::move(commands));
@@ -114,7 +154,7 @@ asio::awaitable<Result<void>> HaproxyRelay::serve_ports(const EntryPlan& plan) {
       port_map_ = std::move(map);
       co_return Result<void>();
     }
-  } else if (map.empty()) {
+  } else if (map.empty() && !ports_process_->runs()) {
     co_return Result<void>();
   }
   std::string text;
@@ -124,6 +164,7 @@ asio::awaitable<Result<void>> HaproxyRelay::serve_ports(const EntryPlan& plan) {
   }
   auto started = co_await ports_process_->start(ports_config(settings_));
   if (started) port_map_ = std::move(map);
+  ports_are_outdated_ = !started && ports_process_->runs();
   co_return started;
 }
 
@@ -153,7 +194,14 @@ asio::awaitable<Result<void>> HaproxyRelay::serve_web(const EntryPlan& plan) {
   }
   const bool is_certified_anew = certificates_have_changed();
   const auto commands = slots_.change(plan.web, plan.own_web);
-  if (commands && !is_certified_anew && web_process_->runs()) {
+  // A name stays private while it has no containers: its next one must not be public for a moment.
+  std::set<std::string> private_web = plan.private_web;
+  for (const std::string& name : private_web_) {
+    if (plan.web.contains(name) && plan.web.at(name).empty()) private_web.insert(name);
+  }
+  web_is_outdated_ = web_is_outdated_ || private_web != private_web_;
+  private_web_ = std::move(private_web);
+  if (commands && !is_certified_anew && !web_is_outdated_ && web_process_->runs()) {
     if (commands->empty()) co_return Result<void>();
     const auto told = co_await web_process_->tell(*commands);
     if (told && told->find("No such") == told->npos) co_return Result<void>();
@@ -164,18 +212,44 @@ asio::awaitable<Result<void>> HaproxyRelay::serve_web(const EntryPlan& plan) {
       trust::replace_file(maps + web_map_file, web_map(slots_.web(), "web")) &&
       trust::replace_file(maps + own_map_file, web_map(slots_.own_web(), "own"));
   if (!are_written) co_return Error(errc::internal, maps + ": " + std::strerror(errno));
-  co_return co_await web_process_->start(web_config(settings_, slots_, has_certificates_));
+  auto started =
+      co_await web_process_->start(web_config(settings_, slots_, has_certificates_, private_web_));
+  web_is_outdated_ = !started;
+  co_return started;
+}
+
+/// A dockherd-net of an older version declines, and has no such guard.
+asio::awaitable<Result<void>> HaproxyRelay::guard(const EntryPlan& plan, RedirectPorts redirects) {
+  GuardPorts request{settings_.ports_port, settings_.secure_port, {}};
+  if (web_process_->runs()) {  // Clients may also call these ports themselves.
+    request.ports.push_back({false, settings_.web_port, *plain_address(some_container), http_port});
+    request.ports.push_back(
+        {false, settings_.secure_port, *plain_address(some_container), https_port});
+  }
+  for (const Redirect& each : redirects.ports) {
+    const auto known = plan.inside.find({each.from, each.is_udp});
+    const HostPort inside =
+        known == plan.inside.end() ? HostPort{some_container, each.from} : known->second;
+    request.ports.push_back(
+        {each.is_udp, each.from, plain_address(inside.host).value_or(IpAddress()), inside.port});
+    request.last = std::max(request.last, each.to);
+  }
+  const auto answer = co_await links_.ask(NetRequest(std::move(request)));
+  if (!answer || answer->words.empty()) co_return Result<void>();
+  co_return Error(errc::declined, join(answer->words, " "));
 }
 
 /// A published port 80 is the container's; else browsers find names there.
 asio::awaitable<Result<void>> HaproxyRelay::redirect(const EntryPlan& plan) {
   RedirectPorts request;
-  for (const auto& [port, local] : datagrams_.serve(plan.ports)) {
-    request.ports.push_back({true, false, port, local});
-  }
+  datagram_ports_ = datagrams_.serve(plan.ports);
+  for (const auto& [port, local] : datagram_ports_)
+    request.ports.push_back({true, false, port, local, plan.private_ports.contains({port, true})});
   if (ports_process_->runs()) {
     for (const auto& [port, targets] : plan.ports) {
-      if (!port.is_udp) request.ports.push_back({false, false, port.port, settings_.ports_port});
+      if (!port.is_udp)
+        request.ports.push_back(
+            {false, false, port.port, settings_.ports_port, plan.private_ports.contains(port)});
     }
   }
   const bool serves_web = web_process_->runs();
@@ -189,7 +263,11 @@ asio::awaitable<Result<void>> HaproxyRelay::redirect(const EntryPlan& plan) {
   }
   const bool are_too_many = request.ports.size() > most_redirects;
   if (are_too_many) request.ports.resize(most_redirects);
+  // Nothing is served rather than what the host's own rules may forbid.
+  const auto guarded = co_await guard(plan, request);
+  if (!guarded) request.ports.clear();
   const auto answer = co_await links_.ask(NetRequest(std::move(request)));
+  if (!guarded) co_return guarded;
   if (!answer) co_return answer.error();
   std::vector<std::string> in_use = answer->words;
   std::erase_if(in_use, [](const auto& port) { return port != "tcp:80" && port != "tcp:443"; });

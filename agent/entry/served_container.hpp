@@ -18,6 +18,16 @@ namespace dockherd::agent {
 inline constexpr std::string_view web_label = "dockherd.http";
 inline constexpr std::string_view web_port_label = "dockherd.http.port";
 
+/// "private" keeps a container's ports and names off the other hosts' public addresses.
+inline constexpr std::string_view expose_label = "dockherd.expose";
+
+/// Whom the other hosts serve.
+enum class Exposure {
+  everybody,
+  private_ports,  ///< Ports only within private networks; names on the web to everybody.
+  all_private,
+};
+
 struct PublishedPort {
   std::uint16_t host = 0;       ///< The port that clients use.
   std::uint16_t container = 0;  ///< The container's own.
@@ -47,6 +57,8 @@ struct ServedContainer {
   std::vector<NetworkAddress> addresses;
   bool is_ready = true;  ///< Healthy, if it has a check.
   std::string proxy;     ///< "v1", "v2" or empty: see proxy_label.
+
+  Exposure exposure = Exposure::everybody;
 
   bool operator==(const ServedContainer&) const = default;
 };

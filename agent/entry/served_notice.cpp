@@ -4,6 +4,7 @@
 
 #include "base/address.hpp"
 #include "base/ids.hpp"
+#include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 
 namespace dockherd::agent {
@@ -112,14 +113,23 @@ Result<ServedContainer> read_container(const json& element) {
   return container;
 }
 
+Result<ServedContainer> read_private_container(const json& element) {
+  auto container = read_container(element);
+  if (container)
+    container->exposure = member_at(element, {"public_web"}) == true ? Exposure::private_ports
+                                                                     : Exposure::all_private;
+  return container;
+}
+
 }  // namespace
 
 std::string encode_served(const ServedNotice& notice) {
-  json containers = json::array();
+  json text{{"containers", json::array()}};
   for (const ServedContainer& container : notice.containers) {
-    containers.push_back(written(container));
+    json& list = text[container.exposure == Exposure::everybody ? "containers" : "private"];
+    list.push_back(written(container));
+    if (container.exposure == Exposure::private_ports) list.back()["public_web"] = true;
   }
-  json text{{"containers", std::move(containers)}};
   if (notice.all) text["all"] = true;
   if (!notice.gone.empty()) text["gone"] = notice.gone;
   return dump_json(text);
@@ -137,6 +147,9 @@ Result<ServedNotice> decode_served(const std::string& text) {
   auto containers = read_each<ServedContainer>(*object, "containers", read_container);
   if (!containers) return containers.error();
   notice.containers = std::move(*containers);
+  containers = read_each<ServedContainer>(*object, "private", read_private_container);
+  if (!containers) return containers.error();
+  notice.containers.insert(notice.containers.end(), containers->begin(), containers->end());
   const auto gone = object->strings("gone", most_of_each);
   if (!gone) return gone.error();
   notice.gone = gone->value_or(std::vector<std::string>());

@@ -15,7 +15,8 @@ inline constexpr std::string_view topic_served = "served";
 
 /// All of a host, or what has changed there: {"all", "containers": [{"id", "owner", "created",
 /// "ports": [[host, container, "udp"]], "web", "web_port", "addresses": [[network, address]],
-/// "ready", "proxy"}], "gone": [id]}.
+/// "ready", "proxy"}], "gone": [id]}. Containers that are not for everybody are in "private"
+/// instead, which agents that would expose them do not read.
 struct ServedNotice {
   bool all = false;
   std::vector<ServedContainer> containers;

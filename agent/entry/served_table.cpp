@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <set>
 
+#include "agent/network/linked_hosts.hpp"
 #include "base/address.hpp"
+#include "base/json_reader.hpp"
 
 namespace dockherd::agent {
 
@@ -56,15 +58,41 @@ void ServedTable::update(const NodeTable& nodes, TimePoint now) {
     known->second.hostname = status.hostname;
     known->second.address = address_of(status);
     known->second.away_since.reset();
+    known->second.succeeded_since.reset();
   }
   for (auto& [id, host] : hosts_) {
     if (nodes.find(id) == nullptr && !host.away_since) host.away_since = now;
+    if (host.away_since && !host.succeeded_since && present.contains(host.hostname))
+      host.succeeded_since = now;
   }
   std::erase_if(hosts_, [&](const auto& entry) {
     const ServingHost& host = entry.second;
-    return host.away_since &&
-           (present.contains(host.hostname) || now - *host.away_since > kept_for);
+    return (host.away_since && now - *host.away_since > kept_for) ||
+           (host.succeeded_since && now - *host.succeeded_since >= LinkedHosts::handed_over_in);
   });
+}
+
+std::string ServedTable::memory(const NodeId& self) const {
+  json all = json::object();
+  for (const auto& [id, host] : hosts_) {
+    if (id != self && !host.containers.empty())
+      all[id.hex()] = {{"hostname", host.hostname},
+                       {"address", host.address},
+                       {"served", encode_served(snapshot(id))}};
+  }
+  return dump_json(all);
+}
+
+void ServedTable::recall(const std::string& memory, TimePoint now) {
+  const auto all = parse_json(memory);
+  if (!all || !all->is_object()) return;
+  for (const auto& [key, host] : all->items()) {
+    const auto id = NodeId::from_hex(key);
+    const auto served = decode_served(find_text(host, "served"));
+    if (!id || !served || hosts_.contains(*id)) continue;
+    hosts_[*id] = {find_text(host, "hostname"), find_text(host, "address"), now, {}};
+    apply(*id, *served);
+  }
 }
 
 bool ServedTable::has(const std::string& container) const {

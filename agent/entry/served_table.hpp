@@ -18,6 +18,7 @@ struct ServingHost {
   std::string address;                  ///< Where its published ports are; empty: not known yet.
   std::optional<TimePoint> away_since;  ///< Its agent's. The containers may run.
   std::map<std::string, ServedContainer> containers;  ///< By id.
+  std::optional<TimePoint> succeeded_since = {};      ///< Another agent is there for its host.
 };
 
 /// One thread only.
@@ -33,6 +34,10 @@ class ServedTable {
   /// Takes over where the hosts are and which agents are away. Hosts that are gone for good, or are
   /// back as another node, are forgotten.
   void update(const NodeTable& nodes, TimePoint now);
+
+  /// The other hosts as text, and taking that over after a start, as of agents that are away.
+  std::string memory(const NodeId& self) const;
+  void recall(const std::string& memory, TimePoint now);
 
   const std::map<NodeId, ServingHost>& hosts() const { return hosts_; }
   bool has(const std::string& container) const;

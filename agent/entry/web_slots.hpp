@@ -17,6 +17,11 @@ class WebSlots {
   /// A server of HAProxy's, with the container that it is used for now.
   using Slots = std::vector<std::optional<EntryTarget>>;
 
+  WebSlots() = default;
+  /// As a running HAProxy has them.
+  WebSlots(std::map<std::string, Slots> web, std::map<std::string, Slots> own_web)
+      : web_(std::move(web)), own_web_(std::move(own_web)) {}
+
   /// Returns commands for HAProxy that bring it up to date. Nothing: it needs a new configuration.
   std::optional<std::vector<std::string>> change(const WebRoutes& web, const WebRoutes& own_web);
 

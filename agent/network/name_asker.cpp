@@ -5,6 +5,7 @@
 
 #include "base/address.hpp"
 #include "base/json_path.hpp"
+#include "engine_api/networks/asked.hpp"
 
 namespace dockherd::agent {
 namespace {
@@ -61,7 +62,8 @@ NameAsker name_asker_in(const json& inspection, const std::vector<OwnNetwork>& n
   const auto first = std::ranges::find(networks, server, &OwnNetwork::gateway);
   const bool has_way_out = leads_outside(joined, networks);
   if (first != networks.end()) {
-    asker.asks_only_here = member_at(host_config, {"Dns"}).size() == 1 && has_way_out;
+    const json asked = engine_api::asked_in(&member_at(inspection, {"Config", "Labels"}));
+    asker.has_hosts_servers = member_at(asked, {"dns"}).empty() && has_way_out;
     if (joined.contains(first->name)) return asker;
   }
   const auto served = std::find_if(

@@ -15,8 +15,9 @@
 namespace dockherd::agent {
 
 struct NameAsker {
-  /// The agent is its only name server, and a network of it leads outside.
-  bool asks_only_here = false;
+  /// It has asked for no name servers of its own, and a network of it leads outside. Names outside
+  /// are then asked of the servers that the host has at that moment, as Docker does.
+  bool has_hosts_servers = false;
   std::map<std::string, std::string> links;  ///< Containers' names, by their alias in lower case.
 
   /// The name server whose questions are redirected; empty: none is.

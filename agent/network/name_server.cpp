@@ -56,56 +56,67 @@ DnsAnswer answer_for(const NetworkDirectory& directory, const DnsQuestion& quest
   return answer;
 }
 
-asio::awaitable<void> NameServer::serve(LinkPort& port, std::vector<OwnNetwork> networks) {
-  std::erase_if(served_, [&networks](const auto& served) {
-    const bool stays = std::any_of(networks.begin(), networks.end(), [&](const OwnNetwork& each) {
-      return each == served.second->network;
-    });
-    if (!stays) {
+asio::awaitable<Result<NamesPort::Gateways>> NameServer::tell(NamesUpdate update) {
+  first_told_ = first_told_.value_or(clock_.now());
+  table_.apply(update, clock_.now());
+  if (update.networks) {
+    std::erase_if(served_, [&update](const auto& served) {
+      if (std::ranges::count(*update.networks, served.second->network) > 0) return false;
       boost::system::error_code ignored;
       served.second->udp.close(ignored);
       served.second->tcp.close(ignored);
+      return true;
+    });
+    for (const NamedNetwork& network : *update.networks) {
+      if (!served_.contains(network.gateway)) co_await open(network);
     }
-    return !stays;
-  });
-  for (OwnNetwork& network : networks) {
-    if (network.has_gateway && !serves(network)) co_await open(port, std::move(network));
+  }
+  Gateways gateways;
+  for (const auto& [gateway, served] : served_) gateways.insert(gateway);
+  co_return gateways;
+}
+
+void NameServer::resume(const NamesUpdate& everything, InheritedSockets& sockets) {
+  first_told_ = clock_.now() - herd_is_heard_in;
+  table_.apply(everything, clock_.now());
+  for (const NamedNetwork& network : table_.networks()) {
+    OwnedDescriptor udp = sockets.take(SOCK_DGRAM, network.gateway, names_port),
+                    tcp = sockets.take(SOCK_STREAM, network.gateway, names_port);
+    if (udp.is_open() && tcp.is_open()) {
+      serve(network, std::move(udp), std::move(tcp));
+    } else {
+      tasks_.spawn("name sockets", open(network));
+    }
   }
 }
 
-asio::awaitable<bool> NameServer::open(LinkPort& port, OwnNetwork network) {
-  boost::system::error_code failure;
-  const IpAddress address = asio::ip::make_address(network.gateway, failure);
-  auto served = std::make_shared<Served>(herd_.tasks.executor(), network);
+asio::awaitable<void> NameServer::open(NamedNetwork network) {
+  const IpAddress address = plain_address(network.gateway).value_or(IpAddress());
+  std::vector<OwnedDescriptor> sockets;
   for (const bool is_tcp : {false, true}) {
-    const auto socket = co_await port.ask(NetRequest(BindNames{is_tcp, address}));
-    const int descriptor = socket ? socket->descriptor : -1;
-    if (descriptor < 0) {
-      herd_.log->warn("names of other hosts are not served network={} error={}",
-                      loggable(network.name),
-                      loggable(socket ? "no socket came" : socket.error().message, 256));
-      co_return false;
-    }
-    if (is_tcp) {
-      served->tcp.assign(asio::ip::tcp::v4(), descriptor, failure);
-    } else {
-      served->udp.assign(asio::ip::udp::v4(), descriptor, failure);
-    }
-    if (failure) {
-      ::close(descriptor);
-      co_return false;
-    }
+    const auto answer = co_await links_.ask(NetRequest(BindNames{is_tcp, address}));
+    if (sockets.emplace_back(answer ? answer->descriptor : -1).is_open()) continue;
+    log_->warn("names of other hosts are not served network={} error={}", loggable(network.name),
+               loggable(answer ? "no socket came" : answer.error().message, 256));
+    co_return;
   }
-  served_.insert_or_assign(network.gateway, served);
-  herd_.tasks.spawn("names", answer_datagrams(served));
-  herd_.tasks.spawn("names by TCP", accept_connections(served));
-  co_return true;
+  if (!served_.contains(network.gateway))
+    serve(network, std::move(sockets[0]), std::move(sockets[1]));
+}
+
+void NameServer::serve(const NamedNetwork& network, OwnedDescriptor udp, OwnedDescriptor tcp) {
+  auto served = std::make_shared<Served>(tasks_.executor(), network);
+  served->udp.assign(asio::ip::udp::v4(), udp.release());
+  served->tcp.assign(asio::ip::tcp::v4(), tcp.release());
+  served_.emplace(network.gateway, served);
+  tasks_.spawn("names", answer_datagrams(served));
+  tasks_.spawn("names by TCP", accept_connections(served));
 }
 
 /// Null for a container that is not known yet, and for any other sender.
 const NameAsker* NameServer::asker_at(const Served& served, const std::string& address) const {
-  const auto& askers = endpoints_.askers();
-  if (const auto endpoint = directory_.at_address(address, served.network.vni)) {
+  const auto& askers = table_.askers();
+  if (const auto endpoint = table_.directory().at_address(address, served.network.vni)) {
     const auto found = askers.find(endpoint->container);
     return found == askers.end() ? nullptr : &found->second;
   }
@@ -131,18 +142,19 @@ NameServer::Reply NameServer::answer(const Served& served, std::string_view mess
     const auto link = asker->links.find(boost::to_lower_copy(question->name));
     if (link != asker->links.end()) question->name = link->second;
   }
-  found = answer_for(directory_, *question, served.network.vni,
+  found = answer_for(table_.directory(), *question, served.network.vni,
                      is_redirected ? asker->address : address);
-  std::shuffle(found.addresses.begin(), found.addresses.end(), herd_.random);
+  std::shuffle(found.addresses.begin(), found.addresses.end(), random_);
   Reply reply{encode_dns_answer(*question, found, longest)};
   if (!found.is_refused) return reply;
   const bool may_be_ours = question->name.find('.') == std::string::npos ||
                            question->name.ends_with("." + served.network.name);
-  const bool is_young = herd_.clock.now() - herd_.started < herd_is_heard_in;
+  const bool is_young = clock_.now() - first_told_.value_or(clock_.now()) < herd_is_heard_in;
   reply.is_early =
       (may_be_ours && is_young) || (asker == nullptr && (may_be_ours || outside_.need_the_agent()));
   if (is_redirected && asker->is_forwarded) reply.servers.push_back(asker->redirected_server);
-  if (asker != nullptr && asker->asks_only_here) reply.servers = outside_.servers().loopback;
+  if (asker != nullptr && asker->has_hosts_servers && !outside_.servers().are_the_daemons)
+    reply.servers = outside_.servers().all;
   return reply;
 }
 
@@ -155,10 +167,10 @@ asio::awaitable<std::string> NameServer::answer_slowly(std::shared_ptr<Served> s
   Reply reply = answer(*served, question, address, longest);
   if (slow_answers_ >= most_slow_answers) co_return reply.message;
   const Counted slow(slow_answers_);
-  const TimePoint heard_by =
-      std::max<TimePoint>(herd_.clock.now() + start_is_heard_in, herd_.started + herd_is_heard_in);
-  while (reply.is_early && herd_.clock.now() < heard_by) {
-    co_await herd_.clock.sleep_until(herd_.clock.now() + start_look);
+  const TimePoint heard_by = std::max<TimePoint>(
+      clock_.now() + start_is_heard_in, first_told_.value_or(clock_.now()) + herd_is_heard_in);
+  while (reply.is_early && clock_.now() < heard_by) {
+    co_await clock_.sleep_until(clock_.now() + start_look);
     reply = answer(*served, question, address, longest);
   }
   std::string text = co_await outside_.ask(reply.servers, std::move(question), by_tcp);
@@ -185,14 +197,13 @@ asio::awaitable<void> NameServer::answer_datagrams(std::shared_ptr<Served> serve
       co_return;
     }
     if (failure) {  // An earlier answer did not arrive.
-      co_await herd_.clock.sleep_until(herd_.clock.now() + after_failure);
+      co_await clock_.sleep_until(clock_.now() + after_failure);
       continue;
     }
     const std::string_view question(message.data(), size);
     const Reply reply = answer(*served, question, asker.address().to_string(), dns_datagram_bytes);
     if (reply.is_early || !reply.servers.empty()) {
-      herd_.tasks.spawn("a name that takes time",
-                        send_slowly(served, asker, std::string(question)));
+      tasks_.spawn("a name that takes time", send_slowly(served, asker, std::string(question)));
     } else if (!reply.message.empty()) {
       // What cannot be sent at once is lost, as datagrams may be: the client asks again.
       served->udp.send_to(asio::buffer(reply.message), asker, 0, failure);
@@ -209,9 +220,9 @@ asio::awaitable<void> NameServer::accept_connections(std::shared_ptr<Served> ser
       co_return;
     }
     if (failure) {
-      co_await herd_.clock.sleep_until(herd_.clock.now() + after_failure);
+      co_await clock_.sleep_until(clock_.now() + after_failure);
     } else if (connections_ < most_connections) {
-      herd_.tasks.spawn("a name by TCP", answer_connection(served, std::move(client)));
+      tasks_.spawn("a name by TCP", answer_connection(served, std::move(client)));
     }
   }
 }
@@ -219,8 +230,8 @@ asio::awaitable<void> NameServer::accept_connections(std::shared_ptr<Served> ser
 asio::awaitable<void> NameServer::answer_connection(std::shared_ptr<Served> served,
                                                     asio::ip::tcp::socket client) {
   const Counted open(connections_);
-  const TimePoint deadline = herd_.clock.now() + longest_connection;
-  co_await with_deadline(herd_.clock, answer_once(served, client), deadline);
+  const TimePoint deadline = clock_.now() + longest_connection;
+  co_await with_deadline(clock_, answer_once(served, client), deadline);
 }
 
 /// One question and its answer. `client` outlives it.

@@ -1,6 +1,6 @@
 // Answers the names of the herd's containers, on the gateway of each network over several hosts.
-// dockerd asks here for what it does not know itself. Names that are not the herd's are refused,
-// and dockerd asks its next server; where there is none, see outside_names.
+// dockerd asks here for what it does not know itself. Names that are not the herd's are asked of
+// the host's servers (outside_names), or refused, so that dockerd asks the container's next server.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -13,12 +13,13 @@
 #include <vector>
 
 #include "agent/network/dns_message.hpp"
-#include "agent/network/endpoint_watcher.hpp"
 #include "agent/network/link_port.hpp"
+#include "agent/network/names_port.hpp"
 #include "agent/network/network_directory.hpp"
 #include "agent/network/outside_names.hpp"
 #include "agent/network/own_networks.hpp"
-#include "agent/state/herd.hpp"
+#include "base/inherited_sockets.hpp"
+#include "base/task_group.hpp"
 
 namespace dockherd::agent {
 
@@ -27,22 +28,25 @@ DnsAnswer answer_for(const NetworkDirectory& directory, const DnsQuestion& quest
                      std::uint32_t vni, const std::string& asker);
 
 /// One thread only.
-class NameServer {
+class NameServer final : public NamesPort {
  public:
-  NameServer(Herd& herd, const NetworkDirectory& directory, const EndpointWatcher& endpoints,
-             OutsideNames& outside)
-      : herd_(herd), directory_(directory), endpoints_(endpoints), outside_(outside) {}
+  NameServer(TaskGroup& tasks, Clock& clock, Logger log, LinkPort& links)
+      : tasks_(tasks), clock_(clock), log_(std::move(log)), links_(links), outside_(clock) {}
 
-  /// Serves exactly these networks from now on.
-  asio::awaitable<void> serve(LinkPort& port, std::vector<OwnNetwork> networks);
-  /// Whether containers of the network can ask here.
-  bool serves(const OwnNetwork& network) const { return served_.contains(network.gateway); }
+  asio::awaitable<Result<Gateways>> tell(NamesUpdate update) override;
+
+  /// Goes on where this program was before it replaced itself. Before the first tell().
+  void resume(const NamesUpdate& everything, InheritedSockets& sockets);
+  const NameTable& table() const { return table_; }
+  /// No question has been taken and not yet answered.
+  bool is_idle() const { return slow_answers_ == 0 && connections_ == 0; }
 
  private:
   struct Served {
-    Served(const asio::any_io_executor& executor, OwnNetwork of)
+    Served(const asio::any_io_executor& executor, NamedNetwork of)
         : network(std::move(of)), udp(executor), tcp(executor) {}
-    OwnNetwork network;
+
+    NamedNetwork network;
     asio::ip::udp::socket udp;
     asio::ip::tcp::acceptor tcp;
   };
@@ -53,7 +57,8 @@ class NameServer {
     std::vector<std::string> servers = {};  ///< It is a refusal, and these may know better.
   };
 
-  asio::awaitable<bool> open(LinkPort& port, OwnNetwork network);
+  asio::awaitable<void> open(NamedNetwork network);
+  void serve(const NamedNetwork& network, OwnedDescriptor udp, OwnedDescriptor tcp);
   asio::awaitable<void> answer_datagrams(std::shared_ptr<Served> served);
   asio::awaitable<void> accept_connections(std::shared_ptr<Served> served);
   asio::awaitable<void> answer_connection(std::shared_ptr<Served> served,
@@ -67,10 +72,14 @@ class NameServer {
                std::size_t longest);
   const NameAsker* asker_at(const Served& served, const std::string& address) const;
 
-  Herd& herd_;
-  const NetworkDirectory& directory_;
-  const EndpointWatcher& endpoints_;
-  OutsideNames& outside_;
+  TaskGroup& tasks_;
+  Clock& clock_;
+  Logger log_;
+  LinkPort& links_;
+  OutsideNames outside_;
+  NameTable table_;
+  std::optional<TimePoint> first_told_;
+  std::minstd_rand random_{1};                             // Only to take turns.
   std::map<std::string, std::shared_ptr<Served>> served_;  // By gateway.
   std::size_t connections_ = 0;
   std::size_t slow_answers_ = 0;

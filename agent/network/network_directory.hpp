@@ -22,6 +22,10 @@ class NetworkDirectory {
   void remove_node(const NodeId& node) { apply(node, everything_gone()); }
   /// The node's agent is away. Its containers may run, so they count like unhealthy ones.
   void set_away(const NodeId& node);
+  bool is_away(const NodeId& node) const {
+    return nodes_.contains(node) && nodes_.at(node).is_away;
+  }
+  bool has(const NodeId& node) const { return nodes_.contains(node); }
 
   /// All that the node has, with the sum.
   NetworksNotice snapshot(const NodeId& node) const;

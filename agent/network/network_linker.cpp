@@ -49,11 +49,14 @@ asio::awaitable<void> NetworkLinker::run() {
     const auto done = co_await bring_in_line();
     const bool stays_away = !done && !failure_.empty() && done.error().code == errc::not_sent;
     note(done);
+    has_run_ = true;
     Duration pause = done ? links_compared_again : links_tried_again;
     if (stays_away) pause = looked_for_again;
+    const bool hands_over = done && hosts_.is_handing_over();
+    if (hands_over) pause = links_tried_again;
     const bool woken =
         co_await with_deadline(herd_.clock, wait_for_wake(), herd_.clock.now() + pause);
-    all_anew_ = all_anew_ || !woken || !done;
+    all_anew_ = all_anew_ || !(woken || hands_over) || !done;
   }
 }
 
@@ -139,6 +142,7 @@ Unnamed NetworkLinker::unnamed() const {
 asio::awaitable<Result<void>> NetworkLinker::bring_in_line() {
   for (const NodeId& gone : hosts_.update(herd_.nodes, herd_.self(), herd_.clock.now())) {
     directory_.remove_node(gone);
+    if (hosts_gone_) hosts_gone_();
   }
   // One refusal does not keep the other networks from being connected. And a network that is made
   // while the host withdraws its address stays host-local for good.
@@ -184,24 +188,31 @@ asio::awaitable<Result<void>> NetworkLinker::remove_unused() {
 asio::awaitable<Result<void>> NetworkLinker::open_way() {
   const NodeSettings& settings = herd_.settings;
   std::string key = herd_.own_status().link_key;
-  if (settings.encrypts_links && !own_.empty() && (key.empty() || all_anew_)) {
+  if (settings.encrypts_links && !settings.is_meshed && !own_.empty() &&
+      (key.empty() || all_anew_)) {
     const auto answer = co_await port_->ask(NetRequest(OpenTunnel{settings.network_port}));
     if (!answer) co_return answer.error();
     if (answer->words.size() != 1) co_return Error(errc::declined, "dockherd-net gave no key");
     key = answer->words.front();
   }
-  if (all_anew_) link_mtu_ = mtu_at(settings.link_address);
-  const auto mtu = static_cast<std::uint32_t>(tunnel_mtu_on(link_mtu_, own_));
-  const bool asks =
-      key.empty() ? all_anew_ && link_mtu_ > dockers_mtu : mtu != tunnel_mtu_ || all_anew_;
-  if (asks) {
-    // A dockherd-net of an older version refuses this, and keeps the MTU for links of 1500.
-    const auto answer = co_await port_->ask(NetRequest(SetTunnelMtu{mtu}));
-    if (!answer) link_mtu_ = std::min(link_mtu_, dockers_mtu);
-    if (!key.empty()) tunnel_mtu_ = mtu;
-  }
-  tell(settings.link_address, key);
+  co_await set_tunnel_mtu(!key.empty() || settings.is_meshed);
+  tell(settings.advertised_address.empty() ? settings.link_address : settings.advertised_address,
+       key);
   co_return Result<void>();
+}
+
+asio::awaitable<void> NetworkLinker::set_tunnel_mtu(bool is_open) {
+  if (all_anew_) link_mtu_ = mtu_at(herd_.settings.link_address);
+  // Clouds have jumbo frames inside, but not on the way to other hosts' public addresses.
+  if (herd_.settings.is_meshed || is_public_address(herd_.settings.advertised_address))
+    link_mtu_ = std::min(link_mtu_, dockers_mtu);
+  const auto mtu = static_cast<std::uint32_t>(tunnel_mtu_on(link_mtu_, own_));
+  if (is_open ? mtu == tunnel_mtu_ && !all_anew_ : !all_anew_ || link_mtu_ <= dockers_mtu)
+    co_return;
+  // A dockherd-net of an older version refuses this, and keeps the MTU for links of 1500.
+  const auto answer = co_await port_->ask(NetRequest(SetTunnelMtu{mtu}));
+  if (!answer) link_mtu_ = std::min(link_mtu_, dockers_mtu);
+  if (is_open) tunnel_mtu_ = mtu;
 }
 
 void NetworkLinker::tell(const std::string& address, const std::string& key) {
@@ -233,6 +244,7 @@ NetRequest NetworkLinker::hosts_request() const {
 }
 
 asio::awaitable<Result<void>> NetworkLinker::lead_to_hosts() {
+  if (herd_.settings.is_meshed) co_return Result<void>();  // MeshKeeper does.
   NetRequest request = hosts_request();
   std::string text = encode_request(request);
   if (text == told_hosts_ && !all_anew_) co_return Result<void>();
@@ -279,10 +291,12 @@ ConnectBridge NetworkLinker::wanted_for(const OwnNetwork& network) const {
   wanted.port = settings.network_port;
   wanted.unnamed = unnamed();
   const auto inside = [&](const IpAddress& address, const std::string& key) {
-    return settings.encrypts_links ? address_in_tunnel(key) : std::optional(address);
+    return settings.encrypts_links && !settings.is_meshed ? address_in_tunnel(key)
+                                                          : std::optional(address);
   };
   boost::system::error_code wrong;
-  const IpAddress own = boost::asio::ip::make_address(settings.link_address, wrong);
+  const IpAddress own = boost::asio::ip::make_address(
+      settings.is_meshed ? settings.advertised_address : settings.link_address, wrong);
   wanted.self = inside(own, herd_.own_status().link_key).value_or(own);
   if (settings.encrypts_links) ++wanted.port;  // The tunnel itself has the first one.
   for (const NodeId& node : directory_.hosts_of(network.vni)) {
@@ -291,6 +305,9 @@ ConnectBridge NetworkLinker::wanted_for(const OwnNetwork& network) const {
     const auto address = inside(host->second.address, host->second.key);
     if (address && *address != wanted.self) wanted.others.push_back(*address);
   }
+  // A host is there twice while its agent starts anew.
+  std::ranges::sort(wanted.others);
+  wanted.others.erase(std::unique(wanted.others.begin(), wanted.others.end()), wanted.others.end());
   for (const LinkedHost& host : hosts_.gone()) {
     const auto address = inside(host.address, host.key);
     const bool is_back = address && std::find(wanted.others.begin(), wanted.others.end(),

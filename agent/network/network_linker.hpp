@@ -30,6 +30,8 @@ class NetworkLinker {
   void link_by(LinkPort& port) { port_ = &port; }
   /// Called when this host's networks have changed, and once at the start.
   void on_own_networks(std::function<void()> changed) { own_changed_ = std::move(changed); }
+  /// Called when hosts have been taken out of the directory.
+  void on_hosts_gone(std::function<void()> gone) { hosts_gone_ = std::move(gone); }
   void start();
   /// Something has changed: a network, a host, or who has which network.
   void wake();
@@ -40,6 +42,10 @@ class NetworkLinker {
   void note_endpoint(const NodeId& node, const Endpoint& endpoint);
 
   const std::vector<OwnNetwork>& own() const { return own_; }
+  /// Whether the daemon has listed its networks since this agent started.
+  bool has_read() const { return read_; }
+  /// Whether it has tried to connect them.
+  bool has_run() const { return has_run_; }
   const OwnNetwork* own(const std::string& name) const;
   /// What dockherd-net has last refused; empty when all is well, or when it is not there.
   const std::string& refusal() const { return refusal_; }
@@ -54,6 +60,7 @@ class NetworkLinker {
   asio::awaitable<void> read_networks();
   asio::awaitable<Result<void>> bring_in_line();
   asio::awaitable<Result<void>> open_way();
+  asio::awaitable<void> set_tunnel_mtu(bool is_open);
   asio::awaitable<Result<void>> lead_to_hosts();
   asio::awaitable<Result<void>> close_agents_ports();
   asio::awaitable<Result<void>> connect(OwnNetwork network);
@@ -68,9 +75,9 @@ class NetworkLinker {
   docker_client::Docker& docker_;
   NetworkDirectory& directory_;
   LinkPort* port_ = nullptr;
-  std::function<void()> own_changed_;
+  std::function<void()> own_changed_, hosts_gone_;
   std::vector<OwnNetwork> own_;
-  bool read_ = false;
+  bool read_ = false, has_run_ = false;
   LinkedHosts hosts_;
   std::string told_hosts_;                            // The last request that told them.
   std::string told_closed_;                           // The same for close_agents_ports().

@@ -30,7 +30,7 @@ std::vector<std::string> networks_in(const json& body) {
 
 }  // namespace
 
-NetworkService::NetworkService(Herd& herd, docker_client::Docker& docker)
+NetworkService::NetworkService(Herd& herd, docker_client::Docker& docker, NamesPort* names)
     : herd_(herd),
       linker_(herd, docker, directory_),
       outside_(herd.clock),
@@ -38,9 +38,12 @@ NetworkService::NetworkService(Herd& herd, docker_client::Docker& docker)
                  [this](const std::string& container, std::vector<Endpoint> endpoints) {
                    take_endpoints(container, std::move(endpoints));
                  }),
-      names_(herd, directory_, endpoints_, outside_),
+      names_(names),
+      feed_(herd, directory_, linker_, endpoints_),
+      firewall_(herd),
       probe_(herd, linker_, directory_) {
   linker_.on_own_networks([this] { own_changed(); });
+  linker_.on_hosts_gone([this] { feed_.wake(); });
 }
 
 void NetworkService::link_by(LinkPort& port) {
@@ -53,6 +56,9 @@ void NetworkService::start() {
   endpoints_.start();
   linker_.start();
   probe_.start();
+  if (names_ == nullptr) names_ = &own_names_.emplace(herd_.tasks, herd_.clock, herd_.log, *port_);
+  feed_.start(*names_);
+  firewall_.start(*port_);
 }
 
 /// Changes what this node has in the directory, and tells the others.
@@ -78,11 +84,7 @@ void NetworkService::own_changed() {
   }
   tell(std::move(change));
   endpoints_.set_networks(linker_.own());
-  herd_.tasks.spawn("name servers", serve_names());
-}
-
-asio::awaitable<void> NetworkService::serve_names() {
-  co_await names_.serve(*port_, linker_.own());
+  feed_.wake();
 }
 
 void NetworkService::take_endpoints(const std::string& container, std::vector<Endpoint> endpoints) {
@@ -99,6 +101,7 @@ void NetworkService::take_endpoints(const std::string& container, std::vector<En
     told_[container] = std::move(joined);
   }
   tell(std::move(change));
+  feed_.wake();
   if (!is_redirecting_ && wanted_redirects() != redirected_) {
     is_redirecting_ = true;
     herd_.tasks.spawn("redirected names", redirect_names());
@@ -155,6 +158,7 @@ Result<void> NetworkService::take(const NodeId& from, const std::string& notice)
   const auto change = decode_networks(notice);
   if (!change) return change.error();
   directory_.apply(from, *change);
+  feed_.wake();
   for (const Endpoint& endpoint : change->endpoints) linker_.note_endpoint(from, endpoint);
   if (change->all || !change->networks.empty() || !change->gone.empty()) linker_.wake();
   if (change->sum == directory_.sum(from)) return {};
@@ -169,6 +173,7 @@ Result<void> NetworkService::take(const NodeId& from, const std::string& notice)
 void NetworkService::on_away(const NodeId& node) {
   asked_.erase(node);
   directory_.set_away(node);
+  feed_.wake();
   linker_.wake();
 }
 
@@ -201,8 +206,11 @@ asio::awaitable<void> NetworkService::prepare(json& body) {
                           name == "none" || name.starts_with("container:");
     if (is_plain) continue;
     const OwnNetwork* network = co_await linker_.wait_for(name);
-    if (network == nullptr || !names_.serves(*network)) continue;
-    if (servers.own.empty()) servers.own = network->gateway;
+    if (network == nullptr) continue;
+    const OwnNetwork own = *network;
+    const bool is_served = co_await feed_.serves(own);
+    if (!is_served) continue;
+    if (servers.own.empty()) servers.own = own.gateway;
     servers.networks.insert(std::move(name));
   }
   if (servers.own.empty()) co_return;

@@ -10,7 +10,9 @@
 #include <vector>
 
 #include "agent/network/endpoint_watcher.hpp"
+#include "agent/network/firewall_watcher.hpp"
 #include "agent/network/link_probe.hpp"
+#include "agent/network/name_feed.hpp"
 #include "agent/network/name_server.hpp"
 #include "agent/network/network_directory.hpp"
 #include "agent/network/network_linker.hpp"
@@ -22,7 +24,8 @@ namespace dockherd::agent {
 /// Owned by Node. One thread only.
 class NetworkService {
  public:
-  NetworkService(Herd& herd, docker_client::Docker& docker);
+  /// `names`: a server outside of the agent; null: the agent answers names itself.
+  NetworkService(Herd& herd, docker_client::Docker& docker, NamesPort* names = nullptr);
 
   /// Without it, networks end at their host. Set before start().
   void link_by(LinkPort& port);
@@ -52,6 +55,11 @@ class NetworkService {
   std::set<std::string> unreached() const { return probe_.unreached(); }
   /// What dockherd-net has last refused; empty when all is well, or when it is not there.
   const std::string& refusal() const { return linker_.refusal(); }
+  /// Why names are not served; empty when they are.
+  const std::string& names_failure() const { return feed_.failure(); }
+  json firewall() const { return firewall_.report(); }
+  /// Whether is_linked() can be relied on, after a start.
+  bool has_tried_to_link() const { return linker_.has_run(); }
   /// Networks with Docker's default MTU, whose longest packets the tunnel does not carry.
   std::vector<std::string> oversized() const;
   const std::vector<OwnNetwork>& own() const { return linker_.own(); }
@@ -78,7 +86,7 @@ class NetworkService {
   void tell(NetworksNotice change);
   void own_changed();
   void take_endpoints(const std::string& container, std::vector<Endpoint> endpoints);
-  asio::awaitable<void> serve_names();
+
   RedirectNames wanted_redirects() const;
   asio::awaitable<void> redirect_names();
 
@@ -88,7 +96,10 @@ class NetworkService {
   NetworkLinker linker_;
   OutsideNames outside_;
   EndpointWatcher endpoints_;
-  NameServer names_;
+  NamesPort* names_;
+  std::optional<NameServer> own_names_;
+  NameFeed feed_;
+  FirewallWatcher firewall_;
   LinkProbe probe_;
   std::optional<RedirectNames> redirected_;  // As dockherd-net was last told; nothing: never.
   bool is_redirecting_ = false;

@@ -1,5 +1,7 @@
 #include "agent/network/outside_names.hpp"
 
+#include <algorithm>
+
 #include <boost/asio/ip/udp.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/use_awaitable.hpp>
@@ -32,6 +34,10 @@ Resolvers read_hosts_servers() {
   if (servers.reachable.empty()) {
     servers.reachable = read_resolvers(text_of_file("/run/systemd/resolve/resolv.conf")).reachable;
   }
+  // A container has room for two of them, and most networks have no IPv6.
+  if (!servers.are_the_daemons)
+    std::ranges::stable_partition(
+        servers.reachable, [](const std::string& each) { return each.find(':') == each.npos; });
   return servers;
 }
 
@@ -72,9 +78,12 @@ const Resolvers& OutsideNames::servers() {
 
 asio::awaitable<std::string> OutsideNames::ask(std::vector<std::string> servers,
                                                std::string question, bool by_tcp) {
-  const TimePoint deadline = clock_.now() + longest_look_up;
+  const TimePoint end = clock_.now() + longest_look_up;
+  std::int64_t left = std::ssize(servers);
   const auto exchange = by_tcp ? ask_by_tcp : ask_by_udp;
   for (const std::string& server : servers) {
+    // One that is silent leaves time for the next.
+    const TimePoint deadline = clock_.now() + (end - clock_.now()) / left--;
     auto asking = exchange(asio::ip::make_address(server), question);
     auto answer = co_await with_deadline(clock_, std::move(asking), deadline);
     if (answer && !answer->empty()) co_return std::move(*answer);

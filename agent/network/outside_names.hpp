@@ -1,6 +1,5 @@
-// Names that are not the herd's. Containers ask the host's name servers for them, as they would
-// without the herd. They cannot reach a server on the host's loopback: there the agent asks for
-// them.
+// Names that are not the herd's. They are asked of the host's name servers from the host, as Docker
+// does: containers cannot reach a server on its loopback, or by IPv6 only.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -20,7 +19,11 @@ class OutsideNames {
   /// most.
   const Resolvers& servers();
   /// Whether containers may depend on the agent to ask one of them.
-  bool need_the_agent() { return !servers().loopback.empty(); }
+  bool need_the_agent() {
+    return !servers().loopback.empty() ||
+           (!servers().reachable.empty() &&
+            servers().reachable.front().find(':') != std::string::npos);
+  }
 
   /// The answer of the first of these servers that gives one; else empty.
   asio::awaitable<std::string> ask(std::vector<std::string> servers, std::string question,

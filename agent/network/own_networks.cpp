@@ -100,9 +100,9 @@ Resolvers read_resolvers(std::string_view resolv_conf) {
     words >> key >> address;
     boost::system::error_code wrong;
     const auto parsed = boost::asio::ip::make_address(address, wrong);
-    const bool is_one_hosts =
-        !wrong && !parsed.is_unspecified() && !(parsed.is_v6() && parsed.to_v6().is_link_local());
-    if (key != "nameserver" || !is_one_hosts) continue;
+    if (key != "nameserver" || wrong || parsed.is_unspecified()) continue;
+    resolvers.all.push_back(address);
+    if (parsed.is_v6() && parsed.to_v6().is_link_local()) continue;
     (is_loopback(address) ? resolvers.loopback : resolvers.reachable).push_back(address);
   }
   return resolvers;

@@ -40,7 +40,8 @@ std::string endpoint_signature(std::string_view entry, const std::vector<OwnNetw
 struct Resolvers {
   std::vector<std::string> reachable;
   std::vector<std::string> loopback;
-  bool are_the_daemons = false;  ///< `reachable` is from the daemon's own setting.
+  std::vector<std::string> all = {};  ///< In their order, as the host itself asks them.
+  bool are_the_daemons = false;       ///< `reachable` is from the daemon's own setting.
 };
 Resolvers read_resolvers(std::string_view resolv_conf);
 /// The setting "dns" of a daemon.json.

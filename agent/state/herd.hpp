@@ -177,6 +177,7 @@ struct Herd {
   /// than such a mix-up.
   NameCollisions name_collisions{std::chrono::milliseconds(500)};
   NodeTable nodes;
+  std::string settings_sum;  ///< Of the herd-wide settings; empty: this node takes none.
   std::function<void(const std::string& name)>
       on_name_seen;  ///< Called with each name that is put into the directory, of any node.
   std::function<void(const CollisionChange& change)> on_name_collision;

@@ -13,11 +13,14 @@
 #include "bus/event_bus.hpp"
 #include "bus/transport.hpp"
 #include "config/node_options.hpp"
+#include "config/settings_store.hpp"
 #include "docker_client/docker.hpp"
 #include "engine_api/herd/herd_port.hpp"
 #include "trust/user_book.hpp"
 
 namespace dockherd::agent {
+
+class NamesPort;
 
 /// Everything through which a node reaches the outside. All outlive the node.
 struct NodePorts {
@@ -26,16 +29,23 @@ struct NodePorts {
   bus::Transport& transport;
   std::vector<bus::Discovery*> discoveries;
   docker_client::Docker& docker;
-  const trust::UserBook* users = nullptr;  ///< Null in a herd without users.
+  const trust::UserBook* users = nullptr;     ///< Null in a herd without users.
+  NamesPort* names = nullptr;                 ///< Null: the agent answers names itself.
+  config::SettingsStore* settings = nullptr;  ///< Null: it takes no herd-wide settings.
 };
 
 struct NodeSettings : config::NodeOptions {
   NodeId id;
-  std::string http_address;     ///< "ADDRESS:PORT" that clients reach us by.
-  std::string agents_address;   ///< The same for other agents; empty: as clients do.
-  bool tls = false;             ///< Clients connect by TLS.
-  std::string link_address;     ///< This host's address for other hosts' networks.
-  bool encrypts_links = false;  ///< The herd has a key.
+  std::string http_address;    ///< "ADDRESS:PORT" that clients reach us by.
+  std::string agents_address;  ///< The same for other agents; empty: as clients do.
+  bool tls = false;            ///< Clients connect by TLS.
+  std::string link_address;    ///< This host's address for other hosts' networks.
+  /// What other hosts are told in its place: the address behind a NAT, or in the tunnel.
+  std::string advertised_address;
+  std::string host_address;                ///< Where clients reach its published ports.
+  std::vector<std::uint16_t> agent_ports;  ///< TCP, where other agents call.
+  bool is_meshed = false;                  ///< All traffic between hosts goes through the tunnel.
+  bool encrypts_links = false;             ///< The herd has a key.
   /// How long a daemon that is up may take for a start, a removal and the like.
   std::chrono::milliseconds longest_act{600'000};
   bool insecure = false;  ///< Listens beyond loopback without keys; list-nodes says so.

@@ -38,7 +38,8 @@ struct NodeStatus {
   /// Where other hosts send what containers in common networks say to each other; empty: this host
   /// has no dockherd-net.
   std::string link_address;
-  std::string link_key;              ///< The tunnel's public key, in a herd with a key.
+  std::string host_address;  ///< Where clients reach its published ports; empty: it does not say.
+  std::string link_key;      ///< The tunnel's public key, in a herd with a key.
   std::int64_t network_mtu = 0;      ///< What its link leaves for containers; 0: it does not say.
   std::vector<std::string> subnets;  ///< That it reaches by other ways than Docker's networks.
   std::int64_t cpus = 0;  ///< What its daemon says of the host; 0 and empty: not known yet.

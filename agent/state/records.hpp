@@ -1,4 +1,4 @@
-// Structs as JSON, for cards and for what agents tell each other about them. Pure.
+// Structs as JSON, for what is stored and for what programs tell each other. Pure.
 #pragma once
 
 #include <string>

@@ -170,6 +170,8 @@ constexpr std::array client_verbs{
     VerbEntry{"open-cluster", decode_work},
     VerbEntry{"save-node", decode_work},
     VerbEntry{"delete-cluster", decode_work},
+    VerbEntry{"list-settings", decode_work},
+    VerbEntry{"change-settings", decode_work},
 };
 
 std::vector<std::string_view> client_actions() {

@@ -143,8 +143,8 @@ struct MoveVerb {
   bool lists() const { return action == MoveAction::list || action == MoveAction::warnings; }
 };
 
-/// The verbs of docs/jobs.md and docs/clusters.md, and "work" between agents. The names of the
-/// fields are checked; whoever serves the verb reads their values.
+/// The verbs of docs/jobs.md and docs/clusters.md, those about settings, and "work" between agents.
+/// The names of the fields are checked; whoever serves the verb reads their values.
 struct WorkVerb {
   std::string action;
   json fields = json::object();

@@ -38,6 +38,8 @@ constexpr WorkFields work_fields[] = {
     {"open-cluster", true, "name"},
     {"save-node", true, "name node image"},
     {"delete-cluster", true, "name"},
+    {"list-settings", false, ""},
+    {"change-settings", true, "changes"},
     {"work", true, "step body"},
 };
 

@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "agent/cards/records.hpp"
+#include "agent/state/records.hpp"
 
 namespace dockherd::agent {
 

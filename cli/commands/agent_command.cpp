@@ -4,6 +4,7 @@
 
 #include "agent/agent.hpp"
 #include "agent/config_report.hpp"
+#include "base/inherited_sockets.hpp"
 #include "base/log.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/output/complaint.hpp"
@@ -55,6 +56,16 @@ void AgentCommand::declare(CLI::App& app) {
 }
 
 int AgentCommand::run() {
+  agent::AgentProcess process;
+  if (std::getenv("LISTEN_FDS") != nullptr)
+    process.socket = InheritedSockets::of_this_process().take_unix();
+  for (;;) {
+    if (const auto code = run_once(process)) return *code;
+  }
+}
+
+/// Nothing when the agent is to run again.
+std::optional<int> AgentCommand::run_once(agent::AgentProcess& process) {
   const auto config = config::resolve_config(flags_, config::read_environment());
   if (!config) {
     const Error error = config.error();
@@ -71,7 +82,9 @@ int AgentCommand::run() {
   }
   const Logger log = get_logger("agent");
   for (const std::string& note : config->notes) log->info("{}", note);
-  return agent::run_agent(*config);
+  const agent::AgentEnd end = agent::run_agent(*config, process);
+  if (end == agent::AgentEnd::outdated) return std::nullopt;
+  return end == agent::AgentEnd::stopped ? exit_code::done : exit_code::failed;
 }
 
 std::unique_ptr<Command> make_agent_command() {

@@ -11,6 +11,11 @@ using CommandMaker = std::unique_ptr<Command>();
 
 CommandMaker make_agent_command;
 CommandMaker make_keygen_command;
+CommandMaker make_proxy_command;
+CommandMaker make_dial_command;
+CommandMaker make_ports_command;
+CommandMaker make_user_command;
+CommandMaker make_config_command;
 CommandMaker make_token_command;
 
 CommandMaker make_context_command;

@@ -7,6 +7,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/health/data_diagnosis.hpp"
 #include "cli/health/diagnosis.hpp"
+#include "cli/health/exposure_diagnosis.hpp"
 #include "cli/health/host_metrics.hpp"
 #include "cli/health/own_files.hpp"
 #include "cli/health/own_machine.hpp"
@@ -67,6 +68,13 @@ Findings judge_volumes(HerdClient& herd) {
   const auto conflicts = reply ? answer_of(*reply) : reply.error();
   const auto warnings = herd.verb(json{{"action", "list-warnings"}});
   return judge_data(conflicts ? *conflicts : json(), warnings ? *warnings : json());
+}
+
+Findings judge_published(HerdClient& herd, const json& nodes) {
+  const auto answer =
+      herd.verb(json{{"action", "list-containers"}, {"all", true}, {"shape", "flat"}});
+  return answer ? judge_exposure(nodes, list_member(member(*answer, "Response"), "Body"))
+                : Findings();
 }
 
 class DoctorCommand final : public HerdCommand {
@@ -168,7 +176,8 @@ Findings DoctorCommand::judge_nodes(HerdClient& herd) const {
   }
   Findings found = judge_herd(*answer, views, text_member(*answer, "dockerInstance"));
   for (const Findings& more :
-       {judge_volumes(herd), judge_running_agent(conf_, views),
+       {judge_firewalls(nodes), judge_published(herd, nodes), judge_volumes(herd),
+        judge_running_agent(conf_, views),
         judge_own_network(nodes, own_cluster_file(conf_), own_keys(conf_))}) {
     found.insert(found.end(), more.begin(), more.end());
   }

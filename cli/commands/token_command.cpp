@@ -6,6 +6,7 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/herd/kept_comments.hpp"
+#include "cli/herd/new_token.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/terminal.hpp"
 #include "trust/token.hpp"
@@ -18,25 +19,6 @@ namespace {
 constexpr std::string_view take_it_there =
     "Copy the file to every host, where it must belong to the agent's user (chown dockherd FILE), "
     "and there: systemctl reload dockherd";
-
-std::string now_text() {
-  const std::time_t now = std::time(nullptr);
-  std::tm parts{};
-  char text[32] = "";
-  ::gmtime_r(&now, &parts);
-  std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", &parts);
-  return text;
-}
-
-/// "t1", "t2"…: the first that the user does not have.
-std::string next_id(const trust::User& user) {
-  for (std::size_t number = 1;; ++number) {
-    std::string id = "t" + std::to_string(number);
-    const bool taken = std::any_of(user.tokens.begin(), user.tokens.end(),
-                                   [&id](const auto& token) { return token.id == id; });
-    if (!taken) return id;
-  }
-}
 
 int token_error(const std::string& text) {
   return complain(text, exit_code::failed);
@@ -99,11 +81,7 @@ int TokenCommand::add(trust::Users users) const {
   trust::User& user = users[name_];
   const trust::Role before = user.role;
   if (role) user.role = *role;
-  trust::StoredToken stored;
-  const std::string token = trust::new_token();
-  stored.id = next_id(user);
-  stored.sha256 = trust::hash_of(token);
-  stored.created = now_text();
+  const auto [token, stored] = new_token_for(user);
   user.tokens.push_back(stored);
   if (const auto saved = save(users); !saved) {
     return token_error(saved.error().message);

@@ -87,7 +87,9 @@ HostAddresses addresses_in(const json& nodes) {
     const auto mailbox = parse_host_port(endpoint, 0);
     std::string& known = addresses[text_member(node, "hostname")];
     if (address) known = address->host;
-    if (mailbox && (known.empty() || is_loopback(known))) known = mailbox->host;
+    if (!known.empty() && !is_loopback(known)) continue;
+    if (mailbox) known = mailbox->host;
+    if (const std::string own = text_member(node, "host_address"); !own.empty()) known = own;
   }
   return addresses;
 }

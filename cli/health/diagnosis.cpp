@@ -248,13 +248,19 @@ void judge_networks_of(const json& node, Findings& found) {
                      "Its log there may say more:",
                      {"journalctl -u dockherd-net -n 20"}});
   }
+  if (const std::string error = text_member(node, "names_error"); !error.empty()) {
+    found.push_back({"networks",
+                     Verdict::problem,
+                     "containers on " + host + " may find no names: " + error,
+                     "Start the proxy there:",
+                     {"systemctl restart dockherd-proxy"}});
+  }
   for (const json& other : list_member(node, "networks_do_not_reach")) {
     if (!other.is_string()) continue;
-    found.push_back(
-        {"networks", Verdict::problem,
-         "containers on " + host + " do not reach those on " + other.get<std::string>(),
-         "Let UDP 7401 (networkPort) in from the herd's hosts there, and port 7453 from "
-         "Docker's bridges (br-*)."});
+    found.push_back({"networks", Verdict::problem,
+                     "containers on " + host + " do not reach those on " + other.get<std::string>(),
+                     "Unless a host's own firewall is named here, one between them holds back UDP "
+                     "7401 (networkPort), such as the provider's."});
   }
 }
 
@@ -320,6 +326,16 @@ Findings judge_ports(const json& nodes) {
   return found;
 }
 
+Findings judge_settings(const json& nodes) {
+  const HostsBy sums = versions_in(nodes, "settings_sum");
+  if (sums.size() <= 1) return {};
+  return {{"settings",
+           Verdict::warning,
+           "the hosts differ in the herd's settings and users: " + list_of(sums),
+           "If that stays so for a minute, the agent's log says why:",
+           {"journalctl -u dockherd -n 20"}}};
+}
+
 Findings judge_access(const json& nodes) {
   std::vector<std::string> hosts;
   std::string warning;
@@ -366,7 +382,8 @@ Findings judge_herd(const json& answer, const HostViews& views, const std::strin
   for (const Findings& some :
        {judge_hosts(nodes), judge_views(nodes, views, asked), judge_keys(nodes, views),
         judge_users(views), judge_versions(nodes), judge_clocks(views), judge_links(nodes),
-        judge_names(answer), judge_networks(nodes), judge_ports(nodes), judge_access(nodes)}) {
+        judge_names(answer), judge_networks(nodes), judge_ports(nodes), judge_settings(nodes),
+        judge_access(nodes)}) {
     all.insert(all.end(), some.begin(), some.end());
   }
   return all;

@@ -115,6 +115,7 @@ Findings judge_own_network(const json& nodes, const config::ClusterFile& cluster
     add(check_ports_of_others(others));
     add(judge_packets(others));
   }
+  if (cluster.tunnel) return all;
   if (cluster.beacon) {
     const std::uint16_t port = cluster.beacon_port.value_or(config::default_beacon_port);
     std::set<std::string> awaited;

@@ -18,7 +18,7 @@ bool take_prefix(std::string_view& text, std::string_view prefix) {
 Error no_address(std::string_view text) {
   return {errc::bad_request, "the address " + quote_json(text) +
                                  " is not understood, expected HOST:PORT, http://HOST:PORT, "
-                                 "https://HOST:PORT or unix:///PATH"};
+                                 "https://HOST:PORT, ssh://USER@HOST or unix:///PATH"};
 }
 
 }  // namespace
@@ -30,6 +30,13 @@ Result<HerdAddress> parse_herd_address(std::string_view text, bool tls) {
     if (!path) return no_address(text);
     address.base_url = "http://localhost";
     address.socket_path = std::string(text.substr(std::string_view("unix://").size()));
+    return address;
+  }
+  if (text.starts_with("ssh://")) {
+    auto destination = parse_ssh_destination(text);
+    if (!destination) return destination.error();
+    address.base_url = "http://" + HostPort{destination->host, default_port}.text();
+    address.ssh = std::move(*destination);
     return address;
   }
   std::string_view rest = text;

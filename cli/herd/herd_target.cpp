@@ -60,7 +60,9 @@ std::string address_text(const HerdFlags& flags, const HerdEnvironment& environm
                          const HerdContext& context) {
   if (flags.herd) return *flags.herd;
   if (!context.herd.empty()) return join(context.herd, ",");
-  return environment.host.empty() ? std::string(default_address) : environment.host;
+  if (!environment.host.empty()) return environment.host;
+  const bool means_port = flags.tls_ca || flags.tls_cert || environment.socket.empty();
+  return means_port ? std::string(default_address) : "unix://" + environment.socket;
 }
 
 }  // namespace
@@ -68,7 +70,7 @@ std::string address_text(const HerdFlags& flags, const HerdEnvironment& environm
 void add_address_options(CLI::App& app, HerdFlags& flags) {
   add_herd_option(app, "-H,--herd", flags.herd,
                   "address of a node, or of several with commas between them\n"
-                  "(default: $DOCKHERD_HOST, the context, 127.0.0.1:8080)",
+                  "(default: $DOCKHERD_HOST, the context, this host's agent)",
                   "ADDRESS");
   add_herd_option(app, "--token-file", flags.token_file,
                   "file with your token; - for standard input", "FILE");
@@ -84,7 +86,8 @@ void add_herd_options(CLI::App& app, HerdFlags& flags) {
 }
 
 HerdEnvironment read_herd_environment() {
-  return {variable("DOCKHERD_HOST"), variable("DOCKHERD_TOKEN"), variable("DOCKHERD_CONTEXT")};
+  return {variable("DOCKHERD_HOST"), variable("DOCKHERD_TOKEN"), variable("DOCKHERD_CONTEXT"),
+          ::access(packages_socket, W_OK) == 0 ? packages_socket : ""};
 }
 
 Result<std::string> read_token_file(const std::string& file) {

@@ -32,9 +32,10 @@ void add_herd_options(CLI::App& app, HerdFlags& flags);
 void add_address_options(CLI::App& app, HerdFlags& flags);
 
 struct HerdEnvironment {
-  std::string host;     ///< $DOCKHERD_HOST
-  std::string token;    ///< $DOCKHERD_TOKEN
-  std::string context;  ///< $DOCKHERD_CONTEXT
+  std::string host;         ///< $DOCKHERD_HOST
+  std::string token;        ///< $DOCKHERD_TOKEN
+  std::string context;      ///< $DOCKHERD_CONTEXT
+  std::string socket = {};  ///< Of this machine's agent, if the user may open it.
 };
 
 HerdEnvironment read_herd_environment();

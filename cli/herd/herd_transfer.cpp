@@ -1,6 +1,8 @@
 #include <cstring>
 #include <utility>
 
+#include "base/fnv1a.hpp"
+#include "base/hex.hpp"
 #include "cli/herd/connect_errors.hpp"
 #include "cli/herd/herd_client.hpp"
 
@@ -15,13 +17,30 @@ constexpr long silence_limit_seconds = 5;
 constexpr long silence_bytes_per_second = 1000;
 /// Ten times the size of a list of ten thousand containers.
 constexpr std::size_t most_body_bytes = 256u << 20;
+/// ssh has a limit of its own, and may ask for a password.
+constexpr long ssh_limit_ms = 300'000;
+
+curl_socket_t open_ssh(void* destination, curlsocktype /*purpose*/, curl_sockaddr* /*address*/) {
+  auto connection = connect_by_ssh(*static_cast<const SshDestination*>(destination));
+  return connection ? connection->release() : CURL_SOCKET_BAD;
+}
+
+int say_connected(void* /*data*/, curl_socket_t /*socket*/, curlsocktype /*purpose*/) {
+  return CURL_SOCKOPT_ALREADY_CONNECTED;
+}
 
 }  // namespace
 
 void point_to(CURL* easy, const HerdAddress& address) {
   curl_easy_setopt(easy, CURLOPT_URL, address.base_url.c_str());
-  curl_easy_setopt(easy, CURLOPT_UNIX_SOCKET_PATH,
-                   address.socket_path.empty() ? nullptr : address.socket_path.c_str());
+  // For ssh the path only keeps curl from looking the host up, and tells connections apart.
+  const std::string path =
+      address.ssh ? hex_of(fnv1a(fnv1a_start, address.text())) : address.socket_path;
+  curl_easy_setopt(easy, CURLOPT_UNIX_SOCKET_PATH, path.empty() ? nullptr : path.c_str());
+  curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, address.ssh ? &open_ssh : nullptr);
+  curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, address.ssh ? &*address.ssh : nullptr);
+  curl_easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, address.ssh ? &say_connected : nullptr);
+  curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, address.ssh ? ssh_limit_ms : connect_limit_ms);
 }
 
 curl_slist* introduce(CURL* easy, const HerdTarget& target, curl_slist* headers) {
@@ -33,7 +52,7 @@ curl_slist* introduce(CURL* easy, const HerdTarget& target, curl_slist* headers)
   set_file(CURLOPT_SSLKEY, target.tls.key);
   // No proxy: the hosts of a herd are reached directly, as the agents reach each other.
   curl_easy_setopt(easy, CURLOPT_NOPROXY, "*");
-  curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, connect_limit_ms);
+
   curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
   curl_easy_setopt(easy, CURLOPT_TCP_KEEPIDLE, 10L);
   curl_easy_setopt(easy, CURLOPT_TCP_KEEPINTVL, 5L);

@@ -1,6 +1,7 @@
-#include "cli/work/programs.hpp"
+#include "cli/herd/programs.hpp"
 
 #include <spawn.h>
+#include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <cstring>
@@ -11,12 +12,14 @@ namespace dockherd::cli {
 
 namespace {
 
-Result<pid_t> spawn(std::vector<std::string> words, int input) {
+Result<pid_t> spawn(std::vector<std::string> words, int input, int output = -1, int errors = -1) {
   std::vector<char*> arguments(words.size() + 1);
   for (std::size_t i = 0; i < words.size(); ++i) arguments[i] = words[i].data();
   posix_spawn_file_actions_t actions;
   ::posix_spawn_file_actions_init(&actions);
   if (input >= 0) ::posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO);
+  if (output >= 0) ::posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
+  if (errors >= 0) ::posix_spawn_file_actions_adddup2(&actions, errors, STDERR_FILENO);
   pid_t child = 0;
   const int failure =
       ::posix_spawnp(&child, arguments[0], &actions, nullptr, arguments.data(), environ);
@@ -25,6 +28,20 @@ Result<pid_t> spawn(std::vector<std::string> words, int input) {
     return Error(errc::not_found,
                  "this needs the program " + words[0] + ": " + std::strerror(failure));
   return child;
+}
+
+int exit_code_when_ended(pid_t child) {
+  int status = 0;
+  while (::waitpid(child, &status, 0) < 0 && errno == EINTR) continue;
+  return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+}
+
+std::string contents_of(const OwnedDescriptor& file) {
+  std::string text(static_cast<std::size_t>(std::max<off_t>(::lseek(file.get(), 0, SEEK_END), 0)),
+                   '\0');
+  text.resize(static_cast<std::size_t>(
+      std::max<ssize_t>(::pread(file.get(), text.data(), text.size(), 0), 0)));
+  return text;
 }
 
 }  // namespace
@@ -38,9 +55,33 @@ Result<int> run_program(std::vector<std::string> words, const Feeder& feed) {
   if (!child) return child.error();
   if (feed) feed(ours.get());
   ours = OwnedDescriptor();
-  int status = 0;
-  while (::waitpid(*child, &status, 0) < 0 && errno == EINTR) continue;
-  return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+  return exit_code_when_ended(*child);
+}
+
+Result<ProgramOutput> ask_program(std::vector<std::string> words, std::string_view input) {
+  const OwnedDescriptor in(::memfd_create("input", MFD_CLOEXEC)),
+      out(::memfd_create("output", MFD_CLOEXEC)), errors(::memfd_create("errors", MFD_CLOEXEC));
+  if (!out.is_open() || !errors.is_open() ||
+      ::pwrite(in.get(), input.data(), input.size(), 0) != std::ssize(input))
+    return Error(errc::internal, std::strerror(errno));
+  auto child = spawn(std::move(words), in.get(), out.get(), errors.get());
+  if (!child) return child.error();
+  const int code = exit_code_when_ended(*child);
+  return ProgramOutput{code, contents_of(out), contents_of(errors)};
+}
+
+Result<OwnedDescriptor> connect_to_program(std::vector<std::string> words) {
+  static std::vector<pid_t> children;
+  std::erase_if(children, [](pid_t child) { return ::waitpid(child, nullptr, WNOHANG) != 0; });
+  int ends[] = {-1, -1};
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0)
+    return Error(errc::internal, std::strerror(errno));
+  OwnedDescriptor ours(ends[0]);
+  const OwnedDescriptor theirs(ends[1]);
+  auto child = spawn(std::move(words), theirs.get(), theirs.get());
+  if (!child) return child.error();
+  children.push_back(*child);
+  return ours;
 }
 
 void start_program(std::vector<std::string> words) {

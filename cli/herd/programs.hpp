@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/error.hpp"
+#include "base/owned_descriptor.hpp"
 
 namespace dockherd::cli {
 
@@ -15,6 +16,17 @@ using Feeder = std::function<void(int input)>;
 
 /// Returns its exit code. Without `feed` it has this program's input.
 Result<int> run_program(std::vector<std::string> words, const Feeder& feed = nullptr);
+struct ProgramOutput {
+  int code = 0;
+  std::string out, errors;
+};
+
+/// Gives it `input`, and returns what it has written. Neither touches a disk.
+Result<ProgramOutput> ask_program(std::vector<std::string> words, std::string_view input = "");
+
+/// Starts it with a socket for its input and output, and returns the other end.
+Result<OwnedDescriptor> connect_to_program(std::vector<std::string> words);
+
 /// Does not wait for it.
 void start_program(std::vector<std::string> words);
 

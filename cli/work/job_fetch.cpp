@@ -7,10 +7,10 @@
 #include <fstream>
 #include "base/split.hpp"
 #include "cli/herd/herd_command.hpp"
+#include "cli/herd/programs.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/terminal.hpp"
-#include "cli/work/programs.hpp"
 
 namespace dockherd::cli {
 

@@ -4,8 +4,8 @@
 #include <unistd.h>
 
 #include "base/owned_descriptor.hpp"
+#include "cli/herd/programs.hpp"
 #include "cli/output/json_access.hpp"
-#include "cli/work/programs.hpp"
 
 namespace dockherd::cli {
 

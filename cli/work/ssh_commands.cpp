@@ -7,6 +7,7 @@
 #include "base/split.hpp"
 #include "base/text.hpp"
 #include "base/text_file.hpp"
+#include "cli/herd/programs.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/terminal.hpp"
@@ -14,7 +15,6 @@
 #include "cli/streams/raw_terminal.hpp"
 #include "cli/streams/remote_command.hpp"
 #include "cli/work/cluster_wait.hpp"
-#include "cli/work/programs.hpp"
 #include "cli/work/verb_commands.hpp"
 #include "cli/work/work_commands.hpp"
 

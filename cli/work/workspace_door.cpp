@@ -8,11 +8,11 @@
 
 #include "base/address.hpp"
 #include "base/task_group.hpp"
+#include "cli/herd/programs.hpp"
 #include "cli/output/command.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/terminal.hpp"
-#include "cli/work/programs.hpp"
 
 namespace dockherd::cli {
 

@@ -11,7 +11,7 @@ set(pure
          agent/entry/entry_plan.cpp agent/entry/haproxy_files.cpp agent/entry/served_container.cpp
          agent/entry/served_notice.cpp agent/entry/served_table.cpp agent/entry/web_slots.cpp
          agent/network/dns_message.cpp agent/network/network_directory.cpp agent/network/networks_notice.cpp
-         agent/privileged/requests.cpp
+         agent/privileged/request_decoder.cpp agent/privileged/requests.cpp
          agent/verbs/work_verbs.cpp agent/work/cluster.cpp agent/work/fields.cpp
          agent/jobs/job.cpp agent/jobs/job_fields.cpp agent/jobs/schedule.cpp agent/jobs/task_container.cpp agent/jobs/task_set.cpp
          agent/jobs/task_log.cpp
@@ -68,7 +68,7 @@ foreach(source ${pure})
   dockherd_add_sources(dockherd_fuzzed ${unit} ${CMAKE_SOURCE_DIR}/${source})
 endforeach()
 target_include_directories(dockherd_fuzzed PUBLIC ${CMAKE_SOURCE_DIR})
-target_link_libraries(dockherd_fuzzed PUBLIC dockherd_flags dockherd_asio spdlog::spdlog yaml-cpp
+target_link_libraries(dockherd_fuzzed PUBLIC dockherd_flags dockherd_asio dockherd_spdlog yaml-cpp
                       PkgConfig::ZMQ PkgConfig::CZMQ OpenSSL::SSL OpenSSL::Crypto)
 target_compile_options(dockherd_fuzzed PRIVATE -fsanitize=fuzzer-no-link)
 

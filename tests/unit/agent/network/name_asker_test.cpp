@@ -20,7 +20,7 @@ NameAsker asker_with(const std::string& server, const std::vector<std::string>& 
 TEST(NameAsker, one_that_asks_the_agent_first_is_not_redirected) {
   const NameAsker asker = asker_with("10.77.0.1", {"front", "back"});
   EXPECT_EQ(asker.redirected_server, "");
-  EXPECT_TRUE(asker.asks_only_here);
+  EXPECT_TRUE(asker.has_hosts_servers);
 }
 
 TEST(NameAsker, one_that_has_left_its_first_network_is_redirected_to_another) {
@@ -33,7 +33,7 @@ TEST(NameAsker, one_that_has_left_its_first_network_is_redirected_to_another) {
 TEST(NameAsker, questions_leave_the_host_only_where_the_container_may) {
   EXPECT_TRUE(asker_with("192.0.2.53", {"back"}).is_forwarded);
   EXPECT_FALSE(asker_with("192.0.2.53", {"closed"}).is_forwarded);
-  EXPECT_FALSE(asker_with("10.79.0.1", {"closed"}).asks_only_here);
+  EXPECT_FALSE(asker_with("10.79.0.1", {"closed"}).has_hosts_servers);
 }
 
 TEST(NameAsker, a_server_on_loopback_cannot_be_redirected) {

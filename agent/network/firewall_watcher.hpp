@@ -1,0 +1,36 @@
+// Knows what this host's firewall has lately dropped of the herd's traffic, for `dockherd doctor`.
+#pragma once
+
+#include "agent/network/link_port.hpp"
+#include "agent/state/herd.hpp"
+
+namespace dockherd::agent {
+
+/// One thread only.
+class FirewallWatcher {
+ public:
+  explicit FirewallWatcher(Herd& herd) : herd_(herd) {}
+
+  /// `links` outlives the node's tasks.
+  void start(LinkPort& links);
+
+  /// {"program", "drops": [KIND], "network_port", "entry_port", "agent_ports"} with the words of
+  /// firewall_report; null when nothing has been dropped.
+  json report() const;
+
+ private:
+  struct Dropped {
+    std::int64_t packets = 0;
+    TimePoint last{};
+  };
+
+  asio::awaitable<void> run(LinkPort& links);
+  void take(const std::vector<std::string>& words);
+
+  Herd& herd_;
+  CountDropped ports_;
+  std::string program_;
+  std::map<std::string, Dropped> dropped_;  // By kind.
+};
+
+}  // namespace dockherd::agent

@@ -1,0 +1,54 @@
+// Keeps the name server up to date with what this node knows. It is sent the hosts that have
+// changed.
+#pragma once
+
+#include "agent/network/endpoint_watcher.hpp"
+#include "agent/network/names_port.hpp"
+#include "agent/network/network_linker.hpp"
+#include "base/wakeup.hpp"
+
+namespace dockherd::agent {
+
+/// One thread only.
+class NameFeed {
+ public:
+  NameFeed(Herd& herd, const NetworkDirectory& directory, const NetworkLinker& linker,
+           const EndpointWatcher& endpoints)
+      : herd_(herd),
+        directory_(directory),
+        linker_(linker),
+        endpoints_(endpoints),
+        wakeup_(herd.tasks.executor()) {}
+
+  /// `server` outlives the node's tasks.
+  void start(NamesPort& server);
+  void wake() { wakeup_.wake(); }
+
+  /// Whether containers of the network can ask at its gateway. Waits a moment for a network that is
+  /// new.
+  asio::awaitable<bool> serves(OwnNetwork network);
+  /// Why the server cannot be told anything; empty when all is well.
+  const std::string& failure() const { return failure_; }
+
+ private:
+  struct ToldHost {
+    std::string hostname, sum;
+    bool is_away = false;
+  };
+
+  asio::awaitable<void> run(NamesPort& server);
+  NamesUpdate next_update();
+
+  Herd& herd_;
+  const NetworkDirectory& directory_;
+  const NetworkLinker& linker_;
+  const EndpointWatcher& endpoints_;
+  Wakeup wakeup_;
+  NamesUpdate told_;  // Its networks and askers; is_first: there has been an update.
+  std::map<NodeId, ToldHost> told_hosts_;
+  std::set<std::string> answered_for_;  // Ids of networks.
+  NamesPort::Gateways gateways_;
+  std::string failure_;
+};
+
+}  // namespace dockherd::agent

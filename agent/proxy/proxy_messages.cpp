@@ -1,0 +1,99 @@
+#include "agent/proxy/proxy_messages.hpp"
+
+#include "agent/state/records.hpp"
+#include "base/large_json.hpp"
+
+namespace nlohmann {
+
+/// Nothing is null.
+template <typename Value>
+struct adl_serializer<std::optional<Value>> {
+  static void to_json(json& text, const std::optional<Value>& value) {
+    text = value ? json(*value) : json();
+  }
+  static void from_json(const json& text, std::optional<Value>& value) {
+    value = text.is_null() ? std::nullopt : std::optional(text.get<Value>());
+  }
+};
+
+}  // namespace nlohmann
+
+namespace dockherd {
+
+DOCKHERD_RECORD(HostPort, host, port)
+
+}  // namespace dockherd
+
+namespace dockherd::agent {
+
+DOCKHERD_RECORD(ProxySettings, network_socket, entry_port, certificates)
+DOCKHERD_RECORD(NamedNetwork, id, name, vni, gateway, subnet)
+DOCKHERD_RECORD(NameAsker, has_hosts_servers, links, redirected_server, is_forwarded, gateway,
+                address, addresses)
+DOCKHERD_RECORD(LinkedNetwork, vni, name, gateway)
+DOCKHERD_RECORD(Endpoint, container, vni, names, address, address6, is_unhealthy)
+DOCKHERD_RECORD(NetworksNotice, all, networks, endpoints)
+DOCKHERD_RECORD(HostNames, hostname, is_away, is_gone, all)
+DOCKHERD_RECORD(EntryTarget, container, address, port, proxy)
+DOCKHERD_RECORD(EntryPort, port, is_udp)
+DOCKHERD_RECORD(EntryPlan, ports, web, own_web, private_ports, private_web, inside)
+DOCKHERD_RECORD(RelayState, templates, ports_processes, web_processes, port_map, web, own_web,
+                private_web, certificates, has_certificates, datagram_ports)
+
+inline void to_json(json& text, const NamesUpdate& update) {
+  text = {{"is_first", update.is_first},
+          {"networks", update.networks},
+          {"askers", update.askers},
+          {"hosts", json::object()}};
+  for (const auto& [id, names] : update.hosts) text["hosts"][id.hex()] = names;
+}
+
+inline void from_json(const json& text, NamesUpdate& update) {
+  update.is_first = member_at(text, {"is_first"}) == true;
+  member_at(text, {"networks"}).get_to(update.networks);
+  member_at(text, {"askers"}).get_to(update.askers);
+  for (const auto& [key, names] : text.at("hosts").get<std::map<std::string, HostNames>>()) {
+    if (const auto id = NodeId::from_hex(key)) update.hosts[*id] = names;
+  }
+}
+
+DOCKHERD_RECORD(ProxyRequest, settings, names, plan, memory, recalls)
+DOCKHERD_RECORD(ProxyAnswer, gateways, failure, memory)
+DOCKHERD_RECORD(ProxyState, told, relay)
+
+namespace {
+
+template <typename Message>
+Result<Message> proxy_message_in(std::string_view text) {
+  const auto document = parse_large_json(text, longest_proxy_message);
+  if (!document) return document.error();
+  return record_from<Message>(*document, "a message of the proxy");
+}
+
+}  // namespace
+
+std::string encode_proxy_request(const ProxyRequest& request) {
+  return dump_json(request) + "\n";
+}
+
+Result<ProxyRequest> decode_proxy_request(std::string_view line) {
+  return proxy_message_in<ProxyRequest>(line);
+}
+
+std::string encode_proxy_answer(const ProxyAnswer& answer) {
+  return dump_json(answer) + "\n";
+}
+
+Result<ProxyAnswer> decode_proxy_answer(std::string_view line) {
+  return proxy_message_in<ProxyAnswer>(line);
+}
+
+std::string encode_proxy_state(const ProxyState& state) {
+  return dump_json(state);
+}
+
+Result<ProxyState> decode_proxy_state(std::string_view text) {
+  return proxy_message_in<ProxyState>(text);
+}
+
+}  // namespace dockherd::agent

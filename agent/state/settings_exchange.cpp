@@ -1,0 +1,94 @@
+#include "agent/state/settings_exchange.hpp"
+
+#include "base/json_path.hpp"
+#include "base/split.hpp"
+#include "trust/users_file.hpp"
+
+namespace dockherd::agent {
+
+SettingsExchange::SettingsExchange(Herd& herd, config::SettingsStore* store)
+    : herd_(herd), store_(store) {
+  if (store_ != nullptr) herd_.settings_sum = store_->settings().sum();
+}
+
+void SettingsExchange::tell_sum(const NodeId& to) {
+  if (store_ != nullptr)
+    herd_.bus.notify(to, std::string(topic_settings), dump_json(json{{"sum", herd_.settings_sum}}));
+}
+
+Result<void> SettingsExchange::merge(const config::HerdSettings& other) {
+  const auto merged = store_->merge(other);
+  const std::string failure = merged ? "" : merged.error().message;
+  if (std::exchange(write_failure_, failure) != failure && !merged)
+    herd_.log->error("the herd's settings are not taken over error={}", failure);
+  if (!merged) return merged.error();
+  if (*merged) herd_.settings_sum = store_->settings().sum();
+  return {};
+}
+
+/// A notice has the sender's "sum", and may have "entries". One that is "last" gets no answer, so
+/// that two agents never go on for ever.
+Result<void> SettingsExchange::take(const NodeId& from, const std::string& notice) {
+  if (store_ == nullptr) return {};
+  if (herd_.nodes.find(from) == nullptr)
+    return Error(errc::bad_request, "settings of a node that is not a peer");
+  const auto told = parse_json(notice);
+  if (!told) return told.error();
+  const json& entries = member_at(*told, {"entries"});
+  if (auto merged = merge(config::HerdSettings::from_json(entries)); !merged) return merged;
+  if (find_text(*told, "sum") == herd_.settings_sum || member_at(*told, {"last"}) == true)
+    return {};
+  const json all{{"sum", herd_.settings_sum},
+                 {"entries", store_->settings().to_json()},
+                 {"whole", true},
+                 {"last", member_at(*told, {"whole"}) == true}};
+  herd_.bus.notify(from, std::string(topic_settings), dump_json(all));
+  return {};
+}
+
+Result<void> SettingsExchange::change(json values) {
+  // The tokens of a user who is removed must not come back with a new user of that name.
+  const json asked = values;
+  for (const auto& [key, value] : asked.items()) {
+    const std::string name(halves_of(key, '/').second);
+    const trust::User* user = herd_.users == nullptr ? nullptr : herd_.users->find(name);
+    if (!key.starts_with("user/") || !value.is_null() || user == nullptr) continue;
+    for (const trust::StoredToken& token : user->tokens)
+      values["token/" + name + "/" + token.sha256] = nullptr;
+  }
+  const auto now = std::chrono::floor<std::chrono::milliseconds>(herd_.clock.wall_now());
+  const auto changes = store_->settings().changes(values, now.time_since_epoch().count());
+  if (!changes) return changes.error();
+  config::HerdSettings after = store_->settings();
+  after.merge(*changes);
+  if (auto checked = config::check_tunnel_hosts(after.applied_to(config::TunnelHosts())); !checked)
+    return checked;
+  if (auto merged = merge(*changes); !merged) return merged;
+  herd_.bus.notify_all(
+      std::string(topic_settings),
+      dump_json(json{{"sum", herd_.settings_sum}, {"entries", changes->to_json()}}));
+  return {};
+}
+
+Result<json> SettingsExchange::serve(const std::string& action, const json& fields,
+                                     const trust::Principal& caller) {
+  if (!caller.is_admin()) return trust::forbidden(action + " is for admins");
+  if (store_ == nullptr)
+    return Error(errc::bad_request,
+                 herd_.settings.hostname +
+                     " keeps no settings of the herd: its conf.json has no stateDirectory");
+  if (action == "change-settings") {
+    if (auto changed = change(member_at(fields, {"changes"})); !changed) return changed.error();
+  }
+  json answer{{"settings", store_->settings().values_of("setting")},
+              {"hosts", store_->settings().values_of("host")},
+              {"sum", herd_.settings_sum}};
+  if (herd_.users != nullptr && herd_.users->in_use()) {
+    const auto file = parse_json(trust::render_users(herd_.users->users()));
+    if (!file) return file.error();
+    answer["users"] = member_at(*file, {"users"});
+  }
+  return answer;
+}
+
+}  // namespace dockherd::agent

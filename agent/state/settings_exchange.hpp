@@ -1,0 +1,34 @@
+// Spreads the herd-wide settings. A change is sent to all agents. Agents that meet compare sums,
+// and send each other everything when these differ.
+#pragma once
+
+#include "agent/state/herd.hpp"
+#include "config/settings_store.hpp"
+
+namespace dockherd::agent {
+
+/// Notice between agents; see docs/bus.md.
+inline constexpr std::string_view topic_settings = "settings";
+
+/// One thread only.
+class SettingsExchange {
+ public:
+  /// Without a store this node takes no part.
+  SettingsExchange(Herd& herd, config::SettingsStore* store);
+
+  void tell_sum(const NodeId& to);
+  Result<void> take(const NodeId& from, const std::string& notice);
+
+  /// The actions list-settings and change-settings.
+  Result<json> serve(const std::string& action, const json& fields, const trust::Principal& caller);
+
+ private:
+  Result<void> change(json values);
+  Result<void> merge(const config::HerdSettings& other);
+
+  Herd& herd_;
+  config::SettingsStore* store_;
+  std::string write_failure_;  // Logged once.
+};
+
+}  // namespace dockherd::agent

@@ -1,0 +1,42 @@
+// `dockherd proxy`: serves names and ports for the agent, also while that is away.
+#include <CLI/CLI.hpp>
+
+#include "agent/proxy/proxy.hpp"
+#include "base/log.hpp"
+#include "cli/commands/commands.hpp"
+#include "cli/output/complaint.hpp"
+#include "config/node_options.hpp"
+
+namespace dockherd::cli {
+
+namespace {
+
+class ProxyCommand final : public Command {
+ public:
+  void declare(CLI::App& app) override {
+    app.add_option("--socket", socket_, "where the agent calls it (proxySocket)")
+        ->type_name("PATH")
+        ->capture_default_str();
+    app.add_option("--folder", folder_, "for what it knows; must be empty after a boot")
+        ->type_name("PATH")
+        ->capture_default_str();
+  }
+
+  int run() override {
+    if (const auto configured = configure_logging({}); !configured)
+      return complain(configured.error());
+    return agent::run_proxy({socket_, folder_});
+  }
+
+ private:
+  std::string socket_ = config::NodeOptions().proxy_socket;
+  std::string folder_ = "/run/dockherd-proxy";
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_proxy_command() {
+  return std::make_unique<ProxyCommand>();
+}
+
+}  // namespace dockherd::cli

@@ -1,0 +1,123 @@
+// `dockherd user add|set|token|rm|ls`: users and tokens of the whole herd.
+#include <CLI/CLI.hpp>
+
+#include "cli/commands/commands.hpp"
+#include "cli/commands/settings_change.hpp"
+#include "cli/herd/herd_command.hpp"
+#include "cli/herd/new_token.hpp"
+#include "cli/output/complaint.hpp"
+#include "cli/output/json_access.hpp"
+#include "cli/output/listing.hpp"
+#include "cli/output/terminal.hpp"
+
+namespace dockherd::cli {
+
+namespace {
+
+class UserCommand final : public HerdCommand {
+ protected:
+  void declare_own(CLI::App& app) override {
+    app.add_option("ACTION", action_, "add, set, token (a further one), rm or ls")
+        ->required()
+        ->check(CLI::IsMember({"add", "set", "token", "rm", "ls", "list"}).description(""));
+    app.add_option("NAME", name_, "the user");
+    app.add_option("TOKEN", token_id_, "for rm: only the token with this id");
+    app.add_option("--role", role_, "viewer, operator or admin")->type_name("ROLE");
+    app.add_option("--quota", quota_, R"(as in the users file: {"containers": 10})")
+        ->type_name("JSON");
+    app.add_option("--allow", allow_, R"(as in the users file: {"gpus": true})")->type_name("JSON");
+    add_listing_options(app, flags_, "names");
+  }
+
+  int ask(HerdClient& herd) override {
+    const auto settings = herd.verb(json{{"action", "list-settings"}});
+    const auto users = settings ? users_in(*settings) : settings.error();
+    if (!users) return complain(users.error());
+    if (action_.starts_with('l')) return list(settings->at("users"));
+    if (const std::string fault = fault_with(*users); !fault.empty())
+      return complain(fault, exit_code::usage);
+    const trust::User user = users->contains(name_) ? users->at(name_) : trust::User();
+    auto changes =
+        action_ == "rm" ? removal_of(user) : rights_after(member(settings->at("users"), name_));
+    if (!changes) return complain(changes.error());
+    const bool makes_token = action_ == "add" || action_ == "token";
+    const NewToken token = new_token_for(user);
+    if (makes_token) token.add_to(*changes, name_);
+    const auto code = change_settings(herd, *changes);
+    if (!code) return complain(code.error());
+    if (!makes_token) return *code;
+    remark("The token " + token.stored.id + " of " + name_ + " is shown this once:");
+    print(token.text + "\n");
+    return *code;
+  }
+
+ private:
+  std::string fault_with(const trust::Users& users) const {
+    const bool gives_rights = role_ || quota_ || allow_;
+    if (!trust::is_user_name(name_)) return "NAME must be " + std::string(trust::user_name_rule);
+    if (action_ == "add" && users.contains(name_))
+      return "there is a user " + name_ + "; \"dockherd user token " + name_ +
+             "\" makes a further token";
+    if (action_ != "add" && !users.contains(name_)) return "there is no user " + name_;
+    if (action_ == "add" && !role_) return "give --role viewer, operator or admin";
+    if (action_ == "set" && !gives_rights) return "give --role, --quota or --allow";
+    if (action_ == "rm" && gives_rights) return "rm takes no --role, --quota and --allow";
+    return token_id_ && action_ != "rm" ? "only rm takes the id of a token" : "";
+  }
+
+  Result<json> rights_after(json user) const {
+    if (!role_ && !quota_ && !allow_) return json::object();
+    if (user.is_object()) user.erase("tokens");
+    if (role_) user["role"] = *role_;
+    for (const auto& [key, text] : {std::pair("quota", quota_), std::pair("allow", allow_)}) {
+      if (!text) continue;
+      const auto value = parse_json(*text);
+      if (!value)
+        return Error(errc::bad_request,
+                     std::string("--") + key + " must be JSON: " + value.error().message);
+      user[key] = *value;
+    }
+    return json{{"user/" + name_, user}};
+  }
+
+  Result<json> removal_of(const trust::User& user) const {
+    if (!token_id_) return json{{"user/" + name_, nullptr}};
+    json changes;
+    for (const trust::StoredToken& token : user.tokens) {
+      if (token.id == *token_id_) changes["token/" + name_ + "/" + token.sha256] = nullptr;
+    }
+    if (changes.is_null()) return Error(errc::bad_request, name_ + " has no token " + *token_id_);
+    return changes;
+  }
+
+  int list(const json& users) const {
+    Listing listing{{{"Name", "NAME"},
+                     {"Role", "ROLE"},
+                     {"Tokens", "TOKENS"},
+                     {"Quota", "QUOTA"},
+                     {"Allow", "ALLOW"}},
+                    "Name",
+                    {}};
+    for (const auto& [name, user] : users.items()) {
+      json row{{"Name", name}, {"Role", member(user, "role")}, {"Tokens", json::array()}};
+      for (const json& token : list_member(user, "tokens"))
+        row["Tokens"].push_back(member(token, "id"));
+      row["Quota"] = user.contains("quota") ? dump_json(user["quota"]) : "";
+      row["Allow"] = user.contains("allow") ? dump_json(user["allow"]) : "";
+      listing.rows.push_back(std::move(row));
+    }
+    return show(listing, flags_);
+  }
+
+  std::string action_, name_;
+  std::optional<std::string> token_id_, role_, quota_, allow_;
+  ListingFlags flags_;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_user_command() {
+  return std::make_unique<UserCommand>();
+}
+
+}  // namespace dockherd::cli

@@ -1,0 +1,32 @@
+// Which ports and names on the web are reachable at which hosts, by the lists of hosts and
+// containers. Pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/json_reader.hpp"
+
+namespace dockherd::cli {
+
+struct ExposedPort {
+  std::string port;  ///< "5432/tcp", or a name on the web: "http://shop.example.org".
+  std::string container, host;
+  std::int64_t container_port = 0;
+  std::string only_at;      ///< The one address of its host that it is published on; else empty.
+  bool is_private = false;  ///< Other hosts serve it within private networks only.
+  std::vector<std::string> public_addresses =
+      {};  ///< Where the Internet reaches it, unless a firewall is in the way.
+
+  bool is_of_all_hosts() const { return only_at.empty() && !is_private; }
+  /// Where it is served, in words.
+  std::string reach() const;
+};
+
+/// `nodes` of list-nodes; `containers` of list-containers, with `dockerInstance`.
+std::vector<ExposedPort> exposed_ports(const json& nodes, const json& containers);
+
+/// The database that usually has this port; empty for any other.
+std::string_view database_at(std::int64_t port);
+
+}  // namespace dockherd::cli

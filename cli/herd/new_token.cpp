@@ -1,0 +1,45 @@
+#include "cli/herd/new_token.hpp"
+
+#include <algorithm>
+#include <ctime>
+
+#include "trust/token.hpp"
+#include "trust/users_file.hpp"
+
+namespace dockherd::cli {
+
+namespace {
+
+std::string token_time() {
+  const std::time_t now = std::time(nullptr);
+  std::tm parts{};
+  char text[32] = "";
+  ::gmtime_r(&now, &parts);
+  std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", &parts);
+  return text;
+}
+
+std::string next_token_id(const trust::User& user) {
+  for (std::size_t number = 1;; ++number) {
+    std::string id = "t" + std::to_string(number);
+    const bool taken = std::any_of(user.tokens.begin(), user.tokens.end(),
+                                   [&id](const auto& token) { return token.id == id; });
+    if (!taken) return id;
+  }
+}
+
+}  // namespace
+
+NewToken new_token_for(const trust::User& user) {
+  const std::string text = trust::new_token();
+  return {text, {next_token_id(user), trust::hash_of(text), token_time()}};
+}
+
+Result<trust::Users> users_in(const json& settings) {
+  if (!settings.contains("users"))
+    return Error(errc::declined,
+                 R"(this herd has no users: give each host a users file, "users" in conf.json)");
+  return trust::parse_users(dump_json(json{{"users", settings.at("users")}}));
+}
+
+}  // namespace dockherd::cli

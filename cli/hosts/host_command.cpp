@@ -1,0 +1,75 @@
+#include "cli/hosts/host_command.hpp"
+
+#include <CLI/CLI.hpp>
+
+#include "cli/hosts/herd_hosts.hpp"
+
+namespace dockherd::cli {
+
+namespace {
+
+class HostCommand final : public Command {
+ public:
+  void declare(CLI::App& app) override {
+    app.require_subcommand(1);
+    CLI::App& adds = declare_action(
+        app, "add", "Makes servers hosts of the herd; the first makes the herd.", add_hosts);
+    adds.add_option("HOST", options_.hosts, "[USER@]HOST[:PORT], as for ssh")->required();
+    declare_packages(adds);
+    adds.add_option("--name", options_.name, "its name in the herd (default: the machine's)")
+        ->type_name("NAME");
+    adds.add_option("--address", options_.address,
+                    "where other hosts call it (default: where ssh does)")
+        ->type_name("IP");
+    adds.add_flag("--private-ports", options_.has_private_ports,
+                  "keep its ports off the others' public addresses");
+    CLI::App& removes =
+        declare_action(app, "rm", "Drains hosts, and takes dockherd off them.", remove_hosts);
+    removes.add_option("HOST", options_.hosts, "its name, or [USER@]HOST[:PORT]")->required();
+    removes.add_flag("-f,--force", options_.is_forced,
+                     "also when it does not answer, or something cannot move");
+    CLI::App& upgrades =
+        declare_action(app, "upgrade", "Installs a new package, host by host.", upgrade_hosts);
+    upgrades.add_option("HOST", options_.hosts,
+                        "its name, or [USER@]HOST[:PORT]; without any, all");
+    declare_packages(upgrades);
+  }
+
+  int run() override { return action_(options_); }
+
+ private:
+  using Action = int (*)(const HostOptions&);
+
+  CLI::App& declare_action(CLI::App& app, const char* name, const char* help, Action action) {
+    CLI::App& command = *app.add_subcommand(name, help);
+    command.callback([this, action] { action_ = action; });
+    command
+        .add_option("--context", options_.context,
+                    "the herd's name (default: the one in use, or herd)")
+        ->type_name("CONTEXT");
+    command.add_flag("-y,--yes", options_.is_confirmed,
+                     "do not ask first; needed without a terminal");
+    command.add_flag("--dry-run", options_.is_dry_run, "only show what it would do");
+    return command;
+  }
+
+  void declare_packages(CLI::App& command) {
+    command
+        .add_option("--package", options_.packages,
+                    "dockherd_VERSION_ARCH.deb; once for each architecture")
+        ->type_name("FILE")
+        ->allow_extra_args(false)
+        ->check(CLI::ExistingFile.description(""));
+  }
+
+  HostOptions options_;
+  Action action_ = add_hosts;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_host_command() {
+  return std::make_unique<HostCommand>();
+}
+
+}  // namespace dockherd::cli

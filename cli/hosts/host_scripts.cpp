@@ -1,0 +1,169 @@
+#include "cli/hosts/host_scripts.hpp"
+
+#include "base/split.hpp"
+#include "base/text.hpp"
+#include "cli/health/firewall_commands.hpp"
+#include "cli/herd/ssh_destination.hpp"
+
+namespace dockherd::cli {
+
+namespace {
+
+/// Package lists may be missing or old. Ubuntu's needrestart would restart services that have
+/// nothing to do with this.
+constexpr const char* apt_function = R"sh(
+export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
+apt() { apt-get -qq --yes -o DPkg::Lock::Timeout=600 -o Dpkg::Options::=--force-confold "$@" </dev/null; }
+get() { apt install "$@" 2>/dev/null || { apt update || true; apt install "$@"; }; }
+)sh";
+
+std::string variable(const char* name, const std::string& value) {
+  return std::string(name) + "=" + shell_quoted(value) + "\n";
+}
+
+}  // namespace
+
+std::string docker_script() {
+  return std::string(apt_function) + "get docker.io\nsystemctl enable --now docker\n";
+}
+
+std::string install_script(const std::string& file, bool installs_docker) {
+  return variable("package", "/var/cache/dockherd/" + file) + R"sh(
+mkdir -p /var/cache/dockherd
+cat >/var/cache/dockherd/new
+rm -f /var/cache/dockherd/*.deb
+mv /var/cache/dockherd/new "$package"
+)sh" + (installs_docker ? docker_script() : apt_function) +
+         R"sh(
+get --no-remove --no-install-recommends "$package" ca-certificates haproxy openssl
+if ip link add dockherd-try type wireguard 2>/dev/null; then ip link delete dockherd-try; else get wireguard-go; fi
+)sh";
+}
+
+std::string new_herd_script() {
+  return R"sh(
+umask 077
+work=$(mktemp -d)
+trap 'rm -r "$work"' EXIT
+mkdir -p "$work/etc/dockherd"
+cd "$work/etc/dockherd"
+dockherd keygen >/dev/null
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 7300 -subj '/CN=dockherd authority' \
+  -addext keyUsage=critical,keyCertSign -keyout ca.key -out ca.pem 2>/dev/null
+echo '{"users": {}}' >users.json
+cat >cluster.yaml <<END
+# How agents find and reach each other, the same on every host: dockherd.conf(5) has every key.
+herd: herd
+bus:
+  ports: 7401-7409
+# All traffic between hosts goes by UDP 7401. "dockherd host add" keeps the list of hosts.
+tunnel:
+  enabled: true
+END
+chmod 644 ca.pem cluster.yaml
+chown dockherd herd.key users.json
+tar -c -C "$work" etc/dockherd
+)sh";
+}
+
+std::string herd_files_script() {
+  return "cd /\ntar -c etc/dockherd $(ls var/lib/dockherd/herd-settings.json 2>/dev/null)\n";
+}
+
+/// The key is put in place last: a host that has it counts as set up.
+std::string join_script(const HostIdentity& host) {
+  return variable("name", host.name) + variable("address", host.address) +
+         variable("conf", host.conf) + R"sh(
+umask 077
+work=$(mktemp -d)
+trap 'rm -r "$work"' EXIT
+tar -x -C "$work"
+cd "$work/etc/dockherd"
+printf '%s\n' "$conf" >conf.json
+chmod 644 conf.json
+[ ! -e cluster.yaml ] || sed -i '/^ *advertise:/d' cluster.yaml
+if [ -e ca.key ]; then
+  echo "subjectAltName=DNS:$name,DNS:localhost,IP:127.0.0.1${address:+,IP:$address}" >"$work/names"
+  openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=dockherd -keyout host.key 2>/dev/null |
+    openssl x509 -req -CA ca.pem -CAkey ca.key -set_serial "0x$(openssl rand -hex 16)" -days 3650 \
+      -extfile "$work/names" -out host.pem 2>/dev/null
+  chmod 644 host.pem
+  chown dockherd host.key
+fi
+mv herd.key "$work"
+systemctl stop dockherd.socket dockherd.service
+cp -a . /etc/dockherd/
+chmod 755 /etc/dockherd
+rm -f /var/lib/dockherd/herd-settings.json
+if [ -e "$work/var/lib/dockherd/herd-settings.json" ]; then
+  install -d -o dockherd -g dockherd -m 700 /var/lib/dockherd
+  install -o dockherd -m 600 "$work/var/lib/dockherd/herd-settings.json" /var/lib/dockherd/
+fi
+install -o dockherd -m 600 "$work/herd.key" /etc/dockherd/
+systemctl start dockherd.socket dockherd.service || { journalctl --no-pager -o cat -n 8 -u dockherd >&2; false; }
+)sh";
+}
+
+std::vector<std::string> opening_commands(const HostFacts& facts, bool in_tunnel,
+                                          std::int64_t network_port, std::int64_t entry_port) {
+  if (facts.firewall.empty()) return {};
+  FirewallNeeds needs{facts.firewall,
+                      {"tunnel", "inside", "names", "agents"},
+                      network_port,
+                      entry_port,
+                      {digits_of(facts.http_port)}};
+  if (entry_port != 0) needs.kinds.insert("ports");
+  needs.kinds.insert(in_tunnel ? "relay" : "beacons");
+  if (!in_tunnel) needs.agent_ports.insert(needs.agent_ports.end(), {5671, 7400, 7401});
+  if (!in_tunnel && entry_port != 0) needs.agent_ports.push_back(entry_port + 3);
+  return firewall_commands(needs);
+}
+
+std::string firewall_script(const HostFacts& facts, const std::vector<std::string>& commands) {
+  std::string script;
+  for (const std::string& command : commands) {
+    script += command + "\n";
+    if (!command.starts_with("nft ")) continue;
+    const std::string rule = command.substr(command.find(' ') + 1);  // It is quoted.
+    script.append("grep -qxF ")
+        .append(rule)
+        .append(" /etc/nftables.conf || printf '\\n%s\\n' ")
+        .append(rule)
+        .append(" >>/etc/nftables.conf\n");
+  }
+  if (facts.firewall == "iptables")
+    script += "! command -v netfilter-persistent || netfilter-persistent save\n";
+  return script + "mkdir -p /var/cache/dockherd\ntouch /var/cache/dockherd/firewall-opened\n";
+}
+
+/// The container's programs are the host's own. Each host's name server listens at its gateway.
+std::string reach_script(const std::vector<std::string>& others) {
+  return variable("others", join(others, " ")) + R"sh(
+herd="docker -H unix:///run/dockherd.sock"
+here="docker -H unix:///var/run/docker.sock"
+check=dockherd-check-$$
+trap '{ $herd network rm $check; $here rmi $check; } >/dev/null 2>&1 || true' EXIT
+cd /
+tar -c --no-recursion $(ls -d bin lib lib64 2>/dev/null) | $here import - $check >/dev/null
+$herd network create $check >/dev/null
+for host in $others; do
+  gateway=$($herd network inspect -f '{{(index .IPAM.Config 0).Gateway}}' "$host/$check")
+  set -- "$@" "$host=$gateway"
+done
+mounts=$(for folder in usr bin lib lib64; do [ -L $folder ] || [ ! -d $folder ] || echo "-v /$folder:/$folder:ro"; done)
+$here run --rm --network $check $mounts $check bash -c '
+  for each; do
+    (until timeout 2 bash -c ": </dev/tcp/${each#*=}/53" 2>/dev/null; do
+       [ $SECONDS -lt 30 ] || { echo "${each%=*}"; break; }
+       sleep 0.2
+     done) &
+  done
+  wait' check "$@"
+)sh";
+}
+
+std::string purge_script() {
+  return std::string(apt_function) + "! dpkg -s dockherd >/dev/null 2>&1 || apt purge dockherd\n";
+}
+
+}  // namespace dockherd::cli

@@ -1,0 +1,116 @@
+#include "cli/hosts/join_plan.hpp"
+
+#include <algorithm>
+
+#include "base/address.hpp"
+#include "base/text.hpp"
+#include "cli/containers/container_rows.hpp"
+#include "cli/containers/exposed_ports.hpp"
+#include "cli/hosts/host_scripts.hpp"
+#include "cli/output/json_access.hpp"
+#include "config/conf_file.hpp"
+#include "config/tunnel_hosts.hpp"
+
+namespace dockherd::cli {
+
+namespace {
+
+/// A member's, without what is about that one host.
+std::string conf_for(json conf, const Newcomer& host) {
+  for (const char* key :
+       {"offer", "expose", "docker", "dockerHost", "dockerPort", "dockerTls", "restServicePort"})
+    conf.erase(key);
+  const auto listen = parse_listen_address(text_member(conf, "http"), IpVersion::any);
+  const bool is_open = listen && listen->address && !is_loopback(*listen->address);
+  conf["http"] = (is_open ? "0.0.0.0:" : "127.0.0.1:") + host.facts.http_port;
+  conf["hostname"] = host.facts.hostname;
+  if (host.has_private_ports) conf["expose"] = "private";
+  return conf.dump(2, ' ', false, json::error_handler_t::replace);
+}
+
+std::string why_not(const HerdFacts& herd, const Newcomer& host) {
+  const HostFacts& facts = host.facts;
+  if (facts.architecture.empty())
+    return "it needs dpkg and systemd, and has " + facts.system +
+           "; the tarball is for other systems";
+  if (!facts.key.empty() && facts.key != herd.key)
+    return "it has the key of another herd; \"apt-get purge dockherd\" there takes it out of that";
+  if (!config::is_group_word(facts.hostname))
+    return "its name must be " + std::string(config::group_word_rule) + ": give it one by --name";
+  if (!host.address.empty() && !config::is_outside_address(host.address))
+    return "--address must be an IP address that other hosts can call";
+  if (facts.http_port.empty()) return "its ports 8080 to 8099 are all in use";
+  if (!facts.key.empty() && host.has_private_ports)
+    return R"(it is in the herd already: put "expose": "private" into its conf.json)";
+  const bool is_in_use =
+      std::any_of(herd.nodes.begin(), herd.nodes.end(), [&facts](const json& node) {
+        return member(node, "hostname") == facts.hostname && member(node, "state") != "lost";
+      });
+  // A listed host with this address was set up anew, or an earlier try was cut off.
+  const bool is_anothers =
+      herd.hosts.contains(facts.hostname) && member(herd.hosts[facts.hostname], "ssh") != host.ssh;
+  if (facts.key.empty() && (is_in_use || is_anothers))
+    return "the herd has another host " + facts.hostname + ": give this one a name by --name";
+  return "";
+}
+
+}  // namespace
+
+std::string address_for(const HostFacts& facts, const std::string& reached_at) {
+  if (is_public_address(facts.address)) return facts.address;
+  return config::is_outside_address(reached_at) ? reached_at : facts.address;
+}
+
+Result<JoinSteps> plan_join(const HerdFacts& herd, const Newcomer& host) {
+  if (const std::string why = why_not(herd, host); !why.empty())
+    return Error(errc::declined, host.ssh + " cannot join: " + why);
+  const HostFacts& facts = host.facts;
+  JoinSteps steps;
+  steps.installs_docker = !facts.has_docker;
+  steps.installs_package = facts.package.empty() || !facts.has_socket;
+  steps.gets_files = facts.key.empty();
+  steps.entry = {{"address", host.address}, {"ssh", host.ssh}};
+  // Another admin may reach it by another name, and that is no change.
+  const json& listed = member(herd.hosts, facts.hostname);
+  steps.is_listed = listed.is_object() && (member(listed, "address") == host.address ||
+                                           (!host.has_given_address && !steps.gets_files));
+  const config::NodeOptions usual;
+  const auto port_or = [&herd](const char* key, std::int64_t otherwise) {
+    return herd.conf.contains(key) ? static_cast<std::int64_t>(number_member(herd.conf, key))
+                                   : otherwise;
+  };
+  if (!facts.was_opened)
+    steps.firewall =
+        opening_commands(facts, herd.in_tunnel, port_or("networkPort", usual.network_port),
+                         port_or("entryPort", usual.entry_port));
+  steps.conf = conf_for(herd.conf, host);
+  return steps;
+}
+
+std::vector<std::string> newly_public(const HerdFacts& herd, const std::vector<Newcomer>& hosts) {
+  std::vector<std::string> sentences, new_addresses;
+  for (const Newcomer& host : hosts) {
+    if (host.facts.key.empty() && is_public_address(host.address))
+      new_addresses.push_back(host.address);
+  }
+  for (const ExposedPort& port : exposed_ports(herd.nodes, herd.containers)) {
+    if (port.is_of_all_hosts() && !new_addresses.empty())
+      sentences.push_back(port.port + " of " + port.container + " on " + port.host + ", at " +
+                          join(new_addresses));
+  }
+  std::vector<std::string> all_addresses = new_addresses;
+  for (const auto& [name, address] : addresses_in(herd.nodes)) {
+    if (is_public_address(address)) all_addresses.push_back(address);
+  }
+  for (const Newcomer& host : hosts) {
+    std::vector<std::string> others = all_addresses;
+    std::erase(others, host.address);
+    if (!host.facts.key.empty() || host.has_private_ports || others.empty()) continue;
+    for (const std::string& port : host.facts.ports)
+      sentences.push_back(port + " on " + host.facts.hostname + ", at " +
+                          shortened(join(others), 200));
+  }
+  return sentences;
+}
+
+}  // namespace dockherd::cli

@@ -1,0 +1,60 @@
+#include "config/settings_store.hpp"
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+
+#include "base/json_path.hpp"
+#include "base/limits.hpp"
+#include "base/text_file.hpp"
+#include "trust/atomic_file.hpp"
+
+namespace dockherd::config {
+
+Result<SettingsStore> SettingsStore::open(const std::filesystem::path& directory,
+                                          std::vector<std::string> key_ids) {
+  SettingsStore store;
+  store.file_ = directory / "herd-settings.json";
+  store.key_ids_ = std::move(key_ids);
+  std::error_code failure;
+  if (!std::filesystem::exists(store.file_, failure) && !failure) return store;
+  const auto text = read_text_file(store.file_, limits::json_bytes);
+  if (!text) return Error(errc::bad_config, text.error().message).at_field("stateDirectory");
+  const auto document = parse_json(*text);
+  if (!document || !member_at(*document, {"entries"}).is_object() ||
+      !member_at(*document, {"keys"}).is_array())
+    return Error(errc::bad_config,
+                 store.file_.string() +
+                     " is damaged: remove it, and the other hosts send what it had")
+        .at_field("stateDirectory");
+  const json& keys = document->at("keys");
+  const auto is_own = [&store](const json& id) {
+    return id.is_string() && std::ranges::count(store.key_ids_, id.get<std::string>()) > 0;
+  };
+  if (!keys.empty() && std::none_of(keys.begin(), keys.end(), is_own)) return store;
+  store.settings_ = HerdSettings::from_json(document->at("entries"));
+  store.has_other_keys_ = keys != json(store.key_ids_);
+  return store;
+}
+
+Result<void> SettingsStore::write(const HerdSettings& settings) const {
+  if (trust::replace_file(file_,
+                          dump_json(json{{"keys", key_ids_}, {"entries", settings.to_json()}})))
+    return {};
+  return Error(errc::internal, file_.string() + " cannot be written: " + std::strerror(errno));
+}
+
+Result<void> SettingsStore::note_keys() const {
+  return has_other_keys_ ? write(settings_) : Result<void>();
+}
+
+Result<bool> SettingsStore::merge(const HerdSettings& other) {
+  HerdSettings merged = settings_;
+  if (!merged.merge(other)) return false;
+  if (auto written = write(merged); !written) return written.error();
+  settings_ = std::move(merged);
+  if (changed_) changed_();
+  return true;
+}
+
+}  // namespace dockherd::config
