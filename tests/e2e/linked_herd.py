@@ -10,6 +10,9 @@ from herdlab.host import Host
 from herdlab.lab import herd_is_whole
 
 SERVE = "mkdir -p /w; echo $0 > /w/index.html; exec httpd -f -p 80 -h /w"
+ECHO = "import socket; s = socket.socket(2, 2); s.bind(('', 53))\n" \
+       "while True: data, client = s.recvfrom(99); s.sendto(data + b' back', client)"
+
 
 
 def machines_programs(host: Host) -> list[str]:
@@ -22,7 +25,7 @@ class LinkedHerd:
     """`key`: the herd has one, and what its containers say between hosts is encrypted. `conf`: more
     for the agents' conf.json."""
 
-    def __init__(self, directory, count=3, key=False, conf=None):
+    def __init__(self, directory, count=3, key=False, conf=None, cluster=None):
         self.lab = Lab(linked=True)
         self.hosts = self.lab.up(count)
         conf = {"networkPort": 7401, **(conf or {})}
@@ -31,7 +34,7 @@ class LinkedHerd:
             subprocess.run([self.lab.program("dockherd"), "keygen", file], check=True,
                            capture_output=True)
             conf["key"] = str(file)
-        self.agents = self.lab.start_agents(conf=conf)
+        self.agents = self.lab.start_agents(conf=conf, cluster=cluster)
         herd_is_whole(self.agents)
         self.docker = Cli(self.agents[1], directory)
 

@@ -10,13 +10,10 @@ import pytest
 
 from docker_cli import on
 from herdlab import until
-from linked_herd import SERVE, LinkedHerd, machines_programs
+from linked_herd import ECHO, SERVE, LinkedHerd, machines_programs
 
 SEND = "import socket; s = socket.socket(2, 2); s.settimeout(2); s.sendto(b'ping', ('127.0.0.1', {})); " \
        "print(s.recv(99).decode())"
-ECHO = "import socket; s = socket.socket(2, 2); s.bind(('', 53))\n" \
-       "while True: data, client = s.recvfrom(99); s.sendto(data + b' back', client)"
-
 # Accepts the handshake with the key of RFC 6455's example, then sends back what it gets.
 WEB_SOCKET = r"""
 while read -r line && [ ${#line} -gt 1 ]; do :; done

@@ -80,6 +80,7 @@ class Host:
         self.lab.network.plug(self.number, init, self.lab.static_neighbours)
         if self.lab.linked and isinstance(self.daemon, Dockerd):
             self.start_net(self.net_program)  # Before Docker, as in the package.
+            self.start_proxy()
         if self.daemon:
             self.daemon.start()
 
@@ -230,6 +231,19 @@ class Host:
                                                 log=self.directory / "net.log")[1])
         until(lambda: self.run("test", "-S", socket, check=False).returncode == 0, 30,
               what=f"dockherd-net of {self.name}")
+
+    @property
+    def proxy(self) -> int | None:
+        """The process that serves names and ports for the agent."""
+        return processes.recall(self.directory / "proxy.pid")
+
+    def start_proxy(self) -> None:
+        """Does nothing where the lab's programs are those of a release that has none."""
+        wrapper, pid = self.spawn(self.lab.program("dockherd"), "proxy", log=self.directory / "proxy.log")
+        socket = pathlib.Path(f"/proc/{self.init}/root/run/dockherd-proxy.sock")
+        until(lambda: socket.exists() or wrapper.poll() is not None, 30, what=f"the proxy of {self.name}")
+        if wrapper.poll() is None:
+            processes.remember(self.directory / "proxy.pid", pid)
 
     def agent(self, **settings):
         """A new agent beside the daemon, not started yet. See Agent."""
