@@ -220,7 +220,7 @@ Findings judge_links(const json& nodes) {
   const std::string text = short_number(std::ceil(slowest * 10) / 10) + " ms between " + between;
   if (slowest <= slow_link_ms) return {{"round trips", Verdict::ok, "at most " + text, ""}};
   return {{"round trips", Verdict::warning, text,
-           "Give a herd one network with little delay; for two sites take two herds."}};
+           "Lengthen the liveness times in the cluster file, or busy hosts are taken for lost."}};
 }
 
 Findings judge_names(const json& answer) {

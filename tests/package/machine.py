@@ -3,6 +3,7 @@
 import pathlib
 
 from herdlab import processes, until
+from herdlab.host import Host
 
 # By the kernel's numbers: what systemd needs to give services namespaces, limits and users.
 CAPABILITIES = {12: "NET_ADMIN", 19: "SYS_PTRACE", 21: "SYS_ADMIN", 23: "SYS_NICE",
@@ -34,21 +35,15 @@ def capabilities():
     return [f"--cap-add={name}" for number, name in CAPABILITIES.items() if bounding >> number & 1]
 
 
-class Machine:
-    """`host` is a host of a lab that has the image "system". The machine runs when this returns, with a
-    Docker daemon, and ends with its host. On a `network` others find it by its name."""
+class System:
+    """A container of `host` that has booted from `image` when this returns. It ends with its host."""
 
-    def __init__(self, host, fake_dockerd, name="machine", network="bridge"):
+    def __init__(self, host: Host, name: str, image: str, *options: str) -> None:
         self._host = host
         self.name = name
-        host.docker("run", "-d", "--name", name, "--hostname", name, "--network", network, *BOOT,
-                    *capabilities(), "system", "/sbin/init")
+        host.docker("run", "-d", "--name", name, "--hostname", name, *options, *BOOT, *capabilities(), image, "/sbin/init")
         until(lambda: self.run("systemctl is-system-running", check=False).stdout.strip()
               in ("running", "degraded"), 60, what="the machine boots", interval=0.2)
-        self.put(fake_dockerd, "/usr/local/bin/fake_dockerd")
-        self.write("/etc/systemd/system/docker.service", DOCKER_UNIT)
-        self.write("/etc/systemd/system/dockherd.service.d/test.conf", SANITIZED)
-        self.run("groupadd --system docker && systemctl enable --now docker")
 
     def run(self, command, check=True, timeout=60, stdin=None):
         """Runs a line of shell as root, in root's home; returns a CompletedProcess."""
@@ -70,3 +65,14 @@ class Machine:
 
     def journal(self):
         return self.run("journalctl --no-pager -o cat -u dockherd", check=False).stdout
+
+
+class Machine(System):
+    """Of the image "system", with a fake Docker daemon. On a `network` others find it by its name."""
+
+    def __init__(self, host, fake_dockerd, name="machine", network="bridge"):
+        super().__init__(host, name, "system", "--network", network)
+        self.put(fake_dockerd, "/usr/local/bin/fake_dockerd")
+        self.write("/etc/systemd/system/docker.service", DOCKER_UNIT)
+        self.write("/etc/systemd/system/dockherd.service.d/test.conf", SANITIZED)
+        self.run("groupadd --system docker && systemctl enable --now docker")

@@ -11,7 +11,7 @@ def ask(host, path):
 
 
 def test_the_image_serves_the_daemon_whose_socket_it_is_given(host, made):
-    load, run, *_ = commands_of("install.md", "As a container")
+    load, run, *_ = commands_of("install-by-hand.md", "As a container")
     host.run("sh", "-c", f"cd {made['.tar'].parent} && {load} && {run}")
     until(lambda: ask(host, "/readyz").status == 200, 60, what="the agent in the container is ready")
     names = [entry["Names"] for entry in ask(host, "/containers/json").json]
@@ -28,15 +28,15 @@ def connected_networks(host):
 
 def test_with_key_tls_and_users_it_is_the_packages_herd(host, made, tmp_path):
     """The page's way, with a folder of this test in place of the host's /etc."""
-    load, run, copy, function, *again = commands_of("install.md", "As a container")
+    load, run, copy, function, *again = commands_of("install-by-hand.md", "As a container")
     on_the_host = {"cp dockherd:/etc/dockherd /etc/": f"cp dockherd:/etc/dockherd {tmp_path}/",
                    "-v /etc/dockherd:": f"-v {tmp_path}/dockherd:", "cd /etc/dockherd": f"cd {tmp_path}/dockherd",
                    "--token-file ~/ann.token": "--token-file - < ~/ann.token",
                    # This kernel may have no WireGuard.
                    "--init ": "--init --device /dev/net/tun "}
-    settings = [command for command in commands_of("install.md", "Three hosts, one herd")
+    settings = [command for command in commands_of("install-by-hand.md", "Three hosts, one herd")
                 if not re.match("chown|systemctl|for host|dockherd (nodes|doctor|context)", command)]
-    context = next(command for command in commands_of("install.md", "Three hosts, one herd") if "context" in command)
+    context = next(command for command in commands_of("install-by-hand.md", "Three hosts, one herd") if "context" in command)
     wait = "until dockherd --herd https://localhost:8080 --tls-ca host.pem --token-file - nodes < ~/ann.token; do sleep 1; done"
     network = ("curl -sSf --cacert host.pem -H \"Authorization: Bearer $(cat ~/ann.token)\" -H 'Content-Type: application/json' "
                """-d '{"Name": "shop"}' https://localhost:8080/networks/create""")

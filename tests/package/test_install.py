@@ -5,8 +5,9 @@ import re
 
 import pytest
 
-from herdlab import processes, until
+from herdlab import until
 from herdlab.agent import ROOT
+from later_package import newer
 from pages import script
 
 # What the system itself writes in the meantime, and what dpkg remembers.
@@ -27,7 +28,7 @@ def before(bare_machine):
 
 @pytest.fixture(scope="module")
 def installed(bare_machine, before):
-    bare_machine.run(script("install.md", "The package"))
+    bare_machine.run(script("install-by-hand.md", "The package"))
     return bare_machine
 
 
@@ -81,7 +82,7 @@ def test_the_units_are_correct_and_the_exposure_is_as_the_page_says(machine):
     figure = re.search(r"exposure level for dockherd.service: ([\d.]+)",
                        machine.run("systemd-analyze security --no-pager dockherd").stdout)[1]
     assert float(figure) < 2
-    assert f"exposure of {figure} " in (ROOT / "docs/install.md").read_text(encoding="utf-8")
+    assert f"exposure of {figure} " in (ROOT / "docs/install-by-hand.md").read_text(encoding="utf-8")
 
 
 def test_killed_it_is_started_again(machine):
@@ -213,22 +214,9 @@ def test_a_reload_is_done_when_the_command_returns(machine, with_key):
     bob = add_user(machine, "bob")
     assert status_for(machine, bob) == "401"
     first = machine.service("MainPID")
-    machine.run(script("install.md", "After a change"))
+    machine.run(script("install-by-hand.md", "After a change"))
     assert status_for(machine, bob) == "200"
     assert (machine.service("MainPID"), machine.service("ActiveState")) == (first, "active")
-
-
-def newer(package, folder):
-    """The same package as a later version, whose settings are others, too."""
-    processes.run(["dpkg-deb", "-R", package, folder / "root"])
-    for file, pattern, replacement in (("DEBIAN/control", r"^(Version: .*)$", r"\1+later"),
-                                       ("etc/dockherd/conf.json", r"\A", "// Later.\n"),
-                                       ("etc/dockherd/cluster.yaml", r"\A", "# Later.\n")):
-        path = folder / "root" / file
-        path.write_text(re.sub(pattern, replacement, path.read_text(), flags=re.MULTILINE))
-    later = folder / "dockherd_later.deb"
-    processes.run(["dpkg-deb", "-z0", "--root-owner-group", "-b", folder / "root", later])
-    return later
 
 
 def test_an_upgrade_keeps_changed_settings_and_runs_the_new_agent(machine, made, tmp_path):
@@ -236,7 +224,7 @@ def test_an_upgrade_keeps_changed_settings_and_runs_the_new_agent(machine, made,
     first = machine.service("MainPID")
     machine.run("rm dockherd_*.deb")
     machine.put(newer(made[".deb"], tmp_path), "/root")
-    machine.run(script("install.md", "Upgrades"))
+    machine.run(script("install-by-hand.md", "Upgrades"))
     assert machine.service("MainPID") not in ("0", first) and machine.service("ActiveState") == "active"
     assert machine.run("head -1 /etc/dockherd/conf.json").stdout == "// Mine.\n"
     assert machine.run("head -1 /etc/dockherd/cluster.yaml").stdout == "# Later.\n"
@@ -252,7 +240,7 @@ def test_removed_it_leaves_its_settings_and_purged_nothing_but_the_containers(ma
     assert "/etc/dockherd/conf.json" in left
     # Whether it starts at boot is a setting, too.
     assert {name for name in left if not name.startswith(("/etc/dockherd", "/etc/systemd/"))} == set()
-    machine.run(script("install.md", "Removal"))
+    machine.run(script("install-by-hand.md", "Removal"))
     assert files(machine) == there
     assert machine.run("cat /etc/passwd /etc/group").stdout == users
     containers = "curl -s --unix-socket /run/docker.sock http://docker/containers/json"

@@ -1,4 +1,4 @@
-"""docs/install.md from nothing to three hosts, word for word."""
+"""docs/install-by-hand.md from nothing to three hosts, word for word."""
 
 import json
 
@@ -19,14 +19,14 @@ def machines(bare_machines, host):
                        "echo 'StrictHostKeyChecking no' > .ssh/config && cat .ssh/id_ed25519.pub").stdout
     for machine in found:
         machine.run("mkdir -p .ssh && cat > .ssh/authorized_keys && chmod -R go= .ssh && systemctl start ssh", stdin=key)
-        machine.run(script("install.md", "The package"))
+        machine.run(script("install-by-hand.md", "The package"))
     return found
 
 
 @pytest.fixture(scope="module")
 def herd(machines):
     """The page's last commands are questions; they are asked again until all have found each other."""
-    *commands, nodes, doctor = script("install.md", "Three hosts, one herd").splitlines()
+    *commands, nodes, doctor = script("install-by-hand.md", "Three hosts, one herd").splitlines()
     assert (nodes, doctor) == ("dockherd nodes", "dockherd doctor")
     machines[0].run("\n".join(commands), timeout=120)
     until(lambda: len(machines[0].run("dockherd nodes -q", check=False).stdout.split()) == 3, 60,

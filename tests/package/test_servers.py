@@ -1,0 +1,121 @@
+"""docs/install.md word for word: from a laptop, bare servers with Debian 12 and 13 become a herd with real Docker daemons."""
+
+import dataclasses
+import pathlib
+import subprocess
+
+import pytest
+
+from herdlab import until
+from herdlab.host import Host
+from later_package import newer
+from pages import commands_of
+from servers import Server
+
+# The tests have one network.
+ADDRESSES = {"web1": "203.0.113.10", "web2": "203.0.113.11", "home-box": "203.0.113.12", "laptop": "203.0.113.20"}
+# Stands for the page's image.
+NGINX = ("mkdir -p image/bin && cp /bin/busybox image/bin && echo hello >image/index.html && "
+         "tar -C image -c . | docker import -c 'CMD [\"/bin/busybox\", \"httpd\", \"-f\", \"-h\", \"/\"]' -c 'STOPSIGNAL KILL' - nginx")
+STATE = "find /etc/dockherd /var/lib/dockherd /etc/ufw -type f -printf '%p %T@\\n' 2>&1 | sort; systemctl show dockherd -p MainPID"
+
+
+@dataclasses.dataclass
+class Site:
+    laptop: Server
+    servers: dict[str, Server]
+
+    def follow(self, heading: str, part: slice = slice(None)) -> str:
+        """Runs the commands below a heading of the page, and says yes to their question."""
+        commands = [command.replace("198.51.100.7", ADDRESSES["web2"]) + (" --yes" if command.startswith("dockherd host") else "")
+                    for command in commands_of("install.md", heading)[part]]
+        return self.laptop.run("\n".join(["set -e", *commands]), timeout=600).stdout
+
+    def page_at(self, name: str) -> str:
+        return self.laptop.run(f"curl -sm 2 http://{ADDRESSES[name]}/", check=False).stdout
+
+
+@pytest.fixture(scope="module")
+def site(made: dict[str, pathlib.Path], host: Host, tmp_path_factory: pytest.TempPathFactory) -> Site:
+    key = tmp_path_factory.mktemp("ssh") / "id_ed25519"
+    subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key], check=True)
+    host.docker("network", "create", "--subnet", "203.0.113.0/24", "internet")
+    servers = {name: Server(host, name, suite, ADDRESSES[name], key.with_suffix(".pub").read_text())
+               for name, suite in (("web1", "bookworm"), ("web2", "trixie"), ("home-box", "bookworm"), ("laptop", "trixie"))}
+    laptop = servers.pop("laptop")
+    laptop.put(key, "/root/.ssh/")
+    laptop.put(made[".deb"], "/root")
+    laptop.run("echo 'StrictHostKeyChecking accept-new' >.ssh/config && apt-get -qq update && "
+               "apt-get -qq install --no-install-recommends ./dockherd_*.deb docker-cli busybox-static", timeout=300)
+    servers["web2"].run("apt-get -qq update && apt-get -qq install ufw && sed -i 's/^IPV6=.*/IPV6=no/' /etc/default/ufw && "
+                        "ufw logging off && ufw allow 22/tcp && ufw --force enable", timeout=300)
+    return Site(laptop, servers)
+
+
+def test_without_a_yes_nothing_is_changed(site: Site) -> None:
+    asked = site.laptop.run(f"dockherd host add root@{ADDRESSES['web2']}", check=False)
+    assert asked.returncode == 2 and "install Docker" in asked.stdout and "ufw allow 7401/udp" in asked.stdout, asked
+    assert site.servers["web2"].run("command -v dockerd dockherd", check=False).stdout == ""
+
+
+@pytest.fixture(scope="module")
+def herd(site: Site) -> Site:
+    said = site.follow("Installing", slice(0, 2))
+    assert "home-box: in the herd, and its containers reach all other hosts" in said, said
+    site.laptop.run("export DOCKER_CONTEXT=herd; " + NGINX)
+    site.follow("Installing", slice(2, None))
+    return site
+
+
+def test_each_server_serves_the_container(herd: Site) -> None:
+    for name in herd.servers:
+        until(lambda name=name: herd.page_at(name) == "hello\n", 30, what=name, interval=0.5)
+
+
+def test_a_repeat_changes_nothing(herd: Site) -> None:
+    before = [server.run(STATE).stdout for server in herd.servers.values()]
+    assert herd.follow("Installing", slice(1, 2)).count("nothing to change") == 2
+    assert [server.run(STATE).stdout for server in herd.servers.values()] == before
+
+
+def test_a_new_token_opens_every_host_by_tls(herd: Site) -> None:
+    token = herd.follow("Users and settings", slice(0, 1)).strip()
+    for address in (ADDRESSES[name] for name in herd.servers):
+        ask = f"curl -so /dev/null -w '%{{http_code}}' --cacert /etc/dockherd/ca.pem https://{address}:8080/containers/json"
+        assert [herd.servers["web1"].run(ask + more).stdout for more in ("", f" -H 'Authorization: Bearer {token}'")] == ["401", "200"]
+    herd.follow("Users and settings", slice(1, 2))
+    until(lambda: all("starting anew" in server.journal() for server in herd.servers.values()), 30, interval=0.5)
+    until(lambda: herd.follow("Users and settings", slice(2, None)), 60, what="doctor finds no problem", interval=1)
+
+
+def test_a_user_with_sudo_drives_the_herd_by_ssh(herd: Site) -> None:
+    typed = "echo through | dockherd --herd ssh://nobody.invalid,ssh://ubuntu@home-box exec -i $(dockherd ps -q) /bin/busybox cat"
+    assert herd.laptop.run(typed).stdout == "through\n"
+
+
+def test_no_request_fails_through_an_upgrade_and_a_mounted_socket_goes_on(herd: Site, made: dict[str, pathlib.Path], tmp_path: pathlib.Path) -> None:
+    herd.laptop.run("docker --context herd run -d --name watcher -e constraint:node==web1 -v /run/dockherd.sock:/herd.sock nginx")
+    herd.laptop.put(newer(made[".deb"], tmp_path), "/root")
+    addresses = " ".join(ADDRESSES[name] for name in herd.servers)
+    herd.laptop.run(f"setsid sh -c 'until [ -e stop ]; do for each in {addresses}; do curl -sm 5 $each || echo failed; done; sleep 0.05; done' "
+                    ">requests 2>&1 &")
+    try:
+        assert herd.follow("Upgrades").count("back in the herd") == 3
+    finally:
+        answers = herd.laptop.run("touch stop; cat requests").stdout.split()
+    assert set(answers) == {"hello"} and len(answers) > 30
+    inside = "/proc/$(docker inspect -f '{{.State.Pid}}' watcher)/root/herd.sock"
+    assert len(herd.servers["web1"].run(f"dockherd --herd unix://{inside} nodes -q").stdout.split()) == 3
+    herd.laptop.run("docker --context herd rm -f watcher")
+    assert "installing" not in herd.follow("Upgrades")
+
+
+def test_a_host_that_is_removed_is_drained_and_keeps_no_key(herd: Site) -> None:
+    herd.laptop.run("docker --context herd run -d --name guest -e constraint:node==~home-box nginx")
+    leaving = herd.servers["home-box"]
+    assert "guest" in leaving.run("docker ps").stdout
+    herd.follow("Removing a host")
+    assert leaving.run("docker ps -q; ls -d /etc/dockherd /var/lib/dockherd; nft list tables | grep dockherd", check=False).stdout == ""
+    assert herd.laptop.run("dockherd nodes -q").stdout.split() == ["web1", "web2"]
+    assert "guest" in herd.laptop.run("docker --context herd ps").stdout
+    assert "home-box" not in herd.laptop.run("dockherd context show").stdout
