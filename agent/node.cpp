@@ -164,6 +164,7 @@ void Node::start() {
   status.version = version();
   status.insecure = herd.settings.insecure;
   status.is_after_0_1 = true;
+  status.knows_exposure = true;
   herd.nodes.put(herd.self(), std::move(status));
 
   herd.bus.serve(

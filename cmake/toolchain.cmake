@@ -39,7 +39,7 @@ if(DOCKHERD_SANITIZE)
   target_link_options(dockherd_flags INTERFACE -fsanitize=${DOCKHERD_SANITIZE})
 endif()
 find_program(MOLD_PROGRAM mold)
-if(MOLD_PROGRAM AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+if(MOLD_PROGRAM AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT CMAKE_CROSSCOMPILING)
   target_link_options(dockherd_flags INTERFACE -fuse-ld=mold)
 endif()
 

@@ -268,10 +268,13 @@ Result<void> load_herd_settings(const ConfFile& conf, const Environment& environ
   if (!store) return store.error();
   for (const std::string& complaint : store->settings().apply_to(config))
     config.notes.push_back("a setting of the whole herd is not used: " + complaint);
-  if (const json set = store->settings().values_of("setting"); !set.empty()) {
+  for (const auto& [kind, what] : {std::pair("setting", "settings"), std::pair("user", "users")}) {
+    const json set = store->settings().values_of(kind);
+    if (set.empty()) continue;
     std::vector<std::string> keys;
     for (const auto& [key, value] : set.items()) keys.push_back(key);
-    config.notes.push_back("set for the whole herd, whatever the files say: " + join(keys));
+    config.notes.push_back(std::string(what) + " of the whole herd, whatever the files say: " +
+                           shortened(join(keys), 400));
   }
   config.herd_settings = std::move(*store);
   return {};

@@ -11,6 +11,12 @@
 
 namespace dockherd::config {
 
+namespace {
+
+constexpr const char* same_herd_file = "same-herd";
+
+}  // namespace
+
 Result<SettingsStore> SettingsStore::open(const std::filesystem::path& directory,
                                           std::vector<std::string> key_ids) {
   SettingsStore store;
@@ -31,7 +37,14 @@ Result<SettingsStore> SettingsStore::open(const std::filesystem::path& directory
   const auto is_own = [&store](const json& id) {
     return id.is_string() && std::ranges::count(store.key_ids_, id.get<std::string>()) > 0;
   };
-  if (!keys.empty() && std::none_of(keys.begin(), keys.end(), is_own)) return store;
+  const std::filesystem::path consent = directory / same_herd_file;
+  if (!keys.empty() && std::none_of(keys.begin(), keys.end(), is_own) &&
+      !std::filesystem::exists(consent, failure))
+    return Error(errc::bad_config, store.file_.string() +
+                                       " has the users and settings of a herd with another key. If "
+                                       "this herd has only changed its key: touch " +
+                                       consent.string() + ". Else remove it")
+        .at_field("key");
   store.settings_ = HerdSettings::from_json(document->at("entries"));
   store.has_other_keys_ = keys != json(store.key_ids_);
   return store;
@@ -45,7 +58,10 @@ Result<void> SettingsStore::write(const HerdSettings& settings) const {
 }
 
 Result<void> SettingsStore::note_keys() const {
-  return has_other_keys_ ? write(settings_) : Result<void>();
+  auto written = has_other_keys_ ? write(settings_) : Result<void>();
+  if (std::error_code ignored; written)
+    std::filesystem::remove(file_.parent_path() / same_herd_file, ignored);
+  return written;
 }
 
 Result<bool> SettingsStore::merge(const HerdSettings& other) {

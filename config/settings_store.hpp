@@ -11,9 +11,10 @@ namespace dockherd::config {
 /// One thread only.
 class SettingsStore {
  public:
-  /// `key_ids`: of the herd's keys. A file that was written with none of them is another herd's,
-  /// and is not read. Fails with bad_config when the file is damaged or cannot be read, because it
-  /// may take a token away that the users file still has.
+  /// `key_ids`: of the herd's keys. Fails with bad_config when the file is damaged or cannot be
+  /// read, because it may take a token away that the users file still has. So it does when the file
+  /// was written with none of these keys: it may be another herd's, whose admins must not get into
+  /// this one.
   static Result<SettingsStore> open(const std::filesystem::path& directory,
                                     std::vector<std::string> key_ids);
 

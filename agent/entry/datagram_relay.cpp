@@ -24,8 +24,8 @@ asio::awaitable<bool> readable(asio::ip::udp::socket& socket) {
 }  // namespace
 
 std::map<std::uint16_t, std::uint16_t> DatagramRelay::serve(
-    const std::map<EntryPort, std::vector<EntryTarget>>& ports) {
-  std::erase_if(ports_, [&ports](const auto& served) {
+    const std::map<EntryPort, std::vector<EntryTarget>>& ports, const std::set<std::string>& kept) {
+  std::erase_if(ports_, [&ports, &kept](const auto& served) {
     const auto wanted = ports.find(EntryPort{served.first, true});
     const bool stays = wanted != ports.end();
     served.second->targets = stays ? wanted->second : std::vector<EntryTarget>();
@@ -35,7 +35,8 @@ std::map<std::uint16_t, std::uint16_t> DatagramRelay::serve(
     for (const auto& [from, client] : served.second->clients) {
       const bool is_there =
           std::find(targets.begin(), targets.end(), client->target) != targets.end();
-      if (!is_there) client->socket.close(ignored);
+      if (!is_there && !(stays && kept.contains(client->target.container)))
+        client->socket.close(ignored);
     }
     return !stays;
   });

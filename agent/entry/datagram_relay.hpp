@@ -30,9 +30,10 @@ class DatagramRelay {
   void resume(const std::map<std::uint16_t, std::uint16_t>& local, InheritedSockets& sockets);
 
   /// Serves the UDP ports among these, and no others. Returns the local port for each, where what
-  /// comes for it has to be sent.
+  /// comes for it has to be sent. The containers in `kept` keep their clients in any case.
   std::map<std::uint16_t, std::uint16_t> serve(
-      const std::map<EntryPort, std::vector<EntryTarget>>& ports);
+      const std::map<EntryPort, std::vector<EntryTarget>>& ports,
+      const std::set<std::string>& kept = {});
 
  private:
   using Socket = asio::ip::udp::socket;

@@ -88,14 +88,19 @@ class Planner {
     EntryPlan plan;
     for (auto& [port, candidates] : ports_) {
       if (own_ports_.contains(port) || hides_names_of_others(port)) continue;
+      for (const PortCandidate& each : candidates) {
+        if (port.is_udp && each.fitness == Fitness::agent_away)
+          plan.out_of_sight.insert(each.target.container);
+      }
       auto targets =
           best_of(std::move(candidates), claims_.owner_of(port_text(port)), Fitness::not_ready);
       if (targets.empty()) continue;
       const ServedContainer& first = *known_.at(targets.front().container);
       const auto published = std::ranges::find(first.ports, port.port, &PublishedPort::host);
-      plan.inside[port] = {
-          first.addresses.empty() ? targets.front().address : first.addresses.front().address,
-          published->container};
+      const bool is_direct = std::ranges::count(first.addresses, targets.front().address,
+                                                &NetworkAddress::address) > 0;
+      plan.inside[port] = {is_direct ? targets.front().address : stand_in_address,
+                           published->container};
       if (has_any_of(targets, Exposure::private_ports)) plan.private_ports.insert(port);
       plan.ports.emplace(port, std::move(targets));
     }

@@ -18,6 +18,10 @@ namespace dockherd::agent {
 inline constexpr std::uint16_t http_port = 80;
 inline constexpr std::uint16_t https_port = 443;
 
+/// For a firewall's rules, the address of a container that has none which means anything on this
+/// host. It is in Docker's default subnet, and given to no container.
+inline constexpr const char* stand_in_address = "172.17.255.254";
+
 struct EntryTarget {
   std::string container;  ///< Its id.
   std::string address;    ///< IPv4.
@@ -47,6 +51,10 @@ struct EntryPlan {
   std::set<std::string> private_web;
   /// For each port a container's own address and port, which rules of a firewall are about.
   std::map<EntryPort, HostPort> inside;
+
+  /// Containers whose agents are away. They get no new clients of UDP while there are others, but
+  /// keep those that they have.
+  std::set<std::string> out_of_sight;
 
   bool empty() const { return ports.empty() && web.empty() && own_web.empty(); }
   bool operator==(const EntryPlan&) const = default;

@@ -80,7 +80,7 @@ asio::awaitable<void> EntryService::wait_for_wake() {
 void EntryService::make_plan() {
   planned_ = herd_.clock.now();
   table_.update(herd_.nodes, planned_);
-  const auto is_linked = [this](const std::string& name) { return networks_.is_linked(name); };
+  const auto is_linked = [this](const std::string& name) { return networks_.is_connected(name); };
   plan_ = plan_entry(table_, herd_.self(), is_linked, relay_->own_port());
   if (relay_->outlives_agent()) relay_->remember(table_.memory(herd_.self()));
 }

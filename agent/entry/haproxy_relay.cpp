@@ -19,8 +19,6 @@ namespace {
 constexpr std::chrono::seconds certificates_look{5};
 /// For so long a name on the web is known after its last container, which may be replaced just now.
 constexpr std::chrono::minutes name_stays{5};
-/// For a firewall's rules names on the web lead there: the first address that Docker gives.
-constexpr const char* some_container = "172.17.0.2";
 
 bool has_ipv6() {
   const auto addresses = read_text_file("/proc/self/net/if_inet6", limits::json_bytes);
@@ -114,8 +112,10 @@ void HaproxyRelay::resume(const RelayState& before, const EntryPlan& plan,
   slots_ = WebSlots(before.web, before.own_web);
   for (const auto& [name, servers] : before.web) names_seen_[name] = clock_.now();
   private_web_ = before.private_web;
-  known_certificates_ = before.certificates;
-  has_certificates_ = before.has_certificates;
+  if (web_process_->runs()) {  // Else the copies of the certificates may be gone, too.
+    known_certificates_ = before.certificates;
+    has_certificates_ = before.has_certificates;
+  }
   datagrams_.resume(before.datagram_ports, sockets);
   datagram_ports_ = datagrams_.serve(plan.ports);
 }
@@ -220,16 +220,17 @@ asio::awaitable<Result<void>> HaproxyRelay::serve_web(const EntryPlan& plan) {
 
 /// A dockherd-net of an older version declines, and has no such guard.
 asio::awaitable<Result<void>> HaproxyRelay::guard(const EntryPlan& plan, RedirectPorts redirects) {
-  GuardPorts request{settings_.ports_port, settings_.secure_port, {}};
+  GuardPorts request{settings_.ports_port, settings_.own_port, {}};
   if (web_process_->runs()) {  // Clients may also call these ports themselves.
-    request.ports.push_back({false, settings_.web_port, *plain_address(some_container), http_port});
-    request.ports.push_back(
-        {false, settings_.secure_port, *plain_address(some_container), https_port});
+    const IpAddress container = plain_address(stand_in_address).value_or(IpAddress());
+    request.ports.push_back({false, settings_.web_port, container, http_port});
+    request.ports.push_back({false, settings_.own_port, container, http_port});
+    request.ports.push_back({false, settings_.secure_port, container, https_port});
   }
   for (const Redirect& each : redirects.ports) {
     const auto known = plan.inside.find({each.from, each.is_udp});
     const HostPort inside =
-        known == plan.inside.end() ? HostPort{some_container, each.from} : known->second;
+        known == plan.inside.end() ? HostPort{stand_in_address, each.from} : known->second;
     request.ports.push_back(
         {each.is_udp, each.from, plain_address(inside.host).value_or(IpAddress()), inside.port});
     request.last = std::max(request.last, each.to);
@@ -242,7 +243,7 @@ asio::awaitable<Result<void>> HaproxyRelay::guard(const EntryPlan& plan, Redirec
 /// A published port 80 is the container's; else browsers find names there.
 asio::awaitable<Result<void>> HaproxyRelay::redirect(const EntryPlan& plan) {
   RedirectPorts request;
-  datagram_ports_ = datagrams_.serve(plan.ports);
+  datagram_ports_ = datagrams_.serve(plan.ports, plan.out_of_sight);
   for (const auto& [port, local] : datagram_ports_)
     request.ports.push_back({true, false, port, local, plan.private_ports.contains({port, true})});
   if (ports_process_->runs()) {

@@ -52,7 +52,7 @@ ServedNotice ServedTable::snapshot(const NodeId& node) const {
 void ServedTable::update(const NodeTable& nodes, TimePoint now) {
   std::set<std::string> present;
   for (const auto& [id, status] : nodes.nodes()) {
-    present.insert(status.hostname);
+    if (status.daemon_up) present.insert(status.hostname);  // Before that it knows no containers.
     const auto known = hosts_.find(id);
     if (known == hosts_.end()) continue;
     known->second.hostname = status.hostname;

@@ -1,5 +1,6 @@
 #include "agent/network/firewall_watcher.hpp"
 
+#include "agent/privileged/firewall_report.hpp"
 #include "base/split.hpp"
 
 namespace dockherd::agent {
@@ -29,7 +30,8 @@ asio::awaitable<void> FirewallWatcher::run(LinkPort& links) {
   }
 }
 
-void FirewallWatcher::take(const std::vector<std::string>& words) {
+void FirewallWatcher::take(std::vector<std::string> words) {
+  lacks_dockers_rules_ = std::erase(words, dockers_rules_are_gone) > 0;
   if (words.empty()) {  // The counters may have begun anew.
     for (auto& [kind, dropped] : dropped_) dropped.packets = 0;
   }
@@ -50,9 +52,10 @@ json FirewallWatcher::report() const {
   for (const auto& [kind, dropped] : dropped_) {
     if (herd_.clock.now() - dropped.last < drop_is_recent) kinds.push_back(kind);
   }
-  if (kinds.empty()) return nullptr;
+  if (kinds.empty() && !lacks_dockers_rules_) return nullptr;
   return {{"program", program_},
           {"drops", kinds},
+          {"docker_rules_flushed", lacks_dockers_rules_},
           {"network_port", ports_.network_port},
           {"entry_port", ports_.entry_port},
           {"agent_ports", ports_.agent_ports}};

@@ -25,11 +25,12 @@ class FirewallWatcher {
   };
 
   asio::awaitable<void> run(LinkPort& links);
-  void take(const std::vector<std::string>& words);
+  void take(std::vector<std::string> words);
 
   Herd& herd_;
   CountDropped ports_;
   std::string program_;
+  bool lacks_dockers_rules_ = false;
   std::map<std::string, Dropped> dropped_;  // By kind.
 };
 

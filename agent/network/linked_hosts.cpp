@@ -51,12 +51,15 @@ std::vector<NodeId> LinkedHosts::update(const NodeTable& nodes, const NodeId& se
       if (now - *host.away_since > kept_for) gone.push_back(id);
       continue;
     }
-    host.succeeded_since = host.succeeded_since.value_or(now);
+    // The new agent knows nothing of containers until its daemon has answered.
+    if (!host.succeeded_since || !nodes.find(newest->second)->daemon_up) host.succeeded_since = now;
     const auto next = hosts_.find(newest->second);
     const bool is_elsewhere =
         next != hosts_.end() && (next->second.address != host.address ||
                                  (!next->second.key.empty() && next->second.key != host.key));
-    if (is_elsewhere || now - *host.succeeded_since >= handed_over_in) gone.push_back(id);
+    if (is_elsewhere || now - *host.away_since > kept_for ||
+        now - *host.succeeded_since >= handed_over_in)
+      gone.push_back(id);
   }
   for (const NodeId& id : gone) {
     note_gone(hosts_[id]);

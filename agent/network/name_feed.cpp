@@ -26,8 +26,9 @@ NamesUpdate NameFeed::next_update() {
     if (told_.askers != endpoints_.askers()) update.askers = told_.askers = endpoints_.askers();
   }
   for (const auto& [id, status] : herd_.nodes.nodes()) {
-    // Until the daemon has answered, the last agent knew more about this host.
-    if (id != herd_.self() || linker_.has_read()) told_hosts_[id].hostname = status.hostname;
+    // Until its daemon has answered, a host's last agent knew more about it.
+    if (status.daemon_up && (id != herd_.self() || linker_.has_read()))
+      told_hosts_[id].hostname = status.hostname;
   }
   for (auto& [id, told] : told_hosts_) {
     const bool is_gone = !directory_.has(id) && herd_.nodes.find(id) == nullptr;

@@ -67,9 +67,10 @@ asio::awaitable<Result<NamesPort::Gateways>> NameServer::tell(NamesUpdate update
       served.second->tcp.close(ignored);
       return true;
     });
-    for (const NamedNetwork& network : *update.networks) {
-      if (!served_.contains(network.gateway)) co_await open(network);
-    }
+    refused_.clear();
+  }
+  for (const NamedNetwork& network : std::vector(table_.networks())) {
+    if (!served_.contains(network.gateway)) co_await open(network);
   }
   Gateways gateways;
   for (const auto& [gateway, served] : served_) gateways.insert(gateway);
@@ -96,8 +97,9 @@ asio::awaitable<void> NameServer::open(NamedNetwork network) {
   for (const bool is_tcp : {false, true}) {
     const auto answer = co_await links_.ask(NetRequest(BindNames{is_tcp, address}));
     if (sockets.emplace_back(answer ? answer->descriptor : -1).is_open()) continue;
-    log_->warn("names of other hosts are not served network={} error={}", loggable(network.name),
-               loggable(answer ? "no socket came" : answer.error().message, 256));
+    if (refused_.insert(network.id).second)
+      log_->warn("names of other hosts are not served network={} error={}", loggable(network.name),
+                 loggable(answer ? "no socket came" : answer.error().message, 256));
     co_return;
   }
   if (!served_.contains(network.gateway))

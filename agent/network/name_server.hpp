@@ -81,6 +81,7 @@ class NameServer final : public NamesPort {
   std::optional<TimePoint> first_told_;
   std::minstd_rand random_{1};                             // Only to take turns.
   std::map<std::string, std::shared_ptr<Served>> served_;  // By gateway.
+  std::set<std::string> refused_;  // Ids of networks, so that this is logged once.
   std::size_t connections_ = 0;
   std::size_t slow_answers_ = 0;
 };

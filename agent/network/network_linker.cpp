@@ -275,6 +275,12 @@ asio::awaitable<Result<void>> NetworkLinker::close_agents_ports() {
   for (const auto& [id, host] : hosts_.all()) {
     if (!request.bridges.empty()) request.hosts.push_back(host.address);
   }
+  for (const auto& [id, status] : herd_.nodes.nodes()) {  // In a tunnel these are others.
+    const auto outside = plain_address(status.host_address);
+    if (!request.bridges.empty() && outside && outside->is_v4() && !outside->is_loopback() &&
+        std::ranges::count(request.hosts, *outside) == 0)
+      request.hosts.push_back(*outside);
+  }
   std::string text = encode_request(NetRequest(request));
   if (text == told_closed_ && !all_anew_) co_return Result<void>();
   const auto answer = co_await port_->ask(NetRequest(std::move(request)));

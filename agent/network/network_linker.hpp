@@ -51,6 +51,8 @@ class NetworkLinker {
   const std::string& refusal() const { return refusal_; }
   /// Whether the network leads to all hosts that have it.
   bool is_linked(const OwnNetwork& network) const;
+  /// Whether it has been connected, even if its hosts have just changed.
+  bool is_connected(const OwnNetwork& network) const { return connected_.contains(network.vni); }
   /// Waits a moment for a network that was made just now. Null: it ends at this host.
   asio::awaitable<const OwnNetwork*> wait_for(std::string name);
 

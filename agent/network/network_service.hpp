@@ -47,6 +47,10 @@ class NetworkService {
   /// Whether containers in the network reach each other from host to host.
   bool is_linked(const std::string& name) const;
 
+  /// The same, and also for the moment in which it follows a change of its hosts.
+  bool is_connected(const std::string& name) const {
+    return own(name) != nullptr && linker_.is_connected(*own(name));
+  }
   /// The VNI of a network on this host; 0: it ends here.
   std::uint32_t vni_of(const std::string& name) const;
   /// Whether this host has any network that leads to others.

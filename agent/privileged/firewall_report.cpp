@@ -97,4 +97,9 @@ std::string firewall_in(std::string_view chains) {
   return "nftables:" + found + ":" + by_hook[found + " input"] + ":" + by_hook[found + " forward"];
 }
 
+bool has_dockers_rules(std::string_view chains) {
+  return chains.find("chain DOCKER {") != chains.npos ||
+         chains.find("table ip docker-bridges") != chains.npos;
+}
+
 }  // namespace dockherd::agent

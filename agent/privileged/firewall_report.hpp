@@ -24,4 +24,8 @@ std::vector<std::string> dropped_in(std::string_view counters);
 /// "iptables", or "nftables:FAMILY:TABLE:INPUT:FORWARD" with the names of its chains.
 std::string firewall_in(std::string_view chains);
 
+/// Whether that list has the chains that Docker makes at its start, by iptables or by nftables.
+bool has_dockers_rules(std::string_view chains);
+inline constexpr const char* dockers_rules_are_gone = "docker=flushed";  ///< A word of the answer.
+
 }  // namespace dockherd::agent

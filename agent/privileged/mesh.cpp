@@ -1,11 +1,13 @@
 #include "agent/privileged/mesh.hpp"
 
+#include <fcntl.h>
 #include <netinet/in.h>
 #include <poll.h>
 #include <sys/socket.h>
 
 #include <cerrno>
 #include <ctime>
+#include <fstream>
 
 #include "agent/privileged/filters.hpp"
 #include "agent/privileged/mesh_routes.hpp"
@@ -17,7 +19,7 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::uint16_t discard_port = 9;
-constexpr int misses_of_a_silent_relay = 3;
+constexpr int misses_of_a_silent_host = 3;
 
 OwnedDescriptor begin_to_connect(const IpAddress& host) {
   OwnedDescriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
@@ -62,8 +64,28 @@ Result<void> Mesh::set(Links& links, const SetMesh& wanted) {
     if (auto done = links.use_tunnel(wanted.inside); !done) return done;
   }
   wanted_ = wanted;
+  if (!file_.empty()) {
+    const std::string text = encode_request(wanted);
+    const OwnedDescriptor file(
+        ::open(file_.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+    if (::write(file.get(), text.data(), text.size()) < 0)
+      complain_of(file_ + " cannot be written");
+  }
   allow_relaying();
   return route();
+}
+
+void Mesh::restore(Links& links) {
+  std::string text;
+  std::getline(std::ifstream(file_), text);
+  const auto request = decode_request(text);
+  if (request && std::holds_alternative<SetMesh>(*request) && links.has_tunnel())
+    wanted_ = std::get<SetMesh>(*request);
+}
+
+void Mesh::stop() {
+  wanted_.reset();
+  ::unlink(file_.c_str());
 }
 
 Result<void> Mesh::route() {
@@ -71,23 +93,23 @@ Result<void> Mesh::route() {
   const auto dump = run_program({"wg", "show", std::string(tunnel_name), "dump"});
   if (!dump) return dump.error();
   std::set<IpAddress> silent;
-  for (const auto& [relay, state] : probes_) {
-    if (state.misses >= misses_of_a_silent_relay) silent.insert(relay);
+  for (const auto& [host, state] : probes_) {
+    if (state.misses >= misses_of_a_silent_host) silent.insert(host);
   }
   MeshRoutes routes = route_mesh(*wanted_, read_tunnel_peers(*dump), std::time(nullptr), silent);
-  probe(routes.relays);
+  probe(routes.watched);
   if (routes.changes.empty()) return {};
   routes.changes.insert(routes.changes.begin(), {"wg", "set", std::string(tunnel_name)});
   if (auto done = run_program(std::move(routes.changes)); !done) return done.error();
   return {};
 }
 
-void Mesh::probe(const std::vector<IpAddress>& relays) {
+void Mesh::probe(const std::vector<IpAddress>& hosts) {
   std::map<IpAddress, Probe> next;
-  for (const IpAddress& relay : relays) {
-    const auto last = probes_.find(relay);
+  for (const IpAddress& host : hosts) {
+    const auto last = probes_.find(host);
     const bool has_missed = last != probes_.end() && !was_answered(last->second.socket);
-    next[relay] = {begin_to_connect(relay), has_missed ? last->second.misses + 1 : 0};
+    next[host] = {begin_to_connect(host), has_missed ? last->second.misses + 1 : 0};
   }
   probes_ = std::move(next);
 }

@@ -13,11 +13,16 @@ namespace dockherd::agent {
 
 class Mesh {
  public:
-  explicit Mesh(RuleBook& rules) : rules_(rules) {}
+  /// The last request is kept in a file of that folder, unless it is empty.
+  Mesh(RuleBook& rules, std::string state_folder)
+      : rules_(rules), file_(state_folder.empty() ? "" : std::move(state_folder) + "/mesh") {}
+
+  /// Goes on with the tunnel that an earlier run of this program has left.
+  void restore(Links& links);
 
   Result<void> set(Links& links, const SetMesh& wanted);
   /// Leaves the tunnel as it is, to whoever sets it up in another way.
-  void stop() { wanted_.reset(); }
+  void stop();
 
   /// To be called each second.
   Result<void> route();
@@ -26,16 +31,17 @@ class Mesh {
   void allow_relaying() const;
 
  private:
-  /// A connection to a closed port of a relay. Its kernel refuses that, and so shows that it is
+  /// A connection to a closed port of a host. Its kernel refuses that, and so shows that it is
   /// there.
   struct Probe {
     OwnedDescriptor socket;
     int misses = 0;
   };
 
-  void probe(const std::vector<IpAddress>& relays);
+  void probe(const std::vector<IpAddress>& hosts);
 
   RuleBook& rules_;
+  std::string file_;
   std::optional<SetMesh> wanted_;
   std::map<IpAddress, Probe> probes_;
 };

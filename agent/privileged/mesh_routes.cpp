@@ -14,7 +14,8 @@ namespace {
 constexpr std::int64_t session_seconds = 180;
 /// Keeps a NAT's mapping open, and makes hosts try a handshake without any traffic.
 constexpr const char* keepalive_seconds = "25";
-constexpr std::size_t watched_relays = 3;
+constexpr std::size_t relays_tried = 4;
+constexpr std::int64_t seconds_for_a_relay = 4;
 
 const TunnelPeer& peer_with(const TunnelPeers& peers, const std::string& key) {
   static const TunnelPeer none;
@@ -30,6 +31,71 @@ const std::string& key_in_use(const MeshHost& host, const TunnelPeers& peers) {
   return *std::ranges::max_element(
       host.keys, {}, [&peers](const std::string& key) { return peer_with(peers, key).handshake; });
 }
+
+std::string subnet_of(const MeshHost& host) {
+  return host.inside.to_string() + "/32";
+}
+
+/// Its arguments outlive it.
+class RelayChoice {
+ public:
+  RelayChoice(const SetMesh& wanted, const TunnelPeers& peers, std::int64_t now,
+              const std::set<IpAddress>& silent)
+      : wanted_(wanted), peers_(peers), now_(now), silent_(silent) {
+    for (const MeshHost& host : wanted.hosts) {
+      if (is_direct(host)) direct_.push_back(&host);
+    }
+  }
+
+  const std::vector<const MeshHost*>& direct() const { return direct_; }
+
+  const MeshHost& next_hop_to(const MeshHost& host) const {
+    if (is_direct(host) || direct_.empty()) return host;
+    const MeshHost* relay =
+        silent_.contains(host.inside) ? whose_turn_for(host) : current_for(host);
+    if (relay != nullptr) return *relay;
+    const auto first =
+        std::ranges::find_if(direct_, [this](const MeshHost* each) { return is_usable(*each); });
+    return first == direct_.end() ? *direct_.front() : **first;
+  }
+
+ private:
+  bool is_direct(const MeshHost& host) const {
+    return has_session(peer_with(peers_, key_in_use(host, peers_)), now_);
+  }
+  bool is_usable(const MeshHost& relay) const {
+    return is_direct(relay) && !silent_.contains(relay.inside);
+  }
+
+  const MeshHost* current_for(const MeshHost& host) const {
+    for (const MeshHost* relay : direct_) {
+      if (is_usable(*relay) &&
+          peer_with(peers_, key_in_use(*relay, peers_)).allowed.contains(subnet_of(host)))
+        return relay;
+    }
+    return nullptr;
+  }
+
+  /// Without the two hosts themselves, both have the same list.
+  const MeshHost* whose_turn_for(const MeshHost& host) const {
+    std::vector<const MeshHost*> tried;
+    for (const MeshHost& each : wanted_.hosts) {
+      if (&each != &host && tried.size() < relays_tried) tried.push_back(&each);
+    }
+    const auto turn = static_cast<std::size_t>(now_ / seconds_for_a_relay);
+    for (std::size_t i = 0; i < tried.size(); ++i) {
+      const MeshHost* relay = tried[(turn + i) % tried.size()];
+      if (is_usable(*relay)) return relay;
+    }
+    return nullptr;
+  }
+
+  const SetMesh& wanted_;
+  const TunnelPeers& peers_;
+  std::int64_t now_;
+  const std::set<IpAddress>& silent_;
+  std::vector<const MeshHost*> direct_;
+};
 
 /// An address that a host has called from is better than the one in the list, as long as it works.
 void add_changes(std::vector<std::string>& changes, const std::string& key,
@@ -69,26 +135,20 @@ TunnelPeers read_tunnel_peers(std::string_view dump) {
 
 MeshRoutes route_mesh(const SetMesh& wanted, const TunnelPeers& peers, std::int64_t now,
                       const std::set<IpAddress>& silent) {
-  const auto is_direct = [&](const MeshHost& host) {
-    return has_session(peer_with(peers, key_in_use(host, peers)), now);
-  };
+  const RelayChoice relays(wanted, peers, now, silent);
   MeshRoutes routes;
-  const MeshHost* relay = nullptr;
-  const bool needs_relay = !std::ranges::all_of(wanted.hosts, is_direct);
-  for (const MeshHost& host : wanted.hosts) {
-    if (!needs_relay || !is_direct(host) || routes.relays.size() == watched_relays) continue;
-    routes.relays.push_back(host.inside);
-    if (relay == nullptr || (silent.contains(relay->inside) && !silent.contains(host.inside)))
-      relay = &host;
-  }
   TunnelPeers planned;
   for (const MeshHost& host : wanted.hosts) {
     for (const std::string& key : host.keys)
       planned[key].endpoint =
           host.outside ? HostPort{host.outside->to_string(), wanted.port}.text() : "";
-    const MeshHost& next = relay == nullptr || is_direct(host) ? host : *relay;
-    planned[key_in_use(next, peers)].allowed.insert(host.inside.to_string() + "/32");
+    const MeshHost& next = relays.next_hop_to(host);
+    planned[key_in_use(next, peers)].allowed.insert(subnet_of(host));
+    if (&next != &host && relays.direct().size() > 1) routes.watched.push_back(host.inside);
   }
+  const std::size_t watched =
+      routes.watched.empty() ? 0 : std::min(relays.direct().size(), relays_tried);
+  for (std::size_t i = 0; i < watched; ++i) routes.watched.push_back(relays.direct()[i]->inside);
   for (const auto& [key, peer] : planned) add_changes(routes.changes, key, peers, peer, now);
   for (const auto& [key, peer] : peers) {
     if (!planned.contains(key))

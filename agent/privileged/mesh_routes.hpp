@@ -2,9 +2,10 @@
 // Pure.
 //
 // A handshake needs packets in both directions, so both hosts of a pair come to the same opinion of
-// whether they reach each other. Those that do not both take the first host of the same list that
-// they reach. They have to agree, as WireGuard takes a packet only from the peer that it would send
-// the answer to.
+// whether they reach each other. Those that do not must agree on a relay, as WireGuard takes a
+// packet only from the peer that it would send the answer to. Both begin with the first host of the
+// same list that they reach, and keep a relay that works. While the other is silent, both try one
+// after the other, by the clock.
 #pragma once
 
 #include <map>
@@ -26,10 +27,10 @@ TunnelPeers read_tunnel_peers(std::string_view dump);
 
 struct MeshRoutes {
   std::vector<std::string> changes;  ///< Arguments of `wg set LINK`; none: all is as it should be.
-  std::vector<IpAddress> relays;     ///< The first hosts that could relay, if any host needs that.
+  std::vector<IpAddress> watched;    ///< The hosts whose silence would change the routes.
 };
 
-/// `silent`: hosts that have stopped answering since their last handshake.
+/// `silent`: those of the watched hosts that do not answer.
 MeshRoutes route_mesh(const SetMesh& wanted, const TunnelPeers& peers, std::int64_t now,
                       const std::set<IpAddress>& silent);
 

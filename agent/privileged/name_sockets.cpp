@@ -64,13 +64,20 @@ void NameSockets::restore(Links& links) {
 }
 
 /// A failure costs only the first look-ups after the next boot.
-void NameSockets::save() const {
+void NameSockets::save(Links& links) const {
   if (state_folder_.empty()) return;
   std::string text;
   for (const auto& [key, socket] : sockets_) {
     if (!key.second) text += key.first.to_string() + "\n";
   }
   const std::string path = state_folder_ + gateways_file;
+  // The name server does not ask again for sockets that it has from this program's last run.
+  std::ifstream before(path);
+  for (std::string line; std::getline(before, line);) {
+    const auto address = plain_address(line);
+    if (address && !sockets_.contains({*address, false}) && links.is_on_bridge(*address))
+      text += line + "\n";
+  }
   const OwnedDescriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
   if (::write(file.get(), text.data(), text.size()) >= 0) ::fsync(file.get());
 }
@@ -98,7 +105,7 @@ Result<int> NameSockets::bind(Links& links, const BindNames& wanted) {
   if (const auto kept = sockets_.find(key); kept != sockets_.end()) return kept->second.get();
   if (!links.is_on_bridge(wanted.address)) return no_bridge(wanted.address);
   auto descriptor = open(wanted);
-  if (!wanted.is_tcp) save();
+  if (!wanted.is_tcp) save(links);
   return descriptor;
 }
 

@@ -34,7 +34,7 @@ class NameSockets {
 
  private:
   Result<int> open(const BindNames& wanted);
-  void save() const;
+  void save(Links& links) const;
 
   RuleBook& rules_;
   std::string state_folder_;

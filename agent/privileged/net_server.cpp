@@ -26,6 +26,7 @@ constexpr std::size_t most_clients = 16;
 constexpr int restart_seconds = 5;
 /// After a boot the agent starts when Docker has started its containers.
 constexpr int boot_seconds = 60;
+constexpr unsigned seconds_between_looks = 10;
 
 using Done = Result<std::vector<std::string>>;
 
@@ -78,7 +79,8 @@ Result<OwnedDescriptor> listen_at(const std::string& path) {
 }
 
 void NetServer::each_second() {
-  if (rules_.heal()) {
+  // The kernel does not count the changes of iptables' legacy backend.
+  if (rules_.heal() || ++seconds_ % seconds_between_looks == 0) {
     guard_.follow_rules();
     mesh_.allow_relaying();
   }
@@ -95,6 +97,7 @@ Error NetServer::run() {
   using std::chrono::steady_clock;
   rules_.adopt();
   names_.restore(links_);
+  mesh_.restore(links_);
   for (steady_clock::time_point next_second = steady_clock::now();;) {
     had_client_ = had_client_ || !clients_.empty();
     if (steady_clock::now() >= next_second) {
@@ -215,12 +218,16 @@ NetServer::Answer NetServer::carry_out(const CountDropped& request) {
       return {done.error()};
     counted_ = request;
   }
-  const auto counters = run_program({"nft", std::string("list counters table ") + counting_table});
-  if (!counters) return {counters.error()};
-  std::vector<std::string> words = dropped_in(*counters);
-  if (words.empty()) return {std::move(words)};
-  const auto chains = run_program({"nft", "list", "chains"});
-  words.push_back("firewall=" + firewall_in(chains ? *chains : ""));
+  const auto listed =
+      run_program({"nft", std::string("list counters table ") + counting_table + "; list chains"});
+  if (!listed) return {listed.error()};
+  std::vector<std::string> words = dropped_in(*listed);
+  if (!words.empty()) words.push_back("firewall=" + firewall_in(*listed));
+  if (has_dockers_rules(*listed)) {
+    has_seen_dockers_rules_ = true;
+  } else if (has_seen_dockers_rules_) {
+    words.emplace_back(dockers_rules_are_gone);
+  }
   return {std::move(words)};
 }
 

@@ -16,11 +16,12 @@ namespace dockherd::agent {
 
 class NetServer {
  public:
-  /// `state_folder`: see NameSockets.
+  /// `state_folder`: see NameSockets and Mesh.
   NetServer(Links links, OwnedDescriptor listener, std::string state_folder)
       : links_(std::move(links)),
         listener_(std::move(listener)),
-        names_(rules_, std::move(state_folder)) {}
+        names_(rules_, state_folder),
+        mesh_(rules_, std::move(state_folder)) {}
 
   /// Returns when waiting fails, with the reason.
   Error run();
@@ -59,9 +60,11 @@ class NetServer {
   NameSockets names_;
   Redirects redirects_{rules_};
   PortGuard guard_{rules_};
-  Mesh mesh_{rules_};
+  Mesh mesh_;
   std::optional<CountDropped> counted_;
-  int seconds_alone_ = 0;  // Without a client.
+  bool has_seen_dockers_rules_ = false;  // With iptables-legacy nft never shows them.
+  int seconds_alone_ = 0;                // Without a client.
+  unsigned seconds_ = 0;
   bool had_client_ = false;
   std::string mesh_failure_;
 };

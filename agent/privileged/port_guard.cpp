@@ -13,7 +13,10 @@ Result<void> PortGuard::set(const GuardPorts& wanted) {
 }
 
 void PortGuard::follow_rules() {
-  if (!wanted_ || (wanted_->ports.empty() && disguise_ == "")) return;
+  if (!wanted_ || (wanted_->ports.empty() && disguise_ == "")) {
+    outcome_ = {};
+    return;
+  }
   const Result<bool> four = copy_by("iptables"), six = copy_by("ip6tables");
   if (!four || !six) {
     outcome_ = Error(errc::declined, "the rules of DOCKER-USER cannot be applied: " +
@@ -27,8 +30,12 @@ void PortGuard::follow_rules() {
 }
 
 Result<bool> PortGuard::copy_by(const std::string& program) {
-  // Without the program Docker has made no such chain.
-  const auto saved = run_program({program + "-save", "-t", "filter"});
+  const auto saved =
+      wanted_->ports.empty() ? std::string() : run_program({program + "-save", "-t", "filter"});
+  // Without the program Docker has made no such chain, and neither has it where IPv6 is switched
+  // off.
+  if (!saved && saved.error().code != errc::not_found && program == "iptables")
+    return saved.error();
   const std::string copy = saved ? copy_user_chain(*saved, *wanted_) : "";
   const auto jump = [&program](const char* action) {
     return run_program({program, "-w", "-t", "mangle", action, "INPUT", "-j", guard_chain});

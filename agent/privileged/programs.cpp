@@ -91,7 +91,7 @@ Result<std::string> run_program(std::vector<std::string> command, const std::str
   std::string text = read_all(written.get());
   if (code == 0) return text;
   if (code < 0 && why == ENOENT) {
-    return Error(errc::declined, name + " is not installed");
+    return Error(errc::not_found, name + " is not installed");
   }
   std::replace(text.begin(), text.end(), '\n', ' ');
   // The reason stands at the end.

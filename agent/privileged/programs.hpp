@@ -9,7 +9,8 @@
 namespace dockherd::agent {
 
 /// Runs a program with `input` as its standard input, and waits for it. Returns what it has
-/// written; an error has its complaint. No shell is involved.
+/// written; an error has its complaint. One that is not installed gives not_found. No shell is
+/// involved.
 Result<std::string> run_program(std::vector<std::string> command, const std::string& input = "");
 
 /// Writes a line to the log, for what no request is told.

@@ -125,7 +125,8 @@ asio::awaitable<void> Proxy::follow_settings(ProxySettings settings) {
   const auto ports = co_await ports_turn_.acquire(clock_.now() + longest_turn);
   if (!names || !ports || (services_ && told_.settings == settings)) co_return;
   if (services_) {
-    co_await services_->links.ask(NetRequest(RedirectPorts()));
+    NetRequest no_ports = RedirectPorts();
+    co_await services_->links.ask(std::move(no_ports));
     co_await services_->tasks.close();
   }
   services_.reset();

@@ -36,7 +36,7 @@ DOCKHERD_RECORD(NetworksNotice, all, networks, endpoints)
 DOCKHERD_RECORD(HostNames, hostname, is_away, is_gone, all)
 DOCKHERD_RECORD(EntryTarget, container, address, port, proxy)
 DOCKHERD_RECORD(EntryPort, port, is_udp)
-DOCKHERD_RECORD(EntryPlan, ports, web, own_web, private_ports, private_web, inside)
+DOCKHERD_RECORD(EntryPlan, ports, web, own_web, private_ports, private_web, inside, out_of_sight)
 DOCKHERD_RECORD(RelayState, templates, ports_processes, web_processes, port_map, web, own_web,
                 private_web, certificates, has_certificates, datagram_ports)
 

@@ -34,7 +34,8 @@ struct NodeStatus {
   /// The newest that its agent and its daemon take from clients; empty: that of the agent's calls.
   std::string newest_api_version;
   bool insecure = false;
-  bool is_after_0_1 = false;  ///< Its agent is newer than 0.1.0. On the bus: "relays_builds".
+  bool is_after_0_1 = false;    ///< Its agent is newer than 0.1.0. On the bus: "relays_builds".
+  bool knows_exposure = false;  ///< Its agent understands the label dockherd.expose.
   /// Where other hosts send what containers in common networks say to each other; empty: this host
   /// has no dockherd-net.
   std::string link_address;

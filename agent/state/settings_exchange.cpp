@@ -47,14 +47,21 @@ Result<void> SettingsExchange::take(const NodeId& from, const std::string& notic
 }
 
 Result<void> SettingsExchange::change(json values) {
-  // The tokens of a user who is removed must not come back with a new user of that name.
-  const json asked = values;
+  // A user who is new must not have the tokens of an earlier one of that name.
+  const json asked = values, tokens = store_->settings().values_of("token");
   for (const auto& [key, value] : asked.items()) {
     const std::string name(halves_of(key, '/').second);
     const trust::User* user = herd_.users == nullptr ? nullptr : herd_.users->find(name);
-    if (!key.starts_with("user/") || !value.is_null() || user == nullptr) continue;
-    for (const trust::StoredToken& token : user->tokens)
-      values["token/" + name + "/" + token.sha256] = nullptr;
+    if (!key.starts_with("user/") || herd_.users == nullptr || !herd_.users->in_use() ||
+        (user != nullptr && !value.is_null()))
+      continue;
+    if (user != nullptr) {
+      for (const trust::StoredToken& token : user->tokens)
+        values["token/" + name + "/" + token.sha256] = nullptr;
+    }
+    for (const auto& [token, stored] : tokens.items()) {
+      if (token.starts_with(name + "/")) values.emplace("token/" + token, nullptr);
+    }
   }
   const auto now = std::chrono::floor<std::chrono::milliseconds>(herd_.clock.wall_now());
   const auto changes = store_->settings().changes(values, now.time_since_epoch().count());

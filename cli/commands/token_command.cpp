@@ -18,7 +18,8 @@ namespace {
 
 constexpr std::string_view take_it_there =
     "Copy the file to every host, where it must belong to the agent's user (chown dockherd FILE), "
-    "and there: systemctl reload dockherd";
+    "and there: systemctl reload dockherd. What \"dockherd user\" has set for the whole herd "
+    "overrules the file.";
 
 int token_error(const std::string& text) {
   return complain(text, exit_code::failed);

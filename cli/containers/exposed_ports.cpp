@@ -18,7 +18,7 @@ std::optional<agent::ServedContainer> served_by(const json& entry) {
                                              : std::nullopt;
 }
 
-std::vector<ExposedPort> ports_of(const json& entry, bool has_private_ports) {
+std::vector<ExposedPort> ports_of(const json& entry, const json& node) {
   ExposedPort base;
   const json& names = list_member(entry, "Names");
   base.container = !names.empty() && names[0].is_string() ? names[0].get<std::string>() : "";
@@ -40,10 +40,11 @@ std::vector<ExposedPort> ports_of(const json& entry, bool has_private_ports) {
   }
   const auto served = served_by(entry);
   if (!served) return all;
-  base.is_private = served->exposure != agent::Exposure::everybody;
+  // Older agents do not know the label.
+  base.is_private = served->exposure != agent::Exposure::everybody && node.contains("serves_ports");
   for (const agent::PublishedPort& port : served->ports)
     add(std::to_string(port.host) + (port.is_udp ? "/udp" : "/tcp"), port.container).is_private |=
-        has_private_ports;
+        member(node, "expose") == "private";
   for (const std::string& name : served->web)
     add((name.starts_with('/') ? "http://*" : "http://") + name.substr(0, name.size() - 1),
         served->web_port);
@@ -61,12 +62,11 @@ std::vector<ExposedPort> exposed_ports(const json& nodes, const json& containers
   HostAddresses addresses = addresses_in(nodes);
   std::vector<ExposedPort> all;
   for (const json& entry : containers) {
-    const bool has_private_ports =
-        std::any_of(nodes.begin(), nodes.end(), [&entry](const json& node) {
-          return member(node, "hostname") == member(entry, "dockerInstance") &&
-                 member(node, "expose") == "private";
-        });
-    for (ExposedPort& port : ports_of(entry, has_private_ports)) all.push_back(std::move(port));
+    const auto node = std::find_if(nodes.begin(), nodes.end(), [&entry](const json& each) {
+      return member(each, "hostname") == member(entry, "dockerInstance");
+    });
+    for (ExposedPort& port : ports_of(entry, node == nodes.end() ? json() : *node))
+      all.push_back(std::move(port));
   }
   for (ExposedPort& port : all) {
     if (is_public_address(port.only_at)) port.public_addresses.push_back(port.only_at);

@@ -32,8 +32,7 @@ Result<HerdFacts> herd_facts_of(const Server& member) {
     return Error(errc::declined, member.facts.hostname + " has dockherd " + member.facts.package +
                                      ": first run dockherd host upgrade " +
                                      remote.destination().url());
-  const auto text =
-      remote.run("systemctl start dockherd.socket dockherd.service\ncat /etc/dockherd/conf.json");
+  const auto text = remote.run("cat /etc/dockherd/conf.json");
   const auto conf = text ? parse_commented_json(*text) : text.error();
   const auto settings = conf ? remote.ask_agent(json{{"action", "list-settings"}}) : conf;
   const auto nodes = settings ? remote.ask_agent(json{{"action", "list-nodes"}}) : settings;
@@ -46,11 +45,21 @@ Result<HerdFacts> herd_facts_of(const Server& member) {
                  *conf,
                  false,
                  cli::member(*settings, "hosts"),
+                 cli::member(*settings, "settings"),
                  list_member(*nodes, "nodes"),
                  list_member(cli::member(*containers, "Response"), "Body")};
+  constexpr std::string_view folder = "/etc/dockherd/";
+  herd.key_file =
+      member.facts.key_file.substr(member.facts.key_file.starts_with(folder) ? folder.size() : 0);
   herd.in_tunnel = std::any_of(herd.nodes.begin(), herd.nodes.end(),
                                [](const json& node) { return node.contains("tunnel"); });
   return herd;
+}
+
+/// An agent reads its public address from the list when it starts.
+Result<void> learn_address(const RemoteHost& host) {
+  const auto restarted = host.run("systemctl restart dockherd");
+  return restarted ? Result<void>() : restarted.error();
 }
 
 class HostAdder {
@@ -151,7 +160,7 @@ bool HostAdder::show_plan() const {
       step(member_ == nullptr && all.empty()
                ? "make the key of a new herd, a certificate and your token"
                : "bring the herd's key, users and settings");
-    if (steps.gets_files && herd_.conf.contains("tls"))
+    if (steps.gets_files && herd_.serves_clients())
       step("serve the web UI and the APIs on TCP " + host.facts.http_port +
            ", by TLS and for users only");
     if (!steps.is_listed)
@@ -187,8 +196,7 @@ Result<void> HostAdder::prepare(const Joining& each) const {
   }
   if (done && !host.facts.user.empty())
     done = server.remote->run("usermod -aG docker " + shell_quoted(host.facts.user));
-  if (done && !steps.firewall.empty())
-    done = server.remote->run(firewall_script(host.facts, steps.firewall));
+  if (done && !steps.firewall.empty()) done = server.remote->run(firewall_script(steps.firewall));
   return done ? Result<void>() : done.error();
 }
 
@@ -200,21 +208,19 @@ Result<void> HostAdder::join_herd(const Joining& each) {
   if (member_ != nullptr && !steps.is_listed) {
     if (auto done = member_->remote->ask_agent(listing); !done) return done.error();
   }
-  if (!steps.gets_files) return {};
+  if (!steps.gets_files) return steps.is_listed ? Result<void>() : learn_address(*server.remote);
   print(host.facts.hostname + ": joining\n");
   const auto files = member_ == nullptr ? server.remote->run(new_herd_script())
                                         : member_->remote->run(herd_files_script());
   const auto joined =
-      files
-          ? server.remote->run(join_script({host.facts.hostname, host.address, steps.conf}), *files)
-          : files;
+      files ? server.remote->run(join_script({host.facts.hostname, host.address, herd_.key_file}),
+                                 join_input(steps.conf, *files))
+            : files;
   if (!joined) return joined.error();
   if (member_ != nullptr) return {};
   member_ = &server;
-  // It learns its public address from the list when it starts.
   const auto listed = server.remote->ask_agent(listing);
-  const auto restarted = listed ? server.remote->run("systemctl restart dockherd") : listed.error();
-  return restarted ? Result<void>() : restarted.error();
+  return listed ? learn_address(*server.remote) : listed.error();
 }
 
 Result<void> HostAdder::check(const Joining& each) {

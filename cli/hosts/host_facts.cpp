@@ -35,16 +35,18 @@ exec 2>/dev/null
 echo "hostname $(uname -n)"
 echo "address $(ip -4 route get 192.0.2.1 | sed -n 's/.* src \([^ ]*\).*/\1/p')"
 dpkg-query -W -f '${db:Status-Status} ${Version}\n' dockherd | sed -n 's/^installed/package/p'
-[ -s /etc/dockherd/herd.key ] && echo "key $(grep secret-key /etc/dockherd/herd.key | sha256sum)"
-sed 's/^/conf /' /etc/dockherd/conf.json
-command -v dockerd >/dev/null && echo "docker yes"
+command -v dockherd >/dev/null && dockherd agent --conf /etc/dockherd/conf.json --check 2>&1 |
+  sed -n 's/^  key  *\([0-9a-f]\{8\}\) (\([^)]*\)).*/key \1 \2/p; s/^dockherd: /fault /p'
+sed 's/^/conf /' /etc/dockherd/conf.json; echo
+{ command -v dockerd >/dev/null || [ -S /var/run/docker.sock ]; } && echo "docker yes"
+[ -e /snap/bin/docker ] && echo "snap yes"
 [ -e /lib/systemd/system/dockherd.socket ] && echo "socket yes"
 [ -e /var/cache/dockherd/firewall-opened ] && echo "opened yes"
 [ -n "${SUDO_USER:-}" ] && ! id -nG "$SUDO_USER" | grep -qw docker && echo "user $SUDO_USER"
 if ufw status | grep -q '^Status: active'; then echo "firewall ufw"
 elif firewall-cmd --state >/dev/null; then echo "firewall firewalld"
 elif systemctl --quiet is-active nftables && nft list chains | grep -q 'hook input' && grep -qwE 'drop|reject' /etc/nftables.conf
-then nft list chains | sed 's/^/chain /'
+then { unshare -n sh -c 'nft -f /etc/nftables.conf && nft list chains' || nft list chains; } | sed 's/^/chain /'
 elif iptables -S INPUT | grep -qwE 'DROP|REJECT'; then echo "firewall iptables"
 fi
 for port in $(seq 8080 8099); do
@@ -70,7 +72,9 @@ HostFacts read_facts(std::string_view output) {
   facts.hostname = named.empty() ? told["hostname"] : named;
   facts.address = told["address"];
   facts.package = told["package"];
-  facts.key = told["key"];
+  std::tie(facts.key, facts.key_file) = halves_of(told["key"], ' ');
+  facts.fault = told["fault"];
+  facts.has_docker_snap = told.contains("snap");
   facts.firewall = told.contains("chain") ? agent::firewall_in(told["chain"]) : told["firewall"];
   facts.user = told["user"];
   facts.http_port = told["http_port"];

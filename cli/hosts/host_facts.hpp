@@ -12,11 +12,13 @@ struct HostFacts {
   std::string hostname;      ///< Its agent's, if conf.json names one.
   std::string address;       ///< That of its default route.
   std::string package;       ///< The version of dockherd; empty: none.
-  std::string key;           ///< A hash of the herd's key; empty: none.
-  std::string firewall;      ///< As firewall_report names it; empty: none that drops anything.
+  std::string key;           ///< The id of the herd's key; empty: none.
+  std::string key_file;
+  std::string fault;      ///< Why its agent's configuration cannot be read.
+  std::string firewall;   ///< As firewall_report names it; empty: none that drops anything.
   std::string user;       ///< Who has logged in, if that is not root and not in the group docker.
   std::string http_port;  ///< The first free one from 8080.
-  bool has_docker = false;
+  bool has_docker = false, has_docker_snap = false;
   bool has_socket = false;  ///< The agent's package is one that has a Unix socket.
   bool was_opened = false;  ///< `host add` has opened its firewall.
   std::vector<std::string>

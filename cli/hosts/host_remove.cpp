@@ -2,6 +2,7 @@
 // list.
 #include <algorithm>
 
+#include "base/address.hpp"
 #include "cli/hosts/host_scripts.hpp"
 #include "cli/hosts/own_contexts.hpp"
 #include "cli/output/command.hpp"
@@ -20,17 +21,23 @@ struct Leaving {
   std::optional<Server> server;  ///< Nothing: it does not answer.
 };
 
-/// `host`: its name in the herd, or where ssh reaches it.
-Result<Leaving> find_leaving(const Server& member, const std::string& host, bool is_forced) {
-  const auto settings = member.remote->ask_agent(json{{"action", "list-settings"}});
-  if (!settings) return settings.error();
+/// `host`: its name in the herd, or where ssh reaches it. `listed`: the hosts of list-settings.
+Result<Leaving> find_leaving(const Server& member, const json& listed, const std::string& host,
+                             bool is_forced) {
   const auto destination = parse_ssh_destination(host);
   Leaving leaving{"", destination ? destination->url() : host, {}};
-  for (const auto& [name, entry] : cli::member(*settings, "hosts").items()) {
-    if (name == host || text_member(entry, "ssh") == leaving.address)
-      leaving = {name, text_member(entry, "ssh"), {}};
+  if (listed.contains(host)) leaving = {host, text_member(listed[host], "ssh"), {}};
+  const bool is_named = !leaving.name.empty();
+  for (const auto& [name, entry] : listed.items()) {
+    if (leaving.name.empty() && text_member(entry, "ssh") == leaving.address) leaving.name = name;
   }
   auto server = Server::look_at(leaving.address);
+  if (server && !server->facts.key.empty() && !is_named) leaving.name = server->facts.hostname;
+  if (server && !server->facts.key.empty() && server->facts.hostname != leaving.name) {
+    server =
+        Error(errc::declined, leaving.address + " is the host " + server->facts.hostname + " now");
+    leaving.address.clear();  // It stays in the context.
+  }
   if (!server && leaving.name.empty())
     return Error(errc::not_found,
                  "the herd has no host " + host + ", and " + server.error().message);
@@ -40,7 +47,7 @@ Result<Leaving> find_leaving(const Server& member, const std::string& host, bool
   // A listed host without a key is one whose removal was cut off.
   if (server->facts.key != member.facts.key && (leaving.name.empty() || !server->facts.key.empty()))
     return Error(errc::declined, leaving.address + " is no host of this herd");
-  if (leaving.name.empty()) leaving.name = server->facts.hostname;
+
   leaving.server = std::move(*server);
   return leaving;
 }
@@ -73,13 +80,24 @@ int remove_host(const HostOptions& options, const std::string& host) {
   const auto contexts = read_contexts(contexts_path());
   if (!contexts) return complain(contexts.error());
   const std::string context = context_name(options, *contexts);
-  const std::vector<std::string> addresses = ssh_addresses_of(*contexts, context);
-  auto member = first_member_of(addresses);
-  const auto leaving = member ? find_leaving(*member, host, options.is_forced) : member.error();
+  auto member = first_member_of(ssh_addresses_of(*contexts, context));
+  const auto settings =
+      member ? member->remote->ask_agent(json{{"action", "list-settings"}}) : member.error();
+  const json listed = settings ? cli::member(*settings, "hosts") : json::object();
+  const auto leaving =
+      settings ? find_leaving(*member, listed, host, options.is_forced) : settings.error();
   const auto seen = leaving ? hosts_seen_by(*member->remote) : leaving.error();
   if (!seen) return complain(seen.error().message, exit_code::failed);
-  if (member->facts.hostname == leaving->name) member = first_member_of(addresses, leaving->name);
-  const bool is_last = !member && member.error().code == errc::not_found && seen->size() <= 1;
+  std::vector<std::string> others = ssh_addresses_of(*contexts, context);
+  std::erase(others, leaving->address);
+  bool has_public_one = false;
+  for (const auto& [name, entry] : listed.items()) {
+    if (name != leaving->name) others.push_back(text_member(entry, "ssh"));
+    has_public_one = has_public_one ||
+                     (name != leaving->name && is_public_address(text_member(entry, "address")));
+  }
+  if (member->facts.hostname == leaving->name) member = first_member_of(others, leaving->name);
+  const bool is_last = !member && others.empty() && seen->size() <= 1;
   if (!member && !is_last)
     return complain("another host is needed: " + member.error().message, exit_code::failed);
   print(printable(leaving->name + " (" + leaving->address + ")") + "\n");
@@ -88,6 +106,9 @@ int remove_host(const HostOptions& options, const std::string& host) {
     print("  remove dockherd with the herd's key; Docker and the firewall's rules stay\n");
   if (!leaving->server)
     print("  does not answer: what it has is given up. It keeps the herd's key, so change that\n");
+  if (seen->size() > 2 && !has_public_one &&
+      is_public_address(text_member(cli::member(listed, leaving->name), "address")))
+    print("  no other host has a public address: hosts in different places will lose each other\n");
   if (is_last) print("  it is the last host: its containers run on, and the herd ends\n");
   if (const auto code = ask_to_go_on(options)) return *code;
   auto done = take_out(*leaving, is_last ? nullptr : &*member, options.is_forced);

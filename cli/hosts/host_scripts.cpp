@@ -14,7 +14,7 @@ namespace {
 constexpr const char* apt_function = R"sh(
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
 apt() { apt-get -qq --yes -o DPkg::Lock::Timeout=600 -o Dpkg::Options::=--force-confold "$@" </dev/null; }
-get() { apt install "$@" 2>/dev/null || { apt update || true; apt install "$@"; }; }
+get() { apt install --no-remove "$@" 2>/dev/null || { apt update || true; apt install --no-remove "$@"; }; }
 )sh";
 
 std::string variable(const char* name, const std::string& value) {
@@ -24,19 +24,22 @@ std::string variable(const char* name, const std::string& value) {
 }  // namespace
 
 std::string docker_script() {
-  return std::string(apt_function) + "get docker.io\nsystemctl enable --now docker\n";
+  return std::string(apt_function) +
+         "get docker.io\ncommand -v docker || get docker-cli\nsystemctl enable --now docker\n";
 }
 
 std::string install_script(const std::string& file, bool installs_docker) {
   return variable("package", "/var/cache/dockherd/" + file) + R"sh(
-mkdir -p /var/cache/dockherd
-cat >/var/cache/dockherd/new
-rm -f /var/cache/dockherd/*.deb
-mv /var/cache/dockherd/new "$package"
+mkdir -p /var/cache/dockherd/new
+new=/var/cache/dockherd/new/${package##*/}
+cat >"$new"
 )sh" + (installs_docker ? docker_script() : apt_function) +
          R"sh(
-get --no-remove --no-install-recommends "$package" ca-certificates haproxy openssl
-if ip link add dockherd-try type wireguard 2>/dev/null; then ip link delete dockherd-try; else get wireguard-go; fi
+get --no-install-recommends --no-upgrade ca-certificates haproxy openssl
+get --no-install-recommends "$new"
+rm -f /var/cache/dockherd/*.deb
+mv "$new" "$package"
+if ip link add dockherd-try type wireguard 2>/dev/null; then ip link delete dockherd-try; else get --no-upgrade wireguard-go; fi
 )sh";
 }
 
@@ -59,6 +62,11 @@ bus:
 # All traffic between hosts goes by UDP 7401. "dockherd host add" keeps the list of hosts.
 tunnel:
   enabled: true
+# For hosts that may be on other continents: a silent one is lost after 10 s. On a LAN, leave this out.
+liveness:
+  probe_period_ms: 2000
+  probe_timeout_ms: 1000
+  suspicion_ms: 5000
 END
 chmod 644 ca.pem cluster.yaml
 chown dockherd herd.key users.json
@@ -73,15 +81,16 @@ std::string herd_files_script() {
 /// The key is put in place last: a host that has it counts as set up.
 std::string join_script(const HostIdentity& host) {
   return variable("name", host.name) + variable("address", host.address) +
-         variable("conf", host.conf) + R"sh(
+         variable("key", host.key_file) + R"sh(
 umask 077
 work=$(mktemp -d)
 trap 'rm -r "$work"' EXIT
+read -r conf
 tar -x -C "$work"
 cd "$work/etc/dockherd"
-printf '%s\n' "$conf" >conf.json
-chmod 644 conf.json
-[ ! -e cluster.yaml ] || sed -i '/^ *advertise:/d' cluster.yaml
+[ -e conf.json ] || install -m 644 /dev/null conf.json
+printf '%b\n' "$conf" >conf.json
+[ ! -e cluster.yaml ] || sed -i -E '/^ *(advertise:|bind: *"?(tcp:..)?[1-9])/d' cluster.yaml
 if [ -e ca.key ]; then
   echo "subjectAltName=DNS:$name,DNS:localhost,IP:127.0.0.1${address:+,IP:$address}" >"$work/names"
   openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=dockherd -keyout host.key 2>/dev/null |
@@ -90,7 +99,14 @@ if [ -e ca.key ]; then
   chmod 644 host.pem
   chown dockherd host.key
 fi
-mv herd.key "$work"
+if ! dockherd agent --conf conf.json --check >"$work/check" || grep -q 'advertised as' "$work/check"; then
+  grep -E '^  (bus|http|beacon|gossip|tls|users) ' "$work/check" >&2 || true
+  echo "the files of the herd's member do not fit this host" >&2
+  exit 1
+fi
+mv "$key" "$work/key"
+mkdir -p /var/backups
+tar -czf "/var/backups/dockherd-$(date +%s).tar.gz" -C /etc dockherd
 systemctl stop dockherd.socket dockherd.service
 cp -a . /etc/dockherd/
 chmod 755 /etc/dockherd
@@ -99,19 +115,25 @@ if [ -e "$work/var/lib/dockherd/herd-settings.json" ]; then
   install -d -o dockherd -g dockherd -m 700 /var/lib/dockherd
   install -o dockherd -m 600 "$work/var/lib/dockherd/herd-settings.json" /var/lib/dockherd/
 fi
-install -o dockherd -m 600 "$work/herd.key" /etc/dockherd/
+install -o dockherd -m 600 "$work/key" "/etc/dockherd/$key"
 systemctl start dockherd.socket dockherd.service || { journalctl --no-pager -o cat -n 8 -u dockherd >&2; false; }
 )sh";
 }
 
+std::string join_input(const std::string& conf, const std::string& files) {
+  std::string line;
+  for (const char letter : conf)
+    line += letter == '\n' ? "\\n" : letter == '\\' ? "\\\\" : std::string(1, letter);
+  return line + "\n" + files;
+}
+
 std::vector<std::string> opening_commands(const HostFacts& facts, bool in_tunnel,
-                                          std::int64_t network_port, std::int64_t entry_port) {
+                                          bool serves_clients, std::int64_t network_port,
+                                          std::int64_t entry_port) {
   if (facts.firewall.empty()) return {};
-  FirewallNeeds needs{facts.firewall,
-                      {"tunnel", "inside", "names", "agents"},
-                      network_port,
-                      entry_port,
-                      {digits_of(facts.http_port)}};
+  FirewallNeeds needs{
+      facts.firewall, {"tunnel", "inside", "names", "agents"}, network_port, entry_port};
+  if (serves_clients) needs.agent_ports.push_back(digits_of(facts.http_port));
   if (entry_port != 0) needs.kinds.insert("ports");
   needs.kinds.insert(in_tunnel ? "relay" : "beacons");
   if (!in_tunnel) needs.agent_ports.insert(needs.agent_ports.end(), {5671, 7400, 7401});
@@ -119,20 +141,27 @@ std::vector<std::string> opening_commands(const HostFacts& facts, bool in_tunnel
   return firewall_commands(needs);
 }
 
-std::string firewall_script(const HostFacts& facts, const std::vector<std::string>& commands) {
-  std::string script;
+/// Saving all rules that are in force would save Docker's, too. A file that nft cannot read would
+/// leave the host without a firewall.
+std::string firewall_script(const std::vector<std::string>& commands) {
+  std::string script = R"sh(
+keep_nft() {
+  ! grep -qxF "$1" /etc/nftables.conf || return 0
+  { cat /etc/nftables.conf; printf '\n%s\n' "$1"; } >/etc/nftables.conf.dockherd
+  nft -c -f /etc/nftables.conf.dockherd
+  cat /etc/nftables.conf.dockherd >/etc/nftables.conf
+  rm /etc/nftables.conf.dockherd
+}
+keep_iptables() {
+  [ -e /etc/iptables/rules.v4 ] && ! grep -qxF -- "$*" /etc/iptables/rules.v4 || return 0
+  sed -i "/^[*]filter/,/^COMMIT/s/^COMMIT/$*\\nCOMMIT/" /etc/iptables/rules.v4
+}
+)sh";
   for (const std::string& command : commands) {
     script += command + "\n";
-    if (!command.starts_with("nft ")) continue;
-    const std::string rule = command.substr(command.find(' ') + 1);  // It is quoted.
-    script.append("grep -qxF ")
-        .append(rule)
-        .append(" /etc/nftables.conf || printf '\\n%s\\n' ")
-        .append(rule)
-        .append(" >>/etc/nftables.conf\n");
+    if (command.starts_with("nft ") || command.starts_with("iptables "))
+      script += "keep_" + command + "\n";
   }
-  if (facts.firewall == "iptables")
-    script += "! command -v netfilter-persistent || netfilter-persistent save\n";
   return script + "mkdir -p /var/cache/dockherd\ntouch /var/cache/dockherd/firewall-opened\n";
 }
 

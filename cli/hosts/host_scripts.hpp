@@ -21,17 +21,21 @@ std::string herd_files_script();
 
 struct HostIdentity {
   std::string name, address;
-  std::string conf;  ///< The text of its conf.json.
+  std::string key_file;  ///< Its name in /etc/dockherd.
 };
 
-/// Takes that archive on its input, makes the host's certificate, and starts the agent anew.
+/// Makes the host's certificate, puts the herd's files in place of its own, which go to
+/// /var/backups, and starts the agent anew.
 std::string join_script(const HostIdentity& host);
+/// Its input: the text of the host's conf.json, and that archive.
+std::string join_input(const std::string& conf, const std::string& files);
 
 /// `in_tunnel`: the herd's traffic all goes through the tunnel.
 std::vector<std::string> opening_commands(const HostFacts& facts, bool in_tunnel,
-                                          std::int64_t network_port, std::int64_t entry_port);
+                                          bool serves_clients, std::int64_t network_port,
+                                          std::int64_t entry_port);
 /// Runs them, and has them last over a boot.
-std::string firewall_script(const HostFacts& facts, const std::vector<std::string>& commands);
+std::string firewall_script(const std::vector<std::string>& commands);
 
 /// Runs a container in a network over all hosts, which calls each of `others` there. Writes the
 /// names of those that do not answer. No image is fetched.

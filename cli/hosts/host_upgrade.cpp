@@ -90,7 +90,13 @@ int upgrade_hosts(const HostOptions& options) {
     print(printable(server->facts.hostname + ": " +
                     (is_due ? server->facts.package + " to " : "has ") + package->version) +
           "\n");
-    if (is_due) upgrades.push_back({std::move(*server), std::move(*package)});
+    if (is_due) {
+      upgrades.push_back({std::move(*server), std::move(*package)});
+    } else if (auto works = wait_until_it_sees(*server, {server->facts.hostname}); !works) {
+      return complain(
+          works.error().message + ". No host is upgraded while one with this version does not work",
+          exit_code::failed);
+    }
   }
   if (upgrades.empty()) return code;
   if (const auto stop = ask_to_go_on(options)) return std::max(*stop, code);

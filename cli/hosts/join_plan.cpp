@@ -16,13 +16,12 @@ namespace dockherd::cli {
 namespace {
 
 /// A member's, without what is about that one host.
-std::string conf_for(json conf, const Newcomer& host) {
-  for (const char* key :
-       {"offer", "expose", "docker", "dockerHost", "dockerPort", "dockerTls", "restServicePort"})
+std::string conf_for(const HerdFacts& herd, const Newcomer& host) {
+  json conf = herd.conf;
+  for (const char* key : {"offer", "expose", "docker", "dockerHost", "dockerPort", "dockerTls",
+                          "restServicePort", "insecure"})
     conf.erase(key);
-  const auto listen = parse_listen_address(text_member(conf, "http"), IpVersion::any);
-  const bool is_open = listen && listen->address && !is_loopback(*listen->address);
-  conf["http"] = (is_open ? "0.0.0.0:" : "127.0.0.1:") + host.facts.http_port;
+  conf["http"] = (herd.serves_clients() ? "0.0.0.0:" : "127.0.0.1:") + host.facts.http_port;
   conf["hostname"] = host.facts.hostname;
   if (host.has_private_ports) conf["expose"] = "private";
   return conf.dump(2, ' ', false, json::error_handler_t::replace);
@@ -33,6 +32,12 @@ std::string why_not(const HerdFacts& herd, const Newcomer& host) {
   if (facts.architecture.empty())
     return "it needs dpkg and systemd, and has " + facts.system +
            "; the tarball is for other systems";
+  if (facts.has_docker_snap)
+    return "its Docker is a snap, which the agent cannot use: install docker.io or docker-ce in "
+           "its place";
+  if (!facts.fault.empty()) return "its agent's configuration is broken: " + facts.fault;
+  if (facts.key.empty() && herd.key_file.find('/') != std::string::npos)
+    return "the herd's key is not in /etc/dockherd, from where it would be copied";
   if (!facts.key.empty() && facts.key != herd.key)
     return "it has the key of another herd; \"apt-get purge dockherd\" there takes it out of that";
   if (!config::is_group_word(facts.hostname))
@@ -56,6 +61,12 @@ std::string why_not(const HerdFacts& herd, const Newcomer& host) {
 
 }  // namespace
 
+bool HerdFacts::serves_clients() const {
+  const auto listen = parse_listen_address(text_member(conf, "http"), IpVersion::any);
+  return listen && listen->address && !is_loopback(*listen->address) && conf.contains("tls") &&
+         (conf.contains("users") || conf["tls"].contains("client_ca"));
+}
+
 std::string address_for(const HostFacts& facts, const std::string& reached_at) {
   if (is_public_address(facts.address)) return facts.address;
   return config::is_outside_address(reached_at) ? reached_at : facts.address;
@@ -76,14 +87,14 @@ Result<JoinSteps> plan_join(const HerdFacts& herd, const Newcomer& host) {
                                            (!host.has_given_address && !steps.gets_files));
   const config::NodeOptions usual;
   const auto port_or = [&herd](const char* key, std::int64_t otherwise) {
-    return herd.conf.contains(key) ? static_cast<std::int64_t>(number_member(herd.conf, key))
-                                   : otherwise;
+    const json& set = herd.settings.contains(key) ? herd.settings : herd.conf;
+    return set.contains(key) ? static_cast<std::int64_t>(number_member(set, key)) : otherwise;
   };
   if (!facts.was_opened)
-    steps.firewall =
-        opening_commands(facts, herd.in_tunnel, port_or("networkPort", usual.network_port),
-                         port_or("entryPort", usual.entry_port));
-  steps.conf = conf_for(herd.conf, host);
+    steps.firewall = opening_commands(facts, herd.in_tunnel, herd.serves_clients(),
+                                      port_or("networkPort", usual.network_port),
+                                      port_or("entryPort", usual.entry_port));
+  steps.conf = conf_for(herd, host);
   return steps;
 }
 

@@ -18,9 +18,13 @@ struct HerdFacts {
                {"users", "users.json"},
                {"tls", {{"cert", "host.pem"}, {"key", "host.key"}}}};
   bool in_tunnel = true;
-  json hosts = json::object();  ///< Of list-settings.
+  json hosts = json::object(), settings = json::object();  ///< Of list-settings.
   json nodes = json::array();
   json containers = json::array();
+  std::string key_file = "herd.key";
+
+  /// Whether its hosts may serve HTTP to the network: by TLS, and to known callers only.
+  bool serves_clients() const;
 };
 
 struct Newcomer {

@@ -179,13 +179,17 @@ asio::awaitable<Result<placement::FilterOutcome>> HostFinder::judge(
 
 /// Takes out the hosts whose daemons or agents would ignore a part of the body.
 void HostFinder::leave_out_older(HostChoice& choice, const json& body) const {
-  if (!find_text(member_at(body, {"Labels"}), cluster_node_label).empty()) {
+  const auto require = [&](bool HerdNode::*ability, const std::string& what) {
     for (const HerdNode& node : context_.herd.nodes()) {
-      if (node.is_after_0_1 || std::erase(choice.eligible, node.view.id) == 0) continue;
+      if (node.*ability || std::erase(choice.eligible, node.view.id) == 0) continue;
       std::erase(choice.preferred, node.view.id);
-      choice.refusals.push_back({node.view.name, "its agent is too old for clusters"});
+      choice.refusals.push_back({node.view.name, "its agent is too old for " + what});
     }
-  }
+  };
+  const json& labels = member_at(body, {"Labels"});
+  if (!find_text(labels, cluster_node_label).empty()) require(&HerdNode::is_after_0_1, "clusters");
+  if (find_text(labels, "dockherd.expose") == "private")
+    require(&HerdNode::knows_exposure, "dockherd.expose=private");
   const auto needed = needed_version(body);
   if (!needed) return;
   for (const HerdNode& node : context_.herd.nodes()) {

@@ -42,7 +42,8 @@ struct HerdNode {
   std::string daemon_error;  ///< Why it is not up.
   std::string api_version;   ///< Between its agent and its daemon; empty: not known yet.
   std::string docker_version;
-  bool is_after_0_1 = false;  ///< Its agent knows BuildKit, chains of images and moves.
+  bool is_after_0_1 = false;    ///< Its agent knows BuildKit, chains of images and moves.
+  bool knows_exposure = false;  ///< Its agent understands the label dockherd.expose.
   /// It has dockherd-net, which connects its networks with those of other hosts.
   bool links_networks = false;
   std::int64_t network_mtu = 0;  ///< What its link leaves for containers; 0: not known.

@@ -25,6 +25,8 @@ class InternetHerd(LinkedHerd):
         make_public(self.stranger)
         make_public(self.hosts[0])
         self.routers = {host.name: Router(host, forwards=host.number == 2) for host in self.hosts[1:]}
+        self.routers["host2"].set_mtu(1460, 1500)  # Google's.
+        self.routers["host3"].set_mtu(1500, 1400)  # A mobile line.
         for host in self.hosts:
             open_only(host, 7401, [self.stranger.address])
         subprocess.run([self.lab.program("dockherd"), "keygen", directory / "herd.key"], check=True, capture_output=True)

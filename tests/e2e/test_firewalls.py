@@ -111,3 +111,5 @@ def test_the_rules_come_back_after_a_flush_also_without_an_agent(herd: LinkedHer
     until(lambda: set(second.run("nft", "list", "tables").stdout.splitlines()) >= ours, 10)
     assert second.docker("exec", "client", "timeout", "5", "wget", "-qO-", "http://web/") == "web"
     assert get(herd.hosts[0], f"http://{second.address}:9090/") == "web"
+    herd.agents[1].start()
+    until(lambda: any(text.startswith("Docker's own firewall rules on host2") for text, _ in firewall_advice(herd)), 30, interval=0.5)

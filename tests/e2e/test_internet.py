@@ -36,6 +36,14 @@ def test_containers_in_two_homes_reach_each_other_by_way_of_a_third_host(herd: I
     assert herd.dockherd("exec", "web", "cat", "/w/index.html", at=herd.hosts[3]).text == "web", "and so do the agents"
 
 
+def test_long_packets_pass_lines_with_small_mtus(herd: InternetHerd) -> None:
+    herd.docker("exec", "web", "sh", "-c", "yes | head -c 300000 >/w/long")
+    assert herd.docker("exec", "client", "sh", "-c", "timeout 10 wget -qO- http://web/long | wc -c").text == "300000"
+    for host in herd.hosts[:2]:
+        assert len(get(herd.stranger, f"http://{public_address(host)}:9090/long", "-m", "10") or "") == 299_999
+        assert len(herd.dockherd("exec", "web", "cat", "/w/long", at=host).out) == 300_000
+
+
 def test_a_container_at_home_is_served_at_the_public_addresses(herd: InternetHerd) -> None:
     herd.docker("run", "-d", *on(herd.hosts[3]), "--name", "plain", "-p", "9091:80", "busybox", "sh", "-c", SERVE, "plain")
     for host in herd.hosts[:2]:

@@ -101,6 +101,27 @@ def test_a_name_server_on_the_hosts_loopback_is_asked(linked: LinkedHerd) -> Non
         assert linked.docker("exec", "by-tcp", "/usr/bin/getent", "ahostsv4", OUTSIDE).text.startswith("192.0.2.1 ")
 
 
+def test_names_outside_follow_the_hosts_resolvers_of_any_kind(linked: LinkedHerd) -> None:
+    first, second = linked.hosts
+    settings = first.directory / "resolv.conf"
+    usual = settings.read_text()
+    first.run("ip", "address", "add", "fd00::53/128", "dev", "lo")
+    # What systemd-resolved would ask, were it not for a VPN's own server.
+    first.run("sh", "-c", f"mkdir -p /run/systemd/resolve; echo nameserver {second.address} >/run/systemd/resolve/resolv.conf")
+    with name_server(first, "fd00::53", "192.0.2.6"), name_server(first, "127.0.0.53", "192.0.2.1"), \
+            name_server(second, second.address, "192.0.2.2"):
+        try:
+            settings.write_text(f"nameserver fd00::53\nnameserver fd00::54\nnameserver {second.address}\n")
+            linked.run(first, "client")
+            until(lambda: linked.resolve("client", OUTSIDE) == ["192.0.2.6"], 30)
+            for server, answer in (("127.0.0.53", "192.0.2.1"), (second.address, "192.0.2.2")):
+                settings.write_text(f"nameserver {server}\n")
+                until(lambda answer=answer: linked.resolve("client", OUTSIDE) == [answer], 30)
+        finally:
+            settings.write_text(usual)
+            first.run("rm", "-r", "/run/systemd/resolve")
+
+
 def test_the_daemons_name_server_is_asked_also_while_the_agent_is_away(linked: LinkedHerd) -> None:
     first, second = linked.hosts
     settings = first.directory / "etc-docker" / "daemon.json"

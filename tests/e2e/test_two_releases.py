@@ -62,7 +62,7 @@ def test_an_agent_of_another_minor_version_is_understood(breakable_herd, protoco
     herd.wait_until_whole()
 
 
-def test_an_agent_of_the_first_release_gets_no_node_of_a_cluster(breakable_herd):
+def test_an_agent_of_the_first_release_gets_no_container_that_it_would_treat_wrongly(breakable_herd):
     herd = breakable_herd
     with ForeignPeer(herd.hosts[0], headers=headers_of_another_release(herd, "1.0")) as peer:
         peer.expect_herd(herd.agents)
@@ -72,6 +72,8 @@ def test_an_agent_of_the_first_release_gets_no_node_of_a_cluster(breakable_herd)
         until(lambda: peer.name in nodes(herd[0]), 30)
         refused = herd[0].verb("create-container", image="busybox", host=peer.name, labels={"dockherd.cluster.node": "mark"})
         assert "too old for clusters" in refused.json["error"]
+        refused = herd[0].verb("create-container", image="busybox", host=peer.name, labels={"dockherd.expose": "private"})
+        assert "too old for dockherd.expose=private" in refused.json["error"]
     herd.wait_until_whole()
 
 

@@ -178,13 +178,13 @@ def test_dockherd_net_may_do_what_it_is_for(machine, connected):
     assert ask_net(machine, "list", user="nobody") == []
 
 
-def test_dockherd_net_has_a_user_of_its_own_and_one_capability(machine, connected):
+def test_dockherd_net_has_a_user_of_its_own_and_only_capabilities_for_the_network(machine, connected):
     process = machine.run("systemctl show dockherd-net --value -p MainPID").stdout.strip()
     status = machine.run(f"cat /proc/{process}/status").stdout
     fields = dict(line.split(":\t", 1) for line in status.splitlines())
     user, group = machine.run("id -u dockherd-net; id -g dockherd-net").stdout.split()
     assert (fields["Uid"].split()[0], fields["Groups"].split()) == (user, [group])
-    assert int(fields["CapBnd"], 16) == int(fields["CapEff"], 16) == 1 << 12  # NET_ADMIN
+    assert int(fields["CapBnd"], 16) == int(fields["CapEff"], 16) == 0b11 << 12  # NET_ADMIN and NET_RAW
     assert fields["NoNewPrivs"] == "1" and fields["Seccomp"] == "2"
 
 

@@ -42,6 +42,11 @@ class Router:
     def run(self, *command: str, stdin: str | None = None) -> None:
         self._host.run("nsenter", "--net=/run/router", *command, stdin=stdin)
 
+    def set_mtu(self, inside: int, outside: int) -> None:
+        """Of the host's link, and of the line to the Internet, which the host does not see."""
+        self._host.run("ip", "link", "set", "eth0", "mtu", str(inside))
+        self.run("ip", "-batch", "-", stdin=f"link set lan mtu {inside}\nroute replace 203.0.113.0/24 dev wan mtu {outside}\n")
+
     def renumber(self, address: str) -> None:
         """The provider gives it another address."""
         self.run("ip", "-batch", "-", stdin=f"addr del {self.address}/24 dev wan\naddr add {address}/24 dev wan\n")

@@ -18,6 +18,29 @@ ClusterFile parsed_cluster(const std::string& text) {
   return cluster ? *cluster : ClusterFile();
 }
 
+TEST(ClusterFile, a_tunnel_lists_hosts_with_and_without_an_address) {
+  EXPECT_FALSE(parsed_cluster("herd: blue").tunnel);
+  EXPECT_FALSE(parsed_cluster("tunnel: {enabled: false, hosts: [a]}").tunnel);
+  EXPECT_EQ(parsed_cluster("tunnel: {hosts: [a=203.0.113.1, 'b=2001:db8::2', home]}").tunnel,
+            (TunnelHosts{{"a", "203.0.113.1"}, {"b", "2001:db8::2"}, {"home", ""}}));
+  for (const std::string hosts : {"a, a", "a=example.org", "a=127.0.0.1", "a=248.0.0.1", "a b"}) {
+    const auto cluster = parse_cluster_file("tunnel: {hosts: [" + hosts + "]}", "cluster.yaml");
+    ASSERT_FALSE(cluster) << hosts;
+    EXPECT_THAT(cluster.error().message, HasSubstr("tunnel.hosts"));
+  }
+}
+
+TEST(ClusterFile, names_that_would_share_an_address_in_the_tunnel_are_refused) {
+  std::map<std::string, std::string> names;
+  std::string name = "host";
+  while (names.emplace(tunnel_address_of(name), name).second)
+    name = "host" + std::to_string(names.size());
+  const auto cluster = parse_cluster_file(
+      "tunnel: {hosts: [" + name + ", " + names[tunnel_address_of(name)] + "]}", "cluster.yaml");
+  ASSERT_FALSE(cluster);
+  EXPECT_THAT(cluster.error().message, HasSubstr("rename one"));
+}
+
 TEST(ClusterFile, every_key_is_read) {
   const ClusterFile cluster = parsed_cluster(R"(
 herd: blue

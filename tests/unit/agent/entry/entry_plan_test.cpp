@@ -19,6 +19,7 @@ class EntryPlanTest : public testing::Test {
       NodeStatus status;
       status.hostname = hostname;
       status.link_address = address;
+      status.daemon_up = true;
       nodes.put(node, status);
     }
   }
@@ -64,6 +65,40 @@ TEST_F(EntryPlanTest, a_port_leads_to_the_container_itself_where_its_network_doe
   EXPECT_THAT(behind(8080), ElementsAre("10.77.128.2:80"));
   linked = "another";
   EXPECT_THAT(behind(8080), ElementsAre("192.168.1.2:8080"));
+}
+
+TEST_F(EntryPlanTest, a_firewalls_rules_are_about_the_containers_own_address_and_port) {
+  put(second, {publishing('a', "10.77.128.2", 8080)});
+  EXPECT_EQ(plan().inside.at({8080, false}).text(), "10.77.128.2:80");
+  linked = "another";
+  EXPECT_EQ(plan().inside.at({8080, false}).text(), std::string(stand_in_address) + ":80");
+}
+
+TEST_F(EntryPlanTest, one_private_copy_makes_the_port_private) {
+  ServedContainer copy = publishing('a', "10.77.128.2", 8080);
+  copy.web = {"shop.example.org/"};
+  put(second, {copy});
+  EXPECT_THAT(plan().private_ports, IsEmpty());
+  copy.id = full_id('b');
+  copy.exposure = Exposure::private_ports;
+  put(third, {copy});
+  EXPECT_THAT(plan().private_ports, ElementsAre(EntryPort{8080, false}));
+  EXPECT_THAT(plan().private_web, IsEmpty());
+  copy.exposure = Exposure::all_private;
+  put(third, {copy});
+  EXPECT_THAT(plan().private_web, ElementsAre("shop.example.org/"));
+}
+
+TEST_F(EntryPlanTest, an_agent_that_has_started_anew_serves_what_the_last_one_knew) {
+  put(second, {publishing('a', "10.77.128.2", 8080)});
+  plan();
+  const std::string memory = table.memory(self);
+  table = {};
+  nodes.remove(second, "silent", now);
+  table.recall(memory, now);
+  EXPECT_THAT(behind(8080), ElementsAre("10.77.128.2:80"));
+  now += ServedTable::kept_for + std::chrono::seconds(1);
+  EXPECT_THAT(behind(8080), IsEmpty());
 }
 
 TEST_F(EntryPlanTest, a_port_of_this_hosts_daemon_stays_its_own) {

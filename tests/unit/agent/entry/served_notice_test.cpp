@@ -27,6 +27,16 @@ TEST(ServedNotices, read_the_same_as_they_were_written) {
   }
 }
 
+TEST(ServedNotices, hide_private_containers_from_released_agents) {
+  for (const Exposure exposure : {Exposure::private_ports, Exposure::all_private}) {
+    ServedNotice notice{true, {publishing('a', "10.77.128.2", 5432)}, {}};
+    notice.containers[0].exposure = exposure;
+    const std::string text = encode_served(notice);
+    EXPECT_THAT(text, testing::HasSubstr(R"("containers":[])"));
+    EXPECT_TRUE(*decode_served(text) == notice) << text;
+  }
+}
+
 TEST(ServedNotices, ignore_what_newer_versions_add) {
   const auto decoded = decode_served(
       R"({"new":1,"containers":[{"id":"abc","ports":[[80,80,"tcp","daemon","new"]],"more":{}}]})");

@@ -16,6 +16,7 @@ class LinkedHostsTest : public testing::Test {
     status.hostname = hostname;
     status.link_address = address;
     status.link_key = key;
+    status.daemon_up = true;
     nodes.put(node, status);
   }
   void lose(const NodeId& node) { nodes.remove(node, "silent", now); }
@@ -97,6 +98,22 @@ TEST_F(LinkedHostsTest, whose_agents_have_started_anew_are_the_same_hosts) {
   EXPECT_THAT(update(), ElementsAre(second));
   EXPECT_THAT(linked(), ElementsAre("h3 10.0.0.3", "h2 10.0.0.22"));
   EXPECT_THAT(gone(), ElementsAre("h2 10.0.0.2"));
+}
+
+TEST_F(LinkedHostsTest, stay_until_their_new_agents_have_had_time_to_tell_their_containers) {
+  put(second, "h2", "10.0.0.2");
+  update();
+  put(fourth, "h2", "10.0.0.2");
+  nodes.find(fourth)->daemon_up = false;
+  update();
+  now += std::chrono::minutes(1);
+  EXPECT_THAT(update(), IsEmpty());
+  nodes.find(fourth)->daemon_up = true;
+  EXPECT_THAT(update(), IsEmpty());
+  EXPECT_TRUE(hosts.is_handing_over());
+  now += LinkedHosts::handed_over_in;
+  EXPECT_THAT(update(), ElementsAre(second));
+  EXPECT_THAT(linked(), ElementsAre("h2 10.0.0.2"));
 }
 
 TEST_F(LinkedHostsTest, that_have_moved_are_gone_from_where_they_were) {

@@ -69,6 +69,15 @@ TEST(NetRequests, read_the_same_as_they_were_written) {
       BindNames{true, ip("10.77.128.1")},
       CloseToBridges{},
       CloseToBridges{{80, 65'535}, {docker_bridge}, {ip("10.0.0.2")}},
+      SetMesh{7401, counting_key, ip("248.0.0.1"), {}},
+      SetMesh{7401,
+              counting_key,
+              ip("248.0.0.1"),
+              {{ip("248.0.0.2"), {counting_key, counting_key}, ip("2001:db8::2")},
+               {ip("251.0.0.3"), {counting_key}}}},
+      GuardPorts{7480, 7483, {{true, 53, ip("10.77.0.5"), 5353}}},
+      CountDropped{7401, 7480, {5671, 7400}},
+      RedirectPorts{{{false, false, 5432, 7480, true}}},
       RedirectPorts{},
       RedirectPorts{
           {{false, false, 8080, 7480}, {false, true, 80, 7481}, {true, false, 80, 1024}}}};
@@ -78,6 +87,17 @@ TEST(NetRequests, read_the_same_as_they_were_written) {
     ASSERT_TRUE(decoded) << text << ": " << decoded.error().message;
     EXPECT_TRUE(*decoded == request) << text;
   }
+}
+
+TEST(NetRequests, for_the_tunnel_route_only_its_own_addresses) {
+  const std::string mesh = "mesh 7401 " + counting_key + " ";
+  check_word(mesh + "*", {"248.0.0.1"}, {"10.0.0.1", "0.0.0.0", "252.0.0.1", "fd64:6f63:6b68::1"});
+  check_word(mesh + "248.0.0.1 *," + counting_key, {"248.0.0.2"}, {"8.8.8.8", ""});
+  check_word(mesh + "248.0.0.1 248.0.0.2," + counting_key + "@*", {"203.0.113.1", "2001:db8::1"},
+             {"127.0.0.1", "248.0.0.3", "224.0.0.1", "example.org"});
+  check_refused({"mesh 7401 nokey 248.0.0.1", mesh + "248.0.0.1 248.0.0.2", "guard 7483 7480",
+                 "guard 7480 7483 tcp:80:10.0.0.1", "guard 7480 7483 tcp:80:;:80",
+                 "dropped 7401 7480 22"});
 }
 
 TEST(NetRequests, for_the_largest_herd_are_short_enough) {
