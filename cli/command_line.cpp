@@ -221,9 +221,9 @@ PrintAndExit no_subcommand(const CLI::App& app, const std::string& name) {
   }
   const auto left = left_by(app);
   const std::string word = left.empty() ? "" : left.front();
-  return usage_error((word.empty() ? name + " needs more words, expected "
-                                   : "unknown command \"" + name + " " + word + "\", expected ") +
-                         suggest(word, {names.begin(), names.end()}),
+  return usage_error(word.empty() ? name + " needs more words, expected one of " + join(names)
+                                  : "unknown command \"" + name + " " + word + "\", expected " +
+                                        suggest(word, {names.begin(), names.end()}),
                      name);
 }
 

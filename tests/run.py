@@ -16,7 +16,7 @@ from runner.steps import build, built, gtest, pytest, pytest_on_hosts
 from runner.tally import Row, Tally
 
 sys.path.insert(0, str(ROOT / "tests" / "lab"))
-from herdlab import processes, releases  # noqa: E402
+from herdlab import debian, processes, releases  # noqa: E402
 
 Rows = Iterator[Row]
 
@@ -52,6 +52,11 @@ def style_of_text() -> Rows:
 
 
 def style_by_clang() -> Rows:
+    """Each version of clang formats and warns differently. Ours is Debian 12's."""
+    if debian.mirror()[1] != "bookworm":
+        yield steps.command("style-clang", ["scripts/in-debian", "bookworm", "sh", "-c", "scripts/install-packages build test bench && "
+                                            "python3 -m pytest -q -p no:cacheprovider tests/style/test_clang.py"], limit=3600)
+        return
     yield pytest("style-clang", "tests/style/test_clang.py", limit=3600)
 
 
@@ -97,9 +102,11 @@ def e2e(name: str, preset: str, marked: str = "", limit: int = 2400, labs: int =
                           environment={"DOCKHERD_BIN": str(built(preset)), **environment})
 
 
-def on_hosts(part: str, limit: int = 900) -> Rows:
+def on_hosts(name: str, *chosen: str, limit: int = 900, needs: str = "run") -> Rows:
+    """`needs`: a group of scripts/install-packages."""
     yield from agent_in("bench")
-    yield pytest_on_hosts(part, f"tests/{part}", limit=limit, environment={"DOCKHERD_BIN": str(OPTIMIZED)})
+    steps.install(needs)
+    yield pytest_on_hosts(name, *chosen, limit=limit, environment={"DOCKHERD_BIN": str(OPTIMIZED)})
 
 
 def web_unit() -> Rows:
@@ -119,12 +126,6 @@ def bench() -> Rows:
 def planted_mistakes() -> Rows:
     yield build("bench", "sim_tests", purpose="the simulation")
     yield pytest("long-mistakes", "tests/long/test_planted_mistakes.py", limit=3600)
-
-
-def upgrades() -> Rows:
-    yield from agent_in("bench")
-    yield pytest_on_hosts("long-upgrades", "tests/long/test_upgrades.py", limit=7200,
-                          environment={"DOCKHERD_BIN": str(OPTIMIZED)})
 
 
 def tests_of_release(commit: str) -> Rows:
@@ -151,8 +152,8 @@ MAIN = [
 ]
 BESIDE = [
     step("style", style_of_text),
-    step("web", on_hosts, "web"),
-    step("package", on_hosts, "package"),
+    step("web", on_hosts, "web", "tests/web"),
+    step("package", on_hosts, "package", "tests/package", "-m", "not long"),
     step("e2e", e2e, "e2e-old-docker", "bench", "old_docker", labs=2, **OLD_DOCKER),
     step("unit", unit, "sanitize", UNIT_FOLDERS),
     step("wire", wire),
@@ -175,7 +176,10 @@ ON_REQUEST = [
     step("long/sim", simulation, "long-sim", "bench", range(1, 1001)),
     step("long/sim", simulation, "long-sim-sanitized", "sanitize", range(1, 11)),
     step("long/mistakes", planted_mistakes),
-    step("long/upgrades", upgrades),
+    step("long/upgrades", on_hosts, "long-upgrades", "tests/long/test_upgrades.py", limit=7200),
+    step("long/servers", on_hosts, "long-servers", "tests/package", "-m", "long", limit=3600),
+    step("long/virtual-machines", on_hosts, "long-virtual-machines", "tests/long/test_virtual_machines.py", limit=7200, needs="qemu"),
+    step("long/arm64", on_hosts, "long-arm64", "tests/long/test_arm64.py", limit=7200, needs="qemu"),
     *(step("long/released-tests", tests_of_release, commit) for commit in releases.RELEASES.values()),
     step("long/new-docker", e2e, "long-new-docker", "bench", "long or client", DOCKHERD_TEST_CLIENTS="all"),
     step("long/new-docker", e2e, "long-new-docker-sanitized", "sanitize", "long and sanitized"),

@@ -1,14 +1,17 @@
 """One network over all hosts: TCP between containers of two hosts against the hosts themselves and against
-Swarm mode's overlay on the same hosts; names against Docker's own; how soon a new container is found."""
+Swarm mode's overlay on the same hosts, and with a key against a bare WireGuard tunnel; names against Docker's own; how soon a new container is found."""
 
 import json
 import pathlib
 import time
+from typing import Any
 
 from herdlab import Lab, processes
+from herdlab.agent import Agent
+from herdlab.host import Host
 from herdlab.lab import herd_is_whole
 
-from .bench import UNLIMITED, call
+from .bench import UNLIMITED, Bench, call
 from .report import Row, interleave, medians
 from .swarm import Swarm
 from .waiting import until
@@ -60,6 +63,12 @@ def herds_container(agent, host, name):
     return reply.json["Id"]
 
 
+def make_network(agent: Agent) -> None:
+    made = agent.request("POST", "/networks/create", json.dumps({"Name": "shop"}), {"Content-Type": "application/json"})
+    if made.status != 201:
+        raise RuntimeError(f"no network: {made}")
+
+
 def run(bench):
     with Lab(binaries=bench.binaries, linked=True) as lab:
         hosts = lab.up(3)
@@ -67,10 +76,7 @@ def run(bench):
         herd_is_whole(agents)
         Swarm(hosts)
         call(hosts[0], "POST", "/networks/create", {"Name": "overlay", "Driver": "overlay", "Attachable": True})
-        made = agents[0].request("POST", "/networks/create", json.dumps({"Name": "shop"}),
-                                 {"Content-Type": "application/json"})
-        if made.status != 201:
-            raise RuntimeError(f"no network: {made}")
+        make_network(agents[0])
         ways = {"hosts": (End(hosts[0]), End(hosts[1]))}
         for network in ("shop", "overlay"):
             ends = []
@@ -80,20 +86,55 @@ def run(bench):
                               else container(host, name, network))
                 ends.append(End(host, identifier, network))
             ways[network] = tuple(ends)
-        for _, target in ways.values():
-            target.serve(pathlib.Path(lab.directory))
-        time.sleep(1)
-        processes.prefer(processes.marked_pids(lab.directory), bench.nice)
-        compare_ways(bench, ways)
+        compare_ways(bench, transfers(bench, lab, ways))
         compare_names(bench, ways["shop"][0])
         until_found(bench, hosts, agents)
 
 
-def compare_ways(bench, ways):
+def bare_tunnel(hosts: list[Host]) -> tuple[End, ...]:
+    """WireGuard between two hosts, set up by hand; in user space where the kernel has none, as the herd's is."""
+    ends = [End(host) for host in hosts]
+    for number, end in enumerate(ends, 1):
+        end.address = f"192.0.2.{number}"
+        end.host.run("sh", "-ec", "ip link add bare type wireguard || wireguard-go bare; "
+                     "wg genkey | wg set bare private-key /dev/stdin listen-port 51820; "
+                     f"ip address add {end.address}/24 dev bare; ip link set bare up")
+    for end, other in zip(ends, reversed(ends)):
+        end.host.run("wg", "set", "bare", "peer", other.host.run("wg", "show", "bare", "public-key").stdout.strip(),
+                     "endpoint", f"{other.host.address}:51820", "allowed-ips", other.address)
+    return tuple(ends)
+
+
+def encrypted(bench: Bench) -> None:
+    """In a herd as `host add` makes it."""
+    with Lab(binaries=bench.binaries, linked=True) as lab:
+        hosts = lab.up(2)
+        key = pathlib.Path(lab.directory, "herd.key")
+        processes.run([bench.program("dockherd"), "keygen", key])
+        listed = json.dumps([f"{host.name}={host.address}" for host in hosts])
+        agents = lab.start_agents(conf={"key": str(key)}, cluster=f"tunnel: {{hosts: {listed}}}\n")
+        herd_is_whole(agents)
+        make_network(agents[0])
+        ways = {"bare": bare_tunnel(hosts),
+                "shop": tuple(End(host, herds_container(agents[0], host, host.name), "shop") for host in hosts)}
+        speeds = {name: [each["bytes"] / 1e6 for each in rounds] for name, rounds in transfers(bench, lab, ways).items()}
+        speed = medians(speeds)
+        bench.report.add(Row("TCP between containers of two hosts, with a key", speed["shop"], speed["bare"], "MB/s", 0.85,
+                             more_is_better=True, reference_name="a bare WireGuard tunnel", rounds=speeds))
+
+
+def transfers(bench: Bench, lab: Lab, ways: dict[str, tuple[End, ...]]) -> Any:
+    for _, target in ways.values():
+        target.serve(pathlib.Path(lab.directory))
+    time.sleep(1)
+    processes.prefer(processes.marked_pids(lab.directory), bench.nice)
     seconds = 1 if bench.quick else 3
-    results = interleave(bench.rounds, {
+    return interleave(bench.rounds, {
         name: lambda ends=ends: ends[0].run("ask", ends[1].address, PORT, seconds)
         for name, ends in ways.items()})
+
+
+def compare_ways(bench, results):
     speeds = {name: [each["bytes"] / 1e6 for each in rounds] for name, rounds in results.items()}
     trips = {name: [each["round_trip"] * 1e3 for each in rounds] for name, rounds in results.items()}
     speed, trip = medians(speeds), medians(trips)

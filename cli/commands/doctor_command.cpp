@@ -175,10 +175,14 @@ Findings DoctorCommand::judge_nodes(HerdClient& herd) const {
     }
   }
   Findings found = judge_herd(*answer, views, text_member(*answer, "dockerInstance"));
+  // The machine from which "host add" has made a herd has the package, too, but no key.
+  const OwnKeys keys = own_keys(conf_);
+  const bool is_only_a_client =
+      keys && keys->empty() && !nodes.empty() && member(nodes[0], "tunnel") == true;
   for (const Findings& more :
        {judge_firewalls(nodes), judge_published(herd, nodes), judge_volumes(herd),
-        judge_running_agent(conf_, views),
-        judge_own_network(nodes, own_cluster_file(conf_), own_keys(conf_))}) {
+        is_only_a_client ? Findings() : judge_running_agent(conf_, views),
+        judge_own_network(nodes, own_cluster_file(conf_), keys)}) {
     found.insert(found.end(), more.begin(), more.end());
   }
   return found;

@@ -1,6 +1,5 @@
 import os
 import pathlib
-import subprocess
 import sys
 
 import pytest
@@ -10,22 +9,16 @@ sys.path.insert(0, str(HERE))
 sys.path.insert(0, str(HERE.parent / "lab"))
 
 from herdlab import Lab  # noqa: E402
-from herdlab.agent import ROOT, find_binaries  # noqa: E402
+from herdlab.agent import find_binaries  # noqa: E402
 from machine import GROUPS, Machine  # noqa: E402
+from packages import packaged  # noqa: E402
 from system_root import archive_for  # noqa: E402
 
 
 @pytest.fixture(scope="session")
 def made():
     """The files that scripts/package makes of the agent under test, by how their names end."""
-    # Packed hardly at all: what is under test is thrown away.
-    environment = {**os.environ, "DOCKHERD_BIN": str(find_binaries()), "DPKG_DEB_COMPRESSOR_LEVEL": "0"}
-    result = subprocess.run(["scripts/package", "image"], cwd=ROOT, env=environment, text=True,
-                            capture_output=True, check=False)
-    assert result.returncode == 0, result.stdout + result.stderr
-    paths = [pathlib.Path(line.removeprefix("made: ")) for line in result.stdout.splitlines()
-             if line.startswith("made: ")]
-    return {path.suffix: ROOT / path for path in paths}
+    return packaged(find_binaries(), "image")
 
 
 @pytest.fixture(scope="session")

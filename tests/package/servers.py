@@ -36,10 +36,13 @@ for group in /sys/fs/cgroup/*/; do mount -o remount,bind,rw "$group" 2>/dev/null
 mount --make-rshared /
 mountpoint -q /dev/net/tun || chmod 666 /dev/net/tun
 mkdir -p /etc/docker /etc/systemd/system/{docker,containerd}.service.d
-echo '{"exec-opts": ["native.cgroupdriver=cgroupfs"]}' >/etc/docker/daemon.json
+echo '{"exec-opts": ["native.cgroupdriver=cgroupfs"], "default-cgroupns-mode": "private"}' >/etc/docker/daemon.json
 printf '[Service]\\nLimitNOFILE=%s\\nLimitNPROC=\\nLimitCORE=\\nOOMScoreAdjust=0\\n' "$(ulimit -Hn)" |
   tee /etc/systemd/system/{docker,containerd}.service.d/tests.conf >/dev/null
 """
+# Makes an image that stands for nginx.
+NGINX = ("mkdir -p image/bin && cp /bin/busybox image/bin && echo hello >image/index.html && "
+         "tar -C image -c . | docker import -c 'CMD [\"/bin/busybox\", \"httpd\", \"-f\", \"-h\", \"/\"]' - nginx")
 
 
 def archive_of(suite: str) -> pathlib.Path:
@@ -56,9 +59,9 @@ def archive_of(suite: str) -> pathlib.Path:
 
 
 class Server(System):
-    """`suite`: Debian's name of its release. Root and the user `ubuntu`, who has sudo, log in with `public_key`."""
+    """`suite`: Debian's name of its release. Root and the user `ubuntu`, who has sudo, log in with `key`."""
 
-    def __init__(self, host: Host, name: str, suite: str, address: str, public_key: str) -> None:
+    def __init__(self, host: Host, name: str, suite: str, address: str, key: pathlib.Path) -> None:
         if not host.docker("images", "-q", suite):
             host.docker("import", archive_of(suite), suite, timeout=300)
         self.address = address
@@ -67,4 +70,20 @@ class Server(System):
         self.run(FOR_DOCKER)
         self.run("useradd -m ubuntu && echo 'ubuntu ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ubuntu && key=$(cat) && "
                  'for home in /root /home/ubuntu; do mkdir -p $home/.ssh && echo "$key" >$home/.ssh/authorized_keys; done && '
-                 "systemctl start ssh", stdin=public_key)
+                 "systemctl start ssh", stdin=key.with_suffix(".pub").read_text())
+
+
+def new_ssh_key(directory: pathlib.Path) -> pathlib.Path:
+    processes.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", directory / "id_ed25519"])
+    return directory / "id_ed25519"
+
+
+def laptop_with(package: pathlib.Path, host: Host, key: pathlib.Path) -> Server:
+    """The user's own machine, with that package and the docker command. It also makes the servers' network."""
+    host.docker("network", "create", "--subnet", "203.0.113.0/24", "internet")
+    laptop = Server(host, "laptop", "trixie", "203.0.113.20", key)
+    laptop.put(key, "/root/.ssh/")
+    laptop.put(package, "/root")
+    laptop.run("echo 'StrictHostKeyChecking accept-new' >.ssh/config && apt-get -qq update && "
+               "apt-get -qq install --no-install-recommends ./dockherd_*.deb docker-cli busybox-static", timeout=300)
+    return laptop

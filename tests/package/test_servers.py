@@ -2,21 +2,21 @@
 
 import dataclasses
 import pathlib
-import subprocess
 
 import pytest
 
 from herdlab import until
+from herdlab.debian import mirror
 from herdlab.host import Host
 from later_package import newer
 from pages import commands_of
-from servers import Server
+from servers import NGINX, Server, laptop_with, new_ssh_key
+
+pytestmark = pytest.mark.long  # It installs Docker three times. test_three_hosts.py makes a herd by hand.
 
 # The tests have one network.
-ADDRESSES = {"web1": "203.0.113.10", "web2": "203.0.113.11", "home-box": "203.0.113.12", "laptop": "203.0.113.20"}
-# Stands for the page's image.
-NGINX = ("mkdir -p image/bin && cp /bin/busybox image/bin && echo hello >image/index.html && "
-         "tar -C image -c . | docker import -c 'CMD [\"/bin/busybox\", \"httpd\", \"-f\", \"-h\", \"/\"]' -c 'STOPSIGNAL KILL' - nginx")
+ADDRESSES = {"web1": "203.0.113.10", "web2": "203.0.113.11", "home-box": "203.0.113.12"}
+OWN = mirror()[1]  # A package that was built on Debian 13 does not fit Debian 12.
 STATE = "find /etc/dockherd /var/lib/dockherd /etc/ufw -type f -printf '%p %T@\\n' 2>&1 | sort; systemctl show dockherd -p MainPID"
 
 
@@ -37,16 +37,9 @@ class Site:
 
 @pytest.fixture(scope="module")
 def site(made: dict[str, pathlib.Path], host: Host, tmp_path_factory: pytest.TempPathFactory) -> Site:
-    key = tmp_path_factory.mktemp("ssh") / "id_ed25519"
-    subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key], check=True)
-    host.docker("network", "create", "--subnet", "203.0.113.0/24", "internet")
-    servers = {name: Server(host, name, suite, ADDRESSES[name], key.with_suffix(".pub").read_text())
-               for name, suite in (("web1", "bookworm"), ("web2", "trixie"), ("home-box", "bookworm"), ("laptop", "trixie"))}
-    laptop = servers.pop("laptop")
-    laptop.put(key, "/root/.ssh/")
-    laptop.put(made[".deb"], "/root")
-    laptop.run("echo 'StrictHostKeyChecking accept-new' >.ssh/config && apt-get -qq update && "
-               "apt-get -qq install --no-install-recommends ./dockherd_*.deb docker-cli busybox-static", timeout=300)
+    key = new_ssh_key(tmp_path_factory.mktemp("ssh"))
+    laptop = laptop_with(made[".deb"], host, key)
+    servers = {name: Server(host, name, suite, ADDRESSES[name], key) for name, suite in (("web1", OWN), ("web2", "trixie"), ("home-box", OWN))}
     servers["web2"].run("apt-get -qq update && apt-get -qq install ufw && sed -i 's/^IPV6=.*/IPV6=no/' /etc/default/ufw && "
                         "ufw logging off && ufw allow 22/tcp && ufw --force enable", timeout=300)
     return Site(laptop, servers)
@@ -85,7 +78,7 @@ def test_a_new_token_opens_every_host_by_tls(herd: Site) -> None:
         assert [herd.servers["web1"].run(ask + more).stdout for more in ("", f" -H 'Authorization: Bearer {token}'")] == ["401", "200"]
     herd.follow("Users and settings", slice(1, 2))
     until(lambda: all("starting anew" in server.journal() for server in herd.servers.values()), 30, interval=0.5)
-    until(lambda: herd.follow("Users and settings", slice(2, None)), 60, what="doctor finds no problem", interval=1)
+    until(lambda: "warning" not in herd.follow("Users and settings", slice(2, None)), 60, what="doctor finds nothing", interval=1)
 
 
 def test_a_user_with_sudo_drives_the_herd_by_ssh(herd: Site) -> None:

@@ -36,6 +36,11 @@ def build(preset: str, *targets: str, purpose: str) -> Row:
     return Row(f"build {preset}: {purpose}", time.monotonic() - begin)
 
 
+def install(group: str) -> None:
+    if call(["bash", "scripts/install-packages", group]) != 0:
+        raise BuildFailed(f"scripts/install-packages {group} has failed")
+
+
 def command(name: str, words: Command, limit: float, environment: Environment = NONE) -> Row:
     """Counts as one test."""
     code, seconds = run(name, words, limit, environment)

@@ -1,0 +1,48 @@
+"""The package for arm64 is cross-built, and its agent runs under qemu-user in a herd with one of this machine's."""
+
+import pathlib
+
+import pytest
+
+from docker_cli import Cli, on
+from herdlab import Lab, processes
+from herdlab.cache import CACHE
+from herdlab.debian import output_of
+from herdlab.lab import herd_is_whole
+from packages import packaged
+
+LIBRARIES = CACHE / "systems" / "bookworm-arm64"
+
+
+@pytest.fixture(scope="module")
+def installed(tmp_path_factory: pytest.TempPathFactory) -> pathlib.Path:
+    package, root = packaged(None, "arm64")[".deb"], tmp_path_factory.mktemp("arm64")
+    assert output_of("dpkg-deb", "-f", package, "Architecture") == "arm64\n"
+    output_of("dpkg-deb", "-x", package, root)
+    return root
+
+
+def test_the_programs_are_for_arm64(installed: pathlib.Path) -> None:
+    for program in ("usr/bin/dockherd", "usr/libexec/dockherd/dockherd-net"):
+        assert "AArch64" in output_of("readelf", "-h", installed / program)
+
+
+def test_agents_of_two_architectures_are_one_herd(installed: pathlib.Path, tmp_path: pathlib.Path) -> None:
+    emulated, key = tmp_path / "dockherd", tmp_path / "herd.key"
+    emulated.write_text(f'#!/bin/sh\nexec qemu-aarch64 -E LD_LIBRARY_PATH={LIBRARIES}/usr/lib/aarch64-linux-gnu '
+                        f'{LIBRARIES}/usr/lib/aarch64-linux-gnu/ld-linux-aarch64.so.1 {installed}/usr/bin/dockherd "$@"\n')
+    emulated.chmod(0o755)
+    processes.run([emulated, "keygen", key])
+    patient = "liveness: {probe_period_ms: 5000, probe_timeout_ms: 4000, suspicion_ms: 20000}\n"
+    with Lab() as lab:
+        hosts = lab.up(2)
+        agents = [host.agent(conf={"key": str(key)}, cluster=patient, program=program).start()
+                  for host, program in zip(hosts, (emulated, None))]
+        herd_is_whole(agents)
+        for agent, other in zip(agents, reversed(hosts)):
+            docker = Cli(agent, tmp_path)
+            docker("run", "-d", *on(other), "--name", f"on-{other.name}", "-e", "WORD=gr\u00fc\u00df", "busybox", "sleep", "3600")
+            assert docker("exec", f"on-{other.name}", "sh", "-c", "echo $WORD").text == "gr\u00fc\u00df"
+        listed = hosts[0].run(emulated, "ps", "--format", "{{.Names}}").stdout.split()
+        assert sorted(listed) == ["on-host1", "on-host2"]
+        assert [agent.stop() for agent in agents] == [0, 0]
