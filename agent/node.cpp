@@ -231,10 +231,10 @@ void Node::move_by(MovePort& port, LinkPort* links) {
 
 void Node::work_by(WorkPort& port) {
   Parts& own = *parts_;
-  own.work.emplace(*own.moving, own.reservations, own.networks, port,
-                   [&own](std::string verb, trust::Principal caller) {
-                     return own.cluster.execute(std::move(verb), std::move(caller));
-                   });
+  const auto execute = [&own](std::string verb, trust::Principal caller) {
+    return own.cluster.execute(std::move(verb), std::move(caller));
+  };
+  own.work.emplace(*own.moving, own.reservations, own.networks, port, execute);
   own.cluster.serve_work_by(std::bind_front(&Parts::serve_work, &own));
 }
 

@@ -234,7 +234,7 @@ def test_certificates_are_read_from_files_and_read_again(tmp_path):
         until(lambda: subject() == ["first.example.org"], 20)
         certify("second.example.org")
         until(lambda: subject() == ["second.example.org"], 20)
-        assert "broken.pem" in herd.agents[1].log_text()
+        assert "broken.pem" in (second.directory / "proxy.log").read_text()
     finally:
         herd.close()
 

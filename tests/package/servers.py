@@ -82,8 +82,8 @@ def laptop_with(package: pathlib.Path, host: Host, key: pathlib.Path) -> Server:
     """The user's own machine, with that package and the docker command. It also makes the servers' network."""
     host.docker("network", "create", "--subnet", "203.0.113.0/24", "internet")
     laptop = Server(host, "laptop", "trixie", "203.0.113.20", key)
-    laptop.put(key, "/root/.ssh/")
+    laptop.write(".ssh/id_ed25519", key.read_text())
     laptop.put(package, "/root")
-    laptop.run("echo 'StrictHostKeyChecking accept-new' >.ssh/config && apt-get -qq update && "
+    laptop.run("chmod 600 .ssh/id_ed25519 && echo 'StrictHostKeyChecking accept-new' >.ssh/config && apt-get -qq update && "
                "apt-get -qq install --no-install-recommends ./dockherd_*.deb docker-cli busybox-static", timeout=300)
     return laptop

@@ -97,8 +97,8 @@ def test_no_request_fails_through_an_upgrade_and_a_mounted_socket_goes_on(herd: 
     finally:
         answers = herd.laptop.run("touch stop; cat requests").stdout.split()
     assert set(answers) == {"hello"} and len(answers) > 30
-    inside = "/proc/$(docker inspect -f '{{.State.Pid}}' watcher)/root/herd.sock"
-    assert len(herd.servers["web1"].run(f"dockherd --herd unix://{inside} nodes -q").stdout.split()) == 3
+    inside = "/proc/$(docker inspect -f '{{.State.Pid}}' watcher)/root"
+    assert len(herd.servers["web1"].run(f"dockherd --herd unix://{inside}/herd.sock nodes -q").stdout.split()) == 3
     herd.laptop.run("docker --context herd rm -f watcher")
     assert "installing" not in herd.follow("Upgrades")
 

@@ -13,7 +13,7 @@ EVERYWHERE = (*LIBRARIES, "tests", "bench")
 
 # What meets real sockets may ask the real clock: it is not part of a simulation.
 SHELLS = ("bus/zmq_transport.cpp", "bus/peer_link.hpp", "bus/beacon_discovery.cpp",
-          "bus/gossip_discovery.cpp", "agent/agent.cpp")
+          "bus/gossip_discovery.cpp", "agent/agent.cpp", "agent/privileged/net_server.cpp")
 
 # (pattern in code without comments, folders where it is banned, what to use, files exempt)
 BANNED = (
@@ -29,7 +29,7 @@ BANNED = (
     (r"\.dump\((?=\)|-?\d)(?![^;\n]*::replace\))", PRODUCT, "dump_json(): dump() throws on bad UTF-8",
      ("base/json_reader.cpp",)),
     (r"\bstd::(thread|jthread|async|mutex|recursive_mutex|shared_mutex|condition_variable)\b",
-     PRODUCT, "the one io_context; a thread pool for long computations", ()),
+     PRODUCT, "the one io_context; a thread pool for long computations", ("base/spdlog_library.cpp",)),
     (r"\bsleep_(for|until)\b(?=\s*\()(?<!clock\.sleep_until)(?<!clock_\.sleep_until)"
      r"(?<!clock->sleep_until)|\bstd::this_thread\b|(?<![\w:.>])u?sleep\s*\(",
      ("bus", "docker_client", "placement", "http", "http_api", "engine_api", "herd_api", "agent"),

@@ -240,7 +240,7 @@ class Host:
     def start_proxy(self) -> None:
         """Does nothing where the lab's programs are those of a release that has none."""
         wrapper, pid = self.spawn(self.lab.program("dockherd"), "proxy", log=self.directory / "proxy.log")
-        socket = pathlib.Path(f"/proc/{self.init}/root/run/dockherd-proxy.sock")
+        socket = pathlib.Path(f"/proc/{self.init}/root", "run/dockherd-proxy.sock")
         until(lambda: socket.exists() or wrapper.poll() is not None, 30, what=f"the proxy of {self.name}")
         if wrapper.poll() is None:
             processes.remember(self.directory / "proxy.pid", pid)

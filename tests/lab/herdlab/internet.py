@@ -54,7 +54,7 @@ class Router:
 
 
 def open_only(host: Host, udp_port: int, strangers: list[str]) -> None:
-    """A provider's firewall: of what others than `strangers` send, only that port gets in."""
+    """A provider's firewall: of what others than `strangers` send, only that port gets in, and word of packets that were too long."""
     passes = "".join(f"ip saddr {each} accept\n" for each in strangers)
     host.run("nft", "-f", "-", stdin="table ip provider {\nchain ingress {\ntype filter hook prerouting priority -350\n"
-             f'iifname != "eth0" accept\n{passes}udp dport {udp_port} accept\ndrop\n}}\n}}\n')
+             f'iifname != "eth0" accept\n{passes}udp dport {udp_port} accept\nicmp type destination-unreachable accept\ndrop\n}}\n}}\n')

@@ -179,7 +179,7 @@ TEST(ClusterFile, every_error_names_file_line_key_and_expectation) {
       {"discovery: {gossip: {seeds: ['a:b']}}", 1, "discovery.gossip.seeds", "HOST:PORT"},
       {"members:\n  - 10.0.0\n", 2, "members", "\"10.0.0\""},
       {"discovery: {beacon: {enabled: false}}", 1, "discovery", "no other host would be found"},
-      {"bus: {bind: eth0}", 1, "bus.bind", "an IPv4 address"},
+      {"bus: {bind: 10.0.0}", 1, "bus.bind", "an IPv4 address"},
       {"bus: {ports: 9-8}", 1, "bus.ports", "FIRST-LAST"},
       {"bus: {ports: 1-65536}", 1, "bus.ports", "FIRST-LAST"},
       {"bus: {ports: -5}", 1, "bus.ports", "FIRST-LAST"},
