@@ -54,10 +54,14 @@ Findings judge_firewalls(const json& nodes) {
     if (dropped.empty()) continue;
     const std::string program(halves_of(needs.program, ':').first);
     const bool may_be_meant = dropped.size() == 1 && needs.kinds.contains("ports");
+    // Unless all traffic goes through the tunnel, it has IPv6 inside, and ufw may drop all of that.
+    const bool needs_ipv6 =
+        program == "ufw" && needs.kinds.contains("inside") && member(node, "tunnel") != true;
     found.push_back(
         {"firewall", may_be_meant ? Verdict::warning : Verdict::problem,
          program + " on " + text_member(node, "hostname") + " drops " + join(dropped, ", and "),
          std::string(may_be_meant ? "Unless that is meant, let" : "Let") + " it in there" +
+             (needs_ipv6 ? ", with IPV6=yes in /etc/default/ufw" : "") +
              (program == "ufw" || program == "firewalld"
                   ? ":"
                   : ", and add the same to the rules that it boots with:"),

@@ -17,7 +17,8 @@ NFTABLES = ("table inet filter {\nchain input {\ntype filter hook input priority
             'ct state established,related accept\niifname "lo" accept\n'
             + "".join(f"{protocol} dport {{ {ports} }} accept\n" for protocol, ports in BETWEEN_HOSTS.items()) + "}\n}\n")
 UFW = ("cp -a /etc/ufw /run/ufw && mount --bind /run/ufw /etc/ufw && sed -i 's/^LOGLEVEL=.*/LOGLEVEL=off/' /etc/ufw/ufw.conf && "
-       "sed 's/^IPV6=.*/IPV6=no/; s/^IPT_SYSCTL=.*//' /etc/default/ufw > /run/ufw.default && mount --bind /run/ufw.default /etc/default/ufw && "
+       "sed -i '/-m rt /d; /-m hl /d' /etc/ufw/before6.rules && "  # Not every kernel has these matches.
+       "sed 's/^IPT_SYSCTL=.*//' /etc/default/ufw > /run/ufw.default && mount --bind /run/ufw.default /etc/default/ufw && "
        + "".join(f"ufw allow {ports.replace(' ', '').replace('-', ':')}/{protocol} && " for protocol, ports in BETWEEN_HOSTS.items())
        + "ufw --force enable")
 

@@ -58,6 +58,14 @@ TEST_F(ExposureTest, what_a_firewall_drops_between_hosts_counts_only_when_hosts_
   EXPECT_THAT(found[0].commands, ElementsAre("ufw allow 7411/udp"));
 }
 
+TEST_F(ExposureTest, ufw_needs_ipv6_where_the_tunnel_has_that_inside) {
+  drop("inside");
+  EXPECT_EQ(judge_firewalls(nodes).at(0).advice,
+            "Let it in there, with IPV6=yes in /etc/default/ufw:");
+  nodes[1]["tunnel"] = true;
+  EXPECT_EQ(judge_firewalls(nodes).at(0).advice, "Let it in there:");
+}
+
 TEST_F(ExposureTest, closed_published_ports_may_be_meant) {
   drop("ports");
   EXPECT_EQ(judge_firewalls(nodes).at(0).verdict, Verdict::warning);
