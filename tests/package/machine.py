@@ -15,6 +15,9 @@ BOOT = ("--stop-signal", "SIGRTMIN+3", "--security-opt", "seccomp=unconfined",
         "--device", "/dev/net/tun", "--sysctl", "net.ipv6.conf.default.disable_ipv6=0",
         "-e", "SYSTEMD_PROC_CMDLINE=systemd.unified_cgroup_hierarchy=0 "
               "systemd.legacy_systemd_cgroup_controller=1")
+# systemd would mount the controllers of cgroup v1 that this machine has not. Every process of the machine is then in a
+# hierarchy that other daemons cannot find, and their containers have no stats. So it sees only those that are mounted.
+INIT = "awk '$2 != 0' /proc/cgroups >/run/cgroups; mount --bind /run/cgroups /proc/cgroups; exec /sbin/init"
 # A daemon without containers of its own, at the usual place.
 DOCKER_UNIT = """
 [Service]
@@ -41,7 +44,7 @@ class System:
     def __init__(self, host: Host, name: str, image: str, *options: str) -> None:
         self._host = host
         self.name = name
-        host.docker("run", "-d", "--name", name, "--hostname", name, *options, *BOOT, *capabilities(), image, "/sbin/init")
+        host.docker("run", "-d", "--name", name, "--hostname", name, *options, *BOOT, *capabilities(), image, "sh", "-ec", INIT)
         until(lambda: self.run("systemctl is-system-running", check=False).stdout.strip()
               in ("running", "degraded"), 60, what="the machine boots", interval=0.2)
 
