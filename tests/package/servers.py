@@ -36,7 +36,7 @@ for group in /sys/fs/cgroup/*/; do mount -o remount,bind,rw "$group" 2>/dev/null
 mount --make-rshared /
 mountpoint -q /dev/net/tun || chmod 666 /dev/net/tun
 mkdir -p /etc/docker /etc/systemd/system/{docker,containerd}.service.d
-echo '{"exec-opts": ["native.cgroupdriver=cgroupfs"], "default-cgroupns-mode": "private"}' >/etc/docker/daemon.json
+echo '{"exec-opts": ["native.cgroupdriver=cgroupfs"], "default-cgroupns-mode": "private", "cgroup-parent": "PARENT"}' >/etc/docker/daemon.json
 printf '[Service]\\nLimitNOFILE=%s\\nLimitNPROC=\\nLimitCORE=\\nOOMScoreAdjust=0\\n' "$(ulimit -Hn)" |
   tee /etc/systemd/system/{docker,containerd}.service.d/tests.conf >/dev/null
 """
@@ -67,7 +67,7 @@ class Server(System):
         self.address = address
         super().__init__(host, name, suite, "--network", "internet", "--ip", address, "-v", "/var/lib/docker",
                          "--security-opt", "apparmor=unconfined")
-        self.run(FOR_DOCKER)
+        self.run(FOR_DOCKER.replace("PARENT", f"/{pathlib.Path(host.lab.directory).name}-h{host.number}/{name}"))  # The lab removes it.
         self.run("useradd -m ubuntu && echo 'ubuntu ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ubuntu && key=$(cat) && "
                  'for home in /root /home/ubuntu; do mkdir -p $home/.ssh && echo "$key" >$home/.ssh/authorized_keys; done && '
                  "systemctl start ssh", stdin=key.with_suffix(".pub").read_text())
