@@ -36,8 +36,8 @@ Resolvers read_hosts_servers() {
   }
   // A container has room for two of them, and most networks have no IPv6.
   if (!servers.are_the_daemons)
-    std::ranges::stable_partition(
-        servers.reachable, [](const std::string& each) { return each.find(':') == each.npos; });
+    std::stable_partition(servers.reachable.begin(), servers.reachable.end(),
+                          [](const std::string& each) { return each.find(':') == each.npos; });
   return servers;
 }
 

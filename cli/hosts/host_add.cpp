@@ -251,8 +251,8 @@ Result<void> HostAdder::carry_out() {
   std::vector<const Joining*> in_order;
   in_order.reserve(hosts_.size());
   for (const Joining& each : hosts_) in_order.push_back(&each);
-  std::ranges::stable_partition(
-      in_order, [](const Joining* each) { return is_public_address(each->host.address); });
+  std::stable_partition(in_order.begin(), in_order.end(),
+                        [](const Joining* each) { return is_public_address(each->host.address); });
   for (const Joining* each : in_order) {
     if (auto done = prepare(*each); !done) return done;
     if (auto done = join_herd(*each); !done) return done;

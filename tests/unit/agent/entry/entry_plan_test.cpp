@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "agent/network/linked_hosts.hpp"
 #include "tests/unit/agent/entry/served.hpp"
 
 namespace dockherd::agent {
@@ -137,7 +138,10 @@ TEST_F(EntryPlanTest, hosts_are_forgotten_after_an_hour_or_when_they_are_back) {
   EXPECT_THAT(behind(80), ElementsAre("10.77.128.2:80"));
   NodeStatus again;
   again.hostname = "h2";
+  again.daemon_up = true;
   nodes.put(NodeId{{9}}, again);
+  EXPECT_THAT(behind(80), ElementsAre("10.77.128.2:80")) << "the new agent has yet to tell";
+  now += LinkedHosts::handed_over_in;
   EXPECT_THAT(behind(80), IsEmpty());
 }
 
