@@ -165,6 +165,7 @@ void Node::start() {
   status.insecure = herd.settings.insecure;
   status.is_after_0_1 = true;
   status.knows_exposure = true;
+  status.is_linking = parts_->networks.will_link();
   herd.nodes.put(herd.self(), std::move(status));
 
   herd.bus.serve(

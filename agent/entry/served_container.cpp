@@ -109,9 +109,9 @@ Result<void> check_entry_labels(const json& body) {
   if (!port.empty() && !parse_port(port)) {
     return wrong_label(web_port_label, "a port from 1 to 65535", port);
   }
-  const std::string expose = find_text(*labels, expose_label);
+  const std::string expose = find_text(*labels, engine_api::expose_label);
   if (!expose.empty() && expose != "public" && expose != "private")
-    return wrong_label(expose_label, "public or private", expose);
+    return wrong_label(engine_api::expose_label, "public or private", expose);
   const std::string proxy = find_text(*labels, engine_api::proxy_label);
   for (const char* known : {"", "v1", "v2", "1", "2", "true", "false"}) {
     if (proxy == known) return {};
@@ -170,7 +170,7 @@ std::optional<ServedContainer> read_served(const docker_client::ContainerSummary
   if (!container.names.empty() && is_leaving(container.names.front(), container.id))
     served.is_ready = false;
   // A container that was made at a daemon may have any word. A mistyped one must not expose it.
-  const std::string expose = label_of(container, expose_label);
+  const std::string expose = label_of(container, engine_api::expose_label);
   if (!expose.empty() && expose != "public") served.exposure = Exposure::all_private;
   served.proxy = engine_api::proxy_version(label_of(container, engine_api::proxy_label));
   return served;

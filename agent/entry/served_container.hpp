@@ -18,9 +18,6 @@ namespace dockherd::agent {
 inline constexpr std::string_view web_label = "dockherd.http";
 inline constexpr std::string_view web_port_label = "dockherd.http.port";
 
-/// "private" keeps a container's ports and names off the other hosts' public addresses.
-inline constexpr std::string_view expose_label = "dockherd.expose";
-
 /// Whom the other hosts serve.
 enum class Exposure {
   everybody,

@@ -219,6 +219,7 @@ void NetworkLinker::tell(const std::string& address, const std::string& key) {
   NodeStatus& status = herd_.own_status();
   NodeStatus now = status;
   now.link_address = address;
+  now.is_linking = false;
   now.link_key = key;
   now.network_mtu = network_mtu_on(link_mtu_, herd_.settings.encrypts_links);
   if (const auto routes = read_text_file("/proc/self/net/route", limits::json_bytes)) {

@@ -62,6 +62,8 @@ class NetworkService {
   /// Why names are not served; empty when they are.
   const std::string& names_failure() const { return feed_.failure(); }
   json firewall() const { return firewall_.report(); }
+  /// Whether it looks for dockherd-net at all.
+  bool will_link() const { return port_ != nullptr; }
   /// Whether is_linked() can be relied on, after a start.
   bool has_tried_to_link() const { return linker_.has_run(); }
   /// Networks with Docker's default MTU, whose longest packets the tunnel does not carry.

@@ -39,6 +39,7 @@ struct NodeStatus {
   /// Where other hosts send what containers in common networks say to each other; empty: this host
   /// has no dockherd-net.
   std::string link_address;
+  bool is_linking = false;   ///< It has just started, and cannot tell its link_address yet.
   std::string host_address;  ///< Where clients reach its published ports; empty: it does not say.
   std::string link_key;      ///< The tunnel's public key, in a herd with a key.
   std::int64_t network_mtu = 0;      ///< What its link leaves for containers; 0: it does not say.

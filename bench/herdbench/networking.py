@@ -64,7 +64,6 @@ def herds_container(agent, host, name):
 
 
 def make_network(agent: Agent) -> None:
-    until(lambda: all(node.get("links_networks") for node in agent.nodes().values()), 30, "all hosts connect networks")
     made = agent.request("POST", "/networks/create", json.dumps({"Name": "shop"}), {"Content-Type": "application/json"})
     if made.status != 201:
         raise RuntimeError(f"no network: {made}")

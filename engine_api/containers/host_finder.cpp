@@ -13,6 +13,7 @@
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/needed_version.hpp"
 #include "engine_api/networks/herd_networks.hpp"
+#include "engine_api/networks/published_ports.hpp"
 #include "engine_api/volumes/volume_contents.hpp"
 #include "placement/data_places.hpp"
 #include "placement/placement_reason.hpp"
@@ -188,8 +189,8 @@ void HostFinder::leave_out_older(HostChoice& choice, const json& body) const {
   };
   const json& labels = member_at(body, {"Labels"});
   if (!find_text(labels, cluster_node_label).empty()) require(&HerdNode::is_after_0_1, "clusters");
-  if (find_text(labels, "dockherd.expose") == "private")
-    require(&HerdNode::knows_exposure, "dockherd.expose=private");
+  if (find_text(labels, expose_label) == "private")
+    require(&HerdNode::knows_exposure, std::string(expose_label) + "=private");
   const auto needed = needed_version(body);
   if (!needed) return;
   for (const HerdNode& node : context_.herd.nodes()) {

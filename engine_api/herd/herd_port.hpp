@@ -46,6 +46,7 @@ struct HerdNode {
   bool knows_exposure = false;  ///< Its agent understands the label dockherd.expose.
   /// It has dockherd-net, which connects its networks with those of other hosts.
   bool links_networks = false;
+  bool is_linking = false;       ///< Its agent has just started: links_networks is not known yet.
   std::int64_t network_mtu = 0;  ///< What its link leaves for containers; 0: not known.
   /// Subnets that it reaches by other ways than Docker's networks: "192.168.1.0/24".
   std::vector<std::string> subnets;

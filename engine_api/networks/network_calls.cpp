@@ -204,6 +204,7 @@ asio::awaitable<void> NetworkCalls::create(ApiRequest& request) {
     co_await answer_error(context_, request.exchange, 400, *why_not);
     co_return;
   }
+  co_await wait_for_starting_agents(context_);
   MakeOrder order(std::move(call));
   order.hosts = pool_of(context_);
   if (wanted->only) order.hosts.assign(1, wanted->only->node);

@@ -17,6 +17,9 @@ namespace dockherd::engine_api {
 /// "v2".
 inline constexpr std::string_view proxy_label = "dockherd.proxy-protocol";
 
+/// A container's label: "private" keeps its ports and names off the other hosts' public addresses.
+inline constexpr std::string_view expose_label = "dockherd.expose";
+
 /// "v1" or "v2"; empty when the container does not have that label.
 std::string_view proxy_version(std::string_view label);
 

@@ -17,6 +17,7 @@ constexpr std::chrono::milliseconds look_again{50};
 constexpr std::chrono::seconds longest_making{60};
 /// The agents connect a network when their daemons tell them of it, which takes milliseconds.
 constexpr std::chrono::seconds longest_linking{2};
+constexpr std::chrono::seconds longest_start{15};
 constexpr int most_subnets_tried = 8;
 
 asio::awaitable<KnownNetworks> networks_now(ApiContext& context, std::string name) {
@@ -107,6 +108,13 @@ std::function<std::string(const HerdNode&)> bodies_on_hosts(json body, NetworkSp
 }
 
 }  // namespace
+
+asio::awaitable<void> wait_for_starting_agents(ApiContext& context) {
+  const TimePoint deadline = context.clock.now() + longest_start;
+  while (std::ranges::any_of(pool_of(context), &HerdNode::is_linking) &&
+         context.clock.now() < deadline)
+    co_await context.clock.sleep_until(context.clock.now() + look_again);
+}
 
 asio::awaitable<Result<NetworkClaim>> claim_network(ApiContext& context, std::string name) {
   if (name.empty()) co_return NetworkClaim();

@@ -14,6 +14,10 @@ namespace dockherd::engine_api {
 
 using NetworkClaim = std::shared_ptr<HerdPort::NameTicket>;
 
+/// Waits, for some seconds at most, until all agents have told whether they connect networks. A
+/// network that is planned before that would end at each host for good.
+asio::awaitable<void> wait_for_starting_agents(ApiContext& context);
+
 /// Waits until no other request makes the network of that name. The claim ends with the ticket.
 asio::awaitable<Result<NetworkClaim>> claim_network(ApiContext& context, std::string name);
 

@@ -1,13 +1,14 @@
 """Networks over all hosts at their limits: long packets, full ranges, many networks at once, late members."""
 
 import json
+import signal
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 from docker_cli import on
-from herdlab import throughout, until
+from herdlab import processes, throughout, until
 from herdlab.lab import herd_is_whole
 from linked_herd import LinkedHerd, machines_programs
 from test_linked_names import name_server
@@ -52,6 +53,26 @@ def test_packets_of_any_length_pass(linked: LinkedHerd, link: int) -> None:
     finally:
         if link != 1500:
             set_links(1500)
+
+
+def test_a_network_that_is_made_while_the_agents_start_leads_to_all_hosts(linked: LinkedHerd) -> None:
+    helpers = [processes.recall(host.directory / "net.pid") for host in linked.hosts]
+    for agent, helper in zip(linked.agents, helpers):
+        assert agent.stop() == 0
+        processes.send_signal(helper, signal.SIGSTOP)
+    with ThreadPoolExecutor() as pool:
+        try:
+            list(pool.map(lambda agent: agent.start(), linked.agents))
+            herd_is_whole(linked.agents)
+            made = pool.submit(linked.docker, "network", "create", "shop")
+            throughout(lambda: not made.done(), 1)
+        finally:
+            for helper in helpers:
+                processes.send_signal(helper, signal.SIGCONT)
+    assert made.result().err == ""
+    far = linked.run(linked.hosts[0], "far")
+    linked.run(linked.hosts[1], "near")
+    until(lambda: pings(linked, "near", far), 30)
 
 
 @pytest.mark.old_docker
