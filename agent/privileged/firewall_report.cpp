@@ -31,6 +31,21 @@ std::vector<CountedTraffic> counted_traffic(const CountDropped& ports) {
   return all;
 }
 
+/// Every packet between containers passes these chains, so it leaves them as early as it can. That
+/// takes a rule of its own for VXLAN: its packets get no replies, and stay "new" for good.
+std::string counting_chain(const std::vector<CountedTraffic>& all, const std::string& hook,
+                           const std::string& side, int priority) {
+  std::string chain = "  chain " + hook + "_" + side + " {\n    type filter hook " + hook +
+                      " priority " + std::to_string(priority) + "; policy accept;\n" +
+                      "    ct state != new accept\n";
+  for (const CountedTraffic& each : all) {
+    if (each.hook != hook) continue;
+    chain += "    " + each.match + " counter name \"" + each.kind + "_" + side + "\"";
+    chain += each.kind == "tunnel" ? " accept\n" : "\n";
+  }
+  return chain + "  }\n";
+}
+
 }  // namespace
 
 /// nft reads the counters in this order. So a packet that passes meanwhile is never taken for a
@@ -38,24 +53,11 @@ std::vector<CountedTraffic> counted_traffic(const CountDropped& ports) {
 std::string counting_chains(const CountDropped& ports) {
   const std::vector<CountedTraffic> all = counted_traffic(ports);
   std::string counters, chains;
-  for (const auto& [side, priority] : {std::pair("before", "-5"), std::pair("after", "300")}) {
+  for (const auto& [side, priority] : {std::pair("before", -5), std::pair("after", 300)}) {
     for (const CountedTraffic& each : all)
       counters += "  counter " + each.kind + "_" + side + " { }\n";
-    for (const std::string hook : {"input", "forward"}) {
-      chains.append("  chain ")
-          .append(hook)
-          .append("_")
-          .append(side)
-          .append(" {\n    type filter hook ")
-          .append(hook);
-      chains.append(" priority ").append(priority).append("; policy accept;\n");
-      for (const CountedTraffic& each : all) {
-        if (each.hook == hook)
-          chains += "    ct state new " + each.match + " counter name \"" + each.kind + "_" + side +
-                    "\"\n";
-      }
-      chains += "  }\n";
-    }
+    for (const char* hook : {"input", "forward"})
+      chains += counting_chain(all, hook, side, priority);
   }
   return counters + chains;
 }

@@ -86,7 +86,9 @@ def run(bench):
                               else container(host, name, network))
                 ends.append(End(host, identifier, network))
             ways[network] = tuple(ends)
-        compare_ways(bench, transfers(bench, lab, ways))
+        serve(bench, lab, ways)
+        compare_ways(bench, transfers(bench, ways))
+        compare_without_bridge_filter(bench, hosts, ways)
         compare_names(bench, ways["shop"][0])
         until_found(bench, hosts, agents)
 
@@ -117,17 +119,25 @@ def encrypted(bench: Bench) -> None:
         make_network(agents[0])
         ways = {"bare": bare_tunnel(hosts),
                 "shop": tuple(End(host, herds_container(agents[0], host, host.name), "shop") for host in hosts)}
-        speeds = {name: [each["bytes"] / 1e6 for each in rounds] for name, rounds in transfers(bench, lab, ways).items()}
+        serve(bench, lab, ways)
+        speeds = speeds_in(transfers(bench, ways))
         speed = medians(speeds)
         bench.report.add(Row("TCP between containers of two hosts, with a key", speed["shop"], speed["bare"], "MB/s", 0.85,
                              more_is_better=True, reference_name="a bare WireGuard tunnel", rounds=speeds))
 
 
-def transfers(bench: Bench, lab: Lab, ways: dict[str, tuple[End, ...]]) -> Any:
+def serve(bench: Bench, lab: Lab, ways: dict[str, tuple[End, ...]]) -> None:
     for _, target in ways.values():
         target.serve(pathlib.Path(lab.directory))
     time.sleep(1)
     processes.prefer(processes.marked_pids(lab.directory), bench.nice)
+
+
+def speeds_in(results: dict[str, list[dict[str, float]]]) -> dict[str, list[float]]:
+    return {name: [each["bytes"] / 1e6 for each in rounds] for name, rounds in results.items()}
+
+
+def transfers(bench: Bench, ways: dict[str, tuple[End, ...]]) -> Any:
     seconds = 1 if bench.quick else 3
     return interleave(bench.rounds, {
         name: lambda ends=ends: ends[0].run("ask", ends[1].address, PORT, seconds)
@@ -135,7 +145,7 @@ def transfers(bench: Bench, lab: Lab, ways: dict[str, tuple[End, ...]]) -> Any:
 
 
 def compare_ways(bench, results):
-    speeds = {name: [each["bytes"] / 1e6 for each in rounds] for name, rounds in results.items()}
+    speeds = speeds_in(results)
     trips = {name: [each["round_trip"] * 1e3 for each in rounds] for name, rounds in results.items()}
     speed, trip = medians(speeds), medians(trips)
     bench.report.add(Row("TCP between containers of two hosts", speed["shop"], speed["hosts"], "MB/s", 0.8,
@@ -144,6 +154,17 @@ def compare_ways(bench, results):
                          reference_name="Swarm mode's overlay", rounds=speeds))
     bench.report.add(Row("added to a question and its answer", trip["shop"] - trip["hosts"], unit="ms", target=0.1,
                          note=f"host to host {trip['hosts']:.3f} ms, overlay {trip['overlay']:.3f} ms", rounds=trips))
+
+
+def compare_without_bridge_filter(bench: Bench, hosts: list[Host], ways: dict[str, tuple[End, ...]]) -> None:
+    """br_netfilter sends the frames of a host's bridges through its firewall. Docker 28 loads it only for Swarm mode, for networks
+    with `icc=false`, and without its userland proxy. Swarm mode's bridges are in namespaces of their own, which this leaves alone."""
+    for host in hosts:
+        host.run("sysctl", "--ignore", "net.bridge.bridge-nf-call-iptables=0")
+    speeds = speeds_in(transfers(bench, {name: ways[name] for name in ("shop", "overlay")}))
+    speed = medians(speeds)
+    bench.report.add(Row("TCP between containers of two hosts, without br_netfilter", speed["shop"], speed["overlay"], "MB/s", 1,
+                         more_is_better=True, reference_name="Swarm mode's overlay", rounds=speeds))
 
 
 def compare_names(bench, asker):
