@@ -125,8 +125,8 @@ void add_herd_metrics(MetricsText& text, const HerdFigures& figures) {
   text.begin("dockherd_build_info", gauge, "Always 1; the version is a label.");
   text.add({{"version", figures.version}}, 1);
   text.begin("dockherd_trust_info", gauge,
-             "Always 1; labels are equal on hosts with the same herd key and the same users file.");
-  text.add({{"key", figures.key}, {"users", figures.users}}, 1);
+             "Always 1; the labels are ids of the herd's key, all users, and the users file.");
+  text.add({{"key", figures.key}, {"users", figures.users}, {"users_file", figures.users_file}}, 1);
   text.add_only("dockherd_uptime_seconds", gauge, "Since this agent was started.",
                 std::chrono::duration<double>(figures.node.uptime).count());
   text.add_only("dockherd_time_seconds", gauge, "This host's clock, in seconds since 1970.",

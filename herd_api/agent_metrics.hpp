@@ -19,8 +19,9 @@ namespace dockherd::herd_api {
 /// The herd as this node knows it, and this node's own part.
 struct HerdFigures {
   std::string version;
-  std::string key;    ///< Id of the herd's key that the agent serves with; empty: none.
-  std::string users;  ///< Id of what is in the users file; empty: there are none.
+  std::string key;         ///< Id of the herd's key that the agent serves with; empty: none.
+  std::string users;       ///< Id of all users; empty: there are none.
+  std::string users_file;  ///< Id of those that this host's file has.
   WallTime now;
   engine_api::HerdNode self;
   std::vector<engine_api::HerdNode> nodes;

@@ -41,6 +41,7 @@ HerdFigures MetricsCalls::herd_figures() const {
   figures.key = context_.key_id;
   if (const trust::UserBook* book = context_.api.users; book != nullptr && book->in_use()) {
     figures.users = trust::id_of(book->users());
+    figures.users_file = trust::id_of(book->in_file());
   }
   figures.now = context_.clock.wall_now();
   figures.self = context_.herd.self();

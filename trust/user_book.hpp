@@ -33,6 +33,8 @@ class UserBook {
   /// There is a users file: whoever calls must be one of its users.
   bool in_use() const { return in_use_; }
   const Users& users() const { return users_; }
+  /// As they were read, before change_by().
+  const Users& in_file() const { return in_file_; }
   /// Null when there is no such user. Valid until the next reload().
   const User* find(const std::string& name) const;
 

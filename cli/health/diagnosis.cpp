@@ -370,6 +370,7 @@ HostView read_host_view(const MetricsAnswer& metrics) {
     if (sample.name == "dockherd_trust_info") {
       view.key = sample.label("key");
       view.users = sample.label("users");
+      view.users_file = sample.label("users_file");
     }
     if (sample.name == "dockherd_time_seconds") view.clock_ahead_seconds = sample.value - now;
   });

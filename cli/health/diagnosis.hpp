@@ -39,7 +39,8 @@ struct HostView {
   double clock_ahead_seconds = 0;    ///< Ahead of this machine's clock.
   std::optional<std::string> key;    ///< Id of the herd's key it serves with; "": none. Agents of
                                      ///< 0.1 do not tell.
-  std::optional<std::string> users;  ///< The same of the users file.
+  std::optional<std::string> users;  ///< The same of all its users.
+  std::string users_file;            ///< The same of its file alone; "": it does not tell.
 };
 
 /// The commands that give a host the herd's key, which lies in the working directory.

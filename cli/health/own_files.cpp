@@ -192,7 +192,8 @@ Findings judge_running_agent(const std::string& conf, const HostViews& views) {
   }
   if (!view.users || !settings->users) return found;
   const auto users = trust::read_users_file(fs::path(conf).parent_path() / *settings->users);
-  if (users && *view.users != trust::id_of(*users)) {
+  const std::string& read = view.users_file.empty() ? *view.users : view.users_file;
+  if (users && read != trust::id_of(*users)) {
     found.push_back({check,
                      Verdict::problem,
                      "the agent here has not read the users file that is there now",

@@ -77,4 +77,5 @@ def test_all_is_back_after_a_boot(site: Site) -> None:
         until(lambda machine=machine, before=before: machine.run("cat /proc/sys/kernel/random/boot_id", check=False).stdout not in ("", before),
               900, what=f"{machine.name} boots", interval=3)
     site.wait_until_served()
-    until(lambda: "every host sees all others" in (said := site.dockherd("doctor", check=False)) and "problem" not in said, 300, interval=5)
+    said = site.dockherd("doctor", check=False)
+    assert "every host sees all others" in said and "problem" not in said, said

@@ -65,6 +65,12 @@ def test_each_server_serves_the_container(herd: Site) -> None:
         until(lambda name=name: herd.page_at(name) == "hello\n", 30, what=name, interval=0.5)
 
 
+def test_doctor_finds_nothing_on_the_servers(herd: Site) -> None:
+    for server in herd.servers.values():
+        said = server.run("dockherd doctor", check=False).stdout
+        assert "every host sees all others" in said and "problem" not in said, said
+
+
 def test_a_repeat_changes_nothing(herd: Site) -> None:
     before = [server.run(STATE).stdout for server in herd.servers.values()]
     assert herd.follow("Installing", slice(1, 2)).count("nothing to change") == 2

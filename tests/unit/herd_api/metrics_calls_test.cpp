@@ -52,7 +52,7 @@ TEST_F(Metrics, tell_of_this_node_and_of_its_containers) {
   const std::string answer = scrape();
   EXPECT_THAT(answer, HasSubstr("Content-Type: text/plain; version=0.0.4; charset=utf-8\r\n"));
   EXPECT_THAT(answer, HasSubstr("\ndockherd_build_info{version=\"0.0.1\"} 1\n"));
-  EXPECT_THAT(answer, HasSubstr("\ndockherd_trust_info{key=\"\",users=\"\"} 1\n"));
+  EXPECT_THAT(answer, HasSubstr("\ndockherd_trust_info{key=\"\",users=\"\",users_file=\"\"} 1\n"));
   EXPECT_THAT(answer, HasSubstr("\ndockherd_nodes{state=\"in_pool\"} 1\n"));
   EXPECT_THAT(answer, HasSubstr("\ndockherd_nodes{state=\"daemon_down\"} 1\n"));
   EXPECT_THAT(answer, HasSubstr("\ndockherd_containers 1\n"));

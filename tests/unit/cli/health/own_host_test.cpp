@@ -158,7 +158,9 @@ TEST_F(OwnFiles, that_the_running_agent_has_not_read_are_said) {
   view.users = trust::id_of(users);
   const auto said = [&] { return judge_running_agent(folder / "conf.json", {{"h1", view}}); };
   EXPECT_THAT(said(), IsEmpty());
-  view.users = "12345678";
+  view.users_file = std::exchange(view.users, "12345678").value_or("");
+  EXPECT_THAT(said(), IsEmpty()) << "the herd has more users than the file";
+  view.users_file = "";
   EXPECT_THAT(said(), problem("users file", "systemctl reload dockherd"));
   view.key = "";
   EXPECT_THAT(said(), problem("herd's key", "systemctl restart dockherd"));
