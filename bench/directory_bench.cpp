@@ -52,7 +52,7 @@ void directory_resolve(benchmark::State& state) {
     const std::string wanted = by == By::id       ? ids[at]
                                : by == By::prefix ? ids[at].substr(0, 12)
                                                   : name_of(at);
-    const auto found = directory.resolve(wanted);
+    auto found = directory.resolve(wanted);
     if (!found.found()) state.SkipWithError("a container was not found");
     benchmark::DoNotOptimize(found);
   }
@@ -80,7 +80,8 @@ void address_table_members(benchmark::State& state) {
   std::size_t at = 0;
   for (auto _ : state) {
     at = (at + 7919) % ids.size();
-    benchmark::DoNotOptimize(table.members(ids[at]));
+    auto members = table.members(ids[at]);
+    benchmark::DoNotOptimize(members);
   }
 }
 BENCHMARK(address_table_members)->Arg(10'000)->Arg(100'000);

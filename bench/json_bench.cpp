@@ -72,7 +72,7 @@ void herd_list_merge(benchmark::State& state) {
   verb.shape = ListShape::flat;
   std::size_t bytes = 0;
   for (auto _ : state) {
-    const VerbReply merged = merge_lists(answers, {}, verb, "host", TimePoint());
+    VerbReply merged = merge_lists(answers, {}, verb, "host", TimePoint());
     bytes = merged.body.size();
     benchmark::DoNotOptimize(merged);
   }

@@ -22,10 +22,9 @@ class RoundTrips {
   /// Nothing when none was measured since `since`.
   std::optional<Duration> usual(TimePoint since = TimePoint::min()) const {
     if (count_ == 0 || measured_ < since) return std::nullopt;
-    std::array<Duration, 3> sorted = last_;
-    const std::size_t known = std::min(count_, sorted.size());
-    std::sort(sorted.begin(), sorted.begin() + static_cast<std::ptrdiff_t>(known));
-    return sorted[(known - 1) / 2];
+    if (count_ == 1) return last_[0];
+    const auto [low, high] = std::minmax(last_[0], last_[1]);
+    return count_ == 2 ? low : std::clamp(last_[2], low, high);
   }
 
  private:

@@ -102,8 +102,8 @@ TEST_F(Transports, messages_wait_for_a_peer_that_listens_later) {
   ZmqTransportSettings settings;
   settings.port_low = settings.port_high = 61'234;
   const auto open = [&] {
-    return std::move(
-        ZmqTransport::open(loop.get_executor(), test_node(3), settings, null_logger()).value());
+    auto opened = ZmqTransport::open(loop.get_executor(), test_node(3), settings, null_logger());
+    return std::move(opened.value());
   };
   const std::string endpoint = open()->endpoint();  // Closed at once: nobody listens there.
   one.transport->connect(test_node(3), endpoint);

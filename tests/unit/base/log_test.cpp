@@ -71,7 +71,7 @@ TEST_F(Logging, json_is_one_object_a_line_whatever_the_message_holds) {
   EXPECT_EQ(text.size() - 1, text.find('\n'));
   const auto object = parse_json(text);
   ASSERT_TRUE(object.has_value()) << text;
-  EXPECT_EQ(message + "\xEF\xBF\xBD", (*object)["message"]);
+  EXPECT_EQ(message + "\xEF\xBF\xBD", (*object)["message"].get<std::string>());
   EXPECT_EQ("unit", (*object)["logger"]);
   EXPECT_EQ("info", (*object)["level"]);
   EXPECT_TRUE(object->contains("time"));

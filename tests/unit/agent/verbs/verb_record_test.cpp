@@ -47,8 +47,8 @@ TEST(VerbRecord, what_reads_or_only_tries_is_no_change) {
 TEST(VerbRecord, names_what_was_changed_and_where) {
   SmallHerd herd(2);
   const VerbAnswer one = herd.ask(1, {{"action", "create-container"}, {"image", "busybox"}});
-  EXPECT_EQ(one.record.container, one.body["Response"]["Body"]["Id"]);
-  EXPECT_EQ(one.record.node, one.body["dockerInstance"]);
+  EXPECT_EQ(one.record.container, one.body["Response"]["Body"]["Id"].get<std::string>());
+  EXPECT_EQ(one.record.node, one.body["dockerInstance"].get<std::string>());
   const VerbAnswer bulk = herd.ask(
       1,
       {{"action", "create-container"}, {"image", "busybox"}, {"name", "w-{n}"}, {"instances", 4}});
