@@ -108,7 +108,7 @@ def bare_tunnel(hosts: list[Host]) -> tuple[End, ...]:
 
 
 def encrypted(bench: Bench) -> None:
-    """In a herd as `host add` makes it."""
+    """In a herd as `host add` makes it: as fast as the processors allow, and as fast as a line allows."""
     with Lab(binaries=bench.binaries, linked=True) as lab:
         hosts = lab.up(2)
         key = pathlib.Path(lab.directory, "herd.key")
@@ -120,10 +120,12 @@ def encrypted(bench: Bench) -> None:
         ways = {"bare": bare_tunnel(hosts),
                 "shop": tuple(End(host, herds_container(agents[0], host, host.name), "shop") for host in hosts)}
         serve(bench, lab, ways)
-        speeds = speeds_in(transfers(bench, ways))
-        speed = medians(speeds)
-        bench.report.add(Row("TCP between containers of two hosts, with a key", speed["shop"], speed["bare"], "MB/s", 0.85,
-                             more_is_better=True, reference_name="a bare WireGuard tunnel", rounds=speeds))
+        for megabits, what in ((None, "TCP between containers of two hosts, with a key"), (100, "the same at 100 Mbit/s")):
+            hosts[0].limit(megabits)
+            speeds = speeds_in(transfers(bench, ways))
+            speed = medians(speeds)
+            bench.report.add(Row(what, speed["shop"], speed["bare"], "MB/s", 0.85, more_is_better=True,
+                                 reference_name="a bare WireGuard tunnel", rounds=speeds))
 
 
 def serve(bench: Bench, lab: Lab, ways: dict[str, tuple[End, ...]]) -> None:
