@@ -5,6 +5,7 @@
 #include "base/hex.hpp"
 #include "cli/herd/connect_errors.hpp"
 #include "cli/herd/herd_client.hpp"
+#include "cli/output/complaint.hpp"
 
 namespace dockherd::cli {
 
@@ -22,7 +23,10 @@ constexpr long ssh_limit_ms = 300'000;
 
 curl_socket_t open_ssh(void* destination, curlsocktype /*purpose*/, curl_sockaddr* /*address*/) {
   auto connection = connect_by_ssh(*static_cast<const SshDestination*>(destination));
-  return connection ? connection->release() : CURL_SOCKET_BAD;
+  if (connection) return connection->release();
+  // Where ssh has run, it has printed the reason itself.
+  if (connection.error().code != errc::not_sent) complain(connection.error());
+  return CURL_SOCKET_BAD;
 }
 
 int say_connected(void* /*data*/, curl_socket_t /*socket*/, curlsocktype /*purpose*/) {
@@ -158,6 +162,8 @@ bool HerdTransfer::may_go_on_elsewhere(CURLcode result) const {
 
 std::string HerdTransfer::reason(CURLcode result) const {
   if (result == CURLE_ABORTED_BY_CALLBACK) return "it takes connections and answers nothing";
+  if (result == CURLE_COULDNT_CONNECT && client_.target_.addresses[address_].ssh)
+    return "ssh has not reached the agent";
   long system_error = 0;
   curl_easy_getinfo(easy_, CURLINFO_OS_ERRNO, &system_error);
   if (result == CURLE_COULDNT_CONNECT && system_error != 0) {

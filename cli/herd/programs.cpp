@@ -7,6 +7,7 @@
 #include <cstring>
 
 #include "base/owned_descriptor.hpp"
+#include "cli/herd/loopback_pair.hpp"
 
 namespace dockherd::cli {
 
@@ -73,15 +74,12 @@ Result<ProgramOutput> ask_program(std::vector<std::string> words, std::string_vi
 Result<OwnedDescriptor> connect_to_program(std::vector<std::string> words) {
   static std::vector<pid_t> children;
   std::erase_if(children, [](pid_t child) { return ::waitpid(child, nullptr, WNOHANG) != 0; });
-  int ends[] = {-1, -1};
-  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0)
-    return Error(errc::internal, std::strerror(errno));
-  OwnedDescriptor ours(ends[0]);
-  const OwnedDescriptor theirs(ends[1]);
-  auto child = spawn(std::move(words), theirs.get(), theirs.get());
+  auto ends = make_loopback_pair();
+  if (!ends) return ends.error();
+  auto child = spawn(std::move(words), ends->other.get(), ends->other.get());
   if (!child) return child.error();
   children.push_back(*child);
-  return ours;
+  return std::move(ends->for_curl);
 }
 
 void start_program(std::vector<std::string> words) {

@@ -1,0 +1,46 @@
+"""`ssh://` addresses with this machine's libcurl. A script stands for ssh; package/test_servers.py has the real one."""
+
+import pathlib
+import subprocess
+from collections.abc import Iterator
+
+import pytest
+
+from herdlab import Lab
+from herdlab.host import Host
+
+SSH = """#!/bin/bash
+[ "${@: -2:1}" = server ] || { echo "ssh: no route to ${@: -2:1}" >&2; exit 255; }
+echo "Welcome to the server"
+exec sh -c "${@: -1}"
+"""
+
+
+@pytest.fixture(scope="module")
+def server() -> Iterator[Host]:
+    with Lab() as lab:
+        host = lab.up(1)[0]
+        host.agent(conf={"socket": "herd.sock"}).start()
+        (host.directory / "ssh").write_text(SSH)
+        (host.directory / "ssh").chmod(0o755)
+        yield host
+
+
+def dockherd(server: Host, names: list[str], *arguments: str, typed: bytes = b"") -> subprocess.CompletedProcess[bytes]:
+    program = pathlib.Path(server.lab.program("dockherd"))
+    herd = ",".join(f"ssh://ann@{name}{server.directory}/herd.sock" for name in names)
+    return subprocess.run([program, "--herd", herd, *arguments], input=typed, capture_output=True, timeout=120, check=False,
+                          env={"HOME": str(server.directory), "PATH": f"{server.directory}:{program.parent}:/usr/bin:/bin"})
+
+
+def test_a_host_that_ssh_does_not_reach_is_passed_over(server: Host) -> None:
+    assert dockherd(server, ["away", "server"], "nodes", "-q").stdout == b"host1\n"
+    failed = dockherd(server, ["away"], "nodes")
+    assert failed.returncode != 0 and b"no route to away" in failed.stderr and b"ssh has not reached the agent" in failed.stderr
+
+
+def test_a_long_stream_passes_both_ways(server: Host) -> None:
+    server.docker("run", "-d", "--name", "box", "--network", "none", "busybox", "sleep", "600")
+    assert dockherd(server, ["server"], "wait", "--timeout", "30", "box").returncode == 0
+    typed = b"0123456789abcde\n" * 500_000
+    assert dockherd(server, ["server"], "exec", "-i", "box", "cat", typed=typed).stdout == typed
