@@ -61,17 +61,21 @@ NameAsker name_asker_in(const json& inspection, const std::vector<OwnNetwork>& n
   const std::string server = first_server(host_config, host);
   const auto first = std::ranges::find(networks, server, &OwnNetwork::gateway);
   const bool has_way_out = leads_outside(joined, networks);
+  const auto served = std::find_if(
+      networks.begin(), networks.end(),
+      [&joined](const OwnNetwork& each) { return each.has_gateway && joined.contains(each.name); });
+  asker.misses_other_hosts =
+      served != networks.end() && engine_api::hides_short_names(host_config, host.defaults);
   if (first != networks.end()) {
     const json asked = engine_api::asked_in(&member_at(inspection, {"Config", "Labels"}));
     asker.has_hosts_servers = member_at(asked, {"dns"}).empty() && has_way_out;
     if (joined.contains(first->name)) return asker;
   }
-  const auto served = std::find_if(
-      networks.begin(), networks.end(),
-      [&joined](const OwnNetwork& each) { return each.has_gateway && joined.contains(each.name); });
   if (served == networks.end()) return asker;
-  asker.misses_other_hosts = !parse_ip(server, IpVersion::four) || is_loopback(server);
-  if (asker.misses_other_hosts) return asker;
+  if (!parse_ip(server, IpVersion::four) || is_loopback(server)) {
+    asker.misses_other_hosts = true;
+    return asker;
+  }
   asker.redirected_server = server;
   asker.is_forwarded = has_way_out && first == networks.end();
   asker.gateway = served->gateway;

@@ -28,7 +28,8 @@ struct NameAsker {
   std::string address;                 ///< The container's in that gateway's network.
   std::vector<std::string> addresses;  ///< In all its networks: a question may come from any.
 
-  /// Its daemon asks a server on the host's loopback for it, which cannot be redirected.
+  /// Its daemon asks a server on the host's loopback for it, which cannot be redirected; or it asks
+  /// nobody for names without a dot.
   bool misses_other_hosts = false;
 
   bool operator==(const NameAsker&) const = default;

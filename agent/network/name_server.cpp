@@ -13,6 +13,7 @@
 #include "base/with_deadline.hpp"
 #include "engine_api/networks/address_ranges.hpp"
 #include "engine_api/networks/borrowed_address.hpp"
+#include "engine_api/networks/served_names.hpp"
 
 namespace dockherd::agent {
 
@@ -140,6 +141,9 @@ NameServer::Reply NameServer::answer(const Served& served, std::string_view mess
   // Containers of other networks reach this address, too. They are told nothing.
   if (!is_redirected && !is_within(served.network.subnet, address))
     return {encode_dns_answer(*question, found, longest)};
+  static const std::string searched = "." + std::string(engine_api::herd_search_domain);
+  if (boost::to_lower_copy(question->name).ends_with(searched))
+    question->name.resize(question->name.size() - searched.size());
   if (asker != nullptr) {
     const auto link = asker->links.find(boost::to_lower_copy(question->name));
     if (link != asker->links.end()) question->name = link->second;

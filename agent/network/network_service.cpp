@@ -215,6 +215,7 @@ asio::awaitable<void> NetworkService::prepare(json& body) {
   }
   if (servers.own.empty()) co_return;
   servers.outside = outside_.servers().reachable;
+  servers.defaults = outside_.servers().defaults;
   engine_api::use_name_servers(body, servers);
 }
 

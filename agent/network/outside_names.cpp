@@ -28,7 +28,12 @@ std::string text_of_file(const char* path) {
 /// own.
 Resolvers read_hosts_servers() {
   Resolvers servers = read_resolvers(text_of_file("/etc/resolv.conf"));
-  auto of_daemon = read_daemons_resolvers(text_of_file("/etc/docker/daemon.json"));
+  const std::string daemon_json = text_of_file("/etc/docker/daemon.json");
+  if (auto options = read_daemons_list(daemon_json, "dns-opts"); !options.empty())
+    servers.defaults.options = std::move(options);
+  if (auto search = read_daemons_list(daemon_json, "dns-search"); !search.empty())
+    servers.defaults.search = std::move(search);
+  auto of_daemon = read_daemons_list(daemon_json, "dns");
   servers.are_the_daemons = !of_daemon.empty();
   if (!of_daemon.empty()) servers.reachable = std::move(of_daemon);
   if (servers.reachable.empty()) {

@@ -97,7 +97,16 @@ Resolvers read_resolvers(std::string_view resolv_conf) {
   for (std::string line; std::getline(lines, line);) {
     std::istringstream words(line);
     std::string key, address;
-    words >> key >> address;
+    words >> key;
+    if (key == "search" || key == "domain")
+      resolvers.defaults.search.clear();  // The last one counts.
+    if (key == "search" || key == "domain" || key == "options") {
+      auto& list = key == "options" ? resolvers.defaults.options : resolvers.defaults.search;
+      for (std::string word; words >> word && word[0] != '#' && word[0] != ';';)
+        list.push_back(word);
+      continue;
+    }
+    words >> address;
     boost::system::error_code wrong;
     const auto parsed = boost::asio::ip::make_address(address, wrong);
     if (key != "nameserver" || wrong || parsed.is_unspecified()) continue;
@@ -108,10 +117,10 @@ Resolvers read_resolvers(std::string_view resolv_conf) {
   return resolvers;
 }
 
-std::vector<std::string> read_daemons_resolvers(std::string_view daemon_json) {
+std::vector<std::string> read_daemons_list(std::string_view daemon_json, std::string_view key) {
   std::vector<std::string> servers;
   const auto settings = parse_json(daemon_json);
-  const json* list = settings ? find_member(*settings, "dns") : nullptr;
+  const json* list = settings ? find_member(*settings, key) : nullptr;
   if (list == nullptr) return servers;
   for (const json& server : *list) {
     if (server.is_string()) servers.push_back(server.get<std::string>());

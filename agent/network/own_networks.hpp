@@ -8,6 +8,7 @@
 
 #include "base/error.hpp"
 #include "engine_api/networks/network_span.hpp"
+#include "engine_api/networks/served_names.hpp"
 
 namespace dockherd::agent {
 
@@ -42,10 +43,11 @@ struct Resolvers {
   std::vector<std::string> loopback;
   std::vector<std::string> all = {};  ///< In their order, as the host itself asks them.
   bool are_the_daemons = false;       ///< `reachable` is from the daemon's own setting.
+  engine_api::ResolverDefaults defaults = {};
 };
 Resolvers read_resolvers(std::string_view resolv_conf);
-/// The setting "dns" of a daemon.json.
-std::vector<std::string> read_daemons_resolvers(std::string_view daemon_json);
+/// A list in a daemon.json: "dns", "dns-opts" or "dns-search".
+std::vector<std::string> read_daemons_list(std::string_view daemon_json, std::string_view key);
 
 /// The subnets in a /proc/self/net/route that do not belong to Docker's networks.
 std::vector<std::string> read_routes(std::string_view routes);

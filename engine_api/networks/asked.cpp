@@ -30,6 +30,8 @@ struct KeptMember {
 };
 constexpr KeptMember kept_members[] = {
     {"dns", "Dns", "[]"},
+    {"dns_options", "DnsOptions", "[]"},
+    {"dns_search", "DnsSearch", "[]"},
     {"ports", "PortBindings", "{}"},
     {"all_ports", "PublishAllPorts", "false"},
 };

@@ -1,6 +1,7 @@
 #include "engine_api/networks/served_names.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "engine_api/networks/asked.hpp"
 
@@ -20,7 +21,49 @@ void add_names(std::vector<std::string>& names, const json* list) {
   }
 }
 
+std::vector<std::string> own_list_or(const json& host_config, std::string_view member,
+                                     const std::vector<std::string>& otherwise) {
+  std::vector<std::string> own;
+  add_names(own, find_member(host_config, member));
+  return own.empty() ? otherwise : own;
+}
+
+bool is_ndots(const std::string& option) {
+  return option.starts_with("ndots:");
+}
+
+void replace_list(json& body, const char* member, std::string_view key,
+                  const std::vector<std::string>& list) {
+  json& host_config = made_object(body, "HostConfig");
+  json* found = find_member(host_config, member);
+  if (found == nullptr) found = &host_config[member];
+  remember_asked(body, key, std::exchange(*found, list));
+}
+
+void show_short_names(json& body, const ResolverDefaults& defaults) {
+  const json& host_config = made_object(body, "HostConfig");
+  if (!hides_short_names(host_config, defaults)) return;
+  auto options = own_list_or(host_config, "DnsOptions", defaults.options);
+  if (*std::find_if(options.rbegin(), options.rend(), is_ndots) == "ndots:0") {
+    // With it musl uses no search domain. The daemon writes the same when nobody has asked for it.
+    std::erase_if(options, is_ndots);
+    // An empty list would bring the host's options back. This one is the default of every resolver.
+    if (options.empty()) options.emplace_back("attempts:2");
+    replace_list(body, "DnsOptions", "dns_options", options);
+    return;
+  }
+  auto search = own_list_or(host_config, "DnsSearch", defaults.search);
+  std::erase(search, ".");
+  search.emplace(search.begin(), herd_search_domain);
+  replace_list(body, "DnsSearch", "dns_search", search);
+}
+
 }  // namespace
+
+bool hides_short_names(const json& host_config, const ResolverDefaults& defaults) {
+  return std::ranges::any_of(own_list_or(host_config, "DnsOptions", defaults.options), is_ndots) &&
+         std::ranges::count(own_list_or(host_config, "DnsSearch", {}), herd_search_domain) == 0;
+}
 
 void use_name_servers(json& body, const NameServers& servers) {
   restore_asked(body);
@@ -33,6 +76,7 @@ void use_name_servers(json& body, const NameServers& servers) {
   if (all.size() == 1) all.insert(all.end(), servers.outside.begin(), servers.outside.end());
   if (all.size() > most_servers) all.resize(most_servers);
   *dns = all;
+  show_short_names(body, servers.defaults);
   json kept = json::object();
   if (json* endpoints = endpoints_of(body)) {
     for (auto& [network, endpoint] : endpoints->items()) {

@@ -76,6 +76,14 @@ def test_programs_of_all_kinds_find_a_container_of_another_host(linked: LinkedHe
             assert says("/node", "-e", f"dns.{call}('{name}', (_, found) => console.log(String(found)))") == address
     assert says("/usr/bin/getent", "hosts", address).split() == [address, "db.shop"]
 
+    for option in ("ndots:0", "ndots:2"):
+        linked.run(host, "dots", "--dns-option", option, *machines_programs(host), f"-v={host.daemon.path_of(tmp_path)}/musl:/musl:ro")
+        for name in ("db", "db.shop"):
+            assert linked.docker("exec", "dots", "/musl", name).text == address, option
+            assert linked.docker("exec", "dots", "/usr/bin/getent", "ahostsv4", name).text.startswith(f"{address} "), option
+        assert linked.docker("inspect", "-f", "{{.HostConfig.DnsOptions}} {{.HostConfig.DnsSearch}}", "dots").text == f"[{option}] []"
+        linked.docker("rm", "-f", "dots")
+
 
 def test_containers_made_at_a_daemon_and_paused_ones_are_found(linked: LinkedHerd) -> None:
     first, second = linked.hosts
@@ -85,6 +93,11 @@ def test_containers_made_at_a_daemon_and_paused_ones_are_found(linked: LinkedHer
     first.docker("run", "-d", "--network", "shop", "--name", "by-hand", "busybox")
     until(lambda: linked.resolve("client", "by-hand") == [linked.address("by-hand")], 30)
     assert linked.resolve("client", "paused") == [paused]
+
+
+def test_a_container_whose_daemon_keeps_short_names_to_itself_is_warned_of(linked: LinkedHerd) -> None:
+    linked.hosts[0].docker("run", "-d", "--network", "shop", "--name", "dots", "--dns-option", "ndots:1", "--dns", "192.0.2.53", "busybox")
+    until(lambda: "finds no names of other hosts" in str(linked.agents[1].verb("list-warnings").json), 30)
 
 
 def test_a_name_server_on_the_hosts_loopback_is_asked(linked: LinkedHerd) -> None:

@@ -24,6 +24,9 @@ TEST(Resolvers, are_the_name_servers_that_containers_reach) {
       "nameserver 9.9.9.9");
   EXPECT_THAT(resolvers.reachable, ElementsAre("192.168.1.1", "2001:db8::1", "9.9.9.9"));
   EXPECT_THAT(resolvers.loopback, ElementsAre("127.0.0.53", "::1"));
+  EXPECT_THAT(resolvers.defaults.options, ElementsAre("edns0"));
+  EXPECT_THAT(resolvers.defaults.search, ElementsAre("example.com"));
+  EXPECT_THAT(read_resolvers("domain old\nsearch a b # c").defaults.search, ElementsAre("a", "b"));
   EXPECT_THAT(read_resolvers("").reachable, IsEmpty());
 }
 

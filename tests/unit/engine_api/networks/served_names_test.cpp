@@ -42,6 +42,34 @@ TEST(UseNameServers, the_agent_is_asked_first_and_then_whom_the_user_named) {
   EXPECT_EQ(served(json::object())["HostConfig"]["Dns"][0], "10.77.128.1");
 }
 
+TEST(UseNameServers, names_without_a_dot_reach_the_agent_whatever_ndots_is) {
+  const struct {
+    const char* asked;
+    ResolverDefaults host;
+    const char* given;
+  } cases[] = {
+      {"{}", {{"edns0"}, {"lan"}}, "{}"},
+      {"{}", {{"ndots:0"}, {}}, R"({"DnsOptions":["attempts:2"]})"},
+      {"{}", {{"ndots:5"}, {"lan", "."}}, R"({"DnsSearch":["dockherd.internal","lan"]})"},
+      {R"({"DnsOptions":["use-vc"]})", {{"ndots:5"}, {}}, R"({"DnsOptions":["use-vc"]})"},
+      {R"({"DnsOptions":["use-vc","ndots:0"]})", {}, R"({"DnsOptions":["use-vc"]})"},
+      {R"({"DnsOptions":["ndots:1"],"DnsSearch":["own"]})",
+       {{}, {"lan"}},
+       R"({"DnsOptions":["ndots:1"],"DnsSearch":["dockherd.internal","own"]})"},
+  };
+  for (const auto& one : cases) {
+    json body{{"HostConfig", parsed(one.asked)}};
+    use_name_servers(body, {"10.77.128.1", {}, {"shop"}, one.host});
+    json given = body["HostConfig"];
+    given.erase("Dns");
+    EXPECT_EQ(given, parsed(one.given)) << one.asked;
+    EXPECT_FALSE(hides_short_names(given, one.host)) << one.asked;
+    json back = restored(body)["HostConfig"];
+    for (const char* member : {"DnsOptions", "DnsSearch"})
+      EXPECT_EQ(back[member], parsed(one.asked)[member]) << one.asked;
+  }
+}
+
 TEST(UseNameServers, the_daemon_does_not_get_aliases_that_the_agent_answers) {
   const json body = served(parsed(R"({"NetworkingConfig":{"EndpointsConfig":{
       "shop":{"Aliases":["web","www"]},"back":{"Aliases":["web"]},"other":null}}})"));
