@@ -368,8 +368,8 @@ asio::awaitable<VerbReply> ClusterService::list_nodes(trust::Principal caller) {
   co_await for_each_index(herd_.tasks, "list nodes", run->nodes.size(), nodes_at_once,
                           std::move(each));
   const TimePoint now = herd_.clock.now();
-  co_return merge_nodes(run->answers, herd_.nodes.lost(now), shared_names(caller),
-                        herd_.settings.hostname, now);
+  co_return merge_nodes(run->answers, herd_.nodes.missing(herd_.listed_hosts, now),
+                        shared_names(caller), herd_.settings.hostname, now);
 }
 
 asio::awaitable<VerbReply> ClusterService::set_pool(PoolVerb verb) {

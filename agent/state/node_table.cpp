@@ -185,6 +185,20 @@ std::vector<LostNode> NodeTable::lost(TimePoint now, Forgotten forgotten) const 
   return recent;
 }
 
+std::vector<LostNode> NodeTable::missing(const std::vector<std::string>& listed,
+                                         TimePoint now) const {
+  std::set<std::string> known;
+  for (const auto& [node, status] : nodes_) known.insert(status.hostname);
+  for (const LostNode& host : lost(now, Forgotten::included)) known.insert(host.hostname);
+  std::vector<LostNode> all = lost(now);
+  for (const std::string& hostname : listed) {
+    if (!known.contains(hostname))
+      all.push_back({hostname, "it is in the herd's list of hosts, and does not answer",
+                     TimePoint::min(), nullptr});
+  }
+  return all;
+}
+
 std::optional<LostNode> NodeTable::lost_with(std::string_view reference, TimePoint now) const {
   for (LostNode& host : lost(now)) {
     if (host.containers && !host.containers->resolve(reference).candidates.empty()) {

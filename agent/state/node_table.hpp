@@ -70,7 +70,7 @@ std::string view_sum(std::uint64_t containers, std::string_view status);
 struct LostNode {
   std::string hostname;
   std::string reason;
-  TimePoint since;
+  TimePoint since;                                       ///< TimePoint::min(): not known.
   std::shared_ptr<const ContainerDirectory> containers;  ///< Those it had; may be null.
   std::set<std::string> given_names = {};                ///< Names that others have got since.
   bool forgotten = false;                                ///< It does not come back, see forget().
@@ -102,7 +102,9 @@ class NodeTable {
   /// count when it is decided which side of a split acts, and for containers that are to run again.
   enum class Forgotten { left_out, included };
   std::vector<LostNode> lost(TimePoint now, Forgotten forgotten = Forgotten::left_out) const;
-  /// The first of these that had a container of this id, name or prefix of an id.
+  /// lost(), and the hosts of `listed` that are not there, however long ago they were last seen.
+  std::vector<LostNode> missing(const std::vector<std::string>& listed, TimePoint now) const;
+  /// The first lost host that had a container of this id, name or prefix of an id.
   std::optional<LostNode> lost_with(std::string_view reference, TimePoint now) const;
   /// The same by name only, and not for names that other containers have got since.
   std::optional<LostNode> lost_with_name(const std::string& name, TimePoint now) const;

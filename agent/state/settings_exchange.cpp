@@ -8,7 +8,14 @@ namespace dockherd::agent {
 
 SettingsExchange::SettingsExchange(Herd& herd, config::SettingsStore* store)
     : herd_(herd), store_(store) {
-  if (store_ != nullptr) herd_.settings_sum = store_->settings().sum();
+  if (store_ != nullptr) show_to_herd();
+}
+
+void SettingsExchange::show_to_herd() {
+  herd_.settings_sum = store_->settings().sum();
+  herd_.listed_hosts.clear();
+  for (const auto& [name, address] : store_->settings().applied_to(config::TunnelHosts()))
+    herd_.listed_hosts.push_back(name);
 }
 
 void SettingsExchange::tell_sum(const NodeId& to) {
@@ -22,7 +29,7 @@ Result<void> SettingsExchange::merge(const config::HerdSettings& other) {
   if (std::exchange(write_failure_, failure) != failure && !merged)
     herd_.log->error("the herd's settings are not taken over error={}", failure);
   if (!merged) return merged.error();
-  if (*merged) herd_.settings_sum = store_->settings().sum();
+  if (*merged) show_to_herd();
   return {};
 }
 
@@ -79,7 +86,7 @@ Result<void> SettingsExchange::change(json values) {
 
 Result<json> SettingsExchange::serve(const std::string& action, const json& fields,
                                      const trust::Principal& caller) {
-  if (!caller.is_admin()) return trust::forbidden(action + " is for admins");
+  if (!caller.is_admin()) return trust::forbidden("the herd's users and settings are for admins");
   if (store_ == nullptr)
     return Error(errc::bad_request,
                  herd_.settings.hostname +

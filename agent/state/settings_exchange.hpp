@@ -23,6 +23,7 @@ class SettingsExchange {
   Result<json> serve(const std::string& action, const json& fields, const trust::Principal& caller);
 
  private:
+  void show_to_herd();
   Result<void> change(json values);
   Result<void> merge(const config::HerdSettings& other);
 

@@ -35,6 +35,7 @@ std::string containers_of(const LostNode& lost) {
 }
 
 std::string lost_text(const LostNode& lost, TimePoint now) {
+  if (lost.since == TimePoint::min()) return lost.reason;
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(now - lost.since).count();
   return "lost " + std::to_string(seconds) + " s ago: " + lost.reason;
 }

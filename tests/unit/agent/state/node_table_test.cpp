@@ -77,6 +77,20 @@ TEST(NodeTable, the_names_of_a_lost_host_are_taken_until_others_have_them_or_it_
   EXPECT_EQ(table.lost(start, NodeTable::Forgotten::included).size(), 1u);
 }
 
+TEST(NodeTable, a_listed_host_is_missing_however_long_it_is_away) {
+  NodeTable table;
+  table.put(first, status_of("here"));
+  table.put(second, status_of("lost"));
+  table.remove(second, "silent", start);
+  for (const TimePoint now : {start, start + 2 * NodeTable::lost_for}) {
+    const auto missing = table.missing({"here", "lost", "never seen"}, now);
+    ASSERT_EQ(missing.size(), 2u);
+    EXPECT_EQ(missing[0].hostname, "lost");
+    EXPECT_EQ(missing[0].reason == "silent", now == start);
+    EXPECT_EQ(missing[1].hostname, "never seen");
+  }
+}
+
 TEST(NodeTable, a_node_that_said_goodbye_is_not_lost) {
   NodeTable table;
   table.put(first, status_of("h1"));
