@@ -10,18 +10,21 @@ char lower_case(char c) {
   return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
 }
 
-/// Levenshtein distance, for words of a few dozen characters.
+/// Levenshtein distance, with two swapped letters as one edit; for words of a few dozen characters.
 std::size_t edit_distance(std::string_view a, std::string_view b) {
-  std::vector<std::size_t> row(b.size() + 1);
+  std::vector<std::size_t> row(b.size() + 1), above = row, above_that = row;
   for (std::size_t j = 0; j < row.size(); ++j) row[j] = j;
+  const auto same = [&](std::size_t i, std::size_t j) {
+    return lower_case(a[i - 1]) == lower_case(b[j - 1]);
+  };
   for (std::size_t i = 1; i <= a.size(); ++i) {
-    std::size_t diagonal = row[0];
+    above_that.swap(above);
+    above.swap(row);
     row[0] = i;
     for (std::size_t j = 1; j <= b.size(); ++j) {
-      const std::size_t substituted =
-          diagonal + (lower_case(a[i - 1]) == lower_case(b[j - 1]) ? 0 : 1);
-      diagonal = row[j];
-      row[j] = std::min({row[j] + 1, row[j - 1] + 1, substituted});
+      row[j] = std::min({above[j] + 1, row[j - 1] + 1, above[j - 1] + (same(i, j) ? 0 : 1)});
+      if (i > 1 && j > 1 && same(i, j - 1) && same(i - 1, j))
+        row[j] = std::min(row[j], above_that[j - 2] + 1);
     }
   }
   return row[b.size()];
@@ -40,7 +43,10 @@ std::optional<std::string_view> nearest_word(std::string_view word,
   const auto nearest = std::min_element(known.begin(), known.end(), [&](auto a, auto b) {
     return edit_distance(word, a) < edit_distance(word, b);
   });
-  if (nearest == known.end() || edit_distance(word, *nearest) > 2) return std::nullopt;
+  if (nearest == known.end()) return std::nullopt;
+  const std::size_t edits = edit_distance(word, *nearest);
+  // Two edits make any word of two letters out of any other.
+  if (edits > 2 || edits >= std::max(word.size(), nearest->size())) return std::nullopt;
   return *nearest;
 }
 

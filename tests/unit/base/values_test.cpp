@@ -101,6 +101,8 @@ TEST(ContainerIds, are_1_to_64_lower_case_digits) {
 }
 
 TEST(Text, suggests_the_nearest_word_within_two_edits) {
+  EXPECT_EQ("one of logs, host (did you mean \"host\"?)", suggest("hots", {"logs", "host"}));
+  EXPECT_EQ("one of add, rm", suggest("ls", {"add", "rm"}));
   EXPECT_EQ("one of image, instances (did you mean \"image\"?)",
             suggest("imgae", {"image", "instances"}));
   EXPECT_EQ("one of image, instances", suggest("picture", {"image", "instances"}));
