@@ -89,7 +89,7 @@ Response in_form(int status, std::string_view sentence, bool for_docker) {
 Response unauthorized_response(bool for_docker) {
   std::string why =
       "this herd must know who calls: send the header \"Authorization: Bearer TOKEN\" "
-      "with a token of \"dockherd token add\", or a client certificate";
+      "with a token that it knows, or a client certificate";
   if (for_docker)
     why +=
         ". Newer versions of buildx do not send HttpHeaders: use a client certificate for builds, "

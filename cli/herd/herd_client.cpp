@@ -58,9 +58,9 @@ Error refusal_of(const HerdReply& reply) {
   }
   if (message.empty()) message = "the herd answers with status " + std::to_string(reply.status);
   if (reply.status == 401)
-    message +=
-        "; yours comes by a context, $DOCKHERD_TOKEN or --token-file, and is in that host's users "
-        "file";
+    message =
+        "the herd does not know your token, or you have sent none. It comes by a context, "
+        "$DOCKHERD_TOKEN or --token-file; an admin makes one by \"dockherd user add\"";
   error.message = std::move(message);
   error.docker_status = reply.status;
   return error;

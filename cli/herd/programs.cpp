@@ -4,6 +4,7 @@
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
+#include <cstdio>
 #include <cstring>
 
 #include "base/owned_descriptor.hpp"
@@ -21,6 +22,7 @@ Result<pid_t> spawn(std::vector<std::string> words, int input, int output = -1, 
   if (input >= 0) ::posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO);
   if (output >= 0) ::posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
   if (errors >= 0) ::posix_spawn_file_actions_adddup2(&actions, errors, STDERR_FILENO);
+  std::fflush(stdout);  // The program may write there, too.
   pid_t child = 0;
   const int failure =
       ::posix_spawnp(&child, arguments[0], &actions, nullptr, arguments.data(), environ);

@@ -58,13 +58,12 @@ Result<Server> first_member_of(const std::vector<std::string>& addresses,
   return Error(errc::not_sent, "no host of the herd answers: " + join(failures, "; "));
 }
 
-Result<std::vector<std::string>> hosts_seen_by(const RemoteHost& server) {
+Result<std::vector<std::string>> hosts_seen_by(const RemoteHost& server, std::string_view state) {
   const auto answer = server.ask_agent(json{{"action", "list-nodes"}});
   if (!answer) return answer.error();
   std::vector<std::string> names;
   for (const json& node : list_member(*answer, "nodes")) {
-    if (text_member(node, "state").ends_with("the pool"))
-      names.push_back(text_member(node, "hostname"));
+    if (text_member(node, "state").ends_with(state)) names.push_back(text_member(node, "hostname"));
   }
   return names;
 }

@@ -13,7 +13,7 @@ struct HostOptions {
   std::string context;
   std::optional<std::string> name, address;
   bool has_private_ports = false;
-  bool is_forced = false, is_dry_run = false, is_confirmed = false;
+  bool is_forced = false, is_dry_run = false, is_confirmed = false, allows_downgrade = false;
 };
 
 struct Server {
@@ -36,7 +36,9 @@ Result<Server> first_member_of(const std::vector<std::string>& addresses,
                                const std::string& other_than = "");
 
 /// The names of the hosts whose agent and daemon answer, as that server's agent sees them.
-Result<std::vector<std::string>> hosts_seen_by(const RemoteHost& server);
+/// `state`: how their state in list-nodes ends.
+Result<std::vector<std::string>> hosts_seen_by(const RemoteHost& server,
+                                               std::string_view state = "the pool");
 
 /// Waits for a minute at most until it sees all of these. The error names the others, and what to
 /// look at.

@@ -99,8 +99,9 @@ Result<void> HostAdder::look_at_hosts() {
                                        "; to rename it, remove it and add it again");
     facts.hostname = options_.name.value_or(facts.hostname);
     if (!names.insert(facts.hostname).second)
-      return Error(errc::declined, "several of these hosts are called " + facts.hostname +
-                                       ": add them one by one, with --name");
+      return Error(errc::declined,
+                   "several of these hosts are called " + facts.hostname +
+                       ": name each machine once, or add them one by one with --name");
     Newcomer host{facts, server->remote->destination().url(),
                   options_.address.value_or(address_for(facts, server->remote->address())),
                   options_.has_private_ports, options_.address.has_value()};
@@ -173,6 +174,9 @@ bool HostAdder::show_plan() const {
     changes = changes || !steps.changes_nothing(host.facts);
     all.push_back(host);
   }
+  if (member_ != nullptr && !contexts_.known.contains(context_))
+    print(printable("This machine gets the new context \"" + context_ + "\" for that herd.") +
+          "\n");
   const std::vector<std::string> exposed = newly_public(herd_, all);
   if (exposed.empty()) return changes;
   print("Every host serves the published ports of all. These become public:\n");
@@ -227,11 +231,18 @@ Result<void> HostAdder::check(const Joining& each) {
   const std::string& name = each.host.facts.hostname;
   auto hosts = hosts_seen_by(*member_->remote);
   if (!hosts) return hosts.error();
-  std::erase(*hosts, name);
-  const std::vector<std::string> others = *hosts;
   hosts->push_back(name);
   if (auto done = wait_until_it_sees(each.server, *hosts); !done) return done;
   if (auto done = add_to_context(context_, each.server); !done) return done;
+  // Only hosts in the pool get the network that is tried.
+  auto pool = hosts_seen_by(*each.server.remote, "in the pool");
+  if (!pool) return pool.error();
+  if (std::erase(*pool, name) == 0) {
+    print(name + ": in the herd, but drained: it gets containers after \"dockherd register " +
+          name + "\"\n");
+    return {};
+  }
+  const std::vector<std::string>& others = *pool;
   const auto silent =
       others.empty() ? Result<std::string>("") : each.server.remote->run(reach_script(others));
   if (!silent)

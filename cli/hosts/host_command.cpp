@@ -33,6 +33,8 @@ class HostCommand final : public Command {
     upgrades.add_option("HOST", options_.hosts,
                         "its name, or [USER@]HOST[:PORT]; without any, all");
     declare_packages(upgrades);
+    upgrades.add_flag("--allow-downgrade", options_.allows_downgrade,
+                      "also install a package that is older than a host's");
   }
 
   int run() override { return action_(options_); }

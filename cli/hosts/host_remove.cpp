@@ -105,11 +105,15 @@ int remove_host(const HostOptions& options, const std::string& host) {
   if (leaving->server)
     print("  remove dockherd with the herd's key; Docker and the firewall's rules stay\n");
   if (!leaving->server)
-    print("  does not answer: what it has is given up. It keeps the herd's key, so change that\n");
+    print(
+        "  does not answer: what it has is given up. It keeps the herd's key: see \"Changing the "
+        "key\" in man dockherd.conf\n");
   if (seen->size() > 2 && !has_public_one &&
       is_public_address(text_member(cli::member(listed, leaving->name), "address")))
     print("  no other host has a public address: hosts in different places will lose each other\n");
   if (is_last) print("  it is the last host: its containers run on, and the herd ends\n");
+  if (options.is_dry_run && leaving->server && !is_last)
+    member->remote->run_aloud(local_dockherd + ("drain --dry-run " + shell_quoted(leaving->name)));
   if (const auto code = ask_to_go_on(options)) return *code;
   auto done = take_out(*leaving, is_last ? nullptr : &*member, options.is_forced);
   if (done) done = remove_from_context(context, leaving->address);

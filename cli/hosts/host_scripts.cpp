@@ -36,7 +36,7 @@ cat >"$new"
 )sh" + (installs_docker ? docker_script() : apt_function) +
          R"sh(
 get --no-install-recommends --no-upgrade ca-certificates haproxy openssl
-get --no-install-recommends "$new"
+get --no-install-recommends --allow-downgrades "$new"
 rm -f /var/cache/dockherd/*.deb
 mv "$new" "$package"
 if ip link add dockherd-try type wireguard 2>/dev/null; then ip link delete dockherd-try; else get --no-upgrade wireguard-go; fi
@@ -192,7 +192,12 @@ $here run --rm --network $check $mounts $check bash -c '
 }
 
 std::string purge_script() {
-  return std::string(apt_function) + "! dpkg -s dockherd >/dev/null 2>&1 || apt purge dockherd\n";
+  return std::string(apt_function) + R"sh(
+! dpkg -s dockherd >/dev/null 2>&1 || apt purge dockherd
+# With the record of its drain, the host would take no containers in its next herd.
+here="docker -H unix:///var/run/docker.sock"
+$here volume ls -q | grep '^dockherd-off-' | xargs -r $here volume rm >/dev/null || true
+)sh";
 }
 
 }  // namespace dockherd::cli

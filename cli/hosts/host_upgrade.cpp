@@ -87,6 +87,13 @@ int upgrade_hosts(const HostOptions& options) {
       continue;
     }
     const bool is_due = server->facts.package != package->version;
+    if (is_due && !options.allows_downgrade &&
+        !server->remote->run("dpkg --compare-versions " + shell_quoted(package->version) + " gt " +
+                             shell_quoted(server->facts.package)))
+      return complain(package->path + " is older than " + server->facts.package + ", which " +
+                          server->facts.hostname +
+                          " has: name a newer one by --package, or add --allow-downgrade",
+                      exit_code::failed);
     print(printable(server->facts.hostname + ": " +
                     (is_due ? server->facts.package + " to " : "has ") + package->version) +
           "\n");

@@ -91,9 +91,9 @@ void follow_with_docker_context(const std::string& name, const std::string& gone
     return print("\"docker --context " + name + "\" drives the herd, by way of " +
                  addresses.front() + ".\n");
   remark(
-      "the docker command has no context for the herd; it needs version 24 or later for that. On a "
-      "host, any version takes -H unix://" +
-      std::string(packages_socket));
+      "the docker command has no context for the herd, as that needs version 24 or later. Any "
+      "version takes -H unix://$HOME/herd.sock after: ssh -fNL ~/herd.sock:" +
+      std::string(packages_socket) + " " + addresses.front());
 }
 
 }  // namespace dockherd::cli

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "base/split.hpp"
+#include "base/text.hpp"
 
 namespace dockherd::cli {
 
@@ -61,6 +62,9 @@ Result<Package> find_package(const std::vector<std::string>& given, const std::s
   for (const std::string& path : given.empty() ? packages_nearby() : given) {
     if (auto package = package_at(path, architecture)) return *package;
   }
+  if (!given.empty())
+    return Error(errc::bad_request, "--package must name a file dockherd_VERSION_" + architecture +
+                                        ".deb, got " + join(given));
   return Error(errc::bad_request,
                "there is no package dockherd_VERSION_" + architecture +
                    ".deb: name it by --package, or make it by ./scripts/package");

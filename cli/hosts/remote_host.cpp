@@ -61,6 +61,10 @@ Result<std::unique_ptr<RemoteHost>> RemoteHost::log_in(SshDestination destinatio
                    "elif sudo -n true 2>/dev/null; then echo free; else echo password; fi"));
   const auto rights = ask_program(std::move(words));
   if (!rights) return rights.error();
+  if (rights->code != 0 && rights->errors.find("Host key verification failed") != std::string::npos)
+    return Error(
+        errc::declined,
+        url + ": ssh does not know that host's key, or knows another. Log in there by ssh once");
   if (rights->code != 0) return Error(errc::declined, url + ": " + last_words_of(*rights));
   if (rights->out.ends_with("none\n"))
     return Error(errc::declined, url + " has no sudo: log in as root");

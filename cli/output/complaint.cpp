@@ -120,6 +120,7 @@ int exit_code_of(const Error& error) {
 }
 
 void remark(std::string_view text) {
+  std::fflush(stdout);  // Both may go into one pipe.
   std::fputs((printable(text) + "\n").c_str(), stderr);
 }
 

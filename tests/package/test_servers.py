@@ -56,13 +56,18 @@ def herd(site: Site) -> Site:
     said = site.follow("Installing", slice(0, 2))
     assert "home-box: in the herd, and its containers reach all other hosts" in said, said
     site.laptop.run("export DOCKER_CONTEXT=herd; " + NGINX)
-    site.follow("Installing", slice(2, None))
+    site.follow("Installing", slice(2, 3))
     return site
 
 
 def test_each_server_serves_the_container(herd: Site) -> None:
     for name in herd.servers:
         until(lambda name=name: herd.page_at(name) == "hello\n", 30, what=name, interval=0.5)
+
+
+def test_ssh_brings_the_socket_for_old_docker_commands(herd: Site) -> None:
+    forward, listing = commands_of("install.md", "Installing")[3:]
+    assert "nginx" in herd.laptop.run(f"{forward} >/dev/null 2>&1 && {listing}").stdout
 
 
 def test_doctor_finds_nothing_on_the_servers(herd: Site) -> None:
@@ -107,6 +112,10 @@ def test_no_request_fails_through_an_upgrade_and_a_mounted_socket_goes_on(herd: 
     assert len(herd.servers["web1"].run(f"dockherd --herd unix://{inside}/herd.sock nodes -q").stdout.split()) == 3
     herd.laptop.run("docker --context herd rm -f watcher")
     assert "installing" not in herd.follow("Upgrades")
+    back = f"dockherd host upgrade --yes web1 --package {made['.deb'].name}"
+    refused = herd.laptop.run(back, check=False)
+    assert refused.returncode == 1 and "is older than" in refused.stderr and "installing" not in refused.stdout, refused
+    assert "back in the herd" in herd.laptop.run(back + " --allow-downgrade", timeout=300).stdout
 
 
 def test_a_host_that_is_removed_is_drained_and_keeps_no_key(herd: Site) -> None:
@@ -118,3 +127,16 @@ def test_a_host_that_is_removed_is_drained_and_keeps_no_key(herd: Site) -> None:
     assert herd.laptop.run("dockherd nodes -q").stdout.split() == ["web1", "web2"]
     assert "guest" in herd.laptop.run("docker --context herd ps").stdout
     assert "home-box" not in herd.laptop.run("dockherd context show").stdout
+
+
+def test_it_can_be_added_again_while_another_host_is_drained(herd: Site) -> None:
+    herd.laptop.run("dockherd unregister web2")
+    said = herd.laptop.run(f"dockherd host add --yes ubuntu@home-box root@{ADDRESSES['web2']}", timeout=600).stdout
+    assert "home-box: in the herd, and its containers reach" in said and "web2: in the herd, but drained" in said, said
+
+
+def test_a_host_that_is_away_is_listed_after_all_agents_have_restarted(herd: Site) -> None:
+    herd.servers["home-box"].run("systemctl stop dockherd.socket dockherd")
+    for name in ("web1", "web2"):
+        herd.servers[name].run("systemctl restart dockherd")
+    assert "home-box lost" in herd.laptop.run("dockherd nodes --format '{{.Host}} {{.State}}'", check=False).stdout
