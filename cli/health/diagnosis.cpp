@@ -33,7 +33,9 @@ std::string short_number(double number) {
 }
 
 Findings judge_hosts(const json& nodes) {
+  constexpr std::size_t most_away_with_reason = 5;
   Findings found;
+  std::vector<std::string> away;
   for (const json& node : nodes) {
     const std::string host = text_member(node, "hostname");
     const std::string state = text_member(node, "state");
@@ -51,12 +53,18 @@ Findings judge_hosts(const json& nodes) {
       found.push_back(
           {"hosts", Verdict::problem, text, "Start Docker there:", {"systemctl start docker"}});
     } else if (state == "lost" || state == "not answering") {
+      away.push_back(host);
+      if (away.size() > most_away_with_reason) continue;
       found.push_back({"hosts",
                        Verdict::problem,
                        text,
                        "See there whether the network is up, and whether the agent runs:",
                        {"systemctl status dockherd"}});
     }
+  }
+  if (away.size() > most_away_with_reason) {
+    away.erase(away.begin(), away.begin() + most_away_with_reason);
+    found.push_back({"hosts", Verdict::problem, "also away: " + host_list(away), ""});
   }
   if (found.empty()) {
     const std::string count = std::to_string(nodes.size());

@@ -22,6 +22,15 @@ TEST(Diagnosis, a_lost_host_is_not_said_to_lack_dockherd_net) {
               testing::ElementsAre(testing::HasSubstr("h2")));
 }
 
+TEST(Diagnosis, many_lost_hosts_fit_one_screen) {
+  json nodes = json::array();
+  for (int i = 0; i < 150; ++i)
+    nodes.push_back({{"hostname", "h" + std::to_string(i)}, {"state", "lost"}});
+  const Findings found = judge_hosts(nodes);
+  ASSERT_EQ(found.size(), 6u);
+  EXPECT_EQ(found.back().text, "also away: h5, h6, h7, h8, h9 and 140 more");
+}
+
 TEST(Diagnosis, networks_have_a_line_when_dockherd_net_fails_on_all_hosts) {
   EXPECT_THAT(faults_of_networks(R"([{"hostname":"h1","networks_error":"Protocol error"}])"),
               testing::ElementsAre("dockherd-net on h1 fails: Protocol error"));
