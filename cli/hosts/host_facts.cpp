@@ -40,7 +40,7 @@ command -v dockherd >/dev/null && dockherd agent --conf /etc/dockherd/conf.json 
 sed 's/^/conf /' /etc/dockherd/conf.json; echo
 { command -v dockerd >/dev/null || [ -S /var/run/docker.sock ]; } && echo "docker yes"
 [ -e /snap/bin/docker ] && echo "snap yes"
-[ -e /lib/systemd/system/dockherd.socket ] && echo "socket yes"
+systemctl cat dockherd.socket >/dev/null && echo "socket yes"
 [ -e /var/cache/dockherd/firewall-opened ] && echo "opened yes"
 [ -n "${SUDO_USER:-}" ] && ! id -nG "$SUDO_USER" | grep -qw docker && echo "user $SUDO_USER"
 if ufw status | grep -q '^Status: active'; then echo "firewall ufw"
