@@ -16,7 +16,7 @@ class Authority:
         self.directory = pathlib.Path(directory)
         self.directory.mkdir(parents=True, exist_ok=True)
         self.file = self.directory / "ca.pem"
-        openssl("req", "-x509", *KEY, "-days", "2", "-subj", f"/CN={name}",
+        openssl("req", "-x509", *KEY, "-days", "2", "-subj", f"/CN={name}", "-addext", "keyUsage=critical,keyCertSign",
                 "-keyout", self.directory / "ca.key", "-out", self.file)
 
     def issue(self, directory, name, address=None):
