@@ -105,8 +105,9 @@ def test_wait_says_how_each_has_ended(dockherd, herd):
     for number in (5, 6):
         begin_job(herd[0], f"job-{number}", UNTIL_TOLD.format(number), AutoRemove=True)
     begin_job(herd[0], "again", UNTIL_TOLD.format(4), RestartPolicy={"Name": "always"})
+    earlier = herd[1].log_text().count('/wait"')
     with dockherd.begin("wait", "--for", "exited", "job-5", "job-6", "again") as waiting:
-        until(lambda: herd[1].log_text().count('/wait"') == 3, 30, what="Docker's waits have begun")
+        until(lambda: herd[1].log_text().count('/wait"') == earlier + 3, 30, what="Docker's waits have begun")
         dockherd("kill", "-s", "TERM", "job-5", "job-6", "again")
         assert sorted(waiting.outcome().lines) == ["again 4", "job-5 5", "job-6 6"]
     begin_job(herd[0], "done", "exit 3")

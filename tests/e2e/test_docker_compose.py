@@ -107,7 +107,7 @@ def test_up_starts_every_service_and_down_leaves_nothing(project, herd):
     assert project.containers() == {"web": ["host1"], "cache": ["host2"], "worker": ["host3"]}
     listing = project("ps")
     for service in ("web", "cache", "worker"):
-        assert re.search(rf"trial_{service}_1\b.* Up ", listing), listing
+        assert re.search(rf"trial[_-]{service}[_-]1\b.* Up ", listing), listing
     for service in ("web", "cache", "worker"):
         until(lambda service=service: f"{service} is up" in project("logs", service), 30)
     project("down", "--volumes", "--timeout", "1")

@@ -13,6 +13,7 @@ from differential_calls import GROUPS
 from differential_more_calls import MORE_GROUPS
 from differential_table import DIFFERENCES
 from herd import strip
+from herd_fixtures import needs_old_docker
 from herdlab import Lab, until
 from herdlab.daemon import UnixConnection, ask, kind_of
 
@@ -144,6 +145,7 @@ def test_a_herd_of_one_answers_as_its_daemon(report_of, daemon, group):
     assert not report, str(report)
 
 
+@needs_old_docker
 def test_every_difference_of_the_table_is_still_one(report_of):
     met = {each for daemon in DAEMONS for group in GROUPS + MORE_GROUPS for each in report_of(daemon, group).met}
     assert [each.reason for each in DIFFERENCES if each not in met] == []

@@ -80,8 +80,10 @@ def test_copies_of_a_service_go_to_all_hosts_and_are_one_name(linked, compose):
     compose("up", "-d", "--scale", "web=3")
     assert sorted(hosts_of(linked, "web")) == [0, 1, 2]
     assert hosts_of(linked, "db") == hosts_of(linked, "worker"), "what belongs together stays together"
-    assert reason(linked, "shop_web_2") == "apart from the other copies of web"
-    assert "volume shop_data is on" in reason(linked, "shop_db_1")
+    names = {name.replace("-", "_"): name for name in linked.docker("ps", "--format", "{{.Names}}").lines}  # Compose 2 has hyphens.
+    reasons = [reason(linked, names[f"shop_web_{number}"]) for number in (1, 2, 3)]
+    assert reasons.count("apart from the other copies of web") >= 2, reasons
+    assert "volume shop_data is on" in reason(linked, names["shop_db_1"])
     worker = linked.docker("ps", "-q", "--filter", "label=com.docker.compose.service=worker").text
     until(lambda: len(linked.resolve(worker, "web")) == 3, 30)
     linked.finds(worker, "http://db/", "rows")

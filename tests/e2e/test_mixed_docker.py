@@ -9,6 +9,7 @@ import textwrap
 import pytest
 
 from herd import Herd
+from herd_fixtures import needs_old_docker
 from herdlab import Lab, until
 from herdlab.daemon import ask
 from herdlab.image import busybox_tar, image_archive, random_layer
@@ -113,7 +114,7 @@ def test_a_step_that_fails_fails_the_build(mixed, clients, tmp_path):
     assert all("app" not in host.docker("images") for host in mixed.hosts)
 
 
-@pytest.mark.parametrize("platforms", ["linux/amd64", "linux/amd64,linux/arm64"])
+@pytest.mark.parametrize("platforms", ["linux/amd64", pytest.param("linux/amd64,linux/arm64", marks=needs_old_docker)])
 def test_what_containerds_store_has_built_is_everywhere_too(mixed, clients, tmp_path, platforms):
     old, other, _ = mixed.hosts
     write(tmp_path / "app", Dockerfile="FROM scratch\nARG TARGETARCH\nCOPY Dockerfile /$TARGETARCH\n")
@@ -204,6 +205,7 @@ def test_an_image_has_one_name_and_one_id(mixed, clients, tmp_path):
     until(same, 30, "containers say the same")
 
 
+@needs_old_docker
 def test_what_only_some_daemons_can_do_goes_to_those(mixed, clients):
     old = mixed.hosts[0].name
     clients[0]("run", "--rm", "-v", "vol:/v", "-e", f"constraint:node!={old}", "busybox", "mkdir", "-p", "/v/sub/x")

@@ -4,7 +4,10 @@ import pytest
 
 from herd import Herd
 from herdlab import Lab
+from herdlab.debian import mirror
 from registries import Registry
+
+needs_old_docker = pytest.mark.skipif(mirror()[1] != "bookworm", reason="the daemon `installed` is an old one on Debian 12 only")
 
 
 @pytest.fixture(scope="session")
