@@ -151,6 +151,11 @@ void* begin(fuse_conn_info* connection, fuse_config* config) {
   // What one node has written, the next reads.
   config->attr_timeout = config->entry_timeout = 0;
   config->use_ino = 1;
+#if FUSE_VERSION >= FUSE_MAKE_VERSION(3, 17)
+  // Without this, fuse_interrupted() is never true, and a program that waits cannot be killed.
+  config->intr = 1;
+  config->intr_signal = SIGURG;
+#endif
   std::fputs("ready\n", stderr);
   return ::fuse_get_context()->private_data;
 }
