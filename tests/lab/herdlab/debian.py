@@ -11,8 +11,8 @@ from collections.abc import Iterable
 BOOTSTRAP = """
 mount -t tmpfs -o mode=755 tmpfs "$1"
 debootstrap --variant=minbase --include="$2" "$3" "$1" "$4"
-(cd "$1" && rm -rf var/cache/apt/* var/lib/apt/lists/* var/log/* usr/share/doc/* usr/share/man/* usr/share/info/* \\
-  usr/share/locale/*)
+(cd "$1" && rm -rf var/cache/apt/* var/lib/apt/lists/* var/log/* usr/share/man/* usr/share/info/* usr/share/locale/*)
+find "$1/usr/share/doc" -type f ! -name copyright -delete
 case $5 in *.tar) tar -cf "$5" -C "$1" . ;; *) cp -a "$1" "$5" ;; esac
 """
 
