@@ -1,7 +1,6 @@
 """Networks over all hosts at their limits: long packets, full ranges, many networks at once, late members."""
 
 import json
-import signal
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
@@ -59,7 +58,7 @@ def test_a_network_that_is_made_while_the_agents_start_leads_to_all_hosts(linked
     helpers = [processes.recall(host.directory / "net.pid") for host in linked.hosts]
     for agent, helper in zip(linked.agents, helpers):
         assert agent.stop() == 0
-        processes.send_signal(helper, signal.SIGSTOP)
+        processes.freeze(helper)
     with ThreadPoolExecutor() as pool:
         try:
             list(pool.map(lambda agent: agent.start(), linked.agents))
@@ -68,7 +67,7 @@ def test_a_network_that_is_made_while_the_agents_start_leads_to_all_hosts(linked
             throughout(lambda: not made.done(), 1)
         finally:
             for helper in helpers:
-                processes.send_signal(helper, signal.SIGCONT)
+                processes.thaw(helper)
     assert made.result().err == ""
     far = linked.run(linked.hosts[0], "far")
     linked.run(linked.hosts[1], "near")
