@@ -26,7 +26,8 @@ TEST(Diagnosis, many_lost_hosts_fit_one_screen) {
   json nodes = json::array();
   for (int i = 0; i < 150; ++i)
     nodes.push_back({{"hostname", "h" + std::to_string(i)}, {"state", "lost"}});
-  const Findings found = judge_hosts(nodes);
+  Findings found = judge_herd({{"nodes", nodes}}, {}, "h0");
+  std::erase_if(found, [](const Finding& each) { return each.check != "hosts"; });
   ASSERT_EQ(found.size(), 6u);
   EXPECT_EQ(found.back().text, "also away: h5, h6, h7, h8, h9 and 140 more");
 }
