@@ -242,6 +242,7 @@ NodeSettings Agent::node_settings() const {
   const bool is_own = bus::choose_interface(settings.host_address).has_value();
   settings.link_address = is_own ? settings.host_address : outside_.address.to_string();
   settings.is_meshed = config_.tunnel.has_value();
+  settings.hosts_in_file = tunnel_hosts(config_, nullptr);
   settings.advertised_address =
       config_.tunnel ? config::tunnel_address_of(config_.hostname) : config_.bus.advertise;
   for (const std::string& address : {transport_->endpoint(), settings.agents_address,

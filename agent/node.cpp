@@ -285,7 +285,7 @@ ServiceState Node::service_state() const {
   state.daemon_listed = own.daemon_up;
   state.daemon_error = own.daemon_error;
   state.hosts = herd.nodes.nodes().size();
-  state.lost_hosts = herd.nodes.lost(herd.clock.now()).size();
+  state.lost_hosts = herd.nodes.missing(herd.listed_hosts, herd.clock.now()).size();
   state.containers = herd.directory.count(herd.self());
   return state;
 }
@@ -305,6 +305,7 @@ herd_api::NodeFigures Node::figures() const {
   for (const auto& [id, status] : herd.nodes.nodes()) {
     figures.containers[status.hostname] += herd.directory.count(id);
   }
+  figures.lost_hosts = herd.nodes.missing(herd.listed_hosts, herd.clock.now()).size();
   figures.tasks = herd.tasks.size();
   figures.requests_served = herd.bus.serving();
   figures.requests_awaited = herd.bus.awaiting();

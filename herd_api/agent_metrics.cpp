@@ -34,8 +34,8 @@ void add_nodes(MetricsText& text, const HerdFigures& figures) {
             {"out_of_pool", figures.nodes.size() - in_pool - daemon_down},
             {"daemon_down", daemon_down}});
   text.add_only("dockherd_lost_hosts", gauge,
-                "Hosts that were lost within the last hour and are not back.",
-                number(figures.lost_hosts));
+                "Hosts that are absent: lost within the last hour, or in the herd's list of hosts.",
+                number(figures.node.lost_hosts));
   text.begin("dockherd_herd_containers", gauge,
              "Containers of each host of the herd, running or not, as this agent knows them.");
   for (const auto& [hostname, count] : figures.node.containers) {

@@ -25,7 +25,6 @@ struct HerdFigures {
   WallTime now;
   engine_api::HerdNode self;
   std::vector<engine_api::HerdNode> nodes;
-  std::size_t lost_hosts = 0;
   std::size_t name_collisions = 0;
   Resources promised;
   NodeFigures node;

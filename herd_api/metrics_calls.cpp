@@ -46,7 +46,6 @@ HerdFigures MetricsCalls::herd_figures() const {
   figures.now = context_.clock.wall_now();
   figures.self = context_.herd.self();
   figures.nodes = context_.herd.nodes();
-  figures.lost_hosts = context_.herd.lost_hosts().size();
   figures.name_collisions = context_.herd.name_collision_count();
   figures.promised = context_.herd.promised();
   figures.node = context_.figures.figures();

@@ -14,6 +14,7 @@ namespace dockherd::herd_api {
 struct NodeFigures {
   Duration uptime{};
   std::map<std::string, std::size_t> containers;  ///< By hostname, running or not; this one's too.
+  std::size_t lost_hosts = 0;
 
   // Under way.
   std::size_t tasks = 0;

@@ -178,7 +178,7 @@ struct Herd {
   NameCollisions name_collisions{std::chrono::milliseconds(500)};
   NodeTable nodes;
   std::string settings_sum;  ///< Of the herd-wide settings; empty: this node takes none.
-  std::vector<std::string> listed_hosts;  ///< Those that `dockherd host add` has put into them.
+  std::vector<std::string> listed_hosts;  ///< By the cluster file, or by `dockherd host add`.
   std::function<void(const std::string& name)>
       on_name_seen;  ///< Called with each name that is put into the directory, of any node.
   std::function<void(const CollisionChange& change)> on_name_collision;

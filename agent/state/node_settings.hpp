@@ -14,6 +14,7 @@
 #include "bus/transport.hpp"
 #include "config/node_options.hpp"
 #include "config/settings_store.hpp"
+#include "config/tunnel_hosts.hpp"
 #include "docker_client/docker.hpp"
 #include "engine_api/herd/herd_port.hpp"
 #include "trust/user_book.hpp"
@@ -45,6 +46,7 @@ struct NodeSettings : config::NodeOptions {
   std::string host_address;                ///< Where clients reach its published ports.
   std::vector<std::uint16_t> agent_ports;  ///< TCP, where other agents call.
   bool is_meshed = false;                  ///< All traffic between hosts goes through the tunnel.
+  config::TunnelHosts hosts_in_file;       ///< The tunnel's hosts, as the cluster file lists them.
   bool encrypts_links = false;             ///< The herd has a key.
   /// How long a daemon that is up may take for a start, a removal and the like.
   std::chrono::milliseconds longest_act{600'000};

@@ -8,14 +8,17 @@ namespace dockherd::agent {
 
 SettingsExchange::SettingsExchange(Herd& herd, config::SettingsStore* store)
     : herd_(herd), store_(store) {
-  if (store_ != nullptr) show_to_herd();
+  show_to_herd();
 }
 
 void SettingsExchange::show_to_herd() {
-  herd_.settings_sum = store_->settings().sum();
+  config::TunnelHosts hosts = herd_.settings.hosts_in_file;
+  if (store_ != nullptr) {
+    herd_.settings_sum = store_->settings().sum();
+    hosts = store_->settings().applied_to(std::move(hosts));
+  }
   herd_.listed_hosts.clear();
-  for (const auto& [name, address] : store_->settings().applied_to(config::TunnelHosts()))
-    herd_.listed_hosts.push_back(name);
+  for (const auto& [name, address] : hosts) herd_.listed_hosts.push_back(name);
 }
 
 void SettingsExchange::tell_sum(const NodeId& to) {

@@ -115,6 +115,19 @@ def test_a_setting_reaches_all_hosts_and_leaves_a_drained_one_out_of_the_pool(he
     herd.dockherd("register", "host1")
 
 
+def test_a_listed_host_is_missed_by_an_agent_that_has_never_met_it(herd: InternetHerd) -> None:
+    herd.agents[3].kill()
+    herd.agents[1].kill()
+    herd.agents[1].begin()
+    try:
+        until(lambda: [row["Host"] for row in herd.rows("nodes") if row["State"].startswith("lost")] == ["host4"], 30)
+        metrics = herd.hosts[1].run("curl", "-sf", "--unix-socket", herd.hosts[1].directory / "herd.sock", "http://herd/metrics").stdout
+        assert "\ndockherd_lost_hosts 1\n" in metrics
+    finally:
+        herd.agents[3].begin()
+    herd.wait_until_whole()
+
+
 def test_another_host_relays_when_the_first_is_gone(herd: InternetHerd) -> None:
     herd.finds("client", "http://web/", "web")
     herd.hosts[0].cut()
