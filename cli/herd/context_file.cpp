@@ -62,17 +62,21 @@ Result<Contexts> read_all(const json& document) {
 
 }  // namespace
 
-std::filesystem::path contexts_path() {
-  const char* configured = std::getenv("XDG_CONFIG_HOME");
+std::filesystem::path user_folder(const char* variable, const char* in_home) {
+  const char* configured = std::getenv(variable);
   const char* home = std::getenv("HOME");
   std::filesystem::path folder;
   // A relative path must be ignored (XDG Base Directory Specification).
   if (configured != nullptr && *configured == '/') {
     folder = configured;
   } else {
-    folder = std::filesystem::path(home == nullptr ? "/" : home) / ".config";
+    folder = std::filesystem::path(home == nullptr ? "/" : home) / in_home;
   }
-  return folder / "dockherd" / "contexts.json";
+  return folder / "dockherd";
+}
+
+std::filesystem::path contexts_path() {
+  return user_folder("XDG_CONFIG_HOME", ".config") / "contexts.json";
 }
 
 Result<Contexts> parse_contexts(std::string_view text) {

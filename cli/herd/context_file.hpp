@@ -35,6 +35,8 @@ struct Contexts {
   std::map<std::string, HerdContext> known;
 };
 
+/// The folder "dockherd" in the one that the XDG `variable` names, or else in ~/`in_home`.
+std::filesystem::path user_folder(const char* variable, const char* in_home);
 /// $XDG_CONFIG_HOME/dockherd/contexts.json, or in ~/.config.
 std::filesystem::path contexts_path();
 

@@ -8,6 +8,7 @@
 
 #include "base/large_json.hpp"
 #include "cli/herd/interrupt.hpp"
+#include "cli/herd/last_responder.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/terminal.hpp"
 
@@ -32,7 +33,8 @@ Result<json> parsed(const HerdReply& reply) {
 
 }  // namespace
 
-HerdClient::HerdClient(HerdTarget target) : target_(std::move(target)), signs_(target_) {
+HerdClient::HerdClient(HerdTarget target)
+    : target_(std::move(target)), signs_(target_), current_(last_responder(target_)) {
   curl_global_init(CURL_GLOBAL_DEFAULT);
   multi_ = curl_multi_init();
   if (multi_ == nullptr) throw std::runtime_error("curl_multi_init failed");

@@ -133,7 +133,7 @@ class HerdClient {
   void pause(std::chrono::milliseconds duration);
 
   const HerdTarget& target() const { return target_; }
-  /// The node that answered last; the first node before any has answered.
+  /// The node that answered last, or the one that will be asked first.
   const HerdAddress& address() const { return target_.addresses[current_]; }
 
  private:
@@ -144,7 +144,7 @@ class HerdClient {
   HerdTarget target_;
   NodeProbe signs_;
   CURLM* multi_;
-  std::size_t current_ = 0;
+  std::size_t current_;
 };
 
 /// Makes `easy` connect to that node; both outlive the transfer.

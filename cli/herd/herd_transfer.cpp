@@ -5,6 +5,7 @@
 #include "base/hex.hpp"
 #include "cli/herd/connect_errors.hpp"
 #include "cli/herd/herd_client.hpp"
+#include "cli/herd/last_responder.hpp"
 #include "cli/output/complaint.hpp"
 
 namespace dockherd::cli {
@@ -187,7 +188,8 @@ void HerdTransfer::finish(CURLcode result) {
   answered_ = answered();
   if (result == CURLE_OK) {
     reply_.status = status();
-    client_.current_ = address_;
+    if (std::exchange(client_.current_, address_) != address_)
+      remember_responder(client_.target_, address_);
     ended_ = true;
     return;
   }

@@ -34,7 +34,9 @@ def dockherd(server: Host, names: list[str], *arguments: str, typed: bytes = b""
 
 
 def test_a_host_that_ssh_does_not_reach_is_passed_over(server: Host) -> None:
-    assert dockherd(server, ["away", "server"], "nodes", "-q").stdout == b"host1\n"
+    first, second = (dockherd(server, ["away", "server"], "nodes", "-q") for _ in range(2))
+    assert first.stdout == second.stdout == b"host1\n"
+    assert b"no route to away" in first.stderr and second.stderr == b""
     failed = dockherd(server, ["away"], "nodes")
     assert failed.returncode != 0 and b"no route to away" in failed.stderr and b"ssh has not reached the agent" in failed.stderr
 
