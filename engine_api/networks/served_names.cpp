@@ -67,15 +67,11 @@ bool hides_short_names(const json& host_config, const ResolverDefaults& defaults
 
 void use_name_servers(json& body, const NameServers& servers) {
   restore_asked(body);
-  json& host_config = made_object(body, "HostConfig");
-  json* dns = find_member(host_config, "Dns");
-  if (dns == nullptr) dns = &host_config["Dns"];
-  remember_asked(body, "dns", *dns);
   std::vector<std::string> all{servers.own};
-  add_names(all, dns);
+  add_names(all, find_member(made_object(body, "HostConfig"), "Dns"));
   if (all.size() == 1) all.insert(all.end(), servers.outside.begin(), servers.outside.end());
   if (all.size() > most_servers) all.resize(most_servers);
-  *dns = all;
+  replace_list(body, "Dns", "dns", all);
   show_short_names(body, servers.defaults);
   json kept = json::object();
   if (json* endpoints = endpoints_of(body)) {
