@@ -44,6 +44,14 @@ Result<std::vector<std::string>> destinations_of(const HostOptions& options) {
   return destinations;
 }
 
+Result<bool> has_newer(const Server& server, const Package& package) {
+  const auto said =
+      server.remote->run("if dpkg --compare-versions " + shell_quoted(package.version) + " lt " +
+                         shell_quoted(server.facts.package) + "; then echo newer; fi");
+  if (!said) return said.error();
+  return said->find("newer") != std::string::npos;
+}
+
 /// An agent starts in the pool, and a host that was drained is to stay out of it.
 Result<void> upgrade_one(const Upgrade& each) {
   const RemoteHost& remote = *each.server.remote;
@@ -87,9 +95,13 @@ int upgrade_hosts(const HostOptions& options) {
       continue;
     }
     const bool is_due = server->facts.package != package->version;
-    if (is_due && !options.allows_downgrade &&
-        !server->remote->run("dpkg --compare-versions " + shell_quoted(package->version) + " gt " +
-                             shell_quoted(server->facts.package)))
+    const auto is_refused =
+        is_due && !options.allows_downgrade ? has_newer(*server, *package) : false;
+    if (!is_refused) {
+      code = complain("left out: " + is_refused.error().message, exit_code::failed);
+      continue;
+    }
+    if (*is_refused)
       return complain(package->path + " is older than " + server->facts.package + ", which " +
                           server->facts.hostname +
                           " has: name a newer one by --package, or add --allow-downgrade",

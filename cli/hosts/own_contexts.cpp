@@ -92,7 +92,8 @@ void follow_with_docker_context(const std::string& name, const std::string& gone
                  addresses.front() + ".\n");
   remark(
       "the docker command has no context for the herd, as that needs version 24 or later. Any "
-      "version takes -H unix://$HOME/herd.sock after: ssh -fNL ~/herd.sock:" +
+      "version takes -H unix://$HOME/herd.sock after: "
+      "ssh -o StreamLocalBindUnlink=yes -fNL ~/herd.sock:" +
       std::string(packages_socket) + " " + addresses.front());
 }
 

@@ -122,6 +122,8 @@ def test_a_host_that_is_removed_is_drained_and_keeps_no_key(herd: Site) -> None:
     herd.laptop.run("docker --context herd run -d --name guest -e constraint:node==~home-box nginx")
     leaving = herd.servers["home-box"]
     assert "guest" in leaving.run("docker ps").stdout
+    assert "guest" in herd.laptop.run("dockherd host rm --dry-run home-box").stdout
+    assert "guest" in leaving.run("docker ps").stdout
     herd.follow("Removing a host")
     assert leaving.run("docker ps -q; ls -d /etc/dockherd /var/lib/dockherd; nft list tables | grep dockherd", check=False).stdout == ""
     assert herd.laptop.run("dockherd nodes -q").stdout.split() == ["web1", "web2"]
@@ -132,7 +134,7 @@ def test_a_host_that_is_removed_is_drained_and_keeps_no_key(herd: Site) -> None:
 def test_it_can_be_added_again_while_another_host_is_drained(herd: Site) -> None:
     herd.laptop.run("dockherd unregister web2")
     said = herd.laptop.run(f"dockherd host add --yes ubuntu@home-box root@{ADDRESSES['web2']}", timeout=600).stdout
-    assert "home-box: in the herd, and its containers reach" in said and "web2: in the herd, but drained" in said, said
+    assert "home-box: in the herd, and its containers reach" in said and "web2: in the herd, but cordoned" in said, said
 
 
 def test_a_host_that_is_away_is_listed_after_all_agents_have_restarted(herd: Site) -> None:
