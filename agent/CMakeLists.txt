@@ -1,31 +1,24 @@
-# dockherd-net is small: of the agent it has only the requests that both know.
-set(dockherd_net_sources filters.cpp flows.cpp links.cpp main.cpp mesh.cpp name_sockets.cpp net_server.cpp netlink.cpp port_guard.cpp
-    programs.cpp redirects.cpp rule_book.cpp tunnel.cpp)
-dockherd_folder(agent/privileged LINKS dockherd_base EXCLUDE ${dockherd_net_sources})
-list(TRANSFORM dockherd_net_sources PREPEND privileged/)
-add_executable(dockherd-net)
-dockherd_add_sources(dockherd-net program_net ${dockherd_net_sources})
-target_link_libraries(dockherd-net PRIVATE dockherd_agent_privileged PkgConfig::MNL)
-install(TARGETS dockherd-net RUNTIME DESTINATION libexec/dockherd)
-
-dockherd_folder(agent/carrier LINKS dockherd_base xxhash EXCLUDE main.cpp)
-dockherd_static_program(carrier xxhash)
-dockherd_folder(agent/files LINKS dockherd_base fuse3 resolv EXCLUDE main.cpp)
-dockherd_static_program(files fuse3 resolv -Wl,--wrap=dlopen)
-target_compile_definitions(dockherd_agent_files PUBLIC FUSE_USE_VERSION=312 _FILE_OFFSET_BITS=64)
-target_compile_definitions(dockherd-files PRIVATE FUSE_USE_VERSION=312)
-
 dockherd_folder(agent/state LINKS dockherd_config dockherd_engine_api)
-dockherd_folder(agent/network LINKS dockherd_agent_privileged dockherd_agent_state)
-dockherd_folder(agent/entry WITH agent/network LINKS dockherd_agent_network)
-dockherd_folder(agent/verbs WITH agent/state LINKS dockherd_agent_state)
-dockherd_folder(agent/claims WITH agent/state LINKS dockherd_agent_verbs)
-dockherd_folder(agent/create WITH agent/network LINKS dockherd_agent_claims dockherd_agent_entry)
-dockherd_folder(agent/moving LINKS dockherd_agent_create dockherd_carrier_program)
-dockherd_folder(agent/care WITH agent/moving LINKS dockherd_agent_moving)
-dockherd_folder(agent/cards LINKS dockherd_agent_moving)
-dockherd_folder(agent/work WITH agent/cards LINKS dockherd_agent_cards dockherd_files_program)
-dockherd_folder(agent/jobs WITH agent/cards LINKS dockherd_agent_work)
-dockherd_folder(agent/clusters WITH agent/cards LINKS dockherd_agent_jobs)
-dockherd_folder(agent/proxy LINKS dockherd_agent_entry)
-dockherd_folder(agent LINKS dockherd_agent_proxy dockherd_agent_care dockherd_agent_clusters dockherd_herd_api)
+dockherd_folder(agent/actions WITH agent/state LINKS dockherd_agent_state)
+dockherd_folder(agent/store WITH agent/state LINKS dockherd_agent_actions)
+dockherd_folder(agent/claims WITH agent/state LINKS dockherd_agent_store)
+
+dockherd_folder(agent/network LINKS dockherd_agent_state dockherd_programs_net)
+dockherd_folder(agent/ingress WITH agent/network LINKS dockherd_agent_network)
+dockherd_folder(agent/proxy LINKS dockherd_agent_ingress)
+
+dockherd_folder(agent/runtime LINKS dockherd_agent_claims dockherd_agent_ingress)
+dockherd_folder(agent/runtime/replace WITH agent/runtime LINKS dockherd_agent_runtime dockherd_volume_sync_program)
+
+dockherd_folder(agent/controllers LINKS dockherd_agent_runtime_replace)
+dockherd_folder(agent/controllers/health WITH agent/controllers LINKS dockherd_agent_controllers)
+dockherd_folder(agent/controllers/drain WITH agent/controllers LINKS dockherd_agent_controllers)
+dockherd_folder(agent/controllers/reschedule WITH agent/controllers LINKS dockherd_agent_controllers)
+
+dockherd_folder(agent/controllers/workloads LINKS dockherd_agent_controllers dockherd_shared_fs_program)
+dockherd_folder(agent/controllers/jobs WITH agent/controllers/workloads LINKS dockherd_agent_controllers_workloads)
+dockherd_folder(agent/controllers/clusters WITH agent/controllers/workloads LINKS dockherd_agent_controllers_jobs)
+
+dockherd_folder(agent/api LINKS dockherd_agent_controllers_clusters dockherd_agent_controllers_drain)
+dockherd_folder(agent WITH agent/api LINKS dockherd_agent_api dockherd_agent_controllers_health dockherd_agent_controllers_reschedule
+                dockherd_agent_proxy dockherd_herd_api)

@@ -12,11 +12,11 @@
 #include <exception>
 #include <memory>
 
-#include "agent/care/cpu_keeper.hpp"
-#include "agent/gatekeeper.hpp"
+#include "agent/api/gatekeeper.hpp"
+#include "agent/api/move_service.hpp"
+#include "agent/controllers/health/cpu_controller.hpp"
 #include "agent/host_programs.hpp"
 #include "agent/http_servers.hpp"
-#include "agent/moving/move_service.hpp"
 #include "agent/network_plan.hpp"
 #include "agent/node.hpp"
 #include "agent/node_wiring.hpp"
@@ -248,7 +248,7 @@ NodeSettings Agent::node_settings() const {
   for (const std::string& address : {transport_->endpoint(), settings.agents_address,
                                      config_.gossip ? config_.gossip->bind.text() : ""}) {
     const auto called = parse_host_port(address, 0);
-    if (called && called->port >= first_free_port && called->port <= last_link_port &&
+    if (called && called->port >= first_free_port && called->port <= net::last_link_port &&
         !config_.tunnel)
       settings.agent_ports.push_back(called->port);
   }

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <system_error>
 
+#include "agent/actions/template_store.hpp"
 #include "agent/network_plan.hpp"
-#include "agent/verbs/template_store.hpp"
 #include "base/text.hpp"
 #include "base/version.hpp"
 #include "config/conf_options.hpp"

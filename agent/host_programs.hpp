@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "agent/network/link_socket.hpp"
-#include "agent/network/mesh_keeper.hpp"
+#include "agent/network/mesh_linker.hpp"
 #include "agent/proxy/proxy_client.hpp"
 
 namespace dockherd::agent {

@@ -3,7 +3,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 
-#include "agent/privileged/requests.hpp"
+#include "programs/net/requests.hpp"
 
 namespace dockherd::agent {
 
@@ -53,7 +53,7 @@ Result<bus::NetworkInterface> outside_interface(const config::AgentConfig& confi
 Result<bus::NetworkInterface> bus_interface(const config::AgentConfig& config) {
   if (!config.tunnel) return outside_interface(config);
   bus::NetworkInterface tunnel;
-  tunnel.name = tunnel_name;
+  tunnel.name = net::tunnel_name;
   tunnel.address = boost::asio::ip::make_address_v4(config::tunnel_address_of(config.hostname));
   tunnel.netmask = boost::asio::ip::address_v4(~0u << (32 - tunnel_subnet_bits));
   tunnel.can_broadcast = false;

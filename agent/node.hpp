@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/entry/entry_relay.hpp"
+#include "agent/ingress/ingress_relay.hpp"
 #include "agent/network/link_port.hpp"
 #include "agent/state/node_settings.hpp"
 #include "agent/state/service_state.hpp"
@@ -67,7 +67,7 @@ class Node final : public http_api::ClusterApi, public herd_api::FiguresPort {
   /// host pulls.
   void copy_images_by(engine_api::ApiContext& context);
   /// Lets containers move, ends moves that were cut off, and begins to look after containers
-  /// (agent/care). `links` may be null.
+  /// (agent/controllers/health). `links` may be null.
   void move_by(MovePort& port, LinkPort* links);
   /// Begins to keep jobs and clusters. Needs move_by().
   void work_by(WorkPort& port);

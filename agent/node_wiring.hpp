@@ -2,9 +2,9 @@
 // the simulation both do so through this class.
 #pragma once
 
-#include "agent/moving/http_move_port.hpp"
+#include "agent/controllers/workloads/http_work_port.hpp"
 #include "agent/node.hpp"
-#include "agent/work/http_work_port.hpp"
+#include "agent/runtime/transfers.hpp"
 #include "engine_api/docker_service.hpp"
 
 namespace dockherd::agent {

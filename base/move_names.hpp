@@ -1,4 +1,5 @@
-// The label and the names by which all parts know the containers of a move (agent/moving). Pure.
+// The label and the names by which all parts know the containers of a move (agent/runtime/replace).
+// Pure.
 #pragma once
 
 #include <string>

@@ -1,9 +1,9 @@
 // JSON on the ways that users take: a verb in, a daemon's list in, the herd's list out.
 #include <benchmark/benchmark.h>
 
-#include "agent/verbs/herd_lists.hpp"
-#include "agent/verbs/replies.hpp"
-#include "agent/verbs/verbs.hpp"
+#include "agent/actions/actions.hpp"
+#include "agent/actions/herd_lists.hpp"
+#include "agent/actions/replies.hpp"
 #include "docker_client/docker_codec.hpp"
 
 namespace dockherd::agent {

@@ -1,6 +1,6 @@
 dockherd_folder(cli/output LINKS dockherd_engine_api CLI11::CLI11)
 dockherd_folder(cli/herd WITH cli/output LINKS dockherd_cli_output PkgConfig::CURL)
-dockherd_folder(cli/containers WITH cli/output LINKS dockherd_cli_herd dockherd_agent_entry)
+dockherd_folder(cli/containers WITH cli/output LINKS dockherd_cli_herd dockherd_agent_ingress)
 dockherd_folder(cli/streams WITH cli/output LINKS dockherd_cli_containers)
 dockherd_folder(cli/health WITH cli/output LINKS dockherd_cli_containers dockherd_agent)
 dockherd_folder(cli/commands LINKS dockherd_cli_streams dockherd_cli_health)

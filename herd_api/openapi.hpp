@@ -1,6 +1,6 @@
 // The description of dockherd's own API (OpenAPI 3.1), out of two files that are in the program:
-// openapi_paths.json, the document without the verbs, and openapi_verbs.json, which has each field
-// once and says which verb takes which. Pure.
+// openapi_paths.json, the document without the verbs, and openapi_actions.json, which has each
+// field once and says which verb takes which. Pure.
 #pragma once
 
 #include <string>

@@ -7,7 +7,7 @@
 #include "base/cancellation.hpp"
 #include "base/limits.hpp"
 #include "http/message_head.hpp"
-#include "http_api/verb_handlers.hpp"
+#include "http_api/action_handlers.hpp"
 
 namespace dockherd::http_api {
 

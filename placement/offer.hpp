@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-#include "placement/care_labels.hpp"
 #include "placement/cpu_set.hpp"
+#include "placement/limit_labels.hpp"
 
 namespace dockherd::placement {
 

@@ -10,7 +10,7 @@
 #include "placement/container_places.hpp"
 #include "placement/data_places.hpp"
 #include "placement/kept_together.hpp"
-#include "placement/rule_judge.hpp"
+#include "placement/rule_check.hpp"
 
 namespace dockherd::placement {
 

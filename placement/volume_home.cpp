@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "base/fnv1a.hpp"
-#include "base/work_names.hpp"
+#include "base/workload_names.hpp"
 
 namespace dockherd::placement {
 

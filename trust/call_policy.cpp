@@ -1,6 +1,6 @@
 #include "trust/call_policy.hpp"
 
-#include "trust/judges.hpp"
+#include "trust/body_checks.hpp"
 
 namespace dockherd::trust {
 

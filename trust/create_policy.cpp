@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "base/move_names.hpp"
+#include "trust/body_checks.hpp"
 #include "trust/host_paths.hpp"
-#include "trust/judges.hpp"
 #include "trust/log_options.hpp"
 
 namespace dockherd::trust {

@@ -6,7 +6,7 @@
 #include <iterator>
 #include <optional>
 
-#include "trust/judges.hpp"
+#include "trust/body_checks.hpp"
 
 namespace dockherd::trust {
 

@@ -15,12 +15,12 @@
 #include <string>
 #include <vector>
 
-#include "agent/claims/key_judge.hpp"
+#include "agent/actions/actions.hpp"
+#include "agent/actions/key_labels.hpp"
+#include "agent/actions/replies.hpp"
+#include "agent/claims/key_arbiter.hpp"
 #include "agent/state/herd.hpp"
 #include "agent/state/notice_codec.hpp"
-#include "agent/verbs/key_labels.hpp"
-#include "agent/verbs/replies.hpp"
-#include "agent/verbs/verbs.hpp"
 #include "docker_client/docker.hpp"
 #include "trust/principal.hpp"
 

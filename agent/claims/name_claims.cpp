@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "agent/claims/judges.hpp"
+#include "agent/claims/arbiters.hpp"
 #include "agent/state/notice_codec.hpp"
 #include "base/hex.hpp"
 #include "base/json_path.hpp"

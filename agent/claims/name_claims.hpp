@@ -7,9 +7,9 @@
 #include <memory>
 #include <string>
 
+#include "agent/actions/actions.hpp"
+#include "agent/actions/replies.hpp"
 #include "agent/state/herd.hpp"
-#include "agent/verbs/replies.hpp"
-#include "agent/verbs/verbs.hpp"
 #include "engine_api/herd/herd_port.hpp"
 
 namespace dockherd::agent {

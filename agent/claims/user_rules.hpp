@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "agent/actions/actions.hpp"
 #include "agent/state/herd.hpp"
-#include "agent/verbs/verbs.hpp"
 #include "base/resources.hpp"
 #include "trust/user_book.hpp"
 

@@ -1,7 +1,7 @@
 #include "agent/network/firewall_watcher.hpp"
 
-#include "agent/privileged/firewall_report.hpp"
 #include "base/split.hpp"
+#include "programs/net/firewall_report.hpp"
 
 namespace dockherd::agent {
 
@@ -24,14 +24,14 @@ void FirewallWatcher::start(LinkPort& links) {
 
 asio::awaitable<void> FirewallWatcher::run(LinkPort& links) {
   for (;;) {
-    const auto answer = co_await links.ask(NetRequest(ports_));
+    const auto answer = co_await links.ask(net::NetRequest(ports_));
     if (answer) take(answer->words);
     co_await herd_.clock.sleep_until(herd_.clock.now() + between_counts);
   }
 }
 
 void FirewallWatcher::take(std::vector<std::string> words) {
-  lacks_dockers_rules_ = std::erase(words, dockers_rules_are_gone) > 0;
+  lacks_dockers_rules_ = std::erase(words, net::dockers_rules_are_gone) > 0;
   if (words.empty()) {  // The counters may have begun anew.
     for (auto& [kind, dropped] : dropped_) dropped.packets = 0;
   }

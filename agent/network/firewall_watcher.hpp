@@ -28,7 +28,7 @@ class FirewallWatcher {
   void take(std::vector<std::string> words);
 
   Herd& herd_;
-  CountDropped ports_;
+  net::CountDropped ports_;
   std::string program_;
   bool lacks_dockers_rules_ = false;
   std::map<std::string, Dropped> dropped_;  // By kind.

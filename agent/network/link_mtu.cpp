@@ -10,8 +10,8 @@
 #include <memory>
 #include <string_view>
 
-#include "agent/privileged/requests.hpp"
 #include "base/owned_descriptor.hpp"
+#include "programs/net/requests.hpp"
 
 namespace dockherd::agent {
 namespace {
@@ -50,7 +50,8 @@ std::int64_t network_mtu_on(std::int64_t link, bool is_encrypted) {
 std::int64_t tunnel_mtu_on(std::int64_t link, const std::vector<OwnNetwork>& networks) {
   std::int64_t largest = network_mtu_on(link, true);
   for (const OwnNetwork& network : networks) largest = std::max(largest, network.mtu);
-  return std::clamp<std::int64_t>(largest + vxlan_in_ipv6, smallest_tunnel_mtu, largest_link_mtu);
+  return std::clamp<std::int64_t>(largest + vxlan_in_ipv6, net::smallest_tunnel_mtu,
+                                  largest_link_mtu);
 }
 
 }  // namespace dockherd::agent

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/privileged/requests.hpp"
+#include "programs/net/requests.hpp"
 
 namespace dockherd::agent {
 
@@ -19,7 +19,7 @@ class LinkPort {
   virtual ~LinkPort() = default;
 
   /// Fails with not_sent when the program is not there, and with declined when it refuses.
-  virtual boost::asio::awaitable<Result<LinkAnswer>> ask(NetRequest request) = 0;
+  virtual boost::asio::awaitable<Result<LinkAnswer>> ask(net::NetRequest request) = 0;
 };
 
 }  // namespace dockherd::agent

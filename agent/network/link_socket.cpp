@@ -48,11 +48,11 @@ Result<void> LinkSocket::connect() {
   return socket_unavailable(path_, failure.message());
 }
 
-asio::awaitable<Result<LinkAnswer>> LinkSocket::ask(NetRequest request) {
+asio::awaitable<Result<LinkAnswer>> LinkSocket::ask(net::NetRequest request) {
   const TimePoint deadline = clock_.now() + longest_request_time;
   const auto turn = co_await turn_.acquire(deadline);
   if (!turn) co_return Error(errc::busy, "dockherd-net is busy");
-  std::string text = encode_request(request);
+  std::string text = net::encode_request(request);
   auto answer = co_await with_deadline(clock_, exchange(std::move(text)), deadline);
   if (answer && (*answer || answer->error().code == errc::declined)) co_return *std::move(answer);
   // A late answer must not be taken for that to the next request.
@@ -81,7 +81,7 @@ asio::awaitable<Result<LinkAnswer>> LinkSocket::exchange(std::string request) {
 }
 
 Result<LinkAnswer> LinkSocket::receive() {
-  std::string text(longest_request, '\0');
+  std::string text(net::longest_request, '\0');
   iovec part{text.data(), text.size()};
   alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(int))> space{};
   msghdr message{};
@@ -97,7 +97,7 @@ Result<LinkAnswer> LinkSocket::receive() {
   if (control != nullptr && control->cmsg_level == SOL_SOCKET && control->cmsg_type == SCM_RIGHTS) {
     std::memcpy(&answer.descriptor, CMSG_DATA(control), sizeof answer.descriptor);
   }
-  auto words = decode_answer(std::string_view(text).substr(0, static_cast<std::size_t>(size)));
+  auto words = net::decode_answer(std::string_view(text).substr(0, static_cast<std::size_t>(size)));
   if (!words) return words.error();
   answer.words = std::move(*words);
   return answer;

@@ -20,7 +20,7 @@ class LinkSocket final : public LinkPort {
         socket_(executor),
         turn_(executor, 1, most_waiting) {}
 
-  boost::asio::awaitable<Result<LinkAnswer>> ask(NetRequest request) override;
+  boost::asio::awaitable<Result<LinkAnswer>> ask(net::NetRequest request) override;
 
  private:
   static constexpr std::size_t most_waiting = 1'024;

@@ -34,7 +34,7 @@ std::vector<NodeId> LinkedHosts::update(const NodeTable& nodes, const NodeId& se
   const std::map<std::string, NodeId> present = newest_agents(nodes, self);
   for (const auto& [hostname, id] : present) {
     const NodeStatus& status = *nodes.find(id);
-    const auto address = plain_address(status.link_address);
+    const auto address = net::plain_address(status.link_address);
     if (!address) continue;  // It has no dockherd-net, or its status has not arrived yet.
     LinkedHost& host = hosts_[id];
     const bool has_moved = host.address != *address || host.key != status.link_key;

@@ -9,16 +9,16 @@
 #include <string>
 #include <vector>
 
-#include "agent/privileged/requests.hpp"
 #include "agent/state/node_table.hpp"
 #include "base/clock.hpp"
 #include "base/ids.hpp"
+#include "programs/net/requests.hpp"
 
 namespace dockherd::agent {
 
 struct LinkedHost {
   std::string hostname;
-  IpAddress address;
+  net::IpAddress address;
   std::string key;  ///< The tunnel's; empty in a herd without a key.
   std::optional<TimePoint> away_since;
   std::optional<TimePoint> succeeded_since = {};  ///< Another agent is there for its host.

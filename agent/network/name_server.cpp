@@ -82,8 +82,8 @@ void NameServer::resume(const NamesUpdate& everything, InheritedSockets& sockets
   first_told_ = clock_.now() - herd_is_heard_in;
   table_.apply(everything, clock_.now());
   for (const NamedNetwork& network : table_.networks()) {
-    OwnedDescriptor udp = sockets.take(SOCK_DGRAM, network.gateway, names_port),
-                    tcp = sockets.take(SOCK_STREAM, network.gateway, names_port);
+    OwnedDescriptor udp = sockets.take(SOCK_DGRAM, network.gateway, net::names_port),
+                    tcp = sockets.take(SOCK_STREAM, network.gateway, net::names_port);
     if (udp.is_open() && tcp.is_open()) {
       serve(network, std::move(udp), std::move(tcp));
     } else {
@@ -93,10 +93,10 @@ void NameServer::resume(const NamesUpdate& everything, InheritedSockets& sockets
 }
 
 asio::awaitable<void> NameServer::open(NamedNetwork network) {
-  const IpAddress address = plain_address(network.gateway).value_or(IpAddress());
+  const net::IpAddress address = net::plain_address(network.gateway).value_or(net::IpAddress());
   std::vector<OwnedDescriptor> sockets;
   for (const bool is_tcp : {false, true}) {
-    const auto answer = co_await links_.ask(NetRequest(BindNames{is_tcp, address}));
+    const auto answer = co_await links_.ask(net::NetRequest(net::BindNames{is_tcp, address}));
     if (sockets.emplace_back(answer ? answer->descriptor : -1).is_open()) continue;
     if (refused_.insert(network.id).second)
       log_->warn("names of other hosts are not served network={} error={}", loggable(network.name),

@@ -134,9 +134,9 @@ asio::awaitable<const OwnNetwork*> NetworkLinker::wait_for(std::string name) {
 }
 
 /// For a while after its start the agent may not know hosts whose agents are away.
-Unnamed NetworkLinker::unnamed() const {
+net::Unnamed NetworkLinker::unnamed() const {
   const bool is_new = herd_.clock.now() - herd_.started < LinkedHosts::kept_for;
-  return is_new ? Unnamed::kept : Unnamed::removed;
+  return is_new ? net::Unnamed::kept : net::Unnamed::removed;
 }
 
 asio::awaitable<Result<void>> NetworkLinker::bring_in_line() {
@@ -168,7 +168,7 @@ asio::awaitable<Result<void>> NetworkLinker::bring_in_line() {
 
 /// Takes back the connections of networks that are removed: dockerd removes the bridge only.
 asio::awaitable<Result<void>> NetworkLinker::remove_unused() {
-  const auto answer = co_await port_->ask(NetRequest(ListConnected()));
+  const auto answer = co_await port_->ask(net::NetRequest(net::ListConnected()));
   if (!answer) co_return answer.error();
   std::set<std::string> used;
   for (const OwnNetwork& network : own_) used.insert(std::to_string(network.vni));
@@ -176,7 +176,7 @@ asio::awaitable<Result<void>> NetworkLinker::remove_unused() {
     if (!read_ || used.contains(vni)) continue;
     std::uint32_t number = 0;
     std::from_chars(vni.data(), vni.data() + vni.size(), number);
-    const auto removed = co_await port_->ask(NetRequest(Disconnect{number}));
+    const auto removed = co_await port_->ask(net::NetRequest(net::Disconnect{number}));
     if (!removed) co_return removed.error();
     connected_.erase(number);
   }
@@ -190,7 +190,8 @@ asio::awaitable<Result<void>> NetworkLinker::open_way() {
   std::string key = herd_.own_status().link_key;
   if (settings.encrypts_links && !settings.is_meshed && !own_.empty() &&
       (key.empty() || all_anew_)) {
-    const auto answer = co_await port_->ask(NetRequest(OpenTunnel{settings.network_port}));
+    const auto answer =
+        co_await port_->ask(net::NetRequest(net::OpenTunnel{settings.network_port}));
     if (!answer) co_return answer.error();
     if (answer->words.size() != 1) co_return Error(errc::declined, "dockherd-net gave no key");
     key = answer->words.front();
@@ -210,7 +211,7 @@ asio::awaitable<void> NetworkLinker::set_tunnel_mtu(bool is_open) {
   if (is_open ? mtu == tunnel_mtu_ && !all_anew_ : !all_anew_ || link_mtu_ <= dockers_mtu)
     co_return;
   // A dockherd-net of an older version refuses this, and keeps the MTU for links of 1500.
-  const auto answer = co_await port_->ask(NetRequest(SetTunnelMtu{mtu}));
+  const auto answer = co_await port_->ask(net::NetRequest(net::SetTunnelMtu{mtu}));
   if (!answer) link_mtu_ = std::min(link_mtu_, dockers_mtu);
   if (is_open) tunnel_mtu_ = mtu;
 }
@@ -230,14 +231,14 @@ void NetworkLinker::tell(const std::string& address, const std::string& key) {
   herd_.bus.notify_all(std::string(topic_status), encode_status(status));
 }
 
-NetRequest NetworkLinker::hosts_request() const {
+net::NetRequest NetworkLinker::hosts_request() const {
   const std::uint16_t port = herd_.settings.network_port;
   if (!herd_.settings.encrypts_links) {
-    TakeOnlyFrom only{port, {}, unnamed()};
+    net::TakeOnlyFrom only{port, {}, unnamed()};
     for (const auto& [id, host] : hosts_.all()) only.hosts.push_back(host.address);
     return only;
   }
-  SetTunnelHosts tunnel{port, {}, unnamed()};
+  net::SetTunnelHosts tunnel{port, {}, unnamed()};
   for (const auto& [id, host] : hosts_.all()) {
     if (!host.key.empty()) tunnel.hosts.push_back({host.key, host.address});
   }
@@ -246,8 +247,8 @@ NetRequest NetworkLinker::hosts_request() const {
 
 asio::awaitable<Result<void>> NetworkLinker::lead_to_hosts() {
   if (herd_.settings.is_meshed) co_return Result<void>();  // MeshKeeper does.
-  NetRequest request = hosts_request();
-  std::string text = encode_request(request);
+  net::NetRequest request = hosts_request();
+  std::string text = net::encode_request(request);
   if (text == told_hosts_ && !all_anew_) co_return Result<void>();
   const auto answer = co_await port_->ask(std::move(request));
   if (!answer) co_return answer.error();
@@ -258,7 +259,7 @@ asio::awaitable<Result<void>> NetworkLinker::lead_to_hosts() {
 /// Operators' containers have no business with agents and daemons. Others' containers reach them,
 /// as on any host.
 asio::awaitable<Result<void>> NetworkLinker::close_agents_ports() {
-  CloseToBridges request;
+  net::CloseToBridges request;
   for (const OwnNetwork& network : own_) {
     if (!herd_.is_admins(network.owner)) request.bridges.push_back(network.bridge());
   }
@@ -277,32 +278,32 @@ asio::awaitable<Result<void>> NetworkLinker::close_agents_ports() {
     if (!request.bridges.empty()) request.hosts.push_back(host.address);
   }
   for (const auto& [id, status] : herd_.nodes.nodes()) {  // In a tunnel these are others.
-    const auto outside = plain_address(status.host_address);
+    const auto outside = net::plain_address(status.host_address);
     if (!request.bridges.empty() && outside && outside->is_v4() && !outside->is_loopback() &&
         std::ranges::count(request.hosts, *outside) == 0)
       request.hosts.push_back(*outside);
   }
-  std::string text = encode_request(NetRequest(request));
+  std::string text = net::encode_request(net::NetRequest(request));
   if (text == told_closed_ && !all_anew_) co_return Result<void>();
-  const auto answer = co_await port_->ask(NetRequest(std::move(request)));
+  const auto answer = co_await port_->ask(net::NetRequest(std::move(request)));
   if (!answer) co_return answer.error();
   told_closed_ = std::move(text);
   co_return Result<void>();
 }
 
-ConnectBridge NetworkLinker::wanted_for(const OwnNetwork& network) const {
+net::ConnectBridge NetworkLinker::wanted_for(const OwnNetwork& network) const {
   const NodeSettings& settings = herd_.settings;
-  ConnectBridge wanted;
+  net::ConnectBridge wanted;
   wanted.bridge = network.bridge();
   wanted.vni = network.vni;
   wanted.port = settings.network_port;
   wanted.unnamed = unnamed();
-  const auto inside = [&](const IpAddress& address, const std::string& key) {
-    return settings.encrypts_links && !settings.is_meshed ? address_in_tunnel(key)
+  const auto inside = [&](const net::IpAddress& address, const std::string& key) {
+    return settings.encrypts_links && !settings.is_meshed ? net::address_in_tunnel(key)
                                                           : std::optional(address);
   };
   boost::system::error_code wrong;
-  const IpAddress own = boost::asio::ip::make_address(
+  const net::IpAddress own = boost::asio::ip::make_address(
       settings.is_meshed ? settings.advertised_address : settings.link_address, wrong);
   wanted.self = inside(own, herd_.own_status().link_key).value_or(own);
   if (settings.encrypts_links) ++wanted.port;  // The tunnel itself has the first one.
@@ -325,11 +326,11 @@ ConnectBridge NetworkLinker::wanted_for(const OwnNetwork& network) const {
 }
 
 asio::awaitable<Result<void>> NetworkLinker::connect(OwnNetwork network) {
-  ConnectBridge wanted = wanted_for(network);
-  ConnectBridge asked = wanted;
+  net::ConnectBridge wanted = wanted_for(network);
+  net::ConnectBridge asked = wanted;
   if (to_learn_anew_.erase(network.vni) > 0)
     asked.gone.insert(asked.gone.end(), asked.others.begin(), asked.others.end());
-  const auto answer = co_await port_->ask(NetRequest(std::move(asked)));
+  const auto answer = co_await port_->ask(net::NetRequest(std::move(asked)));
   if (!answer) co_return answer.error();
   connected_.insert_or_assign(network.vni, std::move(wanted));
   co_return Result<void>();

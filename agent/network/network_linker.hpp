@@ -67,10 +67,10 @@ class NetworkLinker {
   asio::awaitable<Result<void>> close_agents_ports();
   asio::awaitable<Result<void>> connect(OwnNetwork network);
   asio::awaitable<Result<void>> remove_unused();
-  NetRequest hosts_request() const;
-  ConnectBridge wanted_for(const OwnNetwork& network) const;
+  net::NetRequest hosts_request() const;
+  net::ConnectBridge wanted_for(const OwnNetwork& network) const;
   void tell(const std::string& address, const std::string& key);
-  Unnamed unnamed() const;
+  net::Unnamed unnamed() const;
   void note(const Result<void>& done);
 
   Herd& herd_;
@@ -81,9 +81,9 @@ class NetworkLinker {
   std::vector<OwnNetwork> own_;
   bool read_ = false, has_run_ = false;
   LinkedHosts hosts_;
-  std::string told_hosts_;                            // The last request that told them.
-  std::string told_closed_;                           // The same for close_agents_ports().
-  std::map<std::uint32_t, ConnectBridge> connected_;  // By VNI, as last asked for.
+  std::string told_hosts_;                                 // The last request that told them.
+  std::string told_closed_;                                // The same for close_agents_ports().
+  std::map<std::uint32_t, net::ConnectBridge> connected_;  // By VNI, as last asked for.
   std::map<std::pair<std::uint32_t, std::string>, NodeId> last_hosts_;  // By VNI and address.
   std::set<std::uint32_t> to_learn_anew_;
   bool all_anew_ = true;  // Do everything again, also what seems to be done.

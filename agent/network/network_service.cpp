@@ -108,14 +108,14 @@ void NetworkService::take_endpoints(const std::string& container, std::vector<En
   }
 }
 
-RedirectNames NetworkService::wanted_redirects() const {
-  RedirectNames wanted;
+net::RedirectNames NetworkService::wanted_redirects() const {
+  net::RedirectNames wanted;
   for (const auto& [id, asker] : endpoints_.askers()) {
-    const auto server = plain_address(asker.redirected_server),
-               gateway = plain_address(asker.gateway);
+    const auto server = net::plain_address(asker.redirected_server),
+               gateway = net::plain_address(asker.gateway);
     for (const std::string& text : asker.addresses) {
-      const auto address = plain_address(text);
-      if (address && server && gateway && wanted.questions.size() < most_linked_hosts)
+      const auto address = net::plain_address(text);
+      if (address && server && gateway && wanted.questions.size() < net::most_linked_hosts)
         wanted.questions.push_back({*address, *server, *gateway});
     }
   }
@@ -124,8 +124,8 @@ RedirectNames NetworkService::wanted_redirects() const {
 
 /// After a failure the next change of an endpoint tries again.
 asio::awaitable<void> NetworkService::redirect_names() {
-  for (RedirectNames wanted; (wanted = wanted_redirects()) != redirected_;) {
-    const auto done = co_await port_->ask(NetRequest(wanted));
+  for (net::RedirectNames wanted; (wanted = wanted_redirects()) != redirected_;) {
+    const auto done = co_await port_->ask(net::NetRequest(wanted));
     if (!done) {
       if (!wanted.questions.empty())
         herd_.log->warn(

@@ -93,7 +93,7 @@ class NetworkService {
   void own_changed();
   void take_endpoints(const std::string& container, std::vector<Endpoint> endpoints);
 
-  RedirectNames wanted_redirects() const;
+  net::RedirectNames wanted_redirects() const;
   asio::awaitable<void> redirect_names();
 
   Herd& herd_;
@@ -107,7 +107,7 @@ class NetworkService {
   NameFeed feed_;
   FirewallWatcher firewall_;
   LinkProbe probe_;
-  std::optional<RedirectNames> redirected_;  // As dockherd-net was last told; nothing: never.
+  std::optional<net::RedirectNames> redirected_;  // As dockherd-net was last told; nothing: never.
   bool is_redirecting_ = false;
   std::map<std::string, std::set<std::uint32_t>>
       told_;                           // Containers, and the networks they are in.

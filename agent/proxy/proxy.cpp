@@ -125,7 +125,7 @@ asio::awaitable<void> Proxy::follow_settings(ProxySettings settings) {
   const auto ports = co_await ports_turn_.acquire(clock_.now() + longest_turn);
   if (!names || !ports || (services_ && told_.settings == settings)) co_return;
   if (services_) {
-    NetRequest no_ports = RedirectPorts();
+    net::NetRequest no_ports = net::RedirectPorts();
     co_await services_->links.ask(std::move(no_ports));
     co_await services_->tasks.close();
   }
@@ -162,7 +162,7 @@ asio::awaitable<void> Proxy::serve_plan() {
   const auto turn = co_await ports_turn_.acquire(clock_.now() + longest_turn);
   if (!turn || !services_) co_return;
   if (!services_->relay || !told_.plan) {
-    co_await services_->links.ask(NetRequest(ListConnected()));
+    co_await services_->links.ask(net::NetRequest(net::ListConnected()));
     co_return;
   }
   const auto served = co_await services_->relay->serve(*told_.plan);

@@ -3,7 +3,7 @@
 // missing or unknown. Pure.
 #pragma once
 
-#include "agent/entry/haproxy_relay.hpp"
+#include "agent/ingress/haproxy_relay.hpp"
 #include "agent/network/names_port.hpp"
 
 namespace dockherd::agent {

@@ -185,14 +185,14 @@ struct Herd {
   /// "join", "leave" or "lost", and what is known of the node.
   std::function<void(std::string_view action, const NodeId& id, const NodeStatus& status)>
       on_node_change;
-  /// For agent/cards: a peer is to be told everything; a notice has come; a host does not come
+  /// For agent/store: a peer is to be told everything; a notice has come; a host does not come
   /// back. The last one returns whether that host was waited for.
   std::function<void(const NodeId& peer)> on_peer_met;
   std::function<void(const std::string& topic, const std::string& body)> on_notice;
   std::function<bool(const std::string& hostname)> on_forgotten;
   /// What an update needs of the images that this host's containers run on, by the images' ids.
   std::map<std::string, json> image_settings;
-  /// Answered by agent/clusters. Each may be null.
+  /// Answered by agent/controllers/clusters. Each may be null.
   std::function<std::vector<std::string>()> images_needed;
   std::function<std::vector<WorkData>()> work_data;
   /// Counts the moments after which this host may have missed a build or a pull: when it meets a

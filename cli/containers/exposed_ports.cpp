@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "agent/entry/served_container.hpp"
+#include "agent/ingress/served_container.hpp"
 #include "base/address.hpp"
 #include "cli/containers/container_rows.hpp"
 #include "cli/output/json_access.hpp"

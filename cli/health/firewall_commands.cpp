@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "agent/privileged/requests.hpp"
 #include "base/split.hpp"
 #include "cli/output/json_access.hpp"
 #include "config/agent_config.hpp"
+#include "programs/net/requests.hpp"
 
 namespace dockherd::cli {
 
@@ -26,7 +26,7 @@ struct Opening {
 };
 
 std::vector<Opening> openings_for(const FirewallNeeds& needs) {
-  const std::string tunnel(agent::tunnel_name);
+  const std::string tunnel(net::tunnel_name);
   std::vector<Opening> all;
   const auto add = [&](const char* kind, Opening opening) {
     if (needs.kinds.contains(kind)) all.push_back(std::move(opening));
@@ -37,10 +37,10 @@ std::vector<Opening> openings_for(const FirewallNeeds& needs) {
   add("inside", {"", 0, 0, tunnel});
   add("relay", {"", 0, 0, tunnel, true});
   for (const char* protocol : {"udp", "tcp"})
-    add("names", {protocol, agent::names_port, agent::names_port, "br-+"});
+    add("names", {protocol, net::names_port, net::names_port, "br-+"});
   add("ports", {"tcp", needs.entry_port, needs.entry_port + 2});
   add("ports", {"udp", needs.entry_port,
-                std::min<std::int64_t>(needs.entry_port + agent::usual_udp_ports - 1, 65'535)});
+                std::min<std::int64_t>(needs.entry_port + net::usual_udp_ports - 1, 65'535)});
   return all;
 }
 

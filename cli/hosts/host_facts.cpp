@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <map>
 
-#include "agent/privileged/firewall_report.hpp"
 #include "base/commented_json.hpp"
 #include "base/split.hpp"
+#include "programs/net/firewall_report.hpp"
 
 namespace dockherd::cli {
 
@@ -75,7 +75,7 @@ HostFacts read_facts(std::string_view output) {
   std::tie(facts.key, facts.key_file) = halves_of(told["key"], ' ');
   facts.fault = told["fault"];
   facts.has_docker_snap = told.contains("snap");
-  facts.firewall = told.contains("chain") ? agent::firewall_in(told["chain"]) : told["firewall"];
+  facts.firewall = told.contains("chain") ? net::firewall_in(told["chain"]) : told["firewall"];
   facts.user = told["user"];
   facts.http_port = told["http_port"];
   facts.has_docker = told.contains("docker");

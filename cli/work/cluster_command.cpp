@@ -7,8 +7,8 @@
 #include "cli/output/listing.hpp"
 #include "cli/output/row_format.hpp"
 #include "cli/output/terminal.hpp"
+#include "cli/work/action_commands.hpp"
 #include "cli/work/cluster_wait.hpp"
-#include "cli/work/verb_commands.hpp"
 #include "cli/work/work_commands.hpp"
 #include "cli/work/workspace_door.hpp"
 

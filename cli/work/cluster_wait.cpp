@@ -8,7 +8,7 @@
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/terminal.hpp"
-#include "cli/work/verb_commands.hpp"
+#include "cli/work/action_commands.hpp"
 
 namespace dockherd::cli {
 

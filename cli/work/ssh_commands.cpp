@@ -14,8 +14,8 @@
 #include "cli/streams/console.hpp"
 #include "cli/streams/raw_terminal.hpp"
 #include "cli/streams/remote_command.hpp"
+#include "cli/work/action_commands.hpp"
 #include "cli/work/cluster_wait.hpp"
-#include "cli/work/verb_commands.hpp"
 #include "cli/work/work_commands.hpp"
 
 namespace dockherd::cli {

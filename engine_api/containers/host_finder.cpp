@@ -5,7 +5,7 @@
 #include "base/json_path.hpp"
 #include "base/limits.hpp"
 #include "base/text.hpp"
-#include "base/work_names.hpp"
+#include "base/workload_names.hpp"
 #include "docker_client/api_version.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "engine_api/containers/fact_finder.hpp"

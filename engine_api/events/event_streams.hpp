@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "engine_api/events/event_keeper.hpp"
+#include "engine_api/events/event_recorder.hpp"
 #include "engine_api/events/event_stream.hpp"
 #include "engine_api/herd/api_context.hpp"
 

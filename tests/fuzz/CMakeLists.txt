@@ -5,17 +5,17 @@
 set(pure
          agent/state/container_directory.cpp agent/state/node_table.cpp agent/state/notice_codec.cpp
          agent/state/reschedule_rules.cpp
-         agent/verbs/container_verbs.cpp agent/verbs/key_labels.cpp agent/verbs/move_verbs.cpp agent/verbs/peer_verbs.cpp
-         agent/verbs/replies.cpp agent/verbs/run_options.cpp agent/verbs/template_render.cpp agent/verbs/verb_decoders.cpp
-         agent/verbs/verb_encoding.cpp agent/verbs/verb_user.cpp agent/verbs/verbs.cpp
-         agent/entry/entry_plan.cpp agent/entry/haproxy_files.cpp agent/entry/served_container.cpp
-         agent/entry/served_notice.cpp agent/entry/served_table.cpp agent/entry/web_slots.cpp
+         agent/actions/container_actions.cpp agent/actions/key_labels.cpp agent/actions/move_actions.cpp agent/actions/peer_actions.cpp
+         agent/actions/replies.cpp agent/actions/run_options.cpp agent/actions/template_render.cpp agent/actions/action_decoders.cpp
+         agent/actions/action_encoding.cpp agent/actions/action_user.cpp agent/actions/actions.cpp
+         agent/ingress/ingress_plan.cpp agent/ingress/haproxy_files.cpp agent/ingress/served_container.cpp
+         agent/ingress/served_notice.cpp agent/ingress/served_table.cpp agent/ingress/web_slots.cpp
          agent/network/dns_message.cpp agent/network/network_directory.cpp agent/network/networks_notice.cpp
-         agent/privileged/request_decoder.cpp agent/privileged/requests.cpp
-         agent/verbs/work_verbs.cpp agent/work/cluster.cpp agent/work/fields.cpp
-         agent/jobs/job.cpp agent/jobs/job_fields.cpp agent/jobs/schedule.cpp agent/jobs/task_container.cpp agent/jobs/task_set.cpp
-         agent/jobs/task_log.cpp
-         agent/clusters/cluster_plan.cpp agent/clusters/cluster_request.cpp agent/clusters/compose_service.cpp
+         programs/net/request_decoder.cpp programs/net/requests.cpp
+         agent/actions/workload_actions.cpp agent/controllers/workloads/cluster.cpp agent/controllers/workloads/fields.cpp
+         agent/controllers/jobs/job.cpp agent/controllers/jobs/job_fields.cpp agent/controllers/jobs/schedule.cpp agent/controllers/jobs/task_container.cpp agent/controllers/jobs/task_set.cpp
+         agent/controllers/jobs/task_log.cpp
+         agent/controllers/clusters/cluster_plan.cpp agent/controllers/clusters/cluster_request.cpp agent/controllers/clusters/compose_service.cpp
          cli/work/compose_variables.cpp base/durations.cpp placement/hours.cpp
          base/address.cpp base/commented_json.cpp base/error.cpp base/hex.cpp base/ids.cpp
          base/json_reader.cpp base/log.cpp
@@ -51,14 +51,14 @@ set(pure
          placement/container_places.cpp placement/create_rules.cpp placement/kept_together.cpp
          placement/cpu_weight.cpp placement/data_places.cpp
          placement/placement_filter.cpp placement/reservation.cpp placement/rule_expression.cpp
-         placement/care_labels.cpp placement/cpu_set.cpp placement/rule_judge.cpp placement/volume_home.cpp
+         placement/limit_labels.cpp placement/cpu_set.cpp placement/rule_check.cpp placement/volume_home.cpp
          trust/atomic_file.cpp trust/call_policy.cpp trust/create_policy.cpp trust/herd_key.cpp trust/herd_tls.cpp
-         trust/host_paths.cpp trust/judges.cpp trust/log_options.cpp trust/members.cpp trust/ownership.cpp
+         trust/host_paths.cpp trust/body_checks.cpp trust/log_options.cpp trust/members.cpp trust/ownership.cpp
          trust/principal.cpp trust/ssl_error.cpp trust/token.cpp trust/user_book.cpp trust/users.cpp
          trust/users_file.cpp)
 add_library(dockherd_fuzzed STATIC EXCLUDE_FROM_ALL ${CMAKE_SOURCE_DIR}/base/json_syntax.cpp)
 foreach(source ${pure})
-  if(source MATCHES "^(agent|cli)/")
+  if(source MATCHES "^(agent|cli|programs)/")
     set(unit fuzzed_agent)
   elseif(source MATCHES "^(engine_api|herd_api|http|http_api)/")
     set(unit fuzzed_api)

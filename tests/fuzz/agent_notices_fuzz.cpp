@@ -1,11 +1,11 @@
 // Whatever another agent may send as a notice: what is taken reads the same when it is written
 // again, and what is made of it keeps its rules.
+#include "agent/actions/actions.hpp"
+#include "agent/actions/key_labels.hpp"
+#include "agent/actions/replies.hpp"
 #include "agent/state/container_directory.hpp"
 #include "agent/state/notice_codec.hpp"
 #include "agent/state/reschedule_rules.hpp"
-#include "agent/verbs/key_labels.hpp"
-#include "agent/verbs/replies.hpp"
-#include "agent/verbs/verbs.hpp"
 #include "bus/envelope.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 

@@ -1,7 +1,7 @@
 // Any text as a Compose file's JSON, and as a file of variables. What is taken survives its card.
-#include "agent/clusters/cluster_plan.hpp"
-#include "agent/clusters/cluster_request.hpp"
-#include "agent/jobs/task_container.hpp"
+#include "agent/controllers/clusters/cluster_plan.hpp"
+#include "agent/controllers/clusters/cluster_request.hpp"
+#include "agent/controllers/jobs/task_container.hpp"
 #include "cli/work/compose_variables.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <functional>
 
-#include "agent/verbs/key_labels.hpp"
+#include "agent/actions/key_labels.hpp"
 #include "placement/create_rules.hpp"
 #include "placement/placement_filter.hpp"
 #include "placement/reservation.hpp"

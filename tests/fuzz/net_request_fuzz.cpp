@@ -1,6 +1,6 @@
 // Whatever a program may ask of dockherd-net: what is taken means the same when it is written
 // again.
-#include "agent/privileged/requests.hpp"
+#include "programs/net/requests.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 
 namespace net_request_fuzz {
@@ -8,17 +8,17 @@ namespace net_request_fuzz {
 void run_input(const std::uint8_t* data, std::size_t size) {
   using namespace dockherd;
   const auto text = fuzz::text_of(data, size);
-  const auto request = agent::decode_request(text);
+  const auto request = net::decode_request(text);
   if (request) {
-    const auto again = agent::decode_request(agent::encode_request(*request));
+    const auto again = net::decode_request(net::encode_request(*request));
     fuzz::require(again && *again == *request);
   } else {
     fuzz::require(request.error().code == errc::bad_request && !request.error().message.empty());
   }
-  agent::decode_answer(text);
-  const auto vni = agent::vni_of_vxlan(text);
-  fuzz::require(!vni || (*vni >= agent::first_vni && *vni <= agent::last_vni));
-  const auto address = agent::address_in_tunnel(text);
+  net::decode_answer(text);
+  const auto vni = net::vni_of_vxlan(text);
+  fuzz::require(!vni || (*vni >= net::first_vni && *vni <= net::last_vni));
+  const auto address = net::address_in_tunnel(text);
   fuzz::require(!address || address->is_v6());
 }
 

@@ -2,8 +2,8 @@
 // then.
 #include <algorithm>
 
-#include "agent/entry/entry_plan.hpp"
-#include "agent/entry/haproxy_files.hpp"
+#include "agent/ingress/haproxy_files.hpp"
+#include "agent/ingress/ingress_plan.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 
 namespace served_notice_fuzz {

@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "agent/verbs/template_render.hpp"
+#include "agent/actions/template_render.hpp"
 #include "base/commented_json.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 

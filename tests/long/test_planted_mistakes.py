@@ -12,13 +12,13 @@ SEEDS = "60"  # As in the usual run.
 # Each with what the simulation must complain of.
 MISTAKES = {
     "a forgotten promise": (
-        Mistake("agent/cards/card.cpp", "  promised = term;\n", "  if (term.count > 0) promised = term;\n"),
+        Mistake("agent/store/record.cpp", "  promised = term;\n", "  if (term.count > 0) promised = term;\n"),
         "was acknowledged and is lost"),
     "a reused stamp": (
-        Mistake("agent/cards/card_writer.cpp", "  written_.erase(key);\n", "  written_[key].is_spent = false;\n"),
+        Mistake("agent/store/record_writer.cpp", "  written_.erase(key);\n", "  written_[key].is_spent = false;\n"),
         "two versions have one stamp"),
     "a change of hosts without the old majority": (
-        Mistake("agent/cards/card.cpp", "{&hosts, &former}", "{&hosts}"),
+        Mistake("agent/store/record.cpp", "{&hosts, &former}", "{&hosts}"),
         "was acknowledged and is lost"),
 }
 

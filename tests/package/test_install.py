@@ -138,7 +138,7 @@ def test_it_runs_haproxy_for_names_on_the_web(machine, with_key):
     machine.run("curl -sf -X DELETE 'localhost:8080/containers/shop?force=1'")
 
 
-# As the agent asks; see agent/privileged/requests.hpp.
+# As the agent asks; see programs/net/requests.hpp.
 ASK = """
 use Socket;
 socket(my $net, AF_UNIX, SOCK_SEQPACKET, 0);

@@ -11,7 +11,7 @@ PROGRAM = steps.built("fuzz") / "fuzz_targets"
 # Inputs of each target: so many that it takes some two seconds of a processor.
 RUNS = {"beacon_codec": 20_000, "gossip_codec": 20_000, "zre_codec": 20_000,
         "envelope": 15_000, "node_status": 12_000, "template_render": 12_000,
-        "json_reader": 12_000, "users_file": 10_000, "verbs": 10_000, "tls_channel": 8_000,
+        "json_reader": 12_000, "users_file": 10_000, "actions": 10_000, "tls_channel": 8_000,
         "conf_file": 8_000, "create_body": 8_000, "http_request": 6_000,
         "cluster_file": 6_000, "docker_answers": 2_000, "docker_streams": 1_500}
 RUNS_OF_OTHERS = 5_000

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/ids.hpp"
-#include "tests/sim/verb_driver.hpp"
+#include "tests/sim/action_driver.hpp"
 
 namespace dockherd::sim {
 

@@ -5,9 +5,9 @@
 #include <memory>
 #include <vector>
 
+#include "tests/sim/action_driver.hpp"
 #include "tests/sim/random_source.hpp"
 #include "tests/sim/sim_host.hpp"
-#include "tests/sim/verb_driver.hpp"
 
 namespace dockherd::sim {
 

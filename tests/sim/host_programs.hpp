@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "agent/entry/entry_relay.hpp"
+#include "agent/ingress/ingress_relay.hpp"
 #include "agent/network/link_port.hpp"
 
 namespace dockherd::sim {
@@ -13,21 +13,21 @@ namespace dockherd::sim {
 /// In place of dockherd-net: keeps what it was asked for.
 class KeptLinks final : public agent::LinkPort {
  public:
-  asio::awaitable<Result<agent::LinkAnswer>> ask(agent::NetRequest request) override {
+  asio::awaitable<Result<agent::LinkAnswer>> ask(net::NetRequest request) override {
     agent::LinkAnswer answer;
-    if (const auto* connect = std::get_if<agent::ConnectBridge>(&request)) {
+    if (const auto* connect = std::get_if<net::ConnectBridge>(&request)) {
       connected[connect->vni] = *connect;
-    } else if (std::holds_alternative<agent::ListConnected>(request)) {
+    } else if (std::holds_alternative<net::ListConnected>(request)) {
       for (const auto& [vni, bridge] : connected) answer.words.push_back(std::to_string(vni));
-    } else if (const auto* removal = std::get_if<agent::Disconnect>(&request)) {
+    } else if (const auto* removal = std::get_if<net::Disconnect>(&request)) {
       connected.erase(removal->vni);
-    } else if (std::holds_alternative<agent::BindNames>(request)) {
+    } else if (std::holds_alternative<net::BindNames>(request)) {
       co_return Error(errc::declined, "no names here");
     }
     co_return answer;
   }
 
-  std::map<std::uint32_t, agent::ConnectBridge> connected;
+  std::map<std::uint32_t, net::ConnectBridge> connected;
 };
 
 /// In place of HAProxy: accepts every plan.

@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "agent/cards/card_writer.hpp"
+#include "agent/store/record_writer.hpp"
 #include "tests/sim/seeds.hpp"
 #include "tests/sim/wired_herd.hpp"
 

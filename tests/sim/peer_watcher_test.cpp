@@ -1,5 +1,5 @@
 // What a node does about notices that went astray, seen by a peer that the test plays.
-#include "agent/peer_watcher.hpp"
+#include "agent/state/peer_watcher.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

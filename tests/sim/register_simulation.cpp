@@ -2,7 +2,7 @@
 
 #include <boost/asio/co_spawn.hpp>
 
-#include "agent/cards/card_writer.hpp"
+#include "agent/store/record_writer.hpp"
 
 namespace dockherd::sim {
 

@@ -1,8 +1,8 @@
-// Clients that change cards (agent/cards) through any agent of a simulated herd, and keep the
+// Clients that change cards (agent/store) through any agent of a simulated herd, and keep the
 // history of each card for the checker of linearizability.
 #pragma once
 
-#include "agent/cards/card.hpp"
+#include "agent/store/record.hpp"
 #include "tests/sim/register_history.hpp"
 #include "tests/sim/wired_herd.hpp"
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "agent/moving/specification_keeper.hpp"
-#include "agent/moving/superseded_watcher.hpp"
+#include "agent/controllers/reschedule/specification_backups.hpp"
+#include "agent/controllers/reschedule/superseded_watcher.hpp"
 #include "agent/state/reschedule_rules.hpp"
 #include "base/json_reader.hpp"
 #include "bus/envelope.hpp"

@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
+#include "tests/sim/action_driver.hpp"
 #include "tests/sim/checkers.hpp"
 #include "tests/sim/fault_driver.hpp"
 #include "tests/sim/random_source.hpp"
 #include "tests/sim/sim_host.hpp"
-#include "tests/sim/verb_driver.hpp"
 
 namespace dockherd::sim {
 

@@ -3,10 +3,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "agent/cards/card.hpp"
-#include "agent/jobs/job.hpp"
-#include "agent/moving/move_record.hpp"
-#include "agent/work/cluster.hpp"
+#include "agent/controllers/jobs/job.hpp"
+#include "agent/controllers/workloads/cluster.hpp"
+#include "agent/runtime/replace/move_record.hpp"
+#include "agent/store/record.hpp"
 #include "engine_api/networks/network_span.hpp"
 #include "placement/volume_home.hpp"
 #include "tests/sim/wired_herd.hpp"

@@ -13,7 +13,7 @@ EVERYWHERE = (*LIBRARIES, "tests", "bench")
 
 # What meets real sockets may ask the real clock: it is not part of a simulation.
 SHELLS = ("bus/zmq_transport.cpp", "bus/peer_link.hpp", "bus/beacon_discovery.cpp",
-          "bus/gossip_discovery.cpp", "agent/agent.cpp", "agent/privileged/net_server.cpp")
+          "bus/gossip_discovery.cpp", "agent/agent.cpp", "programs/net/net_server.cpp")
 
 # (pattern in code without comments, folders where it is banned, what to use, files exempt)
 BANNED = (
@@ -32,7 +32,7 @@ BANNED = (
      PRODUCT, "the one io_context; a thread pool for long computations", ("base/spdlog_library.cpp",)),
     (r"\bsleep_(for|until)\b(?=\s*\()(?<!clock\.sleep_until)(?<!clock_\.sleep_until)"
      r"(?<!clock->sleep_until)|\bstd::this_thread\b|(?<![\w:.>])u?sleep\s*\(",
-     ("bus", "docker_client", "placement", "http", "http_api", "engine_api", "herd_api", "agent"),
+     ("bus", "docker_client", "placement", "http", "http_api", "engine_api", "herd_api", "programs", "agent"),
      "Clock::sleep_until (base/clock.hpp)", ()),
     (r"(?<![\w.>])(::|std::)?(system|popen|vfork)\s*\(", PRODUCT,
      "a library call: a shell is never needed", ()),
@@ -40,7 +40,7 @@ BANNED = (
      "the node's seeded generator, so that a run can be repeated", ()),
     (r"\b(io|ioc|io_|io_context|io_context_|context|context_)\.stop\s*\(\s*\)", PRODUCT,
      "closing the task groups: stop() abandons what is under way", ()),
-    (r"\b(steady|system|high_resolution)_clock::now\s*\(", ("trust", "bus", "placement", "engine_api", "herd_api", "agent"),
+    (r"\b(steady|system|high_resolution)_clock::now\s*\(", ("trust", "bus", "placement", "engine_api", "herd_api", "programs", "agent"),
      "the Clock port (base/clock.hpp), so that time can be virtual", SHELLS),
 )
 

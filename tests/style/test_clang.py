@@ -89,7 +89,7 @@ def test_a_fault_is_found_in_a_source_and_a_header_of_every_folder(tmp_path: pat
         files[f"{folder}/planted.hpp"] = STANDARD_HEADERS + MOVED.replace("NAME", f"in_header_{number}")
         files[f"{folder}/planted.cpp"] = (f'#include "{folder}/planted.hpp"\n\n' +
                                           MOVED.replace("NAME", f"in_source_{number}"))
-    assert {"agent/jobs/planted.cpp", "tests/unit/agent/state/planted.hpp"} <= set(files)
+    assert {"agent/controllers/jobs/planted.cpp", "tests/unit/agent/state/planted.hpp"} <= set(files)
     findings = clang.tidy_all([planted(tmp_path, files)])
     assert places(findings, "bugprone-use-after-move") == {f"{name}:3" for name in files}
 

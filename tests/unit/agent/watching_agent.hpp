@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "agent/peer_watcher.hpp"
 #include "agent/state/docker_watcher.hpp"
 #include "agent/state/herd.hpp"
+#include "agent/state/peer_watcher.hpp"
 #include "tests/fakes/fake_docker.hpp"
 #include "tests/fakes/memory_network.hpp"
 #include "tests/fakes/virtual_clock.hpp"

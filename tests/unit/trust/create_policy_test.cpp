@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "trust/body_checks.hpp"
 #include "trust/call_policy.hpp"
-#include "trust/judges.hpp"
 #include "trust/log_options.hpp"
 #include "trust/ownership.hpp"
 

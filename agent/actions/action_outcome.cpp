@@ -1,0 +1,79 @@
+#include "agent/actions/action_outcome.hpp"
+
+#include "base/json_reader.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+/// `State` of an inspection; null when there is none.
+json state_in(const json& inspection) {
+  const json* state = find_member(inspection, "State");
+  return state != nullptr && state->is_object() ? *state : json();
+}
+
+bool is_true(const json& state, const char* key) {
+  const auto found = state.find(key);
+  return found != state.end() && found->is_boolean() && found->get<bool>();
+}
+
+std::string text_of(const json& state, const char* key) {
+  const auto found = state.find(key);
+  return found != state.end() && found->is_string() ? found->get<std::string>() : std::string();
+}
+
+ActOutcome done_if(bool done) {
+  return done ? ActOutcome::done : ActOutcome::not_done;
+}
+
+/// A container that does not run may have been started and have ended.
+ActOutcome outcome_of_start(const json& state) {
+  if (is_true(state, "Running")) return ActOutcome::done;
+  const bool never_ran = text_of(state, "StartedAt").starts_with("0001-");
+  return never_ran ? ActOutcome::not_done : ActOutcome::unclear;
+}
+
+}  // namespace
+
+bool is_in_doubt(const VerbReply& reply) {
+  Summary one;
+  count(reply, one);
+  return one.unknown > 0;
+}
+
+bool ends_process(const ContainerVerb& verb) {
+  if (verb.action == ContainerAction::stop) return true;
+  const std::string signal = verb.signal.value_or("KILL");
+  return verb.action == ContainerAction::kill &&
+         (signal == "KILL" || signal == "SIGKILL" || signal == "9");
+}
+
+ActOutcome outcome_of(const ContainerVerb& verb, const VerbReply& inspection) {
+  const bool removes =
+      verb.action == ContainerAction::remove || verb.action == ContainerAction::shutdown;
+  if (inspection.status == 404) return removes ? ActOutcome::done : ActOutcome::gone;
+  const json state = inspection.status == 200 ? state_in(docker_body_in(inspection.body)) : json();
+  if (!state.is_object()) return ActOutcome::under_way;  // The owner cannot say yet.
+  switch (verb.action) {
+    case ContainerAction::remove:
+    case ContainerAction::shutdown:
+      return text_of(state, "Status") == "removing" ? ActOutcome::under_way : ActOutcome::not_done;
+    case ContainerAction::stop:
+      return done_if(!is_true(state, "Running"));
+    case ContainerAction::kill:
+      // Another signal than KILL leaves no trace that could be read.
+      return !ends_process(verb) ? ActOutcome::unclear : done_if(!is_true(state, "Running"));
+    case ContainerAction::pause:
+      return done_if(is_true(state, "Paused"));
+    case ContainerAction::unpause:
+      return done_if(!is_true(state, "Paused"));
+    case ContainerAction::start:
+      return outcome_of_start(state);
+    case ContainerAction::restart:
+    case ContainerAction::inspect:
+      break;
+  }
+  return ActOutcome::unclear;
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,44 @@
+#include "agent/actions/own_answers.hpp"
+
+#include "agent/actions/replies.hpp"
+#include "base/json_reader.hpp"
+#include "base/limits.hpp"
+#include "base/version.hpp"
+
+namespace dockherd::agent {
+
+std::string encode_whoami(const trust::Principal& caller, bool asks_users,
+                          std::string_view hostname) {
+  const nlohmann::ordered_json answer{{"name", caller.name.empty() ? json() : json(caller.name)},
+                                      {"role", to_string(caller.role)},
+                                      {"asks_users", asks_users},
+                                      {"hostname", hostname},
+                                      {"version", version()}};
+  return answer.dump(-1, ' ', false, json::error_handler_t::replace);
+}
+
+std::string encode_templates(const TemplateStore& store) {
+  std::vector<std::string> entries;
+  std::size_t size = 0;
+  for (const std::string& name : store.names()) {
+    std::string entry = "{\"name\":" + quote_json(name);
+    Result<json> body = Error(errc::too_large, "not read: those before it make the list too long");
+    if (size < limits::json_bytes) body = store.load(name);
+    if (body) {
+      const json* image = find_member(*body, "Image");
+      entry += ",\"image\":" + dump_json(image == nullptr ? json() : *image);
+      entry += ",\"body\":" + dump_json(*body);
+    } else {
+      entry += ",\"error\":" + quote_json(body.error().message);
+    }
+    entries.push_back(entry + "}");
+    size += entries.back().size();
+  }
+  for (const std::string& file : store.nameless()) {
+    entries.push_back("{\"name\":" + quote_json(file) + ",\"error\":" +
+                      quote_json("not used: " + std::string(nameless_reason)) + "}");
+  }
+  return "{\"templates\":" + json_array(entries) + "}";
+}
+
+}  // namespace dockherd::agent

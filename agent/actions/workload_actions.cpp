@@ -1,0 +1,64 @@
+// Which fields the verbs of jobs and clusters have.
+#include <algorithm>
+
+#include "agent/actions/action_decoders.hpp"
+#include "base/split.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+struct WorkFields {
+  std::string_view action;
+  bool changes;
+  std::string_view names;
+};
+
+constexpr WorkFields work_fields[] = {
+    {"run-job", true,
+     "name image cmd env labels volumes memory cpus gpus network host workdir cluster array "
+     "parallel retries time priority after results log_size lost schedule"},
+    {"list-jobs", false, ""},
+    {"inspect-job", false, "name"},
+    {"job-logs", false, "name task tail"},
+    {"job-files", true, "name"},
+    {"cancel-job", true, "name"},
+    {"retry-job", true, "name all"},
+    {"delete-job", true, "name"},
+    {"create-cluster", true,
+     "name nodes image cmd env labels volumes memory cpus gpus host share workspace "
+     "workspace_image idle expire"},
+    {"up", true, "name body start"},
+    {"cluster-files", true, "name"},
+    {"list-clusters", false, "name"},
+    {"scale-cluster", true, "name nodes service"},
+    {"start-cluster", true, "name"},
+    {"stop-cluster", true, "name"},
+    {"extend-cluster", true, "name expire"},
+    {"open-cluster", true, "name"},
+    {"save-node", true, "name node image"},
+    {"delete-cluster", true, "name"},
+    {"list-settings", false, ""},
+    {"change-settings", true, "changes"},
+    {"work", true, "step body"},
+};
+
+}  // namespace
+
+Result<Verb> decode_work(const JsonReader& request, std::string_view action) {
+  const WorkFields& known =
+      *std::find_if(std::begin(work_fields), std::end(work_fields),
+                    [action](const auto& each) { return each.action == action; });
+  WorkVerb verb;
+  verb.action = action;
+  verb.changes = known.changes;
+  std::vector<std::string_view> names = split_at(known.names, " ");
+  for (const std::string_view name : names) {
+    if (const json* value = request.any(name)) verb.fields[std::string(name)] = *value;
+  }
+  names.insert(names.begin(), "action");
+  if (auto done = request.only(names); !done) return done.error();
+  return Verb(std::move(verb));
+}
+
+}  // namespace dockherd::agent

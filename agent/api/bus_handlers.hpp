@@ -1,0 +1,50 @@
+// Requests that arrive by the bus. One that says "local" is for this node's own daemon; any other
+// is a client's verb and is handled like one that came by HTTP.
+#pragma once
+
+#include <boost/asio/awaitable.hpp>
+
+#include "agent/api/action_service.hpp"
+#include "agent/runtime/action_executor.hpp"
+#include "agent/state/herd.hpp"
+#include "agent/state/peer_watcher.hpp"
+#include "bus/event_bus.hpp"
+#include "http_api/audit.hpp"
+
+namespace dockherd::agent {
+
+class BusHandlers {
+ public:
+  BusHandlers(Herd& herd, ClusterService& cluster, VerbExecutor& executor, PeerWatcher& peers,
+              NameClaims& claims, QuotaJudge& quotas, CreateKeys& keys)
+      : herd_(herd),
+        cluster_(cluster),
+        executor_(executor),
+        peers_(peers),
+        claims_(claims),
+        quotas_(quotas),
+        keys_(keys),
+        audit_(get_logger("audit"), herd.clock) {}
+
+  asio::awaitable<bus::Reply> handle(bus::IncomingRequest request);
+
+ private:
+  asio::awaitable<VerbReply> handle_local(bus::IncomingRequest request);
+  asio::awaitable<VerbReply> answer(Verb verb, NodeId from, TimePoint deadline,
+                                    bool deadline_given);
+  /// The answer of a node that is stopping: nothing was changed.
+  VerbReply declined() const;
+  /// A request that was sent without a timeout gets the one that the same verb has by HTTP.
+  TimePoint deadline_of(const bus::IncomingRequest& request, const Verb& verb) const;
+
+  Herd& herd_;
+  ClusterService& cluster_;
+  VerbExecutor& executor_;
+  PeerWatcher& peers_;
+  NameClaims& claims_;
+  QuotaJudge& quotas_;
+  CreateKeys& keys_;
+  http_api::AuditLog audit_;  ///< For requests that come from no agent.
+};
+
+}  // namespace dockherd::agent

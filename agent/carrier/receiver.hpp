@@ -1,9 +1,0 @@
-// Changes a folder as the sender's records say.
-#pragma once
-
-namespace dockherd::carrier {
-
-/// Returns at the end of the round, when all of it is on the disk.
-void receive_round(int root);
-
-}  // namespace dockherd::carrier

@@ -1,0 +1,139 @@
+#include "agent/claims/key_arbiter.hpp"
+
+#include <algorithm>
+
+#include "agent/claims/arbiters.hpp"
+#include "base/json_reader.hpp"
+#include "base/limits.hpp"
+#include "http_api/responses.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr std::chrono::hours remembered_for{1};
+/// Longer than the longest pull and the create after it.
+constexpr std::chrono::minutes net::longest_request{12};
+/// A lost agent that is back within this time goes on with its request.
+constexpr std::chrono::seconds may_be_back{3};
+
+}  // namespace
+
+std::vector<NodeId> key_judges(const Herd& herd, const std::string& key,
+                               const std::set<NodeId>& left_out) {
+  return judges_of(herd, "key " + key, left_out);
+}
+
+bool KeyJudge::is_judge(const std::string& key, const NodeId& node) const {
+  return is_judge_of(herd_, "key " + key, node, judges_of_a_key);
+}
+
+/// Forgets what has expired, and if there are still too many the one that expires next. False when
+/// all others are in use.
+bool KeyJudge::make_room() {
+  const TimePoint now = herd_.clock.now();
+  std::erase_if(entries_, [now](const auto& entry) {
+    const Entry& of_key = entry.second;
+    return of_key.until <= now && (of_key.token.empty() || of_key.lease <= now);
+  });
+  if (entries_.size() < limits::create_keys) return true;
+  auto oldest = entries_.end();
+  for (auto it = entries_.begin(); it != entries_.end(); ++it) {
+    if (!it->second.token.empty()) continue;
+    if (oldest == entries_.end() || it->second.until < oldest->second.until) oldest = it;
+  }
+  if (oldest == entries_.end()) return false;
+  entries_.erase(oldest);
+  return true;
+}
+
+VerbReply KeyJudge::judge(const NodeId& from, const ClaimKeyVerb& verb) {
+  if (!entries_.contains(verb.key) && !make_room()) {
+    return http_api::error_reply(Error(errc::busy, "too many creates with keys are under way"));
+  }
+  Entry& entry = entries_[verb.key];
+  const TimePoint now = herd_.clock.now();
+  // A claim whose lease is over does not count: the notice of its end may have been lost.
+  if (!entry.token.empty() && now < entry.lease && entry.token != verb.token) {
+    Error under_way(errc::docker_refused, "a create with this key is under way");
+    under_way.docker_status = 409;
+    return http_api::error_reply(under_way);
+  }
+  entry.from = from;
+  entry.token = verb.token;
+  entry.lease = now + net::longest_request;
+  if (entry.until <= now) entry.given.clear();
+  json given = json::object();
+  for (const auto& [item, host] : entry.given) given[std::to_string(item)] = host;
+  return {200, dump_json(json{{"given", std::move(given)}})};
+}
+
+Result<void> KeyJudge::noted(const NodeId& from, const std::string& notice) {
+  auto news = decode_key_news(notice);
+  if (!news) return news.error();
+  if (!news->token) return remember(news->key, std::move(news->given));
+  auto entry = entries_.find(news->key);
+  const bool is_free = entry == entries_.end() || entry->second.token.empty();
+  if (is_free) {
+    // An agent that judges in place of a lost one hears of running requests like this.
+    if (news->ended || (entry == entries_.end() && !make_room())) return {};
+    entry = entries_.try_emplace(news->key).first;
+    entry->second.from = from;
+    entry->second.token = *news->token;
+  } else if (entry->second.from != from || entry->second.token != *news->token) {
+    return {};
+  }
+  const TimePoint now = herd_.clock.now();
+  entry->second.lease = now + net::longest_request;
+  for (auto& [item, host] : news->given) {
+    if (host.empty()) {
+      entry->second.given.erase(item);
+    } else {
+      entry->second.given[item] = std::move(host);
+    }
+    entry->second.until = now + remembered_for;
+  }
+  if (news->ended) {
+    entry->second.token.clear();
+    if (entry->second.given.empty()) entries_.erase(entry);
+  }
+  return {};
+}
+
+Result<void> KeyJudge::remember(const std::string& key, KeyPlaces places) {
+  if (!entries_.contains(key) && !make_room()) return {};
+  Entry& entry = entries_[key];
+  entry.given.merge(places);
+  entry.until = herd_.clock.now() + remembered_for;
+  return {};
+}
+
+void KeyJudge::hand_on(const std::string& key, const Entry& entry, const NodeId& judge) {
+  if (judge == herd_.self() || entry.given.empty() || herd_.clock.now() >= entry.until) return;
+  KeyNews news;
+  news.key = key;
+  news.given = entry.given;
+  herd_.bus.notify(judge, std::string(topic_key), encode_key_news(news));
+}
+
+void KeyJudge::tell(const NodeId& peer) {
+  for (auto& [key, entry] : entries_) {
+    if (entry.from == peer) entry.lease = herd_.clock.now() + net::longest_request;
+    if (is_judge(key, peer)) hand_on(key, entry, peer);
+  }
+}
+
+/// Passes on what this judge knows when the other judge of a key is lost. The new judge may have
+/// been there all the time, and so was not told when it joined. Without this, nobody would know
+/// once both judges have been lost, one after the other.
+void KeyJudge::on_lost(const NodeId& peer) {
+  for (auto& [key, entry] : entries_) {
+    if (entry.from == peer) entry.lease = std::min(entry.lease, herd_.clock.now() + may_be_back);
+    if (entry.given.empty() || !is_judge(key, peer)) continue;
+    std::vector<NodeId> judges = key_judges(herd_, key);
+    if (judges.size() > judges_of_a_key) judges.resize(judges_of_a_key);
+    for (const NodeId& judge : judges) hand_on(key, entry, judge);
+  }
+}
+
+}  // namespace dockherd::agent

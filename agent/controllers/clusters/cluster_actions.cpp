@@ -1,0 +1,220 @@
+#include "agent/controllers/clusters/cluster_actions.hpp"
+
+#include "agent/controllers/clusters/cluster_host.hpp"
+#include "agent/controllers/clusters/cluster_setup.hpp"
+#include "agent/controllers/workloads/owners.hpp"
+#include "base/split.hpp"
+#include "docker_client/docker_requests.hpp"
+#include "engine_api/images/own_images.hpp"
+#include "engine_api/images/tar_writer.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+/// A workspace writes its token here. Viewers can read a container's variables and logs, but not
+/// its files.
+constexpr const char* token_file = "/tmp/workspace-token";
+constexpr std::uint64_t longest_token = 256;
+
+std::string state_of(const Cluster& cluster, const ClusterPlan& plan) {
+  const bool is_wished = cluster.fulfilled != cluster.wish;
+  if (cluster.deleted != 0) return "deleting";
+  if (cluster.is_refused) return "failed";
+  if (!cluster.stopped.empty()) return is_wished ? "stopping" : "stopped";
+  if (is_wished) return plan.has_failed ? "failed" : "starting";
+  return plan.missing.empty() ? "ready" : "degraded";
+}
+
+json cluster_row(const WorkParts& parts, const Cluster& cluster, const ClusterView& view,
+                 const trust::Principal& caller) {
+  ClusterPlan plan = plan_cluster(cluster, view);
+  if (cluster.deleted != 0) {
+    plan.missing.clear();
+    for (const std::string& host : hosts_away(parts, cluster))
+      plan.missing.push_back(host + " is away");
+  }
+  const std::string stuck = parts.writer.why_stuck(
+      parts.cards.last_of(clusters_prefix + cluster.name), working_hosts(parts.herd));
+  for (const std::string& problem : {cluster.problem, stuck}) {
+    if (!problem.empty()) plan.missing.insert(plan.missing.begin(), problem);
+  }
+  json row = row_of(cluster, caller), nodes = json::array(), services = json::object();
+  for (const auto& [service, settings] : cluster.services) {
+    services[service] = {{"image", find_text(settings.container, "Image")},
+                         {"replicas", settings.replicas}};
+    for (std::int64_t number = 1; number <= settings.replicas; ++number) {
+      const std::string name = service + "-" + std::to_string(number);
+      const SeenNode& node = plan.nodes[name];
+      nodes.push_back({{"name", name},
+                       {"container", cluster.container_of(name)},
+                       {"id", node.id},
+                       {"host", node.id.empty() ? plan.placed[name] : node.host},
+                       {"state", node.id.empty() ? "missing" : node.state}});
+    }
+  }
+  row.update({{"state", state_of(cluster, plan)},
+              {"missing", plan.missing},
+              {"stopped", cluster.stopped},
+              {"nodes", nodes},
+              {"services", services},
+              {"limits", cluster.limits},
+              {"share", cluster.share},
+              {"home", cluster.home},
+              {"workspace", !cluster.domain.empty()},
+              {"idle", cluster.idle},
+              {"expires", cluster.expires}});
+  return row;
+}
+
+asio::awaitable<Result<json>> list_clusters(const WorkParts& parts, trust::Principal caller,
+                                            std::optional<std::string> name) {
+  auto cards = parts.cards.all(clusters_prefix);
+  if (name) {
+    auto card = find_work(parts, caller, clusters_prefix, *name);
+    if (!card) co_return card.error();
+    cards.assign(1, *card);
+  }
+  std::vector<Cluster> clusters;
+  json answer{{"clusters", json::array()}};
+  for (const auto& card : cards) {
+    if (!may_see(caller, *card)) continue;
+    auto cluster = body_of<Cluster>(*card);
+    if (!cluster && name) co_return cluster.error();
+    cluster ? clusters.push_back(std::move(*cluster))
+            : answer["unreadable"].push_back(cluster.error().message);
+  }
+  auto views = co_await survey_clusters(parts, clusters);
+  for (const Cluster& cluster : clusters)
+    answer["clusters"].push_back(cluster_row(parts, cluster, views[cluster.name], caller));
+  co_return answer;
+}
+
+asio::awaitable<Result<engine_api::FoundContainer>> find_node(const WorkParts& parts,
+                                                              const Cluster& cluster,
+                                                              std::string node) {
+  const std::vector asked(1, cluster);
+  auto views = co_await survey_clusters(parts, asked);
+  const ClusterPlan plan = plan_cluster(cluster, views[cluster.name]);
+  if (!plan.nodes.contains(node))
+    co_return Error(errc::not_found,
+                    "no node " + quote_json(node) + " of " + cluster.short_name() + " is there");
+  co_return co_await parts.hosts.find(plan.nodes.at(node).id);
+}
+
+asio::awaitable<Result<json>> open_workspace(const WorkParts& parts, Cluster cluster) {
+  const NodeSettings& settings = parts.herd.settings;
+  if (cluster.domain.empty())
+    co_return conflict(cluster.short_name() + " has no workspace: create one with --workspace");
+  if (!cluster.stopped.empty())
+    co_return conflict(cluster.short_name() + " is stopped: start it first");
+  if (!parts.hosts.serves_all_ports())
+    co_return conflict(settings.hostname + " serves no names on the web: see \"dockherd doctor\"");
+  auto workspace = co_await find_node(parts, cluster, std::string(workspace_service) + "-1");
+  if (!workspace) co_return workspace.error();
+  const auto archive = co_await parts.outside.read_small(workspace->id, token_file);
+  const auto files = engine_api::files_in(archive ? *archive : std::string_view());
+  const auto words =
+      split_at(files.empty() ? "" : files.begin()->second.substr(0, longest_token), " \r\n");
+  if (words.empty())
+    co_return conflict("the workspace has not started yet, or does not write " +
+                       std::string(token_file));
+  const bool is_secure = !settings.web_certificates.empty() && cluster.domain != "localhost";
+  const std::string path = "/?token=" + docker_client::url_encode(words.front());
+  co_return json{{"url", (is_secure ? "https://" : "http://") + cluster.workspace_host() + path},
+                 {"host", cluster.workspace_host()},
+                 {"path", path},
+                 {"entry_port", settings.entry_port + 1}};
+}
+
+/// Their home makes the container; without one any host can.
+asio::awaitable<Result<json>> offer_shared_files(const WorkParts& parts, Cluster cluster) {
+  if (cluster.share.empty() || cluster.deleted != 0)
+    co_return conflict(cluster.short_name() + " has no shared files");
+  const auto agents =
+      parts.herd.nodes.named(cluster.home.empty() ? parts.herd.settings.hostname : cluster.home);
+  if (agents.empty())
+    co_return Error(errc::peer_lost, "its files are on " + cluster.home + ", which is away");
+  const auto id = co_await ask_step(parts.herd, agents.front(), "offer", cluster,
+                                    parts.herd.settings.new_container_timeout);
+  if (!id) co_return id.error();
+  co_return json{{"container", *id}};
+}
+
+asio::awaitable<Result<json>> save_node(const WorkParts& parts, Cluster cluster, Fields& fields,
+                                        trust::Principal caller) {
+  const std::string image = fields.text("image"),
+                    name = fields.has("node") ? fields.text("node") : "node-1";
+  fields.expect(!image.empty(), "image", "a name for the image");
+  fields.expect(cluster.domain.empty() || name != std::string(workspace_service) + "-1", "node",
+                "another than the workspace, whose token would be in the image");
+  if (auto done = fields.verdict(); !done) co_return done.error();
+  auto node = co_await find_node(parts, cluster, name);
+  if (!node) co_return node.error();
+  const HostDaemon host(parts, node->node);
+  auto container = co_await host.find("/containers/" + node->id + "/json?size=1");
+  if (!container) co_return container.error();
+  // A commit cannot take labels away.
+  json labels = json::object(), left_out = json::array();
+  for (const auto& [key, value] : member_at(*container, {"Config", "Labels"}).items()) {
+    if (key.starts_with("dockherd.")) labels[key] = "";
+  }
+  for (const json& mount : member_at(*container, {"Mounts"}))
+    left_out.push_back(find_text(mount, "Destination"));
+  if (!caller.is_admin()) {
+    const auto bytes = static_cast<std::int64_t>(amount_at(*container, {"SizeRootFs"}));
+    if (auto done = co_await parts.outside.judge_image(caller.name, image, bytes); !done)
+      co_return done.error();
+    labels[engine_api::image_maker_label] = caller.name;
+  }
+  const std::size_t folder = image.rfind('/') + 1;
+  const auto [last, tag] = halves_of(std::string_view(image).substr(folder), ':', "latest");
+  const std::string target = "/commit?container=" + node->id + "&repo=" +
+                             docker_client::url_encode(image.substr(0, folder).append(last)) +
+                             "&tag=" + docker_client::url_encode(tag);
+  json config{{"Labels", labels}};
+  if (auto done = co_await host.post(target, std::move(config)); !done) co_return done.error();
+  if (auto done = co_await parts.outside.spread_image(host.name(), image); !done)
+    co_return done.error();
+  co_return json{{"image", image}, {"left_out", left_out}};
+}
+
+}  // namespace
+
+asio::awaitable<Result<json>> serve_cluster_verb(const WorkParts& parts, JobVerbs& jobs,
+                                                 WorkVerb verb, trust::Principal caller) {
+  Fields fields(verb.fields);
+  const std::string& action = verb.action;
+  const auto name = fields.has("name") ? std::optional(fields.text("name")) : std::nullopt;
+  Result<void> changed;
+  if (action == "create-cluster" || action == "up") {
+    changed = co_await set_up_cluster(parts, verb, caller);
+  } else if (action != "list-clusters") {
+    auto card = find_work(parts, caller, clusters_prefix, name.value_or(""));
+    if (!card) co_return card.error();
+    if (action == "delete-cluster") {
+      std::string id = find_text((*card)->body, "id");
+      if (auto done = co_await jobs.end_jobs_of(std::move(id), true); !done) co_return done.error();
+      co_return co_await delete_work(parts, *card);
+    }
+    const auto read = body_of<Cluster>(**card);
+    if (!read) co_return read.error();
+    const Cluster& cluster = *read;
+    if (action == "open-cluster") co_return co_await open_workspace(parts, cluster);
+    if (action == "cluster-files") co_return co_await offer_shared_files(parts, cluster);
+    if (action == "save-node") co_return co_await save_node(parts, cluster, fields, caller);
+    const CardEdit turn = editing(cluster, [&](Cluster& now) {
+      action == "start-cluster" ? now.start(parts.now()) : now.stop("on request");
+      return Result<void>();
+    });
+    if (action == "scale-cluster") changed = co_await scale_cluster(parts, cluster, fields);
+    if (action == "extend-cluster")
+      changed = co_await extend_cluster(parts, cluster, fields, caller);
+    if (action == "start-cluster" || action == "stop-cluster")
+      changed = co_await parts.writer.change((*card)->key, turn);
+  }
+  if (!changed) co_return changed.error();
+  co_return co_await list_clusters(parts, caller, name);
+}
+
+}  // namespace dockherd::agent

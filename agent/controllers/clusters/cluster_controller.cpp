@@ -1,0 +1,242 @@
+#include "agent/controllers/clusters/cluster_controller.hpp"
+
+#include <algorithm>
+
+#include "agent/controllers/workloads/owners.hpp"
+#include "agent/controllers/workloads/shared_time.hpp"
+#include "base/durations.hpp"
+#include "base/parallel.hpp"
+#include "base/text.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr std::size_t nodes_changed_at_once = 8, nodes_changed_in_a_pass = 32;
+/// Between two looks: a tenth of the time since the last wish, within these.
+constexpr std::chrono::milliseconds quickest_pace{200}, slowest_pace{30'000};
+constexpr std::int64_t longest_notice_seconds = 86'400;
+
+std::string service_of(const std::string& node) {
+  return node.substr(0, node.rfind('-'));
+}
+
+json verb_for(const Cluster& cluster, const NodeChange& change) {
+  json verb{{"action", change.action}};
+  const std::string service = service_of(change.node);
+  // A node that is replaced may have a database in an anonymous volume.
+  if (change.action == "shutdown-container")
+    verb["volumes"] = cluster.services.contains(service) && !cluster.nodes().contains(change.node);
+  if (!change.id.empty()) {
+    verb["id"] = change.id;
+    return verb;
+  }
+  verb["name"] = cluster.container_of(change.node);
+  verb["body"] = cluster.body_of(change.node, service);
+  // So that it goes to the host that has their contents.
+  verb["volumes"].swap(verb["body"]["HostConfig"]["Binds"]);
+  return verb;
+}
+
+/// Any host may get a node and be lost before it has said so. A deletion must wait for it then.
+asio::awaitable<Result<void>> note_possible_hosts(const WorkParts& parts, const Cluster& cluster) {
+  const CardEdit edit = editing(cluster, [&parts](Cluster& now) {
+    now.used.merge(working_hosts(parts.herd));
+    return Result<void>();
+  });
+  co_return co_await parts.writer.change(clusters_prefix + cluster.name, edit);
+}
+
+/// No node is removed for one whose image cannot be had.
+asio::awaitable<Result<void>> fetch_new_images(const WorkParts& parts, const Cluster& cluster,
+                                               const std::vector<NodeChange>& changes) {
+  const auto wanted = cluster.nodes();
+  std::set<std::string> services;
+  for (const NodeChange& change : changes) {
+    if (change.action != "shutdown-container" || !wanted.contains(change.node)) continue;
+    const auto agents = parts.herd.nodes.named(change.host);
+    if (agents.empty() || !services.insert(wanted.at(change.node)).second) continue;
+    const json& body = cluster.services.at(wanted.at(change.node)).container;
+    json question{{"image", find_text(body, "Image")}};
+    const auto fetched = co_await ask_step(parts.herd, agents.front(), "image", std::move(question),
+                                           parts.herd.settings.new_container_timeout);
+    if (!fetched) co_return of_host(change.node + " stays as it is", fetched.error());
+  }
+  co_return Result<void>();
+}
+
+}  // namespace
+
+void ClusterKeeper::look() {
+  const TimePoint now = parts_.herd.clock.now();
+  std::map<std::string, Pace> paces;
+  for (const auto& card : parts_.cards.all(clusters_prefix)) {
+    const std::string id = find_text(card->body, "id");
+    Pace& pace = paces[id] = paces_[id];
+    if (const auto wish = static_cast<std::int64_t>(amount_at(card->body, {"wish"}));
+        wish != pace.wish)
+      pace = {wish, now, now};
+    if (amount_at(card->body, {"deleted"}) != 0 || !keeper_.is_sure_of(*card) || now < pace.next ||
+        !keeper_.is_free(card->key))
+      continue;
+    pace.next = now + std::clamp<Duration>((now - pace.wished) / 10, quickest_pace, slowest_pace);
+    // Lists name one that cannot be read.
+    if (auto cluster = body_of<Cluster>(*card); cluster)
+      keeper_.begin(card->key, tend(std::move(*cluster)), std::chrono::seconds(1));
+  }
+  paces_ = std::move(paces);
+}
+
+asio::awaitable<Result<void>> ClusterKeeper::tend(Cluster cluster) {
+  const std::vector asked(1, cluster);
+  auto views = co_await survey_clusters(parts_, asked);
+  const ClusterPlan plan = plan_cluster(cluster, views[cluster.name]);
+  const std::vector<NodeChange> due = changes_due(cluster, plan);
+  std::set<std::string> started;
+  for (const auto& [name, node] : plan.nodes) {
+    if (node.state == "running") started.insert(name);
+  }
+  const auto is_due = [&due](std::string_view action) {
+    return std::ranges::count(due, action, &NodeChange::action) > 0;
+  };
+  const bool creates = is_due("create-container");
+  if (creates) {
+    if (auto done = co_await note_possible_hosts(parts_, cluster); !done) co_return done.error();
+  }
+  Result<void> applied;
+  if (!due.empty()) {
+    applied = co_await apply(cluster, due, started);
+    // A program that ends at once is not to be seen running.
+    if (is_due("start-container")) co_await parts_.pause(std::chrono::seconds(1));
+    if (applied) paces_[cluster.id].next = {};
+  }
+  const CardEdit edit = editing(cluster, [&](Cluster& now) {
+    now.placed = plan.placed;
+    // A host that has not answered since the last create may have a node that nobody has seen.
+    std::erase_if(now.used, [&](const std::string& host) {
+      return parts_.writer.is_forgotten(host) || (!creates && views[cluster.name].contains(host));
+    });
+    for (const auto& [node, host] : plan.placed) now.used.insert(host);
+    if (!now.home.empty()) now.used.insert(now.home);
+    now.is_home_forgotten = plan.is_home_forgotten;
+    // Another keeper may have finished meanwhile.
+    if (now.wish != cluster.wish || now.fulfilled == now.wish) return Result<void>();
+    now.started.insert(started.begin(), started.end());
+    now.problem = applied ? "" : shortened(applied.error().message, 1'000);
+    now.is_refused = !applied && applied.error().code == errc::docker_refused &&
+                     applied.error().docker_status != 409 && applied.error().docker_status != 503;
+    now.is_refused |= plan.is_home_forgotten && now.stopped.empty();
+    if (plan.missing.empty() || now.is_refused) now.fulfilled = now.wish;
+    if (plan.missing.empty()) now.is_up = now.stopped.empty();
+    return Result<void>();
+  });
+  if (json body = cluster; edit(body) && body != json(cluster)) {
+    if (auto done = co_await parts_.writer.change(clusters_prefix + cluster.name, edit); !done)
+      co_return done.error();
+  }
+  if (auto done = co_await follow_clock(cluster, plan); !done) co_return done.error();
+  co_return applied;
+}
+
+asio::awaitable<Result<void>> ClusterKeeper::apply(Cluster cluster, std::vector<NodeChange> changes,
+                                                   std::set<std::string>& started) {
+  if (cluster.stopped.empty()) {
+    // The network must be somewhere, and the files served, before a node is placed.
+    const auto home = parts_.herd.nodes.named(cluster.home);
+    Result<void> provided;
+    if (home.empty()) {
+      provided = co_await parts_.outside.provide_network(cluster.network(), cluster.owner);
+    } else if (auto answer = co_await ask_step(parts_.herd, home.front(), "provide", cluster,
+                                               parts_.herd.settings.new_container_timeout);
+               !answer) {
+      provided = answer.error();
+    }
+    if (!provided) co_return provided;
+  }
+  changes.resize(std::min(changes.size(), nodes_changed_in_a_pass));
+  if (auto done = co_await fetch_new_images(parts_, cluster, changes); !done) co_return done;
+  std::vector<json> verbs;
+  std::size_t at_once = nodes_changed_at_once;
+  for (const NodeChange& change : changes) {
+    // The first container of a volume decides where the others go.
+    if (member_at(verbs.emplace_back(verb_for(cluster, change)), {"volumes"}).is_array())
+      at_once = 1;
+  }
+  const auto answers = std::make_shared<std::vector<Result<json>>>(verbs.size());
+  IndexedTask each = [this, verbs, answers, owner = principal_of(parts_.herd, cluster.owner)](
+                         std::size_t index) -> asio::awaitable<void> {
+    // The nodes of a user who is gone can still be stopped.
+    const trust::Principal caller =
+        verbs[index]["action"] == "stop-container" ? trust::Principal() : owner;
+    const VerbReply reply = co_await parts_.execute(dump_json(verbs[index]), caller);
+    (*answers)[index] = answer_in(reply.status, reply.body);
+  };
+  co_await for_each_index(parts_.herd.tasks, "nodes", verbs.size(), at_once, std::move(each));
+  Result<void> outcome;
+  for (std::size_t i = 0; i < changes.size(); ++i) {
+    const auto& answer = (*answers)[i];
+    if (answer && changes[i].action == "start-container") started.insert(changes[i].node);
+    if (!answer && outcome) outcome = of_host(changes[i].node, answer.error());
+  }
+  co_return outcome;
+}
+
+bool ClusterKeeper::is_idle(const Cluster& cluster, const ClusterPlan& plan) {
+  if (cluster.idle == 0 || !cluster.stopped.empty() || plan.nodes.size() < plan.placed.size())
+    return false;
+  if (cluster.fulfilled != cluster.wish && !plan.changes.empty()) return false;  // It is starting.
+  std::int64_t quiet = parts_.now() - cluster.touched;
+  for (const auto& [name, node] : plan.nodes) {
+    if (node.state == "running") quiet = std::min(quiet, node.quiet);
+  }
+  for (const auto& [name, entry] : book_.read()) {
+    const JobProgress& job = entry.job->progress;
+    if (entry.job->cluster_id == cluster.id && !job.is_cancelled)
+      quiet = job.ended == 0 ? 0 : std::min(quiet, parts_.now() - job.ended);
+  }
+  return quiet >= cluster.idle;
+}
+
+asio::awaitable<Result<void>> ClusterKeeper::follow_clock(Cluster cluster,
+                                                          const ClusterPlan& plan) {
+  const std::int64_t notice = std::min(cluster.lifetime / 4, longest_notice_seconds);
+  std::int64_t left = cluster.expires - parts_.now();
+  if (cluster.expires != 0 && left <= (cluster.warned_of == cluster.expires ? 0 : notice)) {
+    const SharedTime time = co_await ask_time(parts_, clusters_prefix + cluster.name);
+    left = cluster.expires - time.earliest;
+  }
+  const bool expires = cluster.expires != 0 && left <= 0 && cluster.warned_of == cluster.expires;
+  const bool warns = cluster.expires != cluster.warned_of && cluster.expires != 0 && left <= notice;
+  if (!expires && !warns && !is_idle(cluster, plan)) co_return Result<void>();
+  std::string event, text;
+  const CardEdit edit = editing(cluster, [&](Cluster& now) -> Result<void> {
+    if (now.expires != cluster.expires || now.touched != cluster.touched)
+      return conflict("its owner has been there");
+    if (expires) {
+      now.deleted = parts_.now();
+      event = "cluster-expired";
+      text = "has expired, and is deleted";
+    } else if (warns) {
+      now.warned_of = now.expires;
+      event = "cluster-expires";
+      text = "is deleted in " + duration_text(left) + " unless it is extended";
+    } else {
+      now.stop("idle for " + duration_text(now.idle));
+      event = "cluster-idle";
+      text = "is stopped: " + now.stopped;
+    }
+    return {};
+  });
+  if (auto done = co_await parts_.writer.change(clusters_prefix + cluster.name, edit); !done)
+    co_return done.error();
+  parts_.herd.log->info("cluster {} name={}", text, cluster.name);
+  webhook_.tell(event, "cluster " + cluster.name + " " + text,
+                {{"id", cluster.id},
+                 {"name", cluster.name},
+                 {"owner", cluster.owner},
+                 {"expires", cluster.expires}});
+  if (expires) co_return co_await jobs_.end_jobs_of(cluster.id, false);
+  co_return Result<void>();
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,275 @@
+#include "agent/controllers/clusters/cluster_host.hpp"
+
+#include <utility>
+
+#include "agent/controllers/clusters/shared_files.hpp"
+#include "agent/controllers/workloads/tools.hpp"
+#include "agent/runtime/own_containers.hpp"
+#include "base/move_names.hpp"
+#include "base/workload_names.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr std::chrono::seconds files_look{3}, files_stay{60}, pull_look{1};
+constexpr std::chrono::milliseconds provision_look{10};
+
+/// Its name as a node; empty for a task.
+std::string node_name(const Cluster& cluster, const WorkContainer& container) {
+  const std::string node = container.name.substr(0, container.name.find('.'));
+  return container.name == cluster.container_of(node) &&
+                 !container.label(cluster_node_label).empty()
+             ? node
+             : "";
+}
+
+}  // namespace
+
+/// Images pass labels on, and users may set any.
+std::map<std::string, WorkContainer> ClusterHost::containers_of(const Cluster& cluster) const {
+  std::map<std::string, WorkContainer> own;
+  for (const auto& [id, each] : parts_.containers) {
+    if (each.label(cluster_label) != cluster.name ||
+        each.label(trust::owner_label) != cluster.owner)
+      continue;
+    if (!node_name(cluster, each).empty() || is_task(each.name, each.label(task_label)) ||
+        is_leaving(each.name, id) || serves_a_move(each.name, each.label(move_label)))
+      own.emplace(id, each);
+  }
+  return own;
+}
+
+asio::awaitable<Result<void>> ClusterHost::provide_for(const json& body, TimePoint deadline) {
+  const std::string name = find_text(member_at(body, {"Labels"}), cluster_label);
+  if (name.empty() ||
+      find_text(member_at(body, {"HostConfig"}), "NetworkMode") != network_of_cluster(name))
+    co_return Result<void>();
+  auto cluster = parts_.read<Cluster>(clusters_prefix + name);
+  if (!cluster) co_return cluster.error();
+  if (cluster->id.empty() || cluster->deleted != 0 ||
+      find_text(member_at(body, {"Labels"}), trust::owner_label) != cluster->owner)
+    co_return Error(errc::not_found, "it knows no cluster " + name);
+  co_return co_await provide(std::move(*cluster), deadline);
+}
+
+asio::awaitable<Result<void>> ClusterHost::provide(Cluster cluster, TimePoint deadline) {
+  const auto provision = begin(cluster);
+  while (provision->is_under_way) {
+    if (parts_.herd.clock.now() > deadline)
+      co_return Error(errc::not_begun, "the cluster's network and files are not there yet");
+    co_await parts_.pause(provision_look);
+  }
+  co_return provision->outcome;
+}
+
+asio::awaitable<Result<json>> ClusterHost::fetch_image(std::string image) {
+  const HostDaemon own(parts_);
+  const auto known = co_await own.inspect_image(image);
+  if (!known) co_return known.error();
+  if (!known->is_null()) co_return json::object();
+  const auto pulled = co_await parts_.executor.puller().pull(image, docker_client::Headers(),
+                                                             parts_.herd.clock.now() + pull_look);
+  if (pulled) co_return json::object();
+  if (pulled.error().code == errc::image_pulling) co_return pulled.error();
+  Error missing(errc::docker_refused, "No such image: " + image + ": " + pulled.error().message);
+  missing.docker_status = 404;
+  co_return missing;
+}
+
+std::shared_ptr<ClusterHost::Provision> ClusterHost::begin(const Cluster& cluster) {
+  auto& provision = provisions_[cluster.id];
+  if (!provision) provision = std::make_shared<Provision>();
+  provision->needed = parts_.herd.clock.now();
+  if (!std::exchange(provision->is_under_way, true))
+    parts_.herd.tasks.spawn("cluster", carry_out(cluster, provision));
+  return provision;
+}
+
+asio::awaitable<void> ClusterHost::carry_out(Cluster cluster,
+                                             std::shared_ptr<Provision> provision) {
+  const HostDaemon own(parts_);
+  Result<void> outcome;
+  const auto network = co_await own.find("/networks/" + cluster.network());
+  if (!network) outcome = network.error();
+  if (network && (network->is_null() ||
+                  find_text(member_at(*network, {"Labels"}), trust::owner_label) != cluster.owner))
+    outcome = co_await parts_.outside.provide_network(cluster.network(), cluster.owner);
+  if (outcome && !cluster.share.empty()) {
+    const auto is_new = co_await provide_files(parts_, cluster);
+    if (!is_new) outcome = Error(errc::declined, "no shared files: " + is_new.error().message);
+    if (is_new && (*is_new || !provision->has_succeeded)) co_await revive(cluster, *is_new);
+  }
+  provision->has_succeeded |= outcome.has_value();
+  provision->outcome = outcome;
+  provision->is_under_way = false;
+  provision->ended = parts_.herd.clock.now();
+}
+
+/// Starts the nodes that Docker could not start without their files. A volume is mounted anew only
+/// when all its containers have stopped.
+asio::awaitable<void> ClusterHost::revive(const Cluster& cluster, bool lost_files) {
+  const HostDaemon own(parts_);
+  const auto containers = containers_of(cluster);
+  std::vector<std::string> nodes;
+  for (const auto& [id, container] : containers) {
+    const auto inspection = co_await own.inspect(id);
+    if (!inspection) continue;
+    const json& state = member_at(*inspection, {"State"});
+    const bool stops = lost_files && member_at(state, {"Running"}) == true;
+    if (stops) co_await act_on(parts_, id, ContainerAction::stop);
+    if (!node_name(cluster, container).empty() &&
+        (stops || find_text(state, "Error").find(cluster.id) != std::string::npos))
+      nodes.push_back(id);
+  }
+  if (!cluster.stopped.empty()) co_return;
+  for (const std::string& id : nodes) co_await act_on(parts_, id, ContainerAction::start);
+}
+
+asio::awaitable<void> ClusterHost::withdraw(std::string id, std::shared_ptr<Provision> provision) {
+  co_await withdraw_files(parts_, id);
+  provision->outcome = Error(errc::busy, "the cluster's files were just unmounted");
+  provision->is_under_way = false;
+  provisions_.erase(id);
+}
+
+void ClusterHost::look() {
+  const TimePoint now = parts_.herd.clock.now();
+  std::set<std::string> here;
+  for (const auto& [id, container] : parts_.containers)
+    here.insert(clusters_prefix + container.label(cluster_label));
+  for (const auto& card : parts_.cards.all(clusters_prefix)) {
+    const bool is_home = find_text(card->body, "home") == parts_.herd.settings.hostname;
+    const auto provision = provisions_.find(find_text(card->body, "id"));
+    const bool is_known = provision != provisions_.end();
+    if (!card->is_sure || amount_at(card->body, {"deleted"}) != 0) continue;
+    if (!is_home && !here.contains(card->key)) {
+      if (is_known && now - provision->second->needed > files_stay &&
+          !std::exchange(provision->second->is_under_way, true))
+        parts_.herd.tasks.spawn("cluster", withdraw(provision->first, provision->second));
+      continue;
+    }
+    const auto read = body_of<Cluster>(*card);
+    if (!read) continue;
+    const Cluster& cluster = *read;
+    if (!is_known || now - provision->second->ended > files_look) begin(cluster);
+    if (cluster.idle == 0) continue;
+    for (const auto& [id, container] : containers_of(cluster)) {
+      if (container.state == "running" && !node_name(cluster, container).empty())
+        idle_.watch(id, std::chrono::seconds(std::min<std::int64_t>(cluster.idle / 4, 60)));
+    }
+  }
+  idle_.forget_stopped();
+}
+
+ClusterPart ClusterHost::part_of(const Cluster& cluster) const {
+  ClusterPart part;
+  std::set<std::string> own;
+  for (const auto& [id, each] : containers_of(cluster)) {
+    const std::string node = node_name(cluster, each);
+    part.is_moving |= node.empty() && !is_task(each.name, each.label(task_label));
+    if (node.empty()) continue;
+    part.nodes.push_back({node, id, parts_.herd.settings.hostname, each.label(cluster_node_label),
+                          each.state, each.status, idle_.quiet_seconds(id),
+                          std::string(docker_client::health_name(each.health))});
+    own.insert(node);
+  }
+  if (own.empty() && cluster.home != parts_.herd.settings.hostname) return part;
+  const bool is_linked = parts_.networks.is_linked(cluster.network());
+  for (const auto& [node, service] : cluster.nodes()) {
+    if (is_linked ? !parts_.networks.resolves(node, cluster.network()) : !own.contains(node))
+      part.unresolved.insert(node);
+  }
+  const auto provision = provisions_.find(cluster.id);
+  if (provision != provisions_.end() && !provision->second->outcome) {
+    part.files_problem = provision->second->outcome.error().message;
+  } else if (!cluster.share.empty() &&
+             (provision == provisions_.end() || !provision->second->has_succeeded)) {
+    part.files_problem = "the shared files are being mounted";
+  }
+  return part;
+}
+
+asio::awaitable<Result<json>> ClusterHost::survey(std::vector<std::string> names) {
+  if (auto done = co_await parts_.hosts.own_list(
+          false, parts_.herd.clock.now() + parts_.herd.settings.task_timeout);
+      !done)
+    co_return done.error();
+  json all = json::object();
+  for (const std::string& name : names) {
+    const auto cluster = parts_.read<Cluster>(clusters_prefix + name);
+    if (!cluster || cluster->id.empty()) continue;
+    ClusterPart part = part_of(*cluster);
+    for (SeenNode& node : part.nodes) {
+      const bool is_coming_up = node.state == "running" && cluster->fulfilled != cluster->wish;
+      if (!cluster->stopped.empty() ||
+          (!is_coming_up && node.state != "exited" && node.state != "restarting"))
+        continue;
+      const HostDaemon own(parts_);
+      const auto inspection = co_await own.inspect(node.id);
+      if (!inspection) co_return inspection.error();
+      if (!inspection->is_null()) take_inspection(node, *inspection, parts_.herd.clock.wall_now());
+    }
+    all[name] = part;
+  }
+  co_return all;
+}
+
+asio::awaitable<Result<void>> ClusterHost::clear(Work work) {
+  // Names are enough to find what it has, so that one that cannot be read can be deleted.
+  Cluster cluster;
+  static_cast<Work&>(cluster) = std::move(work);
+  const HostDaemon own(parts_);
+  // A late request must not touch a new cluster of that name.
+  if (const auto now = parts_.read<Work>(clusters_prefix + cluster.name);
+      !now || now->id != cluster.id || now->deleted == 0)
+    co_return Error(errc::declined, "it has not heard of the deletion");
+  while (provisions_.contains(cluster.id) && provisions_[cluster.id]->is_under_way)
+    co_await parts_.pause(provision_look);
+  provisions_.erase(cluster.id);
+  if (auto done = co_await parts_.hosts.own_list(
+          false, parts_.herd.clock.now() + parts_.herd.settings.task_timeout);
+      !done)
+    co_return done.error();
+  const auto containers = containers_of(cluster);
+  for (const auto& [id, container] : containers) {
+    if (auto done = co_await own.discard(id); !done) co_return done.error();
+  }
+  if (auto done = co_await withdraw_files(parts_, cluster.id); !done) co_return done.error();
+  if (auto done = co_await remove_all_of(parts_, cluster.id); !done) co_return done.error();
+  auto network = co_await own.find("/networks/" + cluster.network());
+  if (!network) co_return network.error();
+  // It stays while other containers are in it.
+  if (find_text(member_at(*network, {"Labels"}), trust::owner_label) == cluster.owner)
+    co_await own.remove("/networks/" + cluster.network());
+  co_return Result<void>();
+}
+
+asio::awaitable<std::map<std::string, ClusterView>> survey_clusters(const WorkParts& parts,
+                                                                    std::vector<Cluster> clusters) {
+  std::map<std::string, ClusterView> views;
+  json names;
+  for (const Cluster& cluster : clusters) {
+    names.push_back(cluster.name);
+    for (const auto& [node, host] : cluster.placed) {
+      if (parts.writer.is_forgotten(host)) views[cluster.name][host].is_forgotten = true;
+    }
+    if (parts.writer.is_forgotten(cluster.home))
+      views[cluster.name][cluster.home].is_forgotten = true;
+  }
+  if (names.empty()) co_return views;
+  json question{{"names", std::move(names)}};
+  const auto answers = co_await ask_hosts(parts.herd, working_hosts(parts.herd), "survey",
+                                          std::move(question), parts.herd.settings.task_timeout);
+  for (const auto& [host, answer] : answers) {
+    if (!answer) continue;
+    for (const auto& [name, value] : answer->items()) {
+      // A host with a malformed answer is one that does not answer, not one without nodes.
+      if (auto part = record_from<ClusterPart>(value, name); part)
+        views[name][host] = std::move(*part);
+    }
+  }
+  co_return views;
+}
+
+}  // namespace dockherd::agent

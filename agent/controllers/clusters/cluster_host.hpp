@@ -1,0 +1,54 @@
+// This host's part of clusters: gives their containers network and files, and tells how they are.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "agent/controllers/clusters/cluster_plan.hpp"
+#include "agent/controllers/clusters/idle_meter.hpp"
+
+namespace dockherd::agent {
+
+/// One thread only.
+class ClusterHost {
+ public:
+  explicit ClusterHost(const WorkParts& parts) : parts_(parts), idle_(parts) {}
+
+  /// Before any create. Does nothing unless the container is in a cluster.
+  asio::awaitable<Result<void>> provide_for(const json& body, TimePoint deadline);
+  asio::awaitable<Result<void>> provide(Cluster cluster, TimePoint deadline);
+  /// Fails with image_pulling while it is on its way, and with a 404 when it cannot be had.
+  asio::awaitable<Result<json>> fetch_image(std::string image);
+  /// Mounts files again after a boot, unmounts unused ones, and measures who is idle.
+  void look();
+  /// A ClusterPart by name, for those of these clusters that it knows.
+  asio::awaitable<Result<json>> survey(std::vector<std::string> names);
+  asio::awaitable<Result<void>> clear(Work work);
+
+ private:
+  struct Provision {
+    bool is_under_way = false;
+    bool has_succeeded = false;  // Ever.
+    Result<void> outcome;
+    TimePoint needed{}, ended{};
+  };
+
+  std::map<std::string, WorkContainer> containers_of(const Cluster& cluster) const;
+  std::shared_ptr<Provision> begin(const Cluster& cluster);
+  asio::awaitable<void> carry_out(Cluster cluster, std::shared_ptr<Provision> provision);
+  asio::awaitable<void> revive(const Cluster& cluster, bool lost_files);
+  asio::awaitable<void> withdraw(std::string id, std::shared_ptr<Provision> provision);
+  ClusterPart part_of(const Cluster& cluster) const;
+
+  const WorkParts& parts_;
+  IdleMeter idle_;
+  std::map<std::string, std::shared_ptr<Provision>> provisions_;  // By the cluster's id.
+};
+
+/// Asks all hosts. Forgotten hosts that the clusters know count as empty ones.
+asio::awaitable<std::map<std::string, ClusterView>> survey_clusters(const WorkParts& parts,
+                                                                    std::vector<Cluster> clusters);
+
+}  // namespace dockherd::agent

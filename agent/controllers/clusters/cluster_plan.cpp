@@ -1,0 +1,185 @@
+#include "agent/controllers/clusters/cluster_plan.hpp"
+
+#include <algorithm>
+
+#include "base/json_path.hpp"
+#include "base/split.hpp"
+#include "docker_client/container_health.hpp"
+#include "docker_client/docker_status.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+/// Of an agent that sends only Docker's text.
+SeenNode with_values(SeenNode node) {
+  if (!node.health.empty()) return node;
+  node.health = docker_client::health_name(docker_client::health_in_status(node.status));
+  if (node.state == "exited" || node.state == "restarting")
+    node.exit_code = digits_of(halves_of(halves_of(node.status, '(').second, ')').first);
+  return node;
+}
+
+bool has_succeeded(const SeenNode& node) {
+  return node.state == "exited" && node.exit_code == 0;
+}
+
+bool lacks_its_program(const SeenNode& node) {
+  return node.state == "restarting" && (node.exit_code == 126 || node.exit_code == 127);
+}
+
+bool is_active(const SeenNode& node) {
+  return node.state == "running" || node.state == "paused" || node.state == "restarting";
+}
+
+bool is_well(const SeenNode& node) {
+  return node.state == "running" &&
+         docker_client::is_ready(docker_client::health_named(node.health));
+}
+
+class ClusterPlanner {
+ public:
+  ClusterPlanner(const Cluster& cluster, const ClusterView& view)
+      : cluster_(cluster), view_(view), wanted_(cluster.nodes()) {}
+
+  ClusterPlan make() {
+    for (const auto& [node, host] : cluster_.placed) {
+      if (!view_.contains(host)) plan_.placed[node] = host;
+    }
+    for (const auto& [host, part] : view_) {
+      for (const SeenNode& node : part.nodes) take(with_values(node));
+    }
+    for (const auto& [node, host] : plan_.placed) {
+      if (!view_.contains(host)) miss(node, "its host " + host + " does not answer");
+    }
+    const auto home = view_.find(cluster_.home);
+    plan_.is_home_forgotten =
+        home == view_.end() ? cluster_.is_home_forgotten : home->second.is_forgotten;
+    if (cluster_.stopped.empty() && plan_.is_home_forgotten) {
+      plan_.changes.clear();
+      plan_.missing.push_back(cluster_.without_home());
+      plan_.has_failed = true;
+    } else if (cluster_.stopped.empty()) {
+      for (const auto& [node, service] : wanted_) bring_up(node, service);
+      if (!cluster_.home.empty() && !view_.contains(cluster_.home))
+        miss("its files", "their home " + cluster_.home + " does not answer");
+    }
+    for (const auto& [host, part] : view_) check(host, part);
+    return std::move(plan_);
+  }
+
+ private:
+  void miss(const std::string& what, const std::string& why) {
+    plan_.missing.push_back(what + ": " + why);
+  }
+
+  void change(const char* action, const SeenNode& node, const char* why) {
+    plan_.changes.push_back({action, node.name, node.id, node.host});
+    miss(node.name, why);
+  }
+
+  void take(const SeenNode& node) {
+    plan_.placed[node.name] = node.host;
+    const auto service = wanted_.find(node.name);
+    if (service == wanted_.end()) return change("shutdown-container", node, "it is to be removed");
+    if (node.mark != cluster_.mark_of(service->second))
+      return change("shutdown-container", node, "it has the settings of before");
+    if (!plan_.nodes.emplace(node.name, node).second)
+      miss(node.name, "it is on two hosts: remove one");
+    if (!cluster_.stopped.empty() && is_active(node)) change("stop-container", node, "it runs");
+  }
+
+  /// It has ended since it was asked to run.
+  bool has_ended(const SeenNode& node) const {
+    return node.state == "exited" && cluster_.started.contains(node.name);
+  }
+
+  /// The first node that is not far enough for this service.
+  std::string awaited_by(const std::string& service) const {
+    const auto& needs = cluster_.services.at(service).needs;
+    if (needs.empty()) return "";
+    for (const auto& [name, other] : wanted_) {
+      if (!needs.contains(other)) continue;
+      if (!plan_.nodes.contains(name)) return name;
+      const SeenNode& node = plan_.nodes.at(name);
+      const std::string& condition = needs.at(other);
+      const bool is_met = condition == "service_healthy"   ? is_well(node)
+                          : condition == "service_started" ? is_active(node) || has_ended(node)
+                                                           : has_ended(node) && has_succeeded(node);
+      if (!is_met) return name;
+    }
+    return "";
+  }
+
+  void bring_up(const std::string& name, const std::string& service) {
+    if (!plan_.placed.contains(name)) {
+      plan_.changes.push_back({"create-container", name});
+      miss(name, "it is not there");
+    }
+    if (!plan_.nodes.contains(name)) return;
+    const SeenNode& node = plan_.nodes.at(name);
+    if (!is_active(node) && !has_ended(node)) {
+      const std::string other = awaited_by(service);
+      return other.empty() ? change("start-container", node, "it is not started")
+                           : miss(name, "it waits for " + other);
+    }
+    const std::string restart = find_text(
+        member_at(cluster_.services.at(service).container, {"HostConfig", "RestartPolicy"}),
+        "Name");
+    if (is_well(node) ||
+        (has_succeeded(node) && restart != "always" && restart != "unless-stopped"))
+      return;
+    miss(name, node.status + "; see \"dockherd logs " + cluster_.container_of(name) + "\"");
+    plan_.has_failed |= has_ended(node) || node.health == "unhealthy" || lacks_its_program(node);
+  }
+
+  void check(const std::string& host, const ClusterPart& part) {
+    if (part.is_moving) {
+      plan_.changes.clear();
+      plan_.has_failed = false;
+      miss(host, "a node is being moved");
+    }
+    if (!cluster_.stopped.empty()) return;
+    if (!part.files_problem.empty()) miss(host, part.files_problem);
+    const auto unknown = std::find_if(
+        part.unresolved.begin(), part.unresolved.end(), [this](const std::string& name) {
+          return plan_.nodes.contains(name) && is_well(plan_.nodes.at(name));
+        });
+    if (unknown != part.unresolved.end())
+      miss(host, "the name " + *unknown + " does not resolve there");
+  }
+
+  const Cluster& cluster_;
+  const ClusterView& view_;
+  const std::map<std::string, std::string> wanted_;
+  ClusterPlan plan_;
+};
+
+}  // namespace
+
+ClusterPlan plan_cluster(const Cluster& cluster, const ClusterView& view) {
+  return ClusterPlanner(cluster, view).make();
+}
+
+std::vector<NodeChange> changes_due(const Cluster& cluster, const ClusterPlan& plan) {
+  std::vector<NodeChange> due = plan.changes;
+  if (cluster.fulfilled == cluster.wish)
+    std::erase_if(due, [&cluster](const NodeChange& change) {
+      return cluster.is_refused || change.action != "shutdown-container";
+    });
+  return due;
+}
+
+void take_inspection(SeenNode& node, const json& inspection, WallTime now) {
+  constexpr std::chrono::seconds runs_again_for{3};
+  const json& state = member_at(inspection, {"State"});
+  const std::string status = find_text(state, "Status");
+  if (!status.empty()) node.state = status;
+  node.exit_code = static_cast<std::int64_t>(amount_at(state, {"ExitCode"}));
+  const WallTime started = docker_client::parse_docker_time(find_text(state, "StartedAt"));
+  if (status == "running" && amount_at(inspection, {"RestartCount"}) > 0 &&
+      now - started < runs_again_for)
+    node.state = "restarting";
+}
+
+}  // namespace dockherd::agent

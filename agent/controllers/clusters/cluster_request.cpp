@@ -1,0 +1,153 @@
+#include "agent/controllers/clusters/cluster_request.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "agent/controllers/clusters/compose_service.hpp"
+#include "agent/controllers/jobs/job_fields.hpp"
+#include "base/text.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr std::size_t most_services = 100;
+
+void read_settings(Fields& fields, ClusterRequest& request) {
+  request.share = fields.folder("share");
+  const std::string workspace = fields.text("workspace");
+  request.workspace_image = fields.text("workspace_image");
+  const bool is_usual =
+      workspace == "true" || (workspace.empty() && !request.workspace_image.empty());
+  request.workspace = is_usual ? "jupyter" : workspace == "false" ? "" : workspace;
+  if (fields.has("idle")) request.idle = fields.seconds("idle");
+  if (fields.has("expire")) request.lifetime = fields.seconds("expire");
+}
+
+Error wrong_service(const std::string& name, const std::string& what) {
+  return Error(errc::bad_request, "services." + name + what).at_field("services." + name);
+}
+
+std::map<std::string, std::string> volumes_of(const json& declared, const Work& cluster,
+                                              ClusterRequest& request,
+                                              std::vector<std::string>& unsupported) {
+  std::map<std::string, std::string> names;
+  for (const auto& [name, volume] : declared.items()) {
+    note_unsupported(volume, "name external", "volumes." + name + ".", unsupported);
+    Fields given(volume);
+    // Older files have the name inside "external".
+    Fields external(given.any("external"));
+    const bool is_external = given.any("external").is_object() || given.flag("external");
+    names[name] = given.has("name")      ? given.text("name")
+                  : external.has("name") ? external.text("name")
+                  : is_external          ? name
+                                         : name + "." + cluster.name;
+    if (is_external) request.external_volumes[name] = names[name];
+  }
+  return names;
+}
+
+Result<void> check_needs(const std::map<std::string, Service>& services,
+                         const std::map<std::string, Job>& jobs) {
+  for (const auto& [name, service] : services) {
+    for (const auto& [other, condition] : service.needs) {
+      if (!services.contains(other))
+        return wrong_service(name, ".depends_on: there is no service " + quote_json(other));
+      if (jobs.contains(other) && (!jobs.contains(name) || !jobs.at(other).schedule.empty()))
+        return wrong_service(name,
+                             ".depends_on: only a job can wait for a job, and none for a schedule");
+    }
+  }
+  for (auto left = services; !left.empty();) {
+    const auto is_free = [&left](const auto& each) {
+      return std::none_of(each.second.needs.begin(), each.second.needs.end(),
+                          [&left](const auto& need) { return left.contains(need.first); });
+    };
+    if (std::erase_if(left, is_free) == 0)
+      return wrong_service(left.begin()->first, ".depends_on leads into a circle");
+  }
+  return {};
+}
+
+/// `request` gets it as a service, and as a job, too, if it is one.
+Result<void> add_service(const std::string& name, const json& given,
+                         const std::map<std::string, std::string>& volumes, ClusterRequest& request,
+                         std::vector<std::string>& unsupported) {
+  if (!is_work_name(name))
+    return wrong_service(name,
+                         R"( must be called by up to 40 lower-case letters, digits, "-" and "_")");
+  const std::string where = "services." + name + ".";
+  const json& extension = member_at(given, {"x-dockherd"});
+  const json& job = member_at(extension, {"job"});
+  note_unsupported(extension, "job", where + "x-dockherd.", unsupported);
+  note_unsupported(job, "array parallel retries time priority results log_size lost schedule",
+                   where + "x-dockherd.job.", unsupported);
+  auto service = read_service(given, where, volumes, unsupported);
+  if (!service) return service.error();
+  request.services[name] = *service;
+  if (extension.empty()) return {};
+  if (!extension.is_object() || (!job.is_object() && !job.is_null()) || service->replicas != 1)
+    return wrong_service(
+        name, ".x-dockherd must be as {job: {array: 1-10}}, in a service without replicas");
+  Fields fields(job, where + "x-dockherd.job.");
+  request.jobs[name] = read_job(fields, service->container);
+  return fields.verdict();
+}
+
+}  // namespace
+
+Result<ClusterRequest> read_cluster(const json& verb) {
+  Fields fields(verb);
+  ClusterRequest request;
+  read_settings(fields, request);
+  // With a terminal, the shell or interpreter that most images start waits for ever. It ignores
+  // SIGTERM.
+  json node = fields.has("cmd") ? json::object()
+                                : json{{"Tty", true}, {"OpenStdin", true}, {"StopTimeout", 2}};
+  node["HostConfig"] = {{"Init", true}, {"RestartPolicy", {{"Name", "unless-stopped"}}}};
+  request.services["node"] = {
+      fields.container(std::move(node)), fields.number("nodes", 0, most_nodes, 1), {}};
+  if (auto done = fields.verdict(); !done) return done.error();
+  return request;
+}
+
+Result<ClusterRequest> read_compose(const json& file, const Work& cluster) {
+  ClusterRequest request;
+  std::vector<std::string> unsupported;
+  Fields top(file), settings(top.any("x-dockherd"), "x-dockherd.");
+  const json& services = top.any("services");
+  top.expect(services.is_object() && !services.empty() && services.size() <= most_services,
+             "services", "a mapping of 1 to 100 services");
+  for (const char* key : {"x-dockherd", "volumes"})
+    top.expect(!top.has(key) || top.any(key).is_object(), key, "a mapping");
+  if (auto done = top.verdict(); !done) return done.error();
+  note_unsupported(file, "services volumes name version", "", unsupported);
+  note_unsupported(top.any("x-dockherd"), "share workspace workspace_image idle expire",
+                   "x-dockherd.", unsupported);
+  read_settings(settings, request);
+  const auto volumes = volumes_of(top.any("volumes"), cluster, request, unsupported);
+  Result<void> verdict = settings.verdict();
+  for (const auto& [name, service] : services.items()) {
+    if (auto added = add_service(name, service, volumes, request, unsupported); verdict)
+      verdict = added;
+  }
+  if (!unsupported.empty())
+    return Error(errc::bad_request,
+                 "these keys are not supported: " + shortened(join(unsupported), 2'000) +
+                     ". Take them out, or use docker compose. Nodes share one network, and find "
+                     "each other by their services' names");
+  if (verdict) verdict = check_needs(request.services, request.jobs);
+  if (!verdict) return verdict.error();
+  const std::string prefix = cluster.short_name() + "-";
+  const std::map<std::string, Job> by_service = std::exchange(request.jobs, {});
+  for (const auto& [name, given] : by_service) {
+    Job& job = request.jobs[prefix + name] = given;
+    for (const auto& [other, condition] : request.services.at(name).needs) {
+      if (by_service.contains(other)) job.after.push_back(full_name(prefix + other, cluster.owner));
+    }
+    request.services.erase(name);
+  }
+  return request;
+}
+
+}  // namespace dockherd::agent

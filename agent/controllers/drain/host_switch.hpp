@@ -1,0 +1,43 @@
+// Keeps a host that is drained or switched off out of the pool over restarts, and its guests
+// stopped where that was asked for. The state is the label of an empty volume.
+#pragma once
+
+#include <set>
+
+#include "agent/state/host_daemon.hpp"
+
+namespace dockherd::agent {
+
+/// Lifecycle: its work runs in herd.tasks. One thread only.
+class HostSwitch {
+ public:
+  explicit HostSwitch(const MoveParts& parts) : parts_(parts), herd_(parts.herd) {}
+
+  /// Reads the state, and takes the host out of the pool if it is off.
+  void start();
+  /// Both return when the daemon has the new state, or after half a task's time. Then the work goes
+  /// on.
+  asio::awaitable<void> switch_off(bool stops_guests);
+  /// Starts the guests that were stopped.
+  asio::awaitable<void> switch_on();
+
+ private:
+  enum class Position { unread, on, off, stopped };
+
+  asio::awaitable<void> read();
+  asio::awaitable<void> turn_to(Position position);
+  asio::awaitable<void> keep();
+  asio::awaitable<void> keep_off();
+  asio::awaitable<Result<void>> save();
+  asio::awaitable<Result<void>> remove_marks(std::string but);
+  asio::awaitable<void> act_on_all(std::vector<std::string> ids, ContainerAction action);
+
+  const MoveParts& parts_;
+  Herd& herd_;
+  Position wanted_ = Position::unread, saved_ = Position::unread;
+  bool is_kept_ = true;            // read() or keep() runs.
+  std::set<std::string> stopped_;  // Ids.
+  std::set<std::string> marks_;    // Names of volumes.
+};
+
+}  // namespace dockherd::agent

@@ -1,0 +1,57 @@
+#include "agent/controllers/drain/rebalance_plan.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+namespace dockherd::agent {
+
+namespace {
+
+using MoveCost = std::pair<bool, std::uint64_t>;  // Whether it stands still, and its bytes.
+
+/// Empty when none has fewer containers than `below`.
+std::string emptiest_of(const json& hosts, const std::map<std::string, std::int64_t>& counts,
+                        std::int64_t below) {
+  std::string emptiest;
+  for (const json& host : hosts) {
+    const auto count = host.is_string() ? counts.find(host.get<std::string>()) : counts.end();
+    if (count != counts.end() && count->second < below) std::tie(emptiest, below) = *count;
+  }
+  return emptiest;
+}
+
+}  // namespace
+
+json plan_rebalance(std::map<std::string, std::int64_t> counts, const json& candidates,
+                    const config::Rebalancing& bounds) {
+  std::map<std::string, std::multimap<MoveCost, const json*>> leaving;
+  for (const json& row : candidates) {
+    const MoveCost cost(!find_text(row, "stops_because").empty(), amount_at(row, {"total_bytes"}));
+    if (counts.contains(find_text(row, "from")) && (bounds.interrupts || !cost.first))
+      leaving[find_text(row, "from")].emplace(cost, &row);
+  }
+  json moves = json::array();
+  while (!leaving.empty() && std::ssize(moves) < bounds.moves) {
+    const auto fullest =
+        std::max_element(leaving.begin(), leaving.end(), [&counts](const auto& a, const auto& b) {
+          return counts.at(a.first) < counts.at(b.first);
+        });
+    std::int64_t& count = counts.at(fullest->first);
+    auto& rows = fullest->second;
+    while (!rows.empty()) {
+      const json& row = *rows.extract(rows.begin()).mapped();
+      const std::string to =
+          emptiest_of(member_at(row, {"fits"}), counts, count - bounds.tolerance);
+      if (to.empty()) continue;
+      --count;
+      ++counts.at(to);
+      moves.push_back(row);
+      moves.back()["to"] = to;
+      break;
+    }
+    if (rows.empty()) leaving.erase(fullest);
+  }
+  return moves;
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,25 @@
+// Has dockherd-net hold containers to the bandwidth that their label says.
+#pragma once
+
+#include "agent/controllers/health/monitored_containers.hpp"
+#include "agent/network/link_port.hpp"
+
+namespace dockherd::agent {
+
+/// One thread only.
+class BandwidthKeeper {
+ public:
+  /// `port` is null on a host without dockherd-net.
+  BandwidthKeeper(Wards& wards, LinkPort* port) : wards_(wards), port_(port) {}
+
+  asio::awaitable<void> look(TimePoint now);
+
+ private:
+  Wards& wards_;
+  LinkPort* port_;
+  std::optional<net::LimitRates> asked_;  // Nothing at first: the last agent's limits still hold.
+  TimePoint again_{};
+  std::string failure_;
+};
+
+}  // namespace dockherd::agent

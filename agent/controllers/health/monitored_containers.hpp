@@ -1,0 +1,41 @@
+// This host's containers that the agent looks after.
+#pragma once
+
+#include <map>
+
+#include "agent/runtime/replace/move_parts.hpp"
+#include "placement/limit_labels.hpp"
+#include "programs/net/requests.hpp"
+
+namespace dockherd::agent {
+
+struct Ward {
+  std::string owner;
+  placement::CareLabels care;
+  bool runs = false;
+  bool is_healthy = false;
+  bool is_unhealthy = false;
+  bool serves_a_move = false;
+  std::vector<net::IpAddress> addresses;
+  std::optional<TimePoint> signalled;
+};
+
+/// One thread only.
+class Wards {
+ public:
+  explicit Wards(Herd& herd) : herd_(herd) {}
+
+  void listed(const docker_client::ContainerSummary& summary);
+  void signalled(const std::string& id);
+  void removed(const std::string& id);
+
+  const std::map<std::string, Ward>& all() const { return wards_; }
+  /// For list-warnings and, when it is new, the log. An empty text ends the warning of that kind.
+  void warn(const std::string& id, const std::string& kind, const std::string& text);
+
+ private:
+  Herd& herd_;
+  std::map<std::string, Ward> wards_;
+};
+
+}  // namespace dockherd::agent

@@ -1,0 +1,41 @@
+// The verbs of docs/jobs.md. Any agent answers them by itself.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "agent/controllers/jobs/job_book.hpp"
+#include "agent/controllers/workloads/deletion.hpp"
+#include "agent/controllers/workloads/fields.hpp"
+
+namespace dockherd::agent {
+
+/// One thread only.
+class JobVerbs {
+ public:
+  JobVerbs(const WorkParts& parts, const Keeper& keeper, JobBook& book)
+      : parts_(parts), keeper_(keeper), book_(book) {}
+
+  asio::awaitable<Result<json>> serve(WorkVerb verb, trust::Principal caller);
+
+  /// Cancels the jobs of a cluster. `deletes`: those that its file has made are deleted instead.
+  asio::awaitable<Result<void>> end_jobs_of(std::string cluster_id, bool deletes);
+
+ private:
+  json row(const Card& card, const Job& job, const trust::Principal& caller,
+           const std::set<std::string>& present) const;
+  json list(const trust::Principal& caller);
+  Result<json> inspect(const std::string& name, const trust::Principal& caller) const;
+  Result<Job> read_request(Fields& fields, const trust::Principal& caller) const;
+  asio::awaitable<Result<void>> cancel(const Job& job);
+  asio::awaitable<Result<void>> retry(const Job& job, bool all);
+  asio::awaitable<Result<json>> remove(CardTable::Version card);
+  asio::awaitable<Result<json>> logs(Job job, Fields& fields);
+  asio::awaitable<Result<json>> gather(Job job, std::string step, json question);
+
+  const WorkParts& parts_;
+  const Keeper& keeper_;
+  JobBook& book_;
+};
+
+}  // namespace dockherd::agent

@@ -1,0 +1,42 @@
+// The jobs of the herd's cards, each version read once.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+
+#include "agent/controllers/jobs/job.hpp"
+#include "agent/controllers/workloads/work_parts.hpp"
+
+namespace dockherd::agent {
+
+/// One thread only.
+class JobBook {
+ public:
+  struct Entry {
+    CardTable::Version card;
+    std::shared_ptr<const Job> job;
+  };
+
+  explicit JobBook(const CardTable& cards) : cards_(cards) {}
+
+  /// By full name, without those that cannot be read. Valid until the next call.
+  const std::map<std::string, Entry>& read() {
+    std::map<std::string, Entry> now;
+    for (const auto& card : cards_.all(jobs_prefix)) {
+      const std::string name = card->key.substr(jobs_prefix.size());
+      if (Entry& known = entries_[name]; known.card == card) {
+        now[name] = std::move(known);
+      } else if (auto job = body_of<Job>(*card); job) {
+        now[name] = {card, std::make_shared<const Job>(std::move(*job))};
+      }
+    }
+    return entries_ = std::move(now);
+  }
+
+ private:
+  const CardTable& cards_;
+  std::map<std::string, Entry> entries_;
+};
+
+}  // namespace dockherd::agent

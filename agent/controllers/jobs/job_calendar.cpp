@@ -1,0 +1,132 @@
+#include "agent/controllers/jobs/job_calendar.hpp"
+
+#include <fmt/chrono.h>
+#include <utility>
+
+#include "agent/controllers/jobs/schedule.hpp"
+#include "agent/controllers/workloads/owners.hpp"
+#include "agent/controllers/workloads/shared_time.hpp"
+#include "base/hex.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr std::int64_t catches_up_seconds = 600, told_within_seconds = 86'400;
+constexpr std::chrono::seconds tells_again_after{10};
+
+/// The last time that is due; 0: none.
+std::int64_t time_due(const Job& job, std::int64_t now) {
+  const auto schedule = Schedule::of(job.schedule);
+  if (!schedule || job.progress.is_cancelled) return 0;
+  std::int64_t due = 0;
+  for (std::int64_t next = std::max(job.fired, now - catches_up_seconds);
+       (next = schedule->next_after(next)) != 0 && next <= now;)
+    due = next;
+  return due;
+}
+
+/// The time goes into the schedule's card first, so that only one side of a split fires.
+asio::awaitable<Result<void>> note_time(const WorkParts& parts, const Job& job, std::int64_t due,
+                                        bool skips) {
+  const CardEdit edit =
+      editing(job, [due, skips, id = hex_of(parts.herd.random()).substr(0, 12)](Job& now) {
+        if (now.fired >= due || !now.firing.empty()) return Result<void>();
+        now.fired = due;
+        now.firing = skips ? "" : id;
+        now.progress.why =
+            skips ? "its last time was skipped, as the job before had not ended" : "";
+        return Result<void>();
+      });
+  return parts.writer.try_change(jobs_prefix + job.name, edit, true);
+}
+
+asio::awaitable<Result<void>> fire(const WorkParts& parts, JobBook::Entry schedule) {
+  Job job = *schedule.job;
+  job.name = full_name(fmt::format("{}-{:%Y%m%d-%H%M}", job.short_name(),
+                                   fmt::gmtime(static_cast<std::time_t>(job.fired))),
+                       job.owner);
+  job.part_of = std::exchange(job.id, std::exchange(job.firing, ""));
+  job.created = job.progress.moved = job.fired;
+  job.schedule.clear();
+  const CardEdit make = [&job](json& body) {
+    if (body.is_null()) body = job;
+    return Result<void>();
+  };
+  if (auto done = co_await parts.writer.change(jobs_prefix + job.name, make, schedule.card->hosts);
+      !done)
+    co_return done.error();
+  const CardEdit made = editing(*schedule.job, [&job](Job& now) {
+    if (now.firing == job.id) now.firing.clear();
+    return Result<void>();
+  });
+  co_return co_await parts.writer.change(schedule.card->key, made);
+}
+
+asio::awaitable<Result<void>> tell_end(const WorkParts& parts, const Webhook& webhook,
+                                       std::shared_ptr<const Job> job) {
+  json details = job->summary();
+  details.update({{"id", job->id},
+                  {"name", job->name},
+                  {"owner", job->owner},
+                  {"failures", job->progress.failures}});
+  const std::string text =
+      fmt::format("job {} {}: {} of {} done, {} failed", job->name, job->state(),
+                  amount_at(details, {"done"}), job->tasks, job->progress.failed.size());
+  if (auto done = co_await webhook.send("job-" + job->state(), text, details); !done)
+    co_return done.error();
+  const CardEdit edit = editing(*job, [&job](Job& now) {
+    now.progress.is_told = now.progress.ended == job->progress.ended;
+    return Result<void>();
+  });
+  co_return co_await parts.writer.change(jobs_prefix + job->name, edit);
+}
+
+/// Unless it has been run again meanwhile.
+asio::awaitable<Result<void>> delete_old(const WorkParts& parts, std::shared_ptr<const Job> job,
+                                         bool by_its_age) {
+  if (by_its_age) {
+    const SharedTime time = co_await ask_time(parts, jobs_prefix + job->name);
+    if (std::chrono::seconds(time.earliest - job->progress.ended) <= jobs_stay)
+      co_return Error(errc::declined, "the other hosts' clocks do not say that it is old");
+  }
+  const CardEdit edit = editing(*job, [ended = job->progress.ended, time = parts.now()](Job& now) {
+    if (now.progress.ended == ended) now.deleted = time;
+    return Result<void>();
+  });
+  co_return co_await parts.writer.try_change(jobs_prefix + job->name, edit, true);
+}
+
+}  // namespace
+
+void follow_calendar(const WorkParts& parts, Keeper& keeper, const Webhook& webhook,
+                     const std::map<std::string, JobBook::Entry>& jobs) {
+  const std::int64_t now = parts.now();
+  std::map<std::string, std::size_t> ended, open;  // Firings, by their schedule's id.
+  // Backwards: the newest firings come first.
+  for (auto each = jobs.rbegin(); each != jobs.rend(); ++each) {
+    const auto& [card, job] = each->second;
+    const std::int64_t end = job->progress.ended;
+    if (job->deleted != 0 || !job->schedule.empty()) continue;
+    if (end == 0) ++open[job->part_of];
+    if (end == 0 || !card->is_sure) continue;
+    if (job->fired != 0 && ++ended[job->part_of] > firings_kept) {
+      keeper.begin(card->key, delete_old(parts, job, false));
+    } else if (std::chrono::seconds(now - end) > jobs_stay) {
+      keeper.begin(card->key, delete_old(parts, job, true), tells_again_after);
+    } else if (!job->progress.is_told && webhook.is_set() && now - end < told_within_seconds) {
+      keeper.begin("webhook", tell_end(parts, webhook, job), tells_again_after);
+    }
+  }
+  for (const auto& [name, entry] : jobs) {
+    const Job& job = *entry.job;
+    if (job.schedule.empty() || job.deleted != 0 || !keeper.is_sure_of(*entry.card)) continue;
+    if (!job.firing.empty()) {
+      keeper.begin(entry.card->key, fire(parts, entry));
+    } else if (const std::int64_t due = time_due(job, now); due != 0) {
+      keeper.begin(entry.card->key, note_time(parts, job, due, open[job.id] > 0));
+    }
+  }
+}
+
+}  // namespace dockherd::agent

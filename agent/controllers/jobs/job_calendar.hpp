@@ -1,0 +1,23 @@
+// What the keeper does by the clock: fires schedules, tells of jobs that have ended, and deletes
+// old ones.
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <string>
+
+#include "agent/controllers/jobs/job_book.hpp"
+#include "agent/controllers/workloads/deletion.hpp"
+#include "agent/controllers/workloads/webhook.hpp"
+
+namespace dockherd::agent {
+
+/// A job is deleted so long after its end, with its logs and results.
+inline constexpr std::chrono::days jobs_stay{30};
+/// So many of a schedule's jobs stay after their end.
+inline constexpr std::size_t firings_kept = 20;
+
+void follow_calendar(const WorkParts& parts, Keeper& keeper, const Webhook& webhook,
+                     const std::map<std::string, JobBook::Entry>& jobs);
+
+}  // namespace dockherd::agent

@@ -1,0 +1,98 @@
+#include "agent/controllers/jobs/job_request.hpp"
+
+#include "agent/controllers/jobs/job_calendar.hpp"
+#include "agent/controllers/workloads/owners.hpp"
+#include "base/fnv1a.hpp"
+#include "base/hex.hpp"
+#include "trust/ownership.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+/// Every agent has all cards in its memory.
+struct JobLimits {
+  std::size_t jobs, bytes;
+};
+constexpr JobLimits limits_of_operators{2'000, 8u << 20}, limits_of_admins{10'000, 64u << 20};
+
+/// A schedule counts with all the jobs that it may come to have.
+Result<void> has_room_for(const WorkParts& parts, const Job& job, const JobLimits& most) {
+  JobLimits used{0, 0};
+  const auto count = [&used](bool is_schedule, std::size_t bytes) {
+    const std::size_t times = is_schedule ? firings_kept + 2 : 1;
+    used = {used.jobs + times, used.bytes + times * bytes};
+  };
+  count(!job.schedule.empty(), job.bytes);
+  for (const auto& card : parts.cards.all(jobs_prefix)) {
+    if (card->key == jobs_prefix + job.name) return {};
+    const bool is_schedule = !find_text(card->body, "schedule").empty();
+    if (find_text(card->body, "owner") == job.owner &&
+        (is_schedule || amount_at(card->body, {"fired"}) == 0))
+      count(is_schedule, amount_at(card->body, {"bytes"}));
+  }
+  if (used.jobs <= most.jobs && used.bytes <= most.bytes) return {};
+  return conflict(fmt::format(
+      "you may have {} jobs with {} MiB of commands, variables and arrays, where a schedule counts "
+      "{} times: delete some first",
+      most.jobs, most.bytes >> 20, firings_kept + 2));
+}
+
+}  // namespace
+
+Result<Job> prepare_job(const WorkParts& parts, const trust::Principal& caller,
+                        const std::string& name, Job job, const Cluster* cluster) {
+  if (cluster != nullptr) {
+    job.cluster = cluster->name;
+    job.cluster_id = cluster->id;
+  }
+  job.request = hex_of(fnv1a(fnv1a_start, dump_json(job)));
+  const JobLimits& most = caller.is_admin() ? limits_of_admins : limits_of_operators;
+  auto work = new_work(parts, caller, jobs_prefix, name, most.jobs);
+  if (!work) return work.error();
+  static_cast<Work&>(job) = *work;
+  job.progress.moved = job.created;
+  if (!job.schedule.empty()) job.fired = job.created;
+  if (cluster != nullptr) {
+    if (!job.results.empty() && job.results == cluster->share)
+      return Error(errc::bad_request, "results must be another folder than the shared one")
+          .at_field("results");
+    job.container = cluster->joined(std::move(job.container));
+  }
+  const json limits =
+      default_limits(quota_of(parts.herd, job.owner), std::min<std::int64_t>(job.tasks, 4));
+  for (const auto& [key, limit] : limits.items()) job.container["HostConfig"].emplace(key, limit);
+  // So that signals reach the program.
+  job.container["HostConfig"].emplace("Init", true);
+  if (!job.owner.empty()) trust::set_owner(job.container, job.owner);
+  if (auto done = judge_container(parts.herd, job.owner, job.container); !done) return done.error();
+  job.bytes = dump_json(job).size();
+  if (auto done = has_room_for(parts, job, most); !done) return done.error();
+  return job;
+}
+
+Result<void> may_submit(const Job& job, const json& body, bool ever) {
+  if (body.is_null()) return {};
+  const auto read = record_from<Job>(body, jobs_prefix + job.name);
+  if (!read) return read.error();
+  const Job& other = *read;
+  if (other.id == job.id ||
+      (other.request == job.request && other.deleted == 0 && (ever || other.progress.ended == 0)))
+    return {};
+  return conflict(fmt::format(
+      "there is a job {0} ({1}): take another name, or delete it with \"dockherd job rm {0}\"",
+      job.short_name(), other.state()));
+}
+
+asio::awaitable<Result<void>> submit(const WorkParts& parts, Job job, bool ever) {
+  const std::string key = jobs_prefix + job.name;
+  if (const auto card = parts.cards.find(key); card && card->is_sure)
+    co_return may_submit(job, card->body, ever);
+  const CardEdit edit = [&](json& body) {
+    if (body.is_null()) body = job;
+    return may_submit(job, body, ever);
+  };
+  co_return co_await parts.writer.change(key, edit);
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,22 @@
+// Makes a job of what a user has asked for.
+#pragma once
+
+#include <string>
+
+#include "agent/controllers/jobs/job.hpp"
+#include "agent/controllers/workloads/cluster.hpp"
+#include "agent/controllers/workloads/work_parts.hpp"
+
+namespace dockherd::agent {
+
+/// Gives it a name and an owner, puts it into the cluster if there is one, and judges it.
+Result<Job> prepare_job(const WorkParts& parts, const trust::Principal& caller,
+                        const std::string& name, Job job, const Cluster* cluster);
+
+/// Writes its card. A repeat of the same request does nothing; `ever`: also when that job has
+/// ended.
+asio::awaitable<Result<void>> submit(const WorkParts& parts, Job job, bool ever);
+/// What submit() says to the body of a card of that name.
+Result<void> may_submit(const Job& job, const json& body, bool ever);
+
+}  // namespace dockherd::agent

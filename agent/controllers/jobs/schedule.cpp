@@ -1,0 +1,90 @@
+#include "agent/controllers/jobs/schedule.hpp"
+
+#include <algorithm>
+#include <ctime>
+
+#include "base/split.hpp"
+#include "base/words.hpp"
+#include "placement/hours.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+enum CronField : std::size_t { cron_minute, cron_hour, cron_day, cron_month, cron_weekday };
+
+constexpr std::pair<std::int64_t, std::int64_t> cron_ranges[] = {
+    {0, 59}, {0, 23}, {1, 31}, {1, 12}, {0, 7}};
+constexpr std::pair<std::string_view, std::string_view> cron_words[] = {{"@hourly", "0 * * * *"},
+                                                                        {"@daily", "0 0 * * *"},
+                                                                        {"@weekly", "0 0 * * 0"},
+                                                                        {"@monthly", "0 0 1 * *"},
+                                                                        {"@yearly", "0 0 1 1 *"}};
+constexpr std::int64_t seconds_a_day = 86'400;
+/// From one 29th of February to the next.
+constexpr std::int64_t longest_gap = seconds_a_day * 366 * 8;
+
+std::int64_t cron_value(std::string_view word, std::size_t field) {
+  if (field == cron_weekday && digits_of(word) < 0) return placement::weekday_of(word);
+  const auto months = split_at("jan feb mar apr may jun jul aug sep oct nov dec", " ");
+  const auto month = std::find_if(months.begin(), months.end(),
+                                  [word](std::string_view name) { return same_word(word, name); });
+  return field == cron_month && month != months.end() ? month - months.begin() + 1
+                                                      : digits_of(word);
+}
+
+/// None when the text is wrong.
+std::bitset<60> cron_values(std::string_view text, std::size_t field) {
+  std::bitset<60> values;
+  const auto [low, high] = cron_ranges[field];
+  for (const std::string_view part : split_at(text, ",")) {
+    const auto [range, every] = halves_of(part, '/', "1");
+    const auto [from, to] = halves_of(range, '-', range == part ? range : "*");
+    const std::int64_t first = from == "*" ? low : cron_value(from, field), step = digits_of(every);
+    std::int64_t last = to == "*" ? high : cron_value(to, field);
+    if (field == cron_weekday && last == 0 && first > 0) last = high;
+    if (first < low || last > high || last < first || step < 1) return {};
+    for (std::int64_t each = first; each <= last; each += step)
+      values.set(static_cast<std::size_t>(field == cron_weekday ? each % 7 : each));
+  }
+  return values;
+}
+
+}  // namespace
+
+std::optional<Schedule> Schedule::of(std::string_view text) {
+  for (const auto& [word, meaning] : cron_words) {
+    if (text == word) text = meaning;
+  }
+  const auto words = split_at(text, " \t");
+  Schedule schedule;
+  if (words.size() != schedule.fields_.size()) return std::nullopt;
+  for (std::size_t field = 0; field < words.size(); ++field) {
+    schedule.fields_[field] = cron_values(words[field], field);
+    if (schedule.fields_[field].none()) return std::nullopt;
+  }
+  schedule.takes_either_day_ =
+      !words[cron_day].starts_with('*') && !words[cron_weekday].starts_with('*');
+  if (schedule.next_after(0) == 0) return std::nullopt;
+  return schedule;
+}
+
+std::int64_t Schedule::next_after(std::int64_t time) const {
+  const auto has = [this](CronField field, int value) {
+    return fields_[field][static_cast<std::size_t>(value)];
+  };
+  for (std::int64_t next = time, step = 60; next - time < longest_gap;) {
+    next += step - next % step;
+    const auto moment = static_cast<std::time_t>(next);
+    std::tm is{};
+    ::gmtime_r(&moment, &is);
+    const bool by_date = has(cron_day, is.tm_mday), by_weekday = has(cron_weekday, is.tm_wday);
+    const bool is_the_day = has(cron_month, is.tm_mon + 1) &&
+                            (takes_either_day_ ? by_date || by_weekday : by_date && by_weekday);
+    step = !is_the_day ? seconds_a_day : has(cron_hour, is.tm_hour) ? 60 : 3'600;
+    if (step == 60 && has(cron_minute, is.tm_min)) return next;
+  }
+  return 0;
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,57 @@
+// A round: the keeper tells a host what it is to run, and the host answers what has ended and how
+// much room it has. Both say all each time, so a lost round costs nothing. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "agent/controllers/jobs/job.hpp"
+
+namespace dockherd::agent {
+
+inline constexpr std::int64_t no_limit = std::int64_t{1} << 60;
+/// A task takes one, or its share of a CPU if that is less.
+inline constexpr std::int64_t task_slot = 1'000'000'000;
+
+/// What tasks take.
+struct TaskRoom {
+  std::int64_t slots = 0, nano_cpus = 0, memory = 0, gpus = 0, containers = 0;
+
+  void add(const TaskRoom& other, std::int64_t times);
+  /// What there is too little of: "memory"; empty when it fits.
+  std::string lack_for(const TaskRoom& need) const;
+};
+DOCKHERD_RECORD(TaskRoom, slots, nano_cpus, memory, gpus, containers)
+
+/// Of each of its tasks.
+TaskRoom need_of(const Job& job);
+
+struct JobOrder {
+  std::string name;
+  std::int64_t serial = 0;  ///< Attempts up to this one that are not listed are over.
+  std::vector<Attempt> attempts;
+  bool stops = false;
+
+  /// Other hosts' attempts are no news.
+  bool operator==(const JobOrder& other) const {
+    return attempts == other.attempts && stops == other.stops;
+  }
+};
+DOCKHERD_RECORD(JobOrder, name, serial, attempts, stops)
+
+using JobOrders = std::map<std::string, JobOrder>;  ///< By the job's id.
+
+struct HostReport {
+  TaskRoom room;                                ///< If it ran no tasks.
+  std::map<std::string, TaskRoom> taken;        ///< By user: by their other containers.
+  std::map<std::string, std::string> refusals;  ///< By the job's id; empty: it takes its tasks.
+  std::map<std::string, std::vector<Outcome>> outcomes;  ///< By the job's id.
+};
+DOCKHERD_RECORD(HostReport, room, taken, refusals, outcomes)
+
+/// Notice to the keeper: the sender has an outcome. The body is its hostname.
+inline constexpr const char* topic_task_ended = "task-ended";
+
+}  // namespace dockherd::agent

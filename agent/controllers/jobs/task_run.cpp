@@ -1,0 +1,240 @@
+#include "agent/controllers/jobs/task_run.hpp"
+
+#include <csignal>
+#include <utility>
+
+#include "agent/controllers/jobs/job_files.hpp"
+#include "agent/controllers/jobs/task_volumes.hpp"
+#include "agent/controllers/workloads/owners.hpp"
+#include "agent/controllers/workloads/tools.hpp"
+#include "agent/runtime/own_containers.hpp"
+#include "base/split.hpp"
+#include "base/text.hpp"
+#include "docker_client/docker_status.hpp"
+#include "placement/create_rules.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr std::chrono::milliseconds task_pause{200};
+constexpr std::chrono::seconds task_look{5};
+/// The container before it may not be removed yet.
+constexpr int most_refusals = 10;
+constexpr int tries_to_keep = 5;
+constexpr std::int64_t failure_lines = 10;
+constexpr std::size_t failure_bytes = 600;
+
+const std::optional<Outcome> goes_on;
+
+}  // namespace
+
+TaskRun::TaskRun(const WorkParts& parts, std::shared_ptr<const Job> job, Attempt attempt,
+                 bool waits_for_registry)
+    : parts_(parts),
+      own_(parts),
+      job_(std::move(job)),
+      attempt_(std::move(attempt)),
+      name_(task_name(*job_, attempt_)),
+      news_(parts.herd.tasks.executor()),
+      waits_for_registry_(waits_for_registry) {}
+
+void TaskRun::note(const docker_client::DockerEvent& event) {
+  if (event.id != id_) return;
+  const auto number = [&event](const char* key) {
+    return event.attributes.contains(key) ? digits_of(event.attributes.at(key)) : -1;
+  };
+  if (event.action == "oom") exit_.lacked_memory = true;
+  if (event.action == "kill" && !exit_.was_seen && number("signal") != SIGUSR1 &&
+      number("signal") != SIGUSR2 && number("signal") != SIGHUP)
+    exit_.was_signalled = true;
+  if (event.action != "die") return;
+  exit_.was_seen = true;
+  exit_.code = number("exitCode");
+  news_.wake();
+}
+
+void TaskRun::cancel() {
+  if (!std::exchange(exit_.was_cancelled, true)) news_.wake();
+}
+
+void TaskRun::drop() {
+  if (!std::exchange(is_dropped_, true)) news_.wake();
+}
+
+bool TaskRun::is_counted() const {
+  return parts_.reservations.shares().has(id_);
+}
+
+asio::awaitable<void> TaskRun::run() {
+  while (!is_dropped_ && !outcome_) {
+    const Step next = co_await step();
+    if (!next) co_await parts_.pause(task_pause);
+    if (next && *next) outcome_ = co_await with_files_kept(**next);
+  }
+}
+
+asio::awaitable<TaskRun::Step> TaskRun::step() {
+  if (!parts_.herd.own_status().daemon_up) co_return Error();
+  const std::string known_as = id_.empty() ? name_ : id_;
+  auto container = co_await own_.inspect(known_as);
+  if (!container) co_return container.error();
+  if (container->is_null()) {
+    if (!may_have_run_) co_return co_await create();
+    // A prune has come first.
+    if (!exit_.was_seen) co_await news_.wait(parts_.herd.clock, task_look);
+    co_return outcome_of(exit_, *job_);
+  }
+  if (!job_->owner.empty() &&
+      find_text(member_at(*container, {"Config", "Labels"}), trust::owner_label) != job_->owner)
+    co_return Outcome{TaskEnd::returned, "another container is called " + name_};
+  id_ = find_text(*container, "Id");
+  const json& state = member_at(*container, {"State"});
+  if (member_at(state, {"Running"}) == true) co_return co_await watch(state);
+  const WallTime started = docker_client::parse_docker_time(find_text(state, "StartedAt"));
+  if (find_text(state, "Status") == "created" || started <= WallTime()) {
+    exit_.start_error = find_text(state, "Error");
+    if (exit_.start_error.empty()) co_return co_await start();
+    if (auto outcome = co_await without_network(); outcome) co_return outcome;
+  }
+  const auto code = static_cast<std::int64_t>(amount_at(state, {"ExitCode"}));
+  // The event of a quick end may still be on its way.
+  if (code != 0 && !exit_.was_seen) co_await news_.wait(parts_.herd.clock, 2 * task_pause);
+  exit_.code = code;
+  exit_.lacked_memory |= member_at(state, {"OOMKilled"}) == true;
+  exit_.ran_out_of_time |=
+      job_->time > 0 && docker_client::parse_docker_time(find_text(state, "FinishedAt")) >=
+                            started + std::chrono::seconds(job_->time);
+  co_return outcome_of(exit_, *job_);
+}
+
+TaskRun::Step TaskRun::refused(const Error& error) {
+  if (error.code == errc::image_pulling ||
+      (error.docker_status != 404 && ++refusals_ < most_refusals))
+    return error;
+  return Outcome{TaskEnd::returned, error.message};
+}
+
+/// Unless a lost host may have the image, the registry's no is final: the other hosts were asked
+/// for it first.
+TaskRun::Step TaskRun::without_image(const Error& error) {
+  const auto pull = parts_.executor.puller().failure_of(find_text(job_->container, "Image"));
+  if (!pull || pull->code == errc::peer_lost) return refused(error);  // Another host has it.
+  lacks_image_ = true;
+  const bool is_unknown =
+      pull->docker_status >= 401 && pull->docker_status <= 404 && parts_.hosts.lost_hosts().empty();
+  if (!is_unknown && waits_for_registry_) return refused(error);
+  Outcome outcome{TaskEnd::hopeless, error.message};
+  outcome.is_of_all_tasks = true;
+  return outcome;
+}
+
+/// The end of the job, if all hosts answer and none has one of its networks.
+asio::awaitable<std::optional<Outcome>> TaskRun::without_network() {
+  json body = task_body(*job_, attempt_);
+  const auto rules = placement::read_create_rules(body);
+  // A cluster's network comes with its nodes.
+  if (!rules || !job_->cluster.empty() || !parts_.hosts.lost_hosts().empty()) co_return goes_on;
+  for (const std::string& network : rules->networks) {
+    const bool is_unknown = co_await parts_.outside.is_unknown_network(network);
+    if (!is_unknown) continue;
+    Outcome outcome{TaskEnd::hopeless, "no host has the network " + network};
+    outcome.is_of_all_tasks = true;
+    co_return outcome;
+  }
+  co_return goes_on;
+}
+
+asio::awaitable<TaskRun::Step> TaskRun::create() {
+  if (exit_.was_cancelled) co_return Outcome{TaskEnd::returned};
+  id_.clear();
+  const trust::Principal owner = principal_of(parts_.herd, job_->owner);
+  CreateOneVerb verb;
+  verb.name = name_;
+  verb.body = task_body(*job_, attempt_);
+  if (!owner.name.empty()) verb.user = owner;
+  if (const auto rules = placement::read_create_rules(verb.body); !rules)
+    co_return refused(rules.error());
+  if (auto fits = co_await check_volumes(parts_, *job_, attempt_); !fits)
+    co_return Outcome{TaskEnd::returned, fits.error().message};
+  const auto grant = co_await parts_.quotas.claim(owner, verb.body, 1);
+  if (!grant) co_return refused(grant.error());
+  const VerbReply reply = co_await parts_.executor.create_one(
+      std::move(verb), parts_.herd.clock.now() + parts_.herd.settings.new_container_timeout);
+  const auto made = answer_in(reply.status, reply.body);
+  if (!made && made.error().docker_status == 400)
+    co_return Outcome{TaskEnd::hopeless, made.error().message};
+  if (!made && made.error().docker_status == 404) {
+    if (auto outcome = co_await without_network(); outcome) co_return outcome;
+    co_return without_image(made.error());
+  }
+  if (!made) co_return refused(made.error());
+  id_ = find_text(member_at(*made, {"Response", "Body"}), "Id");
+  co_return goes_on;
+}
+
+asio::awaitable<TaskRun::Step> TaskRun::start() {
+  if (exit_.was_cancelled || is_dropped_) co_return Outcome{TaskEnd::returned};
+  const auto addresses = co_await parts_.hosts.claim_addresses_of(id_);
+  if (!addresses) co_return refused(addresses.error());
+  const auto started = co_await own_.tell(id_, "start");
+  for (const auto& address : *addresses) {
+    if (started) address->used();
+  }
+  may_have_run_ = started || started.error().docker_status == 0;
+  if (started) co_return goes_on;
+  if (may_have_run_ || started.error().docker_status == 404) co_return started.error();
+  co_return refused(started.error());
+}
+
+asio::awaitable<TaskRun::Step> TaskRun::watch(json state) {
+  may_have_run_ = true;
+  Duration left = task_look;
+  if (job_->time > 0)
+    left = docker_client::parse_docker_time(find_text(state, "StartedAt")) +
+           std::chrono::seconds(job_->time) - parts_.herd.clock.wall_now();
+  exit_.ran_out_of_time = left <= Duration();
+  if (exit_.ran_out_of_time || exit_.was_cancelled) {
+    if (auto done = co_await act_on(parts_, id_, ContainerAction::stop); !done)
+      co_return done.error();
+  } else {
+    const Duration pause = std::min<Duration>(left, exit_.was_seen ? task_pause : task_look);
+    co_await news_.wait(parts_.herd.clock, pause);
+  }
+  co_return goes_on;
+}
+
+asio::awaitable<Outcome> TaskRun::with_files_kept(Outcome outcome) {
+  outcome.attempt = attempt_;
+  outcome.reason = shortened(outcome.reason, failure_bytes);
+  if (id_.empty() || !exit_.start_error.empty()) co_return outcome;
+  const bool has_results = outcome.end == TaskEnd::done && !job_->results.empty();
+  Result<std::string> log = Error();
+  Result<void> kept = Error();
+  for (int tries = 0; !kept && tries < tries_to_keep && !is_dropped_;
+       tries += parts_.herd.own_status().daemon_up) {
+    if (!log) log = co_await take_log(parts_, *job_, attempt_, id_);
+    kept = log ? Result<void>() : log.error();
+    // An empty log is kept only to stand for an earlier one.
+    if (log && (!log->empty() || has_results || attempt_.number() > 1))
+      kept = co_await keep_files(parts_, *job_, attempt_, *log, has_results);
+    if (!kept) co_await parts_.pause(task_pause * (tries + 1));
+  }
+  if (log && outcome.end != TaskEnd::done)
+    outcome.lines = last_lines(*log, failure_lines, failure_bytes);
+  if (kept || is_dropped_) co_return outcome;
+  parts_.herd.log->warn("the files of a task were not kept name={} error={}", name_,
+                        loggable(kept.error().message, 256));
+  if (has_results)
+    outcome = {TaskEnd::failed, "its results could not be kept: " + kept.error().message, 0, "",
+               attempt_};
+  co_return outcome;
+}
+
+asio::awaitable<void> TaskRun::clean_up() {
+  while (!is_dropped_) co_await news_.wait();
+  if (!id_.empty()) co_await own_.discard(id_);
+  if (!job_->results.empty()) co_await own_.remove("/volumes/" + name_);
+}
+
+}  // namespace dockherd::agent

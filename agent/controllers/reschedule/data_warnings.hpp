@@ -1,0 +1,45 @@
+// After a container with data was rescheduled there are two contents: those on the lost
+// host, and those that its successor began empty. Both containers have a warning of the kind "data"
+// until somebody has chosen between them.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agent/runtime/local_data.hpp"
+#include "agent/state/herd.hpp"
+#include "docker_client/docker.hpp"
+#include "docker_client/docker_types.hpp"
+
+namespace dockherd::agent {
+
+/// Owned by SupersededWatcher. Its work runs in herd.tasks. One thread only.
+class DataWarnings {
+ public:
+  DataWarnings(Herd& herd, docker_client::Docker& docker) : herd_(herd), docker_(docker) {}
+
+  void listed(const docker_client::ContainerSummary& summary);
+  void removed(const std::string& id) { parties_.erase(id); }
+
+ private:
+  /// A superseded container, or a successor that began empty.
+  struct Party {
+    json entry;                    // In the daemon's list.
+    std::string old_host, old_id;  // Empty for the superseded one.
+    std::int64_t created = 0;      // Seconds since 1970.
+    std::optional<LocalData> data = {};
+  };
+
+  asio::awaitable<void> watch();
+  asio::awaitable<std::string> warning_for(std::string id, Party party);
+  asio::awaitable<bool> is_open(Party successor);
+
+  Herd& herd_;
+  docker_client::Docker& docker_;
+  std::map<std::string, Party> parties_;  // By id.
+  bool is_watching_ = false;
+};
+
+}  // namespace dockherd::agent

@@ -1,0 +1,67 @@
+// Makes a lost host's containers again on other hosts, if they ask for it (reschedule_rules).
+#pragma once
+
+#include <boost/asio/awaitable.hpp>
+#include <boost/asio/experimental/channel.hpp>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agent/claims/name_claims.hpp"
+#include "agent/controllers/reschedule/specification_backups.hpp"
+#include "agent/runtime/host_chooser.hpp"
+#include "agent/state/herd.hpp"
+
+namespace dockherd::agent {
+
+/// Purpose: acts once a host has been gone for settings.reschedule_after, as the first of a
+/// container's keepers that is still there, if this side of a split may act.
+/// Owned by Node. Lifecycle: start() spawns its loop into herd.tasks. One thread only.
+class Rescheduler {
+ public:
+  Rescheduler(Herd& herd, NameClaims& claims, SpecificationKeeper& keeper, HostChooser& hosts);
+
+  void start();
+  /// A host is gone without a goodbye; its containers have left the directory.
+  void on_lost(const NodeId& node, const std::string& hostname);
+
+  /// Containers of lost hosts that are not made again yet, if this node keeps their specifications.
+  std::size_t waiting() const { return orphans_.size(); }
+
+ private:
+  struct Orphan {
+    Specification specification;
+    std::string hostname;   ///< Where it was.
+    TimePoint due;          ///< It is not made again before this.
+    bool over = false;      ///< It runs again, or another agent has to make it.
+    bool told = false;      ///< The failure has been logged.
+    bool in_doubt = false;  ///< This agent's create may have made it without starting it.
+    TimePoint begin_due{};  ///< If in doubt: it is not started before this.
+    /// If in doubt: the claim on its name, which keeps other keepers from making it, too, as long
+    /// as the claim lasts.
+    std::shared_ptr<NameClaims::Ticket> ticket;
+  };
+  enum class Step { forget, wait, act, begin };
+
+  asio::awaitable<void> watch();
+  Step step_for(const Orphan& orphan, TimePoint now) const;
+  bool is_there(const std::string& name) const;
+  bool this_side_acts() const;
+  void look_at_sides();
+  asio::awaitable<void> act(std::size_t index);
+  asio::awaitable<void> begin(std::size_t index);
+  asio::awaitable<Result<bool>> begin_at(NodeId node, std::string id, std::string superseded);
+  asio::awaitable<Result<std::string>> make(Specification specification, std::string lost_host,
+                                            std::shared_ptr<NameClaims::Ticket>& in_doubt);
+
+  Herd& herd_;
+  NameClaims& claims_;
+  SpecificationKeeper& keeper_;
+  HostChooser& hosts_;
+  std::vector<Orphan> orphans_;
+  std::optional<TimePoint> acts_from_;  ///< Empty while this side of a split may not act.
+  asio::experimental::channel<void(boost::system::error_code)> wake_;
+};
+
+}  // namespace dockherd::agent

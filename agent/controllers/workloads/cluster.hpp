@@ -1,0 +1,89 @@
+// A cluster's card, and the containers that follow from it. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+
+#include "agent/controllers/workloads/workload.hpp"
+#include "base/workload_names.hpp"
+
+namespace dockherd::agent {
+
+inline constexpr const char* workspace_service = "workspace";
+inline constexpr std::int64_t most_nodes = 1'000;
+
+inline std::string network_of_cluster(const std::string& name) {
+  return "cluster-" + name;
+}
+
+inline std::string shared_volume_of(const std::string& cluster_id) {
+  return "dockherd-shared-" + cluster_id;
+}
+
+/// Has the files themselves, on the cluster's home.
+inline std::string home_volume_of(const std::string& cluster_id) {
+  return "dockherd-home-" + cluster_id;
+}
+
+/// Equal nodes, which are called SERVICE-1, SERVICE-2…
+struct Service {
+  json container;  ///< Docker's create body.
+  std::int64_t replicas = 1;
+  std::map<std::string, std::string> needs;  ///< Other services, with Compose's condition.
+};
+DOCKHERD_RECORD(Service, container, replicas, needs)
+
+struct Cluster : Work {
+  std::map<std::string, Service> services;
+  bool is_of_a_file = false;
+  json limits = json::object();    ///< See default_limits().
+  std::string share;               ///< Where nodes have the shared files; empty: there are none.
+  std::string storage;             ///< The setting sharedFiles; or
+  std::string home;                ///< the host that has them.
+  bool is_home_forgotten = false;  ///< So the files are gone, unless that host returns.
+  std::string secret;              ///< Between the ends of dockherd-files.
+  std::string domain;              ///< The workspace's.
+  std::int64_t idle = 0, lifetime = 0;  ///< Seconds; 0: no limit.
+  std::int64_t expires = 0, warned_of = 0;
+  std::int64_t touched = 0;              ///< By its owner.
+  std::string stopped;                   ///< Why; empty: it is to run.
+  std::int64_t wish = 1, fulfilled = 0;  ///< Each change that is asked for has a number.
+  bool is_up = false;  ///< It has been ready since it was started, so jobs may run.
+  std::map<std::string, std::string> placed;  ///< The hosts of the nodes.
+  std::set<std::string> started;              ///< Nodes that are not started again for this wish.
+  std::string problem;                        ///< Of the last change of a node.
+  bool is_refused = false;                    ///< That change is not tried again for this wish.
+
+  std::string network() const { return network_of_cluster(name); }
+  std::string files_volume() const { return shared_volume_of(id); }
+  std::string container_of(const std::string& node) const { return node + "." + name; }
+  std::string workspace_host() const;
+  /// The nodes that it is to have, with their services.
+  std::map<std::string, std::string> nodes() const;
+  /// The value of cluster_node_label.
+  std::string mark_of(const std::string& service) const;
+  /// Puts a create body into the cluster: network, files, limits.
+  json joined(json body) const;
+  json body_of(const std::string& node, const std::string& service) const;
+  /// What its jobs and its workspace take over from the nodes: image, variables and limits.
+  json inheritance() const;
+  /// Why it cannot run when its home is forgotten.
+  std::string without_home() const {
+    return "its files were on " + home +
+           ", which is forgotten: bring that host back, or delete the cluster and create it again";
+  }
+
+  /// Has the keeper compare it with the hosts again.
+  void renew_wish();
+  /// All nodes are to run.
+  void start(std::int64_t now);
+  void stop(std::string why);
+};
+DOCKHERD_RECORD(Cluster, id, name, owner, created, deleted, used, services, is_of_a_file, limits,
+                share, storage, home, secret, domain, idle, lifetime, expires, warned_of, touched,
+                stopped, wish, fulfilled, is_up, placed, started, problem, is_refused,
+                is_home_forgotten)
+
+}  // namespace dockherd::agent

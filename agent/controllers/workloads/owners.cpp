@@ -1,0 +1,127 @@
+#include "agent/controllers/workloads/owners.hpp"
+
+#include <algorithm>
+
+#include "agent/claims/user_rules.hpp"
+#include "agent/ingress/served_container.hpp"
+#include "agent/state/reschedule_rules.hpp"
+#include "base/hex.hpp"
+#include "base/text.hpp"
+#include "trust/create_policy.hpp"
+#include "trust/ownership.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr std::size_t most_cards = 10'000, most_container_bytes = 128u << 10;
+constexpr std::int64_t default_nano_cpus = 500'000'000, default_memory = 512 << 20;
+/// Docker's.
+constexpr std::int64_t fewest_nano_cpus = 10'000'000, least_memory = 6 << 20;
+
+std::string kind_of(const std::string& prefix) {
+  return prefix.substr(0, prefix.size() - 1);
+}
+
+}  // namespace
+
+trust::Principal principal_of(const Herd& herd, const std::string& owner) {
+  if (herd.is_admins(owner)) return {owner, trust::Role::admin};
+  const trust::User* user = users_of(herd).find(owner);
+  return {owner, user == nullptr ? trust::Role::viewer : user->role};
+}
+
+trust::Quota quota_of(const Herd& herd, const std::string& owner) {
+  const trust::User* user = users_of(herd).find(owner);
+  return user == nullptr ? trust::Quota() : user->quota;
+}
+
+bool may_see(const trust::Principal& caller, const Card& card) {
+  return caller.role != trust::Role::operator_ || find_text(card.body, "owner") == caller.name;
+}
+
+Result<CardTable::Version> find_work(const WorkParts& parts, const trust::Principal& caller,
+                                     const std::string& prefix, const std::string& name,
+                                     const std::string& field) {
+  if (name.empty())
+    return Error(errc::bad_request, field + " must be the name of a " + kind_of(prefix))
+        .at_field(field);
+  auto card = name.find('.') == name.npos ? parts.cards.find(prefix + full_name(name, caller.name))
+                                          : nullptr;
+  if (!card) card = parts.cards.find(prefix + name);
+  if (card && may_see(caller, *card)) return card;
+  return Error(errc::not_found,
+               "there is no " + kind_of(prefix) + " " + quote_json(shortened(name, 120)))
+      .at_field(field);
+}
+
+json row_of(const Work& work, const trust::Principal& caller) {
+  return {{"id", work.id},
+          {"name", work.owner == caller.name ? work.short_name() : work.name},
+          {"full_name", work.name},
+          {"owner", work.owner},
+          {"created", work.created}};
+}
+
+Error conflict(std::string message) {
+  Error error(errc::docker_refused, std::move(message));
+  error.docker_status = 409;
+  return error;
+}
+
+Result<Work> new_work(const WorkParts& parts, const trust::Principal& caller,
+                      const std::string& prefix, const std::string& name, std::size_t most) {
+  Work work;
+  work.id = hex_of(parts.herd.random()).substr(0, 12);
+  work.name = full_name(name, caller.name);
+  work.owner = caller.name;
+  work.created = parts.now();
+  if (parts.cards.find(prefix + work.name)) return work;
+  const auto cards = parts.cards.all(prefix);
+  std::size_t own = 0;
+  for (const auto& card : cards) own += find_text(card->body, "owner") == caller.name;
+  if (own >= most || cards.size() >= most_cards) {
+    return conflict((own >= most ? "you have " + std::to_string(own)
+                                 : "the herd has " + std::to_string(cards.size())) +
+                    " " + kind_of(prefix) + "s, which is the limit: delete some first");
+  }
+  std::vector<std::string> here, lost;
+  for (const auto& [node, status] : parts.herd.nodes.nodes()) here.push_back(status.hostname);
+  for (const LostNode& host : parts.herd.nodes.lost(parts.herd.clock.now()))
+    lost.push_back(host.hostname);
+  if (may_reschedule(here, lost)) return work;
+  return Error(errc::declined, "too many hosts are lost: " + shortened(join(lost), 200) +
+                                   " (\"dockherd forget\" those that are gone for good)");
+}
+
+json default_limits(const trust::Quota& quota, std::int64_t count) {
+  json limits = json::object();
+  if (quota.nano_cpus)
+    limits["NanoCpus"] = std::clamp(*quota.nano_cpus / count / fewest_nano_cpus * fewest_nano_cpus,
+                                    fewest_nano_cpus, default_nano_cpus);
+  if (quota.memory_bytes)
+    limits["Memory"] =
+        std::clamp(*quota.memory_bytes / count >> 20 << 20, least_memory, default_memory);
+  return limits;
+}
+
+Result<void> judge_container(const Herd& herd, const std::string& owner, json body) {
+  if (dump_json(body).size() > most_container_bytes)
+    return Error(errc::too_large,
+                 "a container's command, variables and labels must have less than 128 KiB");
+  if (auto done = check_entry_labels(body); !done) return done.error();
+  if (auto done = placement::check_care_labels(body); !done) return done.error();
+  auto rules = placement::read_create_rules(body);
+  if (!rules) return rules.error();
+  if (!rules->reschedule_policy.empty() && rules->reschedule_policy != "off")
+    return Error(errc::bad_request,
+                 "tasks and nodes take no rule reschedule:" + rules->reschedule_policy);
+  const trust::User* user = users_of(herd).find(owner);
+  if (user == nullptr) return {};
+  if (auto done = states_what_is_counted(body, user->quota); !done) return done.error();
+  if (user->role == trust::Role::admin) return {};
+  if (auto done = trust::judge_create(body, user->allow); !done) return done.error();
+  return {};
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,35 @@
+// Whose a job or a cluster is, and what they may ask for.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "agent/controllers/workloads/work_parts.hpp"
+
+namespace dockherd::agent {
+
+/// With their rights of today; none for a user who has been removed.
+trust::Principal principal_of(const Herd& herd, const std::string& owner);
+trust::Quota quota_of(const Herd& herd, const std::string& owner);
+
+bool may_see(const trust::Principal& caller, const Card& card);
+/// By "sim" for one's own, or "sim.ann". `field` is for the error.
+Result<CardTable::Version> find_work(const WorkParts& parts, const trust::Principal& caller,
+                                     const std::string& prefix, const std::string& name,
+                                     const std::string& field = "name");
+/// The beginning of a row in a list. Its "name" is what the caller types.
+json row_of(const Work& work, const trust::Principal& caller);
+
+/// Fails when the caller has `most` already, and on the smaller side of a split.
+Result<Work> new_work(const WorkParts& parts, const trust::Principal& caller,
+                      const std::string& prefix, const std::string& name, std::size_t most);
+/// A 409.
+Error conflict(std::string message);
+
+/// The part of a HostConfig for containers without the limits that the quota needs, so that `count`
+/// of them fit.
+json default_limits(const trust::Quota& quota, std::int64_t count);
+/// Refuses at once a create body that every host would refuse.
+Result<void> judge_container(const Herd& herd, const std::string& owner, json body);
+
+}  // namespace dockherd::agent

@@ -1,0 +1,26 @@
+// The time by the clocks of several hosts, for deleting: one wrong clock must not delete anything.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "agent/controllers/workloads/work_parts.hpp"
+
+namespace dockherd::agent {
+
+/// Seconds since 1970.
+struct SharedTime {
+  std::int64_t earliest = 0;  ///< This clock and more than half of all have reached it.
+  std::int64_t latest = 0;    ///< Neither this clock nor more than half of all have passed it.
+};
+
+/// `others`: the readings of the other hosts' clocks. Pure.
+SharedTime shared_time_of(std::int64_t own, std::vector<std::int64_t> others);
+
+/// Asks the hosts of the card, and some others. When the card has other hosts and no other host
+/// answers, `earliest` is 0.
+asio::awaitable<SharedTime> ask_time(const WorkParts& parts, std::string key);
+
+}  // namespace dockherd::agent

@@ -1,0 +1,194 @@
+#include "agent/ingress/haproxy_process.hpp"
+
+#include <fcntl.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <boost/asio/buffer.hpp>
+#include <boost/asio/local/stream_protocol.hpp>
+#include <boost/asio/read.hpp>
+#include <boost/asio/redirect_error.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <boost/asio/write.hpp>
+#include <cerrno>
+#include <csignal>
+#include <cstdlib>
+#include <cstring>
+
+#include "base/limits.hpp"
+#include "base/text_file.hpp"
+#include "base/with_deadline.hpp"
+#include "trust/atomic_file.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr std::chrono::seconds longest_start{5};
+constexpr std::chrono::seconds longest_command{2};
+constexpr std::chrono::milliseconds haproxy_start_look{5};
+constexpr std::size_t longest_line = 8u << 10;  // HAProxy takes twice as much.
+constexpr std::size_t longest_haproxy_complaint = 400;
+constexpr rlim_t most_descriptors = 65'536;
+constexpr std::size_t most_log_bytes = 64u << 10;
+
+/// Users' search paths often lack the folders for administrators.
+std::string find_program(const std::string& name) {
+  for (const char* folder : {"/usr/sbin/", "/usr/local/sbin/", "/usr/bin/", "/usr/local/bin/"}) {
+    if (::access((folder + name).c_str(), X_OK) == 0) return folder + name;
+  }
+  return "";
+}
+
+}  // namespace
+
+bool HaproxyProcess::is_installed() {
+  return !find_program("haproxy").empty();
+}
+
+void HaproxyProcess::reap() {
+  const auto has_ended = [](pid_t process) {
+    return process != 0 && ::waitpid(process, nullptr, WNOHANG) != 0;
+  };
+  std::erase_if(former_, has_ended);
+  if (has_ended(process_)) process_ = 0;
+}
+
+bool HaproxyProcess::runs() {
+  reap();
+  return process_ != 0;
+}
+
+/// The kernel ends it when this process dies: else the next one would find its ports taken.
+Result<pid_t> HaproxyProcess::spawn(bool takes_over) {
+  std::vector<std::string> command{find_program("haproxy"), "-db", "-f", file(".cfg")};
+  if (command.front().empty()) return Error(errc::not_found, "haproxy is not installed");
+  if (takes_over) {
+    command.insert(command.end(), {"-x", file(".sock"), "-sf", std::to_string(process_)});
+  }
+  std::vector<char*> arguments;
+  arguments.reserve(command.size() + 1);
+  for (std::string& word : command) arguments.push_back(word.data());
+  arguments.push_back(nullptr);
+  const std::string log = file(".log");
+  const pid_t agent = ::getpid();
+  const pid_t child = ::fork();
+  if (child < 0) return Error(errc::internal, std::string("fork: ") + std::strerror(errno));
+  if (child > 0) return child;
+  // Only system calls from here on: the agent's other threads are not in this process.
+  ::prctl(PR_SET_PDEATHSIG, SIGTERM);
+  if (::getppid() != agent) ::_exit(EXIT_FAILURE);
+  std::signal(SIGPIPE, SIG_DFL);
+  // HAProxy sizes its tables by the hard limit, which can be a billion.
+  if (rlimit files{};
+      ::getrlimit(RLIMIT_NOFILE, &files) == 0 && files.rlim_max > most_descriptors) {
+    files = {most_descriptors, most_descriptors};
+    ::setrlimit(RLIMIT_NOFILE, &files);
+  }
+  const int nothing = ::open("/dev/null", O_RDONLY);
+  const int output = ::open(log.c_str(), O_WRONLY | O_CREAT | O_TRUNC, 0600);
+  ::dup2(nothing, STDIN_FILENO);
+  ::dup2(output, STDOUT_FILENO);
+  ::dup2(output, STDERR_FILENO);
+  ::close_range(STDERR_FILENO + 1, ~0u, 0);
+  ::execv(arguments.front(), arguments.data());
+  ::_exit(EXIT_FAILURE);
+}
+
+asio::awaitable<Result<void>> HaproxyProcess::start(std::string config) {
+  if (!trust::replace_file(file(".cfg"), config)) {
+    co_return Error(errc::internal, file(".cfg") + ": " + std::strerror(errno));
+  }
+  const bool takes_over = runs();
+  const auto child = spawn(takes_over);
+  if (!child) co_return child.error();
+  const std::string own = "Pid: " + std::to_string(*child) + "\n";
+  const TimePoint deadline = clock_.now() + longest_start;
+  bool has_ended = false;
+  while (clock_.now() < deadline) {
+    co_await clock_.sleep_until(clock_.now() + haproxy_start_look);
+    has_ended = ::waitpid(*child, nullptr, WNOHANG) != 0;
+    if (has_ended) break;
+    const auto told = co_await exchange("show info");
+    if (!told || told->find(own) == told->npos) continue;
+    if (process_ != 0) former_.push_back(process_);
+    process_ = *child;
+    co_return Result<void>();
+  }
+  if (!has_ended) {
+    ::kill(*child, SIGKILL);
+    ::waitpid(*child, nullptr, 0);
+  }
+  const auto log = read_text_file(file(".log"), most_log_bytes);
+  std::string said = log ? *log : "";
+  std::replace(said.begin(), said.end(), '\n', ' ');
+  if (said.size() > longest_haproxy_complaint)
+    said.erase(0, said.size() - longest_haproxy_complaint);
+  co_return Error(errc::declined, "haproxy does not start: " + said);
+}
+
+asio::awaitable<Result<std::string>> HaproxyProcess::exchange(std::string line) {
+  const auto executor = co_await asio::this_coro::executor;
+  asio::local::stream_protocol::socket socket(executor);
+  boost::system::error_code failure;
+  const asio::local::stream_protocol::endpoint endpoint(file(".sock"));
+  std::string answer;
+  co_await socket.async_connect(endpoint, asio::redirect_error(asio::use_awaitable, failure));
+  line += "\n";
+  if (!failure) {
+    co_await asio::async_write(socket, asio::buffer(line),
+                               asio::redirect_error(asio::use_awaitable, failure));
+  }
+  if (!failure) {
+    co_await asio::async_read(socket, asio::dynamic_buffer(answer, limits::json_bytes),
+                              asio::redirect_error(asio::use_awaitable, failure));
+  }
+  if (failure != asio::error::eof) {
+    co_return Error(errc::declined, "haproxy does not answer: " + failure.message());
+  }
+  co_return answer;
+}
+
+asio::awaitable<Result<std::string>> HaproxyProcess::tell(std::vector<std::string> commands) {
+  std::string answers, line;
+  for (std::size_t i = 0; i < commands.size(); ++i) {
+    line += (line.empty() ? "" : ";") + commands[i];
+    const bool is_last = i + 1 == commands.size();
+    if (!is_last && line.size() + commands[i + 1].size() < longest_line) continue;
+    const TimePoint deadline = clock_.now() + longest_command;
+    auto answer = co_await with_deadline(clock_, exchange(std::move(line)), deadline);
+    line.clear();
+    if (!answer) co_return Error(errc::timeout, "haproxy does not answer");
+    if (!*answer) co_return answer->error();
+    answers += **answer;
+  }
+  co_return answers;
+}
+
+std::vector<pid_t> HaproxyProcess::processes() const {
+  std::vector<pid_t> all{process_};
+  all.insert(all.end(), former_.begin(), former_.end());
+  return all;
+}
+
+void HaproxyProcess::adopt(const std::vector<pid_t>& processes) {
+  if (processes.empty() || std::ranges::min(processes) < 0) return;
+  process_ = processes.front();
+  former_.assign(processes.begin() + 1, processes.end());
+  reap();  // Also forgets those that are no children, after a crash.
+}
+
+void HaproxyProcess::end() {
+  reap();
+  if (process_ != 0) former_.push_back(std::exchange(process_, 0));
+  for (const pid_t process : former_) {
+    ::kill(process, SIGKILL);
+    ::waitpid(process, nullptr, 0);
+  }
+  former_.clear();
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,81 @@
+// This host's entry: HAProxy takes TCP and the web, DatagramRelay takes UDP, and dockherd-net sends
+// them what comes for published ports.
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "agent/ingress/datagram_relay.hpp"
+#include "agent/ingress/haproxy_files.hpp"
+#include "agent/ingress/haproxy_process.hpp"
+#include "agent/ingress/ingress_relay.hpp"
+#include "agent/ingress/web_slots.hpp"
+#include "agent/network/link_port.hpp"
+#include "base/log.hpp"
+
+namespace dockherd::agent {
+
+/// What the running HAProxy processes have been told, for the program that takes them over.
+struct RelayState {
+  std::string templates;  ///< The configurations that this version writes for no containers.
+  std::vector<pid_t> ports_processes, web_processes;
+  std::map<std::string, std::string> port_map;
+  std::map<std::string, WebSlots::Slots> web, own_web;
+  std::set<std::string> private_web;
+  std::string certificates;
+  bool has_certificates = false;
+  std::map<std::uint16_t, std::uint16_t> datagram_ports;
+};
+
+/// Owned by the proxy, or by an agent without one. One thread only.
+class HaproxyRelay final : public EntryRelay {
+ public:
+  /// `port`: the first of four that it uses. `certificates`: a folder; empty: no TLS. `directory`:
+  /// for its files; empty: a temporary one.
+  HaproxyRelay(TaskGroup& tasks, Clock& clock, LinkPort& links, std::uint16_t port,
+               std::filesystem::path certificates, Logger log, std::string directory = "");
+  ~HaproxyRelay() override;
+
+  asio::awaitable<Result<void>> serve(EntryPlan plan) override;
+  bool is_there() const override { return HaproxyProcess::is_installed(); }
+  std::uint16_t own_port() const override { return settings_.own_port; }
+
+  RelayState state() const;
+  /// Goes on with the processes and sockets of `before`, which has served `plan`. Before the first
+  /// serve().
+  void resume(const RelayState& before, const EntryPlan& plan, InheritedSockets& sockets);
+
+ private:
+  std::string templates() const;
+  asio::awaitable<Result<void>> guard(const EntryPlan& plan, net::RedirectPorts redirects);
+  Result<void> make_directory();
+  void keep_names(EntryPlan& plan);
+  asio::awaitable<Result<void>> serve_ports(const EntryPlan& plan);
+  asio::awaitable<Result<void>> serve_web(const EntryPlan& plan);
+  bool certificates_have_changed();
+  void copy_certificates();
+  asio::awaitable<Result<void>> redirect(const EntryPlan& plan);
+
+  Clock& clock_;
+  LinkPort& links_;
+  std::filesystem::path certificates_;
+  Logger log_;
+  HaproxySettings settings_;
+  DatagramRelay datagrams_;
+  std::unique_ptr<HaproxyProcess> ports_process_;  // Null until its directory is made.
+  std::unique_ptr<HaproxyProcess> web_process_;
+  std::map<std::string, std::string> port_map_;  // As HAProxy has it.
+  WebSlots slots_;
+  std::set<std::string> private_web_;
+  std::map<std::uint16_t, std::uint16_t> datagram_ports_;
+  bool ports_are_outdated_ = false, web_is_outdated_ = false;  // They need a new process.
+  std::string known_certificates_;
+  TimePoint certificates_seen_{};
+  std::map<std::string, TimePoint> names_seen_;
+  bool has_certificates_ = false;
+  std::string in_use_;  // Web ports that this host uses itself.
+};
+
+}  // namespace dockherd::agent

@@ -1,0 +1,222 @@
+#include "agent/ingress/ingress_plan.hpp"
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+
+namespace dockherd::agent {
+
+namespace {
+
+/// The best first. Worse ones are used only where there are no better ones.
+enum class Fitness { ready, agent_away, not_ready };
+
+struct PortCandidate {
+  Fitness fitness;
+  EntryTarget target;
+  std::string owner;
+};
+using Candidates = std::vector<PortCandidate>;
+
+std::vector<EntryTarget> best_of(Candidates candidates, const std::string& owner, Fitness worst) {
+  std::erase_if(candidates, [&owner, worst](const PortCandidate& each) {
+    return each.owner != owner || each.fitness > worst;
+  });
+  Fitness best = worst;
+  for (const PortCandidate& each : candidates) best = std::min(best, each.fitness);
+  std::vector<EntryTarget> targets;
+  for (PortCandidate& each : candidates) {
+    if (each.fitness == best) targets.push_back(std::move(each.target));
+  }
+  return targets;
+}
+
+/// Whose something is that containers of several users want: an admin's, or else the user's who had
+/// it first. So nobody gets the clients of another's containers.
+class Claims {
+ public:
+  void add(const std::string& what, const ServedContainer& container) {
+    const Claim claim(!container.owner.empty(), container.created, container.id, container.owner);
+    const auto [known, is_first] = claims_.emplace(what, claim);
+    if (!is_first) known->second = std::min(known->second, claim);
+  }
+  const std::string& owner_of(const std::string& what) const {
+    return std::get<3>(claims_.at(what));
+  }
+  bool comes_before(const std::string& one, const std::string& other) const {
+    return claims_.at(one) < claims_.at(other);
+  }
+
+ private:
+  using Claim = std::tuple<bool, std::int64_t, std::string, std::string>;  // The least one has it.
+
+  std::map<std::string, Claim> claims_;
+};
+
+std::string port_text(const EntryPort& port) {
+  return (port.is_udp ? "udp:" : "tcp:") + std::to_string(port.port);
+}
+
+/// A user has the whole of a host name, with all its paths.
+std::string host_of(const std::string& web_name) {
+  return web_name.substr(0, web_name.find('/'));
+}
+
+class Planner {
+ public:
+  Planner(const NodeId& self, const std::function<bool(const std::string&)>& is_linked,
+          std::uint16_t own_port)
+      : self_(self), is_linked_(is_linked), own_port_(own_port) {}
+
+  void add(const NodeId& node, const ServingHost& host) {
+    for (const auto& [id, container] : host.containers) {
+      // Two agents beside one daemon both report its containers.
+      if (!known_.emplace(id, &container).second) continue;
+      if (node != self_ && container.exposure != Exposure::everybody)
+        restricted_.emplace(id, container.exposure);
+      Fitness fitness = host.away_since ? Fitness::agent_away : Fitness::ready;
+      if (!container.is_ready) fitness = Fitness::not_ready;
+      const std::string direct = direct_address(node, container);
+      for (const PublishedPort& port : container.ports) {
+        add_port(node == self_, host, container, port, direct, fitness);
+      }
+      add_web(node == self_, host, container, direct, fitness);
+    }
+  }
+
+  EntryPlan plan() {
+    EntryPlan plan;
+    for (auto& [port, candidates] : ports_) {
+      if (own_ports_.contains(port) || hides_names_of_others(port)) continue;
+      for (const PortCandidate& each : candidates) {
+        if (port.is_udp && each.fitness == Fitness::agent_away)
+          plan.out_of_sight.insert(each.target.container);
+      }
+      auto targets =
+          best_of(std::move(candidates), claims_.owner_of(port_text(port)), Fitness::not_ready);
+      if (targets.empty()) continue;
+      const ServedContainer& first = *known_.at(targets.front().container);
+      const auto published = std::ranges::find(first.ports, port.port, &PublishedPort::host);
+      const bool is_direct = std::ranges::count(first.addresses, targets.front().address,
+                                                &NetworkAddress::address) > 0;
+      plan.inside[port] = {is_direct ? targets.front().address : stand_in_address,
+                           published->container};
+      if (has_any_of(targets, Exposure::private_ports)) plan.private_ports.insert(port);
+      plan.ports.emplace(port, std::move(targets));
+    }
+    // A route without containers stays: its clients hear that they are not there now.
+    for (auto& [name, candidates] : web_) {
+      plan.web.emplace(name, best_of(std::move(candidates), claims_.owner_of(host_of(name)),
+                                     Fitness::agent_away));
+    }
+    for (const auto& [name, targets] : plan.web) {
+      if (has_any_of(targets, Exposure::all_private)) plan.private_web.insert(name);
+    }
+    for (auto& [name, candidates] : own_web_) {
+      plan.own_web.emplace(name, best_of(std::move(candidates), claims_.owner_of(host_of(name)),
+                                         Fitness::agent_away));
+    }
+    return plan;
+  }
+
+ private:
+  /// Copies share their clients, so one that is private makes all of them so.
+  bool has_any_of(const std::vector<EntryTarget>& targets, Exposure at_least) const {
+    return std::ranges::any_of(targets, [&](const EntryTarget& target) {
+      const auto found = restricted_.find(target.container);
+      return found != restricted_.end() && found->second >= at_least;
+    });
+  }
+
+  /// An operator's port 80 or 443 would get the clients of names on the web that came before it.
+  bool hides_names_of_others(const EntryPort& port) const {
+    const std::string& owner = claims_.owner_of(port_text(port));
+    if (owner.empty() || port.is_udp || (port.port != http_port && port.port != https_port))
+      return false;
+    return std::any_of(web_.begin(), web_.end(), [&](const auto& route) {
+      const std::string name = host_of(route.first);
+      return claims_.owner_of(name) != owner && claims_.comes_before(name, port_text(port));
+    });
+  }
+
+  /// The container's own address, if this host reaches it there.
+  std::string direct_address(const NodeId& node, const ServedContainer& container) const {
+    for (const NetworkAddress& each : container.addresses) {
+      if (node == self_ || is_linked_(each.network)) return each.address;
+    }
+    return "";
+  }
+
+  void add_port(bool is_own, const ServingHost& host, const ServedContainer& container,
+                const PublishedPort& port, const std::string& direct, Fitness fitness) {
+    const EntryPort key{port.host, port.is_udp};
+    if (is_own && port.by_daemon) {
+      own_ports_.insert(key);
+      return;
+    }
+    EntryTarget target{container.id, direct, port.container, container.proxy};
+    if (direct.empty()) target = {container.id, host.address, port.host, ""};
+    if (target.address.empty()) return;
+    claims_.add(port_text(key), container);
+    ports_[key].push_back({fitness, std::move(target), container.owner});
+  }
+
+  void add_web(bool is_own, const ServingHost& host, const ServedContainer& container,
+               const std::string& direct, Fitness fitness) {
+    EntryTarget target{container.id, direct, container.web_port, ""};
+    if (direct.empty() && !is_own) {
+      target.address = host.address;
+      target.port = port_at_host(container);
+    }
+    for (const std::string& name : container.web) {
+      // A path alone is served at everybody's host names, so it is for admins.
+      if (host_of(name).empty() && !container.owner.empty()) continue;
+      claims_.add(host_of(name), container);
+      Candidates& candidates = web_[name];
+      if (!target.address.empty()) candidates.push_back({fitness, target, container.owner});
+      if (is_own && !direct.empty()) {
+        own_web_[name].push_back({fitness, target, container.owner});
+      }
+    }
+  }
+
+  /// Where other hosts reach what it has on the web.
+  std::uint16_t port_at_host(const ServedContainer& container) const {
+    const auto is_on_host = [](const auto& each) { return each.network == hosts_network; };
+    if (std::any_of(container.addresses.begin(), container.addresses.end(), is_on_host)) {
+      return container.web_port;
+    }
+    for (const PublishedPort& port : container.ports) {
+      const bool is_it = port.container == container.web_port && !port.is_udp;
+      if (is_it && port.by_daemon) return port.host;
+    }
+    return own_port_;
+  }
+
+  const NodeId& self_;
+  const std::function<bool(const std::string&)>& is_linked_;
+  std::uint16_t own_port_;
+  std::map<std::string, const ServedContainer*> known_;
+  std::map<std::string, Exposure> restricted_;  // Other hosts' containers.
+  Claims claims_;
+  std::set<EntryPort> own_ports_;
+  std::map<EntryPort, Candidates> ports_;
+  std::map<std::string, Candidates> web_;
+  std::map<std::string, Candidates> own_web_;
+};
+
+}  // namespace
+
+EntryPlan plan_entry(const ServedTable& table, const NodeId& self,
+                     const std::function<bool(const std::string& network)>& is_linked,
+                     std::uint16_t own_port) {
+  Planner planner(self, is_linked, own_port);
+  const auto own = table.hosts().find(self);
+  if (own != table.hosts().end()) planner.add(self, own->second);
+  for (const auto& [node, host] : table.hosts()) {
+    if (node != self) planner.add(node, host);
+  }
+  return planner.plan();
+}
+
+}  // namespace dockherd::agent

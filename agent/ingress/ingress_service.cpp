@@ -1,0 +1,229 @@
+#include "agent/ingress/ingress_service.hpp"
+
+#include <algorithm>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/ip/udp.hpp>
+#include <boost/asio/use_awaitable.hpp>
+
+#include "base/fnv1a.hpp"
+#include "base/with_deadline.hpp"
+#include "docker_client/create_body.hpp"
+#include "docker_client/docker_requests.hpp"
+#include "engine_api/networks/asked.hpp"
+#include "engine_api/networks/published_ports.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+/// Ports that the herd chooses. Above them the kernel takes those of outgoing connections.
+constexpr std::uint16_t first_chosen = 20'000;
+constexpr std::uint16_t last_chosen = 32'767;
+
+/// A program of this host may have taken a port, or given one back.
+constexpr std::chrono::seconds compared_again{1};
+constexpr std::chrono::seconds planned_again{5};
+constexpr std::chrono::seconds tried_again{5};
+constexpr std::chrono::milliseconds looked_again{50};
+/// A client does not wait longer for the entry than this.
+constexpr std::chrono::seconds longest_entry_wait{1};
+constexpr std::chrono::milliseconds port_look{2};
+
+template <typename Protocol>
+bool can_bind(const asio::any_io_executor& executor, std::uint16_t port) {
+  boost::system::error_code failure;
+  typename Protocol::socket socket(executor);
+  socket.open(Protocol::v4(), failure);
+  if (!failure) socket.set_option(asio::socket_base::reuse_address(true), failure);
+  if (!failure) socket.bind(typename Protocol::endpoint(Protocol::v4(), port), failure);
+  return !failure;
+}
+
+}  // namespace
+
+EntryService::EntryService(Herd& herd, docker_client::Docker& docker,
+                           const NetworkService& networks)
+    : herd_(herd), docker_(docker), networks_(networks), wake_(herd.tasks.executor(), 1) {
+  // Hosts begin at different places.
+  const std::uint64_t place = mixed(fnv1a(fnv1a_start, herd.settings.hostname));
+  next_port_ = static_cast<std::uint16_t>(first_chosen + place % (last_chosen - first_chosen));
+}
+
+void EntryService::start() {
+  if (relay_ != nullptr) herd_.tasks.spawn("entry", run());
+}
+
+/// Without dockherd-net nothing leads what comes for a port to the entry.
+bool EntryService::has_way() const {
+  const NodeStatus* own = herd_.nodes.find(herd_.self());
+  return relay_ != nullptr && own != nullptr && !own->link_address.empty();
+}
+
+bool EntryService::is_open() const {
+  return has_way() && failure().empty();
+}
+
+std::string EntryService::failure() const {
+  if (!has_way()) return "";
+  return relay_->is_there() ? failure_ : "haproxy is not installed";
+}
+
+void EntryService::wake() {
+  ++changes_;
+  wake_.try_send(boost::system::error_code());
+}
+
+asio::awaitable<void> EntryService::wait_for_wake() {
+  co_await wake_.async_receive(asio::use_awaitable);
+}
+
+void EntryService::make_plan() {
+  planned_ = herd_.clock.now();
+  table_.update(herd_.nodes, planned_);
+  const auto is_linked = [this](const std::string& name) { return networks_.is_connected(name); };
+  plan_ = plan_entry(table_, herd_.self(), is_linked, relay_->own_port());
+  if (relay_->outlives_agent()) relay_->remember(table_.memory(herd_.self()));
+}
+
+/// The last agent's plan is being served. This one's must not lack what it has only not heard of
+/// yet.
+asio::awaitable<void> EntryService::take_over() {
+  const std::string memory = co_await relay_->recall();
+  table_.recall(memory, herd_.clock.now());
+  while (!herd_.daemon_asked() || !networks_.has_tried_to_link())
+    co_await herd_.clock.sleep_until(herd_.clock.now() + looked_again);
+}
+
+asio::awaitable<void> EntryService::run() {
+  bool has_served = relay_->outlives_agent();
+  if (has_served) co_await take_over();
+  for (;;) {
+    const std::uint64_t changes = changes_;
+    // Networks are connected without a word to this part.
+    if (served_ != changes || herd_.clock.now() - planned_ >= planned_again) make_plan();
+    Duration pause = compared_again;
+    has_served = has_served || !plan_.empty();
+    if (has_way() && has_served) {
+      const auto served = co_await relay_->serve(plan_);
+      const std::string failure = served ? "" : served.error().message;
+      if (failure != failure_ && !served) {
+        herd_.log->warn("other hosts' published ports do not answer here error={}",
+                        loggable(failure, 512));
+      }
+      failure_ = failure;
+      if (!served) pause = tried_again;
+      // A container that has just ended may still have had its port.
+      if (served && served_ != changes) pause = looked_again;
+    }
+    served_ = changes;
+    co_await with_deadline(herd_.clock, wait_for_wake(), herd_.clock.now() + pause);
+  }
+}
+
+void EntryService::tell(ServedNotice change) {
+  if (!table_.apply(herd_.self(), change)) return;
+  herd_.bus.notify_all(std::string(topic_served), encode_served(change));
+  wake();
+}
+
+void EntryService::listed(const docker_client::ContainerSummary& container) {
+  if (relay_ == nullptr) return;
+  const auto asked = container.labels.find(std::string(engine_api::asked_label));
+  if (asked != container.labels.end()) {
+    auto chosen = engine_api::chosen_ports(asked->second);
+    if (!chosen.empty()) chosen_.insert_or_assign(container.id, std::move(chosen));
+  }
+  auto served = read_served(container);
+  ServedNotice change;
+  if (served) {
+    if (herd_.is_admins(served->owner)) served->owner.clear();
+    if (herd_.settings.has_private_ports)
+      served->exposure = std::max(served->exposure, Exposure::private_ports);
+    change.containers.push_back(std::move(*served));
+  } else {
+    change.gone.push_back(container.id);
+  }
+  tell(std::move(change));
+}
+
+void EntryService::removed(const std::string& container) {
+  if (relay_ == nullptr) return;
+  chosen_.erase(container);
+  ServedNotice change;
+  change.gone.push_back(container);
+  tell(std::move(change));
+}
+
+void EntryService::tell_everything(const NodeId& to) {
+  if (relay_ == nullptr) return;
+  herd_.bus.notify(to, std::string(topic_served), encode_served(table_.snapshot(herd_.self())));
+}
+
+Result<void> EntryService::take(const NodeId& from, const std::string& notice) {
+  if (herd_.nodes.find(from) == nullptr || from == herd_.self()) {
+    return Error(errc::bad_request, "served containers of a node that is not a peer");
+  }
+  const auto change = decode_served(notice);
+  if (!change) return change.error();
+  if (table_.apply(from, *change)) wake();
+  return {};
+}
+
+bool EntryService::is_free(std::uint16_t port, bool is_udp) const {
+  const bool is_chosen = std::any_of(chosen_.begin(), chosen_.end(), [port](const auto& entry) {
+    return std::find(entry.second.begin(), entry.second.end(), port) != entry.second.end();
+  });
+  if (is_chosen || table_.has_port(port, is_udp)) return false;
+  const auto& executor = herd_.tasks.executor();
+  return is_udp ? can_bind<asio::ip::udp>(executor, port) : can_bind<asio::ip::tcp>(executor, port);
+}
+
+std::optional<std::uint16_t> EntryService::choose_port(bool is_udp) {
+  for (int tried = first_chosen; tried <= last_chosen; ++tried) {
+    const std::uint16_t port = next_port_;
+    next_port_ = port == last_chosen ? first_chosen : static_cast<std::uint16_t>(port + 1);
+    if (is_free(port, is_udp)) return port;
+  }
+  return std::nullopt;
+}
+
+bool EntryService::will_serve(const json& body) {
+  const json* host_config = engine_api::object_in(&body, "HostConfig");
+  const json* ports = engine_api::object_in(host_config, "PortBindings");
+  const json* labels = engine_api::object_in(&body, "Labels");
+  const bool has_web_name = labels != nullptr && !find_text(*labels, web_label).empty();
+  return has_web_name || (ports != nullptr && !ports->empty());
+}
+
+asio::awaitable<void> EntryService::wait_for(std::string container) {
+  if (!is_open() || !expected_.contains(container)) co_return;
+  const TimePoint deadline = herd_.clock.now() + longest_entry_wait;
+  std::optional<std::uint64_t> change;  // With which it was heard of.
+  while (herd_.clock.now() < deadline && (!change || served_ < *change)) {
+    if (!change && table_.has(container)) change = changes_;
+    if (!change || served_ < *change)
+      co_await herd_.clock.sleep_until(herd_.clock.now() + port_look);
+  }
+}
+
+asio::awaitable<void> EntryService::prepare(json& body) {
+  if (!is_open()) co_return;
+  if (engine_api::leaves_ports_open(body)) {
+    json exposed;
+    const std::string image = find_text(body, "Image");
+    auto request = docker_client::inspect_image_request(
+        image, herd_.clock.now() + limits::docker_inspect_timeout);
+    const auto response = co_await docker_.call(std::move(request));
+    const auto inspection =
+        response && response->ok() ? parse_json(response->body) : Result<json>(json());
+    const json* config = inspection ? engine_api::object_in(&*inspection, "Config") : nullptr;
+    const json* ports = engine_api::object_in(config, "ExposedPorts");
+    if (ports != nullptr) exposed = *ports;
+    engine_api::choose_ports(body, exposed, [this](bool is_udp) { return choose_port(is_udp); });
+  }
+  const json* labels = engine_api::object_in(&body, "Labels");
+  const std::string proxy = labels == nullptr ? "" : find_text(*labels, engine_api::proxy_label);
+  if (!engine_api::proxy_version(proxy).empty()) engine_api::serve_ports(body);
+}
+
+}  // namespace dockherd::agent

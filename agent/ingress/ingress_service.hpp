@@ -1,0 +1,82 @@
+// Every host answers for the published ports of all, and for containers' names on the web. Puts
+// together what containers offer in the herd, and this host's entry.
+#pragma once
+
+#include <boost/asio/experimental/channel.hpp>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "agent/ingress/ingress_relay.hpp"
+#include "agent/ingress/served_table.hpp"
+#include "agent/network/network_service.hpp"
+#include "agent/state/herd.hpp"
+#include "base/json_reader.hpp"
+#include "base/recent_ids.hpp"
+#include "docker_client/docker.hpp"
+
+namespace dockherd::agent {
+
+/// Owned by Node. One thread only.
+class EntryService {
+ public:
+  EntryService(Herd& herd, docker_client::Docker& docker, const NetworkService& networks);
+
+  /// Without it, ports are published on their container's host only. Set before start().
+  void serve_by(EntryRelay& relay) { relay_ = &relay; }
+  void start();
+
+  // What this host's daemon tells.
+  void listed(const docker_client::ContainerSummary& container);
+  void removed(const std::string& container);
+
+  // What other agents tell.
+  void tell_everything(const NodeId& to);
+  Result<void> take(const NodeId& from, const std::string& notice);
+  void hosts_changed() { wake(); }
+
+  /// Whether this host answers for the ports of others.
+  bool is_open() const;
+  /// Why it does not; empty: it does, or it has no way to other hosts at all.
+  std::string failure() const;
+
+  /// Whether a create's body makes a container with published ports or names on the web.
+  static bool will_serve(const json& body);
+  /// A client of this host has such a container made.
+  void expect(const std::string& container) { expected_.add(container); }
+  /// Waits a moment until this host's entry leads to an expected container that runs now.
+  asio::awaitable<void> wait_for(std::string container);
+
+  /// To be called before a container is made here: chooses the host ports that its user has left
+  /// open, so that no two hosts have the same.
+  asio::awaitable<void> prepare(json& body);
+
+ private:
+  bool has_way() const;
+  void wake();
+  asio::awaitable<void> run();
+  asio::awaitable<void> take_over();
+  void make_plan();
+  asio::awaitable<void> wait_for_wake();
+  void tell(ServedNotice change);
+  std::optional<std::uint16_t> choose_port(bool is_udp);
+  bool is_free(std::uint16_t port, bool is_udp) const;
+
+  Herd& herd_;
+  docker_client::Docker& docker_;
+  const NetworkService& networks_;
+  EntryRelay* relay_ = nullptr;
+  ServedTable table_;
+  EntryPlan plan_;  // As it was last made.
+  TimePoint planned_{};
+  std::map<std::string, std::vector<std::uint16_t>> chosen_;  // By container, running or not.
+  std::uint16_t next_port_ = 0;
+  RecentIds expected_;
+  std::uint64_t changes_ = 0;  // Of what is to be served.
+  std::uint64_t served_ = 0;   // Those that the entry has taken over.
+  std::string failure_;
+  asio::experimental::channel<void(boost::system::error_code)> wake_;
+};
+
+}  // namespace dockherd::agent

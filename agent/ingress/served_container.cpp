@@ -1,0 +1,179 @@
+#include "agent/ingress/served_container.hpp"
+
+#include <algorithm>
+#include <sstream>
+
+#include "base/address.hpp"
+#include "base/move_names.hpp"
+#include "base/object_text.hpp"
+#include "base/text.hpp"
+#include "engine_api/networks/asked.hpp"
+#include "engine_api/networks/published_ports.hpp"
+#include "trust/users.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr std::size_t longest_web_name = 1'024;
+constexpr std::string_view blanks = " \t\r\n";
+/// These mean something else in a URL, or would have to be escaped where names are written.
+constexpr std::string_view forbidden = "\"'\\?#%";
+
+std::string label_of(const docker_client::ContainerSummary& container, std::string_view key) {
+  const auto found = container.labels.find(std::string(key));
+  return found == container.labels.end() ? "" : found->second;
+}
+
+std::uint16_t port_in(const ObjectText& entry, std::string_view key) {
+  const auto port = integer_of(entry.find(key));
+  return port && *port > 0 && *port <= 65'535 ? static_cast<std::uint16_t>(*port) : 0;
+}
+
+/// Ports on one address of the host alone are that address's.
+bool is_for_everybody(const ObjectText& entry) {
+  const auto address = string_of(entry.find("IP"));
+  return !address || address->empty() || *address == "0.0.0.0";
+}
+
+/// From "Ports" of the daemon's list. `exposed` gets the container's TCP ports, published or not.
+void read_ports(std::string_view list, std::vector<PublishedPort>& ports,
+                std::vector<std::uint16_t>& exposed) {
+  const auto entries = elements_of(list);
+  if (!entries) return;
+  for (const std::string_view text : *entries) {
+    const auto entry = ObjectText::sliced(text);
+    if (!entry) continue;
+    const auto protocol = string_of(entry->find("Type"));
+    const PublishedPort port{port_in(*entry, "PublicPort"), port_in(*entry, "PrivatePort"),
+                             protocol == "udp"};
+    if (protocol == "tcp") exposed.push_back(port.container);
+    const bool is_known = port.is_udp || protocol == "tcp";
+    if (port.host != 0 && is_known && is_for_everybody(*entry)) ports.push_back(port);
+  }
+}
+
+/// Those that the herd publishes: {"25/tcp":"2525"}.
+void read_herds_ports(const json& served, std::vector<PublishedPort>& ports) {
+  for (const auto& [name, host_port] : served.items()) {
+    const auto own = parse_port(std::string_view(name).substr(0, name.find('/')));
+    const auto host =
+        host_port.is_string() ? parse_port(host_port.get<std::string>()) : std::nullopt;
+    if (own && host) ports.push_back({*host, *own, false, false});
+  }
+}
+
+std::vector<NetworkAddress> read_addresses(std::string_view settings) {
+  std::vector<NetworkAddress> addresses;
+  const auto object = ObjectText::sliced(settings);
+  const auto networks = object ? slice_json_object(object->find("Networks"))
+                               : Result<std::vector<JsonMember>>(std::vector<JsonMember>());
+  if (!networks) return addresses;
+  for (const auto& [key, value] : *networks) {
+    const auto endpoint = ObjectText::sliced(value);
+    const auto name = string_of("\"" + std::string(key) + "\"");
+    std::string address = endpoint ? string_of(endpoint->find("IPAddress")).value_or("") : "";
+    if (name == hosts_network) address = "127.0.0.1";
+    if (name && !address.empty()) addresses.push_back({*name, address});
+  }
+  return addresses;
+}
+
+std::vector<std::string> read_web_names(const std::string& label) {
+  std::vector<std::string> names;
+  std::istringstream words(label);
+  for (std::string word; std::getline(words, word, ',');) {
+    const auto name = web_name(word);
+    if (name && std::find(names.begin(), names.end(), *name) == names.end()) names.push_back(*name);
+  }
+  return names;
+}
+
+Error wrong_label(std::string_view label, const std::string& expected, const std::string& got) {
+  return Error(errc::bad_request, "the label " + std::string(label) + " must be " + expected +
+                                      ", got " + quote_json(shortened(got, 80)))
+      .at_field("labels");
+}
+
+}  // namespace
+
+Result<void> check_entry_labels(const json& body) {
+  const json* labels = engine_api::object_in(&body, "Labels");
+  if (labels == nullptr) return {};
+  std::istringstream words(find_text(*labels, web_label));
+  for (std::string word; std::getline(words, word, ',');) {
+    if (word.find_first_not_of(blanks) == word.npos || web_name(word)) continue;
+    return wrong_label(web_label, "names as in shop.example.org,example.org/shop", word);
+  }
+  const std::string port = find_text(*labels, web_port_label);
+  if (!port.empty() && !parse_port(port)) {
+    return wrong_label(web_port_label, "a port from 1 to 65535", port);
+  }
+  const std::string expose = find_text(*labels, engine_api::expose_label);
+  if (!expose.empty() && expose != "public" && expose != "private")
+    return wrong_label(engine_api::expose_label, "public or private", expose);
+  const std::string proxy = find_text(*labels, engine_api::proxy_label);
+  for (const char* known : {"", "v1", "v2", "1", "2", "true", "false"}) {
+    if (proxy == known) return {};
+  }
+  return wrong_label(engine_api::proxy_label, "v1 or v2", proxy);
+}
+
+std::optional<std::string> web_name(std::string_view text) {
+  const std::size_t begin = text.find_first_not_of(blanks);
+  if (begin == text.npos) return std::nullopt;
+  text = text.substr(begin, text.find_last_not_of(blanks) - begin + 1);
+  const std::size_t slash = std::min(text.find('/'), text.size());
+  std::string name(text.substr(0, slash));
+  for (char& letter : name) {
+    if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
+    const bool is_plain = (letter >= 'a' && letter <= 'z') || (letter >= '0' && letter <= '9');
+    if (!is_plain && letter != '-' && letter != '.' && letter != '_') return std::nullopt;
+  }
+  name += text.substr(slash);
+  while (name.ends_with('/')) name.pop_back();
+  name += '/';
+  const bool is_path = std::all_of(name.begin(), name.end(), [](char letter) {
+    return letter > ' ' && letter < 0x7f && forbidden.find(letter) == forbidden.npos;
+  });
+  if (!is_path || name == "/" || name.size() > longest_web_name) return std::nullopt;
+  return name;
+}
+
+std::optional<ServedContainer> read_served(const docker_client::ContainerSummary& container) {
+  if (container.state != "running") return std::nullopt;
+  ServedContainer served;
+  served.web = read_web_names(label_of(container, web_label));
+  const auto entry = ObjectText::sliced(container.raw);
+  if (!entry) return std::nullopt;
+  std::vector<std::uint16_t> exposed;
+  read_ports(entry->find("Ports"), served.ports, exposed);
+  const std::string asked = label_of(container, engine_api::asked_label);
+  if (asked.find("served") != asked.npos) {
+    const json labels{{engine_api::asked_label, asked}};
+    const json known = engine_api::asked_in(&labels);
+    const json* ports = engine_api::object_in(&known, "served");
+    if (ports != nullptr) read_herds_ports(*ports, served.ports);
+  }
+  if (served.ports.empty() && served.web.empty()) return std::nullopt;
+  std::sort(served.ports.begin(), served.ports.end());
+  served.ports.erase(std::unique(served.ports.begin(), served.ports.end()), served.ports.end());
+  served.id = container.id;
+  served.owner = label_of(container, trust::owner_label);
+  served.created = container.created;
+  if (!exposed.empty()) served.web_port = *std::min_element(exposed.begin(), exposed.end());
+  served.web_port = parse_port(label_of(container, web_port_label)).value_or(served.web_port);
+  served.addresses = read_addresses(entry->find("NetworkSettings"));
+  const std::string_view status = entry->find("Status");
+  served.is_ready =
+      status.find("(unhealthy)") == status.npos && status.find("(health: starting)") == status.npos;
+  if (!container.names.empty() && is_leaving(container.names.front(), container.id))
+    served.is_ready = false;
+  // A container that was made at a daemon may have any word. A mistyped one must not expose it.
+  const std::string expose = label_of(container, engine_api::expose_label);
+  if (!expose.empty() && expose != "public") served.exposure = Exposure::all_private;
+  served.proxy = engine_api::proxy_version(label_of(container, engine_api::proxy_label));
+  return served;
+}
+
+}  // namespace dockherd::agent

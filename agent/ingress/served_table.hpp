@@ -1,0 +1,51 @@
+// What containers of the whole herd offer to clients, as one node knows it. Pure.
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "agent/ingress/served_notice.hpp"
+#include "agent/state/node_table.hpp"
+#include "base/clock.hpp"
+#include "base/ids.hpp"
+
+namespace dockherd::agent {
+
+struct ServingHost {
+  std::string hostname;
+  std::string address;                  ///< Where its published ports are; empty: not known yet.
+  std::optional<TimePoint> away_since;  ///< Its agent's. The containers may run.
+  std::map<std::string, ServedContainer> containers;  ///< By id.
+  std::optional<TimePoint> succeeded_since = {};      ///< Another agent is there for its host.
+};
+
+/// One thread only.
+class ServedTable {
+ public:
+  /// How long a host stays whose agent is away.
+  static constexpr std::chrono::hours kept_for{1};
+
+  /// False when that was known already.
+  bool apply(const NodeId& node, const ServedNotice& notice);
+  ServedNotice snapshot(const NodeId& node) const;
+
+  /// Takes over where the hosts are and which agents are away. Hosts that are gone for good, or are
+  /// back as another node, are forgotten.
+  void update(const NodeTable& nodes, TimePoint now);
+
+  /// The other hosts as text, and taking that over after a start, as of agents that are away.
+  std::string memory(const NodeId& self) const;
+  void recall(const std::string& memory, TimePoint now);
+
+  const std::map<NodeId, ServingHost>& hosts() const { return hosts_; }
+  bool has(const std::string& container) const;
+  /// Whether a container of any host publishes the port.
+  bool has_port(std::uint16_t port, bool is_udp) const;
+
+ private:
+  std::map<NodeId, ServingHost> hosts_;
+};
+
+}  // namespace dockherd::agent

@@ -1,0 +1,62 @@
+#include "agent/runtime/own_containers.hpp"
+
+#include "agent/state/host_daemon.hpp"
+#include "base/move_names.hpp"
+#include "base/object_text.hpp"
+#include "base/workload_names.hpp"
+#include "docker_client/docker_codec.hpp"
+#include "placement/limit_labels.hpp"
+
+namespace dockherd::agent {
+
+OwnContainer own_container(const docker_client::ContainerSummary& summary, std::string_view name) {
+  const auto label = [&summary](std::string_view key) {
+    const auto found = summary.labels.find(std::string(key));
+    return found == summary.labels.end() ? "" : found->second;
+  };
+  const auto entry = ObjectText::sliced(summary.raw);
+  const std::string command = entry ? string_of(entry->find("Command")).value_or("") : "";
+  OwnContainer container{
+      summary.id, label(trust::owner_label),
+      summary.state == "running" || summary.state == "restarting" || summary.state == "paused"};
+  // Users choose their containers' names, labels and commands.
+  container.is_guest = !container.owner.empty() ||
+                       !(summary.labels.contains(placement::resident_label) ||
+                         serves_a_move(name, label(move_label)) ||
+                         placement::is_herds_program(command.substr(0, command.find(' '))));
+  container.is_task = is_task(name, label(task_label));
+  return container;
+}
+
+asio::awaitable<Result<std::vector<OwnContainer>>> own_containers(const MoveParts& parts) {
+  const Herd& herd = parts.herd;
+  const auto list =
+      co_await parts.hosts.own_list(true, herd.clock.now() + herd.settings.task_timeout);
+  if (!list) co_return list.error();
+  const auto summaries = docker_client::decode_container_list(*list->text);
+  if (!summaries) co_return summaries.error();
+  std::vector<OwnContainer> containers;
+  for (const auto& summary : *summaries) {
+    containers.push_back(own_container(summary, herd.name_of(summary.id)));
+  }
+  co_return containers;
+}
+
+asio::awaitable<Result<void>> act_on(const MoveParts& parts, std::string id,
+                                     ContainerAction action) {
+  ContainerVerb verb;
+  verb.action = action;
+  const HostDaemon own(parts);
+  const auto inspection = co_await own.inspect(id);
+  if (inspection && has_grace(action))
+    verb.timeout = std::min(stop_timeout_of(*inspection), longest_forced_grace).count();
+  verb.ids.push_back(std::move(id));
+  const TimePoint deadline =
+      parts.herd.clock.now() + parts.herd.settings.longest_act + extra_time(verb);
+  const VerbReply reply = co_await parts.executor.act(std::move(verb), deadline);
+  if (reply.status < 400) co_return Result<void>();
+  const auto refusal = parse_json(reply.body);
+  co_return Error(errc::docker_refused, refusal ? find_text(*refusal, "error") : reply.body);
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,339 @@
+#include "agent/runtime/replace/container_move.hpp"
+
+#include <algorithm>
+#include <csignal>
+
+#include "agent/runtime/later_networks.hpp"
+#include "agent/runtime/replace/plan_reader.hpp"
+#include "agent/state/reschedule_rules.hpp"
+#include "base/move_names.hpp"
+#include "docker_client/docker_codec.hpp"
+#include "docker_client/docker_requests.hpp"
+#include "engine_api/images/architecture.hpp"
+#include "engine_api/images/build_progress.hpp"
+#include "engine_api/networks/asked.hpp"
+#include "placement/cpu_weight.hpp"
+#include "placement/volume_home.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr std::chrono::minutes longest_until_healthy{10};
+constexpr std::chrono::milliseconds successor_look{200};
+
+/// Ids differ between image stores. The container has all of the image's settings itself.
+bool have_same_files(const json& one, const json& other) {
+  return !one.is_null() &&
+         member_at(one, {"RootFS", "Layers"}) == member_at(other, {"RootFS", "Layers"});
+}
+
+bool is_same_build(const json& one, const json& other) {
+  return have_same_files(one, other) && find_text(one, "Created") == find_text(other, "Created");
+}
+
+/// It has ended as after SIGTERM or SIGKILL.
+bool seems_stopped(const json& state) {
+  const json& code = member_at(state, {"ExitCode"});
+  return find_text(state, "Status") == "exited" && member_at(state, {"OOMKilled"}) != true &&
+         (code == 0 || code == 128 + SIGTERM || code == 128 + SIGKILL);
+}
+
+std::string repo_and_tag(const std::string& image) {
+  const engine_api::TaggedName parts = engine_api::split_tag(image);
+  return "repo=" + parts.repository + "&tag=" + parts.tag;
+}
+
+}  // namespace
+
+json restarting_by(json policy) {
+  return {{"RestartPolicy", std::move(policy)}};
+}
+
+json never_restarting() {
+  return restarting_by({{"Name", "no"}});
+}
+
+asio::awaitable<Result<void>> ContainerMove::prepare() {
+  image_ = find_text(plan_.body, "Image");
+  const json mark{{"Name", arrival_mark(record_.token)}};
+  if (auto marked = co_await to_.post("/volumes/create", mark); !marked) co_return marked;
+  if (plan_.stays) co_return co_await create_beside();
+  progress_.step = "copying its image";
+  auto done = co_await bring_image();
+  progress_.step = "making room";
+  if (done) done = co_await volumes_.prepare(plan_);
+  // Docker fills empty volumes with the image's files, so this one only holds the place if it has
+  // any.
+  if (done) done = co_await create_successor(plan_.copied_volumes.empty());
+  co_return done;
+}
+
+asio::awaitable<Result<void>> ContainerMove::copy_ahead() {
+  if (record_.volumes.empty() || (!plan_.runs && record_.companions.empty()))
+    co_return Result<void>();
+  progress_.step = "copying its volumes while it runs";
+  co_return co_await volumes_.copy_ahead();
+}
+
+asio::awaitable<Result<void>> ContainerMove::check_unchanged() {
+  const auto now = co_await from_.inspect(plan_.id);
+  if (!now) co_return now.error();
+  const SeenContainer seen = seen_in(*now);
+  const auto then = specification_of(plan_.inspection), today = specification_of(*now);
+  if (!today || *today != *then || seen.runs != plan_.runs)
+    co_return Error(errc::declined, "it was stopped, started, changed or removed meanwhile");
+  const NodeStatus* target = parts_.herd.nodes.find(id_of(to_.node()));
+  if (!plan_.stays && (target == nullptr || !target->in_pool))
+    co_return Error(errc::declined, to_.name() + " has left the pool");
+  if (record_.volumes.empty()) co_return Result<void>();
+  const json filters{{"volume", record_.volumes}};
+  const auto users = co_await from_.find("/containers/json?all=1&filters=" +
+                                         docker_client::url_encode(dump_json(filters)));
+  if (!users) co_return users.error();
+  const std::size_t itself_and_carrier = 2;
+  if (users->size() > itself_and_carrier + record_.companions.size())
+    co_return Error(errc::declined, "another container has its volume now");
+  co_return Result<void>();
+}
+
+asio::awaitable<Result<void>> ContainerMove::leave() {
+  return from_.tell(plan_.id, "rename?name=" + leaving_name(plan_.name, plan_.id));
+}
+
+asio::awaitable<Result<void>> ContainerMove::take_name() {
+  return to_.tell(successor_, "rename?name=" + plan_.name);
+}
+
+asio::awaitable<Result<void>> ContainerMove::hand_over_running() {
+  auto done = co_await copy_files();
+  if (done) done = co_await start_successor();
+  if (done) done = co_await wait_until_ready();
+  if (done) done = co_await check_unchanged();
+  // On two hosts both have the name for a moment, so that it always leads somewhere.
+  if (done && !plan_.stays) done = co_await take_name();
+  if (done) done = co_await leave();
+  if (done && plan_.stays) done = co_await take_name();
+  co_return done;
+}
+
+/// Each step is done for all before the next begins: move_ending counts on that. They start in the
+/// order in which they were started before, and stop in the opposite one.
+asio::awaitable<Result<void>> ContainerMove::hand_over(std::vector<ContainerMove*> group) {
+  ContainerMove& first = *group.front();
+  if (first.plan_.starts_first()) co_return co_await first.hand_over_running();
+  std::ranges::stable_sort(group, {}, [](const ContainerMove* each) {
+    return docker_client::parse_docker_time(
+        find_text(member_at(each->plan_.inspection, {"State"}), "StartedAt"));
+  });
+  Result<void> done;
+  for (auto each = group.rbegin(); done && each != group.rend(); ++each)
+    done = co_await (*each)->stop();
+  if (done && !first.record_.volumes.empty()) {
+    first.progress_.step = "copying the rest of its volumes";
+    done = co_await first.volumes_.copy_rest();
+  }
+  using Step = asio::awaitable<Result<void>> (ContainerMove::*)();
+  const std::vector<Step> steps{
+      &ContainerMove::copy_files,      &ContainerMove::check_still_stopped,
+      &ContainerMove::leave,           &ContainerMove::take_name,
+      &ContainerMove::start_successor, &ContainerMove::wait_until_ready};
+  for (const Step step : steps) {
+    for (ContainerMove* each : group) {
+      if (done) done = co_await (each->*step)();
+    }
+  }
+  co_return done;
+}
+
+/// The image keeps its name, unless that has come to mean another image.
+asio::awaitable<Result<void>> ContainerMove::bring_image() {
+  const std::string& id = plan_.image_id;
+  const auto used = co_await from_.inspect_image(id);
+  if (!used) co_return used.error();
+  if (used->is_null()) co_return co_await replace_lost_image();
+  const std::string architecture = find_text(*used, "Architecture");
+  if (!architecture.empty() &&
+      architecture != engine_api::image_architecture(to_.node().facts.architecture))
+    platform_ = engine_api::platform_of(*used);
+  const auto there = co_await to_.inspect_image(image_);
+  if (!there) co_return there.error();
+  if (plan_.updates ? is_same_build(*there, *used) : have_same_files(*there, *used))
+    co_return Result<void>();
+  const auto here = co_await from_.inspect_image(engine_api::with_tag(image_));
+  bool is_a_tag = here && find_text(*here, "Id") == id && image_.find("sha256:") == image_.npos;
+  if (is_a_tag && there->is_null()) {
+    // The copy would get the tag last, and so become what the tag means in the herd.
+    const json newer = co_await parts_.executor.images().replacement_of(image_);
+    is_a_tag = newer.is_null();
+  }
+  if (!is_a_tag || !there->is_null()) {
+    image_ = moved_image_prefix + id.substr(id.find(':') + 1, 12);
+    auto tagged = co_await from_.post("/images/" + id + "/tag?" + repo_and_tag(image_));
+    if (!tagged) co_return tagged;
+  }
+  co_return co_await send_image();
+}
+
+/// See image_memory.hpp. The new host may still have the image; else the container's files become
+/// one.
+asio::awaitable<Result<void>> ContainerMove::replace_lost_image() {
+  has_lost_image_ = true;
+  const std::string& id = plan_.image_id;
+  const auto there = co_await to_.inspect_image(id);
+  if (!there) co_return there.error();
+  if (!there->is_null()) {
+    image_ = moved_image_prefix + id.substr(id.find(':') + 1, 12);
+    co_return co_await to_.post("/images/" + id + "/tag?" + repo_and_tag(image_));
+  }
+  image_ = record_.committed_image();
+  const engine_api::FoundContainer old{from_.node(), plan_.id, plan_.id};
+  co_return co_await parts_.port.copy_as_image(old, to_.node(), image_, progress_.bytes);
+}
+
+asio::awaitable<Result<void>> ContainerMove::send_image() {
+  return parts_.port.copy_image(from_.node(), to_.node(), image_);
+}
+
+json ContainerMove::successors_body() const {
+  json body = plan_.body;
+  body["Image"] = image_;
+  body["Labels"][move_label] = record_.token;
+  if (image_.starts_with(moved_image_prefix))
+    body["Labels"][origin_label] = dump_json(plan_.origin);
+  return body;
+}
+
+/// It takes the old one's place, so the host need not have room, nor be in the pool.
+asio::awaitable<Result<void>> ContainerMove::create_beside() {
+  progress_.step = "creating it anew";
+  auto request = docker_client::create_request(record_.arriving_name(), "",
+                                               parts_.herd.clock.now() + limits::longest_create,
+                                               engine_api::platform_asked(plan_.body));
+  json body = successors_body();
+  placement::give_cpu_weight(body, from_.node().view.cpus);
+  const auto answer =
+      co_await create_on_networks(parts_.docker, std::move(request), std::move(body));
+  if (!answer) co_return answer.error();
+  successor_ = docker_client::created_id(answer->body).value_or("");
+  if (successor_.empty()) co_return docker_client::refusal_of(*answer);
+  co_return Result<void>();
+}
+
+/// By the herd, which checks the host's room and connects the networks.
+asio::awaitable<Result<void>> ContainerMove::create_successor(bool with_volumes) {
+  engine_api::CreateOrder order;
+  order.name = record_.arriving_name();
+  order.body = successors_body();
+  order.platform = platform_;
+  if (!with_volumes) {
+    // Neither Compose nor a person is to run this one.
+    order.body["HostConfig"]["Binds"] = order.body["HostConfig"]["Mounts"] = json();
+    order.body["Labels"].erase(std::string(placement::project_label));
+    order.body["Entrypoint"] = json::array({"never-run"});
+  }
+  order.eligible.push_back(to_.node().view.id);
+  order.preferred = order.eligible;
+  order.preference = "moved from " + from_.name();
+  const engine_api::CreateAnswer answer = co_await parts_.hosts.create(std::move(order));
+  successor_ = answer.id;
+  if (answer.status == 201) co_return Result<void>();
+  co_return Error(errc::declined, to_.name() + ": " + docker_client::error_message(answer.body));
+}
+
+asio::awaitable<Result<void>> ContainerMove::stop() {
+  progress_.step = "stopping it";
+  // A daemon that starts anew must not start it beside its successor.
+  auto done = co_await from_.tell(plan_.id, "update", never_restarting());
+  stopped_ = parts_.herd.clock.now();
+  if (done && plan_.runs) done = co_await from_.tell(plan_.id, "stop");
+  if (!done) co_return done;
+  const auto before = co_await from_.inspect(plan_.id);
+  if (!before) co_return before.error();
+  if (seen_in(*before).runs) co_return Error(errc::declined, "it was started while it was copied");
+  last_start_ = member_at(*before, {"State", "StartedAt"});
+  co_return done;
+}
+
+asio::awaitable<Result<void>> ContainerMove::check_still_stopped() {
+  const auto after = co_await from_.inspect(plan_.id);
+  if (!after) co_return after.error();
+  if (last_start_ == member_at(*after, {"State", "StartedAt"})) co_return Result<void>();
+  co_return Error(errc::declined, "it was started or removed while it was copied");
+}
+
+asio::awaitable<Result<void>> ContainerMove::copy_files() {
+  if (!plan_.updates) progress_.step = "copying its files";
+  Result<FileChanges> changes = FileChanges();
+  if (!plan_.updates) changes = co_await changes_of(from_, plan_.inspection);
+  if (!changes) co_return changes.error();
+  Result<void> done;
+  // An image that was made of the running container may have files that are gone by now.
+  const bool is_snapshot = image_ == record_.committed_image();
+  if (is_snapshot && !changes->written.empty()) changes->needs_commit = true;
+  if (changes->needs_commit && has_lost_image_) {
+    image_ = record_.committed_image();
+    const engine_api::FoundContainer old{from_.node(), plan_.id, plan_.id};
+    done = co_await parts_.port.copy_as_image(old, to_.node(), image_, progress_.bytes);
+  } else if (changes->needs_commit) {
+    image_ = record_.committed_image();
+    done =
+        co_await from_.post("/commit?pause=0&container=" + plan_.id + "&" + repo_and_tag(image_));
+    if (done) done = co_await send_image();
+  }
+  if (changes->needs_commit || !plan_.copied_volumes.empty()) {
+    if (done) done = co_await to_.discard(successor_);
+    if (done) parts_.hosts.removed({to_.node(), successor_, successor_});
+    if (done) done = co_await create_successor(true);
+    if (done) done = co_await check_copies(to_, record_);
+  }
+  if (!done || changes->needs_commit || changes->written.empty()) co_return done;
+  engine_api::TarFilter::Keeps is_written = [&changes](const std::string& name) {
+    return changes->written.contains(name);
+  };
+  const engine_api::FoundContainer old{from_.node(), plan_.id, plan_.id},
+      successor{to_.node(), successor_, successor_};
+  co_return co_await parts_.port.copy_files(old, successor, std::move(is_written), progress_.bytes);
+}
+
+asio::awaitable<Result<void>> ContainerMove::start_successor() {
+  if (!plan_.runs) co_return Result<void>();
+  progress_.step = "starting it";
+  // Another host's agent sees to its addresses by itself. A fixed one is still the old container's.
+  Result<engine_api::HerdPort::Tickets> addresses = engine_api::HerdPort::Tickets();
+  if (plan_.stays && plan_.starts_first())
+    addresses = co_await parts_.hosts.claim_addresses_of(successor_);
+  if (!addresses) co_return Error(errc::declined, addresses.error().message);
+  auto done = co_await to_.tell(successor_, "start");
+  if (done) AddressGuard::used(*addresses);
+  started_ = parts_.herd.clock.now();
+  if (done && stopped_) progress_.standstill = started_ - *stopped_;
+  co_return done;
+}
+
+asio::awaitable<Result<void>> ContainerMove::wait_until_ready() {
+  if (!plan_.runs) co_return Result<void>();
+  for (;;) {
+    co_await parts_.pause(successor_look);
+    const auto inspection = co_await to_.inspect(successor_);
+    if (!inspection) co_return inspection.error();
+    const auto old = co_await from_.inspect(plan_.id);
+    if (old && seen_in(*old).runs && !plan_.starts_first())
+      co_return Error(errc::canceled, "somebody has started the old one");
+    const SeenContainer seen = seen_in(*inspection);
+    const Duration waited = parts_.herd.clock.now() - started_;
+    // It has had clients, so it is not discarded when somebody stops or restarts it.
+    if (waited >= runs_for && seems_stopped(member_at(*inspection, {"State"})))
+      co_return Error(errc::canceled, "it was stopped on " + to_.name());
+    if (!seen.runs || member_at(*inspection, {"RestartCount"}) > 0) {
+      co_return Error(errc::declined, "it ended on " + to_.name() + " with exit code " +
+                                          dump_json(member_at(*inspection, {"State", "ExitCode"})));
+    }
+    if (seen.health == "unhealthy" || waited > longest_until_healthy) {
+      co_return Error(errc::declined, "it did not become healthy on " + to_.name());
+    }
+    if (seen.health.empty() ? waited >= runs_for : seen.is_ready()) co_return Result<void>();
+  }
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,72 @@
+// Makes a container's successor on another host or beside it, until it runs. move_ending does the
+// rest, also after a failure.
+#pragma once
+
+#include <vector>
+
+#include "agent/runtime/replace/volume_copy.hpp"
+
+namespace dockherd::agent {
+
+/// A container without a health check counts as started when it still runs after this.
+inline constexpr std::chrono::seconds runs_for{2};
+
+/// Lifecycle: the calls in their order here. The arguments outlive it. One thread only.
+class ContainerMove {
+ public:
+  ContainerMove(const HostDaemon& from, const HostDaemon& to, const MovePlan& plan,
+                const MoveRecord& record, MoveProgress& progress)
+      : from_(from),
+        to_(to),
+        plan_(plan),
+        record_(record),
+        progress_(progress),
+        parts_(from.parts()),
+        volumes_(from, to, record, progress) {}
+
+  /// After a failure another host may be tried.
+  asio::awaitable<Result<void>> prepare();
+  /// May be left out.
+  asio::awaitable<Result<void>> copy_ahead();
+  asio::awaitable<Result<void>> check_unchanged();
+  /// The only one that touches the old containers. `group`: those that share volumes, with the one
+  /// whose record has them first.
+  static asio::awaitable<Result<void>> hand_over(std::vector<ContainerMove*> group);
+
+ private:
+  asio::awaitable<Result<void>> bring_image();
+  asio::awaitable<Result<void>> replace_lost_image();
+  asio::awaitable<Result<void>> send_image();
+  json successors_body() const;
+  asio::awaitable<Result<void>> create_beside();
+  asio::awaitable<Result<void>> create_successor(bool with_volumes);
+  asio::awaitable<Result<void>> copy_files();
+  asio::awaitable<Result<void>> hand_over_running();
+  asio::awaitable<Result<void>> stop();
+  asio::awaitable<Result<void>> check_still_stopped();
+  asio::awaitable<Result<void>> leave();
+  asio::awaitable<Result<void>> take_name();
+  asio::awaitable<Result<void>> start_successor();
+  asio::awaitable<Result<void>> wait_until_ready();
+
+  const HostDaemon& from_;
+  const HostDaemon& to_;
+  const MovePlan& plan_;
+  const MoveRecord& record_;
+  MoveProgress& progress_;
+  const MoveParts& parts_;
+  VolumeCopy volumes_;
+  std::optional<TimePoint> stopped_;
+  TimePoint started_{};
+  json last_start_;              // The old one's, as its daemon gave it after the stop.
+  bool has_lost_image_ = false;  // The old host's daemon has it no more.
+  std::string platform_;         // Of an image that is not for the host's architecture.
+  std::string image_;            // As the new host knows it.
+  std::string successor_;        // Its id.
+};
+
+/// The body of POST /containers/ID/update.
+json restarting_by(json policy);
+json never_restarting();
+
+}  // namespace dockherd::agent

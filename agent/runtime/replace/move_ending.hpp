@@ -1,0 +1,19 @@
+// Finishes a move or takes it back, by its record. Every step may be repeated, also by an agent
+// that has started anew.
+#pragma once
+
+#include "agent/runtime/replace/move_record.hpp"
+#include "agent/state/host_daemon.hpp"
+
+namespace dockherd::agent {
+
+struct MoveOutcome {
+  MoveEnding ending = MoveEnding::wait;
+  bool is_over = false;  ///< Nothing is left to do, and the record is gone. Else try again later.
+  std::string remark;    ///< What it waits for, or what was kept.
+};
+
+/// `has_failed`: see ending_of(). `record` is kept up to date, and outlives the call.
+asio::awaitable<MoveOutcome> end_move(const MoveParts& parts, MoveRecord& record, bool has_failed);
+
+}  // namespace dockherd::agent

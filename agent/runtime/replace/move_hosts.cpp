@@ -1,0 +1,141 @@
+#include "agent/runtime/replace/move_hosts.hpp"
+
+#include <algorithm>
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr std::ptrdiff_t asked_for_room_at_once = 16;
+
+asio::awaitable<void> keep_those_with_room(const MoveParts& parts, const MovePlan& plan,
+                                           std::vector<FittingHost>& hosts,
+                                           placement::FilterOutcome& full) {
+  json needs = plan.body.at("HostConfig");
+  needs["Labels"] = plan.body.at("Labels");
+  RoomForVerb question;
+  question.host_config = dump_json(needs);
+  std::vector<NodeId> nodes;
+  nodes.reserve(hosts.size());
+  for (const FittingHost& host : hosts) nodes.push_back(id_of(host.node));
+  Herd& herd = parts.herd;
+  const auto answers = co_await herd.bus.gather(std::move(nodes), encode_verb(question),
+                                                herd.clock.now() + herd.settings.task_timeout, true,
+                                                bus::Lane::work);
+  for (const auto& answer : answers) {
+    const auto room = parse_json(answer.reply ? answer.reply->body : "");
+    if (!room || member_at(*room, {"room"}) != 0) continue;
+    full.refusals.push_back({herd.hostname_of(answer.node), find_text(*room, "reason")});
+    std::erase_if(hosts,
+                  [id = answer.node.hex()](const auto& host) { return host.node.view.id == id; });
+  }
+}
+
+}  // namespace
+
+asio::awaitable<Result<std::vector<FittingHost>>> fitting_hosts(const MoveParts& parts,
+                                                                const MovePlan& plan,
+                                                                std::string named,
+                                                                const Arrivals& arrivals) {
+  const engine_api::HerdNode self = parts.hosts.self();
+  if (plan.stays) co_return std::vector(1, FittingHost{self, true});
+  if (named == self.view.name) co_return Error(errc::declined, "it is on " + named + " already");
+  json body = plan.body;
+  auto rules = placement::read_create_rules(body);
+  if (!rules) co_return rules.error();
+  rules->volumes.clear();  // They go along.
+  rules->folders.clear();  // The move is forced.
+  const bool needs_links =
+      std::any_of(rules->networks.begin(), rules->networks.end(),
+                  [&parts](const auto& network) { return parts.hosts.is_linked(network); });
+  std::string only_of = find_text(body["Labels"], trust::owner_label);
+  if (parts.herd.is_admins(only_of)) only_of.clear();
+  BulkPlan choice;
+  const auto chosen = co_await parts.chooser.choose(choice, *std::move(rules), body, only_of,
+                                                    engine_api::Ties::volumes_and_networks);
+  if (!chosen) co_return chosen.error();
+  placement::FilterOutcome others;
+  std::vector<FittingHost> hosts;
+  for (engine_api::HerdNode& node : parts.hosts.nodes()) {
+    const std::string name = node.view.name;
+    const NodeId id = id_of(node);
+    if (node.self || (!named.empty() && name != named)) continue;
+    if (!choice.eligible->contains(id)) {
+      others.refusals.push_back({name, choice.not_eligible[id]});
+    } else if (node.facts.architecture != self.facts.architecture) {
+      others.refusals.push_back({name, "its architecture is " + node.facts.architecture});
+    } else if (needs_links && !node.links_networks) {
+      others.refusals.push_back({name, "it has no dockherd-net"});
+    } else {
+      hosts.push_back({std::move(node), choice.preferred.empty() || choice.preferred.contains(id)});
+    }
+  }
+  rank_hosts(hosts, parts.herd, arrivals);
+  for (auto next = hosts.begin(); next != hosts.end();) {
+    std::vector<FittingHost> best(next,
+                                  next + std::min(asked_for_room_at_once, hosts.end() - next));
+    next += std::ssize(best);
+    co_await keep_those_with_room(parts, plan, best, others);
+    if (!best.empty()) co_return best;
+  }
+  co_return Error(errc::declined, placement::no_host_text(others));
+}
+
+asio::awaitable<Result<std::vector<FittingHost>>> hosts_for_group(
+    const MoveParts& parts, const std::vector<MovePlan>& plans, std::string named,
+    const Arrivals& arrivals) {
+  std::vector<std::vector<FittingHost>> of_each;
+  for (const MovePlan& plan : plans) {
+    auto hosts = co_await fitting_hosts(parts, plan, named, arrivals);
+    if (plans.size() == 1) co_return hosts;
+    if (!hosts)
+      co_return Error(errc::declined,
+                      plan.name + ", which shares a volume: " + hosts.error().message);
+    of_each.push_back(*std::move(hosts));
+  }
+  // A list has only the best hosts, so the others are asked about those of the shortest.
+  const std::vector<FittingHost> candidates =
+      *std::ranges::min_element(of_each, {}, [](const auto& each) { return each.size(); });
+  std::vector<FittingHost> common;
+  for (const FittingHost& host : candidates) {
+    bool fits = true;
+    for (std::size_t i = 0; fits && i < plans.size(); ++i) {
+      if (std::ranges::any_of(of_each[i], [&host](const auto& each) {
+            return each.node.view.id == host.node.view.id;
+          }))
+        continue;
+      const auto there = co_await fitting_hosts(parts, plans[i], host.node.view.name, arrivals);
+      fits = there.has_value();
+    }
+    if (fits) common.push_back(host);
+  }
+  if (common.empty())
+    co_return Error(errc::declined, "no host fits all the containers that share its volumes");
+  co_return common;
+}
+
+std::vector<FittingHost> hosts_for_volume(const MoveParts& parts, const std::string& named) {
+  std::vector<FittingHost> hosts;
+  for (engine_api::HerdNode& node : parts.hosts.nodes()) {
+    if (!node.self && node.in_pool && node.daemon_up && node.is_after_0_1 &&
+        (named.empty() || node.view.name == named))
+      hosts.push_back({std::move(node), true});
+  }
+  rank_hosts(hosts, parts.herd, Arrivals());
+  return hosts;
+}
+
+void rank_hosts(std::vector<FittingHost>& hosts, const Herd& herd, const Arrivals& arrivals) {
+  for (FittingHost& host : hosts) {
+    const auto coming = arrivals.find(host.node.view.name);
+    host.node.containers =
+        herd.directory.count(id_of(host.node)) + (coming == arrivals.end() ? 0 : coming->second);
+  }
+  const auto rank = [](const FittingHost& host) {
+    return std::pair(!host.is_preferred, host.node.containers);
+  };
+  std::stable_sort(hosts.begin(), hosts.end(),
+                   [&rank](const auto& a, const auto& b) { return rank(a) < rank(b); });
+}
+
+}  // namespace dockherd::agent

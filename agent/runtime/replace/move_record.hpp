@@ -1,0 +1,87 @@
+// What must outlive the agent of a move, and how the move ends by that and by what the daemons say.
+// Pure.
+//
+// The record is the label of an empty volume on the old host. The old container's name is the point
+// of decision: until it is a leaving_name(), the move is taken back.
+//
+// Containers that share a volume move as a group, and all end alike. The first one's record has all
+// the volumes, and the records of the others. A volume that no container mounts moves by a record
+// without a container.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+#include "agent/runtime/replace/update_body.hpp"
+#include "base/move_names.hpp"
+
+namespace dockherd::agent {
+
+/// An empty volume on the new host, until the move has ended. The new container does not move on
+/// meanwhile: the old host would not find it, and start the old one again.
+inline std::string arrival_mark(const std::string& token) {
+  return "dockherd-move-" + token + "-arrives";
+}
+
+struct MoveRecord {
+  std::string token;  ///< Hexadecimal digits, unique to this try.
+  std::string id;     ///< The old container's; empty: only volumes move.
+  std::string name;
+  std::string owner;
+  std::string to;    ///< A hostname.
+  std::string home;  ///< The home label of the volumes that this move makes there.
+  std::vector<std::string> volumes;
+  json restart_policy;
+  bool ran = false;
+  bool starts_first = false;
+  bool may_lose_files = false;   ///< It is an update, or start-first was asked for.
+  bool stays = false;            ///< An update: both containers are on this host.
+  bool was_handed_over = false;  ///< The old container was seen with a leaving_name().
+  bool is_taken_back = false;    ///< Only the new host is left to be cleared.
+  std::vector<MoveRecord> companions;
+
+  std::string volume_name() const {
+    return "dockherd-move-" + token + (is_taken_back ? "-back" : "");
+  }
+  std::string arriving_name() const { return name + "-arriving-" + token; }
+  std::string carrier_image() const { return carrier_prefix + token; }
+  std::string carrier_name(bool sends) const {
+    return carrier_prefix + std::string(sends ? "from-" : "to-") + token;
+  }
+  std::string committed_image() const { return moved_image_prefix + token; }
+
+  bool operator==(const MoveRecord&) const = default;
+};
+
+/// The body of POST /volumes/create.
+json record_volume(const MoveRecord& record);
+/// Nothing for other volumes. One with any other label is no record: so no user's is.
+std::optional<MoveRecord> record_in(const json& volume);
+
+struct SeenContainer {
+  std::string id;  ///< Empty: there is none.
+  std::string name;
+  bool runs = false;
+  bool has_run = false;
+  std::string health;  ///< Empty without a check.
+
+  bool is_ready() const { return runs && (health.empty() || health == "healthy"); }
+};
+SeenContainer seen_in(const json& inspection);
+
+enum class MoveEnding { finish, take_back, wait };
+
+/// `successor` is nothing while its host does not answer. `has_failed`: this agent has just seen
+/// the move fail.
+MoveEnding ending_of(const MoveRecord& record, const SeenContainer& old,
+                     const std::optional<SeenContainer>& successor, bool has_failed);
+
+/// How a group ends, by how each member would. `is_finishing`: an old container is gone whose
+/// successor has its name, so there is no way back.
+MoveEnding ending_of_group(const std::vector<MoveEnding>& members, bool is_finishing);
+
+/// Whether nothing is lost with what a move that is taken back has left on the new host.
+bool may_discard(const MoveRecord& record, const SeenContainer& old, const SeenContainer& successor,
+                 bool has_failed);
+
+}  // namespace dockherd::agent

@@ -1,0 +1,72 @@
+// Moves and updates this host's containers: which goes where and when, and what became of each.
+#pragma once
+
+#include <list>
+#include <memory>
+
+#include "agent/runtime/replace/move_ending.hpp"
+#include "agent/runtime/replace/move_plan.hpp"
+#include "agent/runtime/replace/move_status.hpp"
+
+namespace dockherd::agent {
+
+/// Lifecycle: its work runs in herd.tasks. One thread only.
+class Mover {
+ public:
+  explicit Mover(const MoveParts& parts) : parts_(parts), herd_(parts.herd) {}
+
+  /// Ends the moves that an earlier run of this agent has left.
+  void start();
+
+  /// A move of one of this host's containers, to be filled in and begun.
+  MoveStatus wish(const std::string& id, std::string owner) const;
+  /// Returns their rows. A container that moves already goes on with that.
+  json begin(std::vector<MoveStatus> wishes);
+  /// The latest of each container, oldest first.
+  std::vector<MoveStatus> list() const;
+  /// Whether the container waits or moves; without an id, whether any does.
+  bool is_busy(std::string_view id = {}) const;
+
+  /// Gives up the moves that have not begun.
+  void cancel_waiting();
+  /// Stops no more containers, and waits for the moves that have stopped or started one.
+  asio::awaitable<void> wind_down(TimePoint deadline);
+
+ private:
+  struct Move : MoveStatus {
+    explicit Move(MoveStatus status) : MoveStatus(std::move(status)) {}
+
+    std::string stopped_image;  ///< No other container of it is stopped meanwhile.
+    std::string arriving_name;  ///< Until it is among the new host's containers.
+    bool is_handed_over = false;
+    std::vector<std::shared_ptr<Move>> companions;  ///< They share its fate.
+    bool is_companion = false;
+  };
+
+  void begin_next();
+  asio::awaitable<void> recover();
+  asio::awaitable<void> run(std::shared_ptr<Move> move);
+  asio::awaitable<Result<void>> carry_out(std::shared_ptr<Move> move);
+  asio::awaitable<Result<std::shared_ptr<void>>> wait_for_quota(Move& move);
+  asio::awaitable<Result<void>> wait_for_last_move(Move& move);
+  asio::awaitable<Result<void>> fetch_image(Move& move);
+  asio::awaitable<Result<std::vector<MovePlan>>> plan_when_its_turn(Move& move);
+  Result<void> gather(Move& move, const std::vector<MovePlan>& plans);
+  void add_companion(Move& move, MoveStatus companion);
+  asio::awaitable<bool> try_host(std::shared_ptr<Move> move, const std::vector<MovePlan>& plans,
+                                 engine_api::HerdNode host);
+  asio::awaitable<Result<void>> carry_volume(std::shared_ptr<Move> move);
+  asio::awaitable<bool> end_try(std::shared_ptr<Move> move, MoveRecord record, Result<void> done,
+                                bool is_refused);
+  asio::awaitable<void> resume(std::shared_ptr<Move> move, MoveRecord record);
+  asio::awaitable<void> end_later(std::shared_ptr<Move> move, MoveRecord record);
+  void note(Move& move, const MoveOutcome& outcome);
+
+  const MoveParts& parts_;
+  Herd& herd_;
+  std::list<std::shared_ptr<Move>> moves_;
+  bool has_recovered_ = false;
+  bool winds_down_ = false;
+};
+
+}  // namespace dockherd::agent

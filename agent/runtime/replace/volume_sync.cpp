@@ -1,0 +1,142 @@
+#include "agent/runtime/replace/volume_sync.hpp"
+
+#include "base/object_text.hpp"
+#include "engine_api/images/tar_writer.hpp"
+
+extern "C" const char dockherd_volume_sync_begin[], dockherd_volume_sync_end[];
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr const char* seconds_until_settled = "30";
+/// A sender says nothing while it reads blocks that have not changed.
+constexpr std::chrono::hours longest_carrier_silence{1};
+
+}  // namespace
+
+asio::awaitable<Result<void>> import_carrier(const HostDaemon& host, const MoveRecord& record) {
+  engine_api::NodeCall request("POST", "/images/create?fromSrc=-&repo=" + record.carrier_image());
+  request.content_type = "application/x-tar";
+  request.body = engine_api::archive_of(
+      {{"carrier", std::string(dockherd_volume_sync_begin, dockherd_volume_sync_end)}});
+  const auto answer = co_await host.call(std::move(request));
+  if (!answer) co_return answer.error();
+  if (answer->find("errorDetail") == answer->npos) co_return Result<void>();
+  co_return of_host(host.name(), Error(errc::declined, *answer));
+}
+
+asio::awaitable<Result<void>> remove_carrier(const HostDaemon& host, const MoveRecord& record) {
+  if (record.volumes.empty()) co_return Result<void>();
+  auto done = co_await host.discard(record.carrier_name(host.node().self));
+  if (done) co_await host.remove("/images/" + record.carrier_image());
+  co_return done;
+}
+
+asio::awaitable<Result<void>> sync_files(const HostDaemon& host, const MoveRecord& record) {
+  const std::string name = record.carrier_name(host.node().self);
+  auto done = co_await host.discard(name);  // Of an earlier try.
+  if (done) done = co_await import_carrier(host, record);
+  if (done) {
+    Carrier carrier(host);
+    const json host_config = json::object();
+    done = co_await carrier.start(record, "sync", std::vector<std::string>(), host_config);
+    if (done) {
+      if (const auto synced = co_await carrier.answer(); !synced) done = synced.error();
+    }
+  }
+  const auto removed = co_await host.discard(name);
+  co_await host.remove("/images/" + record.carrier_image());
+  if (done) done = removed;
+  co_return done;
+}
+
+asio::awaitable<Result<void>> Carrier::start(const MoveRecord& record, std::string job,
+                                             std::vector<std::string> volumes,
+                                             const json& host_config) {
+  json mounts = json::array();
+  for (const std::string& volume : volumes) {
+    mounts.push_back({{"Type", "volume"},
+                      {"Source", volume},
+                      {"Target", "/volumes/" + volume},
+                      {"ReadOnly", job != "receive"},
+                      {"VolumeOptions", {{"NoCopy", true}}}});
+  }
+  const std::string name = record.carrier_name(host_.node().self);
+  json body{{"Image", record.carrier_image()},
+            {"Entrypoint", json::array({"/carrier", job, "/volumes", seconds_until_settled})},
+            {"OpenStdin", true},
+            {"StdinOnce", true},
+            {"StopSignal", "KILL"},
+            {"Labels", {{move_label, record.token}}}};
+  body["HostConfig"] = {{"NetworkMode", "none"},
+                        {"Mounts", std::move(mounts)},
+                        {"UsernsMode", find_text(host_config, "UsernsMode")},
+                        {"LogConfig", {{"Type", "none"}}},
+                        {"SecurityOpt", json::array({"label=disable"})}};
+  // For the attributes trusted.*, as Docker in Docker writes them.
+  if (member_at(host_config, {"Privileged"}) == true)
+    body["HostConfig"]["CapAdd"] = json::array({"SYS_ADMIN"});
+  auto done = co_await host_.post("/containers/create?name=" + name, std::move(body));
+  if (!done) co_return done;
+  auto streams = co_await host_.parts().port.attach(host_.node(), name);
+  if (!streams) co_return streams.error();
+  streams_ = *std::move(streams);
+  expect_answer(true);
+  co_return co_await host_.tell(name, "start");
+}
+
+Error Carrier::broken() const {
+  return of_host(host_.name(), Error(errc::daemon_lost, "the copy of its volumes broke off"));
+}
+
+void Carrier::expect_answer(bool expects) {
+  if (expects) return streams_->connection()->arm(longest_carrier_silence);
+  streams_->connection()->disarm();
+}
+
+asio::awaitable<Result<void>> Carrier::write(std::string_view bytes) {
+  const bool is_taken = co_await streams_->connection()->write("", bytes, engine_api::longest_walk);
+  if (!is_taken) co_return broken();
+  co_return Result<void>();
+}
+
+asio::awaitable<Result<void>> Carrier::read_some() {
+  auto& buffer = streams_->connection()->buffer();
+  if (buffer.size() == 0) co_await streams_->connection()->read_some(limits::stream_piece_bytes);
+  if (buffer.size() == 0) co_return broken();
+  std::string_view arrived(static_cast<const char*>(buffer.data().data()), buffer.size());
+  while (const auto piece = frames_.next(arrived))
+    (piece->of == docker_client::Output::output ? output_ : said_) += piece->bytes;
+  buffer.clear();
+  if (frames_.broken() || said_.size() > limits::refusal_bytes) co_return broken();
+  if (!said_.ends_with('\n')) co_return Result<void>();
+  said_.pop_back();
+  if (said_.starts_with("ok ")) number_ = integer_of(said_.substr(3));
+  if (!number_) co_return of_host(host_.name(), Error(errc::declined, said_));
+  said_.clear();
+  co_return Result<void>();
+}
+
+asio::awaitable<Result<std::uint64_t>> Carrier::answer() {
+  while (!number_) {
+    if (auto read = co_await read_some(); !read) co_return read.error();
+  }
+  co_return *std::exchange(number_, std::nullopt);
+}
+
+/// The line with the round's length may overtake its last bytes.
+asio::awaitable<Result<void>> Carrier::pass_round_to(Carrier& receiver, std::uint64_t& bytes) {
+  Result<void> done;
+  for (std::uint64_t passed = 0; done && number_ != passed; output_.clear()) {
+    expect_answer(true);
+    done = co_await read_some();
+    if (done && !output_.empty()) done = co_await receiver.write(output_);
+    passed += output_.size();
+    bytes += output_.size();
+  }
+  number_.reset();
+  co_return done;
+}
+
+}  // namespace dockherd::agent

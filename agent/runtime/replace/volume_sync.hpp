@@ -1,0 +1,49 @@
+// A container that runs dockherd-carrier (programs/volume_sync) on a move's volumes.
+#pragma once
+
+#include "agent/runtime/replace/move_record.hpp"
+#include "agent/state/host_daemon.hpp"
+#include "docker_client/output_frames.hpp"
+
+namespace dockherd::agent {
+
+/// Gives the host the image of the move's carriers.
+asio::awaitable<Result<void>> import_carrier(const HostDaemon& host, const MoveRecord& record);
+/// Container and image, if they are there.
+asio::awaitable<Result<void>> remove_carrier(const HostDaemon& host, const MoveRecord& record);
+
+/// Has the host write its containers' own files to its disk, by a carrier that is removed again.
+asio::awaitable<Result<void>> sync_files(const HostDaemon& host, const MoveRecord& record);
+
+/// Lifecycle: start() once. Its program ends with this object; the container stays. One thread
+/// only.
+class Carrier {
+ public:
+  explicit Carrier(const HostDaemon& host) : host_(host) {}
+
+  /// `job`: send, receive, count or sync. `host_config`: the moving container's.
+  asio::awaitable<Result<void>> start(const MoveRecord& record, std::string job,
+                                      std::vector<std::string> volumes, const json& host_config);
+
+  asio::awaitable<Result<void>> write(std::string_view bytes);
+  /// Waits until a step has ended, and returns its number.
+  asio::awaitable<Result<std::uint64_t>> answer();
+  /// Writes the output of one round to the other, and counts it in `bytes`.
+  asio::awaitable<Result<void>> pass_round_to(Carrier& receiver, std::uint64_t& bytes);
+  /// From now on a read fails after a long silence, or never.
+  void expect_answer(bool expects);
+  /// Ends the calls under way.
+  void close() { streams_->connection()->close(); }
+
+ private:
+  asio::awaitable<Result<void>> read_some();
+  Error broken() const;
+
+  const HostDaemon& host_;
+  std::shared_ptr<http::UpstreamCall> streams_;
+  docker_client::OutputFrames frames_;
+  std::string output_, said_;  // Read, and not used yet.
+  std::optional<std::uint64_t> number_;
+};
+
+}  // namespace dockherd::agent

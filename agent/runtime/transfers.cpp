@@ -1,0 +1,111 @@
+#include "agent/runtime/transfers.hpp"
+
+#include "agent/state/host_daemon.hpp"
+#include "docker_client/docker_codec.hpp"
+#include "engine_api/images/archive_stream.hpp"
+#include "engine_api/images/build_progress.hpp"
+#include "engine_api/images/image_copy.hpp"
+
+namespace dockherd::agent {
+
+asio::awaitable<Result<void>> HttpMovePort::copy_image(HerdNode from, HerdNode to,
+                                                       std::string image) {
+  const auto copy = std::make_shared<engine_api::ImageCopy>(
+      context_, from, std::vector(1, to), "", std::vector(1, engine_api::with_tag(image)));
+  co_await engine_api::ImageCopy::run(copy);
+  if (copy->failures().empty()) co_return Result<void>();
+  co_return Error(errc::declined, engine_api::failures_text(copy->failures()));
+}
+
+asio::awaitable<Result<void>> HttpMovePort::copy_files(engine_api::FoundContainer from,
+                                                       engine_api::FoundContainer to,
+                                                       engine_api::TarFilter::Keeps keeps,
+                                                       std::uint64_t& bytes) {
+  return pass_archive(std::move(from), "/export", std::move(to), "/", std::move(keeps), bytes);
+}
+
+asio::awaitable<Result<void>> HttpMovePort::pass_archive(
+    engine_api::FoundContainer from, std::string what, engine_api::FoundContainer to,
+    std::string folder, engine_api::TarFilter::Keeps keeps, std::uint64_t& bytes) {
+  http::RequestHead head("PUT", "/containers/" + to.id + "/archive?path=" + folder);
+  return pass_on(std::move(from), std::move(what), std::move(to.node), std::move(head),
+                 std::move(keeps), bytes);
+}
+
+asio::awaitable<Result<void>> HttpMovePort::copy_as_image(engine_api::FoundContainer from,
+                                                          HerdNode to, std::string image,
+                                                          std::uint64_t& bytes) {
+  http::RequestHead head("POST", "/images/create?fromSrc=-&repo=" + image);
+  return pass_on(
+      std::move(from), "/export", std::move(to), std::move(head),
+      [](const std::string&) { return true; }, bytes);
+}
+
+asio::awaitable<Result<void>> HttpMovePort::pass_on(engine_api::FoundContainer from,
+                                                    std::string what, HerdNode to,
+                                                    http::RequestHead head,
+                                                    engine_api::TarFilter::Keeps keeps,
+                                                    std::uint64_t& bytes) {
+  const std::string &source = from.node.view.name, &target = to.view.name;
+  http::UpstreamCall download(context_.upstreams, engine_api::upstream_of(context_, from.node));
+  http::UpstreamCall upload(context_.upstreams, engine_api::upstream_of(context_, to));
+  auto done = co_await engine_api::begin_download(context_, from.node, download,
+                                                  "/containers/" + from.id + what);
+  if (!done) co_return of_host(source, done.error());
+  head.headers = {{"Content-Type", "application/x-tar"}, {"Transfer-Encoding", "chunked"}};
+  engine_api::add_node_header(to, head.headers);
+  done = co_await upload.send(std::move(head), "",
+                              context_.clock.now() + limits::host_connect_timeout);
+  if (!done) co_return of_host(target, done.error());
+  engine_api::TarFilter filter(std::move(keeps));
+  std::string piece;
+  download.decode_into(&piece, limits::stream_piece_bytes);
+  bool is_taken = true;
+  while (is_taken) {
+    download.connection()->arm(engine_api::longest_walk);
+    const std::string_view raw = co_await download.read_raw();
+    std::string kept = filter.feed(piece);
+    piece.clear();
+    if (raw.empty() || filter.is_garbled()) break;
+    bytes += kept.size();
+    if (!kept.empty())
+      is_taken = co_await engine_api::write_chunk(upload.connection(), std::move(kept));
+  }
+  download.connection()->disarm();
+  const Error incomplete =
+      of_host(source, Error(errc::daemon_lost, "its files were not read to their end"));
+  if (is_taken && !filter.is_whole()) co_return incomplete;
+  if (is_taken) co_await engine_api::write_chunk(upload.connection(), "");
+  done = co_await upload.read_final_head(context_.clock.now() + engine_api::longest_walk);
+  if (!done) co_return of_host(target, done.error());
+  auto answer = co_await upload.read_whole(limits::refusal_bytes,
+                                           context_.clock.now() + limits::refusal_timeout);
+  if (!answer) co_return of_host(target, answer.error());
+  if (!answer->ok()) co_return refusal_by(target, std::move(*answer));
+  if (!filter.is_whole()) co_return incomplete;
+  // An import reports its failure in an answer of 200.
+  if (const auto failure = docker_client::pull_failure(answer->body))
+    co_return of_host(target, Error(errc::declined, *failure));
+  co_return done;
+}
+
+asio::awaitable<Result<std::shared_ptr<http::UpstreamCall>>> HttpMovePort::attach(
+    HerdNode host, std::string container) {
+  http::RequestHead head("POST",
+                         "/containers/" + container + "/attach?stream=1&stdin=1&stdout=1&stderr=1");
+  head.headers = {{"Content-Length", "0"}, {"Connection", "Upgrade"}, {"Upgrade", "tcp"}};
+  engine_api::add_node_header(host, head.headers);
+  auto streams = std::make_shared<http::UpstreamCall>(context_.upstreams,
+                                                      engine_api::upstream_of(context_, host));
+  auto done = co_await streams->send(std::move(head), "",
+                                     context_.clock.now() + limits::host_connect_timeout);
+  if (done)
+    done = co_await streams->read_final_head(context_.clock.now() + engine_api::longest_walk);
+  if (!done) co_return of_host(host.view.name, done.error());
+  if (streams->head().result_int() == 101) co_return streams;
+  auto refusal = co_await streams->read_whole(limits::refusal_bytes, context_.task_deadline());
+  co_return refusal ? refusal_by(host.view.name, std::move(*refusal))
+                    : of_host(host.view.name, refusal.error());
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,67 @@
+// The newest version of every card, as agents tell each other. So each agent lists jobs without
+// asking.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "agent/store/replicas.hpp"
+#include "base/wakeup.hpp"
+
+namespace dockherd::agent {
+
+/// One thread only.
+class CardTable {
+ public:
+  using Version = std::shared_ptr<const Card>;
+
+  CardTable(const MoveParts& parts, CardCopies& copies);
+
+  bool empty() const { return known_.empty(); }
+  /// Null when there is none, or it was removed.
+  Version find(const std::string& key) const;
+  /// Also a removed one; else an empty card.
+  Card last_of(const std::string& key) const;
+  /// Those that exist and whose key begins so.
+  std::vector<Version> all(const std::string& prefix = "") const;
+  /// The keys of versions that may or may not count, removals too.
+  std::vector<std::string> in_doubt() const;
+
+  /// Takes a version and tells all agents. Unless it is urgent, a later one may be told instead.
+  void announce(Card card, bool is_urgent);
+  /// Is woken by each change; outlives the table's tasks.
+  void subscribe(Wakeup& wakeup) { subscribers_.push_back(&wakeup); }
+
+  void met(const NodeId& peer);
+  /// Counts the calls of met().
+  std::int64_t meetings() const { return meetings_; }
+  void take_notice(const std::string& topic, const std::string& body);
+
+ private:
+  struct Known {
+    Version card;
+    TimePoint heard;
+  };
+
+  void learn(Card card);
+  asio::awaitable<void> tell(std::set<std::string> keys, std::optional<NodeId> peer);
+  asio::awaitable<void> keep();
+  asio::awaitable<void> tell_later();
+  void compare_copies();
+  void forget_old();
+
+  const MoveParts& parts_;
+  Herd& herd_;
+  CardCopies& copies_;
+  std::map<std::string, Known> known_;
+  std::set<std::string> untold_;
+  std::map<std::string, TimePoint> met_;  // By hostname.
+  std::int64_t meetings_ = 0;
+  std::vector<Wakeup*> subscribers_;
+};
+
+}  // namespace dockherd::agent

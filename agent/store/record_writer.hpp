@@ -1,0 +1,71 @@
+// Changes cards, from any agent. Each card is a Paxos register: a writer has most of its hosts
+// promise a new term, goes on from the newest version that they hold, and has most of them take the
+// next. Who wrote last needs no new term.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "agent/store/agent_steps.hpp"
+#include "agent/store/record_table.hpp"
+
+namespace dockherd::agent {
+
+/// Gets a card's body, null when there is none; makes it null to remove the card. It may be called
+/// again with its own result.
+using CardEdit = std::function<Result<void>(json& body)>;
+
+/// One thread only.
+class CardWriter {
+ public:
+  CardWriter(const MoveParts& parts, CardTable& table)
+      : parts_(parts), herd_(parts.herd), table_(table) {}
+
+  /// Tries for some seconds. `hosts`: those for a new card; empty: any.
+  asio::awaitable<Result<void>> change(std::string key, CardEdit edit,
+                                       std::vector<std::string> hosts = std::vector<std::string>());
+  /// Tries once. Fails with peer_lost when too few hosts agree; the change may count all the same.
+  asio::awaitable<Result<void>> try_change(
+      std::string key, CardEdit edit, bool is_urgent,
+      std::vector<std::string> hosts = std::vector<std::string>());
+
+  /// This agent has written that version, and has met no other agent since it began to.
+  bool leads(const Card& card) const;
+  /// The hosts that the next write gives it: others for those that stay away.
+  std::vector<std::string> next_hosts(const Card& card, const std::set<std::string>& present);
+  /// Why it cannot be written; empty when it can.
+  std::string why_stuck(const Card& card, const std::set<std::string>& present) const;
+
+  /// The host does not come back, and is not waited for unless it does.
+  void forget(const std::string& host) { forgotten_.insert(host); }
+  void met(const std::string& host) { forgotten_.erase(host); }
+  bool is_forgotten(const std::string& host) const { return forgotten_.contains(host); }
+
+ private:
+  struct Written {
+    Stamp stamp;
+    std::int64_t meetings = 0;
+    bool is_spent = false;  // The next stamp has been sent, and must not be used again.
+  };
+
+  asio::awaitable<Result<Card>> begin_term(std::string key, std::vector<std::string> hosts);
+  asio::awaitable<Result<void>> commit(Card card, bool is_urgent);
+  std::map<std::string, Card> votes_in(const StepAnswers& answers, bool to_promise);
+  Error not_agreed(const Card& card, const StepAnswers& answers, bool to_promise) const;
+
+  const MoveParts& parts_;
+  Herd& herd_;
+  CardTable& table_;
+  std::int64_t term_ = 0;  // The highest that was seen, of any card.
+  std::map<std::string, Written> written_;
+  std::map<std::string, std::weak_ptr<bool>> writing_;
+  std::map<std::string, TimePoint> away_since_;
+  std::set<std::string> forgotten_;
+};
+
+}  // namespace dockherd::agent

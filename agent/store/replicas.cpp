@@ -1,0 +1,187 @@
+#include "agent/store/replicas.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "agent/store/agent_steps.hpp"
+#include "base/hex.hpp"
+#include "base/own_volumes.hpp"
+#include "trust/ownership.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr const char* card_label = "dockherd.card";
+constexpr const char* card_prefix = "dockherd-card-";
+
+/// The name of each volume of that card, up to its random end.
+std::string volume_stem(std::string key) {
+  std::replace(key.begin(), key.end(), '/', '-');
+  return card_prefix + key + "-";
+}
+
+Result<CardCopy> copy_in_label(const std::string& label, const std::string& what) {
+  const auto value = parse_json(label);
+  if (!value) return malformed_record(what, value.error().message);
+  if (auto card = card_from(member_at(*value, {"card"}), what); !card) return card.error();
+  auto copy = record_from<CardCopy>(*value, what);
+  if (copy && copy->key.empty()) return malformed_record(what, "it has no key");
+  return copy;
+}
+
+}  // namespace
+
+asio::awaitable<void> CardCopies::load() {
+  Result<std::vector<json>> volumes = Error();
+  for (Duration pause = std::chrono::milliseconds(10); !volumes;
+       pause = std::min<Duration>(2 * pause, std::chrono::milliseconds(500))) {
+    co_await parts_.pause(pause);
+    const HostDaemon own(parts_);
+    if (parts_.herd.own_status().daemon_up) volumes = co_await own.volumes_with(card_label);
+  }
+  for (const json& volume : *volumes) {
+    const json& labels = member_at(volume, {"Labels"});
+    std::string name = find_text(volume, "Name");
+    if (find_text(labels, trust::owner_label) != herd_as_owner || !name.starts_with(card_prefix))
+      continue;
+    auto copy = copy_in_label(find_text(labels, card_label), "the volume " + name);
+    if (!copy) {
+      parts_.herd.log->error("a card cannot be read error={}", loggable(copy.error().message, 256));
+      unreadable_[name.substr(0, name.rfind('-') + 1)] = copy.error().message;
+      continue;
+    }
+    auto& held = held_[copy->key];
+    if (!held) held = std::make_shared<Held>();
+    held->changed = parts_.herd.clock.now();
+    if (copy->promised > held->copy.promised) {
+      held->copy = std::move(*copy);
+      held->volume.swap(name);
+    }
+    if (!name.empty()) held->outdated.push_back(name);
+  }
+  is_loaded_ = true;
+}
+
+std::vector<const Card*> CardCopies::cards(Duration unchanged) const {
+  std::vector<const Card*> all;
+  for (const auto& [key, held] : held_) {
+    if (!held->copy.card.key.empty() && parts_.herd.clock.now() - held->changed >= unchanged)
+      all.push_back(&held->copy.card);
+  }
+  return all;
+}
+
+asio::awaitable<Result<json>> CardCopies::vote(bool takes, Card card) {
+  if (card.key.empty()) co_return Error(errc::bad_request, "a card needs a key");
+  if (!is_loaded_ || !parts_.herd.own_status().daemon_up)
+    co_return Error(errc::daemon_down, "its daemon does not answer");
+  if (const auto damage = unreadable_.find(volume_stem(card.key)); damage != unreadable_.end())
+    co_return Error(errc::internal, damage->second + " (bring the card's other hosts back)");
+  if (!held_.contains(card.key)) {
+    held_[card.key] = std::make_shared<Held>();
+    // A new card of an old name must come after any copy of the old one that a host brings back.
+    if (!takes) held_[card.key]->copy.promised = highest_erased_;
+  }
+  const auto held = held_[card.key];
+  held->copy.key = card.key;
+  const bool yes = takes ? held->copy.take(std::move(card)) : held->copy.promise(card.stamp);
+  json answer{{"yes", yes}, {"promised", held->copy.promised}};
+  if (!yes) co_return answer;
+  if (!takes) answer["card"] = held->copy.card;
+  held->is_dropped = false;
+  held->changed = parts_.herd.clock.now();
+  if (auto done = co_await save(held); !done) co_return done.error();
+  co_return answer;
+}
+
+/// Changes that come during a write share the next one.
+asio::awaitable<Result<void>> CardCopies::save(std::shared_ptr<Held> held) {
+  for (const std::int64_t wanted = ++held->changes; held->saved < wanted;) {
+    if (!held->writing) {
+      held->writing = std::make_shared<SharedEnd>(parts_.herd.tasks.executor());
+      parts_.herd.tasks.spawn("card", write(held));
+    }
+    co_await SharedEnd::wait(held->writing);
+    if (!held->written) co_return held->written;
+  }
+  co_return Result<void>();
+}
+
+/// Driver options would keep prunes away. But Docker 20.10 does not start after a power cut has
+/// left their file empty.
+asio::awaitable<void> CardCopies::write(std::shared_ptr<Held> held) {
+  const HostDaemon own(parts_);
+  const std::int64_t changes = held->changes;
+  std::string name = volume_stem(held->copy.key) + hex_of(parts_.herd.random());
+  json volume{{"Name", name}, {"Labels", {{card_label, dump_json(held->copy)}}}};
+  trust::set_owner(volume, herd_as_owner);
+  held->written = co_await own.post("/volumes/create", std::move(volume));
+  if (held->written) held->saved = changes;
+  if (held->written && !held->is_dropped) held->volume.swap(name);
+  if (!name.empty()) held->outdated.push_back(name);
+  std::exchange(held->writing, nullptr)->come();
+  co_await remove_outdated(held);
+}
+
+asio::awaitable<void> CardCopies::remove_outdated(std::shared_ptr<Held> held) {
+  const HostDaemon own(parts_);
+  const std::vector<std::string> names = std::exchange(held->outdated, {});
+  for (const std::string& name : names) {
+    if (auto removed = co_await own.remove("/volumes/" + name); !removed)
+      held->outdated.push_back(name);
+  }
+}
+
+void CardCopies::drop(const Card& card) {
+  const auto found = held_.find(card.key);
+  if (found == held_.end() || found->second->copy.card.stamp > card.stamp) return;
+  Held& held = *found->second;
+  held.copy.card = Card();
+  held.is_dropped = true;
+  if (!held.volume.empty()) held.outdated.push_back(std::exchange(held.volume, ""));
+  parts_.herd.tasks.spawn("card", remove_outdated(found->second));
+}
+
+asio::awaitable<void> CardCopies::tidy() {
+  const auto all = held_;
+  for (const auto& [key, held] : all) {
+    if (!held->outdated.empty()) co_await remove_outdated(held);
+    if (!held->copy.card.body.is_null() ||
+        held->copy.card.is_lasting_removal(wall_seconds(parts_.herd)) ||
+        parts_.herd.clock.now() - held->changed < 2 * card_memory)
+      continue;
+    if (held->is_dropped && held->outdated.empty()) {
+      highest_erased_ = std::max(highest_erased_, held->copy.promised);
+      held_.erase(key);
+    }
+    Card removal = held->copy.card;
+    removal.key = key;
+    drop(removal);
+  }
+  co_await restore();
+}
+
+/// Looks for one volume, as a prune removes all.
+asio::awaitable<void> CardCopies::restore() {
+  const HostDaemon own(parts_);
+  auto all = held_;
+  std::erase_if(all, [](const auto& each) { return each.second->is_dropped; });
+  if (all.empty()) co_return;
+  auto next = all.upper_bound(probed_);
+  if (next == all.end()) next = all.begin();
+  probed_ = next->first;
+  if (!next->second->volume.empty()) {
+    const auto probe = co_await own.find("/volumes/" + next->second->volume);
+    if (!probe || !probe->is_null()) co_return;
+  }
+  const auto volumes = co_await own.volumes_with(card_label);
+  if (!volumes) co_return;
+  std::set<std::string> names;
+  for (const json& volume : *volumes) names.insert(find_text(volume, "Name"));
+  for (const auto& [key, held] : all) {
+    if (!held->is_dropped && !names.contains(held->volume)) co_await save(held);
+  }
+}
+
+}  // namespace dockherd::agent

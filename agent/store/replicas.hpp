@@ -1,0 +1,62 @@
+// The cards that this host holds, each as the label of an empty volume. Labels cannot change, so
+// each version is a new volume.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "agent/state/host_daemon.hpp"
+#include "agent/store/record.hpp"
+#include "base/shared_end.hpp"
+
+namespace dockherd::agent {
+
+/// One thread only.
+class CardCopies {
+ public:
+  explicit CardCopies(const MoveParts& parts) : parts_(parts) {}
+
+  /// Returns when the daemon has told what it has.
+  asio::awaitable<void> load();
+  bool empty() const { return held_.empty(); }
+  /// Those that have not changed for so long. Valid until the next wait.
+  std::vector<const Card*> cards(Duration unchanged = {}) const;
+
+  /// The steps "promise" and "take". Answers {"yes", "promised", "card"} once the daemon has it.
+  asio::awaitable<Result<json>> vote(bool takes, Card card);
+  /// Removes the copy if it is no newer than this.
+  void drop(const Card& card);
+  /// Writes again what a prune has removed, and forgets old removals.
+  asio::awaitable<void> tidy();
+
+ private:
+  struct Held {
+    CardCopy copy;
+    std::int64_t changes = 0, saved = 0;
+    bool is_dropped = false;
+    TimePoint changed{};
+    std::string volume;
+    std::vector<std::string> outdated;  // Volumes.
+    std::shared_ptr<SharedEnd> writing;
+    Result<void> written;
+  };
+
+  asio::awaitable<Result<void>> save(std::shared_ptr<Held> held);
+  asio::awaitable<void> write(std::shared_ptr<Held> held);
+  asio::awaitable<void> remove_outdated(std::shared_ptr<Held> held);
+  asio::awaitable<void> restore();
+
+  const MoveParts& parts_;
+  std::map<std::string, std::shared_ptr<Held>> held_;
+  // What is wrong with volumes that cannot be read, by the stem of their names. This host does not
+  // vote on those cards, because it does not know what it has promised.
+  std::map<std::string, std::string> unreadable_;
+  Stamp highest_erased_;  // The highest promise among the entries that have left held_.
+  std::string probed_;    // The key whose volume was looked for last.
+  bool is_loaded_ = false;
+};
+
+}  // namespace dockherd::agent

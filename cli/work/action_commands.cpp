@@ -1,0 +1,115 @@
+#include "cli/work/action_commands.hpp"
+
+#include <CLI/CLI.hpp>
+#include <utility>
+
+#include "base/durations.hpp"
+#include "base/split.hpp"
+#include "cli/containers/variables.hpp"
+#include "cli/output/complaint.hpp"
+#include "cli/output/json_access.hpp"
+#include "cli/output/row_format.hpp"
+#include "cli/output/terminal.hpp"
+#include "cli/output/time_text.hpp"
+
+namespace dockherd::cli {
+
+namespace {
+
+constexpr std::chrono::milliseconds follow_pause{300};
+constexpr std::chrono::seconds longest_outage{30};
+
+}  // namespace
+
+CLI::App& VerbCommands::add_verb(CLI::App& app, const char* word, const char* help,
+                                 const char* action, const char* subject, Show show) {
+  app.require_subcommand(1);
+  CLI::App& command = *app.add_subcommand(word, help);
+  if (subject != nullptr) {
+    add_field(command, subject, "name", "", "its name; NAME.USER for another user's");
+    command.get_option(subject)->required();
+  }
+  add_herd_options(command, herd_flags());
+  command.callback([this, action, show] {
+    request_["action"] = action;
+    show_ = show;
+  });
+  return command;
+}
+
+void VerbCommands::add_field(CLI::App& command, const char* option, const char* field,
+                             const char* type, const char* help) {
+  command
+      .add_option_function<std::string>(
+          option, [this, field](const std::string& value) { request_[field] = value; }, help)
+      ->type_name(type);
+}
+
+void VerbCommands::add_list(CLI::App& command, const char* option, const char* field,
+                            const char* type, const char* help) {
+  command
+      .add_option_function<std::vector<std::string>>(
+          option,
+          [this, field](const std::vector<std::string>& values) { request_[field] = values; }, help)
+      ->type_name(type)
+      ->allow_extra_args(false);
+}
+
+void VerbCommands::add_container_fields(CLI::App& command) {
+  add_field(command, "--image", "image", "IMAGE", "what they are made from");
+  add_list(command, "-e,--env", "env", "KEY[=VALUE]", "a variable; given once for each");
+  add_list(command, "-l,--label", "labels", "KEY[=VALUE]", "a label; given once for each");
+  add_list(command, "-v,--volume", "volumes", "NAME:PATH[:ro]",
+           "a volume or a directory of the host");
+  add_field(command, "-m,--memory", "memory", "SIZE", "the most memory for each: 512m, 2g");
+  add_field(command, "--cpus", "cpus", "NUMBER", "the most CPUs for each: 1.5");
+  add_field(command, "--gpus", "gpus", "NUMBER", "whole GPUs for each");
+  add_field(command, "--host", "host", "HOST", "where they may run; * stands for any letters");
+}
+
+int VerbCommands::ask(HerdClient& herd) {
+  if (request_.contains("env")) request_["env"] = with_own_values(request_["env"]);
+  if (request_.contains("labels")) {
+    for (const std::string& label :
+         std::exchange(request_["labels"], json()).get<std::vector<std::string>>())
+      request_["labels"][label.substr(0, label.find('='))] = halves_of(label, '=').second;
+  }
+  const auto answer = herd.verb(request_);
+  return answer ? show_(herd, *answer) : complain_of_work(answer.error());
+}
+
+int VerbCommands::show_deleted(const json& answer) const {
+  print(text_member(request_, "name") + "\n");
+  const json& hosts = list_member(answer, "waits_for");
+  if (!hosts.empty())
+    remark("it stays in the list until these hosts are cleared or forgotten: " + value_text(hosts));
+  return exit_code::done;
+}
+
+int complain_of_work(Error error) {
+  if (error.field == "name" || error.field.find('.') != std::string::npos) error.field.clear();
+  return complain(error);
+}
+
+int follow(HerdClient& herd, const json& question,
+           const std::function<std::optional<int>(const json& answer)>& judge) {
+  using std::chrono::steady_clock;
+  for (auto answered = steady_clock::now();; herd.pause(follow_pause)) {
+    const auto answer = herd.verb(question);
+    if (answer) {
+      answered = steady_clock::now();
+      if (const auto code = judge(*answer)) return *code;
+      continue;
+    }
+    const int status = answer.error().docker_status;
+    if ((status / 100 == 4 && status != 429) || steady_clock::now() - answered > longest_outage)
+      return complain_of_work(answer.error());
+  }
+}
+
+std::string from_now(double time) {
+  const std::int64_t ahead = static_cast<std::int64_t>(time) - now_nano() / 1'000'000'000;
+  return time == 0 ? "" : ahead > 0 ? "in " + duration_text(ahead) : duration_text(-ahead) + " ago";
+}
+
+}  // namespace dockherd::cli

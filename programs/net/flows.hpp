@@ -1,0 +1,16 @@
+// The kernel's table of tracked connections (conntrack). It decides once for each flow where its
+// packets go, and a UDP flow lasts as long as its sender goes on.
+#pragma once
+
+#include <cstdint>
+#include <set>
+
+#include "base/error.hpp"
+
+namespace dockherd::net {
+
+/// Deletes the UDP flows to these ports of this host, so that today's rules decide about their next
+/// packets.
+Result<void> forget_udp_flows(const std::set<std::uint16_t>& ports);
+
+}  // namespace dockherd::net

@@ -1,0 +1,33 @@
+// Keeps the copy of DOCKER-USER (user_chain) up to date, for both versions of IP.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "programs/net/requests.hpp"
+#include "programs/net/rule_book.hpp"
+
+namespace dockherd::net {
+
+class PortGuard {
+ public:
+  explicit PortGuard(RuleBook& rules) : rules_(rules) {}
+
+  /// Fails when there are rules that cannot be copied.
+  Result<void> set(const GuardPorts& wanted);
+  /// To be called when the ruleset has changed.
+  void follow_rules();
+
+ private:
+  /// `program`: "iptables" or "ip6tables". Returns whether there is a copy.
+  Result<bool> copy_by(const std::string& program);
+
+  RuleBook& rules_;
+  std::optional<GuardPorts> wanted_;
+  std::map<std::string, std::string> copies_;  // By program, as last loaded.
+  std::optional<std::string> disguise_;
+  Result<void> outcome_;
+};
+
+}  // namespace dockherd::net

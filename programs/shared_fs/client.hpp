@@ -1,0 +1,34 @@
+// Calls the server of a cluster's files. Each thread has a connection of its own, and makes it
+// again when it breaks.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "programs/shared_fs/protocol.hpp"
+
+namespace dockherd::shared_fs {
+
+struct Reply {
+  std::int64_t result = 0;
+  std::string data;
+};
+
+class Client {
+ public:
+  Client(std::string server, std::string secret)
+      : server_(std::move(server)), secret_(std::move(secret)) {}
+
+  /// Ends with EIO when `waits` says so, or when a change may or may not have been made.
+  Reply call(CallHead head, std::string_view path, std::string_view data, const Patience& waits);
+
+ private:
+  void look_up();
+
+  const std::string server_, secret_;
+  std::atomic<std::uint32_t> address_ = 0;  // The last that was found: names need the agent.
+};
+
+}  // namespace dockherd::shared_fs

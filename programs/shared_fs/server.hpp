@@ -1,0 +1,11 @@
+// Serves one folder, with a process for each connection. The folder becomes its root, so no path
+// leads out of it.
+#pragma once
+
+#include <string>
+
+namespace dockherd::shared_fs {
+
+[[noreturn]] void serve(const std::string& folder, const std::string& secret);
+
+}  // namespace dockherd::shared_fs

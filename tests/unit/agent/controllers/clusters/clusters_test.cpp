@@ -1,0 +1,98 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "agent/controllers/clusters/cluster_plan.hpp"
+#include "agent/controllers/clusters/cluster_request.hpp"
+#include "agent/controllers/clusters/compose_service.hpp"
+#include "agent/controllers/clusters/shared_files.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+TEST(ComposeService, splits_commands_as_a_shell_does) {
+  EXPECT_EQ(shell_words(R"( a\ b '' 'c\' "d\n\"" e"f"g )"),
+            (std::vector<std::string>{"a b", "", "c\\", "d\\n\"", "efg"}));
+  EXPECT_FALSE(shell_words("it's"));
+}
+
+TEST(ComposeService, errors_name_their_key) {
+  const std::pair<const char*, const char*> cases[] = {
+      {R"({"deploy":{"replicas":"many"}})", "deploy.replicas must be"},
+      {R"({"deploy":3})", "deploy must be"},
+      {R"({"depends_on":["a"]})", "depends_on leads into a circle"},
+      {R"({"depends_on":["b"]})", "depends_on: there is no"},
+      {R"({"volumes":["./src:/src"]})", "volumes must be"},
+      {R"({"x-dockherd":{"job":{"time":10}}})", "x-dockherd.job.time must be"},
+      {R"({"x-dockherd":{"jobs":{}}})", "x-dockherd.jobs"}};
+  for (const auto& [service, words] : cases) {
+    json file;
+    (file["services"]["a"] = json::parse(service))["image"] = "i";
+    EXPECT_THAT(read_compose(file, {}).error().message,
+                testing::HasSubstr(std::string("services.a.") + words));
+  }
+}
+
+TEST(ClusterPlan, makes_no_second_node_for_one_whose_host_is_silent) {
+  Cluster cluster;
+  cluster.services = read_cluster({{"image", "i"}}).value().services;
+  cluster.placed["node-1"] = "b";
+  EXPECT_TRUE(plan_cluster(cluster, {{"a", {}}}).changes.empty());
+  EXPECT_EQ(plan_cluster(cluster, {{"b", {}}}).changes.at(0).action, "create-container");
+  ClusterView view;
+  view["b"].nodes.push_back({"node-1", "id", "b", cluster.mark_of("node"), "running", "Up"});
+  EXPECT_THAT(plan_cluster(cluster, view).missing, testing::IsEmpty());
+  view["a"].unresolved.insert("node-1");
+  EXPECT_THAT(plan_cluster(cluster, view).missing,
+              testing::ElementsAre("a: the name node-1 does not resolve there"));
+}
+
+TEST(SharedFiles, an_export_becomes_the_options_of_dockers_local_driver) {
+  const json options = storage_volume("v", "nas:/herd", "/lab")["DriverOpts"];
+  EXPECT_EQ(options["type"], "nfs");
+  EXPECT_EQ(options["device"], ":/herd/lab");
+  EXPECT_THAT(options["o"].get<std::string>(), testing::StartsWith("addr=nas,"));
+}
+
+TEST(ClusterPlan, removes_a_node_that_turns_up_after_the_wish_was_fulfilled) {
+  Cluster cluster;
+  cluster.services = read_cluster({{"image", "i"}}).value().services;
+  cluster.fulfilled = cluster.wish;
+  ClusterView view;
+  view["b"].nodes.push_back({"node-4", "id", "b", cluster.mark_of("node"), "created", "Created"});
+  const ClusterPlan plan = plan_cluster(cluster, view);
+  ASSERT_EQ(plan.changes.size(), 2u);  // node-1 is missing, too.
+  const auto due = changes_due(cluster, plan);
+  ASSERT_EQ(due.size(), 1u);
+  EXPECT_EQ(due[0].action + " " + due[0].node, "shutdown-container node-4");
+  cluster.is_refused = true;
+  EXPECT_TRUE(changes_due(cluster, plan).empty());
+}
+
+TEST(ClusterPlan, does_not_wait_for_a_forgotten_home) {
+  Cluster cluster;
+  cluster.home = "h2";
+  cluster.services["node"].container = {{"Image", "busybox"}};
+  ClusterView view;
+  view["h2"].is_forgotten = true;
+  const ClusterPlan plan = plan_cluster(cluster, view);
+  EXPECT_TRUE(plan.has_failed && plan.changes.empty());
+  EXPECT_EQ(plan.missing, std::vector(1, cluster.without_home()));
+}
+
+TEST(ClusterPlan, a_node_that_has_only_just_been_restarted_is_not_seen_running) {
+  const auto state_after = [](int restarts, int seconds) {
+    SeenNode node;
+    const json state{{"Status", "running"}, {"StartedAt", "1970-01-01T00:01:00Z"}};
+    take_inspection(node, {{"RestartCount", restarts}, {"State", state}},
+                    WallTime(std::chrono::seconds(60 + seconds)));
+    return node.state;
+  };
+  EXPECT_EQ(state_after(0, 0), "running");
+  EXPECT_EQ(state_after(2, 1), "restarting");
+  EXPECT_EQ(state_after(2, 5), "running");
+}
+
+}  // namespace
+
+}  // namespace dockherd::agent

@@ -1,0 +1,41 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "agent/controllers/drain/rebalance_plan.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+json could_move(const char* name, const char* from, std::vector<std::string> fits, int bytes = 0,
+                const char* stops = "") {
+  return {{"name", name},
+          {"from", from},
+          {"fits", fits},
+          {"total_bytes", bytes},
+          {"stops_because", stops}};
+}
+
+std::string rebalanced(const json& candidates, const config::Rebalancing& bounds) {
+  std::string text;
+  for (const json& move : plan_rebalance({{"a", 9}, {"b", 4}, {"c", 0}}, candidates, bounds))
+    text += find_text(move, "name") + ">" + find_text(move, "to") + " ";
+  return text;
+}
+
+TEST(RebalancePlan, takes_the_cheapest_of_the_fullest_host_within_the_bounds) {
+  const json candidates{could_move("db", "a", {"b", "c"}, 1, "volume"),
+                        could_move("large", "a", {"b", "c"}, 900),
+                        could_move("small", "a", {"b", "c"}, 5),
+                        could_move("pinned", "a", {}),
+                        could_move("picky", "a", {"gone"}),
+                        could_move("other", "b", {"a", "c"})};
+  EXPECT_EQ(rebalanced(candidates, {10, 1, false}), "small>c large>c other>c ");
+  EXPECT_EQ(rebalanced(candidates, {10, 1, true}), "small>c large>c db>c ");
+  EXPECT_EQ(rebalanced(candidates, {1, 1, true}), "small>c ");
+  EXPECT_EQ(rebalanced(candidates, {10, 9, true}), "");
+}
+
+}  // namespace
+
+}  // namespace dockherd::agent

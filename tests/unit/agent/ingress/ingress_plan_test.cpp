@@ -1,0 +1,238 @@
+#include "agent/ingress/ingress_plan.hpp"
+
+#include <gmock/gmock.h>
+
+#include "agent/network/linked_hosts.hpp"
+#include "tests/unit/agent/ingress/served.hpp"
+
+namespace dockherd::agent {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+class EntryPlanTest : public testing::Test {
+ protected:
+  void SetUp() override {
+    for (const auto& [node, hostname, address] :
+         {std::tuple(self, "h1", "192.168.1.1"), std::tuple(second, "h2", "192.168.1.2"),
+          std::tuple(third, "h3", "192.168.1.3")}) {
+      NodeStatus status;
+      status.hostname = hostname;
+      status.link_address = address;
+      status.daemon_up = true;
+      nodes.put(node, status);
+    }
+  }
+  void put(const NodeId& node, const std::vector<ServedContainer>& containers) {
+    table.apply(node, {false, containers, {}});
+  }
+  EntryPlan plan() {
+    table.update(nodes, now);
+    return plan_entry(
+        table, self, [this](const std::string& network) { return network == linked; }, 7483);
+  }
+  /// "10.77.128.2:80" for each container behind a port.
+  std::vector<std::string> behind(std::uint16_t port) {
+    const EntryPlan planned = plan();
+    const auto found = planned.ports.find({port, false});
+    return found == planned.ports.end() ? std::vector<std::string>() : texts(found->second);
+  }
+  std::vector<std::string> named(const std::string& name) {
+    const EntryPlan planned = plan();
+    const auto found = planned.web.find(name);
+    return found == planned.web.end() ? std::vector<std::string>{"no route"} : texts(found->second);
+  }
+
+  const NodeId self{{1}}, second{{2}}, third{{3}};
+  std::string linked = "shop";
+  NodeTable nodes;
+  ServedTable table;
+  TimePoint now{std::chrono::hours(5)};
+
+ private:
+  static std::vector<std::string> texts(const std::vector<EntryTarget>& targets) {
+    std::vector<std::string> all;
+    for (const EntryTarget& target : targets) {
+      const std::string proxy = target.proxy.empty() ? "" : " " + target.proxy;
+      all.push_back(target.address + ":" + std::to_string(target.port) + proxy);
+    }
+    return all;
+  }
+};
+
+TEST_F(EntryPlanTest, a_port_leads_to_the_container_itself_where_its_network_does) {
+  put(second, {publishing('a', "10.77.128.2", 8080)});
+  EXPECT_THAT(behind(8080), ElementsAre("10.77.128.2:80"));
+  linked = "another";
+  EXPECT_THAT(behind(8080), ElementsAre("192.168.1.2:8080"));
+}
+
+TEST_F(EntryPlanTest, a_firewalls_rules_are_about_the_containers_own_address_and_port) {
+  put(second, {publishing('a', "10.77.128.2", 8080)});
+  EXPECT_EQ(plan().inside.at({8080, false}).text(), "10.77.128.2:80");
+  linked = "another";
+  EXPECT_EQ(plan().inside.at({8080, false}).text(), std::string(stand_in_address) + ":80");
+}
+
+TEST_F(EntryPlanTest, one_private_copy_makes_the_port_private) {
+  ServedContainer copy = publishing('a', "10.77.128.2", 8080);
+  copy.web = {"shop.example.org/"};
+  put(second, {copy});
+  EXPECT_THAT(plan().private_ports, IsEmpty());
+  copy.id = full_id('b');
+  copy.exposure = Exposure::private_ports;
+  put(third, {copy});
+  EXPECT_THAT(plan().private_ports, ElementsAre(EntryPort{8080, false}));
+  EXPECT_THAT(plan().private_web, IsEmpty());
+  copy.exposure = Exposure::all_private;
+  put(third, {copy});
+  EXPECT_THAT(plan().private_web, ElementsAre("shop.example.org/"));
+}
+
+TEST_F(EntryPlanTest, an_agent_that_has_started_anew_serves_what_the_last_one_knew) {
+  put(second, {publishing('a', "10.77.128.2", 8080)});
+  plan();
+  const std::string memory = table.memory(self);
+  table = {};
+  nodes.remove(second, "silent", now);
+  table.recall(memory, now);
+  EXPECT_THAT(behind(8080), ElementsAre("10.77.128.2:80"));
+  now += ServedTable::kept_for + std::chrono::seconds(1);
+  EXPECT_THAT(behind(8080), IsEmpty());
+}
+
+TEST_F(EntryPlanTest, a_port_of_this_hosts_daemon_stays_its_own) {
+  put(second, {publishing('a', "10.77.128.2", 8080)});
+  put(self, {publishing('b', "10.77.0.2", 8080)});
+  EXPECT_THAT(behind(8080), IsEmpty());
+}
+
+TEST_F(EntryPlanTest, copies_share_a_port_but_not_with_worse_ones) {
+  put(second, {publishing('a', "10.77.128.2", 80)});
+  put(third, {publishing('b', "10.77.160.2", 80)});
+  EXPECT_THAT(behind(80), ElementsAre("10.77.128.2:80", "10.77.160.2:80"));
+  ServedContainer unhealthy = publishing('a', "10.77.128.2", 80);
+  unhealthy.is_ready = false;
+  put(second, {unhealthy});
+  EXPECT_THAT(behind(80), ElementsAre("10.77.160.2:80"));
+  nodes.remove(third, "silent", now);
+  EXPECT_THAT(behind(80), ElementsAre("10.77.160.2:80")) << "its agent is away, but it may run";
+  table.apply(third, {true, {}, {}});
+  EXPECT_THAT(behind(80), ElementsAre("10.77.128.2:80")) << "as Docker does";
+}
+
+TEST_F(EntryPlanTest, hosts_are_forgotten_after_an_hour_or_when_they_are_back) {
+  put(third, {publishing('b', "10.77.160.2", 80)});
+  plan();
+  nodes.remove(third, "silent", now);
+  plan();
+  now += std::chrono::minutes(59);
+  EXPECT_THAT(behind(80), ElementsAre("10.77.160.2:80"));
+  now += std::chrono::minutes(2);
+  EXPECT_THAT(behind(80), IsEmpty());
+
+  put(second, {publishing('a', "10.77.128.2", 80)});
+  plan();
+  nodes.remove(second, std::nullopt, now);
+  EXPECT_THAT(behind(80), ElementsAre("10.77.128.2:80"));
+  NodeStatus again;
+  again.hostname = "h2";
+  again.daemon_up = true;
+  nodes.put(NodeId{{9}}, again);
+  EXPECT_THAT(behind(80), ElementsAre("10.77.128.2:80")) << "the new agent has yet to tell";
+  now += LinkedHosts::handed_over_in;
+  EXPECT_THAT(behind(80), IsEmpty());
+}
+
+TEST_F(EntryPlanTest, clients_addresses_are_told_to_those_that_ask_for_them) {
+  ServedContainer mail = served('a', "10.77.0.2");
+  mail.ports.push_back({25, 2525, false, false});
+  mail.proxy = "v2";
+  put(self, {mail});
+  EXPECT_THAT(behind(25), ElementsAre("10.77.0.2:2525 v2")) << "also on its own host";
+  mail.id = full_id('b');
+  mail.addresses = {{"bridge", "172.17.0.2"}};
+  table.apply(self, {true, {}, {}});
+  put(second, {mail});
+  EXPECT_THAT(behind(25), ElementsAre("192.168.1.2:25")) << "that host's entry tells the address";
+}
+
+TEST_F(EntryPlanTest, names_lead_to_healthy_containers_only) {
+  ServedContainer web = served('a', "10.77.128.2");
+  web.web = {"shop.example.org/"};
+  put(second, {web});
+  EXPECT_THAT(named("shop.example.org/"), ElementsAre("10.77.128.2:80"));
+  web.is_ready = false;
+  put(second, {web});
+  EXPECT_THAT(named("shop.example.org/"), IsEmpty());
+  EXPECT_THAT(named("other.example.org/"), ElementsAre("no route"));
+}
+
+TEST_F(EntryPlanTest, nobody_gets_the_clients_of_another_users_containers) {
+  ServedContainer anns = publishing('b', "10.77.128.2", 80);
+  anns.owner = "ann";
+  anns.created = 100;
+  anns.web = {"shop.example.org/"};
+  ServedContainer bobs = publishing('a', "10.77.160.2", 80);
+  bobs.owner = "bob";
+  bobs.created = 200;
+  bobs.web = {"shop.example.org/", "shop.example.org/login/"};
+  put(second, {anns});
+  put(third, {bobs});
+  EXPECT_THAT(behind(80), ElementsAre("10.77.128.2:80"));
+  EXPECT_THAT(named("shop.example.org/"), ElementsAre("10.77.128.2:80"));
+  EXPECT_THAT(named("shop.example.org/login/"), IsEmpty()) << "the whole name is hers";
+  anns.is_ready = false;
+  put(second, {anns});
+  EXPECT_THAT(behind(80), ElementsAre("10.77.128.2:80"));
+  EXPECT_THAT(named("shop.example.org/"), IsEmpty());
+  bobs.owner = "";
+  put(third, {bobs});
+  EXPECT_THAT(behind(80), ElementsAre("10.77.160.2:80")) << "admins come first";
+}
+
+TEST_F(EntryPlanTest, names_are_reached_by_the_other_host_where_no_network_leads_there) {
+  ServedContainer web = served('a', "172.17.0.2");
+  web.addresses = {{"bridge", "172.17.0.2"}};
+  web.web = {"shop.example.org/"};
+  put(second, {web});
+  EXPECT_THAT(named("shop.example.org/"), ElementsAre("192.168.1.2:7483"));
+  web.ports.push_back({8080, 80});
+  put(second, {web});
+  EXPECT_THAT(named("shop.example.org/"), ElementsAre("192.168.1.2:8080"));
+  web.addresses = {{"host", "127.0.0.1"}};
+  web.ports.clear();
+  put(second, {web});
+  EXPECT_THAT(named("shop.example.org/"), ElementsAre("192.168.1.2:80"));
+  table.apply(second, {true, {}, {}});
+  put(self, {web});
+  EXPECT_THAT(named("shop.example.org/"), ElementsAre("127.0.0.1:80"));
+  web.addresses.clear();
+  put(self, {web});
+  EXPECT_THAT(named("shop.example.org/"), IsEmpty());
+  web.addresses = {{"bridge", "172.17.0.2"}};
+  put(self, {web});
+  EXPECT_THAT(named("shop.example.org/"), ElementsAre("172.17.0.2:80"));
+  EXPECT_EQ(plan().own_web.size(), 1u);
+}
+
+TEST_F(EntryPlanTest, an_operator_gets_no_clients_of_other_users_names) {
+  ServedContainer bobs = publishing('b', "10.77.160.2", 80);
+  bobs.owner = "bob";
+  bobs.web = {"/login/"};
+  put(third, {bobs});
+  EXPECT_THAT(plan().web, IsEmpty());
+  EXPECT_THAT(behind(80), ElementsAre("10.77.160.2:80"));
+  ServedContainer shop = served('a', "10.77.128.2");
+  shop.web = {"example.org/shop/"};
+  put(second, {shop});
+  EXPECT_THAT(plan().ports, IsEmpty());
+  shop.owner = "ann";
+  shop.created = bobs.created + 1;
+  put(second, {shop});
+  EXPECT_THAT(behind(80), ElementsAre("10.77.160.2:80")) << "nor does a later name take his";
+}
+
+}  // namespace
+}  // namespace dockherd::agent
