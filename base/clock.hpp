@@ -22,6 +22,7 @@ class Clock {
   virtual WallTime wall_now() const = 0;
   /// Returns at `when` or later; at once if that is past. Throws operation_aborted when cancelled.
   virtual asio::awaitable<void> sleep_until(TimePoint when) = 0;
+  asio::awaitable<void> sleep_for(Duration time) { return sleep_until(now() + time); }
 };
 
 /// The machine's own clocks.

@@ -15,7 +15,7 @@ target_sources(dockherd_herd_api PRIVATE ${embedded})
 
 # The description of the API, as text in the program.
 set(openapi_text ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp)
-foreach(part paths verbs)
+foreach(part paths actions)
   file(READ openapi_${part}.json openapi_${part})
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS openapi_${part}.json)
 endforeach()

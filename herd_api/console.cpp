@@ -77,7 +77,7 @@ class Console {
 
 asio::awaitable<void> Console::keep_alive() {
   for (;;) {
-    co_await clock_.sleep_until(clock_.now() + ping_interval);
+    co_await clock_.sleep_for(ping_interval);
     // Missing pongs are ignored, because a client may be suspended for a while. If it has vanished,
     // its connection breaks.
     co_await channel_.ping();
@@ -130,7 +130,7 @@ asio::awaitable<void> Console::hang_up() {
   if (wanted_.terminal) co_await program().write(interrupt_key, "", hangs_up_within);
   while (wanted_.terminal && !over_ && clock_.now() < end) {
     co_await program().write(end_key, "", hangs_up_within);
-    co_await clock_.sleep_until(clock_.now() + between_end_keys);
+    co_await clock_.sleep_for(between_end_keys);
   }
   program().shut_send();
   program().arm(hangs_up_within);

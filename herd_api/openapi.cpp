@@ -43,7 +43,7 @@ json schema_of(const std::string& action, const json& verb, const json& fields) 
 json openapi_document(std::string_view version) {
   json document = own_document(openapi_paths);
   document["info"]["version"] = version;
-  const json verbs = own_document(openapi_verbs);
+  const json verbs = own_document(openapi_actions);
   json& schemas = document["components"]["schemas"];
   json& any = schemas["Verb"];
   any["discriminator"]["propertyName"] = "action";

@@ -6,6 +6,6 @@
 namespace dockherd::herd_api {
 
 extern const std::string_view openapi_paths;
-extern const std::string_view openapi_verbs;
+extern const std::string_view openapi_actions;
 
 }  // namespace dockherd::herd_api

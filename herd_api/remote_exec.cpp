@@ -91,7 +91,7 @@ asio::awaitable<void> RemoteExec::resize(TerminalSize size) {
     const auto resized = co_await call("POST", target, "");
     const bool too_early = !resized && !had_size_ && context_.clock.now() < end;
     if (!too_early) break;
-    co_await context_.clock.sleep_until(context_.clock.now() + look_again);
+    co_await context_.clock.sleep_for(look_again);
   }
   had_size_ = true;
 }
@@ -106,7 +106,7 @@ asio::awaitable<std::optional<std::int64_t>> RemoteExec::exit_code() {
     const auto code = exec ? integer_of(exec->find("ExitCode")) : std::nullopt;
     if (code && exec->find("Running") == "false") co_return code;
     if (context_.clock.now() > end) co_return std::nullopt;
-    co_await context_.clock.sleep_until(context_.clock.now() + look_again);
+    co_await context_.clock.sleep_for(look_again);
   }
 }
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "base/fnv1a.hpp"
+#include "base/ranking.hpp"
 #include "base/workload_names.hpp"
 
 namespace dockherd::placement {
@@ -35,13 +35,7 @@ bool is_shared_volume(std::string_view scope, const json* options) {
 }
 
 std::string home_among(const std::vector<std::string>& hosts, std::string_view thing) {
-  const auto weight = [thing](const std::string& host) {
-    return mixed(fnv1a(fnv1a(fnv1a(fnv1a_start, thing), "\n"), host));
-  };
-  const auto home = std::max_element(
-      hosts.begin(), hosts.end(),
-      [&weight](const std::string& a, const std::string& b) { return weight(a) < weight(b); });
-  return home == hosts.end() ? std::string() : *home;
+  return hosts.empty() ? "" : rank_for(Ranking::homes, thing, hosts, 1).front();
 }
 
 VolumeHome home_of(const ObjectText& volume) {

@@ -3,50 +3,42 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/fnv1a.hpp"
 #include "base/limits.hpp"
+#include "base/ranking.hpp"
 
 namespace dockherd::agent {
 
 namespace {
 
-/// The agent with the highest rank judges. Agents of all versions must find the same one.
-std::pair<std::uint64_t, NodeId> rank_of(std::string_view subject, const NodeId& node) {
-  return {fnv1a(fnv1a(fnv1a_start, subject), node.raw()), node};
+std::vector<NodeId> agents_without(const Herd& herd, const std::set<NodeId>& left_out) {
+  std::vector<NodeId> agents;
+  agents.reserve(herd.nodes.nodes().size());
+  for (const auto& [node, status] : herd.nodes.nodes()) {
+    if (!left_out.contains(node)) agents.push_back(node);
+  }
+  return agents;
 }
 
 }  // namespace
 
 NodeId judge_of(const Herd& herd, std::string_view subject, const std::set<NodeId>& left_out) {
-  std::optional<std::pair<std::uint64_t, NodeId>> first;
-  for (const auto& [node, status] : herd.nodes.nodes()) {
-    if (left_out.contains(node)) continue;
-    const auto rank = rank_of(subject, node);
-    if (!first || rank > *first) first = rank;
-  }
-  return first ? first->second : herd.self();
+  const auto first = rank_for(Ranking::agents, subject, agents_without(herd, left_out), 1);
+  return first.empty() ? herd.self() : first.front();
 }
 
 std::vector<NodeId> judges_of(const Herd& herd, std::string_view subject,
                               const std::set<NodeId>& left_out) {
-  std::vector<std::pair<std::uint64_t, NodeId>> ranked;
-  for (const auto& [node, status] : herd.nodes.nodes()) {
-    if (!left_out.contains(node)) ranked.push_back(rank_of(subject, node));
-  }
-  std::sort(ranked.rbegin(), ranked.rend());
-  std::vector<NodeId> judges;
-  judges.reserve(ranked.size());
-  for (const auto& [rank, node] : ranked) judges.push_back(node);
-  return judges;
+  return rank_for(Ranking::agents, subject, agents_without(herd, left_out));
 }
 
-/// Does not rank all nodes: most are found to be no judge after a few comparisons.
+/// Does not rank all agents, because a few comparisons rule most of them out.
 bool is_judge_of(const Herd& herd, std::string_view subject, const NodeId& node,
                  std::size_t judges) {
-  const auto own = rank_of(subject, node);
+  const std::pair own(weight_in(Ranking::agents, subject, node), node);
   std::size_t before = 0;
   for (const auto& [other, status] : herd.nodes.nodes()) {
-    if (rank_of(subject, other) > own && ++before >= judges) return false;
+    if (std::pair(weight_in(Ranking::agents, subject, other), other) > own && ++before >= judges)
+      return false;
   }
   return true;
 }

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "base/fnv1a.hpp"
 #include "base/hex.hpp"
 #include "base/json_path.hpp"
+#include "base/ranking.hpp"
 #include "engine_api/networks/asked.hpp"
 #include "engine_api/networks/borrowed_address.hpp"
 #include "placement/cpu_set.hpp"
@@ -206,15 +206,8 @@ Result<Specification> decode_specification(const std::string& text) {
   return specification;
 }
 
-std::vector<NodeId> keepers_of(const std::string& container, std::vector<NodeId> agents) {
-  const auto weight = [&container](const NodeId& agent) {
-    return fnv1a(fnv1a(fnv1a_start, container), agent.raw());
-  };
-  std::sort(agents.begin(), agents.end(), [&](const NodeId& a, const NodeId& b) {
-    return std::pair(weight(a), a) > std::pair(weight(b), b);
-  });
-  if (agents.size() > specification_keepers) agents.resize(specification_keepers);
-  return agents;
+std::vector<NodeId> keepers_of(const std::string& container, const std::vector<NodeId>& agents) {
+  return rank_for(Ranking::agents, container, agents, specification_keepers);
 }
 
 bool may_reschedule(const std::vector<std::string>& here, const std::vector<std::string>& lost) {

@@ -68,7 +68,7 @@ Result<Specification> decode_specification(const std::string& text);
 
 /// Those of `agents` that are to keep the container's specification, in the order in which they are
 /// to act: by the hash of id and agent, so that all agree without asking.
-std::vector<NodeId> keepers_of(const std::string& container, std::vector<NodeId> agents);
+std::vector<NodeId> keepers_of(const std::string& container, const std::vector<NodeId>& agents);
 
 /// Whether the side with hosts `here` acts when it has lost those in `lost`. Names of hosts.
 bool may_reschedule(const std::vector<std::string>& here, const std::vector<std::string>& lost);

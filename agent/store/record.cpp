@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "agent/state/reschedule_rules.hpp"
-#include "base/fnv1a.hpp"
+#include "base/ranking.hpp"
 
 namespace dockherd::agent {
 
@@ -113,9 +113,7 @@ CardReading read_copies(const Card& expected, const std::map<std::string, Card>&
 std::vector<std::string> with_more_hosts(const std::string& key, std::vector<std::string> hosts,
                                          const std::set<std::string>& present) {
   if (hosts.size() >= hosts_of_a_card) return hosts;
-  std::map<std::uint64_t, std::string> ranked;
-  for (const std::string& host : present) ranked[fnv1a(fnv1a(fnv1a_start, host), key)] = host;
-  for (const auto& [rank, host] : ranked) {
+  for (const std::string& host : rank_for(Ranking::replicas, key, present)) {
     if (hosts.size() < hosts_of_a_card && std::count(hosts.begin(), hosts.end(), host) == 0)
       hosts.push_back(host);
   }

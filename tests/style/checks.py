@@ -30,10 +30,9 @@ BANNED = (
      ("base/json_reader.cpp",)),
     (r"\bstd::(thread|jthread|async|mutex|recursive_mutex|shared_mutex|condition_variable)\b",
      PRODUCT, "the one io_context; a thread pool for long computations", ("base/spdlog_library.cpp",)),
-    (r"\bsleep_(for|until)\b(?=\s*\()(?<!clock\.sleep_until)(?<!clock_\.sleep_until)"
-     r"(?<!clock->sleep_until)|\bstd::this_thread\b|(?<![\w:.>])u?sleep\s*\(",
+    (r"(?<!clock\.)(?<!clock_\.)(?<!clock->)\bsleep_(for|until)\b(?=\s*\()|\bstd::this_thread\b|(?<![\w:.>])u?sleep\s*\(",
      ("bus", "docker_client", "placement", "http", "http_api", "engine_api", "herd_api", "programs", "agent"),
-     "Clock::sleep_until (base/clock.hpp)", ()),
+     "Clock::sleep_for (base/clock.hpp)", ()),
     (r"(?<![\w.>])(::|std::)?(system|popen|vfork)\s*\(", PRODUCT,
      "a library call: a shell is never needed", ()),
     (r"(?<![\w.>])(::|std::)?s?rand\s*\(", EVERYWHERE,
