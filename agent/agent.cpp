@@ -19,7 +19,6 @@
 #include "agent/http_servers.hpp"
 #include "agent/network_plan.hpp"
 #include "agent/node.hpp"
-#include "agent/node_wiring.hpp"
 #include "agent/reloaders.hpp"
 #include "agent/service_notifier.hpp"
 #include "base/limits.hpp"
@@ -29,7 +28,6 @@
 #include "bus/beacon_discovery.hpp"
 #include "bus/gossip_discovery.hpp"
 #include "bus/zmq_transport.hpp"
-#include "docker_client/api_version.hpp"
 #include "docker_client/engine_client.hpp"
 #include "engine_api/docker_service.hpp"
 #include "herd_api/herd_service.hpp"
@@ -62,7 +60,7 @@ class Agent {
 
  private:
   Result<void> build_users();
-  Result<void> build_http_apis();
+  void build_herd_api();
   Result<void> build_discoveries(const bus::NetworkInterface& interface);
   NodeSettings node_settings() const;
   std::string why_outdated() const;
@@ -90,7 +88,7 @@ class Agent {
   bus::NetworkInterface outside_;
   std::optional<config::SettingsStore> herd_settings_ = config_.herd_settings;
   TaskGroup tasks_{io_.get_executor(), log_};
-  TaskGroup docker_tasks_{io_.get_executor(), log_};  // Docker's API and its upstreams.
+  TaskGroup host_tasks_{io_.get_executor(), log_};  // Of programs_ and herd_api_.
   TaskGroup log_tasks_{io_.get_executor(), log_};
   std::unique_ptr<docker_client::EngineClient> docker_;
   trust::UserBook users_;
@@ -99,10 +97,7 @@ class Agent {
   std::vector<std::unique_ptr<bus::Discovery>> discoveries_;
   std::unique_ptr<HostPrograms> programs_;  // Null on loopback.
   std::unique_ptr<Node> node_;
-  std::unique_ptr<http::UpstreamPool> upstreams_;
-  std::unique_ptr<engine_api::DockerService> docker_api_;
-  std::unique_ptr<herd_api::HerdService> herd_api_;  // Gets each request before docker_api_.
-  std::unique_ptr<NodeWiring> wiring_;
+  std::unique_ptr<herd_api::HerdService> herd_api_;  // Gets each request before Docker's API.
   http_api::RequestMeter requests_;
   std::unique_ptr<HttpServers> servers_;
 };
@@ -145,8 +140,8 @@ Result<void> Agent::build() {
   if (!outside) return outside.error();
   outside_ = *outside;
   if (!outside_.address.is_loopback() || config_.tunnel) {
-    programs_ = std::make_unique<HostPrograms>(docker_tasks_, clock_, config_,
-                                               tunnel_hosts(config_, store));
+    programs_ =
+        std::make_unique<HostPrograms>(host_tasks_, clock_, config_, tunnel_hosts(config_, store));
     if (auto opened = programs_->open_tunnel(); !opened) return opened;
   }
   const auto interface = bus_interface(config_);
@@ -162,49 +157,37 @@ Result<void> Agent::build() {
 
   NodePorts ports{io_.get_executor(), clock_, *transport_, {}, *docker_, &users_};
   for (const auto& discovery : discoveries_) ports.discoveries.push_back(discovery.get());
-  ports.names = programs_ ? programs_->names() : nullptr;
-  ports.settings = store;
-  node_ = std::make_unique<Node>(std::move(ports), node_settings());
-  if (auto built = build_http_apis(); !built) return built.error();
-  return servers_->start(http_api::Handlers{*node_, *herd_api_, *upstreams_, gatekeeper_.get(),
-                                            get_logger("audit"), &requests_},
-                         process_.socket);
-}
-
-Result<void> Agent::build_http_apis() {
+  if (programs_) {
+    ports.names = programs_->names();
+    ports.links = &programs_->links();
+    ports.relay = programs_->relay();
+  }
   auto tls = upstream_tls(config_);
   if (!tls) return tls.error();
-  upstreams_ = std::make_unique<http::UpstreamPool>(io_.get_executor(), clock_, docker_tasks_,
-                                                    *std::move(tls));
-  node_->on_node_gone([this](const std::string& address) { upstreams_->break_off(address); });
-  upstreams_->on_target([this](const std::string& address, std::string target) {
-    if (!http::UpstreamPool::is_daemon(address)) return node_->target_for(address, target);
-    const docker_client::DaemonVersion daemon = docker_->version();
-    const auto newest = docker_client::ApiVersion::parse(daemon.newest_api_version);
-    const auto oldest = docker_client::ApiVersion::parse(daemon.oldest_api_version);
-    if (!newest || !oldest) return target;  // The daemon has not been reached yet.
-    return docker_client::versioned_target({*oldest, *newest}, target);
-  });
-  engine_api::ApiSettings settings;
-  settings.daemon = config_.docker;
-  settings.names = config_.name_style;
-  settings.task_timeout = config_.task_timeout;
-  docker_api_ = std::make_unique<engine_api::DockerService>(
-      engine_api::ApiContext(node_->docker_herd(), *upstreams_, clock_, docker_tasks_,
-                             std::move(settings), get_logger("engine_api"), &users_));
-  docker_api_->start();
+  ports.upstream_tls = *std::move(tls);
+  ports.settings = store;
+  node_ = std::make_unique<Node>(std::move(ports), node_settings());
+  build_herd_api();
+  return servers_->start(
+      http_api::Handlers{*node_, *herd_api_, node_->docker_api().context().upstreams,
+                         gatekeeper_.get(), get_logger("audit"), &requests_},
+      process_.socket);
+}
+
+void Agent::build_herd_api() {
+  engine_api::DockerService& docker_api = node_->docker_api();
+  docker_api.start();
   herd_api::HerdApiContext context{node_->docker_herd(),
-                                   *docker_api_,
+                                   docker_api,
                                    *docker_,
                                    clock_,
-                                   docker_tasks_,
+                                   host_tasks_,
                                    *node_,
                                    requests_,
-                                   docker_api_->context(),
-                                   docker_api_->event_streams()};
+                                   docker_api.context(),
+                                   docker_api.event_streams()};
   if (bus_keys_) context.key_id = bus_keys_->id();
   herd_api_ = std::make_unique<herd_api::HerdService>(std::move(context));
-  return {};
 }
 
 Result<void> Agent::build_discoveries(const bus::NetworkInterface& interface) {
@@ -235,6 +218,7 @@ NodeSettings Agent::node_settings() const {
   NodeSettings settings;
   static_cast<config::NodeOptions&>(settings) = config_.node_options();
   settings.id = id_;
+  settings.daemon_address = config_.docker;
   settings.http_address = advertised_http(config_, outside_);
   settings.agents_address = servers_->agents_address();
   settings.host_address = host_address(config_, outside_);
@@ -261,9 +245,7 @@ NodeSettings Agent::node_settings() const {
 }
 
 AgentEnd Agent::run() {
-  wiring_ =
-      std::make_unique<NodeWiring>(*node_, *docker_api_, programs_ ? &programs_->links() : nullptr,
-                                   programs_ ? programs_->relay() : nullptr);
+  node_->start();
   if (!process_.is_in_pool) node_->stay_out_of_pool();
   log_->info("started version={} host={} id={} herd={} key={} http={} bus={} docker={}", version(),
              config_.hostname, id_.short_hex(), config_.herd, bus_keys_ ? bus_keys_->id() : "none",
@@ -300,7 +282,7 @@ std::string Agent::why_outdated() const {
 /// it.
 asio::awaitable<void> Agent::end_when_outdated() {
   for (std::string why; end_ != AgentEnd::outdated;) {
-    co_await clock_.sleep_until(clock_.now() + outdated_look);
+    co_await clock_.sleep_for(outdated_look);
     if (std::exchange(why, why_outdated()).empty() || why.empty() || is_ending_) continue;
     log_->info("starting anew reason={}", quote_json(why));
     end_ = AgentEnd::outdated;
@@ -346,7 +328,7 @@ asio::awaitable<void> Agent::reload_when_told() {
 /// Log lines that could not be written at once would otherwise wait for the next line.
 asio::awaitable<void> Agent::write_held_lines() {
   for (;;) {
-    co_await clock_.sleep_until(clock_.now() + std::chrono::seconds(1));
+    co_await clock_.sleep_for(std::chrono::seconds(1));
     write_held_log();
   }
 }
@@ -359,12 +341,9 @@ asio::awaitable<void> Agent::stop() {
   co_await notifier_.stop(end_ == AgentEnd::outdated);
   co_await servers_->stop(drained);
   co_await node_->stop(drained);
-  co_await docker_tasks_.close();
+  co_await host_tasks_.close();
   servers_.reset();
-  wiring_.reset();
   herd_api_.reset();
-  docker_api_.reset();
-  upstreams_.reset();
   node_.reset();
   discoveries_.clear();
   programs_.reset();

@@ -66,11 +66,11 @@ asio::awaitable<void> ServiceNotifier::notify() {
   if (watched) turn = std::min(turn, supervisor_.watchdog / 2);
   while (!told_ready_) {
     tell_state();
-    if (!told_ready_) co_await clock_.sleep_until(clock_.now() + starting_turn);
+    if (!told_ready_) co_await clock_.sleep_for(starting_turn);
   }
   while (true) {
     if (watched) send("WATCHDOG=1");
-    co_await clock_.sleep_until(clock_.now() + turn);
+    co_await clock_.sleep_for(turn);
     tell_state();
   }
 }

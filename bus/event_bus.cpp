@@ -51,7 +51,7 @@ asio::awaitable<void> EventBus::stop() {
   co_await core_->server.close();
   // GOODBYE goes by our link, but a peer also notices the end of its own link to us. If it noticed
   // that first, it would take us for lost.
-  co_await core_->clock.sleep_until(core_->clock.now() + goodbye_ahead);
+  co_await core_->clock.sleep_for(goodbye_ahead);
   core_->transport.stop();
   core_->wake();
   co_await core_->tasks.wait_idle();

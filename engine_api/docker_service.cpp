@@ -49,8 +49,8 @@ std::string not_offered_text(const DockerRoute& route) {
 
 }  // namespace
 
-DockerService::DockerService(ApiContext context)
-    : context_(std::move(context)),
+DockerService::DockerService(ApiContext& context)
+    : context_(context),
       image_ids_(context_),
       containers_(context_, image_ids_),
       lists_(context_, image_ids_),

@@ -25,7 +25,7 @@ namespace dockherd::engine_api {
 /// Lifecycle: outlives the server. One thread only.
 class DockerService final : public http_api::DockerApi {
  public:
-  explicit DockerService(ApiContext context);
+  explicit DockerService(ApiContext& context);
 
   /// Starts to keep the daemon's events and to compare image ids, until the context's tasks end.
   /// Call it once.
@@ -49,7 +49,7 @@ class DockerService final : public http_api::DockerApi {
   asio::awaitable<void> dispatch_here(ApiRequest& request);
   std::optional<std::string> version_refused(const DockerRoute& route) const;
 
-  ApiContext context_;
+  ApiContext& context_;
   ImageIds image_ids_;
   ContainerCalls containers_;
   ListCalls lists_;

@@ -36,8 +36,11 @@ UpstreamPool::Lease::~Lease() {
 }
 
 UpstreamPool::UpstreamPool(asio::any_io_executor executor, Clock& clock, TaskGroup& tasks,
-                           UpstreamTls tls)
-    : dialer_(std::move(executor), clock, std::move(tls)), clock_(clock), tasks_(tasks) {}
+                           UpstreamTls tls, Reword reword)
+    : dialer_(std::move(executor), clock, std::move(tls)),
+      clock_(clock),
+      tasks_(tasks),
+      reword_(std::move(reword)) {}
 
 std::unique_ptr<UpstreamPool::Lease> UpstreamPool::idle(const std::string& address) {
   const auto found = idle_.find(address);
@@ -96,7 +99,7 @@ void UpstreamPool::begin_sweeping() {
 
 asio::awaitable<void> UpstreamPool::sweep() {
   while (!leases_.empty() || !idle_.empty()) {
-    co_await clock_.sleep_until(clock_.now() + idle_sweep_period);
+    co_await clock_.sleep_for(idle_sweep_period);
     const TimePoint now = clock_.now();
     for (Lease* lease : leases_) lease->connection_->expire(now, limits::http_longest_silence);
     for (auto& [address, connections] : idle_) {

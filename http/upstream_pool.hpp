@@ -25,8 +25,12 @@ namespace dockherd::http {
 /// Lifecycle: outlives every Lease; its sweep ends with the task group. One thread only.
 class UpstreamPool {
  public:
-  UpstreamPool(asio::any_io_executor executor, Clock& clock, TaskGroup& tasks,
-               UpstreamTls tls = {});
+  /// Changes a request's target before it goes to an upstream, because each upstream accepts other
+  /// versions of Docker's API.
+  using Reword = std::function<std::string(const std::string& address, std::string target)>;
+
+  UpstreamPool(asio::any_io_executor executor, Clock& clock, TaskGroup& tasks, UpstreamTls tls = {},
+               Reword reword = {});
   UpstreamPool(const UpstreamPool&) = delete;
   UpstreamPool& operator=(const UpstreamPool&) = delete;
 
@@ -76,10 +80,6 @@ class UpstreamPool {
   /// A daemon, here or elsewhere, and not another agent.
   static bool is_daemon(const std::string& address) { return UpstreamDialer::is_daemon(address); }
 
-  /// Changes a request's target before it goes to an upstream, because each upstream accepts other
-  /// versions of Docker's API.
-  using Reword = std::function<std::string(const std::string& address, std::string target)>;
-  void on_target(Reword reword) { reword_ = std::move(reword); }
   std::string target_for(const std::string& address, std::string target) const {
     return reword_ ? reword_(address, std::move(target)) : std::move(target);
   }

@@ -130,7 +130,7 @@ asio::awaitable<void> Server::wait_for_descriptors(std::string why) {
   if (context_.said.may_log("descriptors", clock_.now())) {
     log_->warn("no more connections are taken until others end error={}", why);
   }
-  co_await clock_.sleep_until(clock_.now() + accept_pause);
+  co_await clock_.sleep_for(accept_pause);
 }
 
 /// Closes an idle connection of the address that has the most. False when none is idle.
@@ -176,7 +176,7 @@ asio::awaitable<void> Server::run_session(http::Connection::Socket socket, bool 
 asio::awaitable<void> Server::sweep() {
   const Duration period = sweep_period(settings_);
   while (session_tasks_.size() > 0) {
-    co_await clock_.sleep_until(clock_.now() + period);
+    co_await clock_.sleep_for(period);
     const TimePoint now = clock_.now();
     for (Session* session : sessions_) session->expire(now);
   }

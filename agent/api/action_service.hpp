@@ -12,32 +12,28 @@
 #include "agent/actions/herd_lists.hpp"
 #include "agent/actions/list_memory.hpp"
 #include "agent/actions/replies.hpp"
-#include "agent/actions/template_store.hpp"
 #include "agent/api/move_service.hpp"
+#include "agent/api/workload_service.hpp"
 #include "agent/runtime/action_executor.hpp"
-#include "agent/runtime/bulk_create.hpp"
 #include "agent/runtime/container_service.hpp"
-#include "agent/runtime/create_preview.hpp"
-#include "agent/runtime/host_chooser.hpp"
+#include "agent/runtime/creator.hpp"
 #include "agent/state/herd.hpp"
+#include "agent/state/settings_exchange.hpp"
 
 namespace dockherd::agent {
 
 class ClusterService {
  public:
-  ClusterService(Herd& herd, VerbExecutor& executor, NameClaims& claims, QuotaJudge& quotas,
-                 CreateKeys& keys, HostChooser& hosts)
+  ClusterService(Herd& herd, VerbExecutor& executor, Creator& creator, ContainerService& containers,
+                 MoveService& moves, WorkService& workloads, SettingsExchange& settings)
       : herd_(herd),
         executor_(executor),
-        claims_(claims),
-        quotas_(quotas),
-        keys_(keys),
-        hosts_(hosts),
-        peers_(herd),
-        containers_(herd, executor),
-        moves_(herd),
-        preview_(herd, quotas),
-        templates_(herd.settings.templates) {}
+        creator_(creator),
+        containers_(containers),
+        moves_(moves),
+        workloads_(workloads),
+        settings_(settings),
+        peers_(herd) {}
 
   /// `request` is a verb as a client sent it. `key` comes from the header Idempotency-Key, and is
   /// used when the verb has none. Always answers.
@@ -50,16 +46,9 @@ class ClusterService {
     return containers_.act_at(herd_.self(), herd_.settings.hostname, std::move(verb));
   }
 
-  /// See Node::inspect_with().
-  void inspect_with(engine_api::OwnerInspection& inspection) {
-    containers_.inspect_with(inspection);
-  }
-
   MoveService& moves() { return moves_; }
 
-  /// The verbs of jobs and clusters are refused until somebody serves them.
-  using WorkServer = std::function<asio::awaitable<Result<json>>(WorkVerb, trust::Principal)>;
-  void serve_work_by(WorkServer server) { work_ = std::move(server); }
+  /// Jobs, clusters, and the herd-wide settings.
   asio::awaitable<VerbReply> serve_work(WorkVerb verb, trust::Principal caller);
 
   /// Answers that this node gives without asking others.
@@ -72,32 +61,23 @@ class ClusterService {
  private:
   asio::awaitable<VerbReply> carry_out(Verb verb, std::string request, trust::Principal caller,
                                        std::string key);
-  asio::awaitable<VerbReply> create(CreateVerb verb, trust::Principal caller, std::string request);
   asio::awaitable<VerbReply> list(ListVerb verb);
   asio::awaitable<std::vector<NodeAnswer>> whole_lists(TimePoint deadline);
   asio::awaitable<VerbReply> list_nodes(trust::Principal caller);
   asio::awaitable<VerbReply> set_pool(PoolVerb verb);
   VerbReply forget(const ForgetVerb& verb);
 
-  Result<BulkPlan> plan(CreateVerb verb, trust::Principal caller);
-  Result<void> judge_plan(const BulkPlan& plan, const json& body) const;
-  asio::awaitable<Result<void>> choose_hosts(BulkPlan& plan, json body);
-  asio::awaitable<void> name_hosts_with_image(std::vector<CreateReply>& replies);
   SharedNames shared_names(const trust::Principal& caller) const;
 
   Herd& herd_;
   VerbExecutor& executor_;
-  NameClaims& claims_;
-  QuotaJudge& quotas_;
-  CreateKeys& keys_;
-  HostChooser& hosts_;
+  Creator& creator_;
+  ContainerService& containers_;
+  MoveService& moves_;
+  WorkService& workloads_;
+  SettingsExchange& settings_;
   HerdClient peers_;
-  ContainerService containers_;
-  MoveService moves_;
-  CreatePreview preview_;
-  TemplateStore templates_;
   ListMemory lists_;
-  WorkServer work_;
 };
 
 }  // namespace dockherd::agent

@@ -75,6 +75,30 @@ CreateAnswer refused_create(const BulkItem& item, const std::vector<std::string>
 
 }  // namespace
 
+DockerHerd::DockerHerd(Herd& herd, DockerWatcher& watcher, Reservations& reservations,
+                       VerbExecutor& executor, NameClaims& claims, QuotaJudge& quotas,
+                       CreateKeys& keys, const NetworkService& networks, EntryService& entry,
+                       AddressGuard& addresses, ImagesNeeded images_needed)
+    : herd_(herd),
+      watcher_(watcher),
+      reservations_(reservations),
+      executor_(executor),
+      claims_(claims),
+      quotas_(quotas),
+      keys_(keys),
+      networks_(networks),
+      entry_(entry),
+      addresses_(addresses),
+      images_needed_(std::move(images_needed)) {
+  herd.events.name_collision.connect([this](const CollisionChange& change) {
+    if (on_collision_) on_collision_(collision_of(change.name, change.containers), change.begins);
+  });
+  herd.events.node_changed.connect(
+      [this](std::string_view change, const NodeId& id, const NodeStatus& status) {
+        if (on_node_) on_node_(change, node_of(id, status).view);
+      });
+}
+
 HerdNode DockerHerd::node_of(const NodeId& id, const NodeStatus& status) const {
   HerdNode node;
   node.view.id = id.hex();
@@ -180,27 +204,6 @@ std::vector<engine_api::NameCollision> DockerHerd::name_collisions(std::size_t m
     collisions.push_back(collision_of(name, containers));
   }
   return collisions;
-}
-
-void DockerHerd::on_name_collision(CollisionListener listener) {
-  if (!listener) {
-    herd_.on_name_collision = nullptr;
-    return;
-  }
-  herd_.on_name_collision = [this, tell = std::move(listener)](const CollisionChange& change) {
-    tell(collision_of(change.name, change.containers), change.begins);
-  };
-}
-
-void DockerHerd::on_node_change(NodeListener listener) {
-  if (!listener) {
-    herd_.on_node_change = nullptr;
-    return;
-  }
-  herd_.on_node_change = [this, tell = std::move(listener)](
-                             std::string_view action, const NodeId& id, const NodeStatus& status) {
-    tell(action, node_of(id, status).view);
-  };
 }
 
 asio::awaitable<Result<FoundContainer>> DockerHerd::find(std::string reference) {

@@ -18,19 +18,12 @@ namespace dockherd::agent {
 /// Owned by Node. One thread only.
 class DockerHerd final : public engine_api::HerdPort {
  public:
+  using ImagesNeeded = std::function<std::vector<std::string>()>;
+
   DockerHerd(Herd& herd, DockerWatcher& watcher, Reservations& reservations, VerbExecutor& executor,
              NameClaims& claims, QuotaJudge& quotas, CreateKeys& keys,
-             const NetworkService& networks, EntryService& entry, AddressGuard& addresses)
-      : herd_(herd),
-        watcher_(watcher),
-        reservations_(reservations),
-        executor_(executor),
-        claims_(claims),
-        quotas_(quotas),
-        keys_(keys),
-        networks_(networks),
-        entry_(entry),
-        addresses_(addresses) {}
+             const NetworkService& networks, EntryService& entry, AddressGuard& addresses,
+             ImagesNeeded images_needed);
 
   std::string version() const override { return dockherd::version(); }
   std::vector<engine_api::HerdNode> nodes() const override;
@@ -43,8 +36,10 @@ class DockerHerd final : public engine_api::HerdPort {
   std::size_t name_collision_count() const override {
     return herd_.name_collisions.standing().size();
   }
-  void on_name_collision(CollisionListener listener) override;
-  void on_node_change(NodeListener listener) override;
+  void on_name_collision(CollisionListener listener) override {
+    on_collision_ = std::move(listener);
+  }
+  void on_node_change(NodeListener listener) override { on_node_ = std::move(listener); }
   asio::awaitable<Result<engine_api::FoundContainer>> find(std::string reference) override;
   asio::awaitable<Result<engine_api::OwnList>> own_list(bool all, TimePoint deadline) override;
   std::int64_t created_nano(const std::string& id) const override {
@@ -70,9 +65,7 @@ class DockerHerd final : public engine_api::HerdPort {
     const OwnNetwork* own = networks_.own(network);
     return own != nullptr && own->has_gateway;
   }
-  std::vector<std::string> images_needed() const override {
-    return herd_.images_needed ? herd_.images_needed() : std::vector<std::string>();
-  }
+  std::vector<std::string> images_needed() const override { return images_needed_(); }
   asio::awaitable<Result<Tickets>> claim_addresses_of(std::string container) override {
     return addresses_.before_start(std::move(container));
   }
@@ -98,6 +91,9 @@ class DockerHerd final : public engine_api::HerdPort {
   const NetworkService& networks_;
   EntryService& entry_;
   AddressGuard& addresses_;
+  ImagesNeeded images_needed_;
+  CollisionListener on_collision_;
+  NodeListener on_node_;
 };
 
 }  // namespace dockherd::agent

@@ -53,26 +53,10 @@ json own_rows(const Herd& herd, const Mover& mover, MoveAction action,
 
 }  // namespace
 
-MoveService::MoveService(Herd& herd) : herd_(herd), peers_(herd) {}
-
-MoveService::~MoveService() = default;
-
-Mover& MoveService::start(const MoveParts& parts) {
-  parts_ = &parts;
-  mover_ = std::make_unique<Mover>(parts);
-  mover_->start();
-  switch_ = std::make_unique<HostSwitch>(parts);
-  switch_->start();
-  if (herd_.settings.rebalance_interval.count() > 0)
-    herd_.tasks.spawn("rebalance", rebalance_at_intervals(parts));
-  return *mover_;
-}
-
 asio::awaitable<void> MoveService::entered_pool(bool was_out) {
   ++herd_.returns;
-  if (!mover_) co_return;
-  if (was_out) mover_->cancel_waiting();
-  co_await switch_->switch_on();
+  if (was_out) mover_.cancel_waiting();
+  co_await host_switch_.switch_on();
 }
 
 asio::awaitable<void> MoveService::drain_before_stop(TimePoint deadline) {
@@ -81,8 +65,9 @@ asio::awaitable<void> MoveService::drain_before_stop(TimePoint deadline) {
   drain.guests = Guests::move;
   co_await set_pool(false);
   co_await begin(drain, trust::Principal());
-  while (mover_->is_busy() && herd_.clock.now() < deadline) co_await parts_->pause(drained_look);
-  co_await mover_->wind_down(deadline + longest_wind_down);
+  while (mover_.is_busy() && herd_.clock.now() < deadline)
+    co_await herd_.clock.sleep_for(drained_look);
+  co_await mover_.wind_down(deadline + longest_wind_down);
 }
 
 /// Puts the container's full id into the verb.
@@ -92,7 +77,7 @@ asio::awaitable<Result<NodeId>> MoveService::host_concerned(MoveVerb& verb) {
       co_return Error(to.error()).at_field("to");
   }
   if (!verb.is_about_a_container()) co_return peers_.node_named(verb.subject);
-  const auto found = co_await parts_->hosts.find(verb.subject);
+  const auto found = co_await daemons_.hosts().find(verb.subject);
   // Other errors name containers, which may be other users'.
   if (!found)
     co_return verb.user && !verb.user->is_admin() ? unknown_container(verb.subject) : found.error();
@@ -101,7 +86,6 @@ asio::awaitable<Result<NodeId>> MoveService::host_concerned(MoveVerb& verb) {
 }
 
 asio::awaitable<VerbReply> MoveService::pass_on(MoveVerb verb) {
-  if (!mover_) co_return cannot_move(herd_.settings.hostname);
   if (verb.action == MoveAction::rebalance && verb.subject.empty())
     co_return co_await serve_here(std::move(verb));
   if (verb.subject.empty()) {
@@ -123,7 +107,6 @@ asio::awaitable<VerbReply> MoveService::pass_on(MoveVerb verb) {
 }
 
 asio::awaitable<VerbReply> MoveService::serve_here(MoveVerb verb) {
-  if (!mover_) co_return cannot_move(herd_.settings.hostname);
   auto rows = co_await rows_for(verb);
   if (!rows) co_return http_api::error_reply(rows.error());
   const json answer{{rows_key(verb), *std::move(rows)}, {"missing", json::array()}};
@@ -135,8 +118,8 @@ asio::awaitable<Result<json>> MoveService::rows_for(MoveVerb verb) {
   if (!user) co_return user.error();
   if (auto may = may_ask(*user, verb); !may) co_return may.error();
   if (verb.action == MoveAction::rebalance && verb.subject.empty())
-    co_return co_await rebalance(*parts_, verb.bounds, verb.dry_run, true);
-  if (verb.lists()) co_return own_rows(herd_, *mover_, verb.action, *user);
+    co_return co_await rebalance(herd_, verb.bounds, verb.dry_run, true);
+  if (verb.lists()) co_return own_rows(herd_, mover_, verb.action, *user);
   if (verb.is_about_a_container()) co_return co_await begin(verb, *user);
   if (verb.subject != herd_.settings.hostname)
     co_return Error(errc::not_found, quote_json(verb.subject) + " is not here");
@@ -155,7 +138,7 @@ asio::awaitable<Result<void>> MoveService::switch_host(const MoveVerb& verb,
   const bool is_on = verb.action == MoveAction::switch_on;
   auto done = co_await set_pool(is_on);
   if (done && !is_on && !herd_.own_status().in_pool)
-    co_await switch_->switch_off(verb.guests == Guests::stop);
+    co_await host_switch_.switch_off(verb.guests == Guests::stop);
   co_return done;
 }
 
@@ -175,11 +158,13 @@ asio::awaitable<void> MoveService::add_the_rest(const MoveVerb& verb,
     failed.state = MoveState::failed;
     failed.error = error.message;
   };
-  const auto data = co_await data_without_containers(*parts_, verb.options.force);
+  std::vector<WorkData> immovable;
+  if (!verb.options.force) immovable = workloads_.data_here();
+  const auto data = co_await data_without_containers(herd_, daemons_, std::move(immovable));
   if (data) wishes.insert(wishes.end(), data->begin(), data->end());
   if (!data) fail("its volumes", data.error());
   if (verb.dry_run) co_return;
-  if (const auto shared = co_await share_networks(*parts_); !shared && !verb.options.force)
+  if (const auto shared = co_await mover_.hosts().share_networks(); !shared && !verb.options.force)
     fail("its networks", shared.error());
 }
 
@@ -189,20 +174,20 @@ asio::awaitable<Result<json>> MoveService::begin(const MoveVerb& verb,
   std::vector<MoveStatus> wishes;
   if (verb.is_about_a_container()) {
     if (!herd_.directory.has(herd_.self(), verb.subject)) co_return unknown_container(verb.subject);
-    const HostDaemon own(*parts_);
+    const HostDaemon own = daemons_.own();
     const auto inspection = co_await own.inspect(verb.subject);
     if (!inspection) co_return inspection.error();
     const auto owner = trust::owner_in(member_at(*inspection, {"Config"}));
-    wishes.push_back(mover_->wish(verb.subject, owner ? owner->value_or("") : ""));
+    wishes.push_back(mover_.wish(verb.subject, owner ? owner->value_or("") : ""));
     if (!user.is_admin() && wishes.front().owner != user.name)
       co_return unknown_container(verb.subject);
   } else {
-    const auto containers = co_await own_containers(*parts_);
+    const auto containers = co_await own_containers_.list();
     if (!containers)
       co_return of_host("the Docker daemon of " + herd_.settings.hostname, containers.error());
     for (const OwnContainer& each : *containers) {
       if (each.is_guest && (each.runs || !(is_rebalance || each.is_task)))
-        wishes.push_back(mover_->wish(each.id, each.owner));
+        wishes.push_back(mover_.wish(each.id, each.owner));
     }
   }
   if (verb.action == MoveAction::drain && !verb.subject.empty())
@@ -216,10 +201,10 @@ asio::awaitable<Result<json>> MoveService::begin(const MoveVerb& verb,
     if (!user.is_admin())
       wish.options.parallel = std::min(verb.options.parallel, MoveOptions().parallel);
   }
-  if (!verb.dry_run) co_return mover_->begin(std::move(wishes));
+  if (!verb.dry_run) co_return mover_.begin(std::move(wishes));
   // Some more, to choose the cheapest from.
   const std::int64_t enough = is_rebalance ? verb.bounds.moves + 10 : std::ssize(wishes);
-  co_return co_await preview_moves(*parts_, std::move(wishes), enough);
+  co_return co_await mover_.preview(std::move(wishes), enough);
 }
 
 }  // namespace dockherd::agent

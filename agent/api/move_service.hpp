@@ -7,26 +7,28 @@
 
 #include "agent/actions/actions.hpp"
 #include "agent/actions/herd_client.hpp"
+#include "agent/api/workload_service.hpp"
+#include "agent/controllers/drain/host_switch.hpp"
+#include "agent/runtime/replace/mover.hpp"
 #include "agent/state/herd.hpp"
 
 namespace dockherd::agent {
 
-class HostSwitch;
-class Mover;
-struct MoveParts;
-struct MoveStatus;
-
 /// After drainOnStop, for containers that stand still.
 inline constexpr std::chrono::minutes longest_wind_down{10};
 
-/// Owned by ClusterService. One thread only.
+/// Owned by Node. One thread only.
 class MoveService {
  public:
-  explicit MoveService(Herd& herd);
-  ~MoveService();
-
-  /// Until then the verbs are refused.
-  Mover& start(const MoveParts& parts);
+  MoveService(Herd& herd, const Daemons& daemons, const OwnContainers& own_containers, Mover& mover,
+              HostSwitch& host_switch, WorkService& workloads)
+      : herd_(herd),
+        daemons_(daemons),
+        own_containers_(own_containers),
+        mover_(mover),
+        host_switch_(host_switch),
+        workloads_(workloads),
+        peers_(herd) {}
 
   /// For a client: asks the hosts concerned.
   asio::awaitable<VerbReply> pass_on(MoveVerb verb);
@@ -46,10 +48,12 @@ class MoveService {
   asio::awaitable<Result<json>> begin(const MoveVerb& verb, const trust::Principal& user);
 
   Herd& herd_;
+  const Daemons& daemons_;
+  const OwnContainers& own_containers_;
+  Mover& mover_;
+  HostSwitch& host_switch_;
+  WorkService& workloads_;
   HerdClient peers_;
-  const MoveParts* parts_ = nullptr;
-  std::unique_ptr<Mover> mover_;
-  std::unique_ptr<HostSwitch> switch_;
 };
 
 }  // namespace dockherd::agent

@@ -1,38 +1,39 @@
-// Jobs and clusters, as the node sees them: owns their parts, and passes verbs and events to them.
+// Routes the actions about jobs and clusters, and the steps that agents ask of each other for them.
 #pragma once
 
-#include <functional>
-#include <memory>
-#include <string>
-
-#include "agent/runtime/replace/move_parts.hpp"
+#include "agent/controllers/clusters/cluster_actions.hpp"
+#include "agent/controllers/clusters/cluster_host.hpp"
+#include "agent/controllers/jobs/job_actions.hpp"
+#include "agent/controllers/jobs/task_host.hpp"
+#include "agent/runtime/replace/unused_volumes.hpp"
 
 namespace dockherd::agent {
 
-class CardWriter;
-class WorkPort;
-
-/// Its loops are among the herd's tasks. One thread only.
+/// One thread only.
 class WorkService {
  public:
-  using Execute =
-      std::function<asio::awaitable<VerbReply>(std::string verb, trust::Principal caller)>;
-
-  WorkService(const MoveParts& node, Reservations& reservations, NetworkService& networks,
-              WorkPort& port, Execute execute);
-  ~WorkService();
+  WorkService(Herd& herd, Store& store, const Tools& tools, JobBook& book, JobVerbs& jobs,
+              TaskHost& task_host, ClusterVerbs& clusters, ClusterHost& cluster_host);
 
   asio::awaitable<Result<json>> serve(WorkVerb verb, trust::Principal caller);
-  CardWriter& card_writer();
 
-  // What this host's daemon tells.
-  void listed(const docker_client::ContainerSummary& container);
-  void removed(const std::string& id);
-  void note(const docker_client::DockerEvent& event);
+  /// The images that schedules and jobs will need.
+  std::vector<std::string> images_needed();
+  std::vector<WorkData> data_here();
 
  private:
-  struct Parts;
-  std::unique_ptr<Parts> own_;
+  asio::awaitable<Result<json>> take_step(std::string step, json body);
+  asio::awaitable<Result<json>> take_step_on_body(std::string step, json body);
+  bool forget(const std::string& host);
+
+  Herd& herd_;
+  Store& store_;
+  const Tools& tools_;
+  JobBook& book_;
+  JobVerbs& jobs_;
+  TaskHost& task_host_;
+  ClusterVerbs& clusters_;
+  ClusterHost& cluster_host_;
 };
 
 }  // namespace dockherd::agent

@@ -140,7 +140,13 @@ CreateKeys::CreateKeys(Herd& herd, docker_client::Docker& docker)
       docker_(docker),
       judge_(herd),
       started_(herd.clock.now()),
-      settled_at_(started_ + acquaintance) {}
+      settled_at_(started_ + acquaintance) {
+  herd.events.peer_joined.connect(std::bind_front(&CreateKeys::on_joined, this));
+  herd.events.session_renewed.connect(std::bind_front(&CreateKeys::tell_again, this));
+  herd.events.peer_departed.connect(
+      [this](const DepartedPeer& peer) { on_lost(peer.id, peer.said_goodbye); });
+  herd.events.on_notice(topic_key, std::bind_front(&CreateKeys::noted, this));
+}
 
 // --- as the node that was asked ------------------------------------------------------------------
 
@@ -224,7 +230,7 @@ asio::awaitable<Result<std::shared_ptr<CreateKeys::Held>>> CreateKeys::claim_at_
       pause = std::min<Duration>(2 * pause, longest_claim_pause);
     }
     if (herd_.clock.now() + pause >= limit) co_return passed.error();
-    co_await herd_.clock.sleep_until(herd_.clock.now() + pause);
+    co_await herd_.clock.sleep_for(pause);
   }
 }
 
@@ -342,7 +348,7 @@ void CreateKeys::tell_now(const std::vector<NodeId>& judges, const std::string& 
 /// end refuses repeated requests.
 asio::awaitable<void> CreateKeys::say_again(std::vector<NodeId> judges, std::string text) {
   for (const std::chrono::seconds later : {std::chrono::seconds(1), std::chrono::seconds(5)}) {
-    co_await herd_.clock.sleep_until(herd_.clock.now() + later);
+    co_await herd_.clock.sleep_for(later);
     tell_now(judges, text);
   }
 }

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::chrono::hours remembered_for{1};
 /// Longer than the longest pull and the create after it.
-constexpr std::chrono::minutes net::longest_request{12};
+constexpr std::chrono::minutes longest_request{12};
 /// A lost agent that is back within this time goes on with its request.
 constexpr std::chrono::seconds may_be_back{3};
 
@@ -61,7 +61,7 @@ VerbReply KeyJudge::judge(const NodeId& from, const ClaimKeyVerb& verb) {
   }
   entry.from = from;
   entry.token = verb.token;
-  entry.lease = now + net::longest_request;
+  entry.lease = now + longest_request;
   if (entry.until <= now) entry.given.clear();
   json given = json::object();
   for (const auto& [item, host] : entry.given) given[std::to_string(item)] = host;
@@ -84,7 +84,7 @@ Result<void> KeyJudge::noted(const NodeId& from, const std::string& notice) {
     return {};
   }
   const TimePoint now = herd_.clock.now();
-  entry->second.lease = now + net::longest_request;
+  entry->second.lease = now + longest_request;
   for (auto& [item, host] : news->given) {
     if (host.empty()) {
       entry->second.given.erase(item);
@@ -118,7 +118,7 @@ void KeyJudge::hand_on(const std::string& key, const Entry& entry, const NodeId&
 
 void KeyJudge::tell(const NodeId& peer) {
   for (auto& [key, entry] : entries_) {
-    if (entry.from == peer) entry.lease = herd_.clock.now() + net::longest_request;
+    if (entry.from == peer) entry.lease = herd_.clock.now() + longest_request;
     if (is_judge(key, peer)) hand_on(key, entry, peer);
   }
 }

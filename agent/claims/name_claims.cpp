@@ -102,7 +102,7 @@ asio::awaitable<Result<std::shared_ptr<NameClaims::Ticket>>> NameClaims::claim(s
     // This node knows of no container with the name: perhaps it has heard of a removal first.
     const bool is_certain = body && member_at(*body, {"is_claimed"}) == true;
     if (is_certain || taken(name) || herd_.clock.now() >= heard_by) co_return refused;
-    co_await herd_.clock.sleep_until(herd_.clock.now() + ask_judge_again);
+    co_await herd_.clock.sleep_for(ask_judge_again);
   }
   // Without an answer from a judge, this node decides by what it knows, as in a split herd.
   std::shared_ptr<Ticket> ticket = std::make_shared<Held>(alive_, verdict.judge, name, verb.token);

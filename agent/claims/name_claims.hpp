@@ -26,7 +26,10 @@ class NameClaims {
 
   explicit NameClaims(Herd& herd) : herd_(herd) {
     // A container in the directory protects its name itself, without a claim.
-    herd.on_name_seen = [this](const std::string& name) { claims_.erase(name); };
+    herd.events.name_seen.connect([this](const std::string& name) { claims_.erase(name); });
+    herd.events.on_notice(topic_name_released, [this](const NodeId&, const std::string& body) {
+      return released(body);
+    });
   }
   NameClaims(const NameClaims&) = delete;
   NameClaims& operator=(const NameClaims&) = delete;

@@ -217,7 +217,7 @@ asio::awaitable<VerbReply> QuotaJudge::judge(ClaimQuotaVerb verb, TimePoint dead
     refusal = verdict.error();
     // An earlier claim may end soon, or its end may not have been heard of yet.
     if (before.empty() || herd_.clock.now() + wait_for_others >= deadline) break;
-    co_await herd_.clock.sleep_until(herd_.clock.now() + wait_for_others);
+    co_await herd_.clock.sleep_for(wait_for_others);
     const auto& open = claims_[verb.user];
     std::erase_if(before, [&open](const auto& claim) { return !open.contains(claim.first); });
   }
@@ -249,7 +249,7 @@ Result<void> QuotaJudge::weigh(const std::string& user, const InHerd& found,
 asio::awaitable<VerbReply> QuotaJudge::usage(UsageVerb verb, TimePoint deadline) {
   auto used = reservations_.usage_of(verb.user);
   while (!used && herd_.clock.now() + quota_poll_interval < deadline) {
-    co_await herd_.clock.sleep_until(herd_.clock.now() + quota_poll_interval);
+    co_await herd_.clock.sleep_for(quota_poll_interval);
     used = reservations_.usage_of(verb.user);
   }
   if (!used) {

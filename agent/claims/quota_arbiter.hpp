@@ -26,7 +26,11 @@ inline constexpr std::string_view topic_quota_released = "quota-released";
 /// Owned by Node. One thread only.
 class QuotaJudge {
  public:
-  QuotaJudge(Herd& herd, Reservations& reservations) : herd_(herd), reservations_(reservations) {}
+  QuotaJudge(Herd& herd, Reservations& reservations) : herd_(herd), reservations_(reservations) {
+    herd.events.on_notice(topic_quota_released, [this](const NodeId&, const std::string& body) {
+      return released(body);
+    });
+  }
   QuotaJudge(const QuotaJudge&) = delete;
   QuotaJudge& operator=(const QuotaJudge&) = delete;
 

@@ -109,7 +109,7 @@ asio::awaitable<Result<void>> HaproxyProcess::start(std::string config) {
   const TimePoint deadline = clock_.now() + longest_start;
   bool has_ended = false;
   while (clock_.now() < deadline) {
-    co_await clock_.sleep_until(clock_.now() + haproxy_start_look);
+    co_await clock_.sleep_for(haproxy_start_look);
     has_ended = ::waitpid(*child, nullptr, WNOHANG) != 0;
     if (has_ended) break;
     const auto told = co_await exchange("show info");

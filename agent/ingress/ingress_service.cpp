@@ -42,11 +42,21 @@ bool can_bind(const asio::any_io_executor& executor, std::uint16_t port) {
 }  // namespace
 
 EntryService::EntryService(Herd& herd, docker_client::Docker& docker,
-                           const NetworkService& networks)
-    : herd_(herd), docker_(docker), networks_(networks), wake_(herd.tasks.executor(), 1) {
+                           const NetworkService& networks, EntryRelay* relay)
+    : herd_(herd),
+      docker_(docker),
+      networks_(networks),
+      relay_(relay),
+      wake_(herd.tasks.executor(), 1) {
   // Hosts begin at different places.
   const std::uint64_t place = mixed(fnv1a(fnv1a_start, herd.settings.hostname));
   next_port_ = static_cast<std::uint16_t>(first_chosen + place % (last_chosen - first_chosen));
+  herd.events.container_listed.connect(std::bind_front(&EntryService::listed, this));
+  herd.events.container_removed.connect(std::bind_front(&EntryService::removed, this));
+  herd.events.peer_needs_state.connect(std::bind_front(&EntryService::tell_everything, this));
+  herd.events.checksums_due.connect(std::bind_front(&EntryService::tell_everything, this));
+  herd.events.peer_departed.connect([this](const DepartedPeer&) { wake(); });
+  herd.events.on_notice(topic_served, std::bind_front(&EntryService::take, this));
 }
 
 void EntryService::start() {
@@ -91,7 +101,7 @@ asio::awaitable<void> EntryService::take_over() {
   const std::string memory = co_await relay_->recall();
   table_.recall(memory, herd_.clock.now());
   while (!herd_.daemon_asked() || !networks_.has_tried_to_link())
-    co_await herd_.clock.sleep_until(herd_.clock.now() + looked_again);
+    co_await herd_.clock.sleep_for(looked_again);
 }
 
 asio::awaitable<void> EntryService::run() {
@@ -201,8 +211,7 @@ asio::awaitable<void> EntryService::wait_for(std::string container) {
   std::optional<std::uint64_t> change;  // With which it was heard of.
   while (herd_.clock.now() < deadline && (!change || served_ < *change)) {
     if (!change && table_.has(container)) change = changes_;
-    if (!change || served_ < *change)
-      co_await herd_.clock.sleep_until(herd_.clock.now() + port_look);
+    if (!change || served_ < *change) co_await herd_.clock.sleep_for(port_look);
   }
 }
 

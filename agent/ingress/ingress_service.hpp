@@ -21,20 +21,11 @@ namespace dockherd::agent {
 /// Owned by Node. One thread only.
 class EntryService {
  public:
-  EntryService(Herd& herd, docker_client::Docker& docker, const NetworkService& networks);
+  /// Without `relay`, ports are published on their container's host only.
+  EntryService(Herd& herd, docker_client::Docker& docker, const NetworkService& networks,
+               EntryRelay* relay);
 
-  /// Without it, ports are published on their container's host only. Set before start().
-  void serve_by(EntryRelay& relay) { relay_ = &relay; }
   void start();
-
-  // What this host's daemon tells.
-  void listed(const docker_client::ContainerSummary& container);
-  void removed(const std::string& container);
-
-  // What other agents tell.
-  void tell_everything(const NodeId& to);
-  Result<void> take(const NodeId& from, const std::string& notice);
-  void hosts_changed() { wake(); }
 
   /// Whether this host answers for the ports of others.
   bool is_open() const;
@@ -53,6 +44,10 @@ class EntryService {
   asio::awaitable<void> prepare(json& body);
 
  private:
+  void listed(const docker_client::ContainerSummary& container);
+  void removed(const std::string& container);
+  void tell_everything(const NodeId& to);
+  Result<void> take(const NodeId& from, const std::string& notice);
   bool has_way() const;
   void wake();
   asio::awaitable<void> run();
@@ -66,7 +61,7 @@ class EntryService {
   Herd& herd_;
   docker_client::Docker& docker_;
   const NetworkService& networks_;
-  EntryRelay* relay_ = nullptr;
+  EntryRelay* relay_;
   ServedTable table_;
   EntryPlan plan_;  // As it was last made.
   TimePoint planned_{};

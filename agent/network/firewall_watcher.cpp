@@ -26,7 +26,7 @@ asio::awaitable<void> FirewallWatcher::run(LinkPort& links) {
   for (;;) {
     const auto answer = co_await links.ask(net::NetRequest(ports_));
     if (answer) take(answer->words);
-    co_await herd_.clock.sleep_until(herd_.clock.now() + between_counts);
+    co_await herd_.clock.sleep_for(between_counts);
   }
 }
 

@@ -43,7 +43,7 @@ std::int64_t mtu_at(const std::string& address) {
 }
 
 std::int64_t network_mtu_on(std::int64_t link, bool is_encrypted) {
-  return std::min<std::int64_t>(link, largest_link_mtu) -
+  return std::min<std::int64_t>(link, net::largest_link_mtu) -
          (is_encrypted ? wireguard_headers + vxlan_in_ipv6 : vxlan_in_ipv4);
 }
 
@@ -51,7 +51,7 @@ std::int64_t tunnel_mtu_on(std::int64_t link, const std::vector<OwnNetwork>& net
   std::int64_t largest = network_mtu_on(link, true);
   for (const OwnNetwork& network : networks) largest = std::max(largest, network.mtu);
   return std::clamp<std::int64_t>(largest + vxlan_in_ipv6, net::smallest_tunnel_mtu,
-                                  largest_link_mtu);
+                                  net::largest_link_mtu);
 }
 
 }  // namespace dockherd::agent

@@ -73,7 +73,7 @@ asio::awaitable<bool> NameFeed::serves(OwnNetwork network) {
   if (!network.has_gateway) co_return false;
   const TimePoint deadline = herd_.clock.now() + longest_wait_for_names;
   while (!answered_for_.contains(network.id) && failure_.empty() && herd_.clock.now() < deadline)
-    co_await herd_.clock.sleep_until(herd_.clock.now() + names_look);
+    co_await herd_.clock.sleep_for(names_look);
   // A container keeps its name servers for good, and the proxy may be back in a moment.
   co_return gateways_.contains(network.gateway) || !answered_for_.contains(network.id);
 }

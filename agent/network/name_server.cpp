@@ -176,7 +176,7 @@ asio::awaitable<std::string> NameServer::answer_slowly(std::shared_ptr<Served> s
   const TimePoint heard_by = std::max<TimePoint>(
       clock_.now() + start_is_heard_in, first_told_.value_or(clock_.now()) + herd_is_heard_in);
   while (reply.is_early && clock_.now() < heard_by) {
-    co_await clock_.sleep_until(clock_.now() + start_look);
+    co_await clock_.sleep_for(start_look);
     reply = answer(*served, question, address, longest);
   }
   std::string text = co_await outside_.ask(reply.servers, std::move(question), by_tcp);
@@ -203,7 +203,7 @@ asio::awaitable<void> NameServer::answer_datagrams(std::shared_ptr<Served> serve
       co_return;
     }
     if (failure) {  // An earlier answer did not arrive.
-      co_await clock_.sleep_until(clock_.now() + after_failure);
+      co_await clock_.sleep_for(after_failure);
       continue;
     }
     const std::string_view question(message.data(), size);
@@ -226,7 +226,7 @@ asio::awaitable<void> NameServer::accept_connections(std::shared_ptr<Served> ser
       co_return;
     }
     if (failure) {
-      co_await clock_.sleep_until(clock_.now() + after_failure);
+      co_await clock_.sleep_for(after_failure);
     } else if (connections_ < most_connections) {
       tasks_.spawn("a name by TCP", answer_connection(served, std::move(client)));
     }

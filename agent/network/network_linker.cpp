@@ -28,8 +28,13 @@ constexpr std::size_t most_addresses_remembered = 100'000;
 
 }  // namespace
 
-NetworkLinker::NetworkLinker(Herd& herd, docker_client::Docker& docker, NetworkDirectory& directory)
-    : herd_(herd), docker_(docker), directory_(directory), wake_(herd.tasks.executor(), 1) {}
+NetworkLinker::NetworkLinker(Herd& herd, docker_client::Docker& docker, NetworkDirectory& directory,
+                             LinkPort* port)
+    : herd_(herd),
+      docker_(docker),
+      directory_(directory),
+      port_(port),
+      wake_(herd.tasks.executor(), 1) {}
 
 void NetworkLinker::start() {
   if (port_ != nullptr) herd_.tasks.spawn("networks", run());
@@ -129,7 +134,7 @@ asio::awaitable<const OwnNetwork*> NetworkLinker::wait_for(std::string name) {
     const bool waits = network != nullptr && !is_linked(*network) && failure_.empty();
     if (!waits || herd_.clock.now() >= deadline) co_return network;
     wake();
-    co_await herd_.clock.sleep_until(herd_.clock.now() + link_poll_interval);
+    co_await herd_.clock.sleep_for(link_poll_interval);
   }
 }
 

@@ -24,10 +24,10 @@ namespace dockherd::agent {
 /// One thread only.
 class NetworkLinker {
  public:
-  NetworkLinker(Herd& herd, docker_client::Docker& docker, NetworkDirectory& directory);
+  /// Without `port`, networks are host-local.
+  NetworkLinker(Herd& herd, docker_client::Docker& docker, NetworkDirectory& directory,
+                LinkPort* port);
 
-  /// Without it, networks end at this host. Set before start().
-  void link_by(LinkPort& port) { port_ = &port; }
   /// Called when this host's networks have changed, and once at the start.
   void on_own_networks(std::function<void()> changed) { own_changed_ = std::move(changed); }
   /// Called when hosts have been taken out of the directory.
@@ -76,7 +76,7 @@ class NetworkLinker {
   Herd& herd_;
   docker_client::Docker& docker_;
   NetworkDirectory& directory_;
-  LinkPort* port_ = nullptr;
+  LinkPort* port_;
   std::function<void()> own_changed_, hosts_gone_;
   std::vector<OwnNetwork> own_;
   bool read_ = false, has_run_ = false;

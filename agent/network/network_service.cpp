@@ -30,9 +30,11 @@ std::vector<std::string> networks_in(const json& body) {
 
 }  // namespace
 
-NetworkService::NetworkService(Herd& herd, docker_client::Docker& docker, NamesPort* names)
+NetworkService::NetworkService(Herd& herd, docker_client::Docker& docker, LinkPort* port,
+                               NamesPort* names)
     : herd_(herd),
-      linker_(herd, docker, directory_),
+      port_(port),
+      linker_(herd, docker, directory_, port),
       outside_(herd.clock),
       endpoints_(herd, docker, outside_,
                  [this](const std::string& container, std::vector<Endpoint> endpoints) {
@@ -44,11 +46,16 @@ NetworkService::NetworkService(Herd& herd, docker_client::Docker& docker, NamesP
       probe_(herd, linker_, directory_) {
   linker_.on_own_networks([this] { own_changed(); });
   linker_.on_hosts_gone([this] { feed_.wake(); });
-}
-
-void NetworkService::link_by(LinkPort& port) {
-  port_ = &port;
-  linker_.link_by(port);
+  HerdEvents& events = herd.events;
+  events.container_listed.connect(std::bind_front(&EndpointWatcher::listed, &endpoints_));
+  events.container_removed.connect(std::bind_front(&EndpointWatcher::removed, &endpoints_));
+  events.networks_changed.connect([this] { linker_.wake(); });
+  events.daemon_returned.connect([this] { linker_.daemon_came_back(); });
+  events.peer_link_changed.connect([this] { linker_.wake(); });
+  events.peer_needs_state.connect(std::bind_front(&NetworkService::tell_everything, this));
+  events.checksums_due.connect(std::bind_front(&NetworkService::tell_sum, this));
+  events.peer_departed.connect([this](const DepartedPeer& peer) { on_away(peer.id); });
+  events.on_notice(topic_networks, std::bind_front(&NetworkService::take, this));
 }
 
 void NetworkService::start() {

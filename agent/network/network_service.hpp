@@ -24,25 +24,11 @@ namespace dockherd::agent {
 /// Owned by Node. One thread only.
 class NetworkService {
  public:
-  /// `names`: a server outside of the agent; null: the agent answers names itself.
-  NetworkService(Herd& herd, docker_client::Docker& docker, NamesPort* names = nullptr);
+  /// Without `port`, networks are host-local. `names`: a server outside of the agent; null: the
+  /// agent answers names itself.
+  NetworkService(Herd& herd, docker_client::Docker& docker, LinkPort* port, NamesPort* names);
 
-  /// Without it, networks end at their host. Set before start().
-  void link_by(LinkPort& port);
   void start();
-
-  // What this host's daemon tells.
-  void listed(const docker_client::ContainerSummary& container) { endpoints_.listed(container); }
-  void removed(const std::string& container) { endpoints_.removed(container); }
-  void networks_changed() { linker_.wake(); }
-  void daemon_came_back() { linker_.daemon_came_back(); }
-
-  // What other agents tell.
-  void tell_everything(const NodeId& to);
-  void tell_sum(const NodeId& to);
-  Result<void> take(const NodeId& from, const std::string& notice);
-  void on_away(const NodeId& node);
-  void hosts_changed() { linker_.wake(); }
 
   /// Whether containers in the network reach each other from host to host.
   bool is_linked(const std::string& name) const;
@@ -89,6 +75,10 @@ class NetworkService {
   asio::awaitable<void> prepare(json& body);
 
  private:
+  void tell_everything(const NodeId& to);
+  void tell_sum(const NodeId& to);
+  Result<void> take(const NodeId& from, const std::string& notice);
+  void on_away(const NodeId& node);
   void tell(NetworksNotice change);
   void own_changed();
   void take_endpoints(const std::string& container, std::vector<Endpoint> endpoints);
@@ -97,7 +87,7 @@ class NetworkService {
   asio::awaitable<void> redirect_names();
 
   Herd& herd_;
-  LinkPort* port_ = nullptr;
+  LinkPort* port_;
   NetworkDirectory directory_;
   NetworkLinker linker_;
   OutsideNames outside_;

@@ -105,7 +105,7 @@ asio::awaitable<void> Proxy::accept_agents() {
     boost::system::error_code failure;
     ProxySocket socket =
         co_await listener_.async_accept(asio::redirect_error(asio::use_awaitable, failure));
-    if (failure) co_await clock_.sleep_until(clock_.now() + proxy_round);
+    if (failure) co_await clock_.sleep_for(proxy_round);
     if (!failure) tasks_.spawn("agent", serve_agent(std::move(socket)));
   }
 }
@@ -175,7 +175,7 @@ asio::awaitable<void> Proxy::keep_serving() {
     co_await serve_plan();
     if (!is_saved_) save();
     write_held_log();
-    co_await clock_.sleep_until(clock_.now() + proxy_round);
+    co_await clock_.sleep_for(proxy_round);
   }
 }
 
@@ -208,7 +208,7 @@ asio::awaitable<void> Proxy::replace_program() {
   const auto ports = co_await ports_turn_.acquire(clock_.now() + longest_turn);
   const TimePoint deadline = clock_.now() + longest_wait_for_quiet;
   while (services_ && !services_->names.is_idle() && clock_.now() < deadline)
-    co_await clock_.sleep_until(clock_.now() + quiet_look);
+    co_await clock_.sleep_for(quiet_look);
   save();
   write_held_log();
   InheritedSockets::prepare_exec();

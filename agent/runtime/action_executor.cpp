@@ -3,11 +3,6 @@
 #include <algorithm>
 
 #include "agent/actions/action_outcome.hpp"
-#include "agent/actions/key_labels.hpp"
-#include "agent/runtime/away_hosts.hpp"
-#include "agent/runtime/later_networks.hpp"
-#include "agent/runtime/local_data.hpp"
-#include "agent/state/reschedule_rules.hpp"
 #include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "base/run_both.hpp"
@@ -15,10 +10,7 @@
 #include "docker_client/api_version.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
-#include "engine_api/networks/asked.hpp"
 #include "http_api/responses.hpp"
-#include "placement/cpu_weight.hpp"
-#include "placement/create_rules.hpp"
 
 namespace dockherd::agent {
 
@@ -26,40 +18,10 @@ using docker_client::DockerResponse;
 
 namespace {
 
-/// How often to check whether the daemon has given its first answer.
-constexpr std::chrono::milliseconds first_answer_look{5};
-
-/// How often to check whether a create that an earlier try has begun is finished.
-constexpr std::chrono::milliseconds unfinished_look{50};
-
 /// A ping may take this many times the task timeout: a slow daemon often means busy processors.
 constexpr int slow_ping = 4;
 
 constexpr docker_client::ApiVersion first_api_with_stop_signal{1, 42};
-
-std::optional<std::string> image_of_body(const json& body) {
-  const json* image = find_member(body, "Image");
-  if (image == nullptr || !image->is_string()) return std::nullopt;
-  return image->get<std::string>();
-}
-
-/// A create may wait for a pull for half of the time that it has left. Then the caller is told that
-/// the pull goes on, and asks again. So a create that follows a pull always has enough time.
-TimePoint end_of_wait(TimePoint now, TimePoint deadline) {
-  return now + (deadline - now) / 2;
-}
-
-/// Counts one more create as under way on this node while it lives.
-class RunningCreate {
- public:
-  explicit RunningCreate(CreatesUnderWay& creates) : creates_(creates) { creates_.begin(); }
-  ~RunningCreate() { creates_.end(); }
-  RunningCreate(const RunningCreate&) = delete;
-  RunningCreate& operator=(const RunningCreate&) = delete;
-
- private:
-  CreatesUnderWay& creates_;
-};
 
 /// Adds what callers can do when the outcome is unknown.
 Error with_advice(Error error, const std::string& hostname) {
@@ -72,18 +34,6 @@ Error with_advice(Error error, const std::string& hostname) {
 asio::awaitable<void> take_response(asio::awaitable<Result<DockerResponse>> call,
                                     Result<DockerResponse>& response) {
   response = co_await std::move(call);
-}
-
-/// 404: it is not there. 409, to a removal by force: Docker is removing it already.
-bool is_gone(const DockerResponse& removal) {
-  return removal.status == 404 || removal.status == 409;
-}
-
-/// The second of two calls failed. Even if its error proves that it did nothing, the first call has
-/// changed something.
-Error after_change(const Error& error, const std::string& what_is_known) {
-  return {error.code == errc::timeout ? errc::timeout : errc::daemon_lost,
-          what_is_known + ": " + error.message};
 }
 
 }  // namespace
@@ -176,7 +126,7 @@ std::optional<Error> VerbExecutor::cannot_signal(const ContainerVerb& verb) cons
 asio::awaitable<void> VerbExecutor::until_daemon_is_given_up() {
   const Duration patience = herd_.settings.task_timeout;
   for (TimePoint was_up = herd_.clock.now(); herd_.clock.now() - was_up < patience;) {
-    co_await herd_.clock.sleep_until(herd_.clock.now() + patience / 4);
+    co_await herd_.clock.sleep_for(patience / 4);
     bool is_up = herd_.own_status().daemon_up;
     if (!is_up) {
       auto ping = docker_client::ping_request(herd_.clock.now() + slow_ping * patience);
@@ -233,254 +183,13 @@ asio::awaitable<VerbReply> VerbExecutor::act(ContainerVerb verb, TimePoint deadl
   co_return reply;
 }
 
-asio::awaitable<Result<DockerResponse>> VerbExecutor::create_counted(
-    const CreateOneVerb& verb, std::set<std::string> new_volumes, std::string& missing_image,
-    TimePoint deadline) {
-  // Its destructor also stops counting a create that is cancelled at its deadline.
-  const RunningCreate running(herd_.creating_here);
-  Reservations::Promise promise(reservations_, verb.body);
-  auto response = co_await create_pulling(verb, std::move(new_volumes), missing_image, deadline);
-  if (verb.once && response && response->status == 409) {
-    response = co_await made_before(verb, *std::move(response), deadline);
-  }
-  if (!response || !response->ok()) co_return response;
-  const auto id = docker_client::created_id(response->body);
-  if (!id) co_return Error(errc::internal, "Docker answered a create without an Id");
-  promise.made(*id);
-  // Adopt it while it still counts as under way, so that it is counted exactly once at any moment.
-  watcher_.adopt(*id, verb.name);
-  co_return response;
+bool VerbExecutor::is_gone(const DockerResponse& removal) {
+  return removal.status == 404 || removal.status == 409;
 }
 
-/// The daemon reserves the name when it begins a create, but shows the container only when the
-/// create has ended. So this waits until it can read the container's mark.
-asio::awaitable<Result<DockerResponse>> VerbExecutor::made_before(const CreateOneVerb& verb,
-                                                                  DockerResponse conflict,
-                                                                  TimePoint deadline) {
-  const auto wanted = mark_in_body(verb.body);
-  while (wanted && herd_.clock.now() < deadline) {
-    const auto there = co_await docker_.call(docker_client::inspect_request(verb.name, deadline));
-    // A failed inspection says nothing about the create.
-    const bool found_it = there && there->ok();
-    const auto inspection = found_it ? parse_json(there->body) : Result<json>(json());
-    if (found_it && inspection && inspection->is_object()) {
-      const json* config = find_member(*inspection, "Config");
-      const auto found = config == nullptr ? std::nullopt : mark_in_body(*config);
-      if (found != wanted) co_return conflict;
-      const json* id = find_member(*inspection, "Id");
-      if (id == nullptr || !id->is_string()) co_return conflict;
-      co_return created_response(id->get<std::string>());
-    }
-    co_await herd_.clock.sleep_until(herd_.clock.now() + unfinished_look);
-  }
-  if (!wanted) co_return conflict;
-  co_return Error(errc::timeout, "an earlier try to create this container has not ended yet");
-}
-
-VerbReply VerbExecutor::with_image(VerbReply reply, const std::string& missing_image) {
-  if (missing_image.empty()) return reply;
-  reply.body = with_members(reply.body, "\"image_missing\":" + quote_json(missing_image));
-  return reply;
-}
-
-std::optional<VerbReply> VerbExecutor::decline_for_load(const CreateOneVerb& verb) const {
-  const std::size_t load = herd_.directory.count(herd_.self()) + herd_.creating_here.hidden();
-  if (!verb.max_load || load <= *verb.max_load) return std::nullopt;
-  VerbReply reply =
-      failure(Error(errc::declined, herd_.settings.hostname + " has more containers"));
-  reply.body = with_members(reply.body, "\"load\":" + std::to_string(load));
-  return reply;
-}
-
-asio::awaitable<VerbReply> VerbExecutor::create_one(CreateOneVerb verb, TimePoint deadline) {
-  const NodeStatus& status = herd_.own_status();
-  const TimePoint known_by = end_of_wait(herd_.clock.now(), deadline);
-  while (status.daemon_up && herd_.clock.now() < known_by &&
-         (herd_.may_be_off || reservations_.lacks_shares_for(verb.body))) {
-    co_await herd_.clock.sleep_until(herd_.clock.now() + first_answer_look);
-  }
-  // A node that was asked before (`again`) may be making the container, and counts its resources as
-  // promised already. So it must not decline, but find out.
-  if (!status.in_pool && !verb.again) {
-    co_return failure(Error(errc::declined, status.hostname + " is out of the pool"));
-  }
-  if (herd_.clock.now() >= deadline) {
-    co_return failure(Error(errc::not_begun, "the deadline passed before this one was begun"));
-  }
-  if (auto declined = decline_for_load(verb)) co_return *std::move(declined);
-  if (auto labels = check_entry_labels(verb.body); !labels) co_return failure(labels.error());
-  if (auto labels = placement::check_care_labels(verb.body); !labels)
-    co_return failure(labels.error());
-  if (provide_) {
-    if (auto provided = co_await provide_(verb.body, known_by); !provided)
-      co_return failure(Error(errc::declined, provided.error().message));
-  }
-  auto judged = co_await guard_.judge(std::move(verb), deadline);
-  if (!judged) co_return failure(judged.error());
-  if (judged->verb.platform.empty())
-    judged->verb.platform = engine_api::platform_asked(judged->verb.body);
-  auto warning = co_await check_image(judged->verb, deadline);
-  if (!warning) co_return failure(warning.error());
-  const std::string of_data =
-      co_await forgotten_data_warning(herd_, docker_, judged->verb.body, deadline);
-  if (!of_data.empty()) *warning += (warning->empty() ? "" : "; ") + of_data;
-  co_return co_await create_judged(*std::move(judged), *std::move(warning), deadline);
-}
-
-asio::awaitable<Result<std::string>> VerbExecutor::check_image(const CreateOneVerb& verb,
-                                                               TimePoint deadline) {
-  const std::string image = image_of_body(verb.body).value_or("");
-  // A move has brought the image that the container ran on, whatever its tag means by now.
-  if (verb.again ||
-      serves_a_move(verb.name, find_text(member_at(verb.body, {"Labels"}), move_label)))
-    co_return std::string();
-  auto warning = co_await images_.bring_up_to_date(image, end_of_wait(herd_.clock.now(), deadline));
-  if (!warning || !verb.platform.empty()) co_return warning;
-  if (const auto why = co_await images_.why_not_here(image, deadline))
-    co_return Error(errc::declined, *why);
-  co_return warning;
-}
-
-/// Only the inspection has the anonymous volumes that an image asks for.
-asio::awaitable<std::string> VerbExecutor::rescheduling_warning(const json& body, std::string id,
-                                                                TimePoint deadline) {
-  std::map<std::string, std::string> labels;
-  for (const auto& [key, value] : member_at(body, {"Labels"}).items()) {
-    if (value.is_string()) labels.emplace(key, value.get<std::string>());
-  }
-  if (!has_reschedule_policy(labels, placement::reschedule_always)) co_return std::string();
-  const auto response = co_await docker_.call(docker_client::inspect_request(id, deadline));
-  const auto inspection = parse_json(response ? response->body : "");
-  if (!inspection) co_return std::string();
-  const auto data = co_await local_data_of(docker_, *inspection, deadline);
-  if (data.empty()) co_return std::string();
-  co_return "reschedule:on-node-failure starts it on another host without what is in " +
-      join(data.things) + "; reschedule:if-stateless waits for its host instead";
-}
-
-asio::awaitable<VerbReply> VerbExecutor::create_judged(CreateGuard::Judged judged,
-                                                       std::string warning, TimePoint deadline) {
-  CreateOneVerb& verb = judged.verb;
-  // Other creates may have begun during the checks. Nothing waits from here until this one counts.
-  if (auto declined = decline_for_load(verb)) co_return *std::move(declined);
-  const auto why = verb.again ? std::nullopt : reservations_.why_not(verb.name, verb.body);
-  if (why) {
-    // The client pulls the image only when every host says that it lacks it, so this one must say
-    // so even if it has no room.
-    const auto lacking = co_await lacking_image(verb, deadline);
-    if (lacking) co_return docker_reply(herd_.settings.hostname, *lacking);
-    co_return failure(Error(errc::declined, *why));
-  }
-  reservations_.choose_processors(verb.name, verb.body);
-  std::string missing_image;
-  auto response = co_await create_counted(verb, std::move(judged.volumes), missing_image, deadline);
-  if (!response) co_return with_image(failure(response.error()), missing_image);
-  std::string created = docker_client::created_id(response->body).value_or("");
-  if (response->ok()) {
-    std::vector<std::string> warnings(2, warning);
-    warnings.back() = co_await rescheduling_warning(verb.body, created, deadline);
-    std::erase(warnings, "");
-    response->body = docker_client::with_warnings(std::move(response->body), warnings);
-  }
-  VerbReply reply = with_image(docker_reply(herd_.settings.hostname, *response), missing_image);
-  if (reply.status != 200 || !verb.start) co_return reply;
-  co_return co_await start_created(std::move(created), std::move(reply), deadline);
-}
-
-/// The daemon's 404 for a missing image, if the create does not pull.
-asio::awaitable<std::optional<DockerResponse>> VerbExecutor::lacking_image(
-    const CreateOneVerb& verb, TimePoint deadline) {
-  const auto image = verb.pull ? std::nullopt : image_of_body(verb.body);
-  if (!image) co_return std::nullopt;
-  auto response = co_await docker_.call(docker_client::inspect_image_request(*image, deadline));
-  if (!response || response->status != 404) co_return std::nullopt;
-  co_return *std::move(response);
-}
-
-asio::awaitable<Result<DockerResponse>> VerbExecutor::create_with_volumes(
-    const CreateOneVerb& verb, std::set<std::string> new_volumes, TimePoint deadline) {
-  if (!new_volumes.empty()) {
-    const auto made = co_await guard_.make_volumes(new_volumes, *verb.user, deadline);
-    if (!made) co_return made.error();
-  }
-  json body = verb.body;
-  placement::give_cpu_weight(body, herd_.own_status().cpus);
-  co_await inherit_superseded(docker_, body, deadline);
-  co_await networks_.prepare(body);
-  co_await entry_.prepare(body);
-  engine_api::remember_for_successors(body, verb.platform);
-  auto request = docker_client::create_request(verb.name, "", deadline, verb.platform)
-                     .with_headers(verb.headers)
-                     .with_api_version(verb.api_version);
-  auto response = co_await create_on_networks(docker_, std::move(request), std::move(body));
-  if (!new_volumes.empty() && response && !response->ok()) {
-    co_await guard_.unmake_volumes(std::move(new_volumes), deadline);
-  }
-  co_return response;
-}
-
-asio::awaitable<Result<DockerResponse>> VerbExecutor::create_pulling(
-    const CreateOneVerb& verb, std::set<std::string> new_volumes, std::string& missing_image,
-    TimePoint deadline) {
-  auto response = co_await create_with_volumes(verb, new_volumes, deadline);
-  if (!response || response->status != 404 || !verb.pull) co_return response;
-  const auto image = image_of_body(verb.body);
-  if (!image) co_return response;
-  // Docker also answers 404 for other missing things that a body names. Even if this inspection
-  // fails, the create's answer is certain: nothing was created.
-  const auto present =
-      co_await docker_.call(docker_client::inspect_image_request(*image, deadline));
-  if (!present || (!present->ok() && present->status != 404)) co_return response;
-  if (present->status == 404) {
-    const TimePoint until = end_of_wait(herd_.clock.now(), deadline);
-    const auto pulled = co_await puller_.pull(*image, verb.headers, until);
-    if (!pulled) {
-      missing_image = *image;
-      const std::string missing = "No such image on " + herd_.settings.hostname + ": " + *image;
-      if (pulled.error().code == errc::image_pulling) {
-        co_return Error(errc::image_pulling, missing + "; " + pulled.error().message);
-      }
-      const std::string text = missing + ", and it could not be pulled: " + pulled.error().message;
-      response->body = dump_json(json{{"message", text}});
-      co_return response;
-    }
-  }
-  // Also if the image was there: a pull may have ended between the two requests.
-  co_return co_await create_with_volumes(verb, std::move(new_volumes), deadline);
-}
-
-asio::awaitable<VerbReply> VerbExecutor::start_created(std::string id, VerbReply created,
-                                                       TimePoint deadline) {
-  const auto started = co_await start(docker_client::start_request(id, deadline), id);
-  watcher_.touch(id);
-  if (!started) {
-    co_return failure(after_change(started.error(), "container " + id.substr(0, 12) +
-                                                        " was created, but perhaps not started"));
-  }
-  if (started->ok()) {
-    created.body = with_members(created.body, "\"started\":true");
-    co_return created;
-  }
-  // A container that cannot start is removed again, so that another host can make it without there
-  // ever being two.
-  const auto removed =
-      co_await docker_.call(docker_client::remove_request(id, true, true, deadline));
-  if (!removed || (!removed->ok() && !is_gone(*removed))) {
-    co_return failure(Error(errc::internal, "container " + id.substr(0, 12) +
-                                                " was created, could not be started and could "
-                                                "not be removed again"));
-  }
-  watcher_.removed(id);
-  watcher_.touch(id);
-  co_return docker_reply(herd_.settings.hostname, *started);
-}
-
-asio::awaitable<bool> VerbExecutor::wait_until_asked(TimePoint deadline) {
-  while (!herd_.daemon_asked() && herd_.clock.now() < deadline) {
-    co_await herd_.clock.sleep_until(
-        std::min<TimePoint>(deadline, herd_.clock.now() + first_answer_look));
-  }
-  co_return herd_.daemon_asked();
+Error VerbExecutor::after_change(const Error& error, const std::string& what_is_known) {
+  return {error.code == errc::timeout ? errc::timeout : errc::daemon_lost,
+          what_is_known + ": " + error.message};
 }
 
 }  // namespace dockherd::agent

@@ -22,9 +22,14 @@ namespace dockherd::agent {
 
 class VerbExecutor {
  public:
-  VerbExecutor(Herd& herd, docker_client::Docker& docker, DockerWatcher& watcher,
-               Reservations& reservations, NetworkService& networks, EntryService& entry,
-               AddressGuard& addresses)
+  /// Called before each create, to provide what the container needs on this host.
+  using Provider =
+      std::function<asio::awaitable<Result<void>>(const json& body, TimePoint deadline)>;
+
+  /// `api` need not be constructed yet.
+  VerbExecutor(Herd& herd, docker_client::Docker& docker, engine_api::ApiContext& api,
+               DockerWatcher& watcher, Reservations& reservations, NetworkService& networks,
+               EntryService& entry, AddressGuard& addresses, Provider provide)
       : herd_(herd),
         docker_(docker),
         watcher_(watcher),
@@ -33,16 +38,12 @@ class VerbExecutor {
         entry_(entry),
         addresses_(addresses),
         guard_(herd, docker),
-        puller_(herd, docker),
-        images_(herd, docker) {}
+        puller_(herd, docker, api),
+        images_(herd, docker, api),
+        provide_(std::move(provide)) {}
 
   ImagePuller& puller() { return puller_; }
   ImageCheck& images() { return images_; }
-
-  /// Called before each create, to make what the container needs on this host.
-  using Provider =
-      std::function<asio::awaitable<Result<void>>(const json& body, TimePoint deadline)>;
-  void provide_by(Provider provider) { provide_ = std::move(provider); }
 
   /// Acts on one container, named by its full id or by anything that the daemon understands.
   /// Answers with one envelope.
@@ -52,6 +53,10 @@ class VerbExecutor {
   /// this node has more than `max_load` containers. `image_missing` names an image that could not
   /// be pulled, or, with code image_pulling, one that is still being pulled: ask again.
   asio::awaitable<VerbReply> create_one(CreateOneVerb verb, TimePoint deadline);
+  /// Creates a container that takes the place of one on this host, so the host need not have room
+  /// and may be cordoned. Returns its id.
+  asio::awaitable<Result<std::string>> create_in_place(std::string name, json body);
+
   /// Waits until the daemon has answered or failed once since this node's start: before that, the
   /// node does not know its containers. False when `deadline` comes first.
   asio::awaitable<bool> wait_until_asked(TimePoint deadline);
@@ -102,6 +107,11 @@ class VerbExecutor {
   asio::awaitable<VerbReply> start_created(std::string id, VerbReply created, TimePoint deadline);
   std::optional<Error> cannot_signal(const ContainerVerb& verb) const;
   VerbReply failure(const Error& error) const;
+  /// 404: it is not there. 409, to a removal by force: Docker is removing it already.
+  static bool is_gone(const docker_client::DockerResponse& removal);
+  /// The second of two calls failed. Even if its error proves that it did nothing, the first call
+  /// has changed something.
+  static Error after_change(const Error& error, const std::string& what_is_known);
 
   Herd& herd_;
   docker_client::Docker& docker_;

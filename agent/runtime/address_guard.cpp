@@ -75,7 +75,7 @@ asio::awaitable<Result<AddressGuard::Ticket>> AddressGuard::claim(std::uint32_t 
     if (ticket) co_return ticket;
     if (holder) co_return Ticket();  // It is restarted, and has the address already.
     if (herd_.clock.now() >= deadline) break;
-    co_await herd_.clock.sleep_until(herd_.clock.now() + claim_address_again_after);
+    co_await herd_.clock.sleep_for(claim_address_again_after);
   }
   co_return address_in_use(address, "is being given to another container");
 }
@@ -235,7 +235,7 @@ void AddressGuard::start() {
 /// that moves has its address on two hosts for a moment.
 asio::awaitable<void> AddressGuard::watch() {
   for (std::set<std::string> suspects;;) {
-    co_await herd_.clock.sleep_until(herd_.clock.now() + doubled_look);
+    co_await herd_.clock.sleep_for(doubled_look);
     const std::set<std::string> before = std::exchange(suspects, {});
     for (const OwnNetwork& network : std::vector<OwnNetwork>(networks_.own())) {
       std::map<std::string, std::string> own, others;  // Containers by address.

@@ -88,7 +88,7 @@ asio::awaitable<VerbReply> find_out(ContainerService& service, const HerdClient&
   inspect.ids = verb.ids;
   inspect.user = verb.user;
   while (clock.now() < end) {
-    co_await clock.sleep_until(clock.now() + outcome_look);
+    co_await clock.sleep_for(outcome_look);
     // An agent that was started again has another id.
     if (const auto there = peers.node_named(hostname)) node = *there;
     VerbReply found = co_await service.act_at(node, hostname, inspect);
@@ -237,11 +237,11 @@ asio::awaitable<std::optional<VerbReply>> ContainerService::inspect_by_http(Node
                                                                             TimePoint deadline) {
   const NodeStatus* status = herd_.nodes.find(node);
   // An agent of 0.1.0 would answer with the herd's changes, not with the daemon's own text.
-  const bool may_ask = inspections_ != nullptr && status != nullptr && status->is_after_0_1;
+  const bool may_ask = status != nullptr && status->is_after_0_1;
   if (!may_ask) co_return std::nullopt;
   trust::Principal caller = verb.user.value_or(trust::Principal());
   const auto response =
-      co_await inspections_->ask(std::move(verb.ids.front()), std::move(caller), deadline);
+      co_await inspections_.ask(std::move(verb.ids.front()), std::move(caller), deadline);
   if (!response) co_return std::nullopt;
   co_return docker_reply(hostname, *response);
 }

@@ -17,14 +17,11 @@
 
 namespace dockherd::agent {
 
-/// Owned by ClusterService. One thread only.
+/// Owned by Node. One thread only.
 class ContainerService {
  public:
-  ContainerService(Herd& herd, VerbExecutor& executor)
-      : herd_(herd), executor_(executor), peers_(herd) {}
-
-  /// See Node::inspect_with().
-  void inspect_with(engine_api::OwnerInspection& inspection) { inspections_ = &inspection; }
+  ContainerService(Herd& herd, VerbExecutor& executor, engine_api::OwnerInspection& inspections)
+      : herd_(herd), executor_(executor), inspections_(inspections), peers_(herd) {}
 
   /// Acts on one container, on several by their references, or on all that are selected.
   asio::awaitable<VerbReply> act(ContainerVerb verb);
@@ -59,8 +56,8 @@ class ContainerService {
 
   Herd& herd_;
   VerbExecutor& executor_;
+  engine_api::OwnerInspection& inspections_;
   HerdClient peers_;
-  engine_api::OwnerInspection* inspections_ = nullptr;
 };
 
 }  // namespace dockherd::agent

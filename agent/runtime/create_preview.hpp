@@ -15,7 +15,7 @@
 
 namespace dockherd::agent {
 
-/// Owned by ClusterService. One thread only.
+/// Owned by Creator. One thread only.
 class CreatePreview {
  public:
   CreatePreview(Herd& herd, QuotaJudge& quotas) : herd_(herd), quotas_(quotas) {}

@@ -16,12 +16,7 @@ namespace dockherd::agent {
 /// Purpose: applies the placement rules of a create body. Owned by Node. One thread only.
 class HostChooser {
  public:
-  HostChooser(Herd& herd, const engine_api::HerdPort& port) : herd_(herd), port_(port) {}
-
-  /// After this call hosts are asked for what other agents do not know of them: images, labels of
-  /// containers, and networks, which are also created where they are missing. Before it, rules
-  /// about these find no host.
-  void ask_hosts_with(engine_api::HostFinder& finder) { finder_ = &finder; }
+  HostChooser(Herd& herd, engine_api::HostFinder& finder) : herd_(herd), finder_(finder) {}
 
   /// Sets the plan's `eligible`, `preferred` and `not_eligible`, by the rules that were read from
   /// the create body. Fails when no host may have it, with the reason of each. `plan` outlives the
@@ -35,12 +30,8 @@ class HostChooser {
                                CreateReply& reply);
 
  private:
-  Result<engine_api::HostChoice> choose_by_directory(const placement::CreateRules& rules) const;
-  void add_containers(std::vector<placement::HostFacts>& hosts) const;
-
   Herd& herd_;
-  const engine_api::HerdPort& port_;
-  engine_api::HostFinder* finder_ = nullptr;
+  engine_api::HostFinder& finder_;
 };
 
 }  // namespace dockherd::agent

@@ -19,8 +19,7 @@ constexpr std::chrono::seconds comparison_holds_for{10};
 
 asio::awaitable<Result<std::string>> ImageCheck::bring_up_to_date(std::string image,
                                                                   TimePoint until) {
-  if (hosts_ == nullptr || !engine_api::is_tag(image) || herd_.nodes.nodes().size() < 2)
-    co_return std::string();
+  if (!engine_api::is_tag(image) || herd_.nodes.nodes().size() < 2) co_return std::string();
   std::erase_if(comparisons_, [this](const auto& each) {
     const Comparison& last = *each.second;
     return last.source && (!*last.source || last.returns != herd_.returns ||
@@ -45,8 +44,8 @@ asio::awaitable<Result<std::string>> ImageCheck::bring_up_to_date(std::string im
 }
 
 asio::awaitable<json> ImageCheck::replacement_of(std::string image) {
-  if (hosts_ == nullptr || !engine_api::is_tag(image)) co_return json();
-  const std::string text = co_await engine_api::replacing_image(*hosts_, image);
+  if (!engine_api::is_tag(image)) co_return json();
+  const std::string text = co_await engine_api::replacing_image(api_, image);
   const auto inspection = parse_json(text);
   if (!inspection) co_return json();
   if (const auto last = comparisons_.find(image);
@@ -57,7 +56,7 @@ asio::awaitable<json> ImageCheck::replacement_of(std::string image) {
 
 asio::awaitable<void> ImageCheck::compare(std::string image,
                                           std::shared_ptr<Comparison> comparison) {
-  auto source = co_await engine_api::bring_tag_up_to_date(*hosts_, image);
+  auto source = co_await engine_api::bring_tag_up_to_date(api_, image);
   if (source && !source->empty())
     herd_.log->info("image replaced by the herd's image={} from={}", loggable(image), *source);
   comparison->source = std::move(source);
@@ -66,8 +65,7 @@ asio::awaitable<void> ImageCheck::compare(std::string image,
 
 asio::awaitable<std::optional<std::string>> ImageCheck::why_not_here(std::string image,
                                                                      TimePoint deadline) {
-  if (hosts_ == nullptr) co_return std::nullopt;
-  const std::vector<engine_api::HerdNode> nodes = hosts_->herd.nodes();
+  const std::vector<engine_api::HerdNode> nodes = api_.herd.nodes();
   if (!engine_api::has_several_architectures(nodes)) co_return std::nullopt;
   const auto response =
       co_await docker_.call(docker_client::inspect_image_request(image, deadline));
@@ -75,7 +73,7 @@ asio::awaitable<std::optional<std::string>> ImageCheck::why_not_here(std::string
   const auto runs = [&inspection](const engine_api::HerdNode& host) {
     return engine_api::runs_natively(*inspection, host);
   };
-  if (!inspection || runs(hosts_->herd.self()) || std::ranges::none_of(nodes, runs))
+  if (!inspection || runs(api_.herd.self()) || std::ranges::none_of(nodes, runs))
     co_return std::nullopt;
   const std::string platform = engine_api::platform_of(*inspection);
   co_return "its architecture is " + herd_.own_status().facts.architecture + ", and " + image +

@@ -16,9 +16,8 @@ namespace dockherd::agent {
 /// Owned by VerbExecutor. Its work runs in herd.tasks. One thread only.
 class ImageCheck {
  public:
-  ImageCheck(Herd& herd, docker_client::Docker& docker) : herd_(herd), docker_(docker) {}
-  /// Without it nothing is checked.
-  void ask_hosts_by(engine_api::ApiContext& context) { hosts_ = &context; }
+  ImageCheck(Herd& herd, docker_client::Docker& docker, engine_api::ApiContext& api)
+      : herd_(herd), docker_(docker), api_(api) {}
 
   /// Replaces the image if the tag means another one in the herd, and then returns a sentence for
   /// the user. Fails with image_pulling when the copy still goes on at `until`.
@@ -43,7 +42,7 @@ class ImageCheck {
 
   Herd& herd_;
   docker_client::Docker& docker_;
-  engine_api::ApiContext* hosts_ = nullptr;
+  engine_api::ApiContext& api_;
   std::map<std::string, std::shared_ptr<Comparison>> comparisons_;  // By the image.
 };
 

@@ -84,8 +84,7 @@ ImagePuller::Ending::~Ending() {
 /// From another host if one has it, else from the registry.
 asio::awaitable<Result<void>> ImagePuller::fetch(std::string image,
                                                  docker_client::Headers headers) {
-  engine_api::SoughtImage sought;
-  if (other_hosts_ != nullptr) sought = co_await engine_api::seek_image(*other_hosts_, image);
+  const engine_api::SoughtImage sought = co_await engine_api::seek_image(api_, image);
   if (sought.is_in_herd) {
     const TimePoint deadline = herd_.clock.now() + limits::docker_inspect_timeout;
     const auto here = co_await docker_.call(docker_client::inspect_image_request(image, deadline));

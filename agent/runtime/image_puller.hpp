@@ -22,10 +22,8 @@ namespace dockherd::agent {
 /// client disconnects. So it goes on when its callers stop waiting, and later callers join it.
 class ImagePuller {
  public:
-  ImagePuller(Herd& herd, docker_client::Docker& docker) : herd_(herd), docker_(docker) {}
-
-  /// See Node::copy_images_by().
-  void copy_by(engine_api::ApiContext& context) { other_hosts_ = &context; }
+  ImagePuller(Herd& herd, docker_client::Docker& docker, engine_api::ApiContext& api)
+      : herd_(herd), docker_(docker), api_(api) {}
 
   /// Success when the image was pulled. Fails with image_pulling when the pull still goes on at
   /// `until`, else with why there will be no image. No container is touched in any case.
@@ -72,7 +70,7 @@ class ImagePuller {
 
   Herd& herd_;
   docker_client::Docker& docker_;
-  engine_api::ApiContext* other_hosts_ = nullptr;
+  engine_api::ApiContext& api_;
   Pulls pulls_;  // Running and failed pulls, by the target of the request.
 };
 

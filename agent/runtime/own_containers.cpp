@@ -1,6 +1,5 @@
 #include "agent/runtime/own_containers.hpp"
 
-#include "agent/state/host_daemon.hpp"
 #include "base/move_names.hpp"
 #include "base/object_text.hpp"
 #include "base/workload_names.hpp"
@@ -28,32 +27,29 @@ OwnContainer own_container(const docker_client::ContainerSummary& summary, std::
   return container;
 }
 
-asio::awaitable<Result<std::vector<OwnContainer>>> own_containers(const MoveParts& parts) {
-  const Herd& herd = parts.herd;
+asio::awaitable<Result<std::vector<OwnContainer>>> OwnContainers::list() const {
   const auto list =
-      co_await parts.hosts.own_list(true, herd.clock.now() + herd.settings.task_timeout);
+      co_await daemons_.hosts().own_list(true, herd_.clock.now() + herd_.settings.task_timeout);
   if (!list) co_return list.error();
   const auto summaries = docker_client::decode_container_list(*list->text);
   if (!summaries) co_return summaries.error();
   std::vector<OwnContainer> containers;
   for (const auto& summary : *summaries) {
-    containers.push_back(own_container(summary, herd.name_of(summary.id)));
+    containers.push_back(own_container(summary, herd_.name_of(summary.id)));
   }
   co_return containers;
 }
 
-asio::awaitable<Result<void>> act_on(const MoveParts& parts, std::string id,
-                                     ContainerAction action) {
+asio::awaitable<Result<void>> OwnContainers::act_on(std::string id, ContainerAction action) const {
   ContainerVerb verb;
   verb.action = action;
-  const HostDaemon own(parts);
+  const HostDaemon own = daemons_.own();
   const auto inspection = co_await own.inspect(id);
   if (inspection && has_grace(action))
     verb.timeout = std::min(stop_timeout_of(*inspection), longest_forced_grace).count();
   verb.ids.push_back(std::move(id));
-  const TimePoint deadline =
-      parts.herd.clock.now() + parts.herd.settings.longest_act + extra_time(verb);
-  const VerbReply reply = co_await parts.executor.act(std::move(verb), deadline);
+  const TimePoint deadline = herd_.clock.now() + herd_.settings.longest_act + extra_time(verb);
+  const VerbReply reply = co_await executor_.act(std::move(verb), deadline);
   if (reply.status < 400) co_return Result<void>();
   const auto refusal = parse_json(reply.body);
   co_return Error(errc::docker_refused, refusal ? find_text(*refusal, "error") : reply.body);

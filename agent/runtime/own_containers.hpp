@@ -1,7 +1,8 @@
-// This host's containers as guests of the herd.
+// This host's containers, as controllers list them and act on them.
 #pragma once
 
-#include "agent/runtime/replace/move_parts.hpp"
+#include "agent/runtime/action_executor.hpp"
+#include "agent/state/host_daemon.hpp"
 
 namespace dockherd::agent {
 
@@ -16,13 +17,24 @@ struct OwnContainer {
 /// Pure.
 OwnContainer own_container(const docker_client::ContainerSummary& summary, std::string_view name);
 
-asio::awaitable<Result<std::vector<OwnContainer>>> own_containers(const MoveParts& parts);
-
 /// A container's own grace time may be endless.
 inline constexpr std::chrono::seconds longest_forced_grace{120};
 
-/// As the verb does it, so a start claims the container's fixed addresses.
-asio::awaitable<Result<void>> act_on(const MoveParts& parts, std::string id,
-                                     ContainerAction action);
+/// One thread only.
+class OwnContainers {
+ public:
+  OwnContainers(Herd& herd, const Daemons& daemons, VerbExecutor& executor)
+      : herd_(herd), daemons_(daemons), executor_(executor) {}
+
+  HostDaemon daemon() const { return daemons_.own(); }
+  asio::awaitable<Result<std::vector<OwnContainer>>> list() const;
+  /// As the verb does it, so a start claims the container's fixed addresses.
+  asio::awaitable<Result<void>> act_on(std::string id, ContainerAction action) const;
+
+ private:
+  Herd& herd_;
+  const Daemons& daemons_;
+  VerbExecutor& executor_;
+};
 
 }  // namespace dockherd::agent

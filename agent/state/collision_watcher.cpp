@@ -26,10 +26,8 @@ asio::awaitable<void> CollisionWatcher::watch() {
   while (!herd_.name_collisions.settled()) {
     const auto changes = herd_.name_collisions.look(herd_.directory, herd_.clock.now());
     log(changes);
-    if (herd_.on_name_collision) {
-      for (const CollisionChange& change : changes) herd_.on_name_collision(change);
-    }
-    co_await herd_.clock.sleep_until(herd_.clock.now() + collision_look_period);
+    for (const CollisionChange& change : changes) herd_.events.name_collision.emit(change);
+    co_await herd_.clock.sleep_for(collision_look_period);
   }
   watching_ = false;
 }

@@ -108,7 +108,7 @@ DockerWatcher::DockerWatcher(Herd& herd, docker_client::Docker& docker, Reservat
     : herd_(herd),
       docker_(docker),
       reservations_(reservations),
-      retry_(first_retry),
+      retry_(first_retry, last_retry),
       wake_(herd.tasks.executor(), 1) {
   reservations_.on_created(
       [this](const std::string& id, std::int64_t nano) { table_.set_created_nano(id, nano); });
@@ -127,7 +127,7 @@ TimePoint DockerWatcher::call_deadline() const {
 
 asio::awaitable<void> DockerWatcher::follow() {
   const std::vector<std::string> types{"container", "image", "network"};
-  Duration retry = first_retry;
+  Backoff retry(first_retry, last_retry);
   for (;;) {
     bool opened = false;
     std::function<void()> on_open = [this, &opened] {
@@ -143,14 +143,14 @@ asio::awaitable<void> DockerWatcher::follow() {
     streaming_ = false;
     set_daemon_down(ended ? "the daemon ended its event stream" : ended.error().message);
     // If the stream had been open, the daemon was well a moment ago: begin with the short pause.
-    retry = opened ? Duration(first_retry) : std::min<Duration>(retry * 2, last_retry);
-    co_await herd_.clock.sleep_until(herd_.clock.now() + retry);
+    if (opened) retry.reset();
+    co_await herd_.clock.sleep_for(retry.next());
   }
 }
 
 void DockerWatcher::on_stream_open() {
   streaming_ = true;
-  if (on_back_) on_back_();
+  herd_.events.daemon_returned.emit();
   // The list is read only after the stream has opened, so that no change falls between the two.
   herd_.tasks.spawn("docker first list", list_twice());
 }
@@ -161,7 +161,7 @@ void DockerWatcher::on_stream_open() {
 asio::awaitable<void> DockerWatcher::list_twice() {
   freshness_.all_changed();
   wake();
-  co_await herd_.clock.sleep_until(herd_.clock.now() + surely_subscribed);
+  co_await herd_.clock.sleep_for(surely_subscribed);
   freshness_.all_changed();
   wake();
 }
@@ -170,7 +170,7 @@ asio::awaitable<void> DockerWatcher::list_twice() {
 /// event stream open.
 asio::awaitable<void> DockerWatcher::list_all_at_intervals() {
   for (;;) {
-    co_await herd_.clock.sleep_until(herd_.clock.now() + herd_.settings.relist_interval);
+    co_await herd_.clock.sleep_for(herd_.settings.relist_interval);
     freshness_.all_changed();
     wake();
   }
@@ -246,7 +246,7 @@ void DockerWatcher::take_answer(const ListFreshness::Look& look,
   apply(changes);
   freshness_.answered(herd_.clock.now(),
                       [&running](const std::string& id) { return running.contains(id); });
-  retry_ = first_retry;
+  retry_.reset();
   if (look.of_all()) {
     all_listed_ = herd_.clock.now();
     if (streaming_) set_daemon_up();
@@ -255,8 +255,7 @@ void DockerWatcher::take_answer(const ListFreshness::Look& look,
 }
 
 void DockerWatcher::note_failure(const ListFreshness::Look& look, const Error& error) {
-  freshness_.failed(herd_.clock.now() + retry_);
-  retry_ = std::min<Duration>(retry_ * 2, last_retry);
+  freshness_.failed(herd_.clock.now() + retry_.next());
   // The daemon is not down when all our connections to it are in use, or when its list is too long
   // for us.
   const bool is_away = error.code != errc::busy && error.code != errc::too_large;
@@ -274,7 +273,7 @@ void DockerWatcher::on_event(std::string_view line) {
     note_surroundings(*event);
     return;
   }
-  if (on_container_event_) on_container_event_(*event);
+  herd_.events.container_event.emit(*event);
   if (!changes_listing(event->action)) return;
   if (event->action == "destroy") {
     removed(event->id);
@@ -289,7 +288,7 @@ void DockerWatcher::on_event(std::string_view line) {
   } else {
     if (event->action == "update") {
       reservations_.changed(event->id);
-      if (on_updated_) on_updated_(event->id);
+      herd_.events.container_updated.emit(event->id);
     }
     touch(event->id);
   }
@@ -300,7 +299,7 @@ void DockerWatcher::on_event(std::string_view line) {
 void DockerWatcher::note_surroundings(const docker_client::DockerEvent& event) {
   if (event.type == "network") {
     const bool is_new_or_gone = event.action == "create" || event.action == "destroy";
-    if (is_new_or_gone && on_networks_) on_networks_();
+    if (is_new_or_gone) herd_.events.networks_changed.emit();
     const auto container = event.attributes.find("container");
     if (container != event.attributes.end() && table_.has(container->second)) {
       touch(container->second);
@@ -313,7 +312,7 @@ void DockerWatcher::note_surroundings(const docker_client::DockerEvent& event) {
 
 void DockerWatcher::tell_listed(const ContainerSummary& summary) {
   reservations_.listed(summary.id, summary.state, owner_of_container(summary));
-  if (on_listed_) on_listed_(summary);
+  herd_.events.container_listed.emit(summary);
 }
 
 void DockerWatcher::adopt(const std::string& id, const std::string& name) {
@@ -424,7 +423,7 @@ void DockerWatcher::apply(const TableChanges& changes) {
     herd_.remove(herd_.self(), id);
     herd_.bus.leave(id);
     reservations_.removed(id);
-    if (on_removed_) on_removed_(id);
+    herd_.events.container_removed.emit(id);
   }
   for (const std::string& id : former_name_holders(herd_, changes)) touch(id);
   ContainersNotice notice;

@@ -14,6 +14,7 @@
 #include "agent/state/herd.hpp"
 #include "agent/state/list_freshness.hpp"
 #include "agent/state/reservations.hpp"
+#include "base/backoff.hpp"
 #include "docker_client/docker.hpp"
 #include "docker_client/docker_types.hpp"
 
@@ -37,27 +38,6 @@ class DockerWatcher {
   DockerWatcher(Herd& herd, docker_client::Docker& docker, Reservations& reservations);
 
   void start();
-
-  /// Three callbacks: for each container whenever the daemon lists it, when a container was
-  /// updated, and when one is gone.
-  void on_listed(std::function<void(const ContainerSummary&)> listed) {
-    on_listed_ = std::move(listed);
-  }
-  void on_updated(std::function<void(const std::string& id)> updated) {
-    on_updated_ = std::move(updated);
-  }
-  void on_removed(std::function<void(const std::string& id)> gone) {
-    on_removed_ = std::move(gone);
-  }
-  void on_container_event(std::function<void(const docker_client::DockerEvent&)> told) {
-    on_container_event_ = std::move(told);
-  }
-
-  /// Called when the daemon has made or removed a network, and when it is up again.
-  void on_networks(std::function<void()> changed, std::function<void()> back) {
-    on_networks_ = std::move(changed);
-    on_back_ = std::move(back);
-  }
 
   /// A container was just created here. The herd knows it before this returns.
   void adopt(const std::string& id, const std::string& name);
@@ -116,17 +96,11 @@ class DockerWatcher {
   Herd& herd_;
   docker_client::Docker& docker_;
   Reservations& reservations_;
-  std::function<void(const ContainerSummary&)> on_listed_;
-  std::function<void(const std::string&)> on_updated_;
-  std::function<void(const std::string&)> on_removed_;
-  std::function<void(const docker_client::DockerEvent&)> on_container_event_;
-  std::function<void()> on_networks_;
-  std::function<void()> on_back_;
   ContainerTable table_;
   ListFreshness freshness_;
   TimePoint all_listed_{};  // When the daemon last listed all containers.
   bool streaming_ = false;
-  Duration retry_;
+  Backoff retry_;
   asio::experimental::channel<void(boost::system::error_code)> wake_;
   std::vector<Reader*> readers_;  // They wait for the next answer.
 };

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <random>
 #include <string>
@@ -12,6 +11,7 @@
 
 #include "agent/state/container_directory.hpp"
 #include "agent/state/former_hosts.hpp"
+#include "agent/state/herd_events.hpp"
 #include "agent/state/name_collisions.hpp"
 #include "agent/state/node_settings.hpp"
 #include "agent/state/node_table.hpp"
@@ -57,13 +57,6 @@ struct HerdCounters {
 struct ContainerWarnings {
   std::string owner;
   std::map<std::string, std::string> by_kind;
-};
-
-/// Data of a job or a cluster that is on this host alone.
-struct WorkData {
-  std::string volume;
-  std::string what;    ///< "the results of the job sim".
-  std::string advice;  ///< How to save it.
 };
 
 /// Owned by Node; outlives every service. One thread only.
@@ -146,9 +139,10 @@ struct Herd {
   /// Puts a container, or its new names, into the directory.
   void put(const NodeId& node, const std::string& id, const std::vector<std::string>& names) {
     directory.put(node, id, names);
-    for (const std::string& name : names) nodes.give_name(name);
-    if (!on_name_seen) return;
-    for (const std::string& name : names) on_name_seen(name);
+    for (const std::string& name : names) {
+      nodes.give_name(name);
+      events.name_seen.emit(name);
+    }
   }
 
   /// The container is gone from that node; the node itself is still there.
@@ -179,22 +173,7 @@ struct Herd {
   NodeTable nodes;
   std::string settings_sum;  ///< Of the herd-wide settings; empty: this node takes none.
   std::vector<std::string> listed_hosts;  ///< By the cluster file, or by `dockherd host add`.
-  std::function<void(const std::string& name)>
-      on_name_seen;  ///< Called with each name that is put into the directory, of any node.
-  std::function<void(const CollisionChange& change)> on_name_collision;
-  /// "join", "leave" or "lost", and what is known of the node.
-  std::function<void(std::string_view action, const NodeId& id, const NodeStatus& status)>
-      on_node_change;
-  /// For agent/store: a peer is to be told everything; a notice has come; a host does not come
-  /// back. The last one returns whether that host was waited for.
-  std::function<void(const NodeId& peer)> on_peer_met;
-  std::function<void(const std::string& topic, const std::string& body)> on_notice;
-  std::function<bool(const std::string& hostname)> on_forgotten;
-  /// What an update needs of the images that this host's containers run on, by the images' ids.
-  std::map<std::string, json> image_settings;
-  /// Answered by agent/controllers/clusters. Each may be null.
-  std::function<std::vector<std::string>()> images_needed;
-  std::function<std::vector<WorkData>()> work_data;
+  HerdEvents events;
   /// Counts the moments after which this host may have missed a build or a pull: when it meets a
   /// peer, and when it enters the pool.
   std::uint64_t returns = 0;

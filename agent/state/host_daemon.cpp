@@ -16,8 +16,8 @@ constexpr auto longest_change = longest_grace + engine_api::longest_walk;
 constexpr std::chrono::milliseconds presence_look{500};
 
 /// A host's loss ends the connections to it, but not a try to connect.
-asio::awaitable<void> until_it_has_left(const MoveParts& parts, NodeId host) {
-  while (parts.herd.nodes.find(host) != nullptr) co_await parts.pause(presence_look);
+asio::awaitable<void> until_it_has_left(const NodeTable& nodes, Clock& clock, NodeId host) {
+  while (nodes.find(host) != nullptr) co_await clock.sleep_for(presence_look);
 }
 
 /// The entries of "Volumes" in a daemon's answer.
@@ -60,10 +60,10 @@ asio::awaitable<Result<std::string>> HostDaemon::call(std::string method, std::s
 asio::awaitable<Result<std::string>> HostDaemon::call(engine_api::NodeCall request) const {
   const Duration limit = request.target.ends_with("/stop") ? Duration(longest_change)
                                                            : Duration(engine_api::longest_walk);
-  auto calling = parts_->port.call(node_, std::move(request), parts_->herd.clock.now() + limit);
+  auto calling = engine_api::call_node(*api_, node_, std::move(request), api_->clock.now() + limit);
   Result<http::WholeResponse> response = Error(errc::peer_lost, "its agent has left the herd");
   co_await until_one_ends(keep_response(std::move(calling), response),
-                          until_it_has_left(*parts_, id_of(node_)));
+                          until_it_has_left(*nodes_, api_->clock, id_of(node_)));
   if (!response) co_return of_host(name(), response.error());
   if (!response->ok()) co_return refusal_by(name(), std::move(*response));
   co_return std::move(response->body);

@@ -1,10 +1,12 @@
-// The calls that a move makes to one host's daemon. Errors name the host.
+// Calls the Docker daemon of any host, another host's through its agent. Errors name the host.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
 #include <cstdint>
 #include <string>
-#include "agent/runtime/replace/move_parts.hpp"
+#include "agent/state/herd.hpp"
+#include "engine_api/herd/api_context.hpp"
+#include "engine_api/herd/herd_calls.hpp"
 
 namespace dockherd::agent {
 
@@ -20,12 +22,11 @@ using VolumeSizes = std::map<std::string, std::uint64_t>;
 /// Cheap to copy; must outlive its calls. One thread only.
 class HostDaemon {
  public:
-  HostDaemon(const MoveParts& parts, engine_api::HerdNode node)
-      : parts_(&parts), node_(std::move(node)) {}
-  /// This host's.
-  explicit HostDaemon(const MoveParts& parts) : HostDaemon(parts, parts.hosts.self()) {}
+  HostDaemon(const NodeTable& nodes, engine_api::ApiContext& api, engine_api::HerdNode node)
+      : nodes_(&nodes), api_(&api), node_(std::move(node)) {}
 
-  const MoveParts& parts() const { return *parts_; }
+  /// For streams to and from this daemon.
+  engine_api::ApiContext& api() const { return *api_; }
   const engine_api::HerdNode& node() const { return node_; }
   const std::string& name() const { return node_.view.name; }
 
@@ -53,9 +54,6 @@ class HostDaemon {
   asio::awaitable<Result<json>> inspect_image(const std::string& image) const;
   asio::awaitable<Result<std::vector<json>>> volumes_where(std::string filter,
                                                            std::string value) const;
-  asio::awaitable<Result<std::vector<json>>> volumes_with(std::string label) const {
-    return volumes_where("label", std::move(label));
-  }
   /// The daemon walks all volumes for it, and before Docker 23 all containers, too.
   asio::awaitable<Result<VolumeSizes>> volume_sizes() const;
 
@@ -63,8 +61,26 @@ class HostDaemon {
   asio::awaitable<Result<std::string>> call(std::string method, std::string target,
                                             json body) const;
 
-  const MoveParts* parts_;
+  const NodeTable* nodes_;
+  engine_api::ApiContext* api_;
   engine_api::HerdNode node_;
+};
+
+/// The daemons of the herd. One thread only.
+class Daemons {
+ public:
+  /// `api` need not be constructed yet.
+  Daemons(const NodeTable& nodes, engine_api::ApiContext& api) : nodes_(nodes), api_(api) {}
+
+  HostDaemon of(engine_api::HerdNode host) const { return {nodes_, api_, std::move(host)}; }
+  HostDaemon own() const { return of(api_.herd.self()); }
+  /// The hosts, and their containers.
+  engine_api::HerdPort& hosts() const { return api_.herd; }
+  engine_api::ApiContext& api() const { return api_; }
+
+ private:
+  const NodeTable& nodes_;
+  engine_api::ApiContext& api_;
 };
 
 }  // namespace dockherd::agent

@@ -16,11 +16,15 @@
 #include "config/settings_store.hpp"
 #include "config/tunnel_hosts.hpp"
 #include "docker_client/docker.hpp"
+#include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/herd_port.hpp"
+#include "http/upstream_pool.hpp"
 #include "trust/user_book.hpp"
 
 namespace dockherd::agent {
 
+class EntryRelay;
+class LinkPort;
 class NamesPort;
 
 /// Everything through which a node reaches the outside. All outlive the node.
@@ -33,10 +37,15 @@ struct NodePorts {
   const trust::UserBook* users = nullptr;     ///< Null in a herd without users.
   NamesPort* names = nullptr;                 ///< Null: the agent answers names itself.
   config::SettingsStore* settings = nullptr;  ///< Null: it takes no herd-wide settings.
+  LinkPort* links = nullptr;                  ///< Null: networks are host-local.
+  EntryRelay* relay = nullptr;  ///< Null: each host serves its own published ports only.
+  engine_api::NodeCaller* caller = nullptr;  ///< Null: daemons and agents are called by HTTP.
+  http::UpstreamTls upstream_tls = {};
 };
 
 struct NodeSettings : config::NodeOptions {
   NodeId id;
+  std::string daemon_address;  ///< For streams; see engine_api::ApiSettings.
   std::string http_address;    ///< "ADDRESS:PORT" that clients reach us by.
   std::string agents_address;  ///< The same for other agents; empty: as clients do.
   bool tls = false;            ///< Clients connect by TLS.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 
+#include <functional>
 #include "agent/state/notice_codec.hpp"
 #include "base/json_reader.hpp"
 
@@ -16,22 +17,34 @@ constexpr std::chrono::seconds ask_again_after{2};
 
 }  // namespace
 
+PeerWatcher::PeerWatcher(Herd& herd, const DockerWatcher& own_containers)
+    : herd_(herd), own_containers_(own_containers) {
+  herd.events.on_notice(topic_status, std::bind_front(&PeerWatcher::take_status, this));
+  herd.events.on_notice(topic_containers, std::bind_front(&PeerWatcher::take_containers, this));
+  herd.events.on_notice(topic_sum, std::bind_front(&PeerWatcher::take_sum, this));
+  herd.events.on_notice(topic_forgotten, [this](const NodeId&, const std::string& body) {
+    return forget_host(body);
+  });
+  herd.events.on_notice(topic_resend, [this](const NodeId& from, const std::string&) {
+    tell_everything(from);
+    return Result<void>();
+  });
+}
+
 void PeerWatcher::start() {
   herd_.tasks.spawn("sums", tell_sums());
 }
 
 asio::awaitable<void> PeerWatcher::tell_sums() {
   for (;;) {
-    co_await herd_.clock.sleep_until(herd_.clock.now() + sum_interval);
+    co_await herd_.clock.sleep_for(sum_interval);
     const auto& nodes = herd_.nodes.nodes();
     auto next = nodes.upper_bound(sum_told_to_);
     if (next == nodes.end()) next = nodes.begin();
     if (next->first == herd_.self() && ++next == nodes.end()) next = nodes.begin();
     sum_told_to_ = next->first;
     herd_.bus.notify(sum_told_to_, std::string(topic_sum), quote_json(herd_.own_sum()));
-    if (networks_ != nullptr) networks_->tell_sum(sum_told_to_);
-    if (entry_ != nullptr) entry_->tell_everything(sum_told_to_);
-    if (settings_ != nullptr) settings_->tell_sum(sum_told_to_);
+    herd_.events.checksums_due.emit(sum_told_to_);
   }
 }
 
@@ -49,34 +62,24 @@ void PeerWatcher::on_peer_joined(const bus::PeerInfo& peer) {
   if (http != peer.headers.end()) status.address = http->second;
   const auto agents = peer.headers.find(std::string(bus::header_agents));
   if (agents != peer.headers.end()) status.agents_address = agents->second;
-  if (herd_.on_node_change) herd_.on_node_change("join", peer.id, status);
+  herd_.events.node_changed.emit("join", peer.id, status);
   herd_.nodes.put(peer.id, std::move(status));
   told_.erase(peer.id);
   tell_everything(peer.id);
-  keys_.on_joined(peer.id);
-  if (!rescheduling_) return;
-  rescheduling_->specifications.tell_again(peer.id);
-  rescheduling_->specifications.agents_changed();
-  rescheduling_->superseded.on_joined(peer.id);
+  herd_.events.peer_joined.emit(peer.id);
 }
 
 void PeerWatcher::on_session_renewed(const bus::PeerInfo& peer) {
   if (!peer.is_agent) return;
   tell_everything(peer.id);
-  keys_.tell_again(peer.id);
-  if (!rescheduling_) return;
-  rescheduling_->specifications.tell_again(peer.id);
-  rescheduling_->superseded.on_joined(peer.id);
+  herd_.events.session_renewed.emit(peer.id);
 }
 
 void PeerWatcher::tell_everything(const NodeId& to) {
   herd_.bus.notify(to, std::string(topic_status), encode_status(herd_.own_status()));
   herd_.bus.notify(to, std::string(topic_containers), own_containers_.snapshot());
-  if (networks_ != nullptr) networks_->tell_everything(to);
-  if (entry_ != nullptr) entry_->tell_everything(to);
-  if (settings_ != nullptr) settings_->tell_sum(to);
   ++herd_.returns;
-  if (herd_.on_peer_met) herd_.on_peer_met(to);
+  herd_.events.peer_needs_state.emit(to);
 }
 
 void PeerWatcher::on_peer_lost(const bus::PeerInfo& peer, const std::string& reason) {
@@ -89,55 +92,20 @@ void PeerWatcher::on_peer_lost(const bus::PeerInfo& peer, const std::string& rea
   const bool said_goodbye = reason == bus::reason_goodbye;
   herd_.nodes.remove(peer.id, said_goodbye ? std::nullopt : std::optional(reason),
                      herd_.clock.now(), std::move(containers));
-  if (herd_.on_node_change) {
-    herd_.on_node_change(said_goodbye ? "leave" : "lost", peer.id, status);
-  }
-  keys_.on_lost(peer.id, said_goodbye);
-  if (networks_ != nullptr) networks_->on_away(peer.id);
-  if (entry_ != nullptr) entry_->hosts_changed();
+  herd_.events.node_changed.emit(said_goodbye ? "leave" : "lost", peer.id, status);
+  herd_.events.peer_departed.emit({peer.id, peer.name, said_goodbye});
   const auto& nodes = herd_.nodes.nodes();
   // An agent that has restarted is there again under the same address.
   const bool still_used = std::any_of(nodes.begin(), nodes.end(), [&](const auto& entry) {
     return entry.second.called_at() == address;
   });
-  if (gone_ && !address.empty() && !still_used) gone_(address);
-  if (!rescheduling_) return;
-  if (said_goodbye) {
-    rescheduling_->specifications.take_all_of(peer.id);
-  } else {
-    rescheduling_->rescheduler.on_lost(peer.id, peer.name);
-  }
-  rescheduling_->specifications.agents_changed();
+  if (!address.empty() && !still_used) herd_.events.address_unused.emit(address);
 }
 
 void PeerWatcher::on_notice(const NodeId& from, const std::string& topic, const std::string& body) {
-  if (herd_.on_notice) herd_.on_notice(topic, body);
-  Result<void> taken;
-  if (topic == topic_status) {
-    taken = take_status(from, body);
-  } else if (topic == topic_containers) {
-    taken = take_containers(from, body);
-  } else if (topic == topic_sum) {
-    taken = take_sum(from, body);
-  } else if (topic == topic_key) {
-    taken = keys_.noted(from, body);
-  } else if (topic == topic_quota_released) {
-    taken = quotas_.released(body);
-  } else if (topic == topic_name_released) {
-    taken = claims_.released(body);
-  } else if (topic == topic_resend) {
-    tell_everything(from);
-  } else if (topic == topic_networks && networks_ != nullptr) {
-    taken = networks_->take(from, body);
-  } else if (topic == topic_served && entry_ != nullptr) {
-    taken = entry_->take(from, body);
-  } else if (topic == topic_settings && settings_ != nullptr) {
-    taken = settings_->take(from, body);
-  } else if (topic == topic_forgotten) {
-    taken = forget_host(body);
-  } else if (rescheduling_) {
-    taken = take_rescheduling(from, topic, body);
-  }
+  const auto handler = herd_.events.notice_handlers.find(topic);
+  if (handler == herd_.events.notice_handlers.end()) return;
+  const Result<void> taken = handler->second(from, body);
   if (!taken) {
     herd_.log->debug("notice not understood from={} topic={} error={}", from.short_hex(),
                      loggable(topic), loggable(taken.error().message, 256));
@@ -151,16 +119,8 @@ Result<void> PeerWatcher::forget_host(const std::string& notice) {
     return Error(errc::bad_request, "a forgotten host needs a hostname");
   }
   herd_.nodes.forget(name->get<std::string>());
-  if (herd_.on_forgotten) herd_.on_forgotten(name->get<std::string>());
-  return {};
-}
-
-/// Ignores other topics, which come from newer versions.
-Result<void> PeerWatcher::take_rescheduling(const NodeId& from, const std::string& topic,
-                                            const std::string& body) {
-  if (topic == topic_specification) return rescheduling_->specifications.take(from, body);
-  if (topic == topic_superseded) return rescheduling_->superseded.take(from, body);
-  if (topic == topic_specification_gone) rescheduling_->specifications.forget(from, body);
+  bool was_awaited = false;
+  herd_.events.host_forgotten.emit(name->get<std::string>(), was_awaited);
   return {};
 }
 
@@ -178,7 +138,7 @@ Result<void> PeerWatcher::take_status(const NodeId& from, const std::string& tex
   const bool is_linked_anew =
       known->link_address != status->link_address || known->link_key != status->link_key;
   herd_.nodes.put(from, std::move(*status));
-  if (is_linked_anew && networks_ != nullptr) networks_->hosts_changed();
+  if (is_linked_anew) herd_.events.peer_link_changed.emit();
   told_[from].status = text;
   return {};
 }

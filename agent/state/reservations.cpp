@@ -273,7 +273,7 @@ asio::awaitable<void> Reservations::look_at(std::string id) {
   if (state == states_.end() || known_.contains(id)) co_return;  // Removed or learnt meanwhile.
   if (!response || response->status >= 500) {
     unknown_.insert(id);
-    co_await herd_.clock.sleep_until(herd_.clock.now() + limits::docker_retry);
+    co_await herd_.clock.sleep_for(limits::docker_retry);
     co_return;
   }
   const auto inspection = response->ok() ? parse_json(response->body) : Result<json>(json());

@@ -8,6 +8,9 @@ namespace dockherd::agent {
 
 SettingsExchange::SettingsExchange(Herd& herd, config::SettingsStore* store)
     : herd_(herd), store_(store) {
+  herd.events.peer_needs_state.connect(std::bind_front(&SettingsExchange::tell_sum, this));
+  herd.events.checksums_due.connect(std::bind_front(&SettingsExchange::tell_sum, this));
+  herd.events.on_notice(topic_settings, std::bind_front(&SettingsExchange::take, this));
   show_to_herd();
 }
 

@@ -19,8 +19,10 @@ constexpr std::chrono::milliseconds news_delay{100}, news_delay_per_host{10};
 
 }  // namespace
 
-CardTable::CardTable(const MoveParts& parts, CardCopies& copies)
-    : parts_(parts), herd_(parts.herd), copies_(copies) {
+CardTable::CardTable(Herd& herd, CardCopies& copies) : herd_(herd), copies_(copies) {
+  herd.events.peer_needs_state.connect(std::bind_front(&CardTable::met, this));
+  herd.events.on_notice(
+      topic_cards, [this](const NodeId&, const std::string& body) { return take_notice(body); });
   herd_.tasks.spawn("cards", keep());
 }
 
@@ -60,7 +62,7 @@ void CardTable::learn(Card card) {
   known.heard = herd_.clock.now();
   if (known.card && rank(card) <= rank(*known.card)) return;
   known.card = std::make_shared<const Card>(std::move(card));
-  for (Wakeup* subscriber : subscribers_) subscriber->wake();
+  changed.emit();
 }
 
 void CardTable::announce(Card card, bool is_urgent) {
@@ -74,7 +76,8 @@ void CardTable::announce(Card card, bool is_urgent) {
 }
 
 asio::awaitable<void> CardTable::tell_later() {
-  co_await parts_.pause(news_delay + news_delay_per_host * std::ssize(herd_.nodes.nodes()));
+  co_await herd_.clock.sleep_for(news_delay +
+                                 news_delay_per_host * std::ssize(herd_.nodes.nodes()));
   co_await tell(std::exchange(untold_, {}), std::nullopt);
 }
 
@@ -89,21 +92,24 @@ asio::awaitable<void> CardTable::tell(std::set<std::string> keys, std::optional<
     if (list.empty()) break;
     list += "]";
     peer ? herd_.bus.notify(*peer, topic_cards, list) : herd_.bus.notify_all(topic_cards, list);
-    if (!keys.empty()) co_await parts_.pause(between_notices);
+    if (!keys.empty()) co_await herd_.clock.sleep_for(between_notices);
   }
 }
 
-void CardTable::take_notice(const std::string& topic, const std::string& body) {
-  if (topic != topic_cards) return;
+Result<void> CardTable::take_notice(const std::string& body) {
   const auto cards = parse_json(body);
   const auto ignore = [this](const Error& error) {
     herd_.log->warn("a notice of cards is ignored error={}", loggable(error.message, 256));
   };
-  if (!cards) return ignore(cards.error());
+  if (!cards) {
+    ignore(cards.error());
+    return {};
+  }
   for (const json& each : *cards) {
     auto card = card_from(each, "a card");
     card ? learn(std::move(*card)) : ignore(card.error());
   }
+  return {};
 }
 
 void CardTable::met(const NodeId& peer) {
@@ -125,7 +131,7 @@ asio::awaitable<void> CardTable::keep() {
   }
   co_await tell(std::move(loaded), std::nullopt);
   for (;;) {
-    co_await parts_.pause(cards_look);
+    co_await herd_.clock.sleep_for(cards_look);
     if (known_.empty() && copies_.empty()) continue;
     compare_copies();
     forget_old();

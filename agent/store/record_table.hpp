@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "agent/state/herd.hpp"
 #include "agent/store/replicas.hpp"
-#include "base/wakeup.hpp"
 
 namespace dockherd::agent {
 
@@ -19,7 +19,7 @@ class CardTable {
  public:
   using Version = std::shared_ptr<const Card>;
 
-  CardTable(const MoveParts& parts, CardCopies& copies);
+  CardTable(Herd& herd, CardCopies& copies);
 
   bool empty() const { return known_.empty(); }
   /// Null when there is none, or it was removed.
@@ -33,13 +33,11 @@ class CardTable {
 
   /// Takes a version and tells all agents. Unless it is urgent, a later one may be told instead.
   void announce(Card card, bool is_urgent);
-  /// Is woken by each change; outlives the table's tasks.
-  void subscribe(Wakeup& wakeup) { subscribers_.push_back(&wakeup); }
-
-  void met(const NodeId& peer);
-  /// Counts the calls of met().
+  /// How often this agent has met another. After that, others may have written what it does not
+  /// know.
   std::int64_t meetings() const { return meetings_; }
-  void take_notice(const std::string& topic, const std::string& body);
+
+  Signal<> changed;
 
  private:
   struct Known {
@@ -47,6 +45,8 @@ class CardTable {
     TimePoint heard;
   };
 
+  void met(const NodeId& peer);
+  Result<void> take_notice(const std::string& body);
   void learn(Card card);
   asio::awaitable<void> tell(std::set<std::string> keys, std::optional<NodeId> peer);
   asio::awaitable<void> keep();
@@ -54,14 +54,12 @@ class CardTable {
   void compare_copies();
   void forget_old();
 
-  const MoveParts& parts_;
   Herd& herd_;
   CardCopies& copies_;
   std::map<std::string, Known> known_;
   std::set<std::string> untold_;
   std::map<std::string, TimePoint> met_;  // By hostname.
   std::int64_t meetings_ = 0;
-  std::vector<Wakeup*> subscribers_;
 };
 
 }  // namespace dockherd::agent

@@ -32,6 +32,12 @@ std::set<std::string> voters_of(const std::map<std::string, Card>& votes) {
 
 }  // namespace
 
+CardWriter::CardWriter(Herd& herd, CardTable& table)
+    : herd_(herd), table_(table), writing_(herd.tasks.executor()) {
+  herd.events.peer_needs_state.connect(
+      [this](const NodeId& peer) { forgotten_.erase(herd_.hostname_of(peer)); });
+}
+
 bool CardWriter::leads(const Card& card) const {
   const auto own = written_.find(card.key);
   return own != written_.end() && own->second.stamp == card.stamp &&
@@ -160,12 +166,7 @@ asio::awaitable<Result<void>> CardWriter::commit(Card card, bool is_urgent) {
 
 asio::awaitable<Result<void>> CardWriter::try_change(std::string key, CardEdit edit, bool is_urgent,
                                                      std::vector<std::string> hosts) {
-  // One write of a card at a time.
-  while (!writing_[key].expired()) co_await parts_.pause(std::chrono::milliseconds(2));
-  std::erase_if(writing_, [](const auto& each) { return each.second.expired(); });
-  const auto turn = std::make_shared<bool>();
-  writing_[key] = turn;
-
+  const KeyedMutex::Lock lock = co_await writing_.lock(key);
   const std::int64_t meetings = table_.meetings();
   Result<Card> card = table_.last_of(key);
   const bool goes_on = leads(*card) && !written_[key].is_spent;
@@ -197,7 +198,7 @@ asio::awaitable<Result<void>> CardWriter::change(std::string key, CardEdit edit,
     if (changed || changed.error().code != errc::peer_lost || tries == card_tries ||
         herd_.clock.now() > deadline)
       co_return changed;
-    co_await parts_.pause(std::chrono::milliseconds(herd_.random() % (10u << tries)));
+    co_await herd_.clock.sleep_for(std::chrono::milliseconds(herd_.random() % (10u << tries)));
   }
 }
 

@@ -13,6 +13,7 @@
 
 #include "agent/store/agent_steps.hpp"
 #include "agent/store/record_table.hpp"
+#include "base/keyed_mutex.hpp"
 
 namespace dockherd::agent {
 
@@ -23,8 +24,7 @@ using CardEdit = std::function<Result<void>(json& body)>;
 /// One thread only.
 class CardWriter {
  public:
-  CardWriter(const MoveParts& parts, CardTable& table)
-      : parts_(parts), herd_(parts.herd), table_(table) {}
+  CardWriter(Herd& herd, CardTable& table);
 
   /// Tries for some seconds. `hosts`: those for a new card; empty: any.
   asio::awaitable<Result<void>> change(std::string key, CardEdit edit,
@@ -43,7 +43,6 @@ class CardWriter {
 
   /// The host does not come back, and is not waited for unless it does.
   void forget(const std::string& host) { forgotten_.insert(host); }
-  void met(const std::string& host) { forgotten_.erase(host); }
   bool is_forgotten(const std::string& host) const { return forgotten_.contains(host); }
 
  private:
@@ -58,12 +57,11 @@ class CardWriter {
   std::map<std::string, Card> votes_in(const StepAnswers& answers, bool to_promise);
   Error not_agreed(const Card& card, const StepAnswers& answers, bool to_promise) const;
 
-  const MoveParts& parts_;
   Herd& herd_;
   CardTable& table_;
   std::int64_t term_ = 0;  // The highest that was seen, of any card.
   std::map<std::string, Written> written_;
-  std::map<std::string, std::weak_ptr<bool>> writing_;
+  KeyedMutex writing_;  // One write of a card at a time.
   std::map<std::string, TimePoint> away_since_;
   std::set<std::string> forgotten_;
 };

@@ -5,20 +5,17 @@
 
 #include "agent/store/agent_steps.hpp"
 #include "base/hex.hpp"
-#include "base/own_volumes.hpp"
-#include "trust/ownership.hpp"
 
 namespace dockherd::agent {
 
 namespace {
 
-constexpr const char* card_label = "dockherd.card";
-constexpr const char* card_prefix = "dockherd-card-";
+constexpr LocalKind stored_replicas{"dockherd.card", "dockherd-card-", true};
 
 /// The name of each volume of that card, up to its random end.
 std::string volume_stem(std::string key) {
   std::replace(key.begin(), key.end(), '/', '-');
-  return card_prefix + key + "-";
+  return stored_replicas.prefix + key + "-";
 }
 
 Result<CardCopy> copy_in_label(const std::string& label, const std::string& what) {
@@ -32,28 +29,21 @@ Result<CardCopy> copy_in_label(const std::string& label, const std::string& what
 
 }  // namespace
 
+CardCopies::CardCopies(Herd& herd, const Daemons& daemons)
+    : herd_(herd), local_(daemons, stored_replicas) {}
+
 asio::awaitable<void> CardCopies::load() {
-  Result<std::vector<json>> volumes = Error();
-  for (Duration pause = std::chrono::milliseconds(10); !volumes;
-       pause = std::min<Duration>(2 * pause, std::chrono::milliseconds(500))) {
-    co_await parts_.pause(pause);
-    const HostDaemon own(parts_);
-    if (parts_.herd.own_status().daemon_up) volumes = co_await own.volumes_with(card_label);
-  }
-  for (const json& volume : *volumes) {
-    const json& labels = member_at(volume, {"Labels"});
-    std::string name = find_text(volume, "Name");
-    if (find_text(labels, trust::owner_label) != herd_as_owner || !name.starts_with(card_prefix))
-      continue;
-    auto copy = copy_in_label(find_text(labels, card_label), "the volume " + name);
+  auto entries = co_await local_.load();
+  for (auto& [name, text] : *entries) {
+    auto copy = copy_in_label(text, "the volume " + name);
     if (!copy) {
-      parts_.herd.log->error("a card cannot be read error={}", loggable(copy.error().message, 256));
+      herd_.log->error("a card cannot be read error={}", loggable(copy.error().message, 256));
       unreadable_[name.substr(0, name.rfind('-') + 1)] = copy.error().message;
       continue;
     }
     auto& held = held_[copy->key];
     if (!held) held = std::make_shared<Held>();
-    held->changed = parts_.herd.clock.now();
+    held->changed = herd_.clock.now();
     if (copy->promised > held->copy.promised) {
       held->copy = std::move(*copy);
       held->volume.swap(name);
@@ -66,7 +56,7 @@ asio::awaitable<void> CardCopies::load() {
 std::vector<const Card*> CardCopies::cards(Duration unchanged) const {
   std::vector<const Card*> all;
   for (const auto& [key, held] : held_) {
-    if (!held->copy.card.key.empty() && parts_.herd.clock.now() - held->changed >= unchanged)
+    if (!held->copy.card.key.empty() && herd_.clock.now() - held->changed >= unchanged)
       all.push_back(&held->copy.card);
   }
   return all;
@@ -74,7 +64,7 @@ std::vector<const Card*> CardCopies::cards(Duration unchanged) const {
 
 asio::awaitable<Result<json>> CardCopies::vote(bool takes, Card card) {
   if (card.key.empty()) co_return Error(errc::bad_request, "a card needs a key");
-  if (!is_loaded_ || !parts_.herd.own_status().daemon_up)
+  if (!is_loaded_ || !herd_.own_status().daemon_up)
     co_return Error(errc::daemon_down, "its daemon does not answer");
   if (const auto damage = unreadable_.find(volume_stem(card.key)); damage != unreadable_.end())
     co_return Error(errc::internal, damage->second + " (bring the card's other hosts back)");
@@ -90,7 +80,7 @@ asio::awaitable<Result<json>> CardCopies::vote(bool takes, Card card) {
   if (!yes) co_return answer;
   if (!takes) answer["card"] = held->copy.card;
   held->is_dropped = false;
-  held->changed = parts_.herd.clock.now();
+  held->changed = herd_.clock.now();
   if (auto done = co_await save(held); !done) co_return done.error();
   co_return answer;
 }
@@ -99,8 +89,8 @@ asio::awaitable<Result<json>> CardCopies::vote(bool takes, Card card) {
 asio::awaitable<Result<void>> CardCopies::save(std::shared_ptr<Held> held) {
   for (const std::int64_t wanted = ++held->changes; held->saved < wanted;) {
     if (!held->writing) {
-      held->writing = std::make_shared<SharedEnd>(parts_.herd.tasks.executor());
-      parts_.herd.tasks.spawn("card", write(held));
+      held->writing = std::make_shared<SharedEnd>(herd_.tasks.executor());
+      herd_.tasks.spawn("card", write(held));
     }
     co_await SharedEnd::wait(held->writing);
     if (!held->written) co_return held->written;
@@ -108,15 +98,10 @@ asio::awaitable<Result<void>> CardCopies::save(std::shared_ptr<Held> held) {
   co_return Result<void>();
 }
 
-/// Driver options would keep prunes away. But Docker 20.10 does not start after a power cut has
-/// left their file empty.
 asio::awaitable<void> CardCopies::write(std::shared_ptr<Held> held) {
-  const HostDaemon own(parts_);
   const std::int64_t changes = held->changes;
-  std::string name = volume_stem(held->copy.key) + hex_of(parts_.herd.random());
-  json volume{{"Name", name}, {"Labels", {{card_label, dump_json(held->copy)}}}};
-  trust::set_owner(volume, herd_as_owner);
-  held->written = co_await own.post("/volumes/create", std::move(volume));
+  std::string name = volume_stem(held->copy.key) + hex_of(herd_.random());
+  held->written = co_await local_.write(name, held->copy);
   if (held->written) held->saved = changes;
   if (held->written && !held->is_dropped) held->volume.swap(name);
   if (!name.empty()) held->outdated.push_back(name);
@@ -125,11 +110,9 @@ asio::awaitable<void> CardCopies::write(std::shared_ptr<Held> held) {
 }
 
 asio::awaitable<void> CardCopies::remove_outdated(std::shared_ptr<Held> held) {
-  const HostDaemon own(parts_);
   const std::vector<std::string> names = std::exchange(held->outdated, {});
   for (const std::string& name : names) {
-    if (auto removed = co_await own.remove("/volumes/" + name); !removed)
-      held->outdated.push_back(name);
+    if (auto removed = co_await local_.remove(name); !removed) held->outdated.push_back(name);
   }
 }
 
@@ -140,7 +123,7 @@ void CardCopies::drop(const Card& card) {
   held.copy.card = Card();
   held.is_dropped = true;
   if (!held.volume.empty()) held.outdated.push_back(std::exchange(held.volume, ""));
-  parts_.herd.tasks.spawn("card", remove_outdated(found->second));
+  herd_.tasks.spawn("card", remove_outdated(found->second));
 }
 
 asio::awaitable<void> CardCopies::tidy() {
@@ -148,8 +131,8 @@ asio::awaitable<void> CardCopies::tidy() {
   for (const auto& [key, held] : all) {
     if (!held->outdated.empty()) co_await remove_outdated(held);
     if (!held->copy.card.body.is_null() ||
-        held->copy.card.is_lasting_removal(wall_seconds(parts_.herd)) ||
-        parts_.herd.clock.now() - held->changed < 2 * card_memory)
+        held->copy.card.is_lasting_removal(wall_seconds(herd_)) ||
+        herd_.clock.now() - held->changed < 2 * card_memory)
       continue;
     if (held->is_dropped && held->outdated.empty()) {
       highest_erased_ = std::max(highest_erased_, held->copy.promised);
@@ -164,7 +147,6 @@ asio::awaitable<void> CardCopies::tidy() {
 
 /// Looks for one volume, as a prune removes all.
 asio::awaitable<void> CardCopies::restore() {
-  const HostDaemon own(parts_);
   auto all = held_;
   std::erase_if(all, [](const auto& each) { return each.second->is_dropped; });
   if (all.empty()) co_return;
@@ -172,13 +154,13 @@ asio::awaitable<void> CardCopies::restore() {
   if (next == all.end()) next = all.begin();
   probed_ = next->first;
   if (!next->second->volume.empty()) {
-    const auto probe = co_await own.find("/volumes/" + next->second->volume);
-    if (!probe || !probe->is_null()) co_return;
+    const bool is_missing = co_await local_.is_missing(next->second->volume);
+    if (!is_missing) co_return;
   }
-  const auto volumes = co_await own.volumes_with(card_label);
-  if (!volumes) co_return;
+  const auto entries = co_await local_.list();
+  if (!entries) co_return;
   std::set<std::string> names;
-  for (const json& volume : *volumes) names.insert(find_text(volume, "Name"));
+  for (const LocalEntry& entry : *entries) names.insert(entry.name);
   for (const auto& [key, held] : all) {
     if (!held->is_dropped && !names.contains(held->volume)) co_await save(held);
   }

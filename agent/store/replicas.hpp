@@ -1,5 +1,4 @@
-// The cards that this host holds, each as the label of an empty volume. Labels cannot change, so
-// each version is a new volume.
+// The replicas that this host holds, and its votes as an acceptor in Paxos.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/state/host_daemon.hpp"
+#include "agent/store/local_store.hpp"
 #include "agent/store/record.hpp"
 #include "base/shared_end.hpp"
 
@@ -17,7 +16,7 @@ namespace dockherd::agent {
 /// One thread only.
 class CardCopies {
  public:
-  explicit CardCopies(const MoveParts& parts) : parts_(parts) {}
+  CardCopies(Herd& herd, const Daemons& daemons);
 
   /// Returns when the daemon has told what it has.
   asio::awaitable<void> load();
@@ -49,7 +48,8 @@ class CardCopies {
   asio::awaitable<void> remove_outdated(std::shared_ptr<Held> held);
   asio::awaitable<void> restore();
 
-  const MoveParts& parts_;
+  Herd& herd_;
+  LocalStore local_;
   std::map<std::string, std::shared_ptr<Held>> held_;
   // What is wrong with volumes that cannot be read, by the stem of their names. This host does not
   // vote on those cards, because it does not know what it has promised.

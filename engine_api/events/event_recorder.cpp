@@ -57,7 +57,7 @@ asio::awaitable<void> EventKeeper::follow() {
   for (;;) {
     const bool asked = co_await ask_past();
     if (asked) co_await listen();
-    co_await context_.clock.sleep_until(context_.clock.now() + ask_again_after);
+    co_await context_.clock.sleep_for(ask_again_after);
   }
 }
 

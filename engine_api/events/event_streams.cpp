@@ -220,7 +220,7 @@ asio::awaitable<bool> EventStreams::push(StreamPtr stream, SourcePtr source, std
     const bool taken = stream->merge.push(node.id, event, context_.clock.now());
     stream->wake();
     if (taken) break;
-    co_await context_.clock.sleep_until(context_.clock.now() + look_for_room);
+    co_await context_.clock.sleep_for(look_for_room);
   }
   if (mark) {
     source->caught_up = true;
@@ -235,7 +235,7 @@ asio::awaitable<bool> EventStreams::push(StreamPtr stream, SourcePtr source, std
 /// One task for all streams, so that idle ones cost nothing while the herd stays as it is.
 asio::awaitable<void> EventStreams::watch_nodes() {
   while (!streams_.empty()) {
-    co_await context_.clock.sleep_until(context_.clock.now() + look_for_nodes);
+    co_await context_.clock.sleep_for(look_for_nodes);
     Present present;
     present.nodes = context_.herd.nodes();
     for (const HerdNode& node : present.nodes) present.ids.insert(node.view.id);

@@ -31,7 +31,8 @@ class NodeCaller;
 /// Outlives every request. One thread only.
 struct ApiContext {
   ApiContext(HerdPort& herd_port, http::UpstreamPool& pool, Clock& time, TaskGroup& group,
-             ApiSettings api_settings, Logger logger, const trust::UserBook* book = nullptr)
+             ApiSettings api_settings, Logger logger, const trust::UserBook* book = nullptr,
+             NodeCaller* node_caller = nullptr)
       : herd(herd_port),
         upstreams(pool),
         clock(time),
@@ -39,7 +40,8 @@ struct ApiContext {
         settings(std::move(api_settings)),
         log(std::move(logger)),
         users(book),
-        turns(group.executor()) {}
+        turns(group.executor()),
+        caller(node_caller) {}
 
   HerdPort& herd;
   http::UpstreamPool& upstreams;
@@ -49,7 +51,7 @@ struct ApiContext {
   Logger log;
   const trust::UserBook* users;  ///< Null when the herd has no users.
   Turns turns;                   ///< Splits long work into pieces.
-  NodeCaller* caller = nullptr;  ///< When set, call_node() uses it and not `upstreams`.
+  NodeCaller* caller;            ///< When set, call_node() uses it and not `upstreams`.
 
   TimePoint task_deadline() const { return clock.now() + settings.task_timeout; }
   /// Calendar time, in nanoseconds since 1970.

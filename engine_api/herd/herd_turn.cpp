@@ -15,7 +15,7 @@ asio::awaitable<void> keep_turn(HerdPort& herd, Clock& clock, std::string subjec
                                 std::weak_ptr<TurnTicket> turn) {
   TimePoint claimed = clock.now();
   while (!turn.expired()) {
-    co_await clock.sleep_until(clock.now() + turn_look);
+    co_await clock.sleep_for(turn_look);
     const auto held = turn.lock();
     if (!held || clock.now() - claimed < limits::longest_create / 2) continue;
     held->reset();

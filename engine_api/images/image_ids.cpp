@@ -102,7 +102,7 @@ void ImageIds::start() {
 asio::awaitable<void> ImageIds::follow() {
   for (;;) {
     co_await look();
-    co_await context_.clock.sleep_until(context_.clock.now() + look_every);
+    co_await context_.clock.sleep_for(look_every);
   }
 }
 

@@ -149,7 +149,7 @@ asio::awaitable<SoughtImage> seek_image(ApiContext& context, std::string image) 
   auto turn = co_await try_turn(context.herd, context.clock, context.tasks, subject);
   const bool has_waited = !turn;
   while (!turn) {
-    co_await context.clock.sleep_until(context.clock.now() + turn_look);
+    co_await context.clock.sleep_for(turn_look);
     if (!was_here) sought.is_in_herd = co_await is_here(context, image);
     if (sought.is_in_herd || context.clock.now() >= deadline) co_return sought;
     turn = co_await try_turn(context.herd, context.clock, context.tasks, subject);

@@ -90,7 +90,7 @@ asio::awaitable<void> wait_until_linked(ApiContext& context, std::string name) {
   const TimePoint deadline = context.clock.now() + longest_linking;
   while (context.herd.self().links_networks && !context.herd.is_linked(name) &&
          context.clock.now() < deadline) {
-    co_await context.clock.sleep_until(context.clock.now() + std::chrono::milliseconds(5));
+    co_await context.clock.sleep_for(std::chrono::milliseconds(5));
   }
 }
 
@@ -113,7 +113,7 @@ asio::awaitable<void> wait_for_starting_agents(ApiContext& context) {
   const TimePoint deadline = context.clock.now() + longest_start;
   while (std::ranges::any_of(pool_of(context), &HerdNode::is_linking) &&
          context.clock.now() < deadline)
-    co_await context.clock.sleep_until(context.clock.now() + look_again);
+    co_await context.clock.sleep_for(look_again);
 }
 
 asio::awaitable<Result<NetworkClaim>> claim_network(ApiContext& context, std::string name) {
@@ -125,7 +125,7 @@ asio::awaitable<Result<NetworkClaim>> claim_network(ApiContext& context, std::st
     auto claim = co_await context.herd.claim_name(subject);
     if (claim) co_return *std::move(claim);
     if (context.clock.now() >= deadline) break;
-    co_await context.clock.sleep_until(context.clock.now() + look_again);
+    co_await context.clock.sleep_for(look_again);
   }
   Error busy(errc::docker_refused, "another request is making the network " + name);
   busy.docker_status = 409;

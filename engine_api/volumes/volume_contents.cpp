@@ -60,7 +60,7 @@ asio::awaitable<std::vector<std::optional<VolumeUsages>>> volume_usages(ApiConte
     for (int count = 1;
          answers[i].status == 500 && count < most_counts && context.clock.now() < deadline;
          ++count) {
-      co_await context.clock.sleep_until(context.clock.now() + count_again_after);
+      co_await context.clock.sleep_for(count_again_after);
       answers[i] = co_await call_host(context, hosts[i], call, deadline);
     }
     co_await context.turns.next();

@@ -58,6 +58,7 @@ struct Traffic {
   std::uint64_t datagrams = 0;  ///< A broadcast counts once.
 };
 
+class DaemonModel;
 class MemoryTransport;
 class MemoryDiscovery;
 
@@ -102,6 +103,9 @@ class MemoryNetwork {
   std::function<void(Host from, Host to, bus::Frames& frames)> on_departure;
   /// May change a message that arrives at a host, before the host sees it.
   std::function<void(Host to, bus::Frames& frames)> on_arrival;
+
+  /// The daemons of the hosts whose agents run, for calls that the program makes by HTTP.
+  std::map<std::string, std::pair<Host, DaemonModel*>> daemons;
 
   static std::string endpoint_of(Host host);
 

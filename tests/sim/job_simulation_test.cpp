@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "agent/store/record_writer.hpp"
+#include "agent/store/store.hpp"
 #include "tests/sim/seeds.hpp"
 #include "tests/sim/wired_herd.hpp"
 
@@ -173,8 +173,7 @@ TEST(WorkingHerd, deleting_a_card_without_an_id_leaves_other_jobs_alone) {
   };
   for (const std::string kind : {"job", "cluster"}) {
     asio::co_spawn(
-        host.process().executor(),
-        host.process().node().card_writer().change(kind + "/odd", damage),
+        host.process().executor(), host.process().node().store().change(kind + "/odd", damage),
         [](const std::exception_ptr&, const Result<void>& written) { EXPECT_TRUE(written); });
     simulation.pass(2s);
     EXPECT_TRUE(

@@ -35,10 +35,7 @@ class NetworkedHerd {
           std::make_unique<SimHost>(time_, network_, static_cast<fakes::Host>(i + 1), 1'000 + i));
       SimHost& host = *hosts_.back();
       host.daemon().set_networks(networks_of(host.hostname()));
-      host.start_node = [this, i](SimProcess& process) {
-        process.node().link_networks_by(links_[i]);
-        process.node().start();
-      };
+      host.change_ports = [this, i](agent::NodePorts& ports) { ports.links = &links_[i]; };
       host.change_settings = [i](agent::NodeSettings& settings) {
         settings.link_address = "10.1.0." + std::to_string(i + 1);
       };

@@ -2,7 +2,7 @@
 
 #include <boost/asio/co_spawn.hpp>
 
-#include "agent/store/record_writer.hpp"
+#include "agent/store/store.hpp"
 
 namespace dockherd::sim {
 
@@ -31,8 +31,8 @@ void RegisterSimulation::note_stored(const SimHost& host, const json& volume) {
   host_changes += is_new && !card.former.empty();
 }
 
-asio::awaitable<void> RegisterSimulation::operate(agent::CardWriter& writer, std::string key,
-                                                  int number, Change change) {
+asio::awaitable<void> RegisterSimulation::operate(agent::Store& writer, std::string key, int number,
+                                                  Change change) {
   const agent::CardEdit edit = [&](json& body) -> Result<void> {
     if (body.is_null() && change != Change::create) return Error(errc::not_found, "it is absent");
     auto list = body.is_null() ? std::vector<int>() : body.at("list").get<std::vector<int>>();
@@ -55,7 +55,7 @@ int RegisterSimulation::begin(SimHost& host, const std::string& key, Change chan
   histories_[key].operations[number] = {change == Change::remove, ++moment_};
   world.trace(fmt::format("{} begins on {} for {}", number, host.hostname(), key));
   asio::co_spawn(host.process().executor(),
-                 operate(host.process().node().card_writer(), key, number, change),
+                 operate(host.process().node().store(), key, number, change),
                  [](const std::exception_ptr& failure) {
                    if (failure) std::rethrow_exception(failure);
                  });

@@ -35,8 +35,7 @@ class RegisterSimulation {
   WiredHerd world;
 
  private:
-  asio::awaitable<void> operate(agent::CardWriter& writer, std::string key, int number,
-                                Change change);
+  asio::awaitable<void> operate(agent::Store& writer, std::string key, int number, Change change);
   void note_stored(const SimHost& host, const json& volume);
 
   std::map<std::string, RegisterHistory> histories_;

@@ -20,7 +20,7 @@ fakes::DaemonSettings daemon_settings(const std::string& hostname, std::uint64_t
 
 SimProcess::SimProcess(fakes::VirtualTime& time, fakes::MemoryNetwork& network,
                        fakes::DaemonModel& daemon, fakes::Host number, agent::NodeSettings settings,
-                       const trust::UserBook* users)
+                       const std::function<void(agent::NodePorts&)>& change_ports)
     : time_(time),
       network_(network),
       number_(number),
@@ -30,9 +30,15 @@ SimProcess::SimProcess(fakes::VirtualTime& time, fakes::MemoryNetwork& network,
       docker_(clock_, executor_, daemon,
               fakes::FakeDockerSettings{.random_seed = settings.random_seed ^ 0x5555}),
       transport_(network, context_, number, id_),
-      discovery_(network, context_, number) {
+      discovery_(network, context_, number),
+      hostname_(settings.hostname),
+      caller_(network, number, clock_) {
   time_.add(context_);
-  agent::NodePorts ports{executor_, clock_, transport_, {&discovery_}, docker_, users};
+  agent::NodePorts ports{executor_, clock_, transport_, {&discovery_}, docker_};
+  ports.caller = &caller_;
+  if (change_ports) change_ports(ports);
+  network.daemons[hostname_] = {number, &daemon};
+  settings.daemon_address = settings.agents_address = nowhere;
   node_ = std::make_unique<agent::Node>(std::move(ports), std::move(settings));
 }
 
@@ -42,12 +48,12 @@ SimProcess::~SimProcess() {
   executor_.die();
   clock_.forget_sleepers();
   context_.shutdown();
-  wiring_.reset();
   node_.reset();
 }
 
 void SimProcess::vanish(Ending ending) {
   if (ending == Ending::power_off) network_.power_off(number_);
+  network_.daemons.erase(hostname_);
   time_.remove(context_);
   discovery_.vanish();
   transport_.stop();
@@ -95,11 +101,14 @@ void SimHost::start_agent() {
   settings.longest_act = settings.task_timeout;  // These daemons lose calls.
   settings.random_seed = random_();
   if (change_settings) change_settings(settings);
-  process_ =
-      std::make_unique<SimProcess>(time_, network_, daemon_, number_, std::move(settings), users);
+  process_ = std::make_unique<SimProcess>(time_, network_, daemon_, number_, std::move(settings),
+                                          [this](agent::NodePorts& ports) {
+                                            ports.users = users;
+                                            if (change_ports) change_ports(ports);
+                                          });
   apply_daemon_faults();
   process_->clock().set_wall_offset(clock_offset);
-  start_node ? start_node(*process_) : process_->node().start();
+  process_->node().start();
   time_.touch(process_->context());
 }
 

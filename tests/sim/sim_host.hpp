@@ -12,6 +12,7 @@
 #include "tests/fakes/fake_docker.hpp"
 #include "tests/fakes/memory_network.hpp"
 #include "tests/fakes/virtual_clock.hpp"
+#include "tests/sim/direct_caller.hpp"
 
 namespace dockherd::sim {
 
@@ -29,12 +30,12 @@ struct MadeContainer {
   TimePoint gone = TimePoint::max();
 };
 
-/// One run of an agent: complete, above the ports.
+/// One run of an agent: the node that the program builds, on virtual ports.
 class SimProcess {
  public:
   SimProcess(fakes::VirtualTime& time, fakes::MemoryNetwork& network, fakes::DaemonModel& daemon,
              fakes::Host number, agent::NodeSettings settings,
-             const trust::UserBook* users = nullptr);
+             const std::function<void(agent::NodePorts&)>& change_ports = nullptr);
   ~SimProcess();
   SimProcess(const SimProcess&) = delete;
   SimProcess& operator=(const SimProcess&) = delete;
@@ -46,9 +47,6 @@ class SimProcess {
   /// For what is to run in this process.
   asio::any_io_executor executor() { return executor_; }
   const NodeId& id() const { return id_; }
-
-  /// Keeps what the node is wired to for as long as its coroutines live.
-  void keep(std::shared_ptr<void> wiring) { wiring_ = std::move(wiring); }
 
   /// No more of it is heard; its peers notice as `ending` says.
   void vanish(Ending ending);
@@ -64,8 +62,9 @@ class SimProcess {
   fakes::FakeDocker docker_;
   fakes::MemoryTransport transport_;
   fakes::MemoryDiscovery discovery_;
+  std::string hostname_;
+  DirectCaller caller_;
   std::unique_ptr<agent::Node> node_;
-  std::shared_ptr<void> wiring_;
 };
 
 class SimHost {
@@ -101,8 +100,8 @@ class SimHost {
 
   /// Is given the settings of each agent before it starts.
   std::function<void(agent::NodeSettings&)> change_settings;
-  /// When set, starts each agent's node in place of Node::start().
-  std::function<void(SimProcess&)> start_node;
+  /// The same for its ports.
+  std::function<void(agent::NodePorts&)> change_ports;
   /// How far the wall clock is ahead, for agents that start from now on.
   std::chrono::seconds clock_offset{};
   /// Who may call the agents that start from now on; null: they ask nobody. Outlives them.

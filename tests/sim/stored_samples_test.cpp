@@ -16,6 +16,11 @@ namespace dockherd::sim {
 
 namespace {
 
+std::optional<agent::MoveRecord> move_in(const json& volume) {
+  const auto entry = entry_in(agent::stored_moves, volume);
+  return entry ? record_in(*entry) : std::nullopt;
+}
+
 using namespace std::chrono_literals;
 
 /// Members may be added. One that is renamed, dropped or read differently shows as another change.
@@ -91,12 +96,12 @@ TEST_P(StoredByRelease, every_member_of_its_cards_is_read) {
 TEST_P(StoredByRelease, every_member_of_its_move_record_is_read) {
   std::vector<std::string> moves;
   for (const json& volume : labelled("volumes", "dockherd.move")) {
-    const auto record = agent::record_in(volume);
+    const auto record = move_in(volume);
     if (!record) continue;  // The off switch and the mark on the new host have this label, too.
     const auto fields = [](const json& of) {
       return json::parse(find_text(of.at("Labels"), "dockherd.move"));
     };
-    EXPECT_EQ(changes_but_additions(fields(volume), fields(record_volume(*record))), json::array());
+    EXPECT_EQ(changes_but_additions(fields(volume), stored_form_of(*record)), json::array());
     moves.push_back(record->name + " to " + record->to);
   }
   EXPECT_THAT(moves, testing::ElementsAre("db to host2"));
@@ -132,7 +137,7 @@ TEST_P(StoredByRelease, agents_go_on_with_it) {
               ElementsAre(Pair("host1", true), Pair("host2", true), Pair("host3", false)));
   for (const KeptLinks& links : world.links) EXPECT_EQ(links.connected.size(), 2u);
   for (const auto& [name, volume] : world.volumes["host1"])
-    EXPECT_FALSE(agent::record_in(volume)) << "the move was not ended: " << name;
+    EXPECT_FALSE(move_in(volume)) << "the move was not ended: " << name;
   const json cancel{{"action", "cancel-job"}, {"name", "nightly.ann"}};
   EXPECT_EQ(world.ask(*world.hosts.back(), cancel)["state"], "cancelled");
 }

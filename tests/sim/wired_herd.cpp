@@ -2,15 +2,11 @@
 
 #include <boost/asio/co_spawn.hpp>
 
-#include "agent/node_wiring.hpp"
 #include "tests/sim/seeds.hpp"
 
 namespace dockherd::sim {
 
 namespace {
-
-/// Streams are sent here, and fail at once without leaving this machine.
-constexpr const char* nowhere = "unix:///nonexistent/dockherd-simulation.sock";
 
 class SimCaller final : public engine_api::NodeCaller {
  public:
@@ -73,32 +69,6 @@ class SimCaller final : public engine_api::NodeCaller {
   SimHost& own_;
 };
 
-engine_api::ApiContext api_context(SimProcess& process, http::UpstreamPool& upstreams,
-                                   TaskGroup& tasks, SimCaller& caller) {
-  engine_api::ApiSettings settings;
-  settings.daemon = nowhere;
-  engine_api::ApiContext context(process.node().docker_herd(), upstreams, process.clock(), tasks,
-                                 std::move(settings), get_logger("engine_api"));
-  context.caller = &caller;
-  return context;
-}
-
-/// What agent/agent.cpp builds around a node, without the HTTP servers.
-struct NodeSurroundings {
-  NodeSurroundings(WiredHerd& world, SimHost& host, SimProcess& process)
-      : caller(world, host),
-        tasks(process.executor(), get_logger("agent")),
-        upstreams(process.executor(), process.clock(), tasks),
-        docker_api(api_context(process, upstreams, tasks, caller)),
-        wiring(process.node(), docker_api, &world.links.at(host.number() - 1u), &world.relay) {}
-
-  SimCaller caller;
-  TaskGroup tasks;
-  http::UpstreamPool upstreams;
-  engine_api::DockerService docker_api;
-  agent::NodeWiring wiring;
-};
-
 asio::awaitable<void> execute_as_admin(agent::Node& node, std::string verb,
                                        std::shared_ptr<json> answer) {
   const http_api::Caller admin;
@@ -121,11 +91,13 @@ void WiredHerd::add_host(const std::function<void(agent::NodeSettings&)>& change
   SimHost& added = *hosts.back();
   added.daemon().add_image("shop:2");
   added.daemon().set_networks("[]");
-  added.start_node = [this, &added](SimProcess& process) {
-    process.keep(std::make_shared<NodeSurroundings>(*this, added, process));
-  };
+  added.change_ports =
+      [this, &added, caller = std::make_shared<SimCaller>(*this, added)](agent::NodePorts& ports) {
+        ports.caller = caller.get();
+        ports.links = &links.at(added.number() - 1u);
+        ports.relay = &relay;
+      };
   added.change_settings = [change_settings, &added](agent::NodeSettings& settings) {
-    settings.agents_address = nowhere;
     settings.link_address = "10.0.0." + std::to_string(added.number());
     if (change_settings) change_settings(settings);
   };

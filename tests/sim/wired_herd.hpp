@@ -1,4 +1,4 @@
-// A simulated herd whose nodes are wired as the program's are (agent/node_wiring.hpp), and the
+// A simulated herd whose hosts have volumes, dockherd-net and a proxy, and the
 // faults that it can suffer. Calls to daemons take time, and are lost before or after they have had
 // their effect. Streams fail: containers have no files, and all hosts have all images.
 #pragma once

@@ -2,7 +2,9 @@
 
 #include "agent/controllers/clusters/cluster_host.hpp"
 #include "agent/controllers/clusters/cluster_setup.hpp"
+#include "agent/controllers/workloads/deletion.hpp"
 #include "agent/controllers/workloads/owners.hpp"
+#include "agent/runtime/transfers.hpp"
 #include "base/split.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/images/own_images.hpp"
@@ -26,16 +28,16 @@ std::string state_of(const Cluster& cluster, const ClusterPlan& plan) {
   return plan.missing.empty() ? "ready" : "degraded";
 }
 
-json cluster_row(const WorkParts& parts, const Cluster& cluster, const ClusterView& view,
+json cluster_row(Herd& herd, const Store& store, const Cluster& cluster, const ClusterView& view,
                  const trust::Principal& caller) {
   ClusterPlan plan = plan_cluster(cluster, view);
   if (cluster.deleted != 0) {
     plan.missing.clear();
-    for (const std::string& host : hosts_away(parts, cluster))
+    for (const std::string& host : hosts_away(herd, store, cluster))
       plan.missing.push_back(host + " is away");
   }
-  const std::string stuck = parts.writer.why_stuck(
-      parts.cards.last_of(clusters_prefix + cluster.name), working_hosts(parts.herd));
+  const std::string stuck =
+      store.why_stuck(store.last_of(clusters_prefix + cluster.name), working_hosts(herd));
   for (const std::string& problem : {cluster.problem, stuck}) {
     if (!problem.empty()) plan.missing.insert(plan.missing.begin(), problem);
   }
@@ -67,11 +69,11 @@ json cluster_row(const WorkParts& parts, const Cluster& cluster, const ClusterVi
   return row;
 }
 
-asio::awaitable<Result<json>> list_clusters(const WorkParts& parts, trust::Principal caller,
+asio::awaitable<Result<json>> list_clusters(Herd& herd, const Store& store, trust::Principal caller,
                                             std::optional<std::string> name) {
-  auto cards = parts.cards.all(clusters_prefix);
+  auto cards = store.all(clusters_prefix);
   if (name) {
-    auto card = find_work(parts, caller, clusters_prefix, *name);
+    auto card = find_work(store, caller, clusters_prefix, *name);
     if (!card) co_return card.error();
     cards.assign(1, *card);
   }
@@ -84,35 +86,38 @@ asio::awaitable<Result<json>> list_clusters(const WorkParts& parts, trust::Princ
     cluster ? clusters.push_back(std::move(*cluster))
             : answer["unreadable"].push_back(cluster.error().message);
   }
-  auto views = co_await survey_clusters(parts, clusters);
+  auto views = co_await survey_clusters(herd, store, clusters);
   for (const Cluster& cluster : clusters)
-    answer["clusters"].push_back(cluster_row(parts, cluster, views[cluster.name], caller));
+    answer["clusters"].push_back(cluster_row(herd, store, cluster, views[cluster.name], caller));
   co_return answer;
 }
 
-asio::awaitable<Result<engine_api::FoundContainer>> find_node(const WorkParts& parts,
+asio::awaitable<Result<engine_api::FoundContainer>> find_node(Herd& herd, const Store& store,
+                                                              const Daemons& daemons,
                                                               const Cluster& cluster,
                                                               std::string node) {
   const std::vector asked(1, cluster);
-  auto views = co_await survey_clusters(parts, asked);
+  auto views = co_await survey_clusters(herd, store, asked);
   const ClusterPlan plan = plan_cluster(cluster, views[cluster.name]);
   if (!plan.nodes.contains(node))
     co_return Error(errc::not_found,
                     "no node " + quote_json(node) + " of " + cluster.short_name() + " is there");
-  co_return co_await parts.hosts.find(plan.nodes.at(node).id);
+  co_return co_await daemons.hosts().find(plan.nodes.at(node).id);
 }
 
-asio::awaitable<Result<json>> open_workspace(const WorkParts& parts, Cluster cluster) {
-  const NodeSettings& settings = parts.herd.settings;
+asio::awaitable<Result<json>> open_workspace(Herd& herd, const Store& store, const Daemons& daemons,
+                                             Cluster cluster) {
+  const NodeSettings& settings = herd.settings;
   if (cluster.domain.empty())
     co_return conflict(cluster.short_name() + " has no workspace: create one with --workspace");
   if (!cluster.stopped.empty())
     co_return conflict(cluster.short_name() + " is stopped: start it first");
-  if (!parts.hosts.serves_all_ports())
+  if (!daemons.hosts().serves_all_ports())
     co_return conflict(settings.hostname + " serves no names on the web: see \"dockherd doctor\"");
-  auto workspace = co_await find_node(parts, cluster, std::string(workspace_service) + "-1");
+  auto workspace =
+      co_await find_node(herd, store, daemons, cluster, std::string(workspace_service) + "-1");
   if (!workspace) co_return workspace.error();
-  const auto archive = co_await parts.outside.read_small(workspace->id, token_file);
+  const auto archive = co_await read_small_file(daemons.api(), workspace->id, token_file);
   const auto files = engine_api::files_in(archive ? *archive : std::string_view());
   const auto words =
       split_at(files.empty() ? "" : files.begin()->second.substr(0, longest_token), " \r\n");
@@ -128,30 +133,44 @@ asio::awaitable<Result<json>> open_workspace(const WorkParts& parts, Cluster clu
 }
 
 /// Their home makes the container; without one any host can.
-asio::awaitable<Result<json>> offer_shared_files(const WorkParts& parts, Cluster cluster) {
+asio::awaitable<Result<json>> offer_shared_files(Herd& herd, Cluster cluster) {
   if (cluster.share.empty() || cluster.deleted != 0)
     co_return conflict(cluster.short_name() + " has no shared files");
   const auto agents =
-      parts.herd.nodes.named(cluster.home.empty() ? parts.herd.settings.hostname : cluster.home);
+      herd.nodes.named(cluster.home.empty() ? herd.settings.hostname : cluster.home);
   if (agents.empty())
     co_return Error(errc::peer_lost, "its files are on " + cluster.home + ", which is away");
-  const auto id = co_await ask_step(parts.herd, agents.front(), "offer", cluster,
-                                    parts.herd.settings.new_container_timeout);
+  const auto id = co_await ask_step(herd, agents.front(), "offer", cluster,
+                                    herd.settings.new_container_timeout);
   if (!id) co_return id.error();
   co_return json{{"container", *id}};
 }
 
-asio::awaitable<Result<json>> save_node(const WorkParts& parts, Cluster cluster, Fields& fields,
-                                        trust::Principal caller) {
+asio::awaitable<Result<void>> spread_saved(const HostDaemon& source, std::string image) {
+  std::vector<engine_api::HerdNode> others = source.api().herd.nodes();
+  std::erase_if(others, [&source](const auto& each) {
+    return each.view.name == source.name() || !each.daemon_up;
+  });
+  if (others.empty()) co_return Result<void>();
+  const auto copied =
+      co_await transfer_image(source.api(), source.node(), std::move(others), std::move(image));
+  if (copied) co_return copied;
+  co_return Error(
+      errc::peer_lost,
+      "saved on " + source.name() + ", but not all hosts got the image: " + copied.error().message);
+}
+
+asio::awaitable<Result<json>> save_node(Herd& herd, const Store& store, const Daemons& daemons,
+                                        Cluster cluster, Fields& fields, trust::Principal caller) {
   const std::string image = fields.text("image"),
                     name = fields.has("node") ? fields.text("node") : "node-1";
   fields.expect(!image.empty(), "image", "a name for the image");
   fields.expect(cluster.domain.empty() || name != std::string(workspace_service) + "-1", "node",
                 "another than the workspace, whose token would be in the image");
   if (auto done = fields.verdict(); !done) co_return done.error();
-  auto node = co_await find_node(parts, cluster, name);
+  auto node = co_await find_node(herd, store, daemons, cluster, name);
   if (!node) co_return node.error();
-  const HostDaemon host(parts, node->node);
+  const HostDaemon host = daemons.of(node->node);
   auto container = co_await host.find("/containers/" + node->id + "/json?size=1");
   if (!container) co_return container.error();
   // A commit cannot take labels away.
@@ -163,7 +182,8 @@ asio::awaitable<Result<json>> save_node(const WorkParts& parts, Cluster cluster,
     left_out.push_back(find_text(mount, "Destination"));
   if (!caller.is_admin()) {
     const auto bytes = static_cast<std::int64_t>(amount_at(*container, {"SizeRootFs"}));
-    if (auto done = co_await parts.outside.judge_image(caller.name, image, bytes); !done)
+    if (auto done = co_await engine_api::judge_own_image(daemons.api(), caller.name, image, bytes);
+        !done)
       co_return done.error();
     labels[engine_api::image_maker_label] = caller.name;
   }
@@ -174,47 +194,47 @@ asio::awaitable<Result<json>> save_node(const WorkParts& parts, Cluster cluster,
                              "&tag=" + docker_client::url_encode(tag);
   json config{{"Labels", labels}};
   if (auto done = co_await host.post(target, std::move(config)); !done) co_return done.error();
-  if (auto done = co_await parts.outside.spread_image(host.name(), image); !done)
-    co_return done.error();
+  if (auto done = co_await spread_saved(host, image); !done) co_return done.error();
   co_return json{{"image", image}, {"left_out", left_out}};
 }
 
 }  // namespace
 
-asio::awaitable<Result<json>> serve_cluster_verb(const WorkParts& parts, JobVerbs& jobs,
-                                                 WorkVerb verb, trust::Principal caller) {
+asio::awaitable<Result<json>> ClusterVerbs::serve(WorkVerb verb, trust::Principal caller) {
   Fields fields(verb.fields);
   const std::string& action = verb.action;
   const auto name = fields.has("name") ? std::optional(fields.text("name")) : std::nullopt;
   Result<void> changed;
   if (action == "create-cluster" || action == "up") {
-    changed = co_await set_up_cluster(parts, verb, caller);
+    changed = co_await setup_.set_up(verb, caller);
   } else if (action != "list-clusters") {
-    auto card = find_work(parts, caller, clusters_prefix, name.value_or(""));
+    auto card = find_work(store_, caller, clusters_prefix, name.value_or(""));
     if (!card) co_return card.error();
     if (action == "delete-cluster") {
       std::string id = find_text((*card)->body, "id");
-      if (auto done = co_await jobs.end_jobs_of(std::move(id), true); !done) co_return done.error();
-      co_return co_await delete_work(parts, *card);
+      if (auto done = co_await jobs_.end_jobs_of(std::move(id), true); !done)
+        co_return done.error();
+      co_return co_await delete_work(herd_, store_, *card);
     }
     const auto read = body_of<Cluster>(**card);
     if (!read) co_return read.error();
     const Cluster& cluster = *read;
-    if (action == "open-cluster") co_return co_await open_workspace(parts, cluster);
-    if (action == "cluster-files") co_return co_await offer_shared_files(parts, cluster);
-    if (action == "save-node") co_return co_await save_node(parts, cluster, fields, caller);
+    if (action == "open-cluster")
+      co_return co_await open_workspace(herd_, store_, daemons_, cluster);
+    if (action == "cluster-files") co_return co_await offer_shared_files(herd_, cluster);
+    if (action == "save-node")
+      co_return co_await save_node(herd_, store_, daemons_, cluster, fields, caller);
     const CardEdit turn = editing(cluster, [&](Cluster& now) {
-      action == "start-cluster" ? now.start(parts.now()) : now.stop("on request");
+      action == "start-cluster" ? now.start(wall_seconds(herd_)) : now.stop("on request");
       return Result<void>();
     });
-    if (action == "scale-cluster") changed = co_await scale_cluster(parts, cluster, fields);
-    if (action == "extend-cluster")
-      changed = co_await extend_cluster(parts, cluster, fields, caller);
+    if (action == "scale-cluster") changed = co_await setup_.scale(cluster, fields);
+    if (action == "extend-cluster") changed = co_await setup_.extend(cluster, fields, caller);
     if (action == "start-cluster" || action == "stop-cluster")
-      changed = co_await parts.writer.change((*card)->key, turn);
+      changed = co_await store_.change((*card)->key, turn);
   }
   if (!changed) co_return changed.error();
-  co_return co_await list_clusters(parts, caller, name);
+  co_return co_await list_clusters(herd_, store_, caller, name);
 }
 
 }  // namespace dockherd::agent

@@ -1,11 +1,29 @@
 // The verbs of docs/clusters.md. Any agent answers them by itself.
 #pragma once
 
+#include "agent/controllers/clusters/cluster_setup.hpp"
 #include "agent/controllers/jobs/job_actions.hpp"
 
 namespace dockherd::agent {
 
-asio::awaitable<Result<json>> serve_cluster_verb(const WorkParts& parts, JobVerbs& jobs,
-                                                 WorkVerb verb, trust::Principal caller);
+/// One thread only.
+class ClusterVerbs {
+ public:
+  ClusterVerbs(Herd& herd, Store& store, const Daemons& daemons, QuotaJudge& quotas, JobVerbs& jobs)
+      : herd_(herd),
+        store_(store),
+        daemons_(daemons),
+        jobs_(jobs),
+        setup_(herd, store, daemons, quotas) {}
+
+  asio::awaitable<Result<json>> serve(WorkVerb verb, trust::Principal caller);
+
+ private:
+  Herd& herd_;
+  Store& store_;
+  const Daemons& daemons_;
+  JobVerbs& jobs_;
+  ClusterSetup setup_;
+};
 
 }  // namespace dockherd::agent

@@ -2,11 +2,14 @@
 
 #include <algorithm>
 
+#include "agent/claims/user_rules.hpp"
+#include "agent/controllers/workloads/herd_networks.hpp"
 #include "agent/controllers/workloads/owners.hpp"
 #include "agent/controllers/workloads/shared_time.hpp"
 #include "base/durations.hpp"
 #include "base/parallel.hpp"
 #include "base/text.hpp"
+#include "http_api/responses.hpp"
 
 namespace dockherd::agent {
 
@@ -21,45 +24,52 @@ std::string service_of(const std::string& node) {
   return node.substr(0, node.rfind('-'));
 }
 
-json verb_for(const Cluster& cluster, const NodeChange& change) {
-  json verb{{"action", change.action}};
+Verb verb_for(const Cluster& cluster, const NodeChange& change) {
   const std::string service = service_of(change.node);
-  // A node that is replaced may have a database in an anonymous volume.
-  if (change.action == "shutdown-container")
-    verb["volumes"] = cluster.services.contains(service) && !cluster.nodes().contains(change.node);
-  if (!change.id.empty()) {
-    verb["id"] = change.id;
-    return verb;
+  if (change.action == "create-container") {
+    CreateVerb create;
+    create.overrides.name = cluster.container_of(change.node);
+    json& body = create.body.emplace(cluster.body_of(change.node, service));
+    // So that it goes to the host that has their contents.
+    for (const json& bind : std::exchange(body["HostConfig"]["Binds"], json())) {
+      if (bind.is_string()) create.overrides.run.volumes.push_back(bind.get<std::string>());
+    }
+    return create;
   }
-  verb["name"] = cluster.container_of(change.node);
-  verb["body"] = cluster.body_of(change.node, service);
-  // So that it goes to the host that has their contents.
-  verb["volumes"].swap(verb["body"]["HostConfig"]["Binds"]);
-  return verb;
+  ContainerVerb act;
+  act.ids.push_back(change.id);
+  act.action = change.action == "start-container"  ? ContainerAction::start
+               : change.action == "stop-container" ? ContainerAction::stop
+                                                   : ContainerAction::shutdown;
+  // A node that is replaced may have a database in an anonymous volume.
+  act.volumes = act.action == ContainerAction::shutdown && cluster.services.contains(service) &&
+                !cluster.nodes().contains(change.node);
+  return act;
 }
 
 /// Any host may get a node and be lost before it has said so. A deletion must wait for it then.
-asio::awaitable<Result<void>> note_possible_hosts(const WorkParts& parts, const Cluster& cluster) {
-  const CardEdit edit = editing(cluster, [&parts](Cluster& now) {
-    now.used.merge(working_hosts(parts.herd));
+asio::awaitable<Result<void>> note_possible_hosts(Herd& herd, Store& store,
+                                                  const Cluster& cluster) {
+  const CardEdit edit = editing(cluster, [&herd](Cluster& now) {
+    now.used.merge(working_hosts(herd));
     return Result<void>();
   });
-  co_return co_await parts.writer.change(clusters_prefix + cluster.name, edit);
+  co_return co_await store.change(clusters_prefix + cluster.name, edit);
 }
 
 /// No node is removed for one whose image cannot be had.
-asio::awaitable<Result<void>> fetch_new_images(const WorkParts& parts, const Cluster& cluster,
+asio::awaitable<Result<void>> fetch_new_images(Herd& herd, const Cluster& cluster,
                                                const std::vector<NodeChange>& changes) {
   const auto wanted = cluster.nodes();
   std::set<std::string> services;
   for (const NodeChange& change : changes) {
     if (change.action != "shutdown-container" || !wanted.contains(change.node)) continue;
-    const auto agents = parts.herd.nodes.named(change.host);
+    const auto agents = herd.nodes.named(change.host);
     if (agents.empty() || !services.insert(wanted.at(change.node)).second) continue;
     const json& body = cluster.services.at(wanted.at(change.node)).container;
     json question{{"image", find_text(body, "Image")}};
-    const auto fetched = co_await ask_step(parts.herd, agents.front(), "image", std::move(question),
-                                           parts.herd.settings.new_container_timeout);
+    const auto fetched = co_await ask_step(herd, agents.front(), "image", std::move(question),
+                                           herd.settings.new_container_timeout);
     if (!fetched) co_return of_host(change.node + " stays as it is", fetched.error());
   }
   co_return Result<void>();
@@ -67,29 +77,48 @@ asio::awaitable<Result<void>> fetch_new_images(const WorkParts& parts, const Clu
 
 }  // namespace
 
-void ClusterKeeper::look() {
-  const TimePoint now = parts_.herd.clock.now();
+ClusterKeeper::ClusterKeeper(Herd& herd, Store& store, const Daemons& daemons, Creator& creator,
+                             ContainerService& containers, Keeper& keeper, ControlLoop& loop,
+                             Webhook& webhook, JobBook& book, JobVerbs& jobs)
+    : herd_(herd),
+      store_(store),
+      daemons_(daemons),
+      creator_(creator),
+      containers_(containers),
+      keeper_(keeper),
+      loop_(loop),
+      webhook_(webhook),
+      book_(book),
+      jobs_(jobs) {
+  keeper.watch_records("clusters", [this] { reconcile(); });
+}
+
+void ClusterKeeper::reconcile() {
+  if (!keeper_.is_here()) return;
+  const TimePoint now = herd_.clock.now();
   std::map<std::string, Pace> paces;
-  for (const auto& card : parts_.cards.all(clusters_prefix)) {
+  for (const auto& card : store_.all(clusters_prefix)) {
     const std::string id = find_text(card->body, "id");
     Pace& pace = paces[id] = paces_[id];
     if (const auto wish = static_cast<std::int64_t>(amount_at(card->body, {"wish"}));
-        wish != pace.wish)
+        wish != pace.wish) {
       pace = {wish, now, now};
+      loop_.reset_backoff(card->key);
+    }
     if (amount_at(card->body, {"deleted"}) != 0 || !keeper_.is_sure_of(*card) || now < pace.next ||
-        !keeper_.is_free(card->key))
+        !loop_.is_free(card->key))
       continue;
     pace.next = now + std::clamp<Duration>((now - pace.wished) / 10, quickest_pace, slowest_pace);
     // Lists name one that cannot be read.
     if (auto cluster = body_of<Cluster>(*card); cluster)
-      keeper_.begin(card->key, tend(std::move(*cluster)), std::chrono::seconds(1));
+      loop_.begin(card->key, tend(std::move(*cluster)), std::chrono::seconds(1));
   }
   paces_ = std::move(paces);
 }
 
 asio::awaitable<Result<void>> ClusterKeeper::tend(Cluster cluster) {
   const std::vector asked(1, cluster);
-  auto views = co_await survey_clusters(parts_, asked);
+  auto views = co_await survey_clusters(herd_, store_, asked);
   const ClusterPlan plan = plan_cluster(cluster, views[cluster.name]);
   const std::vector<NodeChange> due = changes_due(cluster, plan);
   std::set<std::string> started;
@@ -101,20 +130,21 @@ asio::awaitable<Result<void>> ClusterKeeper::tend(Cluster cluster) {
   };
   const bool creates = is_due("create-container");
   if (creates) {
-    if (auto done = co_await note_possible_hosts(parts_, cluster); !done) co_return done.error();
+    if (auto done = co_await note_possible_hosts(herd_, store_, cluster); !done)
+      co_return done.error();
   }
   Result<void> applied;
   if (!due.empty()) {
     applied = co_await apply(cluster, due, started);
     // A program that ends at once is not to be seen running.
-    if (is_due("start-container")) co_await parts_.pause(std::chrono::seconds(1));
+    if (is_due("start-container")) co_await herd_.clock.sleep_for(std::chrono::seconds(1));
     if (applied) paces_[cluster.id].next = {};
   }
   const CardEdit edit = editing(cluster, [&](Cluster& now) {
     now.placed = plan.placed;
     // A host that has not answered since the last create may have a node that nobody has seen.
     std::erase_if(now.used, [&](const std::string& host) {
-      return parts_.writer.is_forgotten(host) || (!creates && views[cluster.name].contains(host));
+      return store_.is_forgotten(host) || (!creates && views[cluster.name].contains(host));
     });
     for (const auto& [node, host] : plan.placed) now.used.insert(host);
     if (!now.home.empty()) now.used.insert(now.home);
@@ -131,7 +161,7 @@ asio::awaitable<Result<void>> ClusterKeeper::tend(Cluster cluster) {
     return Result<void>();
   });
   if (json body = cluster; edit(body) && body != json(cluster)) {
-    if (auto done = co_await parts_.writer.change(clusters_prefix + cluster.name, edit); !done)
+    if (auto done = co_await store_.change(clusters_prefix + cluster.name, edit); !done)
       co_return done.error();
   }
   if (auto done = co_await follow_clock(cluster, plan); !done) co_return done.error();
@@ -142,36 +172,32 @@ asio::awaitable<Result<void>> ClusterKeeper::apply(Cluster cluster, std::vector<
                                                    std::set<std::string>& started) {
   if (cluster.stopped.empty()) {
     // The network must be somewhere, and the files served, before a node is placed.
-    const auto home = parts_.herd.nodes.named(cluster.home);
+    const auto home = herd_.nodes.named(cluster.home);
     Result<void> provided;
     if (home.empty()) {
-      provided = co_await parts_.outside.provide_network(cluster.network(), cluster.owner);
-    } else if (auto answer = co_await ask_step(parts_.herd, home.front(), "provide", cluster,
-                                               parts_.herd.settings.new_container_timeout);
+      provided = co_await provide_network(daemons_.api(), cluster.network(), cluster.owner);
+    } else if (auto answer = co_await ask_step(herd_, home.front(), "provide", cluster,
+                                               herd_.settings.new_container_timeout);
                !answer) {
       provided = answer.error();
     }
     if (!provided) co_return provided;
   }
   changes.resize(std::min(changes.size(), nodes_changed_in_a_pass));
-  if (auto done = co_await fetch_new_images(parts_, cluster, changes); !done) co_return done;
-  std::vector<json> verbs;
+  if (auto done = co_await fetch_new_images(herd_, cluster, changes); !done) co_return done;
+  std::vector<Verb> verbs;
   std::size_t at_once = nodes_changed_at_once;
   for (const NodeChange& change : changes) {
     // The first container of a volume decides where the others go.
-    if (member_at(verbs.emplace_back(verb_for(cluster, change)), {"volumes"}).is_array())
-      at_once = 1;
+    const auto* create = std::get_if<CreateVerb>(&verbs.emplace_back(verb_for(cluster, change)));
+    if (create != nullptr && !create->overrides.run.volumes.empty()) at_once = 1;
   }
   const auto answers = std::make_shared<std::vector<Result<json>>>(verbs.size());
-  IndexedTask each = [this, verbs, answers, owner = principal_of(parts_.herd, cluster.owner)](
+  IndexedTask each = [this, verbs, answers, owner = principal_of(herd_, cluster.owner)](
                          std::size_t index) -> asio::awaitable<void> {
-    // The nodes of a user who is gone can still be stopped.
-    const trust::Principal caller =
-        verbs[index]["action"] == "stop-container" ? trust::Principal() : owner;
-    const VerbReply reply = co_await parts_.execute(dump_json(verbs[index]), caller);
-    (*answers)[index] = answer_in(reply.status, reply.body);
+    (*answers)[index] = co_await carry_out(verbs[index], owner);
   };
-  co_await for_each_index(parts_.herd.tasks, "nodes", verbs.size(), at_once, std::move(each));
+  co_await for_each_index(herd_.tasks, "nodes", verbs.size(), at_once, std::move(each));
   Result<void> outcome;
   for (std::size_t i = 0; i < changes.size(); ++i) {
     const auto& answer = (*answers)[i];
@@ -181,18 +207,36 @@ asio::awaitable<Result<void>> ClusterKeeper::apply(Cluster cluster, std::vector<
   co_return outcome;
 }
 
+asio::awaitable<Result<json>> ClusterKeeper::carry_out(Verb verb, trust::Principal owner) {
+  auto* const act = std::get_if<ContainerVerb>(&verb);
+  // The nodes of a user who is gone can still be stopped.
+  if (act != nullptr && act->action == ContainerAction::stop) owner = trust::Principal();
+  if (auto may = may_ask(owner, verb); !may) {
+    const VerbReply refusal = http_api::error_reply(may.error());
+    co_return answer_in(refusal.status, refusal.body);
+  }
+  VerbReply reply(500, "{}");
+  if (act == nullptr) {
+    reply = co_await creator_.create(std::get<CreateVerb>(std::move(verb)), std::move(owner));
+  } else {
+    if (!owner.name.empty()) act->user = std::move(owner);
+    reply = co_await containers_.act(std::move(*act));
+  }
+  co_return answer_in(reply.status, reply.body);
+}
+
 bool ClusterKeeper::is_idle(const Cluster& cluster, const ClusterPlan& plan) {
   if (cluster.idle == 0 || !cluster.stopped.empty() || plan.nodes.size() < plan.placed.size())
     return false;
   if (cluster.fulfilled != cluster.wish && !plan.changes.empty()) return false;  // It is starting.
-  std::int64_t quiet = parts_.now() - cluster.touched;
+  std::int64_t quiet = wall_seconds(herd_) - cluster.touched;
   for (const auto& [name, node] : plan.nodes) {
     if (node.state == "running") quiet = std::min(quiet, node.quiet);
   }
   for (const auto& [name, entry] : book_.read()) {
     const JobProgress& job = entry.job->progress;
     if (entry.job->cluster_id == cluster.id && !job.is_cancelled)
-      quiet = job.ended == 0 ? 0 : std::min(quiet, parts_.now() - job.ended);
+      quiet = job.ended == 0 ? 0 : std::min(quiet, wall_seconds(herd_) - job.ended);
   }
   return quiet >= cluster.idle;
 }
@@ -200,9 +244,9 @@ bool ClusterKeeper::is_idle(const Cluster& cluster, const ClusterPlan& plan) {
 asio::awaitable<Result<void>> ClusterKeeper::follow_clock(Cluster cluster,
                                                           const ClusterPlan& plan) {
   const std::int64_t notice = std::min(cluster.lifetime / 4, longest_notice_seconds);
-  std::int64_t left = cluster.expires - parts_.now();
+  std::int64_t left = cluster.expires - wall_seconds(herd_);
   if (cluster.expires != 0 && left <= (cluster.warned_of == cluster.expires ? 0 : notice)) {
-    const SharedTime time = co_await ask_time(parts_, clusters_prefix + cluster.name);
+    const SharedTime time = co_await ask_time(herd_, store_, clusters_prefix + cluster.name);
     left = cluster.expires - time.earliest;
   }
   const bool expires = cluster.expires != 0 && left <= 0 && cluster.warned_of == cluster.expires;
@@ -213,7 +257,7 @@ asio::awaitable<Result<void>> ClusterKeeper::follow_clock(Cluster cluster,
     if (now.expires != cluster.expires || now.touched != cluster.touched)
       return conflict("its owner has been there");
     if (expires) {
-      now.deleted = parts_.now();
+      now.deleted = wall_seconds(herd_);
       event = "cluster-expired";
       text = "has expired, and is deleted";
     } else if (warns) {
@@ -227,9 +271,9 @@ asio::awaitable<Result<void>> ClusterKeeper::follow_clock(Cluster cluster,
     }
     return {};
   });
-  if (auto done = co_await parts_.writer.change(clusters_prefix + cluster.name, edit); !done)
+  if (auto done = co_await store_.change(clusters_prefix + cluster.name, edit); !done)
     co_return done.error();
-  parts_.herd.log->info("cluster {} name={}", text, cluster.name);
+  herd_.log->info("cluster {} name={}", text, cluster.name);
   webhook_.tell(event, "cluster " + cluster.name + " " + text,
                 {{"id", cluster.id},
                  {"name", cluster.name},

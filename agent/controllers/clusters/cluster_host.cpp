@@ -3,8 +3,10 @@
 #include <utility>
 
 #include "agent/controllers/clusters/shared_files.hpp"
+#include "agent/controllers/workloads/herd_networks.hpp"
 #include "agent/controllers/workloads/tools.hpp"
 #include "agent/runtime/own_containers.hpp"
+#include "agent/store/agent_steps.hpp"
 #include "base/move_names.hpp"
 #include "base/workload_names.hpp"
 
@@ -26,10 +28,26 @@ std::string node_name(const Cluster& cluster, const WorkContainer& container) {
 
 }  // namespace
 
+ClusterHost::ClusterHost(Herd& herd, const Store& store, const Daemons& daemons,
+                         const OwnContainers& own_containers, const Tools& tools,
+                         const WorkContainers& containers, const NetworkService& networks,
+                         ImagePuller& puller, ControlLoop& loop)
+    : herd_(herd),
+      store_(store),
+      daemons_(daemons),
+      own_containers_(own_containers),
+      tools_(tools),
+      containers_(containers),
+      networks_(networks),
+      puller_(puller),
+      idle_(herd, daemons, containers) {
+  loop.add_for_host("cluster files", std::chrono::seconds(1), [this] { reconcile(); });
+}
+
 /// Images pass labels on, and users may set any.
 std::map<std::string, WorkContainer> ClusterHost::containers_of(const Cluster& cluster) const {
   std::map<std::string, WorkContainer> own;
-  for (const auto& [id, each] : parts_.containers) {
+  for (const auto& [id, each] : containers_.all()) {
     if (each.label(cluster_label) != cluster.name ||
         each.label(trust::owner_label) != cluster.owner)
       continue;
@@ -45,7 +63,7 @@ asio::awaitable<Result<void>> ClusterHost::provide_for(const json& body, TimePoi
   if (name.empty() ||
       find_text(member_at(body, {"HostConfig"}), "NetworkMode") != network_of_cluster(name))
     co_return Result<void>();
-  auto cluster = parts_.read<Cluster>(clusters_prefix + name);
+  auto cluster = store_.read<Cluster>(clusters_prefix + name);
   if (!cluster) co_return cluster.error();
   if (cluster->id.empty() || cluster->deleted != 0 ||
       find_text(member_at(body, {"Labels"}), trust::owner_label) != cluster->owner)
@@ -56,20 +74,20 @@ asio::awaitable<Result<void>> ClusterHost::provide_for(const json& body, TimePoi
 asio::awaitable<Result<void>> ClusterHost::provide(Cluster cluster, TimePoint deadline) {
   const auto provision = begin(cluster);
   while (provision->is_under_way) {
-    if (parts_.herd.clock.now() > deadline)
+    if (herd_.clock.now() > deadline)
       co_return Error(errc::not_begun, "the cluster's network and files are not there yet");
-    co_await parts_.pause(provision_look);
+    co_await herd_.clock.sleep_for(provision_look);
   }
   co_return provision->outcome;
 }
 
 asio::awaitable<Result<json>> ClusterHost::fetch_image(std::string image) {
-  const HostDaemon own(parts_);
+  const HostDaemon own = daemons_.own();
   const auto known = co_await own.inspect_image(image);
   if (!known) co_return known.error();
   if (!known->is_null()) co_return json::object();
-  const auto pulled = co_await parts_.executor.puller().pull(image, docker_client::Headers(),
-                                                             parts_.herd.clock.now() + pull_look);
+  const auto pulled =
+      co_await puller_.pull(image, docker_client::Headers(), herd_.clock.now() + pull_look);
   if (pulled) co_return json::object();
   if (pulled.error().code == errc::image_pulling) co_return pulled.error();
   Error missing(errc::docker_refused, "No such image: " + image + ": " + pulled.error().message);
@@ -80,36 +98,36 @@ asio::awaitable<Result<json>> ClusterHost::fetch_image(std::string image) {
 std::shared_ptr<ClusterHost::Provision> ClusterHost::begin(const Cluster& cluster) {
   auto& provision = provisions_[cluster.id];
   if (!provision) provision = std::make_shared<Provision>();
-  provision->needed = parts_.herd.clock.now();
+  provision->needed = herd_.clock.now();
   if (!std::exchange(provision->is_under_way, true))
-    parts_.herd.tasks.spawn("cluster", carry_out(cluster, provision));
+    herd_.tasks.spawn("cluster", carry_out(cluster, provision));
   return provision;
 }
 
 asio::awaitable<void> ClusterHost::carry_out(Cluster cluster,
                                              std::shared_ptr<Provision> provision) {
-  const HostDaemon own(parts_);
+  const HostDaemon own = daemons_.own();
   Result<void> outcome;
   const auto network = co_await own.find("/networks/" + cluster.network());
   if (!network) outcome = network.error();
   if (network && (network->is_null() ||
                   find_text(member_at(*network, {"Labels"}), trust::owner_label) != cluster.owner))
-    outcome = co_await parts_.outside.provide_network(cluster.network(), cluster.owner);
+    outcome = co_await provide_network(daemons_.api(), cluster.network(), cluster.owner);
   if (outcome && !cluster.share.empty()) {
-    const auto is_new = co_await provide_files(parts_, cluster);
+    const auto is_new = co_await provide_files(tools_, cluster);
     if (!is_new) outcome = Error(errc::declined, "no shared files: " + is_new.error().message);
     if (is_new && (*is_new || !provision->has_succeeded)) co_await revive(cluster, *is_new);
   }
   provision->has_succeeded |= outcome.has_value();
   provision->outcome = outcome;
   provision->is_under_way = false;
-  provision->ended = parts_.herd.clock.now();
+  provision->ended = herd_.clock.now();
 }
 
 /// Starts the nodes that Docker could not start without their files. A volume is mounted anew only
 /// when all its containers have stopped.
 asio::awaitable<void> ClusterHost::revive(const Cluster& cluster, bool lost_files) {
-  const HostDaemon own(parts_);
+  const HostDaemon own = daemons_.own();
   const auto containers = containers_of(cluster);
   std::vector<std::string> nodes;
   for (const auto& [id, container] : containers) {
@@ -117,36 +135,36 @@ asio::awaitable<void> ClusterHost::revive(const Cluster& cluster, bool lost_file
     if (!inspection) continue;
     const json& state = member_at(*inspection, {"State"});
     const bool stops = lost_files && member_at(state, {"Running"}) == true;
-    if (stops) co_await act_on(parts_, id, ContainerAction::stop);
+    if (stops) co_await own_containers_.act_on(id, ContainerAction::stop);
     if (!node_name(cluster, container).empty() &&
         (stops || find_text(state, "Error").find(cluster.id) != std::string::npos))
       nodes.push_back(id);
   }
   if (!cluster.stopped.empty()) co_return;
-  for (const std::string& id : nodes) co_await act_on(parts_, id, ContainerAction::start);
+  for (const std::string& id : nodes) co_await own_containers_.act_on(id, ContainerAction::start);
 }
 
 asio::awaitable<void> ClusterHost::withdraw(std::string id, std::shared_ptr<Provision> provision) {
-  co_await withdraw_files(parts_, id);
+  co_await withdraw_files(tools_, id);
   provision->outcome = Error(errc::busy, "the cluster's files were just unmounted");
   provision->is_under_way = false;
   provisions_.erase(id);
 }
 
-void ClusterHost::look() {
-  const TimePoint now = parts_.herd.clock.now();
+void ClusterHost::reconcile() {
+  const TimePoint now = herd_.clock.now();
   std::set<std::string> here;
-  for (const auto& [id, container] : parts_.containers)
+  for (const auto& [id, container] : containers_.all())
     here.insert(clusters_prefix + container.label(cluster_label));
-  for (const auto& card : parts_.cards.all(clusters_prefix)) {
-    const bool is_home = find_text(card->body, "home") == parts_.herd.settings.hostname;
+  for (const auto& card : store_.all(clusters_prefix)) {
+    const bool is_home = find_text(card->body, "home") == herd_.settings.hostname;
     const auto provision = provisions_.find(find_text(card->body, "id"));
     const bool is_known = provision != provisions_.end();
     if (!card->is_sure || amount_at(card->body, {"deleted"}) != 0) continue;
     if (!is_home && !here.contains(card->key)) {
       if (is_known && now - provision->second->needed > files_stay &&
           !std::exchange(provision->second->is_under_way, true))
-        parts_.herd.tasks.spawn("cluster", withdraw(provision->first, provision->second));
+        herd_.tasks.spawn("cluster", withdraw(provision->first, provision->second));
       continue;
     }
     const auto read = body_of<Cluster>(*card);
@@ -169,15 +187,15 @@ ClusterPart ClusterHost::part_of(const Cluster& cluster) const {
     const std::string node = node_name(cluster, each);
     part.is_moving |= node.empty() && !is_task(each.name, each.label(task_label));
     if (node.empty()) continue;
-    part.nodes.push_back({node, id, parts_.herd.settings.hostname, each.label(cluster_node_label),
+    part.nodes.push_back({node, id, herd_.settings.hostname, each.label(cluster_node_label),
                           each.state, each.status, idle_.quiet_seconds(id),
                           std::string(docker_client::health_name(each.health))});
     own.insert(node);
   }
-  if (own.empty() && cluster.home != parts_.herd.settings.hostname) return part;
-  const bool is_linked = parts_.networks.is_linked(cluster.network());
+  if (own.empty() && cluster.home != herd_.settings.hostname) return part;
+  const bool is_linked = networks_.is_linked(cluster.network());
   for (const auto& [node, service] : cluster.nodes()) {
-    if (is_linked ? !parts_.networks.resolves(node, cluster.network()) : !own.contains(node))
+    if (is_linked ? !networks_.resolves(node, cluster.network()) : !own.contains(node))
       part.unresolved.insert(node);
   }
   const auto provision = provisions_.find(cluster.id);
@@ -191,13 +209,13 @@ ClusterPart ClusterHost::part_of(const Cluster& cluster) const {
 }
 
 asio::awaitable<Result<json>> ClusterHost::survey(std::vector<std::string> names) {
-  if (auto done = co_await parts_.hosts.own_list(
-          false, parts_.herd.clock.now() + parts_.herd.settings.task_timeout);
+  if (auto done = co_await daemons_.hosts().own_list(
+          false, herd_.clock.now() + herd_.settings.task_timeout);
       !done)
     co_return done.error();
   json all = json::object();
   for (const std::string& name : names) {
-    const auto cluster = parts_.read<Cluster>(clusters_prefix + name);
+    const auto cluster = store_.read<Cluster>(clusters_prefix + name);
     if (!cluster || cluster->id.empty()) continue;
     ClusterPart part = part_of(*cluster);
     for (SeenNode& node : part.nodes) {
@@ -205,10 +223,10 @@ asio::awaitable<Result<json>> ClusterHost::survey(std::vector<std::string> names
       if (!cluster->stopped.empty() ||
           (!is_coming_up && node.state != "exited" && node.state != "restarting"))
         continue;
-      const HostDaemon own(parts_);
+      const HostDaemon own = daemons_.own();
       const auto inspection = co_await own.inspect(node.id);
       if (!inspection) co_return inspection.error();
-      if (!inspection->is_null()) take_inspection(node, *inspection, parts_.herd.clock.wall_now());
+      if (!inspection->is_null()) take_inspection(node, *inspection, herd_.clock.wall_now());
     }
     all[name] = part;
   }
@@ -219,24 +237,24 @@ asio::awaitable<Result<void>> ClusterHost::clear(Work work) {
   // Names are enough to find what it has, so that one that cannot be read can be deleted.
   Cluster cluster;
   static_cast<Work&>(cluster) = std::move(work);
-  const HostDaemon own(parts_);
+  const HostDaemon own = daemons_.own();
   // A late request must not touch a new cluster of that name.
-  if (const auto now = parts_.read<Work>(clusters_prefix + cluster.name);
+  if (const auto now = store_.read<Work>(clusters_prefix + cluster.name);
       !now || now->id != cluster.id || now->deleted == 0)
     co_return Error(errc::declined, "it has not heard of the deletion");
   while (provisions_.contains(cluster.id) && provisions_[cluster.id]->is_under_way)
-    co_await parts_.pause(provision_look);
+    co_await herd_.clock.sleep_for(provision_look);
   provisions_.erase(cluster.id);
-  if (auto done = co_await parts_.hosts.own_list(
-          false, parts_.herd.clock.now() + parts_.herd.settings.task_timeout);
+  if (auto done = co_await daemons_.hosts().own_list(
+          false, herd_.clock.now() + herd_.settings.task_timeout);
       !done)
     co_return done.error();
   const auto containers = containers_of(cluster);
   for (const auto& [id, container] : containers) {
     if (auto done = co_await own.discard(id); !done) co_return done.error();
   }
-  if (auto done = co_await withdraw_files(parts_, cluster.id); !done) co_return done.error();
-  if (auto done = co_await remove_all_of(parts_, cluster.id); !done) co_return done.error();
+  if (auto done = co_await withdraw_files(tools_, cluster.id); !done) co_return done.error();
+  if (auto done = co_await tools_.remove_all_of(cluster.id); !done) co_return done.error();
   auto network = co_await own.find("/networks/" + cluster.network());
   if (!network) co_return network.error();
   // It stays while other containers are in it.
@@ -245,22 +263,21 @@ asio::awaitable<Result<void>> ClusterHost::clear(Work work) {
   co_return Result<void>();
 }
 
-asio::awaitable<std::map<std::string, ClusterView>> survey_clusters(const WorkParts& parts,
+asio::awaitable<std::map<std::string, ClusterView>> survey_clusters(Herd& herd, const Store& store,
                                                                     std::vector<Cluster> clusters) {
   std::map<std::string, ClusterView> views;
   json names;
   for (const Cluster& cluster : clusters) {
     names.push_back(cluster.name);
     for (const auto& [node, host] : cluster.placed) {
-      if (parts.writer.is_forgotten(host)) views[cluster.name][host].is_forgotten = true;
+      if (store.is_forgotten(host)) views[cluster.name][host].is_forgotten = true;
     }
-    if (parts.writer.is_forgotten(cluster.home))
-      views[cluster.name][cluster.home].is_forgotten = true;
+    if (store.is_forgotten(cluster.home)) views[cluster.name][cluster.home].is_forgotten = true;
   }
   if (names.empty()) co_return views;
   json question{{"names", std::move(names)}};
-  const auto answers = co_await ask_hosts(parts.herd, working_hosts(parts.herd), "survey",
-                                          std::move(question), parts.herd.settings.task_timeout);
+  const auto answers = co_await ask_hosts(herd, working_hosts(herd), "survey", std::move(question),
+                                          herd.settings.task_timeout);
   for (const auto& [host, answer] : answers) {
     if (!answer) continue;
     for (const auto& [name, value] : answer->items()) {

@@ -8,21 +8,27 @@
 
 #include "agent/controllers/clusters/cluster_plan.hpp"
 #include "agent/controllers/clusters/idle_meter.hpp"
+#include "agent/controllers/control_loop.hpp"
+#include "agent/controllers/workloads/tools.hpp"
+#include "agent/controllers/workloads/workload_containers.hpp"
+#include "agent/runtime/own_containers.hpp"
+#include "agent/store/store.hpp"
 
 namespace dockherd::agent {
 
 /// One thread only.
 class ClusterHost {
  public:
-  explicit ClusterHost(const WorkParts& parts) : parts_(parts), idle_(parts) {}
+  ClusterHost(Herd& herd, const Store& store, const Daemons& daemons,
+              const OwnContainers& own_containers, const Tools& tools,
+              const WorkContainers& containers, const NetworkService& networks, ImagePuller& puller,
+              ControlLoop& loop);
 
   /// Before any create. Does nothing unless the container is in a cluster.
   asio::awaitable<Result<void>> provide_for(const json& body, TimePoint deadline);
   asio::awaitable<Result<void>> provide(Cluster cluster, TimePoint deadline);
   /// Fails with image_pulling while it is on its way, and with a 404 when it cannot be had.
   asio::awaitable<Result<json>> fetch_image(std::string image);
-  /// Mounts files again after a boot, unmounts unused ones, and measures who is idle.
-  void look();
   /// A ClusterPart by name, for those of these clusters that it knows.
   asio::awaitable<Result<json>> survey(std::vector<std::string> names);
   asio::awaitable<Result<void>> clear(Work work);
@@ -35,6 +41,8 @@ class ClusterHost {
     TimePoint needed{}, ended{};
   };
 
+  /// Mounts files again after a boot, unmounts unused ones, and measures who is idle.
+  void reconcile();
   std::map<std::string, WorkContainer> containers_of(const Cluster& cluster) const;
   std::shared_ptr<Provision> begin(const Cluster& cluster);
   asio::awaitable<void> carry_out(Cluster cluster, std::shared_ptr<Provision> provision);
@@ -42,13 +50,20 @@ class ClusterHost {
   asio::awaitable<void> withdraw(std::string id, std::shared_ptr<Provision> provision);
   ClusterPart part_of(const Cluster& cluster) const;
 
-  const WorkParts& parts_;
+  Herd& herd_;
+  const Store& store_;
+  const Daemons& daemons_;
+  const OwnContainers& own_containers_;
+  const Tools& tools_;
+  const WorkContainers& containers_;
+  const NetworkService& networks_;
+  ImagePuller& puller_;
   IdleMeter idle_;
   std::map<std::string, std::shared_ptr<Provision>> provisions_;  // By the cluster's id.
 };
 
 /// Asks all hosts. Forgotten hosts that the clusters know count as empty ones.
-asio::awaitable<std::map<std::string, ClusterView>> survey_clusters(const WorkParts& parts,
+asio::awaitable<std::map<std::string, ClusterView>> survey_clusters(Herd& herd, const Store& store,
                                                                     std::vector<Cluster> clusters);
 
 }  // namespace dockherd::agent

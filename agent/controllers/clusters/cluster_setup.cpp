@@ -52,19 +52,19 @@ Result<void> add_workspace(const NodeSettings& settings, const ClusterRequest& r
 }
 
 /// The host that was asked, unless it takes no containers.
-std::string home_for_files(const WorkParts& parts) {
+std::string home_for_files(Herd& herd, const Daemons& daemons) {
   std::string home;
-  for (const engine_api::HerdNode& node : parts.hosts.nodes()) {
+  for (const engine_api::HerdNode& node : daemons.hosts().nodes()) {
     if (node.in_pool && node.daemon_up && node.is_after_0_1 && (home.empty() || node.self))
       home = node.view.name;
   }
-  return home.empty() ? parts.herd.settings.hostname : home;
+  return home.empty() ? herd.settings.hostname : home;
 }
 
 /// `time`: from which its lifetime counts.
-Result<void> take_request(const WorkParts& parts, const ClusterRequest& request,
+Result<void> take_request(Herd& herd, const Daemons& daemons, const ClusterRequest& request,
                           const trust::Principal& caller, std::int64_t time, Cluster& cluster) {
-  const NodeSettings& settings = parts.herd.settings;
+  const NodeSettings& settings = herd.settings;
   auto idle = within_setting(request.idle, settings.cluster_idle, caller, "idle");
   if (!idle) return idle.error();
   auto lifetime = within_setting(request.lifetime, settings.cluster_expire, caller, "expire");
@@ -82,13 +82,13 @@ Result<void> take_request(const WorkParts& parts, const ClusterRequest& request,
   if (!cluster.share.empty() && cluster.secret.empty()) {
     cluster.secret = trust::hash_of(trust::new_token());
     cluster.storage = settings.shared_files;
-    if (cluster.storage.empty()) cluster.used.insert(cluster.home = home_for_files(parts));
+    if (cluster.storage.empty()) cluster.used.insert(cluster.home = home_for_files(herd, daemons));
   }
   // Half of the quota is left for tasks.
   if (cluster.limits.empty())
-    cluster.limits = default_limits(quota_of(parts.herd, cluster.owner),
+    cluster.limits = default_limits(quota_of(herd, cluster.owner),
                                     2 * std::max<std::int64_t>(std::ssize(cluster.nodes()), 2));
-  cluster.start(parts.now());
+  cluster.start(wall_seconds(herd));
   if (!request.starts) cluster.stop("it has not been started yet");
   return {};
 }
@@ -104,33 +104,32 @@ Resources taken_by(const Cluster& cluster) {
 }
 
 /// Refuses what would fail half way.
-asio::awaitable<Result<void>> judge_cluster(const WorkParts& parts, const Cluster& before,
+asio::awaitable<Result<void>> judge_cluster(Herd& herd, QuotaJudge& quotas, const Cluster& before,
                                             const Cluster& after) {
   const Resources old = taken_by(before), all = taken_by(after);
   if (all.containers > most_nodes)
     co_return Error(errc::bad_request,
                     "a cluster has up to " + std::to_string(most_nodes) + " nodes");
   for (const auto& [name, service] : after.services) {
-    if (auto done = judge_container(parts.herd, after.owner, after.body_of(name + "-1", name));
-        !done)
+    if (auto done = judge_container(herd, after.owner, after.body_of(name + "-1", name)); !done)
       co_return done.error();
   }
   const Resources more =
       larger({}, {all.memory_bytes - old.memory_bytes, all.nano_cpus - old.nano_cpus,
                   all.containers - old.containers});
-  if (more == Resources() || quota_of(parts.herd, after.owner).empty()) co_return Result<void>();
-  co_return co_await parts.quotas.has_room(after.owner, more);
+  if (more == Resources() || quota_of(herd, after.owner).empty()) co_return Result<void>();
+  co_return co_await quotas.has_room(after.owner, more);
 }
 
 /// A create would make an empty volume of that name.
-asio::awaitable<Result<void>> check_external(const WorkParts& parts, const ClusterRequest& request,
+asio::awaitable<Result<void>> check_external(const Daemons& daemons, const ClusterRequest& request,
                                              const trust::Principal& caller) {
-  const std::vector<engine_api::HerdNode> nodes = parts.hosts.nodes();
+  const std::vector<engine_api::HerdNode> nodes = daemons.hosts().nodes();
   for (const auto& [key, name] : request.external_volumes) {
     bool exists = false;
     for (auto node = nodes.begin(); node != nodes.end() && !exists; ++node) {
       if (!node->daemon_up) continue;
-      const HostDaemon host(parts, *node);
+      const HostDaemon host = daemons.of(*node);
       const auto volume = co_await host.find("/volumes/" + docker_client::url_encode(name));
       exists = volume && !volume->is_null() &&
                (caller.is_admin() ||
@@ -145,14 +144,13 @@ asio::awaitable<Result<void>> check_external(const WorkParts& parts, const Clust
   co_return Result<void>();
 }
 
-Result<std::vector<Job>> jobs_of(const WorkParts& parts, const ClusterRequest& request,
+Result<std::vector<Job>> jobs_of(Herd& herd, const Store& store, const ClusterRequest& request,
                                  const trust::Principal& caller, const Cluster& cluster) {
   std::vector<Job> jobs;
   for (const auto& [name, asked] : request.jobs) {
-    auto job = prepare_job(parts, caller, name, asked, &cluster);
+    auto job = prepare_job(herd, store, caller, name, asked, &cluster);
     if (!job) return job.error();
-    if (auto done = may_submit(*job, parts.cards.last_of(jobs_prefix + job->name).body, true);
-        !done)
+    if (auto done = may_submit(*job, store.last_of(jobs_prefix + job->name).body, true); !done)
       return done.error();
     job->part_of = cluster.id;
     jobs.push_back(*job);
@@ -162,14 +160,13 @@ Result<std::vector<Job>> jobs_of(const WorkParts& parts, const ClusterRequest& r
 
 }  // namespace
 
-asio::awaitable<Result<void>> set_up_cluster(const WorkParts& parts, WorkVerb verb,
-                                             trust::Principal caller) {
+asio::awaitable<Result<void>> ClusterSetup::set_up(WorkVerb verb, trust::Principal caller) {
   Fields fields(verb.fields);
   const std::string name = fields.name("name");
   const bool starts = !fields.has("start") || fields.flag("start");
   if (auto done = fields.verdict(); !done) co_return done.error();
   auto work =
-      new_work(parts, caller, clusters_prefix, name,
+      new_work(herd_, store_, caller, clusters_prefix, name,
                caller.is_admin() ? most_clusters_of_an_admin : most_clusters_of_an_operator);
   if (!work) co_return work.error();
   const bool is_file = verb.action == "up";
@@ -177,14 +174,14 @@ asio::awaitable<Result<void>> set_up_cluster(const WorkParts& parts, WorkVerb ve
   if (!request) co_return request.error();
   request->starts = starts;
   const std::string key = clusters_prefix + work->name;
-  const auto stored = parts.read<Cluster>(key);
+  const auto stored = store_.read<Cluster>(key);
   if (!stored) co_return stored.error();
   const Cluster& before = *stored;
   Cluster cluster = before;
   if (before.id.empty()) static_cast<Work&>(cluster) = *work;
   if (before.deleted != 0) co_return conflict("the cluster " + name + " is still being deleted");
-  const SharedTime time = co_await ask_time(parts, key);
-  if (auto done = take_request(parts, *request, caller, time.latest, cluster); !done)
+  const SharedTime time = co_await ask_time(herd_, store_, key);
+  if (auto done = take_request(herd_, daemons_, *request, caller, time.latest, cluster); !done)
     co_return done.error();
   cluster.is_of_a_file = is_file;
   const Error exists =
@@ -193,27 +190,28 @@ asio::awaitable<Result<void>> set_up_cluster(const WorkParts& parts, WorkVerb ve
   const bool is_same =
       json(before.services) == json(cluster.services) && before.share == cluster.share;
   if (!before.id.empty() && !(is_file ? before.is_of_a_file : is_same)) co_return exists;
-  if (auto done = co_await check_external(parts, *request, caller); !done) co_return done.error();
-  auto jobs = jobs_of(parts, *request, caller, cluster);
+  if (auto done = co_await check_external(daemons_, *request, caller); !done)
+    co_return done.error();
+  auto jobs = jobs_of(herd_, store_, *request, caller, cluster);
   if (!jobs) co_return jobs.error();
-  if (auto done = co_await judge_cluster(parts, before, cluster); !done) co_return done.error();
+  if (auto done = co_await judge_cluster(herd_, quotas_, before, cluster); !done)
+    co_return done.error();
   const CardEdit update = editing(cluster, [&](Cluster& now) {
-    return take_request(parts, *request, caller, time.latest, now);
+    return take_request(herd_, daemons_, *request, caller, time.latest, now);
   });
   const CardEdit edit = [&](json& body) -> Result<void> {
     if (body.is_null() && before.id.empty()) body = cluster;
     if (find_text(body, "id") != cluster.id) return exists;
     return before.id.empty() ? Result<void>() : update(body);
   };
-  if (auto done = co_await parts.writer.change(key, edit); !done) co_return done.error();
+  if (auto done = co_await store_.change(key, edit); !done) co_return done.error();
   for (const Job& job : *jobs) {
-    if (auto done = co_await submit(parts, job, true); !done) co_return done.error();
+    if (auto done = co_await submit(store_, job, true); !done) co_return done.error();
   }
   co_return Result<void>();
 }
 
-asio::awaitable<Result<void>> scale_cluster(const WorkParts& parts, Cluster cluster,
-                                            Fields& fields) {
+asio::awaitable<Result<void>> ClusterSetup::scale(Cluster cluster, Fields& fields) {
   std::vector<std::string> names;
   for (const auto& [name, service] : cluster.services) {
     if (name != workspace_service || cluster.domain.empty()) names.push_back(name);
@@ -225,32 +223,33 @@ asio::awaitable<Result<void>> scale_cluster(const WorkParts& parts, Cluster clus
   fields.expect(std::count(names.begin(), names.end(), service) > 0, "service",
                 "one of " + join(names));
   if (auto done = fields.verdict(); !done) co_return done.error();
-  const auto scale = [&](Cluster& now) {
+  const auto resize = [&](Cluster& now) {
     if (now.services.contains(service)) now.services[service].replicas = count;
-    now.touched = parts.now();
+    now.touched = wall_seconds(herd_);
     now.renew_wish();
     return Result<void>();
   };
   Cluster after = cluster;
-  scale(after);
-  if (auto done = co_await judge_cluster(parts, cluster, after); !done) co_return done.error();
-  const CardEdit edit = editing(cluster, scale);
-  co_return co_await parts.writer.change(clusters_prefix + cluster.name, edit);
+  resize(after);
+  if (auto done = co_await judge_cluster(herd_, quotas_, cluster, after); !done)
+    co_return done.error();
+  const CardEdit edit = editing(cluster, resize);
+  co_return co_await store_.change(clusters_prefix + cluster.name, edit);
 }
 
-asio::awaitable<Result<void>> extend_cluster(const WorkParts& parts, Cluster cluster,
-                                             Fields& fields, trust::Principal caller) {
+asio::awaitable<Result<void>> ClusterSetup::extend(Cluster cluster, Fields& fields,
+                                                   trust::Principal caller) {
   auto time = within_setting(fields.seconds("expire", cluster.lifetime),
-                             parts.herd.settings.cluster_expire, caller, "expire");
+                             herd_.settings.cluster_expire, caller, "expire");
   if (!time) co_return time.error();
   if (auto done = fields.verdict(); !done) co_return done.error();
-  const SharedTime shared = co_await ask_time(parts, clusters_prefix + cluster.name);
+  const SharedTime shared = co_await ask_time(herd_, store_, clusters_prefix + cluster.name);
   const CardEdit edit = editing(cluster, [&](Cluster& now) {
     now.lifetime = *time;
     now.expires = *time == 0 ? 0 : shared.latest + *time;
     return Result<void>();
   });
-  co_return co_await parts.writer.change(clusters_prefix + cluster.name, edit);
+  co_return co_await store_.change(clusters_prefix + cluster.name, edit);
 }
 
 }  // namespace dockherd::agent

@@ -2,17 +2,29 @@
 // up, scale-cluster and extend-cluster.
 #pragma once
 
+#include "agent/claims/quota_arbiter.hpp"
 #include "agent/controllers/workloads/cluster.hpp"
 #include "agent/controllers/workloads/fields.hpp"
-#include "agent/controllers/workloads/work_parts.hpp"
+#include "agent/state/host_daemon.hpp"
+#include "agent/store/store.hpp"
 
 namespace dockherd::agent {
 
-asio::awaitable<Result<void>> set_up_cluster(const WorkParts& parts, WorkVerb verb,
-                                             trust::Principal caller);
-asio::awaitable<Result<void>> scale_cluster(const WorkParts& parts, Cluster cluster,
-                                            Fields& fields);
-asio::awaitable<Result<void>> extend_cluster(const WorkParts& parts, Cluster cluster,
-                                             Fields& fields, trust::Principal caller);
+/// One thread only.
+class ClusterSetup {
+ public:
+  ClusterSetup(Herd& herd, Store& store, const Daemons& daemons, QuotaJudge& quotas)
+      : herd_(herd), store_(store), daemons_(daemons), quotas_(quotas) {}
+
+  asio::awaitable<Result<void>> set_up(WorkVerb verb, trust::Principal caller);
+  asio::awaitable<Result<void>> scale(Cluster cluster, Fields& fields);
+  asio::awaitable<Result<void>> extend(Cluster cluster, Fields& fields, trust::Principal caller);
+
+ private:
+  Herd& herd_;
+  Store& store_;
+  const Daemons& daemons_;
+  QuotaJudge& quotas_;
+};
 
 }  // namespace dockherd::agent

@@ -16,20 +16,21 @@ constexpr std::uint64_t idle_bytes = 2'048;
 void IdleMeter::watch(const std::string& id, Duration interval) {
   auto& last = samples_[id];
   if (!last) last = std::make_shared<Sample>();
-  if (last->is_asked || parts_.herd.clock.now() - last->asked < interval) return;
+  if (last->is_asked || herd_.clock.now() - last->asked < interval) return;
   last->is_asked = true;
-  last->asked = parts_.herd.clock.now();
-  parts_.herd.tasks.spawn("idle", measure(id, last));
+  last->asked = herd_.clock.now();
+  herd_.tasks.spawn("idle", measure(id, last));
 }
 
 asio::awaitable<void> IdleMeter::measure(std::string id, std::shared_ptr<Sample> last) {
-  const HostDaemon own(parts_);
+  const HostDaemon own = daemons_.own();
   const auto text = co_await own.get("/containers/" + id + "/stats?stream=0&one-shot=1");
   const auto container = co_await own.inspect(id);
   last->is_asked = false;
   const auto stats = docker_client::decode_container_stats(text ? *text : "");
   if (!stats || !container) co_return;
-  Sample now{last->asked, parts_.herd.clock.now(),           last->busy, stats->cpu_nanoseconds,
+  Sample now{last->asked, herd_.clock.now(),
+             last->busy,  stats->cpu_nanoseconds,
              0,           member_at(*container, {"ExecIDs"})};
   for (const auto& network : stats->networks) now.sent += network.transmitted_bytes;
   // A health check is an exec, too, but not the same one twice.
@@ -52,8 +53,8 @@ std::int64_t IdleMeter::quiet_seconds(const std::string& id) const {
 
 void IdleMeter::forget_stopped() {
   std::erase_if(samples_, [this](const auto& each) {
-    return !parts_.containers.contains(each.first) ||
-           parts_.containers.at(each.first).state != "running";
+    return !containers_.all().contains(each.first) ||
+           containers_.all().at(each.first).state != "running";
   });
 }
 

@@ -6,15 +6,16 @@
 #include <map>
 #include <memory>
 #include <string>
-
-#include "agent/controllers/workloads/work_parts.hpp"
+#include "agent/controllers/workloads/workload_containers.hpp"
+#include "agent/state/host_daemon.hpp"
 
 namespace dockherd::agent {
 
 /// One thread only.
 class IdleMeter {
  public:
-  explicit IdleMeter(const WorkParts& parts) : parts_(parts) {}
+  IdleMeter(Herd& herd, const Daemons& daemons, const WorkContainers& containers)
+      : herd_(herd), daemons_(daemons), containers_(containers) {}
 
   /// Measures the container, unless that was done within `interval`.
   void watch(const std::string& id, Duration interval);
@@ -32,7 +33,9 @@ class IdleMeter {
 
   asio::awaitable<void> measure(std::string id, std::shared_ptr<Sample> last);
 
-  const WorkParts& parts_;
+  Herd& herd_;
+  const Daemons& daemons_;
+  const WorkContainers& containers_;
   std::map<std::string, std::shared_ptr<Sample>> samples_;
 };
 

@@ -46,27 +46,27 @@ json mount_body(const Cluster& cluster, const std::string& folder) {
 }
 
 /// Whether it had to be started.
-asio::awaitable<Result<bool>> keep_running(const WorkParts& parts, std::string name, json body) {
-  const HostDaemon own(parts);
+asio::awaitable<Result<bool>> keep_running(const Tools& tools, std::string name, json body) {
+  const HostDaemon own = tools.daemon();
   auto tool = co_await own.inspect(name);
   if (!tool) co_return tool.error();
   if (member_at(*tool, {"State", "Running"}) == true) co_return false;
-  if (auto done = co_await run_tool(parts, std::move(name), std::move(body)); !done)
+  if (auto done = co_await tools.run(std::move(name), std::move(body)); !done)
     co_return done.error();
   co_return true;
 }
 
 /// Also shows whether this host can mount the storage.
-asio::awaitable<Result<void>> make_folder(const WorkParts& parts, const Cluster& cluster,
+asio::awaitable<Result<void>> make_folder(const Tools& tools, const Cluster& cluster,
                                           std::string folder) {
-  const HostDaemon own(parts);
-  const std::string name = tool_name(parts.herd, "storage", cluster.id);
+  const HostDaemon own = tools.daemon();
+  const std::string name = tools.name_for("storage", cluster.id);
   json body = files_tool(cluster, {"make", "/storage" + folder}, name + ":/storage:nocopy",
                          {"DAC_OVERRIDE"});
   if (auto done = co_await own.post("/volumes/create", storage_volume(name, cluster.storage, ""));
       !done)
     co_return done.error();
-  auto made = co_await run_tool(parts, name, std::move(body));
+  auto made = co_await tools.run(name, std::move(body));
   co_await own.discard(name);
   co_await own.remove("/volumes/" + name);
   co_return made;
@@ -87,8 +87,8 @@ json storage_volume(const std::string& name, const std::string& storage,
   return {{"Name", name}, {"DriverOpts", options}};
 }
 
-asio::awaitable<Result<bool>> provide_files(const WorkParts& parts, const Cluster& cluster) {
-  const HostDaemon own(parts);
+asio::awaitable<Result<bool>> provide_files(const Tools& tools, const Cluster& cluster) {
+  const HostDaemon own = tools.daemon();
   const std::string mounts = shared_files_folder + ("/" + cluster.id),
                     folder = "/" + cluster.name + "-" + cluster.id;
   json volume = cluster.storage.empty()
@@ -99,7 +99,7 @@ asio::awaitable<Result<bool>> provide_files(const WorkParts& parts, const Cluste
   if (!known) co_return known.error();
   if (member_at(*known, {"Options"}) != volume["DriverOpts"]) {
     if (!cluster.storage.empty()) {
-      if (auto done = co_await make_folder(parts, cluster, folder); !done) co_return done.error();
+      if (auto done = co_await make_folder(tools, cluster, folder); !done) co_return done.error();
     }
     if (auto done = co_await own.remove("/volumes/" + cluster.files_volume()); !done)
       co_return done.error();
@@ -107,17 +107,17 @@ asio::awaitable<Result<bool>> provide_files(const WorkParts& parts, const Cluste
   }
   if (!cluster.storage.empty()) co_return false;
   if (cluster.home == own.name()) {
-    if (auto done = co_await keep_running(parts, files_server(cluster), server_body(cluster));
+    if (auto done = co_await keep_running(tools, files_server(cluster), server_body(cluster));
         !done)
       co_return done.error();
   }
-  co_return co_await keep_running(parts, tool_name(parts.herd, "mount", cluster.id),
+  co_return co_await keep_running(tools, tools.name_for("mount", cluster.id),
                                   mount_body(cluster, mounts));
 }
 
-asio::awaitable<Result<void>> withdraw_files(const WorkParts& parts, std::string cluster_id) {
-  const HostDaemon own(parts);
-  const std::string name = tool_name(parts.herd, "mount", cluster_id);
+asio::awaitable<Result<void>> withdraw_files(const Tools& tools, std::string cluster_id) {
+  const HostDaemon own = tools.daemon();
+  const std::string name = tools.name_for("mount", cluster_id);
   co_await own.tell(name, "stop");
   co_return co_await own.discard(name);
 }

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "agent/controllers/workloads/cluster.hpp"
-#include "agent/controllers/workloads/work_parts.hpp"
+#include "agent/controllers/workloads/tools.hpp"
 
 namespace dockherd::agent {
 
@@ -13,8 +13,8 @@ namespace dockherd::agent {
 json storage_volume(const std::string& name, const std::string& storage, const std::string& folder);
 
 /// Returns whether the files were mounted anew: then containers that ran before have lost them.
-asio::awaitable<Result<bool>> provide_files(const WorkParts& parts, const Cluster& cluster);
+asio::awaitable<Result<bool>> provide_files(const Tools& tools, const Cluster& cluster);
 /// Unmounts them.
-asio::awaitable<Result<void>> withdraw_files(const WorkParts& parts, std::string cluster_id);
+asio::awaitable<Result<void>> withdraw_files(const Tools& tools, std::string cluster_id);
 
 }  // namespace dockherd::agent

@@ -11,11 +11,14 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr const char* off_prefix = "dockherd-off-";
+constexpr LocalKind stored_switch{move_label, "dockherd-off-", false};
 constexpr std::chrono::milliseconds switch_look{10}, off_look{500};
 constexpr std::size_t guests_at_once = 16;
 
 }  // namespace
+
+HostSwitch::HostSwitch(Herd& herd, const Daemons& daemons, const OwnContainers& own_containers)
+    : herd_(herd), own_containers_(own_containers), local_(daemons, stored_switch) {}
 
 void HostSwitch::start() {
   herd_.may_be_off = true;
@@ -23,24 +26,15 @@ void HostSwitch::start() {
 }
 
 asio::awaitable<void> HostSwitch::read() {
-  const HostDaemon own(parts_);
-  Result<std::vector<json>> marks = Error();
-  int failures = 0;
-  for (Duration pause = switch_look; !marks; pause = std::min<Duration>(2 * pause, off_look)) {
-    co_await parts_.pause(pause);
-    if (!herd_.own_status().daemon_up) continue;
-    marks = co_await own.volumes_with(move_label);
-    // A volume plugin that fails must not keep the host from taking containers.
-    if (marks || ++failures == 3) herd_.may_be_off = false;
-  }
+  // A volume plugin that fails must not keep the host from taking containers.
+  auto marks = co_await local_.load(3);
+  herd_.may_be_off = false;
+  if (!marks) marks = co_await local_.load();
   saved_ = Position::on;
-  for (const json& volume : *marks) {
-    const json& labels = member_at(volume, {"Labels"});
-    const auto state = parse_json(find_text(labels, move_label));
-    // A user's volume has an owner's label, too.
-    if (!state || labels.size() != 1 || !find_text(volume, "Name").starts_with(off_prefix))
-      continue;
-    marks_.insert(find_text(volume, "Name"));
+  for (const LocalEntry& mark : *marks) {
+    const auto state = parse_json(mark.text);
+    if (!state) continue;
+    marks_.insert(mark.name);
     saved_ =
         std::max(saved_, member_at(*state, {"stops"}) == true ? Position::stopped : Position::off);
     for (const json& id : member_at(*state, {"stopped"})) {
@@ -69,7 +63,7 @@ asio::awaitable<void> HostSwitch::turn_to(Position position) {
   if (!std::exchange(is_kept_, true)) herd_.tasks.spawn("host switch", keep());
   const TimePoint deadline = herd_.clock.now() + herd_.settings.task_timeout / 2;
   while (saved_ != wanted_ && herd_.own_status().daemon_up && herd_.clock.now() < deadline)
-    co_await parts_.pause(switch_look);
+    co_await herd_.clock.sleep_for(switch_look);
 }
 
 asio::awaitable<void> HostSwitch::keep() {
@@ -83,7 +77,8 @@ asio::awaitable<void> HostSwitch::keep() {
       if (stopped_.empty()) co_await remove_marks("");
       if (marks_.empty()) saved_ = position;
     }
-    for (int i = 0; i < 10 && wanted_ == position; ++i) co_await parts_.pause(off_look / 5);
+    for (int i = 0; i < 10 && wanted_ == position; ++i)
+      co_await herd_.clock.sleep_for(off_look / 5);
   }
   saved_ = Position::on;
   is_kept_ = false;
@@ -94,7 +89,7 @@ asio::awaitable<void> HostSwitch::keep_off() {
   std::vector<std::string> running;
   const std::size_t known = stopped_.size();
   if (wanted_ == Position::stopped) {
-    const auto containers = co_await own_containers(parts_);
+    const auto containers = co_await own_containers_.list();
     if (!containers) co_return;
     for (const OwnContainer& each : *containers) {
       if (!each.is_guest || !each.runs) continue;
@@ -104,37 +99,32 @@ asio::awaitable<void> HostSwitch::keep_off() {
   }
   bool is_saved = saved_ == wanted_ && stopped_.size() == known && marks_.size() == 1;
   if (is_saved) {
-    const HostDaemon own(parts_);
-    const auto mark = co_await own.find("/volumes/" + *marks_.begin());
-    is_saved = !mark || !mark->is_null();
+    const bool is_missing = co_await local_.is_missing(*marks_.begin());
+    is_saved = !is_missing;
   }
   // A full disk must not keep an owner from stopping the guests.
   if (!is_saved && herd_.own_status().daemon_up) co_await save();
   co_await act_on_all(std::move(running), ContainerAction::stop);
 }
 
-/// Labels cannot be changed, so it is a new volume.
 asio::awaitable<Result<void>> HostSwitch::save() {
-  const HostDaemon own(parts_);
   const Position position = wanted_;
-  const std::string state =
-      dump_json(json{{"stops", position == Position::stopped}, {"stopped", stopped_}});
+  const json state{{"stops", position == Position::stopped}, {"stopped", stopped_}};
   const std::string name =
-      off_prefix + hex_of(fnv1a(herd_.settings.random_seed, state)).substr(0, 12);
-  const json body{{"Name", name}, {"Labels", {{move_label, state}}}};
+      stored_switch.prefix +
+      hex_of(fnv1a(herd_.settings.random_seed, dump_json(state))).substr(0, 12);
   marks_.insert(name);
-  auto done = co_await own.post("/volumes/create", body);
+  auto done = co_await local_.write(name, state);
   if (done) done = co_await remove_marks(name);
   if (done) saved_ = position;
   co_return done;
 }
 
 asio::awaitable<Result<void>> HostSwitch::remove_marks(std::string but) {
-  const HostDaemon own(parts_);
   const std::set<std::string> names = marks_;
   for (const std::string& name : names) {
     if (name == but) continue;
-    if (auto done = co_await own.remove("/volumes/" + name); !done) co_return done;
+    if (auto done = co_await local_.remove(name); !done) co_return done;
     marks_.erase(name);
   }
   co_return Result<void>();
@@ -143,7 +133,7 @@ asio::awaitable<Result<void>> HostSwitch::remove_marks(std::string but) {
 asio::awaitable<void> HostSwitch::act_on_all(std::vector<std::string> ids, ContainerAction action) {
   IndexedTask each = [this, ids, action](std::size_t index) -> asio::awaitable<void> {
     if (!herd_.directory.has(herd_.self(), ids[index])) co_return;
-    const auto done = co_await act_on(parts_, ids[index], action);
+    const auto done = co_await own_containers_.act_on(ids[index], action);
     if (!done)
       herd_.log->warn("{} of a guest has failed id={} error={}", action_name(action),
                       ids[index].substr(0, 12), loggable(done.error().message));

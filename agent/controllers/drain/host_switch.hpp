@@ -1,17 +1,19 @@
 // Keeps a host that is drained or switched off out of the pool over restarts, and its guests
-// stopped where that was asked for. The state is the label of an empty volume.
+// stopped where that was asked for. The state is in the local store.
 #pragma once
 
 #include <set>
 
+#include "agent/runtime/own_containers.hpp"
 #include "agent/state/host_daemon.hpp"
+#include "agent/store/local_store.hpp"
 
 namespace dockherd::agent {
 
 /// Lifecycle: its work runs in herd.tasks. One thread only.
 class HostSwitch {
  public:
-  explicit HostSwitch(const MoveParts& parts) : parts_(parts), herd_(parts.herd) {}
+  HostSwitch(Herd& herd, const Daemons& daemons, const OwnContainers& own_containers);
 
   /// Reads the state, and takes the host out of the pool if it is off.
   void start();
@@ -32,8 +34,9 @@ class HostSwitch {
   asio::awaitable<Result<void>> remove_marks(std::string but);
   asio::awaitable<void> act_on_all(std::vector<std::string> ids, ContainerAction action);
 
-  const MoveParts& parts_;
   Herd& herd_;
+  const OwnContainers& own_containers_;
+  LocalStore local_;
   Position wanted_ = Position::unread, saved_ = Position::unread;
   bool is_kept_ = true;            // read() or keep() runs.
   std::set<std::string> stopped_;  // Ids.

@@ -59,9 +59,8 @@ asio::awaitable<json> ask_for_moves(Herd& herd, MoveOrders orders) {
 
 }  // namespace
 
-asio::awaitable<Result<json>> rebalance(const MoveParts& parts, config::Rebalancing bounds,
-                                        bool dry_run, bool retries) {
-  Herd& herd = parts.herd;
+asio::awaitable<Result<json>> rebalance(Herd& herd, config::Rebalancing bounds, bool dry_run,
+                                        bool retries) {
   const MoveVerb question;
   const json known = co_await list_of_all(herd, question);
   std::set<std::string> failed;
@@ -92,20 +91,27 @@ asio::awaitable<Result<json>> rebalance(const MoveParts& parts, config::Rebalanc
   co_return co_await ask_for_moves(herd, std::move(orders));
 }
 
-asio::awaitable<void> rebalance_at_intervals(const MoveParts& parts) {
-  Herd& herd = parts.herd;
-  // Held until the next time, so that the bounds hold for the whole herd.
-  std::shared_ptr<void> turn;
-  for (;;) {
-    co_await parts.pause(herd.settings.rebalance_interval);
-    turn.reset();
-    if (herd.stopping || !herd.nodes.lost(herd.clock.now()).empty()) continue;
-    turn =
-        co_await engine_api::try_turn(parts.hosts, herd.clock, herd.tasks, "rebalancing the herd");
-    if (!turn) continue;
-    const auto begun = co_await rebalance(parts, herd.settings.rebalance, false, false);
-    if (begun && !begun->empty()) herd.log->info("rebalancing moves={}", begun->size());
-  }
+Rebalancer::Rebalancer(Herd& herd, engine_api::HerdPort& hosts, ControlLoop& loop)
+    : herd_(herd), hosts_(hosts) {
+  const Duration interval = herd.settings.rebalance_interval;
+  if (interval <= Duration()) return;
+  loop.add(
+      "rebalance",
+      [this, &loop, interval] {
+        loop.begin("rebalance", take_turn());
+        return interval;
+      },
+      interval);
+}
+
+asio::awaitable<Result<void>> Rebalancer::take_turn() {
+  turn_.reset();
+  if (herd_.stopping || !herd_.nodes.lost(herd_.clock.now()).empty()) co_return Result<void>();
+  turn_ = co_await engine_api::try_turn(hosts_, herd_.clock, herd_.tasks, "rebalancing the herd");
+  if (!turn_) co_return Result<void>();
+  const auto begun = co_await rebalance(herd_, herd_.settings.rebalance, false, false);
+  if (begun && !begun->empty()) herd_.log->info("rebalancing moves={}", begun->size());
+  co_return Result<void>();
 }
 
 }  // namespace dockherd::agent

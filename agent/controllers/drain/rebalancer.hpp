@@ -1,16 +1,27 @@
 // Evens out the hosts, on request or by itself.
 #pragma once
 
-#include "agent/runtime/replace/move_parts.hpp"
+#include "agent/controllers/control_loop.hpp"
 
 namespace dockherd::agent {
 
 /// Plans and, unless it is a dry run, begins the moves. Returns their rows. `retries`: also
 /// containers whose last move has failed.
-asio::awaitable<Result<json>> rebalance(const MoveParts& parts, config::Rebalancing bounds,
-                                        bool dry_run, bool retries);
+asio::awaitable<Result<json>> rebalance(Herd& herd, config::Rebalancing bounds, bool dry_run,
+                                        bool retries);
 
-/// As the settings say, for ever.
-asio::awaitable<void> rebalance_at_intervals(const MoveParts& parts);
+/// Rebalances at the interval that the settings give, if any. One thread only.
+class Rebalancer {
+ public:
+  Rebalancer(Herd& herd, engine_api::HerdPort& hosts, ControlLoop& loop);
+
+ private:
+  asio::awaitable<Result<void>> take_turn();
+
+  Herd& herd_;
+  engine_api::HerdPort& hosts_;
+  std::shared_ptr<void>
+      turn_;  // Held until the next time, so that the bounds hold for the whole herd.
+};
 
 }  // namespace dockherd::agent

@@ -9,19 +9,29 @@ constexpr std::chrono::minutes rates_again_after{1};
 
 }  // namespace
 
-asio::awaitable<void> BandwidthKeeper::look(TimePoint now) {
+BandwidthKeeper::BandwidthKeeper(Herd& herd, Wards& wards, LinkPort* port, ControlLoop& loop)
+    : herd_(herd), wards_(wards), port_(port), loop_(loop) {
+  loop.add_for_host("bandwidth", std::chrono::seconds(1), [this] { reconcile(); });
+}
+
+void BandwidthKeeper::reconcile() {
   net::LimitRates wanted;
   for (const auto& [id, ward] : wards_.all()) {
     if (ward.care.kilobits == 0) continue;
     if (!ward.addresses.empty()) wanted.limits.push_back({ward.care.kilobits, ward.addresses});
     wards_.warn(id, "bandwidth", ward.runs ? failure_ : "");
   }
-  if (wanted == asked_ && now < again_) co_return;
+  if (wanted != asked_ || herd_.clock.now() >= again_)
+    loop_.begin("bandwidth", apply(std::move(wanted)));
+}
+
+asio::awaitable<Result<void>> BandwidthKeeper::apply(net::LimitRates wanted) {
   asked_ = wanted;
   Result<LinkAnswer> done = Error(errc::not_sent, "this host has no dockherd-net");
   if (port_ != nullptr) done = co_await port_->ask(wanted);
   failure_ = done ? "" : "its limit does not hold: " + done.error().message;
-  again_ = done && wanted.limits.empty() ? TimePoint::max() : now + rates_again_after;
+  again_ = done && wanted.limits.empty() ? TimePoint::max() : herd_.clock.now() + rates_again_after;
+  co_return Result<void>();
 }
 
 }  // namespace dockherd::agent

@@ -1,6 +1,7 @@
 // Has dockherd-net hold containers to the bandwidth that their label says.
 #pragma once
 
+#include "agent/controllers/control_loop.hpp"
 #include "agent/controllers/health/monitored_containers.hpp"
 #include "agent/network/link_port.hpp"
 
@@ -10,13 +11,16 @@ namespace dockherd::agent {
 class BandwidthKeeper {
  public:
   /// `port` is null on a host without dockherd-net.
-  BandwidthKeeper(Wards& wards, LinkPort* port) : wards_(wards), port_(port) {}
-
-  asio::awaitable<void> look(TimePoint now);
+  BandwidthKeeper(Herd& herd, Wards& wards, LinkPort* port, ControlLoop& loop);
 
  private:
+  void reconcile();
+  asio::awaitable<Result<void>> apply(net::LimitRates wanted);
+
+  Herd& herd_;
   Wards& wards_;
   LinkPort* port_;
+  ControlLoop& loop_;
   std::optional<net::LimitRates> asked_;  // Nothing at first: the last agent's limits still hold.
   TimePoint again_{};
   std::string failure_;

@@ -16,6 +16,22 @@ placement::CpuSet cpus_in(const std::filesystem::path& file) {
   return placement::read_cpu_set(text);
 }
 
+asio::awaitable<Result<void>> set_cpusets(Herd& herd, HostDaemon own,
+                                          const placement::ShareLedger& shares) {
+  const auto due = shares.cpusets_due();
+  Result<void> outcome;
+  for (const auto& [id, cpus] : due) {
+    if (!herd.directory.has(herd.self(), id)) continue;  // It is being created.
+    const json body{{"CpusetCpus", cpus}};
+    const auto done = co_await own.tell(id, "update", body);
+    if (done) continue;
+    herd.log->warn("CPUs not set name={} error={}", herd.name_of(id),
+                   loggable(done.error().message));
+    outcome = done;
+  }
+  co_return outcome;
+}
+
 }  // namespace
 
 std::vector<placement::Core> read_cores(const std::filesystem::path& folder) {
@@ -30,21 +46,12 @@ std::vector<placement::Core> read_cores(const std::filesystem::path& folder) {
   return cores;
 }
 
-asio::awaitable<void> keep_cpus_apart(const MoveParts& parts,
-                                      const placement::ShareLedger& shares) {
-  const auto due = shares.cpusets_due();
-  bool has_failed = false;
-  for (const auto& [id, cpus] : due) {
-    if (!parts.herd.directory.has(parts.herd.self(), id)) continue;  // It is being created.
-    const HostDaemon own(parts);
-    const json body{{"CpusetCpus", cpus}};
-    const auto done = co_await own.tell(id, "update", body);
-    if (!done)
-      parts.herd.log->warn("CPUs not set name={} error={}", parts.herd.name_of(id),
-                           loggable(done.error().message));
-    has_failed = has_failed || !done;
-  }
-  if (has_failed) co_await parts.pause(cpus_again_after);
+void keep_cpus_apart(Herd& herd, const Daemons& daemons, const placement::ShareLedger& shares,
+                     ControlLoop& loop) {
+  loop.add_for_host("cpus", std::chrono::seconds(1), [&herd, &daemons, &shares, &loop] {
+    if (!shares.cpusets_due().empty())
+      loop.begin("cpus", set_cpusets(herd, daemons.own(), shares), cpus_again_after);
+  });
 }
 
 }  // namespace dockherd::agent

@@ -2,16 +2,17 @@
 #pragma once
 
 #include <filesystem>
-
-#include "agent/runtime/replace/move_parts.hpp"
+#include "agent/controllers/control_loop.hpp"
+#include "agent/state/host_daemon.hpp"
 
 namespace dockherd::agent {
 
 /// `folder`: /sys/devices/system/cpu. Only CPUs that are online; none when it cannot be read.
 std::vector<placement::Core> read_cores(const std::filesystem::path& folder);
 
-/// Takes containers off the CPUs that others have for themselves, and gives them back those that
-/// are free again.
-asio::awaitable<void> keep_cpus_apart(const MoveParts& parts, const placement::ShareLedger& shares);
+/// Registers the controller that takes containers off the CPUs that others have for themselves, and
+/// gives them back those that are free again.
+void keep_cpus_apart(Herd& herd, const Daemons& daemons, const placement::ShareLedger& shares,
+                     ControlLoop& loop);
 
 }  // namespace dockherd::agent

@@ -6,13 +6,21 @@
 
 namespace dockherd::agent {
 
-asio::awaitable<void> DiskKeeper::look() {
+DiskKeeper::DiskKeeper(Herd& herd, const OwnContainers& own_containers, Wards& wards,
+                       ControlLoop& loop)
+    : herd_(herd), own_containers_(own_containers), wards_(wards), loop_(loop) {
+  loop.add_for_host("disk", herd.settings.disk_interval,
+                    [this] { loop_.begin("disk", measure()); });
+}
+
+asio::awaitable<Result<void>> DiskKeeper::measure() {
+  const TimePoint began = herd_.clock.now();
   const std::map<std::string, Ward> wards = wards_.all();
   const std::set<std::string> warned = std::exchange(beyond_, {});
   std::optional<Result<VolumeSizes>> volumes;
   for (const auto& [id, ward] : wards) {
     const std::int64_t limit = ward.care.disk_bytes;
-    if (limit == 0 || !ward.runs || stopping_.contains(id)) continue;
+    if (limit == 0 || !ward.runs || !loop_.is_free("disk/" + id)) continue;
     const auto usage = co_await usage_of(id, volumes);
     if (!usage) {
       if (warned.contains(id)) beyond_.insert(id);
@@ -28,16 +36,18 @@ asio::awaitable<void> DiskKeeper::look() {
       beyond_.insert(id);
       wards_.warn(id, "disk", text + ": it is stopped at the next look");
     } else {
-      stopping_.insert(id);
-      parts_.herd.tasks.spawn("disk limit", stop(id, text));
+      loop_.begin("disk/" + id, stop(id, text));
     }
   }
+  // A daemon that takes long to walk its disk gets a rest.
+  co_await herd_.clock.sleep_for(3 * (herd_.clock.now() - began));
+  co_return Result<void>();
 }
 
 /// `volumes` is read when it is first needed.
 asio::awaitable<Result<std::uint64_t>> DiskKeeper::usage_of(
     std::string id, std::optional<Result<VolumeSizes>>& volumes) {
-  const HostDaemon own(parts_);
+  const HostDaemon own = own_containers_.daemon();
   const auto inspection = co_await own.find("/containers/" + id + "/json?size=1");
   if (!inspection) co_return inspection.error();
   std::uint64_t bytes = amount_at(*inspection, {"SizeRw"});
@@ -54,12 +64,12 @@ asio::awaitable<Result<std::uint64_t>> DiskKeeper::usage_of(
   co_return bytes;
 }
 
-asio::awaitable<void> DiskKeeper::stop(std::string id, std::string usage) {
-  const auto done = co_await act_on(parts_, id, ContainerAction::stop);
+asio::awaitable<Result<void>> DiskKeeper::stop(std::string id, std::string usage) {
+  const auto done = co_await own_containers_.act_on(id, ContainerAction::stop);
   wards_.warn(
       id, "disk",
       usage + (done ? ": it was stopped" : ", and its stop has failed: " + done.error().message));
-  stopping_.erase(id);
+  co_return done;
 }
 
 }  // namespace dockherd::agent

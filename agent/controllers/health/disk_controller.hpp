@@ -1,7 +1,9 @@
 // Warns of containers that use more disk than their label says, and then stops them.
 #pragma once
 
+#include "agent/controllers/control_loop.hpp"
 #include "agent/controllers/health/monitored_containers.hpp"
+#include "agent/runtime/own_containers.hpp"
 #include "agent/state/host_daemon.hpp"
 
 namespace dockherd::agent {
@@ -9,19 +11,19 @@ namespace dockherd::agent {
 /// One thread only.
 class DiskKeeper {
  public:
-  DiskKeeper(const MoveParts& parts, Wards& wards) : parts_(parts), wards_(wards) {}
-
-  asio::awaitable<void> look();
+  DiskKeeper(Herd& herd, const OwnContainers& own_containers, Wards& wards, ControlLoop& loop);
 
  private:
+  asio::awaitable<Result<void>> measure();
   asio::awaitable<Result<std::uint64_t>> usage_of(std::string id,
                                                   std::optional<Result<VolumeSizes>>& volumes);
-  asio::awaitable<void> stop(std::string id, std::string usage);
+  asio::awaitable<Result<void>> stop(std::string id, std::string usage);
 
-  const MoveParts& parts_;
+  Herd& herd_;
+  const OwnContainers& own_containers_;
   Wards& wards_;
+  ControlLoop& loop_;
   std::set<std::string> beyond_;  // At the last look.
-  std::set<std::string> stopping_;
 };
 
 }  // namespace dockherd::agent

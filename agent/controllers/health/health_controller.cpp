@@ -45,50 +45,56 @@ void Treatment::done(Cure cure) {
   }
 }
 
-void HealthKeeper::look() {
+HealthKeeper::HealthKeeper(Herd& herd, const OwnContainers& own_containers, Wards& wards,
+                           Mover& mover, ControlLoop& loop)
+    : herd_(herd), own_containers_(own_containers), wards_(wards), mover_(mover), loop_(loop) {
+  loop.add_for_host("health", std::chrono::seconds(1), [this] { reconcile(); });
+}
+
+void HealthKeeper::reconcile() {
   const auto is_gone = [this](const auto& each) { return !wards_.all().contains(each.first); };
   std::erase_if(treatments_, is_gone);
   std::erase_if(restarted_, is_gone);
   for (const auto& [id, ward] : wards_.all()) {
-    if (under_way_.contains(id) || ward.serves_a_move) continue;
-    const Cure cure = treatments_[id].due(ward, parts_.herd.clock.now());
+    if (!loop_.is_free("health/" + id) || ward.serves_a_move) continue;
+    const Cure cure = treatments_[id].due(ward, herd_.clock.now());
     if (treatments_[id].restarts() == 0) wards_.warn(id, "health", "");
-    if (cure == Cure::ignore || under_way_.size() >= treated_at_once || mover_.is_busy(id))
-      continue;
-    under_way_.insert(id);
-    parts_.herd.tasks.spawn("unhealthy container", treat(id, cure));
+    if (cure == Cure::ignore || under_way_ >= treated_at_once || mover_.is_busy(id)) continue;
+    ++under_way_;
+    loop_.begin("health/" + id, treat(id, cure));
   }
 }
 
 /// A restart would undo a stop that somebody has begun.
 asio::awaitable<bool> HealthKeeper::is_to_be_treated(std::string id) {
-  const HostDaemon own(parts_);
+  const HostDaemon own = own_containers_.daemon();
   const auto inspection = co_await own.inspect(id);
   if (!inspection || !wards_.all().contains(id) || mover_.is_busy(id)) co_return false;
   const auto signalled = wards_.all().at(id).signalled;
   const bool may_stop =
       signalled > restarted_[id] &&
-      parts_.herd.clock.now() - *signalled < stop_timeout_of(*inspection) + first_cure_pause;
+      herd_.clock.now() - *signalled < stop_timeout_of(*inspection) + first_cure_pause;
   const SeenContainer seen = seen_in(*inspection);
   co_return !may_stop && seen.runs && seen.health == "unhealthy";
 }
 
-asio::awaitable<void> HealthKeeper::treat(std::string id, Cure cure) {
+asio::awaitable<Result<void>> HealthKeeper::treat(std::string id, Cure cure) {
   const bool is_due = co_await is_to_be_treated(id);
   if (is_due) treatments_[id].done(cure);
   if (is_due && cure == Cure::move) {
     wards_.warn(id, "health", "restarts have not helped, so another host is tried");
     MoveStatus wish = mover_.wish(id, wards_.all().at(id).owner);
-    if (!parts_.herd.is_admins(wish.owner)) wish.user = {wish.owner, trust::Role::operator_};
+    if (!herd_.is_admins(wish.owner)) wish.user = {wish.owner, trust::Role::operator_};
     mover_.begin({wish});
   } else if (is_due) {
     wards_.warn(id, "health", "unhealthy: restart " + std::to_string(treatments_[id].restarts()));
-    const auto done = co_await act_on(parts_, id, ContainerAction::restart);
-    restarted_[id] = parts_.herd.clock.now();
+    const auto done = co_await own_containers_.act_on(id, ContainerAction::restart);
+    restarted_[id] = herd_.clock.now();
     if (!done)
       wards_.warn(id, "health", "unhealthy, and its restart has failed: " + done.error().message);
   }
-  under_way_.erase(id);
+  --under_way_;
+  co_return Result<void>();  // Treatment has the pauses between tries.
 }
 
 }  // namespace dockherd::agent

@@ -1,7 +1,9 @@
 // Restarts unhealthy containers with growing pauses, and moves those that restarts do not help.
 #pragma once
 
+#include "agent/controllers/control_loop.hpp"
 #include "agent/controllers/health/monitored_containers.hpp"
+#include "agent/runtime/own_containers.hpp"
 #include "agent/runtime/replace/mover.hpp"
 
 namespace dockherd::agent {
@@ -24,21 +26,22 @@ class Treatment {
 /// One thread only.
 class HealthKeeper {
  public:
-  HealthKeeper(const MoveParts& parts, Wards& wards, Mover& mover)
-      : parts_(parts), wards_(wards), mover_(mover) {}
-
-  void look();
+  HealthKeeper(Herd& herd, const OwnContainers& own_containers, Wards& wards, Mover& mover,
+               ControlLoop& loop);
 
  private:
-  asio::awaitable<void> treat(std::string id, placement::Cure cure);
+  void reconcile();
+  asio::awaitable<Result<void>> treat(std::string id, placement::Cure cure);
   asio::awaitable<bool> is_to_be_treated(std::string id);
 
-  const MoveParts& parts_;
+  Herd& herd_;
+  const OwnContainers& own_containers_;
   Wards& wards_;
   Mover& mover_;
+  ControlLoop& loop_;
   std::map<std::string, Treatment> treatments_;
   std::map<std::string, TimePoint> restarted_;
-  std::set<std::string> under_way_;
+  std::size_t under_way_ = 0;
 };
 
 }  // namespace dockherd::agent

@@ -5,6 +5,18 @@
 
 namespace dockherd::agent {
 
+Wards::Wards(Herd& herd) : herd_(herd) {
+  herd.events.container_listed.connect(std::bind_front(&Wards::listed, this));
+  herd.events.container_removed.connect([this](const std::string& id) {
+    wards_.erase(id);
+    herd_.warnings.erase(id);
+  });
+  herd.events.container_event.connect([this](const docker_client::DockerEvent& event) {
+    if (event.action == "kill" && wards_.contains(event.id))
+      wards_.at(event.id).signalled = herd_.clock.now();
+  });
+}
+
 void Wards::listed(const docker_client::ContainerSummary& summary) {
   const auto has = [&summary](const char* label) { return summary.labels.contains(label); };
   const bool may_be_cured = herd_.settings.unhealthy != placement::Cure::ignore &&
@@ -33,16 +45,6 @@ void Wards::listed(const docker_client::ContainerSummary& summary) {
     }
   }
   if (ward.care.error) warn(summary.id, "label", ward.care.error->message);
-}
-
-void Wards::signalled(const std::string& id) {
-  if (const auto ward = wards_.find(id); ward != wards_.end())
-    ward->second.signalled = herd_.clock.now();
-}
-
-void Wards::removed(const std::string& id) {
-  wards_.erase(id);
-  herd_.warnings.erase(id);
 }
 
 void Wards::warn(const std::string& id, const std::string& kind, const std::string& text) {

@@ -3,7 +3,6 @@
 
 #include <map>
 
-#include "agent/runtime/replace/move_parts.hpp"
 #include "placement/limit_labels.hpp"
 #include "programs/net/requests.hpp"
 
@@ -23,17 +22,15 @@ struct Ward {
 /// One thread only.
 class Wards {
  public:
-  explicit Wards(Herd& herd) : herd_(herd) {}
-
-  void listed(const docker_client::ContainerSummary& summary);
-  void signalled(const std::string& id);
-  void removed(const std::string& id);
+  explicit Wards(Herd& herd);
 
   const std::map<std::string, Ward>& all() const { return wards_; }
   /// For list-warnings and, when it is new, the log. An empty text ends the warning of that kind.
   void warn(const std::string& id, const std::string& kind, const std::string& text);
 
  private:
+  void listed(const docker_client::ContainerSummary& summary);
+
   Herd& herd_;
   std::map<std::string, Ward> wards_;
 };

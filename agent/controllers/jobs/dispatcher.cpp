@@ -2,6 +2,7 @@
 
 #include "agent/controllers/workloads/cluster.hpp"
 #include "agent/controllers/workloads/owners.hpp"
+#include "base/object_text.hpp"
 
 namespace dockherd::agent {
 
@@ -16,9 +17,30 @@ TaskRoom room_in(const trust::Quota& quota) {
 
 }  // namespace
 
+Dispatcher::Dispatcher(Herd& herd, Store& store, Keeper& keeper, ControlLoop& loop, JobBook& book)
+    : herd_(herd),
+      store_(store),
+      keeper_(keeper),
+      loop_(loop),
+      book_(book),
+      controller_(keeper.watch_records("jobs", [this] { reconcile(); })) {
+  // What the host's previous agent has said does not count any more.
+  herd.events.peer_needs_state.connect(
+      [this](const NodeId& peer) { hosts_.erase(herd_.hostname_of(peer)); });
+  herd.events.on_notice(topic_task_ended, [this](const NodeId&, const std::string& body) {
+    task_ended(string_of(body).value_or(""));
+    return Result<void>();
+  });
+}
+
+void Dispatcher::reconcile() {
+  const std::map<std::string, JobBook::Entry> none;
+  look(keeper_.is_here() ? book_.read() : none);
+}
+
 void Dispatcher::task_ended(const std::string& host) {
   if (hosts_.contains(host)) hosts_[host]->next_round = {};
-  keeper_.news().wake();
+  controller_.wake();
 }
 
 JobProgress Dispatcher::with_outcomes(const Job& job) {
@@ -32,7 +54,7 @@ JobProgress Dispatcher::with_outcomes(const Job& job) {
   for (const Attempt& attempt : job.progress.running) {
     const bool is_silent =
         now - heard_.try_emplace(attempt.host, now).first->second > herd_.settings.lost_task_after;
-    if (parts_.writer.is_forgotten(attempt.host) ||
+    if (store_.is_forgotten(attempt.host) ||
         (is_silent && (!job.holds_lost || progress.is_cancelled)))
       progress.finish({TaskEnd::lost, "its host was lost", -1, "", attempt}, job.retries);
   }
@@ -51,7 +73,7 @@ std::string Dispatcher::hold_on(const Job& job, JobProgress& progress,
   }
   progress.is_released = true;
   if (job.cluster.empty()) return "";
-  const auto card = parts_.cards.find(clusters_prefix + job.cluster);
+  const auto card = store_.find(clusters_prefix + job.cluster);
   if (!card || find_text(card->body, "id") != job.cluster_id ||
       amount_at(card->body, {"deleted"}) != 0)
     return "its cluster is deleted";
@@ -87,26 +109,26 @@ void Dispatcher::look(const std::map<std::string, JobBook::Entry>& jobs) {
   for (const auto& job : open) {
     queue.push_back({job, with_outcomes(*job)});
     JobProgress& progress = queue.back().progress;
-    progress.why = parts_.writer.why_stuck(*jobs.at(job->name).card, present);
+    progress.why = store_.why_stuck(*jobs.at(job->name).card, present);
     is_cut_off = is_cut_off && !progress.why.empty();
     if (progress.why.empty()) progress.why = hold_on(*job, progress, jobs);
     quotas.emplace(job->owner, room_in(quota_of(herd_, job->owner)));
   }
   if (is_cut_off) return heard_.clear();  // The others' silence means nothing.
-  hand_out(queue, reports, std::move(quotas), parts_.now());
+  hand_out(queue, reports, std::move(quotas), wall_seconds(herd_));
   for (QueuedJob& next : queue) {
     JobProgress& progress = next.progress;
     const std::string key = jobs_prefix + next.job->name;
     if (progress.running.empty() && (progress.left() == 0 || progress.is_cancelled)) {
-      progress.ended = parts_.now();
+      progress.ended = wall_seconds(herd_);
       progress.is_told = herd_.settings.webhook.empty();
       progress.why.clear();
     }
-    if (progress == next.job->progress || !keeper_.is_free(key) ||
-        !parts_.writer.leads(*jobs.at(next.job->name).card))
+    if (progress == next.job->progress || !loop_.is_free(key) ||
+        !store_.leads(*jobs.at(next.job->name).card))
       continue;
     being_written_[next.job->id] = progress;
-    keeper_.begin(key, write(std::move(next)));
+    loop_.begin(key, write(std::move(next)));
   }
 }
 
@@ -122,8 +144,7 @@ asio::awaitable<Result<void>> Dispatcher::write(QueuedJob next) {
     body["used"] = now->used;
     return {};
   };
-  auto written =
-      co_await parts_.writer.try_change(jobs_prefix + job.name, edit, next.progress.ended != 0);
+  auto written = co_await store_.try_change(jobs_prefix + job.name, edit, next.progress.ended != 0);
   being_written_.erase(job.id);
   if (written && next.progress.ended != 0)
     herd_.log->info("job ended name={} tasks={} failed={}", job.name, job.tasks,
@@ -176,7 +197,7 @@ asio::awaitable<void> Dispatcher::round(NodeId node, std::string name, std::shar
                       loggable(report.error().message, 256));
     }
   }
-  keeper_.news().wake();
+  controller_.wake();
 }
 
 }  // namespace dockherd::agent

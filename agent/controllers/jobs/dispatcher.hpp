@@ -10,21 +10,14 @@
 
 #include "agent/controllers/jobs/job_book.hpp"
 #include "agent/controllers/jobs/queue.hpp"
-#include "agent/controllers/workloads/deletion.hpp"
+#include "agent/controllers/leader.hpp"
 
 namespace dockherd::agent {
 
 /// One thread only.
 class Dispatcher {
  public:
-  Dispatcher(const WorkParts& parts, Keeper& keeper)
-      : parts_(parts), herd_(parts.herd), keeper_(keeper) {}
-
-  /// With no jobs when this agent is not the keeper.
-  void look(const std::map<std::string, JobBook::Entry>& jobs);
-  void task_ended(const std::string& host);
-  /// What the host's agent before has said does not count any more.
-  void met(const std::string& host) { hosts_.erase(host); }
+  Dispatcher(Herd& herd, Store& store, Keeper& keeper, ControlLoop& loop, JobBook& book);
 
  private:
   struct Host {
@@ -34,6 +27,9 @@ class Dispatcher {
     bool is_asked = false;
   };
 
+  void reconcile();
+  void look(const std::map<std::string, JobBook::Entry>& jobs);
+  void task_ended(const std::string& host);
   JobProgress with_outcomes(const Job& job);
   std::string hold_on(const Job& job, JobProgress& progress,
                       const std::map<std::string, JobBook::Entry>& jobs) const;
@@ -41,9 +37,12 @@ class Dispatcher {
   asio::awaitable<void> round(NodeId node, std::string name, std::shared_ptr<Host> host);
   asio::awaitable<Result<void>> write(QueuedJob next);
 
-  const WorkParts& parts_;
   Herd& herd_;
+  Store& store_;
   Keeper& keeper_;
+  ControlLoop& loop_;
+  JobBook& book_;
+  ControlLoop::Controller& controller_;
   std::map<std::string, std::shared_ptr<Host>> hosts_;
   std::map<std::string, TimePoint> heard_;            // By host.
   std::map<std::string, JobProgress> being_written_;  // By the job's id.

@@ -4,6 +4,7 @@
 #include "agent/controllers/jobs/job_fields.hpp"
 #include "agent/controllers/jobs/job_request.hpp"
 #include "agent/controllers/jobs/schedule.hpp"
+#include "agent/controllers/workloads/deletion.hpp"
 #include "agent/controllers/workloads/owners.hpp"
 
 namespace dockherd::agent {
@@ -24,10 +25,10 @@ json JobVerbs::row(const Card& card, const Job& job, const trust::Principal& cal
   }
   if (why.empty() && job.state() == "waiting") why = "it has just been submitted";
   if (const std::vector<std::string> away =
-          job.deleted == 0 ? std::vector<std::string>() : hosts_away(parts_, job);
+          job.deleted == 0 ? std::vector<std::string>() : hosts_away(herd_, store_, job);
       !away.empty())
     why = "it has files on " + away.front() + ", which is away";
-  if (std::string stuck = parts_.writer.why_stuck(card, present);
+  if (std::string stuck = store_.why_stuck(card, present);
       !stuck.empty() && job.progress.ended == 0)
     why = std::move(stuck);
   json shown = row_of(job, caller);
@@ -38,7 +39,7 @@ json JobVerbs::row(const Card& card, const Job& job, const trust::Principal& cal
                 {"cluster", job.cluster},
                 {"priority", job.priority},
                 {"schedule", job.schedule},
-                {"next", schedule ? schedule->next_after(parts_.now()) : 0},
+                {"next", schedule ? schedule->next_after(wall_seconds(herd_)) : 0},
                 {"expires", job.progress.ended == 0
                                 ? 0
                                 : job.progress.ended + std::chrono::seconds(jobs_stay).count()}});
@@ -47,9 +48,9 @@ json JobVerbs::row(const Card& card, const Job& job, const trust::Principal& cal
 
 json JobVerbs::list(const trust::Principal& caller) {
   json answer{{"jobs", json::array()}, {"keeper", keeper_.host()}};
-  const std::set<std::string> present = working_hosts(parts_.herd);
+  const std::set<std::string> present = working_hosts(herd_);
   const auto& readable = book_.read();
-  for (const auto& card : parts_.cards.all(jobs_prefix)) {
+  for (const auto& card : store_.all(jobs_prefix)) {
     if (!may_see(caller, *card)) continue;
     const auto entry = readable.find(card->key.substr(jobs_prefix.size()));
     if (entry != readable.end()) {
@@ -62,12 +63,12 @@ json JobVerbs::list(const trust::Principal& caller) {
 }
 
 Result<json> JobVerbs::inspect(const std::string& name, const trust::Principal& caller) const {
-  auto card = find_work(parts_, caller, jobs_prefix, name);
+  auto card = find_work(store_, caller, jobs_prefix, name);
   if (!card) return card.error();
   const auto read = body_of<Job>(**card);
   if (!read) return read.error();
   const Job& job = *read;
-  json shown = row(**card, job, caller, working_hosts(parts_.herd));
+  json shown = row(**card, job, caller, working_hosts(herd_));
   const auto described = [](const Attempt& each) {
     return json{{"task", each.task}, {"attempt", each.number()}, {"host", each.host}};
   };
@@ -94,7 +95,7 @@ Result<Job> JobVerbs::read_request(Fields& fields, const trust::Principal& calle
   const std::string name = fields.name("name");
   Cluster cluster;
   if (fields.has("cluster")) {
-    auto card = find_work(parts_, caller, clusters_prefix, fields.text("cluster"), "cluster");
+    auto card = find_work(store_, caller, clusters_prefix, fields.text("cluster"), "cluster");
     if (!card) return card.error();
     auto read = body_of<Cluster>(**card);
     if (!read) return read.error();
@@ -106,20 +107,21 @@ Result<Job> JobVerbs::read_request(Fields& fields, const trust::Principal& calle
   Job job = read_job(fields, fields.container(cluster.inheritance()));
   fields.expect(fields.any("after").size() <= most_jobs_before, "after", "up to 100 jobs");
   for (const std::string& before : fields.texts("after")) {
-    auto card = find_work(parts_, caller, jobs_prefix, before, "after");
+    auto card = find_work(store_, caller, jobs_prefix, before, "after");
     if (!card) return card.error();
     fields.expect(find_text((*card)->body, "schedule").empty(), "after", "jobs without a schedule");
     job.after.push_back(find_text((*card)->body, "name"));
   }
   if (auto done = fields.verdict(); !done) return done.error();
-  return prepare_job(parts_, caller, name, std::move(job), cluster.id.empty() ? nullptr : &cluster);
+  return prepare_job(herd_, store_, caller, name, std::move(job),
+                     cluster.id.empty() ? nullptr : &cluster);
 }
 
 asio::awaitable<Result<void>> JobVerbs::cancel(const Job& job) {
-  return parts_.writer.change(jobs_prefix + job.name, editing(job, [](Job& now) {
-                                if (now.progress.ended == 0) now.progress.is_cancelled = true;
-                                return Result<void>();
-                              }));
+  return store_.change(jobs_prefix + job.name, editing(job, [](Job& now) {
+                         if (now.progress.ended == 0) now.progress.is_cancelled = true;
+                         return Result<void>();
+                       }));
 }
 
 asio::awaitable<Result<void>> JobVerbs::retry(const Job& job, bool all) {
@@ -131,22 +133,22 @@ asio::awaitable<Result<void>> JobVerbs::retry(const Job& job, bool all) {
                        " has failed or was cancelled (--all runs every one again)");
   const CardEdit edit = editing(job, [&](Job& now) {
     if (has_ended && now.progress.ended != job.progress.ended) return Result<void>();
-    now.progress.resume(all ? now.all_tasks() : TaskSet(), parts_.now());
-    if (!now.schedule.empty() && now.firing.empty()) now.fired = parts_.now();
+    now.progress.resume(all ? now.all_tasks() : TaskSet(), wall_seconds(herd_));
+    if (!now.schedule.empty() && now.firing.empty()) now.fired = wall_seconds(herd_);
     return Result<void>();
   });
-  co_return co_await parts_.writer.change(jobs_prefix + job.name, edit);
+  co_return co_await store_.change(jobs_prefix + job.name, edit);
 }
 
 /// With the jobs of its schedule.
 asio::awaitable<Result<json>> JobVerbs::remove(CardTable::Version card) {
-  auto answer = co_await delete_work(parts_, card);
+  auto answer = co_await delete_work(herd_, store_, card);
   if (!answer) co_return answer.error();
   const std::string id = find_text(card->body, "id");  // Empty when the card is damaged.
   const auto all = book_.read();
   for (const auto& [name, entry] : all) {
     if (id.empty() || entry.job->part_of != id) continue;
-    if (auto done = co_await delete_work(parts_, entry.card); !done) co_return done.error();
+    if (auto done = co_await delete_work(herd_, store_, entry.card); !done) co_return done.error();
   }
   co_return answer;
 }
@@ -171,8 +173,8 @@ asio::awaitable<Result<void>> JobVerbs::end_jobs_of(std::string cluster_id, bool
 /// {"hosts": {HOST: its answer}, "missing"}, of the hosts that have run its tasks.
 asio::awaitable<Result<json>> JobVerbs::gather(Job job, std::string step, json question) {
   question["job"] = job;
-  const auto answers = co_await ask_hosts(parts_.herd, job.used, std::move(step),
-                                          std::move(question), longest_gathering);
+  const auto answers =
+      co_await ask_hosts(herd_, job.used, std::move(step), std::move(question), longest_gathering);
   json all{{"hosts", json::object()}, {"missing", json::array()}};
   for (const std::string& host : job.used) {
     const auto answer = answers.find(host);
@@ -223,10 +225,10 @@ asio::awaitable<Result<json>> JobVerbs::serve(WorkVerb verb, trust::Principal ca
   if (action == "run-job") {
     auto job = read_request(fields, caller);
     if (!job) co_return job.error();
-    if (auto done = co_await submit(parts_, *job, false); !done) co_return done.error();
+    if (auto done = co_await submit(store_, *job, false); !done) co_return done.error();
     co_return inspect(name, caller);
   }
-  auto card = find_work(parts_, caller, jobs_prefix, name);
+  auto card = find_work(store_, caller, jobs_prefix, name);
   if (!card) co_return card.error();
   if (action == "delete-job") co_return co_await remove(*card);
   const auto read = body_of<Job>(**card);

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "agent/controllers/jobs/job_book.hpp"
+#include "agent/controllers/leader.hpp"
 #include "agent/controllers/workloads/deletion.hpp"
 #include "agent/controllers/workloads/fields.hpp"
 
@@ -13,8 +14,8 @@ namespace dockherd::agent {
 /// One thread only.
 class JobVerbs {
  public:
-  JobVerbs(const WorkParts& parts, const Keeper& keeper, JobBook& book)
-      : parts_(parts), keeper_(keeper), book_(book) {}
+  JobVerbs(Herd& herd, Store& store, const Keeper& keeper, JobBook& book)
+      : herd_(herd), store_(store), keeper_(keeper), book_(book) {}
 
   asio::awaitable<Result<json>> serve(WorkVerb verb, trust::Principal caller);
 
@@ -33,7 +34,8 @@ class JobVerbs {
   asio::awaitable<Result<json>> logs(Job job, Fields& fields);
   asio::awaitable<Result<json>> gather(Job job, std::string step, json question);
 
-  const WorkParts& parts_;
+  Herd& herd_;
+  Store& store_;
   const Keeper& keeper_;
   JobBook& book_;
 };

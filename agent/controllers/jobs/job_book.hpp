@@ -6,7 +6,7 @@
 #include <string>
 
 #include "agent/controllers/jobs/job.hpp"
-#include "agent/controllers/workloads/work_parts.hpp"
+#include "agent/store/store.hpp"
 
 namespace dockherd::agent {
 
@@ -18,12 +18,12 @@ class JobBook {
     std::shared_ptr<const Job> job;
   };
 
-  explicit JobBook(const CardTable& cards) : cards_(cards) {}
+  explicit JobBook(const Store& store) : store_(store) {}
 
   /// By full name, without those that cannot be read. Valid until the next call.
   const std::map<std::string, Entry>& read() {
     std::map<std::string, Entry> now;
-    for (const auto& card : cards_.all(jobs_prefix)) {
+    for (const auto& card : store_.all(jobs_prefix)) {
       const std::string name = card->key.substr(jobs_prefix.size());
       if (Entry& known = entries_[name]; known.card == card) {
         now[name] = std::move(known);
@@ -35,7 +35,7 @@ class JobBook {
   }
 
  private:
-  const CardTable& cards_;
+  const Store& store_;
   std::map<std::string, Entry> entries_;
 };
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "agent/controllers/jobs/schedule.hpp"
+#include "agent/controllers/workloads/editing.hpp"
 #include "agent/controllers/workloads/owners.hpp"
 #include "agent/controllers/workloads/shared_time.hpp"
 #include "base/hex.hpp"
@@ -14,6 +15,7 @@ namespace {
 
 constexpr std::int64_t catches_up_seconds = 600, told_within_seconds = 86'400;
 constexpr std::chrono::seconds tells_again_after{10};
+constexpr std::chrono::milliseconds calendar_interval{250};
 
 /// The last time that is due; 0: none.
 std::int64_t time_due(const Job& job, std::int64_t now) {
@@ -27,10 +29,10 @@ std::int64_t time_due(const Job& job, std::int64_t now) {
 }
 
 /// The time goes into the schedule's card first, so that only one side of a split fires.
-asio::awaitable<Result<void>> note_time(const WorkParts& parts, const Job& job, std::int64_t due,
+asio::awaitable<Result<void>> note_time(Herd& herd, Store& store, const Job& job, std::int64_t due,
                                         bool skips) {
   const CardEdit edit =
-      editing(job, [due, skips, id = hex_of(parts.herd.random()).substr(0, 12)](Job& now) {
+      editing(job, [due, skips, id = hex_of(herd.random()).substr(0, 12)](Job& now) {
         if (now.fired >= due || !now.firing.empty()) return Result<void>();
         now.fired = due;
         now.firing = skips ? "" : id;
@@ -38,10 +40,10 @@ asio::awaitable<Result<void>> note_time(const WorkParts& parts, const Job& job, 
             skips ? "its last time was skipped, as the job before had not ended" : "";
         return Result<void>();
       });
-  return parts.writer.try_change(jobs_prefix + job.name, edit, true);
+  return store.try_change(jobs_prefix + job.name, edit, true);
 }
 
-asio::awaitable<Result<void>> fire(const WorkParts& parts, JobBook::Entry schedule) {
+asio::awaitable<Result<void>> fire(Store& store, JobBook::Entry schedule) {
   Job job = *schedule.job;
   job.name = full_name(fmt::format("{}-{:%Y%m%d-%H%M}", job.short_name(),
                                    fmt::gmtime(static_cast<std::time_t>(job.fired))),
@@ -53,17 +55,16 @@ asio::awaitable<Result<void>> fire(const WorkParts& parts, JobBook::Entry schedu
     if (body.is_null()) body = job;
     return Result<void>();
   };
-  if (auto done = co_await parts.writer.change(jobs_prefix + job.name, make, schedule.card->hosts);
-      !done)
+  if (auto done = co_await store.change(jobs_prefix + job.name, make, schedule.card->hosts); !done)
     co_return done.error();
   const CardEdit made = editing(*schedule.job, [&job](Job& now) {
     if (now.firing == job.id) now.firing.clear();
     return Result<void>();
   });
-  co_return co_await parts.writer.change(schedule.card->key, made);
+  co_return co_await store.change(schedule.card->key, made);
 }
 
-asio::awaitable<Result<void>> tell_end(const WorkParts& parts, const Webhook& webhook,
+asio::awaitable<Result<void>> tell_end(Store& store, Webhook& webhook,
                                        std::shared_ptr<const Job> job) {
   json details = job->summary();
   details.update({{"id", job->id},
@@ -79,29 +80,39 @@ asio::awaitable<Result<void>> tell_end(const WorkParts& parts, const Webhook& we
     now.progress.is_told = now.progress.ended == job->progress.ended;
     return Result<void>();
   });
-  co_return co_await parts.writer.change(jobs_prefix + job->name, edit);
+  co_return co_await store.change(jobs_prefix + job->name, edit);
 }
 
 /// Unless it has been run again meanwhile.
-asio::awaitable<Result<void>> delete_old(const WorkParts& parts, std::shared_ptr<const Job> job,
+asio::awaitable<Result<void>> delete_old(Herd& herd, Store& store, std::shared_ptr<const Job> job,
                                          bool by_its_age) {
   if (by_its_age) {
-    const SharedTime time = co_await ask_time(parts, jobs_prefix + job->name);
+    const SharedTime time = co_await ask_time(herd, store, jobs_prefix + job->name);
     if (std::chrono::seconds(time.earliest - job->progress.ended) <= jobs_stay)
       co_return Error(errc::declined, "the other hosts' clocks do not say that it is old");
   }
-  const CardEdit edit = editing(*job, [ended = job->progress.ended, time = parts.now()](Job& now) {
-    if (now.progress.ended == ended) now.deleted = time;
-    return Result<void>();
-  });
-  co_return co_await parts.writer.try_change(jobs_prefix + job->name, edit, true);
+  const CardEdit edit =
+      editing(*job, [ended = job->progress.ended, time = wall_seconds(herd)](Job& now) {
+        if (now.progress.ended == ended) now.deleted = time;
+        return Result<void>();
+      });
+  co_return co_await store.try_change(jobs_prefix + job->name, edit, true);
 }
 
 }  // namespace
 
-void follow_calendar(const WorkParts& parts, Keeper& keeper, const Webhook& webhook,
-                     const std::map<std::string, JobBook::Entry>& jobs) {
-  const std::int64_t now = parts.now();
+JobCalendar::JobCalendar(Herd& herd, Store& store, Keeper& keeper, ControlLoop& loop,
+                         Webhook& webhook, JobBook& book)
+    : herd_(herd), store_(store), keeper_(keeper), loop_(loop), webhook_(webhook), book_(book) {
+  keeper.watch_records("schedules", [this] { reconcile(); });
+}
+
+void JobCalendar::reconcile() {
+  const TimePoint began = herd_.clock.now();
+  if (began < next_ || began - herd_.started < cards_known_after || !keeper_.is_here()) return;
+  next_ = began + calendar_interval;
+  const auto& jobs = book_.read();
+  const std::int64_t now = wall_seconds(herd_);
   std::map<std::string, std::size_t> ended, open;  // Firings, by their schedule's id.
   // Backwards: the newest firings come first.
   for (auto each = jobs.rbegin(); each != jobs.rend(); ++each) {
@@ -111,20 +122,20 @@ void follow_calendar(const WorkParts& parts, Keeper& keeper, const Webhook& webh
     if (end == 0) ++open[job->part_of];
     if (end == 0 || !card->is_sure) continue;
     if (job->fired != 0 && ++ended[job->part_of] > firings_kept) {
-      keeper.begin(card->key, delete_old(parts, job, false));
+      loop_.begin(card->key, delete_old(herd_, store_, job, false));
     } else if (std::chrono::seconds(now - end) > jobs_stay) {
-      keeper.begin(card->key, delete_old(parts, job, true), tells_again_after);
-    } else if (!job->progress.is_told && webhook.is_set() && now - end < told_within_seconds) {
-      keeper.begin("webhook", tell_end(parts, webhook, job), tells_again_after);
+      loop_.begin(card->key, delete_old(herd_, store_, job, true), tells_again_after);
+    } else if (!job->progress.is_told && webhook_.is_set() && now - end < told_within_seconds) {
+      loop_.begin("webhook", tell_end(store_, webhook_, job), tells_again_after);
     }
   }
   for (const auto& [name, entry] : jobs) {
     const Job& job = *entry.job;
-    if (job.schedule.empty() || job.deleted != 0 || !keeper.is_sure_of(*entry.card)) continue;
+    if (job.schedule.empty() || job.deleted != 0 || !keeper_.is_sure_of(*entry.card)) continue;
     if (!job.firing.empty()) {
-      keeper.begin(entry.card->key, fire(parts, entry));
+      loop_.begin(entry.card->key, fire(store_, entry));
     } else if (const std::int64_t due = time_due(job, now); due != 0) {
-      keeper.begin(entry.card->key, note_time(parts, job, due, open[job.id] > 0));
+      loop_.begin(entry.card->key, note_time(herd_, store_, job, due, open[job.id] > 0));
     }
   }
 }

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "agent/controllers/jobs/job_book.hpp"
-#include "agent/controllers/workloads/deletion.hpp"
+#include "agent/controllers/leader.hpp"
 #include "agent/controllers/workloads/webhook.hpp"
 
 namespace dockherd::agent {
@@ -17,7 +17,22 @@ inline constexpr std::chrono::days jobs_stay{30};
 /// So many of a schedule's jobs stay after their end.
 inline constexpr std::size_t firings_kept = 20;
 
-void follow_calendar(const WorkParts& parts, Keeper& keeper, const Webhook& webhook,
-                     const std::map<std::string, JobBook::Entry>& jobs);
+/// One thread only.
+class JobCalendar {
+ public:
+  JobCalendar(Herd& herd, Store& store, Keeper& keeper, ControlLoop& loop, Webhook& webhook,
+              JobBook& book);
+
+ private:
+  void reconcile();
+
+  Herd& herd_;
+  Store& store_;
+  Keeper& keeper_;
+  ControlLoop& loop_;
+  Webhook& webhook_;
+  JobBook& book_;
+  TimePoint next_{};
+};
 
 }  // namespace dockherd::agent

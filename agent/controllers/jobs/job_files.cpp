@@ -3,7 +3,7 @@
 #include "agent/controllers/jobs/task_container.hpp"
 #include "agent/controllers/jobs/task_log.hpp"
 #include "agent/controllers/workloads/tools.hpp"
-#include "agent/controllers/workloads/work_port.hpp"
+#include "agent/runtime/transfers.hpp"
 #include "base/hex.hpp"
 #include "base/split.hpp"
 #include "base/workload_names.hpp"
@@ -21,51 +21,58 @@ json with_files(const Job& job, const char* mode) {
   return body;
 }
 
-std::string new_tool_name(const WorkParts& parts, const Job& job) {
-  return "dockherd-job-" + job.id + "-" + hex_of(parts.herd.random());
-}
-
-asio::awaitable<Result<void>> write_files(const WorkParts& parts, std::string writer,
+asio::awaitable<Result<void>> write_files(const Tools& tools, std::string writer,
                                           std::map<std::string, std::string> files) {
   engine_api::NodeCall upload("PUT", "/containers/" + writer + "/archive?path=/files");
   upload.content_type = "application/x-tar";
   upload.body = engine_api::archive_of(files);
-  const HostDaemon own(parts);
+  const HostDaemon own = tools.daemon();
   if (auto written = co_await own.call(std::move(upload)); !written) co_return written.error();
   co_return Result<void>();
 }
 
+asio::awaitable<Result<void>> copy_results(const HostDaemon& own, std::string reader,
+                                           std::string writer) {
+  const engine_api::FoundContainer from{own.node(), reader, reader}, to{own.node(), writer, writer};
+  const engine_api::TarFilter::Keeps all = [](const std::string&) { return true; };
+  std::uint64_t bytes = 0;
+  co_return co_await transfer_archive(own.api(), from, "/archive?path=/results", to, "/files", all,
+                                      bytes);
+}
+
 /// The end of a running task's log, which may be of any size. `whole` gets the size_at_daemon() of
 /// all.
-asio::awaitable<Result<std::string>> end_of_log(const WorkParts& parts, const Job& job,
+asio::awaitable<Result<std::string>> end_of_log(const Tools& tools, const Job& job,
                                                 std::string container, std::int64_t& whole) {
   if (log_size_of(job) == usual_log_size) {
-    auto log = co_await output_of(parts, std::move(container));
+    auto log = co_await tools.output_of(std::move(container));
     if (log) whole = size_at_daemon(*log);
     co_return log;
   }
+  engine_api::ApiContext& api = tools.daemon().api();
   std::string end;
-  const WorkPort::OutputSink keep = [&](std::string_view piece) -> asio::awaitable<Result<void>> {
+  const OutputSink keep = [&](std::string_view piece) -> asio::awaitable<Result<void>> {
     end += piece;
     whole += size_at_daemon(piece);
     if (end.size() > 2 * log_part_bytes) end.erase(0, log_part_bytes);
     co_return Result<void>();
   };
-  const auto read = co_await parts.outside.read_output(std::move(container), keep);
+  const auto read = co_await read_output(api, std::move(container), keep);
   if (!read && read.error().docker_status == 0) co_return read.error();
   co_return end;
 }
 
 }  // namespace
 
-asio::awaitable<Result<std::string>> take_log(const WorkParts& parts, const Job& job,
-                                              Attempt attempt, std::string container) {
-  if (log_size_of(job) == usual_log_size) co_return co_await output_of(parts, std::move(container));
-  const std::string writer = new_tool_name(parts, job);
+asio::awaitable<Result<std::string>> take_log(const Tools& tools, const Job& job, Attempt attempt,
+                                              std::string container) {
+  if (log_size_of(job) == usual_log_size) co_return co_await tools.output_of(std::move(container));
+  const std::string writer = tools.unique_name_for("job", job.id);
   const std::string task = std::to_string(attempt.task), serial = std::to_string(attempt.serial);
+  engine_api::ApiContext& api = tools.daemon().api();
   std::string rest;
   std::int64_t number = 0, stored_bytes = 0;
-  const WorkPort::OutputSink keep = [&](std::string_view piece) -> asio::awaitable<Result<void>> {
+  const OutputSink keep = [&](std::string_view piece) -> asio::awaitable<Result<void>> {
     rest += piece;
     if (rest.size() < 2 * log_part_bytes) co_return Result<void>();
     std::map<std::string, std::string> files;
@@ -73,47 +80,48 @@ asio::awaitable<Result<std::string>> take_log(const WorkParts& parts, const Job&
         size_at_daemon(files["earlier/" + task + "." + serial + "/" + std::to_string(++number)] =
                            rest.substr(0, log_part_bytes));
     rest.erase(0, log_part_bytes);
-    co_return co_await write_files(parts, writer, std::move(files));
+    co_return co_await write_files(tools, writer, std::move(files));
   };
-  auto read = co_await create_tool(parts, writer, with_files(job, "rw"));
-  if (read) read = co_await parts.outside.read_output(std::move(container), keep);
+  auto read = co_await tools.create(writer, with_files(job, "rw"));
+  if (read) read = co_await read_output(api, std::move(container), keep);
   if (read && number > 0 && may_be_cut(job, stored_bytes + size_at_daemon(rest))) {
     std::map<std::string, std::string> mark;
     mark["logs/" + task + "/" + serial + ".cut"];
-    read = co_await write_files(parts, writer, std::move(mark));
+    read = co_await write_files(tools, writer, std::move(mark));
   }
-  const HostDaemon own(parts);
+  const HostDaemon own = tools.daemon();
   co_await own.discard(writer);
   if (!read) co_return read.error();
   co_return rest;
 }
 
-asio::awaitable<Result<void>> keep_files(const WorkParts& parts, const Job& job, Attempt attempt,
+asio::awaitable<Result<void>> keep_files(const Tools& tools, const Job& job, Attempt attempt,
                                          std::string log, bool with_results) {
-  const HostDaemon own(parts);
+  const HostDaemon own = tools.daemon();
   // A daemon locks a container while it reads or writes an archive, so these are two.
-  const std::string writer = new_tool_name(parts, job), reader = new_tool_name(parts, job),
+  const std::string writer = tools.unique_name_for("job", job.id),
+                    reader = tools.unique_name_for("job", job.id),
                     task = std::to_string(attempt.task), serial = std::to_string(attempt.serial);
   std::map<std::string, std::string> files;
   if (may_be_cut(job, size_at_daemon(log))) files["logs/" + task + "/" + serial + ".cut"];
   files["logs/" + task + "/" + serial] = std::move(log);
-  auto kept = co_await create_tool(parts, writer, with_files(job, "rw"));
-  if (kept) kept = co_await write_files(parts, writer, std::move(files));
+  auto kept = co_await tools.create(writer, with_files(job, "rw"));
+  if (kept) kept = co_await write_files(tools, writer, std::move(files));
   if (kept && with_results) {
     json body = with_files(job, "ro");
     body["HostConfig"]["Binds"][0] =
         task_name(job, attempt) + ":/results/" + task + "." + serial + ":ro";
-    kept = co_await create_tool(parts, reader, std::move(body));
-    if (kept) kept = co_await parts.outside.copy_folder(reader, "/results", writer, "/files");
+    kept = co_await tools.create(reader, std::move(body));
+    if (kept) kept = co_await copy_results(own, reader, writer);
     co_await own.discard(reader);
   }
   co_await own.discard(writer);
   co_return kept;
 }
 
-asio::awaitable<Result<json>> read_log(const WorkParts& parts, Job job, std::int64_t task,
+asio::awaitable<Result<json>> read_log(const Tools& tools, Job job, std::int64_t task,
                                        std::int64_t lines) {
-  const HostDaemon own(parts);
+  const HostDaemon own = tools.daemon();
   json newest{{"serial", 0}};
   const auto take = [&](std::int64_t serial, std::string_view log, bool is_cut) {
     if (serial <= newest["serial"]) return;
@@ -125,7 +133,7 @@ asio::awaitable<Result<json>> read_log(const WorkParts& parts, Job job, std::int
   for (const Attempt& attempt : job.progress.running) {
     if (attempt.task != task || attempt.host != own.name()) continue;
     std::int64_t whole = 0;
-    auto log = co_await end_of_log(parts, job, task_name(job, attempt), whole);
+    auto log = co_await end_of_log(tools, job, task_name(job, attempt), whole);
     if (!log) co_return log.error();
     if (log->empty()) break;
     take(attempt.serial, *log, may_be_cut(job, whole));
@@ -134,8 +142,8 @@ asio::awaitable<Result<json>> read_log(const WorkParts& parts, Job job, std::int
   auto volume = co_await own.find("/volumes/" + files_volume_of(job));
   if (!volume) co_return volume.error();
   if (volume->is_null()) co_return newest;
-  const std::string reader = new_tool_name(parts, job);
-  if (auto done = co_await create_tool(parts, reader, with_files(job, "ro")); !done)
+  const std::string reader = tools.unique_name_for("job", job.id);
+  if (auto done = co_await tools.create(reader, with_files(job, "ro")); !done)
     co_return done.error();
   const auto archive = co_await own.get("/containers/" + reader + "/archive?path=/files/logs/" +
                                         std::to_string(task));
@@ -148,13 +156,13 @@ asio::awaitable<Result<json>> read_log(const WorkParts& parts, Job job, std::int
   co_return newest;
 }
 
-asio::awaitable<Result<json>> offer_files(const WorkParts& parts, Job job) {
-  const HostDaemon own(parts);
+asio::awaitable<Result<json>> offer_files(const Tools& tools, Job job) {
+  const HostDaemon own = tools.daemon();
   auto volume = co_await own.find("/volumes/" + files_volume_of(job));
   if (!volume || volume->is_null()) co_return volume;
   json labels{{job_label, job.name}};
-  co_return co_await offer_volume(parts, tool_name(parts.herd, "job", job.id), job.owner,
-                                  files_volume_of(job) + ":/files:ro", std::move(labels));
+  co_return co_await tools.offer_volume(tools.name_for("job", job.id), job.owner,
+                                        files_volume_of(job) + ":/files:ro", std::move(labels));
 }
 
 }  // namespace dockherd::agent

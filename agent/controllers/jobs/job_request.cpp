@@ -17,14 +17,14 @@ struct JobLimits {
 constexpr JobLimits limits_of_operators{2'000, 8u << 20}, limits_of_admins{10'000, 64u << 20};
 
 /// A schedule counts with all the jobs that it may come to have.
-Result<void> has_room_for(const WorkParts& parts, const Job& job, const JobLimits& most) {
+Result<void> has_room_for(const Store& store, const Job& job, const JobLimits& most) {
   JobLimits used{0, 0};
   const auto count = [&used](bool is_schedule, std::size_t bytes) {
     const std::size_t times = is_schedule ? firings_kept + 2 : 1;
     used = {used.jobs + times, used.bytes + times * bytes};
   };
   count(!job.schedule.empty(), job.bytes);
-  for (const auto& card : parts.cards.all(jobs_prefix)) {
+  for (const auto& card : store.all(jobs_prefix)) {
     if (card->key == jobs_prefix + job.name) return {};
     const bool is_schedule = !find_text(card->body, "schedule").empty();
     if (find_text(card->body, "owner") == job.owner &&
@@ -40,7 +40,7 @@ Result<void> has_room_for(const WorkParts& parts, const Job& job, const JobLimit
 
 }  // namespace
 
-Result<Job> prepare_job(const WorkParts& parts, const trust::Principal& caller,
+Result<Job> prepare_job(Herd& herd, const Store& store, const trust::Principal& caller,
                         const std::string& name, Job job, const Cluster* cluster) {
   if (cluster != nullptr) {
     job.cluster = cluster->name;
@@ -48,7 +48,7 @@ Result<Job> prepare_job(const WorkParts& parts, const trust::Principal& caller,
   }
   job.request = hex_of(fnv1a(fnv1a_start, dump_json(job)));
   const JobLimits& most = caller.is_admin() ? limits_of_admins : limits_of_operators;
-  auto work = new_work(parts, caller, jobs_prefix, name, most.jobs);
+  auto work = new_work(herd, store, caller, jobs_prefix, name, most.jobs);
   if (!work) return work.error();
   static_cast<Work&>(job) = *work;
   job.progress.moved = job.created;
@@ -60,14 +60,14 @@ Result<Job> prepare_job(const WorkParts& parts, const trust::Principal& caller,
     job.container = cluster->joined(std::move(job.container));
   }
   const json limits =
-      default_limits(quota_of(parts.herd, job.owner), std::min<std::int64_t>(job.tasks, 4));
+      default_limits(quota_of(herd, job.owner), std::min<std::int64_t>(job.tasks, 4));
   for (const auto& [key, limit] : limits.items()) job.container["HostConfig"].emplace(key, limit);
   // So that signals reach the program.
   job.container["HostConfig"].emplace("Init", true);
   if (!job.owner.empty()) trust::set_owner(job.container, job.owner);
-  if (auto done = judge_container(parts.herd, job.owner, job.container); !done) return done.error();
+  if (auto done = judge_container(herd, job.owner, job.container); !done) return done.error();
   job.bytes = dump_json(job).size();
-  if (auto done = has_room_for(parts, job, most); !done) return done.error();
+  if (auto done = has_room_for(store, job, most); !done) return done.error();
   return job;
 }
 
@@ -84,15 +84,15 @@ Result<void> may_submit(const Job& job, const json& body, bool ever) {
       job.short_name(), other.state()));
 }
 
-asio::awaitable<Result<void>> submit(const WorkParts& parts, Job job, bool ever) {
+asio::awaitable<Result<void>> submit(Store& store, Job job, bool ever) {
   const std::string key = jobs_prefix + job.name;
-  if (const auto card = parts.cards.find(key); card && card->is_sure)
+  if (const auto card = store.find(key); card && card->is_sure)
     co_return may_submit(job, card->body, ever);
   const CardEdit edit = [&](json& body) {
     if (body.is_null()) body = job;
     return may_submit(job, body, ever);
   };
-  co_return co_await parts.writer.change(key, edit);
+  co_return co_await store.change(key, edit);
 }
 
 }  // namespace dockherd::agent

@@ -5,17 +5,17 @@
 
 #include "agent/controllers/jobs/job.hpp"
 #include "agent/controllers/workloads/cluster.hpp"
-#include "agent/controllers/workloads/work_parts.hpp"
+#include "agent/store/store.hpp"
 
 namespace dockherd::agent {
 
 /// Gives it a name and an owner, puts it into the cluster if there is one, and judges it.
-Result<Job> prepare_job(const WorkParts& parts, const trust::Principal& caller,
+Result<Job> prepare_job(Herd& herd, const Store& store, const trust::Principal& caller,
                         const std::string& name, Job job, const Cluster* cluster);
 
 /// Writes its card. A repeat of the same request does nothing; `ever`: also when that job has
 /// ended.
-asio::awaitable<Result<void>> submit(const WorkParts& parts, Job job, bool ever);
+asio::awaitable<Result<void>> submit(Store& store, Job job, bool ever);
 /// What submit() says to the body of a card of that name.
 Result<void> may_submit(const Job& job, const json& body, bool ever);
 

@@ -11,8 +11,6 @@ namespace dockherd::agent {
 
 namespace {
 
-/// A host that has returned a task takes none of its job for this long, doubled each time.
-constexpr std::chrono::seconds first_refusal{2}, longest_refusal{120};
 constexpr std::int64_t tools_stay_seconds = 3'600;
 
 /// Reads no more of the card than it needs to.
@@ -26,9 +24,30 @@ bool is_over(const Card& card, std::string_view id, std::int64_t serial) {
 
 }  // namespace
 
+TaskHost::TaskHost(Herd& herd, const Store& store, const TaskCreator& creator,
+                   const OwnContainers& own_containers, const Tools& tools,
+                   const WorkContainers& containers, const Reservations& reservations,
+                   Keeper& keeper, ControlLoop& loop)
+    : herd_(herd),
+      store_(store),
+      creator_(creator),
+      own_containers_(own_containers),
+      tools_(tools),
+      containers_(containers),
+      reservations_(reservations) {
+  herd.events.container_event.connect([this](const docker_client::DockerEvent& event) {
+    if (const auto run = runs_.find(event.name); run != runs_.end()) run->second->note(event);
+  });
+  keeper.watch_records("tasks", [this] { follow_cards(); });
+  loop.add_for_host("leftovers", std::chrono::seconds(1), [this, &loop] {
+    if (auto names = left_over(); !names.empty())
+      loop.begin("leftovers", remove_all(std::move(names)));
+  });
+}
+
 TaskHost::KnownJob* TaskHost::known(const std::string& id, const std::string& name) {
   if (!jobs_.contains(id)) {
-    auto job = parts_.read<Job>(jobs_prefix + name);
+    auto job = store_.read<Job>(jobs_prefix + name);
     if (!job || job->id != id || job->deleted != 0) return nullptr;
     jobs_[id].job = std::make_shared<const Job>(std::move(*job));
   }
@@ -46,13 +65,13 @@ Result<json> TaskHost::round(const JobOrders& orders, const std::string& keeper)
     obey(*job, order);
     report.refusals[id] = refusal_of(*job);
     if (report.taken.contains(job->job->owner)) continue;
-    const Resources taken = parts_.reservations.usage_of(job->job->owner).value_or(Resources());
+    const Resources taken = reservations_.usage_of(job->job->owner).value_or(Resources());
     report.taken[job->job->owner] = {0, taken.nano_cpus, taken.memory_bytes, 0, taken.containers};
   }
   for (const auto& [name, run] : runs_) {
     if (run->outcome() && !run->is_dropped())
       report.outcomes[run->job().id].push_back(*run->outcome());
-    if (!run->is_counted()) continue;
+    if (!reservations_.shares().has(run->container())) continue;
     TaskRoom need = need_of(run->job());
     need.slots = 0;
     report.room.add(need, 1);
@@ -68,7 +87,8 @@ void TaskHost::obey(KnownJob& job, const JobOrder& order) {
     const TimePoint now = herd_.clock.now();
     const bool waits_for_registry =
         now - job.lacks_image_since.value_or(now) < herd_.settings.pull_timeout;
-    runs_[name] = std::make_shared<TaskRun>(parts_, job.job, attempt, waits_for_registry);
+    runs_[name] = std::make_shared<TaskRun>(herd_, creator_, own_containers_, tools_, job.job,
+                                            attempt, waits_for_registry);
     herd_.tasks.spawn("task", carry_out(name, runs_[name]));
   }
   job.serial = std::max(job.serial, order.serial);
@@ -87,16 +107,19 @@ asio::awaitable<void> TaskHost::carry_out(std::string name, std::shared_ptr<Task
                                 ? std::optional(job.lacks_image_since.value_or(herd_.clock.now()))
                                 : std::nullopt;
     if (outcome->end != TaskEnd::returned) {
-      job.pause = {};
+      job.backoff.reset();
     } else if (!outcome->reason.empty() && herd_.clock.now() >= job.refuses_until) {
       job.refusal = outcome->reason;
-      job.pause = std::clamp<Duration>(2 * job.pause, first_refusal, longest_refusal);
-      job.refuses_until = herd_.clock.now() + job.pause;
+      job.refuses_until = herd_.clock.now() + job.backoff.next();
     }
     const std::string notice = quote_json(herd_.settings.hostname);
-    for (const NodeId& keeper : herd_.nodes.named(keeper_))
-      keeper == herd_.self() ? herd_.on_notice(topic_task_ended, notice)
-                             : herd_.bus.notify(keeper, topic_task_ended, notice);
+    for (const NodeId& keeper : herd_.nodes.named(keeper_)) {
+      if (keeper == herd_.self()) {
+        herd_.events.notice_handlers.at(topic_task_ended)(keeper, notice);
+      } else {
+        herd_.bus.notify(keeper, topic_task_ended, notice);
+      }
+    }
   }
   co_await run->clean_up();
   runs_.erase(name);
@@ -105,13 +128,13 @@ asio::awaitable<void> TaskHost::carry_out(std::string name, std::shared_ptr<Task
 std::string TaskHost::refusal_of(const KnownJob& known) const {
   const Job& job = *known.job;
   if (!herd_.own_status().in_pool) return "it is out of the pool";
-  if (auto closed = parts_.reservations.why_closed()) return *closed;
+  if (auto closed = reservations_.why_closed()) return *closed;
   if (const std::int64_t left = herd_.settings.hours.seconds_left(herd_.clock.wall_now());
       left > 0 && left < job.time)
     return "its hours end before a task's time";
   json body = job.container;
   if (const auto rules = placement::read_create_rules(body); rules && rules->has_own_rules()) {
-    const std::vector own(1, engine_api::facts_of(parts_.hosts.self()));
+    const std::vector own(1, engine_api::facts_of(tools_.daemon().node()));
     const placement::FilterOutcome outcome = placement::filter_hosts(*rules, own);
     if (outcome.fitting.empty())
       return outcome.refusals.empty() ? placement::no_host_text(outcome)
@@ -124,8 +147,8 @@ std::string TaskHost::refusal_of(const KnownJob& known) const {
 TaskRoom TaskHost::room() const {
   const NodeSettings& settings = herd_.settings;
   const NodeStatus& own = herd_.own_status();
-  const Resources& promised = parts_.reservations.totals();
-  const placement::Offer guests = parts_.reservations.shares().taken();
+  const Resources& promised = reservations_.totals();
+  const placement::Offer guests = reservations_.shares().taken();
   const auto left = [&settings](std::int64_t all, std::int64_t taken, std::int64_t offered,
                                 std::int64_t by_guests) {
     return std::min(
@@ -137,16 +160,12 @@ TaskRoom TaskHost::room() const {
       left(own.cpus * task_slot, promised.nano_cpus, settings.offer.nano_cpus, guests.nano_cpus),
       left(own.memory_bytes, promised.memory_bytes, settings.offer.memory_bytes,
            guests.memory_bytes),
-      std::ssize(parts_.reservations.shares().free_gpus()), no_limit};
-}
-
-void TaskHost::note(const docker_client::DockerEvent& event) {
-  if (const auto run = runs_.find(event.name); run != runs_.end()) run->second->note(event);
+      std::ssize(reservations_.shares().free_gpus()), no_limit};
 }
 
 void TaskHost::follow_cards() {
   const auto card_of = [this](const Job& job) {
-    auto card = parts_.cards.find(jobs_prefix + job.name);
+    auto card = store_.find(jobs_prefix + job.name);
     return card && (!card->is_sure || find_text(card->body, "id") == job.id) ? card : nullptr;
   };
   for (const auto& [name, run] : runs_) {
@@ -157,10 +176,10 @@ void TaskHost::follow_cards() {
 }
 
 bool TaskHost::is_left_over(const WorkContainer& container) const {
-  const auto card = parts_.cards.find(jobs_prefix + container.label(job_label));
+  const auto card = store_.find(jobs_prefix + container.label(job_label));
   if (!card || runs_.contains(container.name)) return false;
   if (container.name.starts_with("dockherd-job-" + find_text(card->body, "id"))) {
-    const std::chrono::seconds age(parts_.now() - container.created);
+    const std::chrono::seconds age(wall_seconds(herd_) - container.created);
     return age.count() > tools_stay_seconds || age > herd_.clock.now() - herd_.started;
   }
   const std::string mark = container.label(task_label);
@@ -168,16 +187,21 @@ bool TaskHost::is_left_over(const WorkContainer& container) const {
   return is_task(container.name, mark) && is_over(*card, id, digits_of(serial));
 }
 
-asio::awaitable<void> TaskHost::sweep() {
+std::vector<std::string> TaskHost::left_over() const {
   std::vector<std::string> names;
-  for (const auto& [id, container] : parts_.containers) {
+  for (const auto& [id, container] : containers_.all()) {
     if (is_left_over(container)) names.push_back(container.name);
   }
+  return names;
+}
+
+asio::awaitable<Result<void>> TaskHost::remove_all(std::vector<std::string> names) {
+  const HostDaemon own = tools_.daemon();
   for (const std::string& name : names) {
-    const HostDaemon own(parts_);
     co_await own.discard(name);
     co_await own.remove("/volumes/" + name);
   }
+  co_return Result<void>();
 }
 
 asio::awaitable<Result<void>> TaskHost::clear(Work job) {
@@ -187,8 +211,8 @@ asio::awaitable<Result<void>> TaskHost::clear(Work job) {
     if (is_its(run)) run.second->drop();
   }
   while (std::any_of(runs_.begin(), runs_.end(), is_its))
-    co_await parts_.pause(std::chrono::milliseconds(20));
-  co_return co_await remove_all_of(parts_, job.id);
+    co_await herd_.clock.sleep_for(std::chrono::milliseconds(20));
+  co_return co_await tools_.remove_all_of(job.id);
 }
 
 }  // namespace dockherd::agent

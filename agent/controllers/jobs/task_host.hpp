@@ -9,21 +9,21 @@
 
 #include "agent/controllers/jobs/task_round.hpp"
 #include "agent/controllers/jobs/task_run.hpp"
+#include "agent/controllers/leader.hpp"
+#include "agent/controllers/workloads/workload_containers.hpp"
 
 namespace dockherd::agent {
 
 /// One thread only.
 class TaskHost {
  public:
-  explicit TaskHost(const WorkParts& parts) : parts_(parts), herd_(parts.herd) {}
+  TaskHost(Herd& herd, const Store& store, const TaskCreator& creator,
+           const OwnContainers& own_containers, const Tools& tools,
+           const WorkContainers& containers, const Reservations& reservations, Keeper& keeper,
+           ControlLoop& loop);
 
   /// `keeper`: who is told of outcomes.
   Result<json> round(const JobOrders& orders, const std::string& keeper);
-  void note(const docker_client::DockerEvent& event);
-  /// Drops the attempts that cards do not have any more.
-  void follow_cards();
-  /// Removes containers that an agent before this one, or a client, has left.
-  asio::awaitable<void> sweep();
   asio::awaitable<Result<void>> clear(Work job);
 
  private:
@@ -32,10 +32,16 @@ class TaskHost {
     std::int64_t serial = 0;  // An order that is late begins nothing again.
     std::string refusal;
     TimePoint refuses_until{};
-    Duration pause{};
+    Backoff backoff{std::chrono::seconds(2),
+                    std::chrono::minutes(2)};  // After it has returned a task.
     std::optional<TimePoint> lacks_image_since;
   };
 
+  /// Drops the attempts that cards do not have any more.
+  void follow_cards();
+  /// Containers that an agent before this one, or a client, has left.
+  std::vector<std::string> left_over() const;
+  asio::awaitable<Result<void>> remove_all(std::vector<std::string> names);
   KnownJob* known(const std::string& id, const std::string& name);
   void obey(KnownJob& job, const JobOrder& order);
   asio::awaitable<void> carry_out(std::string name, std::shared_ptr<TaskRun> run);
@@ -43,8 +49,13 @@ class TaskHost {
   TaskRoom room() const;
   bool is_left_over(const WorkContainer& container) const;
 
-  const WorkParts& parts_;
   Herd& herd_;
+  const Store& store_;
+  const TaskCreator& creator_;
+  const OwnContainers& own_containers_;
+  const Tools& tools_;
+  const WorkContainers& containers_;
+  const Reservations& reservations_;
   std::map<std::string, KnownJob> jobs_;                  // By id.
   std::map<std::string, std::shared_ptr<TaskRun>> runs_;  // By the container's name.
   std::string keeper_;

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "agent/controllers/jobs/job_files.hpp"
-#include "agent/controllers/jobs/task_volumes.hpp"
+#include "agent/controllers/workloads/herd_networks.hpp"
 #include "agent/controllers/workloads/owners.hpp"
 #include "agent/controllers/workloads/tools.hpp"
 #include "agent/runtime/own_containers.hpp"
@@ -29,14 +29,18 @@ const std::optional<Outcome> goes_on;
 
 }  // namespace
 
-TaskRun::TaskRun(const WorkParts& parts, std::shared_ptr<const Job> job, Attempt attempt,
+TaskRun::TaskRun(Herd& herd, const TaskCreator& creator, const OwnContainers& own_containers,
+                 const Tools& tools, std::shared_ptr<const Job> job, Attempt attempt,
                  bool waits_for_registry)
-    : parts_(parts),
-      own_(parts),
+    : herd_(herd),
+      creator_(creator),
+      own_containers_(own_containers),
+      tools_(tools),
+      own_(tools.daemon()),
       job_(std::move(job)),
       attempt_(std::move(attempt)),
       name_(task_name(*job_, attempt_)),
-      news_(parts.herd.tasks.executor()),
+      news_(herd.tasks.executor()),
       waits_for_registry_(waits_for_registry) {}
 
 void TaskRun::note(const docker_client::DockerEvent& event) {
@@ -62,27 +66,23 @@ void TaskRun::drop() {
   if (!std::exchange(is_dropped_, true)) news_.wake();
 }
 
-bool TaskRun::is_counted() const {
-  return parts_.reservations.shares().has(id_);
-}
-
 asio::awaitable<void> TaskRun::run() {
   while (!is_dropped_ && !outcome_) {
     const Step next = co_await step();
-    if (!next) co_await parts_.pause(task_pause);
+    if (!next) co_await herd_.clock.sleep_for(task_pause);
     if (next && *next) outcome_ = co_await with_files_kept(**next);
   }
 }
 
 asio::awaitable<TaskRun::Step> TaskRun::step() {
-  if (!parts_.herd.own_status().daemon_up) co_return Error();
+  if (!herd_.own_status().daemon_up) co_return Error();
   const std::string known_as = id_.empty() ? name_ : id_;
   auto container = co_await own_.inspect(known_as);
   if (!container) co_return container.error();
   if (container->is_null()) {
     if (!may_have_run_) co_return co_await create();
     // A prune has come first.
-    if (!exit_.was_seen) co_await news_.wait(parts_.herd.clock, task_look);
+    if (!exit_.was_seen) co_await news_.wait(herd_.clock, task_look);
     co_return outcome_of(exit_, *job_);
   }
   if (!job_->owner.empty() &&
@@ -99,7 +99,7 @@ asio::awaitable<TaskRun::Step> TaskRun::step() {
   }
   const auto code = static_cast<std::int64_t>(amount_at(state, {"ExitCode"}));
   // The event of a quick end may still be on its way.
-  if (code != 0 && !exit_.was_seen) co_await news_.wait(parts_.herd.clock, 2 * task_pause);
+  if (code != 0 && !exit_.was_seen) co_await news_.wait(herd_.clock, 2 * task_pause);
   exit_.code = code;
   exit_.lacked_memory |= member_at(state, {"OOMKilled"}) == true;
   exit_.ran_out_of_time |=
@@ -118,11 +118,11 @@ TaskRun::Step TaskRun::refused(const Error& error) {
 /// Unless a lost host may have the image, the registry's no is final: the other hosts were asked
 /// for it first.
 TaskRun::Step TaskRun::without_image(const Error& error) {
-  const auto pull = parts_.executor.puller().failure_of(find_text(job_->container, "Image"));
+  const auto pull = creator_.pull_failure(find_text(job_->container, "Image"));
   if (!pull || pull->code == errc::peer_lost) return refused(error);  // Another host has it.
   lacks_image_ = true;
-  const bool is_unknown =
-      pull->docker_status >= 401 && pull->docker_status <= 404 && parts_.hosts.lost_hosts().empty();
+  const bool is_unknown = pull->docker_status >= 401 && pull->docker_status <= 404 &&
+                          own_.api().herd.lost_hosts().empty();
   if (!is_unknown && waits_for_registry_) return refused(error);
   Outcome outcome{TaskEnd::hopeless, error.message};
   outcome.is_of_all_tasks = true;
@@ -134,9 +134,9 @@ asio::awaitable<std::optional<Outcome>> TaskRun::without_network() {
   json body = task_body(*job_, attempt_);
   const auto rules = placement::read_create_rules(body);
   // A cluster's network comes with its nodes.
-  if (!rules || !job_->cluster.empty() || !parts_.hosts.lost_hosts().empty()) co_return goes_on;
+  if (!rules || !job_->cluster.empty() || !own_.api().herd.lost_hosts().empty()) co_return goes_on;
   for (const std::string& network : rules->networks) {
-    const bool is_unknown = co_await parts_.outside.is_unknown_network(network);
+    const bool is_unknown = co_await is_unknown_network(own_.api(), network);
     if (!is_unknown) continue;
     Outcome outcome{TaskEnd::hopeless, "no host has the network " + network};
     outcome.is_of_all_tasks = true;
@@ -148,20 +148,18 @@ asio::awaitable<std::optional<Outcome>> TaskRun::without_network() {
 asio::awaitable<TaskRun::Step> TaskRun::create() {
   if (exit_.was_cancelled) co_return Outcome{TaskEnd::returned};
   id_.clear();
-  const trust::Principal owner = principal_of(parts_.herd, job_->owner);
+  const trust::Principal owner = principal_of(herd_, job_->owner);
   CreateOneVerb verb;
   verb.name = name_;
   verb.body = task_body(*job_, attempt_);
   if (!owner.name.empty()) verb.user = owner;
   if (const auto rules = placement::read_create_rules(verb.body); !rules)
     co_return refused(rules.error());
-  if (auto fits = co_await check_volumes(parts_, *job_, attempt_); !fits)
+  if (auto fits = co_await creator_.check_volumes(*job_, attempt_); !fits)
     co_return Outcome{TaskEnd::returned, fits.error().message};
-  const auto grant = co_await parts_.quotas.claim(owner, verb.body, 1);
+  const auto grant = co_await creator_.claim_quota(owner, verb.body);
   if (!grant) co_return refused(grant.error());
-  const VerbReply reply = co_await parts_.executor.create_one(
-      std::move(verb), parts_.herd.clock.now() + parts_.herd.settings.new_container_timeout);
-  const auto made = answer_in(reply.status, reply.body);
+  const auto made = co_await creator_.create(std::move(verb));
   if (!made && made.error().docker_status == 400)
     co_return Outcome{TaskEnd::hopeless, made.error().message};
   if (!made && made.error().docker_status == 404) {
@@ -169,13 +167,13 @@ asio::awaitable<TaskRun::Step> TaskRun::create() {
     co_return without_image(made.error());
   }
   if (!made) co_return refused(made.error());
-  id_ = find_text(member_at(*made, {"Response", "Body"}), "Id");
+  id_ = *made;
   co_return goes_on;
 }
 
 asio::awaitable<TaskRun::Step> TaskRun::start() {
   if (exit_.was_cancelled || is_dropped_) co_return Outcome{TaskEnd::returned};
-  const auto addresses = co_await parts_.hosts.claim_addresses_of(id_);
+  const auto addresses = co_await own_.api().herd.claim_addresses_of(id_);
   if (!addresses) co_return refused(addresses.error());
   const auto started = co_await own_.tell(id_, "start");
   for (const auto& address : *addresses) {
@@ -192,14 +190,14 @@ asio::awaitable<TaskRun::Step> TaskRun::watch(json state) {
   Duration left = task_look;
   if (job_->time > 0)
     left = docker_client::parse_docker_time(find_text(state, "StartedAt")) +
-           std::chrono::seconds(job_->time) - parts_.herd.clock.wall_now();
+           std::chrono::seconds(job_->time) - herd_.clock.wall_now();
   exit_.ran_out_of_time = left <= Duration();
   if (exit_.ran_out_of_time || exit_.was_cancelled) {
-    if (auto done = co_await act_on(parts_, id_, ContainerAction::stop); !done)
+    if (auto done = co_await own_containers_.act_on(id_, ContainerAction::stop); !done)
       co_return done.error();
   } else {
     const Duration pause = std::min<Duration>(left, exit_.was_seen ? task_pause : task_look);
-    co_await news_.wait(parts_.herd.clock, pause);
+    co_await news_.wait(herd_.clock, pause);
   }
   co_return goes_on;
 }
@@ -212,19 +210,19 @@ asio::awaitable<Outcome> TaskRun::with_files_kept(Outcome outcome) {
   Result<std::string> log = Error();
   Result<void> kept = Error();
   for (int tries = 0; !kept && tries < tries_to_keep && !is_dropped_;
-       tries += parts_.herd.own_status().daemon_up) {
-    if (!log) log = co_await take_log(parts_, *job_, attempt_, id_);
+       tries += herd_.own_status().daemon_up) {
+    if (!log) log = co_await take_log(tools_, *job_, attempt_, id_);
     kept = log ? Result<void>() : log.error();
     // An empty log is kept only to stand for an earlier one.
     if (log && (!log->empty() || has_results || attempt_.number() > 1))
-      kept = co_await keep_files(parts_, *job_, attempt_, *log, has_results);
-    if (!kept) co_await parts_.pause(task_pause * (tries + 1));
+      kept = co_await keep_files(tools_, *job_, attempt_, *log, has_results);
+    if (!kept) co_await herd_.clock.sleep_for(task_pause * (tries + 1));
   }
   if (log && outcome.end != TaskEnd::done)
     outcome.lines = last_lines(*log, failure_lines, failure_bytes);
   if (kept || is_dropped_) co_return outcome;
-  parts_.herd.log->warn("the files of a task were not kept name={} error={}", name_,
-                        loggable(kept.error().message, 256));
+  herd_.log->warn("the files of a task were not kept name={} error={}", name_,
+                  loggable(kept.error().message, 256));
   if (has_results)
     outcome = {TaskEnd::failed, "its results could not be kept: " + kept.error().message, 0, "",
                attempt_};

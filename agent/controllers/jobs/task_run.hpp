@@ -7,7 +7,9 @@
 #include <string>
 
 #include "agent/controllers/jobs/task_container.hpp"
-#include "agent/controllers/workloads/work_parts.hpp"
+#include "agent/controllers/jobs/task_creator.hpp"
+#include "agent/controllers/workloads/tools.hpp"
+#include "agent/runtime/own_containers.hpp"
 
 namespace dockherd::agent {
 
@@ -16,7 +18,8 @@ class TaskRun {
  public:
   /// `waits_for_registry`: when the registry does not answer, the task is returned and does not
   /// fail.
-  TaskRun(const WorkParts& parts, std::shared_ptr<const Job> job, Attempt attempt,
+  TaskRun(Herd& herd, const TaskCreator& creator, const OwnContainers& own_containers,
+          const Tools& tools, std::shared_ptr<const Job> job, Attempt attempt,
           bool waits_for_registry);
 
   /// Returns when it has ended and its files are kept, or when it is dropped.
@@ -34,8 +37,8 @@ class TaskRun {
   const std::optional<Outcome>& outcome() const { return outcome_; }
   bool lacks_image() const { return lacks_image_; }
   bool is_dropped() const { return is_dropped_; }
-  /// Its host counts what it takes.
-  bool is_counted() const;
+  /// Empty until the container is known.
+  const std::string& container() const { return id_; }
 
  private:
   using Step = Result<std::optional<Outcome>>;  // Nothing: go on. An error: go on after a pause.
@@ -49,7 +52,10 @@ class TaskRun {
   Step without_image(const Error& error);
   asio::awaitable<std::optional<Outcome>> without_network();
 
-  const WorkParts& parts_;
+  Herd& herd_;
+  const TaskCreator& creator_;
+  const OwnContainers& own_containers_;
+  const Tools& tools_;
   const HostDaemon own_;
   const std::shared_ptr<const Job> job_;
   const Attempt attempt_;

@@ -50,7 +50,7 @@ asio::awaitable<void> DataWarnings::watch() {
       herd_.warn_of(id, find_text(member_at(party.entry, {"Labels"}), trust::owner_label), "data",
                     warning);
     }
-    co_await herd_.clock.sleep_until(herd_.clock.now() + choice_look);
+    co_await herd_.clock.sleep_for(choice_look);
   }
   is_watching_ = false;
 }

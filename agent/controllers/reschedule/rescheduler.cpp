@@ -40,15 +40,16 @@ bool was_never_begun(const json& inspection) {
 }  // namespace
 
 Rescheduler::Rescheduler(Herd& herd, NameClaims& claims, SpecificationKeeper& keeper,
-                         HostChooser& hosts)
+                         HostChooser& hosts, ControlLoop& loop)
     : herd_(herd),
       claims_(claims),
       keeper_(keeper),
       hosts_(hosts),
-      wake_(herd.tasks.executor(), 1) {}
-
-void Rescheduler::start() {
-  herd_.tasks.spawn("rescheduling", watch());
+      loop_(loop),
+      controller_(loop.add("reschedule", [this] { return reconcile(); })) {
+  herd.events.peer_departed.connect([this](const DepartedPeer& peer) {
+    if (!peer.said_goodbye) on_lost(peer.id, peer.hostname);
+  });
 }
 
 void Rescheduler::on_lost(const NodeId& node, const std::string& hostname) {
@@ -63,7 +64,7 @@ void Rescheduler::on_lost(const NodeId& node, const std::string& hostname) {
   }
   if (orphans_.empty()) return;
   look_at_sides();
-  wake_.try_send(boost::system::error_code());
+  controller_.wake();
 }
 
 /// When a split heals, the hosts of the other side come back one by one. As soon as half of them
@@ -76,27 +77,28 @@ void Rescheduler::look_at_sides() {
   }
 }
 
-asio::awaitable<void> Rescheduler::watch() {
-  for (;;) {
-    if (orphans_.empty()) {
-      acts_from_.reset();
-      co_await wake_.async_receive(asio::use_awaitable);
-    }
-    co_await herd_.clock.sleep_until(herd_.clock.now() + look_period);
-    for (std::size_t i = 0; i < orphans_.size();) {
-      look_at_sides();
-      const Step step = step_for(orphans_[i], herd_.clock.now());
-      if (step == Step::act) co_await act(i);
-      if (step == Step::begin) co_await begin(i);
-      // Orphans are erased only here, so that the index stays valid across act() and begin().
-      const bool over = step == Step::forget || orphans_[i].over;
-      if (over) {
-        orphans_.erase(orphans_.begin() + static_cast<std::ptrdiff_t>(i));
-      } else {
-        ++i;
-      }
+std::optional<Duration> Rescheduler::reconcile() {
+  if (orphans_.empty()) return std::nullopt;
+  loop_.begin("reschedule", take_steps());
+  return look_period;
+}
+
+/// One after the other, so that each placement counts those before it.
+asio::awaitable<Result<void>> Rescheduler::take_steps() {
+  for (std::size_t i = 0; i < orphans_.size();) {
+    look_at_sides();
+    const Step step = step_for(orphans_[i], herd_.clock.now());
+    if (step == Step::act) co_await act(i);
+    if (step == Step::begin) co_await begin(i);
+    // Orphans are erased only here, so that the index stays valid across act() and begin().
+    if (step == Step::forget || orphans_[i].over) {
+      orphans_.erase(orphans_.begin() + static_cast<std::ptrdiff_t>(i));
+    } else {
+      ++i;
     }
   }
+  if (orphans_.empty()) acts_from_.reset();
+  co_return Result<void>();
 }
 
 bool Rescheduler::is_there(const std::string& name) const {

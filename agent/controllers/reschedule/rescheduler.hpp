@@ -2,13 +2,13 @@
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
-#include <boost/asio/experimental/channel.hpp>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "agent/claims/name_claims.hpp"
+#include "agent/controllers/control_loop.hpp"
 #include "agent/controllers/reschedule/specification_backups.hpp"
 #include "agent/runtime/host_chooser.hpp"
 #include "agent/state/herd.hpp"
@@ -17,17 +17,11 @@ namespace dockherd::agent {
 
 /// Purpose: acts once a host has been gone for settings.reschedule_after, as the first of a
 /// container's keepers that is still there, if this side of a split may act.
-/// Owned by Node. Lifecycle: start() spawns its loop into herd.tasks. One thread only.
+/// Owned by Node. One thread only.
 class Rescheduler {
  public:
-  Rescheduler(Herd& herd, NameClaims& claims, SpecificationKeeper& keeper, HostChooser& hosts);
-
-  void start();
-  /// A host is gone without a goodbye; its containers have left the directory.
-  void on_lost(const NodeId& node, const std::string& hostname);
-
-  /// Containers of lost hosts that are not made again yet, if this node keeps their specifications.
-  std::size_t waiting() const { return orphans_.size(); }
+  Rescheduler(Herd& herd, NameClaims& claims, SpecificationKeeper& keeper, HostChooser& hosts,
+              ControlLoop& loop);
 
  private:
   struct Orphan {
@@ -44,7 +38,9 @@ class Rescheduler {
   };
   enum class Step { forget, wait, act, begin };
 
-  asio::awaitable<void> watch();
+  void on_lost(const NodeId& node, const std::string& hostname);
+  std::optional<Duration> reconcile();
+  asio::awaitable<Result<void>> take_steps();
   Step step_for(const Orphan& orphan, TimePoint now) const;
   bool is_there(const std::string& name) const;
   bool this_side_acts() const;
@@ -59,9 +55,10 @@ class Rescheduler {
   NameClaims& claims_;
   SpecificationKeeper& keeper_;
   HostChooser& hosts_;
+  ControlLoop& loop_;
+  ControlLoop::Controller& controller_;
   std::vector<Orphan> orphans_;
   std::optional<TimePoint> acts_from_;  ///< Empty while this side of a split may not act.
-  asio::experimental::channel<void(boost::system::error_code)> wake_;
 };
 
 }  // namespace dockherd::agent

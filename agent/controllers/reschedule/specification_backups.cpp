@@ -52,7 +52,26 @@ std::size_t size_of(const Specification& specification) {
 
 SpecificationKeeper::SpecificationKeeper(Herd& herd, docker_client::Docker& docker,
                                          std::size_t most_bytes)
-    : herd_(herd), docker_(docker), most_bytes_(most_bytes), wake_(herd.tasks.executor(), 1) {}
+    : herd_(herd), docker_(docker), most_bytes_(most_bytes), wake_(herd.tasks.executor(), 1) {
+  HerdEvents& events = herd.events;
+  events.container_listed.connect(std::bind_front(&SpecificationKeeper::listed, this));
+  events.container_updated.connect(std::bind_front(&SpecificationKeeper::changed, this));
+  events.container_removed.connect(std::bind_front(&SpecificationKeeper::removed, this));
+  events.session_renewed.connect(std::bind_front(&SpecificationKeeper::tell_again, this));
+  events.peer_joined.connect([this](const NodeId& peer) {
+    tell_again(peer);
+    agents_changed();
+  });
+  events.peer_departed.connect([this](const DepartedPeer& peer) {
+    if (peer.said_goodbye) take_all_of(peer.id);  // Otherwise the rescheduler takes them.
+    agents_changed();
+  });
+  events.on_notice(topic_specification, std::bind_front(&SpecificationKeeper::take, this));
+  events.on_notice(topic_specification_gone, [this](const NodeId& from, const std::string& body) {
+    forget(from, body);
+    return Result<void>();
+  });
+}
 
 void SpecificationKeeper::start() {
   herd_.tasks.spawn("specifications", tell_changes());
@@ -131,7 +150,7 @@ asio::awaitable<void> SpecificationKeeper::tell_changes() {
 }
 
 asio::awaitable<void> SpecificationKeeper::choose_keepers_anew() {
-  co_await herd_.clock.sleep_until(herd_.clock.now() + settle_time);
+  co_await herd_.clock.sleep_for(settle_time);
   agents_changed_ = false;
   for (auto& [id, own] : own_) {
     if (!own.told.id.empty()) tell(own);
@@ -145,7 +164,7 @@ asio::awaitable<void> SpecificationKeeper::look_at(std::string id) {
   if (!own_.contains(id)) co_return;  // Removed meanwhile.
   if (!response || response->status >= 500) {
     to_inspect_.insert(id);
-    co_await herd_.clock.sleep_until(herd_.clock.now() + limits::docker_retry);
+    co_await herd_.clock.sleep_for(limits::docker_retry);
     co_return;
   }
   const auto inspection = response->ok() ? parse_json(response->body) : Result<json>(json());

@@ -33,6 +33,16 @@ docker_client::DockerRequest rename_request(const std::string& id, const std::st
 
 }  // namespace
 
+SupersededWatcher::SupersededWatcher(Herd& herd, docker_client::Docker& docker,
+                                     DockerWatcher& watcher)
+    : herd_(herd), docker_(docker), watcher_(watcher), data_warnings_(herd, docker) {
+  herd.events.container_listed.connect(std::bind_front(&SupersededWatcher::listed, this));
+  herd.events.container_removed.connect(std::bind_front(&SupersededWatcher::removed, this));
+  herd.events.peer_joined.connect(std::bind_front(&SupersededWatcher::on_joined, this));
+  herd.events.session_renewed.connect(std::bind_front(&SupersededWatcher::on_joined, this));
+  herd.events.on_notice(topic_superseded, std::bind_front(&SupersededWatcher::take, this));
+}
+
 void SupersededWatcher::listed(const docker_client::ContainerSummary& summary) {
   data_warnings_.listed(summary);
   const auto label = summary.labels.find(supersedes_label);
@@ -68,7 +78,7 @@ void SupersededWatcher::begin_to_start(const docker_client::ContainerSummary& su
 }
 
 asio::awaitable<void> SupersededWatcher::start_if_left(std::string id) {
-  co_await herd_.clock.sleep_until(herd_.clock.now() + surely_left);
+  co_await herd_.clock.sleep_for(surely_left);
   auto inspect = docker_client::inspect_request(id, herd_.clock.now() + retire_timeout);
   const auto response = co_await docker_.call(std::move(inspect));
   const auto inspection =
@@ -239,7 +249,7 @@ asio::awaitable<void> SupersededWatcher::retire(std::string id, Replacing by) {
     // A later list tries again.
     herd_.log->warn("cannot retire, trying again name={} error={}", loggable(by.name),
                     loggable(done.error().message, 256));
-    co_await herd_.clock.sleep_until(herd_.clock.now() + retire_again_after);
+    co_await herd_.clock.sleep_for(retire_again_after);
   } else if (remove) {
     watcher_.removed(id);
   } else {

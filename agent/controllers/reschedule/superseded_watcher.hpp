@@ -30,14 +30,9 @@ inline constexpr std::string_view topic_superseded = "superseded";
 /// Owned by Node. One thread only.
 class SupersededWatcher {
  public:
-  SupersededWatcher(Herd& herd, docker_client::Docker& docker, DockerWatcher& watcher)
-      : herd_(herd), docker_(docker), watcher_(watcher), data_warnings_(herd, docker) {}
+  SupersededWatcher(Herd& herd, docker_client::Docker& docker, DockerWatcher& watcher);
 
-  /// This node's daemon lists the container, or has it no longer.
-  void listed(const docker_client::ContainerSummary& summary);
-  void removed(const std::string& id);
-  /// An agent has joined: it may have been away while its containers were replaced.
-  void on_joined(const NodeId& peer);
+  /// Handles the notice.
   Result<void> take(const NodeId& from, const std::string& text);
 
  private:
@@ -49,6 +44,10 @@ class SupersededWatcher {
     std::vector<std::string> ids;  ///< The containers that it replaces.
   };
 
+  void listed(const docker_client::ContainerSummary& summary);
+  void removed(const std::string& id);
+  /// The peer may have been away while its containers were replaced.
+  void on_joined(const NodeId& peer);
   void tell(const NodeId& to, const Replacing& replacing);
   std::vector<std::string> made_beside(const Replacing& other) const;
   static bool stays_before(const Replacing& one, const Replacing& other);

@@ -1,61 +1,33 @@
-// The keeper hands out tasks and brings clusters up. It is the agent of the first host by name, and
-// knows nothing that is not in the cards: so the next one goes on at once, and two at a time do no
-// harm.
+// Deletes jobs and clusters. A record is first marked as deleted, and is removed when every host
+// has removed what it had of it.
 #pragma once
 
 #include <chrono>
 #include <set>
 #include <string>
 #include <vector>
-
-#include "agent/controllers/workloads/work_parts.hpp"
+#include "agent/controllers/leader.hpp"
+#include "agent/controllers/workloads/workload.hpp"
 
 namespace dockherd::agent {
 
-/// A new agent has met the others, and heard of their cards, by then.
-inline constexpr std::chrono::seconds cards_known_after{2};
-
-/// Runs one chore at a time for each card. One thread only.
-class Keeper {
+/// Has the hosts cleared of what is marked as deleted. One thread only.
+class DeletionController {
  public:
-  explicit Keeper(const WorkParts& parts) : parts_(parts), news_(parts.herd.tasks.executor()) {
-    parts.cards.subscribe(news_);
-  }
-
-  std::string host() const;
-  bool is_here() const;
-  /// Woken when there may be something to do.
-  Wakeup& news() { return news_; }
-
-  /// No chore is under way for the key, or has just failed.
-  bool is_free(const std::string& key) const { return !busy_.contains(key); }
-  /// Drops the chore unless the key is free.
-  void begin(const std::string& key, asio::awaitable<Result<void>> chore,
-             Duration rest_after_failure = std::chrono::milliseconds(300));
-  /// Whether this agent may act on that version. Else it writes the card anew, to see whether there
-  /// is a later one.
-  bool is_sure_of(const Card& card);
-
-  /// Settles versions in doubt, replaces hosts that stay away, and clears what was deleted.
-  void look_after_cards();
+  DeletionController(Herd& herd, Store& store, Keeper& keeper, ControlLoop& loop);
 
  private:
-  asio::awaitable<void> carry_out(std::string key, asio::awaitable<Result<void>> chore,
-                                  Duration rest);
-  void rewrite(const std::string& key);
   asio::awaitable<Result<void>> clear(CardTable::Version card);
 
-  const WorkParts& parts_;
-  Wakeup news_;
-  std::set<std::string> busy_;
-  std::size_t under_way_ = 0;
+  Herd& herd_;
+  Store& store_;
 };
 
 /// Marks a job or a cluster as deleted.
-asio::awaitable<Result<void>> begin_deletion(const WorkParts& parts, CardTable::Version card);
+asio::awaitable<Result<void>> begin_deletion(Herd& herd, Store& store, CardTable::Version card);
 /// The same, and waits until the hosts that are there are cleared. Answers {"waits_for": [HOST]}.
-asio::awaitable<Result<json>> delete_work(const WorkParts& parts, CardTable::Version card);
+asio::awaitable<Result<json>> delete_work(Herd& herd, Store& store, CardTable::Version card);
 /// The hosts that may have something of it and are away.
-std::vector<std::string> hosts_away(const WorkParts& parts, const Work& work);
+std::vector<std::string> hosts_away(Herd& herd, const Store& store, const Work& work);
 
 }  // namespace dockherd::agent

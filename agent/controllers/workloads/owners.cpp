@@ -7,6 +7,7 @@
 #include "agent/state/reschedule_rules.hpp"
 #include "base/hex.hpp"
 #include "base/text.hpp"
+#include "placement/create_rules.hpp"
 #include "trust/create_policy.hpp"
 #include "trust/ownership.hpp"
 
@@ -40,15 +41,15 @@ bool may_see(const trust::Principal& caller, const Card& card) {
   return caller.role != trust::Role::operator_ || find_text(card.body, "owner") == caller.name;
 }
 
-Result<CardTable::Version> find_work(const WorkParts& parts, const trust::Principal& caller,
+Result<CardTable::Version> find_work(const Store& store, const trust::Principal& caller,
                                      const std::string& prefix, const std::string& name,
                                      const std::string& field) {
   if (name.empty())
     return Error(errc::bad_request, field + " must be the name of a " + kind_of(prefix))
         .at_field(field);
-  auto card = name.find('.') == name.npos ? parts.cards.find(prefix + full_name(name, caller.name))
-                                          : nullptr;
-  if (!card) card = parts.cards.find(prefix + name);
+  auto card =
+      name.find('.') == name.npos ? store.find(prefix + full_name(name, caller.name)) : nullptr;
+  if (!card) card = store.find(prefix + name);
   if (card && may_see(caller, *card)) return card;
   return Error(errc::not_found,
                "there is no " + kind_of(prefix) + " " + quote_json(shortened(name, 120)))
@@ -69,15 +70,15 @@ Error conflict(std::string message) {
   return error;
 }
 
-Result<Work> new_work(const WorkParts& parts, const trust::Principal& caller,
+Result<Work> new_work(Herd& herd, const Store& store, const trust::Principal& caller,
                       const std::string& prefix, const std::string& name, std::size_t most) {
   Work work;
-  work.id = hex_of(parts.herd.random()).substr(0, 12);
+  work.id = hex_of(herd.random()).substr(0, 12);
   work.name = full_name(name, caller.name);
   work.owner = caller.name;
-  work.created = parts.now();
-  if (parts.cards.find(prefix + work.name)) return work;
-  const auto cards = parts.cards.all(prefix);
+  work.created = wall_seconds(herd);
+  if (store.find(prefix + work.name)) return work;
+  const auto cards = store.all(prefix);
   std::size_t own = 0;
   for (const auto& card : cards) own += find_text(card->body, "owner") == caller.name;
   if (own >= most || cards.size() >= most_cards) {
@@ -86,9 +87,8 @@ Result<Work> new_work(const WorkParts& parts, const trust::Principal& caller,
                     " " + kind_of(prefix) + "s, which is the limit: delete some first");
   }
   std::vector<std::string> here, lost;
-  for (const auto& [node, status] : parts.herd.nodes.nodes()) here.push_back(status.hostname);
-  for (const LostNode& host : parts.herd.nodes.lost(parts.herd.clock.now()))
-    lost.push_back(host.hostname);
+  for (const auto& [node, status] : herd.nodes.nodes()) here.push_back(status.hostname);
+  for (const LostNode& host : herd.nodes.lost(herd.clock.now())) lost.push_back(host.hostname);
   if (may_reschedule(here, lost)) return work;
   return Error(errc::declined, "too many hosts are lost: " + shortened(join(lost), 200) +
                                    " (\"dockherd forget\" those that are gone for good)");

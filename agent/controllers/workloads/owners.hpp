@@ -3,8 +3,9 @@
 
 #include <cstdint>
 #include <string>
-
-#include "agent/controllers/workloads/work_parts.hpp"
+#include "agent/controllers/workloads/editing.hpp"
+#include "agent/store/agent_steps.hpp"
+#include "agent/store/store.hpp"
 
 namespace dockherd::agent {
 
@@ -14,14 +15,14 @@ trust::Quota quota_of(const Herd& herd, const std::string& owner);
 
 bool may_see(const trust::Principal& caller, const Card& card);
 /// By "sim" for one's own, or "sim.ann". `field` is for the error.
-Result<CardTable::Version> find_work(const WorkParts& parts, const trust::Principal& caller,
+Result<CardTable::Version> find_work(const Store& store, const trust::Principal& caller,
                                      const std::string& prefix, const std::string& name,
                                      const std::string& field = "name");
 /// The beginning of a row in a list. Its "name" is what the caller types.
 json row_of(const Work& work, const trust::Principal& caller);
 
 /// Fails when the caller has `most` already, and on the smaller side of a split.
-Result<Work> new_work(const WorkParts& parts, const trust::Principal& caller,
+Result<Work> new_work(Herd& herd, const Store& store, const trust::Principal& caller,
                       const std::string& prefix, const std::string& name, std::size_t most);
 /// A 409.
 Error conflict(std::string message);

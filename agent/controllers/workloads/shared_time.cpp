@@ -12,19 +12,18 @@ SharedTime shared_time_of(std::int64_t own, std::vector<std::int64_t> others) {
   return {std::min(own, others[(others.size() - 1) / 2]), std::max(own, others[others.size() / 2])};
 }
 
-asio::awaitable<SharedTime> ask_time(const WorkParts& parts, std::string key) {
+asio::awaitable<SharedTime> ask_time(Herd& herd, const Store& store, std::string key) {
   constexpr std::size_t most_clocks_asked = 4;
-  std::set<std::string> hosts = parts.cards.last_of(key).all_hosts();
-  std::erase_if(hosts, [&parts](const std::string& host) {
-    return host == parts.herd.settings.hostname || parts.writer.is_forgotten(host);
+  std::set<std::string> hosts = store.last_of(key).all_hosts();
+  std::erase_if(hosts, [&](const std::string& host) {
+    return host == herd.settings.hostname || store.is_forgotten(host);
   });
   const bool has_other_hosts = !hosts.empty();
-  for (const std::string& host : working_hosts(parts.herd)) {
-    if (hosts.size() < most_clocks_asked && host != parts.herd.settings.hostname)
-      hosts.insert(host);
+  for (const std::string& host : working_hosts(herd)) {
+    if (hosts.size() < most_clocks_asked && host != herd.settings.hostname) hosts.insert(host);
   }
-  const auto answers = co_await ask_hosts(parts.herd, std::move(hosts), "time", json::object(),
-                                          parts.herd.settings.task_timeout);
+  const auto answers = co_await ask_hosts(herd, std::move(hosts), "time", json::object(),
+                                          herd.settings.task_timeout);
   std::vector<std::int64_t> others;
   bool is_alone = true;
   for (const auto& [host, answer] : answers) {
@@ -32,7 +31,7 @@ asio::awaitable<SharedTime> ask_time(const WorkParts& parts, std::string key) {
     // Agents of 0.2 do not know the step.
     is_alone = is_alone && !answer && answer.error().code != errc::bad_request;
   }
-  SharedTime time = shared_time_of(parts.now(), std::move(others));
+  SharedTime time = shared_time_of(wall_seconds(herd), std::move(others));
   if (has_other_hosts && is_alone) time.earliest = 0;
   co_return time;
 }

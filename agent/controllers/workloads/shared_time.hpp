@@ -5,8 +5,8 @@
 #include <set>
 #include <string>
 #include <vector>
-
-#include "agent/controllers/workloads/work_parts.hpp"
+#include "agent/store/agent_steps.hpp"
+#include "agent/store/store.hpp"
 
 namespace dockherd::agent {
 
@@ -21,6 +21,6 @@ SharedTime shared_time_of(std::int64_t own, std::vector<std::int64_t> others);
 
 /// Asks the hosts of the card, and some others. When the card has other hosts and no other host
 /// answers, `earliest` is 0.
-asio::awaitable<SharedTime> ask_time(const WorkParts& parts, std::string key);
+asio::awaitable<SharedTime> ask_time(Herd& herd, const Store& store, std::string key);
 
 }  // namespace dockherd::agent

@@ -28,13 +28,17 @@ std::string short_hash(std::string_view text) {
 
 }  // namespace
 
-std::string tool_name(const Herd& herd, const std::string& role, const std::string& id) {
-  return "dockherd-" + role + "-" + id + "-" + short_hash(herd.settings.hostname);
+std::string Tools::unique_name_for(const std::string& role, const std::string& id) const {
+  return "dockherd-" + role + "-" + id + "-" + hex_of(herd_.random());
 }
 
-asio::awaitable<Result<void>> create_tool(const WorkParts& parts, std::string name, json body) {
+std::string Tools::name_for(const std::string& role, const std::string& id) const {
+  return "dockherd-" + role + "-" + id + "-" + short_hash(herd_.settings.hostname);
+}
+
+asio::awaitable<Result<void>> Tools::create(std::string name, json body) const {
   static const std::string tag = "dockherd-files:" + short_hash(tool_program());
-  const HostDaemon own(parts);
+  const HostDaemon own = daemons_.own();
   body["Image"] = tag;
   body["Entrypoint"] =
       json::array({body.contains("Cmd") ? "/dockherd-files" : "/never/dockherd-files"});
@@ -44,7 +48,7 @@ asio::awaitable<Result<void>> create_tool(const WorkParts& parts, std::string na
   host_config["LogConfig"] = {{"Type", "json-file"}, {"Config", {{"max-size", "1m"}}}};
   host_config["ReadonlyRootfs"] = true;
   host_config["SecurityOpt"].push_back("label=disable");
-  co_await parts.networks.prepare(body);
+  co_await networks_.prepare(body);
   if (auto done = co_await own.discard(name); !done) co_return done.error();
   auto made = co_await own.post("/containers/create?name=" + name, body);
   if (made || made.error().docker_status != 404) co_return made;
@@ -55,41 +59,41 @@ asio::awaitable<Result<void>> create_tool(const WorkParts& parts, std::string na
   co_return co_await own.post("/containers/create?name=" + name, body);
 }
 
-asio::awaitable<Result<void>> run_tool(const WorkParts& parts, std::string name, json body) {
-  const HostDaemon own(parts);
-  if (auto done = co_await create_tool(parts, name, std::move(body)); !done) co_return done.error();
+asio::awaitable<Result<void>> Tools::run(std::string name, json body) const {
+  const HostDaemon own = daemons_.own();
+  if (auto done = co_await create(name, std::move(body)); !done) co_return done.error();
   auto outcome = co_await own.tell(name, "start");
-  for (const TimePoint began = parts.herd.clock.now(); outcome;) {
-    co_await parts.pause(tool_look);
-    auto said = co_await output_of(parts, name);
+  for (const TimePoint began = herd_.clock.now(); outcome;) {
+    co_await herd_.clock.sleep_for(tool_look);
+    auto said = co_await output_of(name);
     if (!said) co_return said.error();
     if (said->ends_with("ready\n")) co_return outcome;
     if (said->ends_with('\n')) outcome = Error(errc::declined, said->substr(0, said->size() - 1));
-    if (parts.herd.clock.now() - began > longest_tool_start)
+    if (herd_.clock.now() - began > longest_tool_start)
       outcome = Error(errc::timeout, name + " does not get ready");
   }
   co_await own.discard(name);
   co_return outcome;
 }
 
-asio::awaitable<Result<json>> offer_volume(const WorkParts& parts, std::string name,
-                                           std::string owner, std::string bind, json labels) {
-  const HostDaemon own(parts);
+asio::awaitable<Result<json>> Tools::offer_volume(std::string name, std::string owner,
+                                                  std::string bind, json labels) const {
+  const HostDaemon own = daemons_.own();
   json body{{"Labels", std::move(labels)}};
   body["HostConfig"]["Binds"].push_back(bind);
   if (!owner.empty()) trust::set_owner(body, owner);
-  if (auto done = co_await create_tool(parts, name, std::move(body)); !done) co_return done.error();
+  if (auto done = co_await create(name, std::move(body)); !done) co_return done.error();
   auto made = co_await own.inspect(name);
   if (!made) co_return made.error();
   const std::string id = find_text(*made, "Id");
   // The herd hears of it before the answer. The request's deadline ends this.
-  while (!parts.herd.directory.has(parts.herd.self(), id))
-    co_await parts.pause(std::chrono::milliseconds(5));
+  while (!herd_.directory.has(herd_.self(), id))
+    co_await herd_.clock.sleep_for(std::chrono::milliseconds(5));
   co_return json(id);
 }
 
-asio::awaitable<Result<std::string>> output_of(const WorkParts& parts, std::string container) {
-  const HostDaemon own(parts);
+asio::awaitable<Result<std::string>> Tools::output_of(std::string container) const {
+  const HostDaemon own = daemons_.own();
   auto framed = co_await own.get("/containers/" + container + "/logs?stdout=1&stderr=1");
   if (!framed && framed.error().docker_status == 0) co_return framed;
   std::string text;
@@ -99,10 +103,10 @@ asio::awaitable<Result<std::string>> output_of(const WorkParts& parts, std::stri
   co_return text;
 }
 
-asio::awaitable<Result<void>> remove_all_of(const WorkParts& parts, std::string id) {
+asio::awaitable<Result<void>> Tools::remove_all_of(std::string id) const {
   if (id.size() != 12 || !is_hex(id))
     co_return Error(errc::bad_request, "id must be 12 hexadecimal digits");
-  const HostDaemon own(parts);
+  const HostDaemon own = daemons_.own();
   const std::string mark = "-" + id,
                     filter =
                         "filters=" + docker_client::url_encode(R"({"name":[")" + mark + R"("]})");

@@ -5,7 +5,8 @@
 #include <set>
 #include <string>
 
-#include "agent/controllers/workloads/work_parts.hpp"
+#include "agent/controllers/leader.hpp"
+#include "docker_client/curl_loop.hpp"
 #include "docker_client/docker_types.hpp"
 
 namespace dockherd::agent {
@@ -13,23 +14,25 @@ namespace dockherd::agent {
 /// One thread only.
 class Webhook {
  public:
-  explicit Webhook(const WorkParts& parts) : parts_(parts) {}
+  Webhook(Herd& herd, const Keeper& keeper, ControlLoop& loop);
 
-  bool is_set() const { return !parts_.herd.settings.webhook.empty(); }
+  bool is_set() const { return !herd_.settings.webhook.empty(); }
   /// One try. `text` is a sentence, as chat servers take it.
-  asio::awaitable<Result<void>> send(std::string event, std::string text, json details) const;
+  asio::awaitable<Result<void>> send(std::string event, std::string text, json details);
   /// Tries for a minute, in the background.
   void tell(std::string event, std::string text, json details);
 
+ private:
   /// Tells of this host's containers that end with an error by themselves.
   void note(const docker_client::DockerEvent& event);
   /// Tells of hosts that have been lost for some seconds.
   void note_losses(bool is_keeper);
-
- private:
+  /// Fails unless the answer is a 2xx.
+  asio::awaitable<Result<void>> post(std::string url, std::string json_text);
   asio::awaitable<void> insist(std::string event, std::string text, json details);
 
-  const WorkParts& parts_;
+  Herd& herd_;
+  docker_client::CurlLoop curl_;
   std::size_t under_way_ = 0;
   std::map<std::string, TimePoint> silenced_;  // Containers that were signalled or told of.
   std::set<std::string> lost_;

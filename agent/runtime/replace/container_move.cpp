@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <csignal>
 
-#include "agent/runtime/later_networks.hpp"
 #include "agent/runtime/replace/plan_reader.hpp"
 #include "agent/state/reschedule_rules.hpp"
 #include "base/move_names.hpp"
@@ -12,7 +11,6 @@
 #include "engine_api/images/architecture.hpp"
 #include "engine_api/images/build_progress.hpp"
 #include "engine_api/networks/asked.hpp"
-#include "placement/cpu_weight.hpp"
 #include "placement/volume_home.hpp"
 
 namespace dockherd::agent {
@@ -83,7 +81,7 @@ asio::awaitable<Result<void>> ContainerMove::check_unchanged() {
   const auto then = specification_of(plan_.inspection), today = specification_of(*now);
   if (!today || *today != *then || seen.runs != plan_.runs)
     co_return Error(errc::declined, "it was stopped, started, changed or removed meanwhile");
-  const NodeStatus* target = parts_.herd.nodes.find(id_of(to_.node()));
+  const NodeStatus* target = herd_.nodes.find(id_of(to_.node()));
   if (!plan_.stays && (target == nullptr || !target->in_pool))
     co_return Error(errc::declined, to_.name() + " has left the pool");
   if (record_.volumes.empty()) co_return Result<void>();
@@ -164,7 +162,7 @@ asio::awaitable<Result<void>> ContainerMove::bring_image() {
   bool is_a_tag = here && find_text(*here, "Id") == id && image_.find("sha256:") == image_.npos;
   if (is_a_tag && there->is_null()) {
     // The copy would get the tag last, and so become what the tag means in the herd.
-    const json newer = co_await parts_.executor.images().replacement_of(image_);
+    const json newer = co_await executor_.images().replacement_of(image_);
     is_a_tag = newer.is_null();
   }
   if (!is_a_tag || !there->is_null()) {
@@ -188,11 +186,11 @@ asio::awaitable<Result<void>> ContainerMove::replace_lost_image() {
   }
   image_ = record_.committed_image();
   const engine_api::FoundContainer old{from_.node(), plan_.id, plan_.id};
-  co_return co_await parts_.port.copy_as_image(old, to_.node(), image_, progress_.bytes);
+  co_return co_await transfer_as_image(api_, old, to_.node(), image_, progress_.bytes);
 }
 
 asio::awaitable<Result<void>> ContainerMove::send_image() {
-  return parts_.port.copy_image(from_.node(), to_.node(), image_);
+  return transfer_image(api_, from_.node(), {to_.node()}, image_);
 }
 
 json ContainerMove::successors_body() const {
@@ -204,19 +202,12 @@ json ContainerMove::successors_body() const {
   return body;
 }
 
-/// It takes the old one's place, so the host need not have room, nor be in the pool.
 asio::awaitable<Result<void>> ContainerMove::create_beside() {
   progress_.step = "creating it anew";
-  auto request = docker_client::create_request(record_.arriving_name(), "",
-                                               parts_.herd.clock.now() + limits::longest_create,
-                                               engine_api::platform_asked(plan_.body));
-  json body = successors_body();
-  placement::give_cpu_weight(body, from_.node().view.cpus);
-  const auto answer =
-      co_await create_on_networks(parts_.docker, std::move(request), std::move(body));
-  if (!answer) co_return answer.error();
-  successor_ = docker_client::created_id(answer->body).value_or("");
-  if (successor_.empty()) co_return docker_client::refusal_of(*answer);
+  const auto created =
+      co_await executor_.create_in_place(record_.arriving_name(), successors_body());
+  if (!created) co_return created.error();
+  successor_ = *created;
   co_return Result<void>();
 }
 
@@ -235,7 +226,7 @@ asio::awaitable<Result<void>> ContainerMove::create_successor(bool with_volumes)
   order.eligible.push_back(to_.node().view.id);
   order.preferred = order.eligible;
   order.preference = "moved from " + from_.name();
-  const engine_api::CreateAnswer answer = co_await parts_.hosts.create(std::move(order));
+  const engine_api::CreateAnswer answer = co_await api_.herd.create(std::move(order));
   successor_ = answer.id;
   if (answer.status == 201) co_return Result<void>();
   co_return Error(errc::declined, to_.name() + ": " + docker_client::error_message(answer.body));
@@ -245,7 +236,7 @@ asio::awaitable<Result<void>> ContainerMove::stop() {
   progress_.step = "stopping it";
   // A daemon that starts anew must not start it beside its successor.
   auto done = co_await from_.tell(plan_.id, "update", never_restarting());
-  stopped_ = parts_.herd.clock.now();
+  stopped_ = herd_.clock.now();
   if (done && plan_.runs) done = co_await from_.tell(plan_.id, "stop");
   if (!done) co_return done;
   const auto before = co_await from_.inspect(plan_.id);
@@ -274,7 +265,7 @@ asio::awaitable<Result<void>> ContainerMove::copy_files() {
   if (changes->needs_commit && has_lost_image_) {
     image_ = record_.committed_image();
     const engine_api::FoundContainer old{from_.node(), plan_.id, plan_.id};
-    done = co_await parts_.port.copy_as_image(old, to_.node(), image_, progress_.bytes);
+    done = co_await transfer_as_image(api_, old, to_.node(), image_, progress_.bytes);
   } else if (changes->needs_commit) {
     image_ = record_.committed_image();
     done =
@@ -283,7 +274,7 @@ asio::awaitable<Result<void>> ContainerMove::copy_files() {
   }
   if (changes->needs_commit || !plan_.copied_volumes.empty()) {
     if (done) done = co_await to_.discard(successor_);
-    if (done) parts_.hosts.removed({to_.node(), successor_, successor_});
+    if (done) api_.herd.removed({to_.node(), successor_, successor_});
     if (done) done = co_await create_successor(true);
     if (done) done = co_await check_copies(to_, record_);
   }
@@ -293,7 +284,8 @@ asio::awaitable<Result<void>> ContainerMove::copy_files() {
   };
   const engine_api::FoundContainer old{from_.node(), plan_.id, plan_.id},
       successor{to_.node(), successor_, successor_};
-  co_return co_await parts_.port.copy_files(old, successor, std::move(is_written), progress_.bytes);
+  co_return co_await transfer_archive(api_, old, "/export", successor, "/", std::move(is_written),
+                                      progress_.bytes);
 }
 
 asio::awaitable<Result<void>> ContainerMove::start_successor() {
@@ -302,11 +294,11 @@ asio::awaitable<Result<void>> ContainerMove::start_successor() {
   // Another host's agent sees to its addresses by itself. A fixed one is still the old container's.
   Result<engine_api::HerdPort::Tickets> addresses = engine_api::HerdPort::Tickets();
   if (plan_.stays && plan_.starts_first())
-    addresses = co_await parts_.hosts.claim_addresses_of(successor_);
+    addresses = co_await api_.herd.claim_addresses_of(successor_);
   if (!addresses) co_return Error(errc::declined, addresses.error().message);
   auto done = co_await to_.tell(successor_, "start");
   if (done) AddressGuard::used(*addresses);
-  started_ = parts_.herd.clock.now();
+  started_ = herd_.clock.now();
   if (done && stopped_) progress_.standstill = started_ - *stopped_;
   co_return done;
 }
@@ -314,14 +306,14 @@ asio::awaitable<Result<void>> ContainerMove::start_successor() {
 asio::awaitable<Result<void>> ContainerMove::wait_until_ready() {
   if (!plan_.runs) co_return Result<void>();
   for (;;) {
-    co_await parts_.pause(successor_look);
+    co_await herd_.clock.sleep_for(successor_look);
     const auto inspection = co_await to_.inspect(successor_);
     if (!inspection) co_return inspection.error();
     const auto old = co_await from_.inspect(plan_.id);
     if (old && seen_in(*old).runs && !plan_.starts_first())
       co_return Error(errc::canceled, "somebody has started the old one");
     const SeenContainer seen = seen_in(*inspection);
-    const Duration waited = parts_.herd.clock.now() - started_;
+    const Duration waited = herd_.clock.now() - started_;
     // It has had clients, so it is not discarded when somebody stops or restarts it.
     if (waited >= runs_for && seems_stopped(member_at(*inspection, {"State"})))
       co_return Error(errc::canceled, "it was stopped on " + to_.name());

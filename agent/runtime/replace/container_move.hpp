@@ -4,6 +4,7 @@
 
 #include <vector>
 
+#include "agent/runtime/action_executor.hpp"
 #include "agent/runtime/replace/volume_copy.hpp"
 
 namespace dockherd::agent {
@@ -14,14 +15,16 @@ inline constexpr std::chrono::seconds runs_for{2};
 /// Lifecycle: the calls in their order here. The arguments outlive it. One thread only.
 class ContainerMove {
  public:
-  ContainerMove(const HostDaemon& from, const HostDaemon& to, const MovePlan& plan,
-                const MoveRecord& record, MoveProgress& progress)
-      : from_(from),
+  ContainerMove(Herd& herd, VerbExecutor& executor, const HostDaemon& from, const HostDaemon& to,
+                const MovePlan& plan, const MoveRecord& record, MoveProgress& progress)
+      : herd_(herd),
+        executor_(executor),
+        from_(from),
         to_(to),
         plan_(plan),
         record_(record),
         progress_(progress),
-        parts_(from.parts()),
+        api_(from.api()),
         volumes_(from, to, record, progress) {}
 
   /// After a failure another host may be tried.
@@ -49,12 +52,14 @@ class ContainerMove {
   asio::awaitable<Result<void>> start_successor();
   asio::awaitable<Result<void>> wait_until_ready();
 
+  Herd& herd_;
+  VerbExecutor& executor_;
   const HostDaemon& from_;
   const HostDaemon& to_;
   const MovePlan& plan_;
   const MoveRecord& record_;
   MoveProgress& progress_;
-  const MoveParts& parts_;
+  engine_api::ApiContext& api_;
   VolumeCopy volumes_;
   std::optional<TimePoint> stopped_;
   TimePoint started_{};

@@ -1,6 +1,6 @@
 // With containerd's image store a daemon may drop an image when a build or a load takes its tag,
 // although containers run on it. An update has to know which of their settings came from it, so the
-// agent remembers that in Herd::image_settings.
+// agent remembers them.
 #pragma once
 
 #include <map>
@@ -15,17 +15,21 @@ namespace dockherd::agent {
 /// Owned by Node. Its work runs in herd.tasks. One thread only.
 class ImageMemory {
  public:
-  ImageMemory(Herd& herd, docker_client::Docker& docker) : herd_(herd), docker_(docker) {}
+  ImageMemory(Herd& herd, docker_client::Docker& docker);
 
-  void listed(const docker_client::ContainerSummary& summary);
-  void removed(const std::string& container) { images_.erase(container); }
+  /// What an update needs of the image with this id; null when it is not known.
+  json settings_of(const std::string& image) const {
+    return settings_.contains(image) ? settings_.at(image) : json();
+  }
 
  private:
+  void listed(const docker_client::ContainerSummary& summary);
   asio::awaitable<void> learn();
 
   Herd& herd_;
   docker_client::Docker& docker_;
   std::map<std::string, std::string> images_;  // Ids, by the containers' ids.
+  std::map<std::string, json> settings_;       // By the image's id.
   bool is_learning_ = false;
 };
 

@@ -27,13 +27,17 @@ asio::awaitable<Result<void>> stop_for_good(const HostDaemon& host, std::string 
 /// One try.
 class EndOfMove {
  public:
-  EndOfMove(const MoveParts& parts, MoveRecord& record, bool has_failed)
-      : parts_(parts), record_(record), has_failed_(has_failed), from_(parts) {
-    for (engine_api::HerdNode& node : parts.hosts.nodes()) {
-      if (node.view.name == record.to && node.daemon_up) to_.emplace(parts, std::move(node));
+  EndOfMove(Herd& herd, const Daemons& daemons, MoveRecord& record, bool has_failed)
+      : herd_(herd),
+        daemons_(daemons),
+        records_(daemons, stored_moves),
+        record_(record),
+        has_failed_(has_failed),
+        from_(daemons.own()) {
+    for (engine_api::HerdNode& node : daemons.hosts().nodes()) {
+      if (node.view.name == record.to && node.daemon_up) to_ = daemons.of(std::move(node));
     }
-    for (const LostNode& lost :
-         parts.herd.nodes.lost(parts.herd.clock.now(), NodeTable::Forgotten::included))
+    for (const LostNode& lost : herd.nodes.lost(herd.clock.now(), NodeTable::Forgotten::included))
       is_forgotten_ = is_forgotten_ || (!to_ && lost.forgotten && lost.hostname == record.to);
     if (!record.id.empty()) members_.push_back({&record});
     for (MoveRecord& companion : record.companions) members_.push_back({&companion});
@@ -63,7 +67,9 @@ class EndOfMove {
   asio::awaitable<Result<void>> remove_copy(std::string name);
   asio::awaitable<Result<void>> retire(const HostDaemon& host, std::string name, std::string id);
 
-  const MoveParts& parts_;
+  Herd& herd_;
+  const Daemons& daemons_;
+  LocalStore records_;
   MoveRecord& record_;
   bool has_failed_;
   HostDaemon from_;
@@ -163,9 +169,8 @@ asio::awaitable<Result<void>> EndOfMove::remove_records() {
   for (const Member& member : members_) {
     if (done && to_) done = co_await to_->remove("/volumes/" + arrival_mark(member.record->token));
   }
-  if (done && !record_.is_taken_back)
-    done = co_await from_.remove("/volumes/" + back.volume_name());
-  if (done) done = co_await from_.remove("/volumes/" + record_.volume_name());
+  if (done && !record_.is_taken_back) done = co_await records_.remove(back.volume_name());
+  if (done) done = co_await records_.remove(record_.volume_name());
   co_return done;
 }
 
@@ -181,7 +186,7 @@ asio::awaitable<void> EndOfMove::find_successor(Member& member) {
     const json restarts = member_at(*found, {"RestartCount"});
     Result<json> later = found;
     if (restarts > 0 && !has_failed_) {  // One that crashes again and again runs now and then.
-      co_await parts_.pause(runs_for);
+      co_await herd_.clock.sleep_for(runs_for);
       later = co_await to_->inspect(name);
     }
     if (!later) co_return;
@@ -210,7 +215,7 @@ asio::awaitable<Result<void>> EndOfMove::finish() {
 asio::awaitable<Result<void>> EndOfMove::remove_old(const Member& member) {
   const MoveRecord& record = *member.record;
   if (member.old.runs) {
-    co_await parts_.pause(clients_follow_in);
+    co_await herd_.clock.sleep_for(clients_follow_in);
     if (auto stopped = co_await from_.tell(record.id, "stop"); !stopped) co_return stopped;
   }
   Result<FileChanges> changes = FileChanges();
@@ -288,8 +293,8 @@ asio::awaitable<Result<void>> EndOfMove::take_back() {
   MoveRecord rest = record_;
   rest.is_taken_back = true;
   if (discards) rest.was_handed_over = false;
-  done = co_await from_.post("/volumes/create", record_volume(rest));
-  if (done) done = co_await from_.remove("/volumes/" + record_.volume_name());
+  done = co_await records_.write(rest.volume_name(), stored_form_of(rest));
+  if (done) done = co_await records_.remove(record_.volume_name());
   if (!done) co_return done;
   record_.is_taken_back = true;
   record_.was_handed_over = rest.was_handed_over;
@@ -304,7 +309,7 @@ asio::awaitable<Result<void>> EndOfMove::restore_old(const Member& member) {
   if (old.id.empty()) co_return done;
   if (is_leaving(old.name, old.id)) {
     // While this agent was away, the new container may have been replaced, or moved on.
-    const auto holder = co_await parts_.hosts.find(record->name);
+    const auto holder = co_await daemons_.hosts().find(record->name);
     const bool is_replaced =
         holder && holder->id != old.id &&
         (successor ? holder->id != successor->id : holder->node.view.name != record->to);
@@ -369,8 +374,9 @@ asio::awaitable<Result<void>> EndOfMove::retire(const HostDaemon& host, std::str
 
 }  // namespace
 
-asio::awaitable<MoveOutcome> end_move(const MoveParts& parts, MoveRecord& record, bool has_failed) {
-  EndOfMove end(parts, record, has_failed);
+asio::awaitable<MoveOutcome> end_move(Herd& herd, const Daemons& daemons, MoveRecord& record,
+                                      bool has_failed) {
+  EndOfMove end(herd, daemons, record, has_failed);
   co_return co_await end.run();
 }
 

@@ -1,6 +1,7 @@
 #include "agent/runtime/replace/move_hosts.hpp"
 
 #include <algorithm>
+#include "engine_api/herd/owned_view.hpp"
 
 namespace dockherd::agent {
 
@@ -8,7 +9,7 @@ namespace {
 
 constexpr std::ptrdiff_t asked_for_room_at_once = 16;
 
-asio::awaitable<void> keep_those_with_room(const MoveParts& parts, const MovePlan& plan,
+asio::awaitable<void> keep_those_with_room(Herd& herd, const MovePlan& plan,
                                            std::vector<FittingHost>& hosts,
                                            placement::FilterOutcome& full) {
   json needs = plan.body.at("HostConfig");
@@ -18,7 +19,6 @@ asio::awaitable<void> keep_those_with_room(const MoveParts& parts, const MovePla
   std::vector<NodeId> nodes;
   nodes.reserve(hosts.size());
   for (const FittingHost& host : hosts) nodes.push_back(id_of(host.node));
-  Herd& herd = parts.herd;
   const auto answers = co_await herd.bus.gather(std::move(nodes), encode_verb(question),
                                                 herd.clock.now() + herd.settings.task_timeout, true,
                                                 bus::Lane::work);
@@ -33,11 +33,9 @@ asio::awaitable<void> keep_those_with_room(const MoveParts& parts, const MovePla
 
 }  // namespace
 
-asio::awaitable<Result<std::vector<FittingHost>>> fitting_hosts(const MoveParts& parts,
-                                                                const MovePlan& plan,
-                                                                std::string named,
-                                                                const Arrivals& arrivals) {
-  const engine_api::HerdNode self = parts.hosts.self();
+asio::awaitable<Result<std::vector<FittingHost>>> MoveHosts::fitting_hosts(
+    const MovePlan& plan, std::string named, const Arrivals& arrivals) const {
+  const engine_api::HerdNode self = daemons_.hosts().self();
   if (plan.stays) co_return std::vector(1, FittingHost{self, true});
   if (named == self.view.name) co_return Error(errc::declined, "it is on " + named + " already");
   json body = plan.body;
@@ -47,16 +45,16 @@ asio::awaitable<Result<std::vector<FittingHost>>> fitting_hosts(const MoveParts&
   rules->folders.clear();  // The move is forced.
   const bool needs_links =
       std::any_of(rules->networks.begin(), rules->networks.end(),
-                  [&parts](const auto& network) { return parts.hosts.is_linked(network); });
+                  [this](const auto& network) { return daemons_.hosts().is_linked(network); });
   std::string only_of = find_text(body["Labels"], trust::owner_label);
-  if (parts.herd.is_admins(only_of)) only_of.clear();
+  if (herd_.is_admins(only_of)) only_of.clear();
   BulkPlan choice;
-  const auto chosen = co_await parts.chooser.choose(choice, *std::move(rules), body, only_of,
-                                                    engine_api::Ties::volumes_and_networks);
+  const auto chosen = co_await chooser_.choose(choice, *std::move(rules), body, only_of,
+                                               engine_api::Ties::volumes_and_networks);
   if (!chosen) co_return chosen.error();
   placement::FilterOutcome others;
   std::vector<FittingHost> hosts;
-  for (engine_api::HerdNode& node : parts.hosts.nodes()) {
+  for (engine_api::HerdNode& node : daemons_.hosts().nodes()) {
     const std::string name = node.view.name;
     const NodeId id = id_of(node);
     if (node.self || (!named.empty() && name != named)) continue;
@@ -70,23 +68,22 @@ asio::awaitable<Result<std::vector<FittingHost>>> fitting_hosts(const MoveParts&
       hosts.push_back({std::move(node), choice.preferred.empty() || choice.preferred.contains(id)});
     }
   }
-  rank_hosts(hosts, parts.herd, arrivals);
+  rank_hosts(hosts, herd_, arrivals);
   for (auto next = hosts.begin(); next != hosts.end();) {
     std::vector<FittingHost> best(next,
                                   next + std::min(asked_for_room_at_once, hosts.end() - next));
     next += std::ssize(best);
-    co_await keep_those_with_room(parts, plan, best, others);
+    co_await keep_those_with_room(herd_, plan, best, others);
     if (!best.empty()) co_return best;
   }
   co_return Error(errc::declined, placement::no_host_text(others));
 }
 
-asio::awaitable<Result<std::vector<FittingHost>>> hosts_for_group(
-    const MoveParts& parts, const std::vector<MovePlan>& plans, std::string named,
-    const Arrivals& arrivals) {
+asio::awaitable<Result<std::vector<FittingHost>>> MoveHosts::for_group(
+    const std::vector<MovePlan>& plans, std::string named, const Arrivals& arrivals) const {
   std::vector<std::vector<FittingHost>> of_each;
   for (const MovePlan& plan : plans) {
-    auto hosts = co_await fitting_hosts(parts, plan, named, arrivals);
+    auto hosts = co_await fitting_hosts(plan, named, arrivals);
     if (plans.size() == 1) co_return hosts;
     if (!hosts)
       co_return Error(errc::declined,
@@ -104,7 +101,7 @@ asio::awaitable<Result<std::vector<FittingHost>>> hosts_for_group(
             return each.node.view.id == host.node.view.id;
           }))
         continue;
-      const auto there = co_await fitting_hosts(parts, plans[i], host.node.view.name, arrivals);
+      const auto there = co_await fitting_hosts(plans[i], host.node.view.name, arrivals);
       fits = there.has_value();
     }
     if (fits) common.push_back(host);
@@ -114,14 +111,14 @@ asio::awaitable<Result<std::vector<FittingHost>>> hosts_for_group(
   co_return common;
 }
 
-std::vector<FittingHost> hosts_for_volume(const MoveParts& parts, const std::string& named) {
+std::vector<FittingHost> MoveHosts::for_volume(const std::string& named) const {
   std::vector<FittingHost> hosts;
-  for (engine_api::HerdNode& node : parts.hosts.nodes()) {
+  for (engine_api::HerdNode& node : daemons_.hosts().nodes()) {
     if (!node.self && node.in_pool && node.daemon_up && node.is_after_0_1 &&
         (named.empty() || node.view.name == named))
       hosts.push_back({std::move(node), true});
   }
-  rank_hosts(hosts, parts.herd, Arrivals());
+  rank_hosts(hosts, herd_, Arrivals());
   return hosts;
 }
 
@@ -136,6 +133,26 @@ void rank_hosts(std::vector<FittingHost>& hosts, const Herd& herd, const Arrival
   };
   std::stable_sort(hosts.begin(), hosts.end(),
                    [&rank](const auto& a, const auto& b) { return rank(a) < rank(b); });
+}
+
+asio::awaitable<Result<void>> MoveHosts::share_networks() const {
+  const HostDaemon own = daemons_.own();
+  const auto list = co_await own.find("/networks");
+  if (!list) co_return list.error();
+  if (for_volume("").empty()) co_return Result<void>();
+  for (const json& network : *list) {
+    placement::CreateRules rules;
+    rules.networks.push_back(find_text(network, "Name"));
+    if (engine_api::is_predefined_network(rules.networks.front())) continue;
+    // The choice of hosts for a container creates its networks there.
+    BulkPlan choice;
+    const auto chosen = co_await chooser_.choose(choice, std::move(rules), json::object(), "",
+                                                 engine_api::Ties::none);
+    if (!chosen)
+      co_return Error(errc::declined,
+                      "the network " + find_text(network, "Name") + ": " + chosen.error().message);
+  }
+  co_return Result<void>();
 }
 
 }  // namespace dockherd::agent

@@ -1,6 +1,7 @@
 // Finds the hosts to which a container can move.
 #pragma once
 
+#include "agent/runtime/host_chooser.hpp"
 #include "agent/runtime/replace/move_plan.hpp"
 #include "agent/state/host_daemon.hpp"
 
@@ -14,19 +15,32 @@ struct FittingHost {
 /// Containers on their way, by hostname.
 using Arrivals = std::map<std::string, std::size_t>;
 
-/// The best first, one to sixteen. `named`: only this host, unless it is empty.
-asio::awaitable<Result<std::vector<FittingHost>>> fitting_hosts(const MoveParts& parts,
-                                                                const MovePlan& plan,
-                                                                std::string named,
-                                                                const Arrivals& arrivals);
+/// One thread only.
+class MoveHosts {
+ public:
+  MoveHosts(Herd& herd, const Daemons& daemons, HostChooser& chooser)
+      : herd_(herd), daemons_(daemons), chooser_(chooser) {}
 
-/// The same for containers that go to one host. Each has room there by itself.
-asio::awaitable<Result<std::vector<FittingHost>>> hosts_for_group(
-    const MoveParts& parts, const std::vector<MovePlan>& plans, std::string named,
-    const Arrivals& arrivals);
+  /// For containers that go to one host together; each has room there by itself. The best first,
+  /// one to sixteen. `named`: only this host, unless it is empty.
+  asio::awaitable<Result<std::vector<FittingHost>>> for_group(const std::vector<MovePlan>& plans,
+                                                              std::string named,
+                                                              const Arrivals& arrivals) const;
+  /// For a volume that no container mounts; may be none.
+  std::vector<FittingHost> for_volume(const std::string& named) const;
 
-/// For a volume that no container mounts; may be none.
-std::vector<FittingHost> hosts_for_volume(const MoveParts& parts, const std::string& named);
+  /// Creates this host's networks on the hosts that lack them.
+  asio::awaitable<Result<void>> share_networks() const;
+
+ private:
+  asio::awaitable<Result<std::vector<FittingHost>>> fitting_hosts(const MovePlan& plan,
+                                                                  std::string named,
+                                                                  const Arrivals& arrivals) const;
+
+  Herd& herd_;
+  const Daemons& daemons_;
+  HostChooser& chooser_;
+};
 
 void rank_hosts(std::vector<FittingHost>& hosts, const Herd& herd, const Arrivals& arrivals);
 

@@ -10,14 +10,15 @@ namespace {
 
 class MovePreview {
  public:
-  explicit MovePreview(const MoveParts& parts) : parts_(parts), own_(parts) {}
+  MovePreview(HostDaemon own, const PlanReader& plans, const MoveHosts& hosts)
+      : own_(std::move(own)), plans_(plans), hosts_(hosts) {}
 
   asio::awaitable<Result<void>> plan(MoveStatus& move, json& fits) {
     if (move.has_ended()) co_return Result<void>();  // Data that cannot move.
     if (move.is_volume) co_return plan_volume(move);
     if (!containers_) containers_ = co_await own_.get("/containers/json?all=1");
     if (!containers_) co_return containers_.error();
-    const auto group = co_await read_group(own_, move, *containers_);
+    const auto group = co_await plans_.read_group(move, *containers_);
     if (!group) co_return group.error();
     const MovePlan* found = &group->front();
     move.state = MoveState::planned;
@@ -25,7 +26,7 @@ class MovePreview {
     if (found->is_current) co_return Result<void>();
     const std::string named =
         with_others_.contains(move.id) ? with_others_[move.id] : move.options.to;
-    auto hosts = co_await hosts_for_group(parts_, *group, named, planned_);
+    auto hosts = co_await hosts_.for_group(*group, named, planned_);
     if (!hosts) co_return hosts.error();
     move.to = hosts->front().node.view.name;
     for (const MovePlan& member : *group) with_others_[member.id] = move.to;
@@ -40,7 +41,7 @@ class MovePreview {
 
  private:
   Result<void> plan_volume(MoveStatus& move) const {
-    const std::vector<FittingHost> hosts = hosts_for_volume(parts_, move.options.to);
+    const std::vector<FittingHost> hosts = hosts_.for_volume(move.options.to);
     if (hosts.empty()) return Error(errc::declined, "no other host is in the pool");
     move.state = MoveState::planned;
     move.to = hosts.front().node.view.name;
@@ -64,8 +65,9 @@ class MovePreview {
           estimate_standstill(volumes + image, files + (move.options.precopies ? 0 : volumes));
   }
 
-  const MoveParts& parts_;
   HostDaemon own_;
+  const PlanReader& plans_;
+  const MoveHosts& hosts_;
   Result<std::string> containers_ = Error();
   Result<VolumeSizes> sizes_ = Error();
   Arrivals planned_;
@@ -74,11 +76,12 @@ class MovePreview {
 
 }  // namespace
 
-asio::awaitable<json> preview_moves(const MoveParts& parts, std::vector<MoveStatus> moves,
+asio::awaitable<json> preview_moves(const Daemons& daemons, const PlanReader& plans,
+                                    const MoveHosts& hosts, std::vector<MoveStatus> moves,
                                     std::int64_t enough) {
-  Clock& clock = parts.herd.clock;
+  Clock& clock = daemons.api().clock;
   const TimePoint deadline = clock.now() + longest_preview * 9 / 10;
-  MovePreview preview(parts);
+  MovePreview preview(daemons.own(), plans, hosts);
   json rows = json::array();
   for (MoveStatus& move : moves) {
     json fits = json::array();

@@ -1,8 +1,9 @@
 // Dry runs: where this host's containers would go, and what that would cost.
 #pragma once
 
-#include "agent/runtime/replace/move_parts.hpp"
+#include "agent/runtime/replace/move_hosts.hpp"
 #include "agent/runtime/replace/move_status.hpp"
+#include "agent/runtime/replace/plan_reader.hpp"
 
 namespace dockherd::agent {
 
@@ -11,7 +12,8 @@ inline constexpr std::chrono::seconds longest_preview{55};
 
 /// A row for each. Those of running containers have `fits`, too: the emptiest hosts that suit them.
 /// Ends early when `enough` have a host, and need no interruption.
-asio::awaitable<json> preview_moves(const MoveParts& parts, std::vector<MoveStatus> moves,
+asio::awaitable<json> preview_moves(const Daemons& daemons, const PlanReader& plans,
+                                    const MoveHosts& hosts, std::vector<MoveStatus> moves,
                                     std::int64_t enough);
 
 }  // namespace dockherd::agent

@@ -50,17 +50,16 @@ MoveRecord record_of(const json& fields) {
 
 }  // namespace
 
-json record_volume(const MoveRecord& record) {
+json stored_form_of(const MoveRecord& record) {
   json fields = fields_of(record);
   for (const MoveRecord& companion : record.companions)
     fields["companions"].push_back(fields_of(companion));
-  return {{"Name", record.volume_name()}, {"Labels", {{move_label, dump_json(fields)}}}};
+  return fields;
 }
 
-std::optional<MoveRecord> record_in(const json& volume) {
-  const json& labels = member_at(volume, {"Labels"});
-  const auto fields = parse_json(find_text(labels, move_label));
-  if (!fields || labels.size() != 1) return std::nullopt;
+std::optional<MoveRecord> record_in(const LocalEntry& entry) {
+  const auto fields = parse_json(entry.text);
+  if (!fields) return std::nullopt;
   MoveRecord record = record_of(*fields);
   for (const json& companion : member_at(*fields, {"companions"})) {
     const MoveRecord& other = record.companions.emplace_back(record_of(companion));
@@ -68,7 +67,7 @@ std::optional<MoveRecord> record_in(const json& volume) {
   }
   const bool has_subject = record.id.empty() ? !record.volumes.empty() : is_hex(record.id);
   const bool is_whole = is_hex(record.token) && has_subject && !record.home.empty();
-  if (!is_whole || find_text(volume, "Name") != record.volume_name()) return std::nullopt;
+  if (!is_whole || entry.name != record.volume_name()) return std::nullopt;
   return record;
 }
 

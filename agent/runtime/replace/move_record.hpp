@@ -1,7 +1,7 @@
 // What must outlive the agent of a move, and how the move ends by that and by what the daemons say.
 // Pure.
 //
-// The record is the label of an empty volume on the old host. The old container's name is the point
+// The record is in the old host's local store. The old container's name is the point
 // of decision: until it is a leaving_name(), the move is taken back.
 //
 // Containers that share a volume move as a group, and all end alike. The first one's record has all
@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 #include "agent/runtime/replace/update_body.hpp"
+#include "agent/store/local_store.hpp"
 #include "base/move_names.hpp"
 
 namespace dockherd::agent {
@@ -53,10 +54,12 @@ struct MoveRecord {
   bool operator==(const MoveRecord&) const = default;
 };
 
-/// The body of POST /volumes/create.
-json record_volume(const MoveRecord& record);
-/// Nothing for other volumes. One with any other label is no record: so no user's is.
-std::optional<MoveRecord> record_in(const json& volume);
+inline constexpr LocalKind stored_moves{move_label, "dockherd-move-", false};
+
+/// What is stored under volume_name().
+json stored_form_of(const MoveRecord& record);
+/// Nothing when it is damaged.
+std::optional<MoveRecord> record_in(const LocalEntry& entry);
 
 struct SeenContainer {
   std::string id;  ///< Empty: there is none.

@@ -4,6 +4,7 @@
 #include "agent/claims/user_rules.hpp"
 #include "agent/runtime/replace/container_move.hpp"
 #include "agent/runtime/replace/move_hosts.hpp"
+#include "agent/runtime/replace/move_preview.hpp"
 #include "agent/runtime/replace/new_record.hpp"
 #include "agent/runtime/replace/plan_reader.hpp"
 #include "agent/runtime/replace/unused_volumes.hpp"
@@ -32,15 +33,10 @@ void Mover::start() {
 }
 
 asio::awaitable<void> Mover::recover() {
-  const HostDaemon own(parts_);
-  Result<std::vector<json>> volumes = Error();
-  while (!volumes) {
-    // The first pause lets the other hosts become known.
-    co_await parts_.pause(end_again_after);
-    if (herd_.own_status().daemon_up) volumes = co_await own.volumes_with(move_label);
-  }
-  for (const json& volume : *volumes) {
-    auto record = record_in(volume);
+  co_await herd_.clock.sleep_for(end_again_after);  // The other hosts become known meanwhile.
+  const auto entries = co_await records_.load();
+  for (const LocalEntry& entry : *entries) {
+    auto record = record_in(entry);
     if (!record) continue;
     const bool is_volume = record->id.empty();
     const auto move = std::make_shared<Move>(is_volume ? volume_wish(herd_, record->volumes.front())
@@ -117,6 +113,10 @@ json Mover::begin(std::vector<MoveStatus> wishes) {
   return rows;
 }
 
+asio::awaitable<json> Mover::preview(std::vector<MoveStatus> wishes, std::int64_t enough) const {
+  return preview_moves(daemons_, plans_, hosts_, std::move(wishes), enough);
+}
+
 void Mover::cancel_waiting() {
   for (const auto& move : moves_) {
     if (move->state != MoveState::waiting) continue;
@@ -131,7 +131,7 @@ asio::awaitable<void> Mover::wind_down(TimePoint deadline) {
     return move->is_handed_over && move->state == MoveState::moving;
   };
   while (herd_.clock.now() < deadline && std::any_of(moves_.begin(), moves_.end(), is_touched))
-    co_await parts_.pause(other_copy_look);
+    co_await herd_.clock.sleep_for(other_copy_look);
 }
 
 void Mover::begin_next() {
@@ -174,7 +174,7 @@ asio::awaitable<Result<void>> Mover::carry_out(std::shared_ptr<Move> move) {
   for (const auto& companion : move->companions) {
     if (auto ended = co_await wait_for_last_move(*companion); !ended) co_return ended;
   }
-  auto hosts = co_await hosts_for_group(parts_, *plans, move->options.to, Arrivals());
+  auto hosts = co_await hosts_.for_group(*plans, move->options.to, Arrivals());
   if (!hosts) co_return hosts.error();
   Arrivals arrivals;
   for (const auto& other : moves_) {
@@ -222,7 +222,7 @@ void Mover::add_companion(Move& move, MoveStatus companion) {
 }
 
 asio::awaitable<Result<void>> Mover::wait_for_last_move(Move& move) {
-  const HostDaemon own(parts_);
+  const HostDaemon own = daemons_.own();
   const auto inspection = co_await own.inspect(move.id);
   if (!inspection) co_return inspection.error();
   const std::string token = find_text(member_at(*inspection, {"Config", "Labels"}), move_label);
@@ -232,7 +232,7 @@ asio::awaitable<Result<void>> Mover::wait_for_last_move(Move& move) {
     if (!mark) co_return mark.error();
     if (mark->is_null()) co_return Result<void>();
     move.progress.step = "waiting for the end of its last move";
-    co_await parts_.pause(end_again_after);
+    co_await herd_.clock.sleep_for(end_again_after);
   }
   co_return Error(
       errc::declined,
@@ -242,15 +242,15 @@ asio::awaitable<Result<void>> Mover::wait_for_last_move(Move& move) {
 
 asio::awaitable<Result<void>> Mover::fetch_image(Move& move) {
   if (!move.options.image) co_return Result<void>();
-  const HostDaemon own(parts_);
+  const HostDaemon own = daemons_.own();
   const auto inspection = co_await own.inspect(move.id);
   if (!inspection) co_return inspection.error();
   const std::string image = image_wanted(origin_of(*inspection, json()), move.options);
   const TimePoint deadline = herd_.clock.now() + 3 * herd_.settings.pull_timeout;
-  const json newer = co_await parts_.executor.images().replacement_of(image);
+  const json newer = co_await executor_.images().replacement_of(image);
   if (!newer.is_null()) {
     move.progress.step = "fetching " + image;
-    const auto current = co_await parts_.executor.images().bring_up_to_date(image, deadline);
+    const auto current = co_await executor_.images().bring_up_to_date(image, deadline);
     if (!current) co_return current.error();
   }
   if (move.options.image->empty()) co_return Result<void>();
@@ -258,7 +258,7 @@ asio::awaitable<Result<void>> Mover::fetch_image(Move& move) {
   if (!here) co_return here.error();
   if (!here->is_null()) co_return Result<void>();
   move.progress.step = "fetching " + image;
-  co_return co_await parts_.executor.puller().pull(image, docker_client::Headers(), deadline);
+  co_return co_await executor_.puller().pull(image, docker_client::Headers(), deadline);
 }
 
 /// The new container is made even when the quota is used up. So a user has one move at a time, and
@@ -269,25 +269,25 @@ asio::awaitable<Result<std::shared_ptr<void>>> Mover::wait_for_quota(Move& move)
   if (move.user.is_admin() || user == nullptr || user->quota.empty()) co_return turn;
   const trust::Quota quota = user->quota;
   for (;;) {
-    turn = co_await engine_api::try_turn(parts_.hosts, herd_.clock, herd_.tasks,
+    turn = co_await engine_api::try_turn(daemons_.hosts(), herd_.clock, herd_.tasks,
                                          "moves of " + move.user.name);
     // Also lets the last move's removal be counted.
-    co_await parts_.pause(engine_api::turn_look);
+    co_await herd_.clock.sleep_for(engine_api::turn_look);
     if (turn) break;
     move.progress.step = "waiting for its owner's other move";
   }
-  if (auto within = co_await parts_.quotas.is_within(move.user.name, quota); !within)
+  if (auto within = co_await quotas_.is_within(move.user.name, quota); !within)
     co_return within.error();
   co_return turn;
 }
 
 /// Containers count as copies of one service when they have the same owner and image.
 asio::awaitable<Result<std::vector<MovePlan>>> Mover::plan_when_its_turn(Move& move) {
-  const HostDaemon own(parts_);
+  const HostDaemon own = daemons_.own();
   for (;;) {
     const auto containers = co_await own.get("/containers/json?all=1");
     if (!containers) co_return containers.error();
-    auto plans = co_await read_group(own, move, *containers);
+    auto plans = co_await plans_.read_group(move, *containers);
     if (!plans || plans->front().stops_because.empty() || !move.stopped_image.empty() ||
         move.is_companion)
       co_return plans;
@@ -299,7 +299,7 @@ asio::awaitable<Result<std::vector<MovePlan>>> Mover::plan_when_its_turn(Move& m
     bool is_fresh = true;
     for (; std::any_of(moves_.begin(), moves_.end(), is_stopped); is_fresh = false) {
       move.progress.step = "waiting for another container of its image";
-      co_await parts_.pause(other_copy_look);
+      co_await herd_.clock.sleep_for(other_copy_look);
     }
     for (const auto& other : moves_) {
       if (other->stopped_image == image && other->state == MoveState::undecided)
@@ -314,18 +314,19 @@ asio::awaitable<Result<std::vector<MovePlan>>> Mover::plan_when_its_turn(Move& m
 /// True when the host has refused before the container was touched.
 asio::awaitable<bool> Mover::try_host(std::shared_ptr<Move> move,
                                       const std::vector<MovePlan>& plans, HerdNode host) {
-  const HostDaemon from(parts_), to(parts_, std::move(host));
+  const HostDaemon from = daemons_.own(), to = daemons_.of(std::move(host));
   MoveRecord record = new_record(herd_, plans, to.name());
   std::list<ContainerMove> steps;
   std::vector<ContainerMove*> group;
-  group.push_back(&steps.emplace_back(from, to, plans.front(), record, move->progress));
+  group.push_back(
+      &steps.emplace_back(herd_, executor_, from, to, plans.front(), record, move->progress));
   for (std::size_t i = 1; i < plans.size(); ++i)
-    group.push_back(
-        &steps.emplace_back(from, to, plans[i], record.companions[i - 1], move->progress));
+    group.push_back(&steps.emplace_back(herd_, executor_, from, to, plans[i],
+                                        record.companions[i - 1], move->progress));
   move->to = to.name();
   for (const auto& companion : move->companions) companion->to = to.name();
   move->arriving_name = record.arriving_name();
-  auto done = co_await from.post("/volumes/create", record_volume(record));
+  auto done = co_await records_.write(record.volume_name(), stored_form_of(record));
   for (ContainerMove* each : group) {
     if (done) done = co_await each->prepare();
   }
@@ -347,21 +348,21 @@ asio::awaitable<bool> Mover::try_host(std::shared_ptr<Move> move,
 }
 
 asio::awaitable<Result<void>> Mover::carry_volume(std::shared_ptr<Move> move) {
-  const auto plan = co_await plan_unused_volume(parts_, *move);
+  const auto plan = co_await plan_unused_volume(herd_, daemons_, *move);
   if (!plan) co_return plan.error();
   if (plan->is_current) {
     move->state = MoveState::current;
     co_return Result<void>();
   }
   const std::vector plans(1, *plan);
-  const std::vector<FittingHost> hosts = hosts_for_volume(parts_, move->options.to);
+  const std::vector<FittingHost> hosts = hosts_.for_volume(move->options.to);
   if (hosts.empty()) co_return Error(errc::declined, "no other host is in the pool");
   bool tries_next = true;
   for (std::size_t i = 0; tries_next && i < std::min(hosts.size(), most_hosts_tried); ++i) {
-    const HostDaemon from(parts_), to(parts_, hosts[i].node);
+    const HostDaemon from = daemons_.own(), to = daemons_.of(hosts[i].node);
     MoveRecord record = new_record(herd_, plans, to.name());
     move->to = to.name();
-    auto done = co_await from.post("/volumes/create", record_volume(record));
+    auto done = co_await records_.write(record.volume_name(), stored_form_of(record));
     if (done) done = co_await copy_unused_volume(from, to, *plan, record, move->progress);
     record.was_handed_over = done.has_value();
     tries_next = co_await end_try(move, std::move(record), done, !done);
@@ -376,7 +377,7 @@ asio::awaitable<bool> Mover::end_try(std::shared_ptr<Move> move, MoveRecord reco
   move->progress.step = done ? "removing the old one" : "taking it back";
   // A call that broke off says nothing about the new container.
   const bool has_failed = !done && done.error().code == errc::declined;
-  const MoveOutcome outcome = co_await end_move(parts_, record, has_failed);
+  const MoveOutcome outcome = co_await end_move(herd_, daemons_, record, has_failed);
   const bool tries_next = is_refused && outcome.ending == MoveEnding::take_back;
   if (!tries_next) note(*move, outcome);
   if (!outcome.is_over) herd_.tasks.spawn("end of a move", end_later(move, record));
@@ -385,7 +386,7 @@ asio::awaitable<bool> Mover::end_try(std::shared_ptr<Move> move, MoveRecord reco
 
 /// The daemon goes on with a stop whose caller has died, and takes no start meanwhile.
 asio::awaitable<void> Mover::resume(std::shared_ptr<Move> move, MoveRecord record) {
-  const HostDaemon own(parts_);
+  const HostDaemon own = daemons_.own();
   const TimePoint begun = herd_.clock.now();
   std::vector<MoveRecord> members = record.companions;
   members.push_back(record);
@@ -394,7 +395,7 @@ asio::awaitable<void> Mover::resume(std::shared_ptr<Move> move, MoveRecord recor
       const auto old = co_await own.inspect(member.id);
       may_stop = old && !member.starts_first && seen_in(*old).runs &&
                  herd_.clock.now() - begun < stop_timeout_of(*old) + 2 * end_again_after;
-      if (may_stop) co_await parts_.pause(end_again_after);
+      if (may_stop) co_await herd_.clock.sleep_for(end_again_after);
     }
   }
   co_await end_later(std::move(move), std::move(record));
@@ -403,7 +404,7 @@ asio::awaitable<void> Mover::resume(std::shared_ptr<Move> move, MoveRecord recor
 asio::awaitable<void> Mover::end_later(std::shared_ptr<Move> move, MoveRecord record) {
   for (;;) {
     const bool was_decided = record.is_taken_back;
-    const MoveOutcome outcome = co_await end_move(parts_, record, false);
+    const MoveOutcome outcome = co_await end_move(herd_, daemons_, record, false);
     if (!was_decided) {
       note(*move, outcome);
     } else if (outcome.is_over && !outcome.remark.empty()) {
@@ -411,7 +412,7 @@ asio::awaitable<void> Mover::end_later(std::shared_ptr<Move> move, MoveRecord re
                       loggable(outcome.remark, 512));
     }
     if (outcome.is_over) co_return;
-    co_await parts_.pause(end_again_after);
+    co_await herd_.clock.sleep_for(end_again_after);
   }
 }
 

@@ -4,16 +4,27 @@
 #include <list>
 #include <memory>
 
+#include "agent/runtime/action_executor.hpp"
 #include "agent/runtime/replace/move_ending.hpp"
+#include "agent/runtime/replace/move_hosts.hpp"
 #include "agent/runtime/replace/move_plan.hpp"
 #include "agent/runtime/replace/move_status.hpp"
+#include "agent/runtime/replace/plan_reader.hpp"
 
 namespace dockherd::agent {
 
 /// Lifecycle: its work runs in herd.tasks. One thread only.
 class Mover {
  public:
-  explicit Mover(const MoveParts& parts) : parts_(parts), herd_(parts.herd) {}
+  Mover(Herd& herd, const Daemons& daemons, VerbExecutor& executor, HostChooser& chooser,
+        QuotaJudge& quotas, const ImageMemory& images)
+      : herd_(herd),
+        daemons_(daemons),
+        executor_(executor),
+        quotas_(quotas),
+        plans_(herd, daemons, executor.images(), images),
+        hosts_(herd, daemons, chooser),
+        records_(daemons, stored_moves) {}
 
   /// Ends the moves that an earlier run of this agent has left.
   void start();
@@ -22,6 +33,9 @@ class Mover {
   MoveStatus wish(const std::string& id, std::string owner) const;
   /// Returns their rows. A container that moves already goes on with that.
   json begin(std::vector<MoveStatus> wishes);
+  /// The same as a dry run; see preview_moves().
+  asio::awaitable<json> preview(std::vector<MoveStatus> wishes, std::int64_t enough) const;
+  const MoveHosts& hosts() const { return hosts_; }
   /// The latest of each container, oldest first.
   std::vector<MoveStatus> list() const;
   /// Whether the container waits or moves; without an id, whether any does.
@@ -62,8 +76,13 @@ class Mover {
   asio::awaitable<void> end_later(std::shared_ptr<Move> move, MoveRecord record);
   void note(Move& move, const MoveOutcome& outcome);
 
-  const MoveParts& parts_;
   Herd& herd_;
+  const Daemons& daemons_;
+  VerbExecutor& executor_;
+  QuotaJudge& quotas_;
+  PlanReader plans_;
+  MoveHosts hosts_;
+  LocalStore records_;
   std::list<std::shared_ptr<Move>> moves_;
   bool has_recovered_ = false;
   bool winds_down_ = false;

@@ -25,21 +25,6 @@ Result<void> judge_for(const trust::Principal& user, const Herd& herd, const jso
   return {};
 }
 
-/// What this agent remembers of an image that its daemon has dropped, or another host knows; else
-/// null.
-asio::awaitable<json> lost_image(const MoveParts& parts, std::string id) {
-  const auto known = parts.herd.image_settings.find(id);
-  if (known != parts.herd.image_settings.end() && !known->second.is_null()) co_return known->second;
-  const std::vector<engine_api::HerdNode> nodes = parts.hosts.nodes();
-  for (const engine_api::HerdNode& node : nodes) {
-    if (node.self || !node.daemon_up) continue;
-    const HostDaemon other(parts, node);
-    const auto image = co_await other.inspect_image(id);
-    if (image && !image->is_null()) co_return *image;
-  }
-  co_return json();
-}
-
 }  // namespace
 
 asio::awaitable<Result<FileChanges>> changes_of(const HostDaemon& from, const json& inspection) {
@@ -48,14 +33,29 @@ asio::awaitable<Result<FileChanges>> changes_of(const HostDaemon& from, const js
   co_return read_changes(*list, inspection);
 }
 
-asio::awaitable<Result<MovePlan>> read_plan(const HostDaemon& from, const MoveStatus& move,
-                                            std::string_view containers) {
+/// What this agent remembers of an image that its daemon has dropped, or another host knows; else
+/// null.
+asio::awaitable<json> PlanReader::lost_image(std::string id) const {
+  if (json known = memory_.settings_of(id); !known.is_null()) co_return known;
+  const std::vector<engine_api::HerdNode> nodes = daemons_.hosts().nodes();
+  for (const engine_api::HerdNode& node : nodes) {
+    if (node.self || !node.daemon_up) continue;
+    const HostDaemon other = daemons_.of(node);
+    const auto image = co_await other.inspect_image(id);
+    if (image && !image->is_null()) co_return *image;
+  }
+  co_return json();
+}
+
+asio::awaitable<Result<MovePlan>> PlanReader::read_plan(const MoveStatus& move,
+                                                        std::string_view containers) const {
+  const HostDaemon from = daemons_.own();
   const auto inspection = co_await from.inspect(move.id);
   if (!inspection) co_return inspection.error();
   if (inspection->is_null()) co_return Error(errc::not_found, "it was removed");
   MoveFacts facts;
   facts.inspection = *inspection;
-  for (const auto& lost : from.parts().hosts.lost_containers()) facts.lost.insert(lost.id);
+  for (const auto& lost : daemons_.hosts().lost_containers()) facts.lost.insert(lost.id);
   auto changes = co_await changes_of(from, *inspection);
   if (!changes) co_return changes.error();
   facts.changes = std::move(*changes);
@@ -71,7 +71,7 @@ asio::awaitable<Result<MovePlan>> read_plan(const HostDaemon& from, const MoveSt
   facts.containers = containers;
   auto image = co_await from.inspect_image(find_text(*inspection, "Image"));
   if (!image) co_return image.error();
-  if (image->is_null()) image = co_await lost_image(from.parts(), find_text(*inspection, "Image"));
+  if (image->is_null()) image = co_await lost_image(find_text(*inspection, "Image"));
   facts.origin = origin_of(*inspection, *image);
   facts.cpus = from.node().view.cpus;
   if (move.options.image) {
@@ -84,25 +84,23 @@ asio::awaitable<Result<MovePlan>> read_plan(const HostDaemon& from, const MoveSt
     const std::string wanted = image_wanted(facts.origin, move.options);
     image = json();
     // An update that is carried out has fetched the herd's image by now.
-    if (move.state != MoveState::moving)
-      image = co_await from.parts().executor.images().replacement_of(wanted);
+    if (move.state != MoveState::moving) image = co_await images_.replacement_of(wanted);
     if (image->is_null()) image = co_await from.inspect_image(wanted);
     if (!image) co_return image.error();
     facts.new_image = *image;
   }
   const json& networks = member_at(*inspection, {"NetworkSettings", "Networks"});
   for (const auto& [network, endpoint] : networks.items()) {
-    if (from.parts().hosts.is_linked(network)) facts.linked_networks.insert(network);
+    if (daemons_.hosts().is_linked(network)) facts.linked_networks.insert(network);
   }
   auto plan = plan_move(std::move(facts), move.options);
   if (!plan || plan->is_current) co_return plan;
-  if (auto may = judge_for(move.user, from.parts().herd, plan->body); !may) co_return may.error();
+  if (auto may = judge_for(move.user, herd_, plan->body); !may) co_return may.error();
   co_return plan;
 }
 
-asio::awaitable<Result<std::vector<MovePlan>>> read_group(const HostDaemon& from,
-                                                          const MoveStatus& move,
-                                                          std::string_view containers) {
+asio::awaitable<Result<std::vector<MovePlan>>> PlanReader::read_group(
+    const MoveStatus& move, std::string_view containers) const {
   std::vector<MovePlan> plans;
   std::vector<std::string> ids{move.id};
   for (std::size_t next = 0; next < ids.size(); ++next) {
@@ -111,14 +109,14 @@ asio::awaitable<Result<std::vector<MovePlan>>> read_group(const HostDaemon& from
                                           " containers share volumes with it");
     MoveStatus member = move;
     member.id = ids[next];
-    auto plan = co_await read_plan(from, member, containers);
+    auto plan = co_await read_plan(member, containers);
     if (plan && !move.user.is_admin() &&
         find_text(plan->body["Labels"], trust::owner_label) != move.user.name)
       co_return Error(errc::declined, "a container of another user shares a volume with it");
     if (!plan && next == 0) co_return plan.error();
     if (!plan) {
       const std::string name =
-          move.user.is_admin() ? from.parts().herd.name_of(member.id) : "another container";
+          move.user.is_admin() ? herd_.name_of(member.id) : "another container";
       co_return Error(errc::declined,
                       name + " shares a volume with it, and cannot move: " + plan.error().message);
     }

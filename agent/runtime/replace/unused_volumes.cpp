@@ -1,6 +1,5 @@
 #include "agent/runtime/replace/unused_volumes.hpp"
 
-#include "agent/runtime/replace/move_hosts.hpp"
 #include "agent/runtime/replace/volume_copy.hpp"
 #include "base/hex.hpp"
 #include "base/json_path.hpp"
@@ -35,12 +34,13 @@ asio::awaitable<placement::VolumeHome> home_on(const HostDaemon& host, json volu
   co_return home;
 }
 
-asio::awaitable<void> find_sizes(const MoveParts& parts, std::shared_ptr<VolumeSizing> sizing) {
-  const HostDaemon own(parts);
+asio::awaitable<void> find_sizes(Herd& herd, const Daemons& daemons,
+                                 std::shared_ptr<VolumeSizing> sizing) {
+  const HostDaemon own = daemons.own();
   for (int count = 1;; ++count) {
     sizing->sizes = co_await own.volume_sizes();
     if (sizing->sizes || sizing->sizes.error().docker_status != 500 || count == most_sizings) break;
-    co_await parts.pause(size_again_after);
+    co_await herd.clock.sleep_for(size_again_after);
   }
   sizing->end->come();
 }
@@ -56,9 +56,9 @@ MoveStatus volume_wish(const Herd& herd, const std::string& volume) {
   return move;
 }
 
-asio::awaitable<Result<std::vector<MoveStatus>>> data_without_containers(const MoveParts& parts,
-                                                                         bool is_forced) {
-  const HostDaemon own(parts);
+asio::awaitable<Result<std::vector<MoveStatus>>> data_without_containers(
+    Herd& herd, const Daemons& daemons, std::vector<WorkData> immovable) {
+  const HostDaemon own = daemons.own();
   const auto list = co_await own.volumes_where("dangling", "true");
   if (!list) co_return list.error();
   std::vector<MoveStatus> moves;
@@ -68,24 +68,21 @@ asio::awaitable<Result<std::vector<MoveStatus>>> data_without_containers(const M
     const bool is_anonymous = name.size() == anonymous_digits && is_hex(name);
     if (is_anonymous || is_own_volume(name) || !is_plain_volume(volume)) continue;
     if (!sizing) {
-      sizing =
-          std::make_shared<VolumeSizing>(std::make_shared<SharedEnd>(parts.herd.tasks.executor()));
-      parts.herd.tasks.spawn("sizes of volumes", find_sizes(parts, sizing));
-      co_await with_deadline(parts.herd.clock, SharedEnd::wait(sizing->end),
-                             parts.herd.clock.now() + longest_sizing);
+      sizing = std::make_shared<VolumeSizing>(std::make_shared<SharedEnd>(herd.tasks.executor()));
+      herd.tasks.spawn("sizes of volumes", find_sizes(herd, daemons, sizing));
+      co_await with_deadline(herd.clock, SharedEnd::wait(sizing->end),
+                             herd.clock.now() + longest_sizing);
     }
     const placement::VolumeHome home = co_await home_on(own, volume);
     if (sizing->is_empty(name) && home.host != own.name()) continue;
-    MoveStatus& move = moves.emplace_back(volume_wish(parts.herd, name));
+    MoveStatus& move = moves.emplace_back(volume_wish(herd, name));
     move.sizing = sizing;
     if (sizing->sizes) move.progress.total_bytes = (*sizing->sizes)[name];
   }
-  if (is_forced || !parts.herd.work_data) co_return moves;
-  const std::vector<WorkData> of_work = parts.herd.work_data();
-  for (const WorkData& data : of_work) {
+  for (const WorkData& data : immovable) {
     const auto volume = co_await own.find("/volumes/" + data.volume);
     if (volume && volume->is_null()) continue;
-    MoveStatus& move = moves.emplace_back(volume_wish(parts.herd, data.volume));
+    MoveStatus& move = moves.emplace_back(volume_wish(herd, data.volume));
     move.name = data.what;
     move.state = MoveState::failed;
     move.error = "they stay on " + own.name() + ": " + data.advice + " (--force leaves them)";
@@ -93,28 +90,9 @@ asio::awaitable<Result<std::vector<MoveStatus>>> data_without_containers(const M
   co_return moves;
 }
 
-asio::awaitable<Result<void>> share_networks(const MoveParts& parts) {
-  const HostDaemon own(parts);
-  const auto list = co_await own.find("/networks");
-  if (!list) co_return list.error();
-  if (hosts_for_volume(parts, "").empty()) co_return Result<void>();
-  for (const json& network : *list) {
-    placement::CreateRules rules;
-    rules.networks.push_back(find_text(network, "Name"));
-    if (engine_api::is_predefined_network(rules.networks.front())) continue;
-    // The choice of hosts for a container creates its networks there.
-    BulkPlan choice;
-    const auto chosen = co_await parts.chooser.choose(choice, std::move(rules), json::object(), "",
-                                                      engine_api::Ties::none);
-    if (!chosen)
-      co_return Error(errc::declined,
-                      "the network " + find_text(network, "Name") + ": " + chosen.error().message);
-  }
-  co_return Result<void>();
-}
-
-asio::awaitable<Result<MovePlan>> plan_unused_volume(const MoveParts& parts, MoveStatus& move) {
-  const HostDaemon own(parts);
+asio::awaitable<Result<MovePlan>> plan_unused_volume(Herd& herd, const Daemons& daemons,
+                                                     MoveStatus& move) {
+  const HostDaemon own = daemons.own();
   const std::string name = move.name;
   move.progress.step = "waiting for the sizes of the volumes";
   co_await SharedEnd::wait(move.sizing->end);
@@ -124,10 +102,10 @@ asio::awaitable<Result<MovePlan>> plan_unused_volume(const MoveParts& parts, Mov
   placement::VolumeHome home = co_await home_on(own, *volume);
   std::vector<HostDaemon> lacking;
   std::string other;  // A host whose contents may be those that count.
-  const std::vector<engine_api::HerdNode> nodes = parts.hosts.nodes();
+  const std::vector<engine_api::HerdNode> nodes = daemons.hosts().nodes();
   for (const engine_api::HerdNode& node : nodes) {
     if (node.self || !node.daemon_up) continue;
-    const HostDaemon host(parts, node);
+    const HostDaemon host = daemons.of(node);
     const auto there = co_await host.find("/volumes/" + name);
     if (!there) co_return there.error();
     if (there->is_null()) {
@@ -152,7 +130,7 @@ asio::awaitable<Result<MovePlan>> plan_unused_volume(const MoveParts& parts, Mov
   if (home.host.empty()) {
     home = {own.name(),
             engine_api::event_time_text(
-                std::chrono::nanoseconds(parts.herd.clock.wall_now().time_since_epoch()).count())};
+                std::chrono::nanoseconds(herd.clock.wall_now().time_since_epoch()).count())};
     for (const HostDaemon& host : lacking)
       co_await host.post("/volumes/create", volume_like(*volume, home.label()));
   }

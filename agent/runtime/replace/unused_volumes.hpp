@@ -1,6 +1,5 @@
-// What a drained host has besides its containers. Volumes that no container mounts move, networks
-// that only this host has are created on the others, and what cannot go is named as a move that has
-// failed.
+// What a drained host has besides its containers. Volumes that no container mounts move, and what
+// cannot go is named as a move that has failed.
 #pragma once
 
 #include <string>
@@ -26,19 +25,24 @@ struct VolumeSizing {
 
 MoveStatus volume_wish(const Herd& herd, const std::string& volume);
 
-/// A move for each named volume that has data or its home here, and a failed one for the data of
-/// each job and cluster, unless the drain is forced. Changes nothing.
-asio::awaitable<Result<std::vector<MoveStatus>>> data_without_containers(const MoveParts& parts,
-                                                                         bool is_forced);
+/// Data of a job or a cluster that is on this host alone.
+struct WorkData {
+  std::string volume;
+  std::string what;    ///< "the results of the job sim".
+  std::string advice;  ///< How to save it.
+};
 
-/// Creates this host's networks on the hosts that lack them.
-asio::awaitable<Result<void>> share_networks(const MoveParts& parts);
+/// A move for each named volume that has data or its home here, and a failed one for each of
+/// `immovable` that exists. Changes nothing.
+asio::awaitable<Result<std::vector<MoveStatus>>> data_without_containers(
+    Herd& herd, const Daemons& daemons, std::vector<WorkData> immovable);
 
 /// The plan `is_current` when there is nothing to move. Fails when the volume has data, and the
 /// contents that count are another host's. Hosts that do not know the volume get an empty one that
 /// names this host as its home: so if the move fails, and this host never comes back, nobody gets
 /// an empty volume without a word.
-asio::awaitable<Result<MovePlan>> plan_unused_volume(const MoveParts& parts, MoveStatus& move);
+asio::awaitable<Result<MovePlan>> plan_unused_volume(Herd& herd, const Daemons& daemons,
+                                                     MoveStatus& move);
 
 /// The arguments outlive the call.
 asio::awaitable<Result<void>> copy_unused_volume(const HostDaemon& from, const HostDaemon& to,

@@ -95,7 +95,7 @@ asio::awaitable<Result<void>> VolumeCopy::copy_ahead() {
 }
 
 asio::awaitable<Result<void>> VolumeCopy::copy_round(std::string_view order) {
-  if (progress_.bytes == 0) progress_.copying_since = from_.parts().herd.clock.now();
+  if (progress_.bytes == 0) progress_.copying_since = from_.api().clock.now();
   auto done = co_await sender_.write(order);
   receiver_.expect_answer(false);
   if (done) co_await until_both_end(send(done), receive(done));

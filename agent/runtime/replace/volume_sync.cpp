@@ -79,7 +79,7 @@ asio::awaitable<Result<void>> Carrier::start(const MoveRecord& record, std::stri
     body["HostConfig"]["CapAdd"] = json::array({"SYS_ADMIN"});
   auto done = co_await host_.post("/containers/create?name=" + name, std::move(body));
   if (!done) co_return done;
-  auto streams = co_await host_.parts().port.attach(host_.node(), name);
+  auto streams = co_await attach_to(host_.api(), host_.node(), name);
   if (!streams) co_return streams.error();
   streams_ = *std::move(streams);
   expect_answer(true);

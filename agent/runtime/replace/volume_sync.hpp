@@ -2,6 +2,7 @@
 #pragma once
 
 #include "agent/runtime/replace/move_record.hpp"
+#include "agent/runtime/transfers.hpp"
 #include "agent/state/host_daemon.hpp"
 #include "docker_client/output_frames.hpp"
 

@@ -32,40 +32,6 @@ void rethrow(const std::exception_ptr& failure) {
 
 }  // namespace
 
-struct TestHost::Process {
-  Process(fakes::VirtualTime& world, fakes::MemoryNetwork& network, fakes::DaemonModel& daemon,
-          int number, NodeSettings settings)
-      : time(world),
-        executor(context),
-        clock(world, context),
-        docker(clock, executor, daemon),
-        transport(network, context, number, settings.id),
-        discovery(network, context, number) {
-    time.add(context);
-    NodePorts ports{executor, clock, transport, {&discovery}, docker};
-    node = std::make_unique<Node>(std::move(ports), std::move(settings));
-  }
-  ~Process() {
-    time.remove(context);
-    discovery.vanish();
-    transport.stop();
-    // What was suspended is destroyed while that which it refers to still lives.
-    executor.die();
-    clock.forget_sleepers();
-    context.shutdown();
-    node.reset();
-  }
-
-  fakes::VirtualTime& time;
-  fakes::VirtualContext context;
-  fakes::MortalExecutor executor;
-  fakes::VirtualClock clock;
-  fakes::FakeDocker docker;
-  fakes::MemoryTransport transport;
-  fakes::MemoryDiscovery discovery;
-  std::unique_ptr<Node> node;
-};
-
 TestHost::TestHost(fakes::VirtualTime& time, fakes::MemoryNetwork& network, int number,
                    std::filesystem::path templates)
     : time_(time),
@@ -85,9 +51,10 @@ void TestHost::start() {
   settings.http_address = "10.0.0." + std::to_string(number_) + ":8080";
   settings.templates = templates_;
   settings.random_seed = random_();
-  process_ = std::make_unique<Process>(time_, network_, daemon_, number_, std::move(settings));
+  process_ =
+      std::make_unique<sim::SimProcess>(time_, network_, daemon_, number_, std::move(settings));
   node().start();
-  time_.touch(process_->context);
+  time_.touch(process_->context());
 }
 
 void TestHost::kill() {
@@ -100,24 +67,24 @@ std::shared_ptr<bool> TestHost::stop(Duration drain) {
     rethrow(failure);
     *ended = true;
   };
-  asio::co_spawn(process_->executor, node().stop(time_.now() + drain), std::move(on_end));
-  time_.touch(process_->context);
+  asio::co_spawn(process_->executor(), node().stop(time_.now() + drain), std::move(on_end));
+  time_.touch(process_->context());
   return ended;
 }
 
 AnswerPointer TestHost::send(const json& verb) {
   auto answer = std::make_shared<Answer>();
-  asio::co_spawn(process_->executor, execute(node(), dump_json(verb), answer), rethrow);
-  time_.touch(process_->context);
+  asio::co_spawn(process_->executor(), execute(node(), dump_json(verb), answer), rethrow);
+  time_.touch(process_->context());
   return answer;
 }
 
 Node& TestHost::node() {
-  return *process_->node;
+  return process_->node();
 }
 
 fakes::FakeDocker& TestHost::docker() {
-  return process_->docker;
+  return process_->docker();
 }
 
 std::string TestHost::run(const std::string& name, const json& body) {

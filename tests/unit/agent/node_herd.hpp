@@ -15,6 +15,7 @@
 #include "tests/fakes/fake_docker.hpp"
 #include "tests/fakes/memory_network.hpp"
 #include "tests/fakes/virtual_clock.hpp"
+#include "tests/sim/sim_host.hpp"
 
 namespace dockherd::agent {
 
@@ -53,8 +54,6 @@ class TestHost {
   std::string run(const std::string& name, const json& body = json{{"Image", "busybox"}});
 
  private:
-  struct Process;
-
   fakes::VirtualTime& time_;
   fakes::MemoryNetwork& network_;
   int number_;
@@ -62,7 +61,7 @@ class TestHost {
   std::filesystem::path templates_;
   std::mt19937_64 random_;
   fakes::DaemonModel daemon_;
-  std::unique_ptr<Process> process_;
+  std::unique_ptr<sim::SimProcess> process_;
 };
 
 /// A ZRE peer of another make that talks to one agent.

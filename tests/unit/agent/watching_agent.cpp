@@ -55,7 +55,7 @@ WatchingAgent::WatchingAgent(fakes::VirtualTime& world, fakes::MemoryNetwork& ne
       quotas(herd, promises),
       keys(herd, docker),
       docker_watcher(herd, docker, promises),
-      peer_watcher(herd, docker_watcher, claims, quotas, keys) {
+      peer_watcher(herd, docker_watcher) {
   time.add(context);
   NodeStatus status;
   status.hostname = herd.settings.hostname;

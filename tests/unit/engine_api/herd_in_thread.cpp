@@ -59,7 +59,7 @@ void HerdInThread::start() {
   api.daemon = "tcp://" + herd.all.front().view.address;
   api.task_timeout = std::chrono::seconds(30);
   service_ = std::make_unique<DockerService>(
-      ApiContext(herd, upstreams_, clock, tasks_, api, null_logger()));
+      api_context_.emplace(herd, upstreams_, clock, tasks_, api, null_logger()));
   server_ = serve(*service_);
   address_ = server_->local_address();
   thread_ = std::thread([this] { context.run(); });

@@ -63,6 +63,7 @@ class HerdInThread : public ::testing::Test {
   TaskGroup tasks_{context.get_executor(), null_logger()};
   http::UpstreamPool upstreams_{context.get_executor(), clock, tasks_};
   std::vector<std::unique_ptr<Host>> hosts_;
+  std::optional<ApiContext> api_context_;
   std::unique_ptr<DockerService> service_;
   std::unique_ptr<http_api::Server> server_;
   std::string address_;

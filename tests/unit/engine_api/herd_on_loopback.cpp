@@ -88,7 +88,7 @@ void HerdOnLoopback::with_hosts(const std::vector<std::string>& names, Test test
   }
   api_settings.daemon = "tcp://" + host(names.front()).address();
   service_ = std::make_unique<DockerService>(
-      ApiContext(herd, upstreams_, clock, tasks_, api_settings, null_logger()));
+      api_context_.emplace(herd, upstreams_, clock, tasks_, api_settings, null_logger()));
   service = service_.get();
   http_api::ServerSettings settings;
   settings.address = "127.0.0.1:0";

@@ -85,6 +85,7 @@ class HerdOnLoopback : public ::testing::Test {
   http::UpstreamPool client_pool_{context.get_executor(), clock, tasks_};
   std::map<std::string, std::unique_ptr<ScriptedHost>> hosts_;
   http_api::FakeCluster cluster_;
+  std::optional<ApiContext> api_context_;
   std::unique_ptr<DockerService> service_;
   std::unique_ptr<http_api::Server> server_;
 };

@@ -38,8 +38,8 @@ class HerdApiOnLoopback : public http_api::Loopback {
   void start() {
     engine_api::ApiSettings settings_of_api;
     settings_of_api.daemon = dockerd_address;
-    engine.emplace(engine_api::ApiContext(herd, pool, clock, upstream_tasks(), settings_of_api,
-                                          null_logger()));
+    engine.emplace(
+        api_context.emplace(herd, pool, clock, upstream_tasks(), settings_of_api, null_logger()));
     service.emplace(HerdApiContext{herd, docker_api, daemon, clock, tasks, figures, requests,
                                    engine->context(), engine->event_streams(), web_files});
     Loopback::start();
@@ -66,6 +66,7 @@ class HerdApiOnLoopback : public http_api::Loopback {
   std::string dockerd_address =
       "tcp://127.0.0.1:1";  ///< The daemon of h1, for what Docker's API is asked.
   http::UpstreamPool pool{executor(), clock, upstream_tasks()};
+  std::optional<engine_api::ApiContext> api_context;
   std::optional<engine_api::DockerService> engine;
   std::optional<HerdService> service;
 };

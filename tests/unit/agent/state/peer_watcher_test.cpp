@@ -63,7 +63,8 @@ TEST_F(PeerWatcherTest, a_newcomer_is_called_where_it_says_agents_go_and_else_wh
   EXPECT_EQ(agent.herd.nodes.find(peer.id)->called_at(), "10.0.0.7:7400");
   EXPECT_EQ(agent.herd.nodes.find(peer.id)->address, "10.0.0.7:8080");
   std::vector<std::string> gone;
-  agent.peer_watcher.on_gone([&](const std::string& address) { gone.push_back(address); });
+  agent.herd.events.address_unused.connect(
+      [&](const std::string& address) { gone.push_back(address); });
   agent.peer_watcher.on_peer_lost(peer, "silent");
   EXPECT_THAT(gone, ElementsAre("10.0.0.7:7400"));
 }

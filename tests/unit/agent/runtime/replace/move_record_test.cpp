@@ -23,11 +23,11 @@ struct MoveRecordTest : testing::Test {
   SeenContainer never_run{"b", "db", false, false, ""};
 };
 
-TEST_F(MoveRecordTest, is_read_again_but_not_from_a_users_volume) {
-  json volume = record_volume(record);
-  EXPECT_EQ(record_in(volume), record);
-  volume["Labels"]["dockherd.owner"] = "ann";
-  EXPECT_FALSE(record_in(volume));
+TEST_F(MoveRecordTest, is_read_again_but_not_under_another_name) {
+  LocalEntry entry{record.volume_name(), dump_json(stored_form_of(record))};
+  EXPECT_EQ(record_in(entry), record);
+  entry.name += "-back";
+  EXPECT_FALSE(record_in(entry));
 }
 
 TEST_F(MoveRecordTest, the_old_one_does_not_run_again_while_the_new_one_may_have_written) {

@@ -1,10 +1,12 @@
-#include "agent/controllers/jobs/task_volumes.hpp"
+#include "agent/controllers/jobs/task_creator.hpp"
 
 #include <algorithm>
 
 #include "agent/controllers/jobs/task_container.hpp"
 #include "agent/controllers/workloads/cluster.hpp"
 #include "agent/state/host_daemon.hpp"
+#include "agent/store/agent_steps.hpp"
+#include "base/json_path.hpp"
 #include "placement/volume_home.hpp"
 
 namespace dockherd::agent {
@@ -20,8 +22,8 @@ bool is_of_all_tasks(const Job& job, const std::string& volume) {
 
 }  // namespace
 
-asio::awaitable<Result<void>> check_volumes(const WorkParts& parts, const Job& job,
-                                            const Attempt& attempt) {
+asio::awaitable<Result<void>> TaskCreator::check_volumes(const Job& job,
+                                                         const Attempt& attempt) const {
   json body = task_body(job, attempt);
   const auto all = placement::read_create_rules(body);
   if (!all) co_return all.error();
@@ -35,28 +37,36 @@ asio::awaitable<Result<void>> check_volumes(const WorkParts& parts, const Job& j
   rules.whitelists = all->whitelists;
 
   const std::string first = rules.volumes.front();
-  const NodeId self = parts.herd.self();
+  const NodeId self = herd_.self();
   BulkPlan plan;
-  if (auto done = co_await parts.chooser.choose(plan, std::move(rules), json::object(), "",
-                                                engine_api::Ties::volumes_and_networks);
+  if (auto done = co_await chooser_.choose(plan, std::move(rules), json::object(), "",
+                                           engine_api::Ties::volumes_and_networks);
       !done)
     co_return done.error();
   if (plan.not_eligible.contains(self)) co_return Error(errc::declined, plan.not_eligible[self]);
 
   if (all->has_own_rules()) co_return Result<void>();
   // Tasks that begin at the same moment must not make a new volume on several hosts.
-  const HostDaemon own(parts);
+  const HostDaemon own = daemons_.own();
   const auto here = co_await own.find("/volumes/" + first);
   if (!here) co_return here.error();
   if (!here->is_null() || !is_of_all_tasks(job, first)) co_return Result<void>();
   std::vector<std::string> hosts;
   for (const NodeId& node : plan.eligible.value_or(std::set<NodeId>())) {
-    if (const NodeStatus* status = parts.herd.nodes.find(node); status && status->is_after_0_1)
+    if (const NodeStatus* status = herd_.nodes.find(node); status && status->is_after_0_1)
       hosts.push_back(status->hostname);
   }
   const std::string home = placement::home_among(hosts, first);
   if (home == own.name()) co_return Result<void>();
   co_return Error(errc::declined, "the new volume " + first + " is made on " + home);
+}
+
+asio::awaitable<Result<std::string>> TaskCreator::create(CreateOneVerb verb) const {
+  const VerbReply reply = co_await executor_.create_one(
+      std::move(verb), herd_.clock.now() + herd_.settings.new_container_timeout);
+  const auto made = answer_in(reply.status, reply.body);
+  if (!made) co_return made.error();
+  co_return find_text(member_at(*made, {"Response", "Body"}), "Id");
 }
 
 }  // namespace dockherd::agent

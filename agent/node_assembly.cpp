@@ -1,0 +1,48 @@
+#include "agent/node_assembly.hpp"
+
+#include "agent/controllers/health/cpu_controller.hpp"
+#include "agent/state/api_versions.hpp"
+#include "base/version.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+bus::BusSettings bus_settings(const NodeSettings& settings) {
+  bus::BusSettings bus;
+  bus.id = settings.id;
+  bus.name = settings.hostname;
+  bus.herd = settings.herd;
+  bus.headers[std::string(bus::header_version)] = version();
+  bus.headers[std::string(bus::header_http)] = settings.http_address;
+  if (!settings.agents_address.empty()) {
+    bus.headers[std::string(bus::header_agents)] = settings.agents_address;
+  }
+  bus.headers[std::string(bus::header_hostname)] = settings.hostname;
+  bus.liveness = settings.liveness;
+  return bus;
+}
+
+engine_api::ApiSettings api_settings(const NodeSettings& settings) {
+  return {settings.daemon_address, settings.name_style, settings.task_timeout};
+}
+
+}  // namespace
+
+NodeAssembly::NodeAssembly(NodePorts node_ports, NodeSettings settings)
+    : ports(std::move(node_ports)),
+      herd(ports, settings, bus_settings(settings)),
+      upstreams(ports.executor, ports.clock, api_tasks, ports.upstream_tls,
+                [this](const std::string& address, const std::string& target) {
+                  return http::UpstreamPool::is_daemon(address)
+                             ? target_for_daemon(ports.docker.version(), target)
+                             : target_for_agent(herd.nodes, address, target);
+                }),
+      api(docker_herd, upstreams, ports.clock, api_tasks, api_settings(settings),
+          get_logger("engine_api"), ports.users, ports.caller) {
+  herd.events.address_unused.connect(
+      [this](const std::string& address) { upstreams.break_off(address); });
+  keep_cpus_apart(herd, daemons, reservations.shares(), loop);
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,124 @@
+// All parts of a node, in the order of their construction. Each gets what it needs from its
+// constructor, and subscribes there to the events that it follows. Only Node sees this struct.
+#pragma once
+
+#include "agent/api/action_service.hpp"
+#include "agent/api/bus_handlers.hpp"
+#include "agent/api/docker_herd.hpp"
+#include "agent/controllers/clusters/cluster_controller.hpp"
+#include "agent/controllers/drain/rebalancer.hpp"
+#include "agent/controllers/health/bandwidth_controller.hpp"
+#include "agent/controllers/health/disk_controller.hpp"
+#include "agent/controllers/health/health_controller.hpp"
+#include "agent/controllers/jobs/dispatcher.hpp"
+#include "agent/controllers/jobs/job_calendar.hpp"
+#include "agent/controllers/reschedule/rescheduler.hpp"
+#include "agent/controllers/reschedule/superseded_watcher.hpp"
+#include "agent/controllers/workloads/deletion.hpp"
+#include "agent/state/collision_watcher.hpp"
+#include "agent/state/peer_watcher.hpp"
+#include "engine_api/docker_service.hpp"
+
+namespace dockherd::agent {
+
+/// Three references lead to parts further down, and are not used before the node starts: `api`, and
+/// the two lambdas.
+struct NodeAssembly {
+  NodeAssembly(NodePorts node_ports, NodeSettings settings);
+
+  NodePorts ports;
+
+  // State.
+  Herd herd;
+  CollisionWatcher collisions{herd};
+  SettingsExchange herd_settings{herd, ports.settings};
+  Reservations reservations{herd, ports.docker};
+  DockerWatcher docker_watcher{herd, ports.docker, reservations};
+  PeerWatcher peer_watcher{herd, docker_watcher};
+  Daemons daemons{herd.nodes, api};
+
+  // Claims, networks and ingress.
+  NameClaims claims{herd};
+  QuotaJudge quotas{herd, reservations};
+  CreateKeys keys{herd, ports.docker};
+  NetworkService networks{herd, ports.docker, ports.links, ports.names};
+  EntryService entry{herd, ports.docker, networks, ports.relay};
+  AddressGuard addresses{herd, ports.docker, claims, networks};
+
+  // This host's daemon, and Docker's API for the herd.
+  VerbExecutor executor{herd,
+                        ports.docker,
+                        api,
+                        docker_watcher,
+                        reservations,
+                        networks,
+                        entry,
+                        addresses,
+                        [this](const json& body, TimePoint deadline) {
+                          return cluster_host.provide_for(body, deadline);
+                        }};
+  DockerHerd docker_herd{herd,
+                         docker_watcher,
+                         reservations,
+                         executor,
+                         claims,
+                         quotas,
+                         keys,
+                         networks,
+                         entry,
+                         addresses,
+                         [this] { return workloads.images_needed(); }};
+  TaskGroup api_tasks{ports.executor, herd.log};
+  http::UpstreamPool upstreams;
+  engine_api::ApiContext api;
+  engine_api::DockerService docker_api{api};
+
+  // Store and runtime.
+  Store store{herd, daemons};
+  HostChooser chooser{herd, docker_api.host_finder()};
+  Creator creator{herd, executor, claims, quotas, keys, chooser};
+  ContainerService containers{herd, executor, docker_api.owner_inspection()};
+  OwnContainers own_containers{herd, daemons, executor};
+  ImageMemory images{herd, ports.docker};
+  Mover mover{herd, daemons, executor, chooser, quotas, images};
+
+  // Controllers of containers and hosts.
+  ControlLoop loop{herd};
+  SpecificationKeeper specifications{herd, ports.docker};
+  Rescheduler rescheduler{herd, claims, specifications, chooser, loop};
+  SupersededWatcher superseded{herd, ports.docker, docker_watcher};
+  Wards wards{herd};
+  HealthKeeper health{herd, own_containers, wards, mover, loop};
+  DiskKeeper disks{herd, own_containers, wards, loop};
+  BandwidthKeeper bandwidths{herd, wards, ports.links, loop};
+  HostSwitch host_switch{herd, daemons, own_containers};
+  Rebalancer rebalancer{herd, docker_herd, loop};
+
+  // Controllers of jobs and clusters.
+  Keeper keeper{herd, store, loop};
+  DeletionController deletion{herd, store, keeper, loop};
+  Webhook webhook{herd, keeper, loop};
+  Tools tools{herd, daemons, networks};
+  WorkContainers work_containers{herd};
+  JobBook book{store};
+  TaskCreator task_creator{herd, daemons, executor, chooser, quotas};
+  TaskHost task_host{herd,         store,  task_creator, own_containers, tools, work_containers,
+                     reservations, keeper, loop};
+  JobCalendar calendar{herd, store, keeper, loop, webhook, book};
+  Dispatcher dispatcher{herd, store, keeper, loop, book};
+  JobVerbs jobs{herd, store, keeper, book};
+  ClusterHost cluster_host{herd,  store,           daemons,  own_containers,
+                           tools, work_containers, networks, executor.puller(),
+                           loop};
+  ClusterKeeper cluster_keeper{herd,   store, daemons, creator, containers,
+                               keeper, loop,  webhook, book,    jobs};
+  ClusterVerbs clusters{herd, store, daemons, quotas, jobs};
+
+  // The JSON actions, by HTTP and by the bus.
+  WorkService workloads{herd, store, tools, book, jobs, task_host, clusters, cluster_host};
+  MoveService moves{herd, daemons, own_containers, mover, host_switch, workloads};
+  ClusterService actions{herd, executor, creator, containers, moves, workloads, herd_settings};
+  BusHandlers handlers{herd, actions, executor, peer_watcher, claims, quotas, keys};
+};
+
+}  // namespace dockherd::agent

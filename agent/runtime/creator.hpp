@@ -1,0 +1,52 @@
+// Carries out the actions that create containers: renders the template, checks the caller's rights
+// and quota, chooses hosts, and hands the bulk to BulkCreate.
+#pragma once
+
+#include "agent/actions/herd_client.hpp"
+#include "agent/actions/template_store.hpp"
+#include "agent/runtime/action_executor.hpp"
+#include "agent/runtime/bulk_create.hpp"
+#include "agent/runtime/create_preview.hpp"
+#include "agent/runtime/host_chooser.hpp"
+
+namespace dockherd::agent {
+
+/// One thread only.
+class Creator {
+ public:
+  Creator(Herd& herd, VerbExecutor& executor, NameClaims& claims, QuotaJudge& quotas,
+          CreateKeys& keys, HostChooser& hosts)
+      : herd_(herd),
+        executor_(executor),
+        claims_(claims),
+        quotas_(quotas),
+        keys_(keys),
+        hosts_(hosts),
+        peers_(herd),
+        preview_(herd, quotas),
+        templates_(herd.settings.templates) {}
+
+  /// `request` is the text by which a repeat under the same idempotency key is recognized.
+  asio::awaitable<VerbReply> create(CreateVerb verb, trust::Principal caller,
+                                    std::string request = {});
+
+  const TemplateStore& templates() const { return templates_; }
+
+ private:
+  Result<BulkPlan> plan(CreateVerb verb, trust::Principal caller);
+  Result<void> judge_plan(const BulkPlan& plan, const json& body) const;
+  asio::awaitable<Result<void>> choose_hosts(BulkPlan& plan, json body);
+  asio::awaitable<void> name_hosts_with_image(std::vector<CreateReply>& replies);
+
+  Herd& herd_;
+  VerbExecutor& executor_;
+  NameClaims& claims_;
+  QuotaJudge& quotas_;
+  CreateKeys& keys_;
+  HostChooser& hosts_;
+  HerdClient peers_;
+  CreatePreview preview_;
+  TemplateStore templates_;
+};
+
+}  // namespace dockherd::agent
