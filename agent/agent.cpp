@@ -246,7 +246,7 @@ NodeSettings Agent::node_settings() const {
 
 AgentEnd Agent::run() {
   node_->start();
-  if (!process_.is_in_pool) node_->stay_out_of_pool();
+  if (!process_.is_schedulable) node_->stay_cordoned();
   log_->info("started version={} host={} id={} herd={} key={} http={} bus={} docker={}", version(),
              config_.hostname, id_.short_hex(), config_.herd, bus_keys_ ? bus_keys_->id() : "none",
              servers_->local_address(), transport_->endpoint(), config_.docker);
@@ -284,7 +284,7 @@ asio::awaitable<void> Agent::end_when_outdated() {
   for (std::string why; end_ != AgentEnd::outdated;) {
     co_await clock_.sleep_for(outdated_look);
     if (std::exchange(why, why_outdated()).empty() || why.empty() || is_ending_) continue;
-    log_->info("starting anew reason={}", quote_json(why));
+    log_->info("restarting reason={}", quote_json(why));
     end_ = AgentEnd::outdated;
     endings_.cancel();
   }
@@ -336,7 +336,7 @@ asio::awaitable<void> Agent::write_held_lines() {
 asio::awaitable<void> Agent::stop() {
   // HTTP clients and requests of peers share one drain time.
   const TimePoint drained = clock_.now() + limits::drain;
-  process_.is_in_pool = node_->is_in_pool();
+  process_.is_schedulable = node_->is_schedulable();
   node_->begin_stop();
   co_await notifier_.stop(end_ == AgentEnd::outdated);
   co_await servers_->stop(drained);

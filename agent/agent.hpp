@@ -10,13 +10,13 @@ enum class AgentEnd {
   stopped,   ///< By SIGTERM or SIGINT, in order.
   failed,    ///< It could not start.
   outdated,  ///< The host's address or a setting of the herd has changed: run it again, with the
-             ///< configuration read anew.
+             ///< configuration read again.
 };
 
 /// What a process keeps from one run of the agent to the next.
 struct AgentProcess {
   OwnedDescriptor socket;  ///< For clients, from systemd; may be closed.
-  bool is_in_pool = true;
+  bool is_schedulable = true;
 };
 
 AgentEnd run_agent(const config::AgentConfig& config, AgentProcess& process);

@@ -233,7 +233,7 @@ ConfigReport report_config(const config::AgentConfig& config) {
                ? "binpack: new containers go to the host that has the most, until it is full"
                : "spread: new containers go to the host that has the fewest");
   add_line(report, "pool",
-           "takes new containers from the start, and promises them " +
+           "takes new containers from the start, and reserves for them " +
                std::to_string(std::lround(config.overcommit * 100)) +
                " % more memory and CPUs than the host has");
   add_line(report, "reschedule",

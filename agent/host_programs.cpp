@@ -8,13 +8,13 @@ HostPrograms::HostPrograms(TaskGroup& tasks, Clock& clock, const config::AgentCo
       clock_(clock),
       config_(config),
       links_(tasks.executor(), clock, config.network_socket) {
-  if (config.tunnel) mesh_ = std::make_unique<MeshKeeper>(tasks.executor(), config, hosts);
+  if (config.tunnel) mesh_ = std::make_unique<MeshLinker>(tasks.executor(), config, hosts);
   proxy_ = std::make_unique<ProxyClient>(
       tasks.executor(), clock, config.proxy_socket,
-      ProxySettings{config.network_socket, config.entry_port, config.web_certificates});
+      ProxySettings{config.network_socket, config.ingress_port, config.web_certificates});
   if (!proxy_->is_reached()) proxy_.reset();
-  if (proxy_ == nullptr && config.entry_port != 0)
-    own_relay_ = std::make_unique<HaproxyRelay>(tasks, clock, links_, config.entry_port,
+  if (proxy_ == nullptr && config.ingress_port != 0)
+    own_relay_ = std::make_unique<HaproxyRelay>(tasks, clock, links_, config.ingress_port,
                                                 config.web_certificates, get_logger("entry"));
 }
 
@@ -25,9 +25,9 @@ Result<void> HostPrograms::open_tunnel() {
   return {};
 }
 
-EntryRelay* HostPrograms::relay() {
-  if (config_.entry_port == 0) return nullptr;
-  return proxy_ != nullptr ? static_cast<EntryRelay*>(proxy_.get()) : own_relay_.get();
+IngressRelay* HostPrograms::relay() {
+  if (config_.ingress_port == 0) return nullptr;
+  return proxy_ != nullptr ? static_cast<IngressRelay*>(proxy_.get()) : own_relay_.get();
 }
 
 }  // namespace dockherd::agent

@@ -23,16 +23,16 @@ class HostPrograms {
 
   LinkPort& links() { return links_; }
   /// Each may be null.
-  MeshKeeper* mesh() { return mesh_.get(); }
+  MeshLinker* mesh() { return mesh_.get(); }
   NamesPort* names() { return proxy_.get(); }
-  EntryRelay* relay();
+  IngressRelay* relay();
 
  private:
   TaskGroup& tasks_;
   Clock& clock_;
   const config::AgentConfig& config_;
   LinkSocket links_;
-  std::unique_ptr<MeshKeeper> mesh_;
+  std::unique_ptr<MeshLinker> mesh_;
   std::unique_ptr<ProxyClient> proxy_;
   std::unique_ptr<HaproxyRelay> own_relay_;
 };

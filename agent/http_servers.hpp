@@ -31,7 +31,7 @@ class HttpServers {
   HttpServers(asio::any_io_executor executor, Clock& clock, const config::AgentConfig& config);
   ~HttpServers();
 
-  /// Opens the port for agents, which must be known before this node joins the herd. Adds to
+  /// Opens the port for agents, which must be known before this host joins the herd. Adds to
   /// `reloaders` what SIGHUP reads again.
   Result<void> open(const bus::NetworkInterface& interface, Reloaders& reloaders);
   /// "ADDRESS:PORT" that other agents are told; empty without a key.

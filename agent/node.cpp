@@ -52,7 +52,7 @@ void Node::start() {
   parts_->specifications.start();
   parts_->networks.start();
   parts_->addresses.start();
-  parts_->entry.start();
+  parts_->ingress.start();
   parts_->mover.start();
   parts_->host_switch.start();
   parts_->loop.start();
@@ -62,7 +62,7 @@ void Node::begin_stop() {
   Herd& herd = parts_->herd;
   if (std::exchange(herd.stopping, true)) return;
   stop_begun_ = herd.clock.now();
-  herd.own_status().in_pool = false;
+  herd.own_status().schedulable = false;
   herd.bus.notify_all(std::string(topic_status), encode_status(herd.own_status()));
 }
 
@@ -71,7 +71,7 @@ asio::awaitable<void> Node::stop(TimePoint drain_deadline) {
   Herd& herd = parts_->herd;
   const TimePoint all_told = stop_begun_ + on_its_way;
   const auto busy = [&] {
-    return verbs_running_ > 0 || herd.bus.serving() > 0 || herd.clock.now() < all_told;
+    return actions_running_ > 0 || herd.bus.serving() > 0 || herd.clock.now() < all_told;
   };
   while (busy() && herd.clock.now() < drain_deadline) {
     co_await herd.clock.sleep_for(drain_look);
@@ -81,9 +81,9 @@ asio::awaitable<void> Node::stop(TimePoint drain_deadline) {
   co_await parts_->api_tasks.close();
 }
 
-asio::awaitable<http_api::VerbReply> Node::execute_verb(std::string request,
-                                                        http_api::Caller caller) {
-  const Counted running(verbs_running_);
+asio::awaitable<http_api::ActionReply> Node::execute_action(std::string request,
+                                                            http_api::Caller caller) {
+  const Counted running(actions_running_);
   co_return co_await parts_->actions.execute(std::move(request), std::move(caller.principal),
                                              std::move(caller.idempotency_key));
 }
@@ -100,7 +100,7 @@ std::string Node::greeting() const {
   return "dockherd " + version() + " on " + herd.settings.hostname + ", a herd of " +
          std::to_string(herd.nodes.nodes().size()) +
          ".\n"
-         "POST a JSON verb to /, for example:\n"
+         "POST a JSON action to /, for example:\n"
          "  curl -X POST --data '{\"action\":\"list-nodes\"}' " +
          (asks ? "-H 'Authorization: Bearer TOKEN' " : "") + (tls ? "https://" : "") +
          herd.settings.http_address +
@@ -111,7 +111,8 @@ std::string Node::greeting() const {
          "Docker's own command drives the herd, too:\n"
          "  DOCKER_HOST=tcp://" +
          herd.settings.http_address + (tls ? " docker --tlsverify ps\n" : " docker ps\n") +
-         "All verbs with requests and answers: docs/rest.md; Docker's API: docs/docker-api.md; the "
+         "All actions with requests and answers: docs/rest.md; Docker's API: docs/docker-api.md; "
+         "the "
          "bus: docs/bus.md; man dockherd.\n";
 }
 
@@ -127,12 +128,12 @@ ServiceState Node::service_state() const {
   return state;
 }
 
-bool Node::is_in_pool() const {
-  return parts_->herd.own_status().in_pool;
+bool Node::is_schedulable() const {
+  return parts_->herd.own_status().schedulable;
 }
 
-void Node::stay_out_of_pool() {
-  parts_->herd.own_status().in_pool = false;
+void Node::stay_cordoned() {
+  parts_->herd.own_status().schedulable = false;
 }
 
 herd_api::NodeFigures Node::figures() const {

@@ -16,7 +16,7 @@
 #include "bus/event_bus.hpp"
 #include "engine_api/herd/herd_port.hpp"
 #include "herd_api/node_figures.hpp"
-#include "http_api/cluster_api.hpp"
+#include "http_api/action_api.hpp"
 
 namespace dockherd::engine_api {
 class DockerService;
@@ -29,8 +29,8 @@ struct NodeAssembly;
 
 /// Purpose: owns all parts of a node and wires them to each other.
 /// Lifecycle: construct, start(), begin_stop(), co_await stop().
-/// execute_verb() may be called between start and stop. One thread only.
-class Node final : public http_api::ClusterApi, public herd_api::FiguresPort {
+/// execute_action() may be called between start and stop. One thread only.
+class Node final : public http_api::ActionApi, public herd_api::FiguresPort {
  public:
   Node(NodePorts ports, NodeSettings settings);
   ~Node() override;
@@ -38,25 +38,25 @@ class Node final : public http_api::ClusterApi, public herd_api::FiguresPort {
   /// Joins the herd and begins to follow the daemon; returns at once.
   void start();
   /// Takes no new work from peers: creates are declined, so that they go elsewhere, and all else is
-  /// answered with 503. Own verbs, and requests of peers that have begun, go on.
+  /// answered with 503. Own actions, and requests of peers that have begun, go on.
   void begin_stop();
   /// Waits for these until `drain_deadline`, then says goodbye to the peers and cancels what is
   /// left. Containers stay running.
   asio::awaitable<void> stop(TimePoint drain_deadline);
 
-  asio::awaitable<http_api::VerbReply> execute_verb(std::string request,
-                                                    http_api::Caller caller = {}) override;
+  asio::awaitable<http_api::ActionReply> execute_action(std::string request,
+                                                        http_api::Caller caller = {}) override;
   std::string greeting() const override;
   ServiceState service_state() const;
-  bool is_in_pool() const;
+  bool is_schedulable() const;
   /// For an agent that goes on where another has ended. Call it right after start().
-  void stay_out_of_pool();
+  void stay_cordoned();
   herd_api::NodeFigures figures() const override;
 
   /// Both live as long as the node.
   engine_api::DockerService& docker_api();
   engine_api::HerdPort& docker_herd();
-  /// Moves the guests away before a stop.
+  /// Moves the managed containers away before a stop.
   asio::awaitable<void> drain(TimePoint deadline);
 
   /// What this node knows: full container id -> owner, over the whole herd. For tests and metrics.
@@ -69,7 +69,7 @@ class Node final : public http_api::ClusterApi, public herd_api::FiguresPort {
 
  private:
   std::unique_ptr<NodeAssembly> parts_;
-  std::size_t verbs_running_ = 0;
+  std::size_t actions_running_ = 0;
   TimePoint stop_begun_{};
 };
 

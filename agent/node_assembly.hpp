@@ -39,24 +39,24 @@ struct NodeAssembly {
 
   // Claims, networks and ingress.
   NameClaims claims{herd};
-  QuotaJudge quotas{herd, reservations};
+  QuotaArbiter quotas{herd, reservations};
   CreateKeys keys{herd, ports.docker};
   NetworkService networks{herd, ports.docker, ports.links, ports.names};
-  EntryService entry{herd, ports.docker, networks, ports.relay};
+  IngressService ingress{herd, ports.docker, networks, ports.relay};
   AddressGuard addresses{herd, ports.docker, claims, networks};
 
   // This host's daemon, and Docker's API for the herd.
-  VerbExecutor executor{herd,
-                        ports.docker,
-                        api,
-                        docker_watcher,
-                        reservations,
-                        networks,
-                        entry,
-                        addresses,
-                        [this](const json& body, TimePoint deadline) {
-                          return cluster_host.provide_for(body, deadline);
-                        }};
+  ActionExecutor executor{herd,
+                          ports.docker,
+                          api,
+                          docker_watcher,
+                          reservations,
+                          networks,
+                          ingress,
+                          addresses,
+                          [this](const json& body, TimePoint deadline) {
+                            return cluster_host.provide_for(body, deadline);
+                          }};
   DockerHerd docker_herd{herd,
                          docker_watcher,
                          reservations,
@@ -65,7 +65,7 @@ struct NodeAssembly {
                          quotas,
                          keys,
                          networks,
-                         entry,
+                         ingress,
                          addresses,
                          [this] { return workloads.images_needed(); }};
   TaskGroup api_tasks{ports.executor, herd.log};
@@ -84,40 +84,40 @@ struct NodeAssembly {
 
   // Controllers of containers and hosts.
   ControlLoop loop{herd};
-  SpecificationKeeper specifications{herd, ports.docker};
+  SpecificationBackups specifications{herd, ports.docker};
   Rescheduler rescheduler{herd, claims, specifications, chooser, loop};
   SupersededWatcher superseded{herd, ports.docker, docker_watcher};
-  Wards wards{herd};
-  HealthKeeper health{herd, own_containers, wards, mover, loop};
-  DiskKeeper disks{herd, own_containers, wards, loop};
-  BandwidthKeeper bandwidths{herd, wards, ports.links, loop};
+  MonitoredContainers monitored{herd};
+  HealthController health{herd, own_containers, monitored, mover, loop};
+  DiskController disks{herd, own_containers, monitored, loop};
+  BandwidthController bandwidths{herd, monitored, ports.links, loop};
   HostSwitch host_switch{herd, daemons, own_containers};
   Rebalancer rebalancer{herd, docker_herd, loop};
 
   // Controllers of jobs and clusters.
-  Keeper keeper{herd, store, loop};
-  DeletionController deletion{herd, store, keeper, loop};
-  Webhook webhook{herd, keeper, loop};
+  Leader leader{herd, store, loop};
+  DeletionController deletion{herd, store, leader, loop};
+  Webhook webhook{herd, leader, loop};
   Tools tools{herd, daemons, networks};
-  WorkContainers work_containers{herd};
+  WorkloadContainers workload_containers{herd};
   JobBook book{store};
   TaskCreator task_creator{herd, daemons, executor, chooser, quotas};
-  TaskHost task_host{herd,         store,  task_creator, own_containers, tools, work_containers,
-                     reservations, keeper, loop};
-  JobCalendar calendar{herd, store, keeper, loop, webhook, book};
-  Dispatcher dispatcher{herd, store, keeper, loop, book};
-  JobVerbs jobs{herd, store, keeper, book};
-  ClusterHost cluster_host{herd,  store,           daemons,  own_containers,
-                           tools, work_containers, networks, executor.puller(),
-                           loop};
-  ClusterKeeper cluster_keeper{herd,   store, daemons, creator, containers,
-                               keeper, loop,  webhook, book,    jobs};
-  ClusterVerbs clusters{herd, store, daemons, quotas, jobs};
+  TaskHost task_host{herd,         store,  task_creator, own_containers, tools, workload_containers,
+                     reservations, leader, loop};
+  JobCalendar calendar{herd, store, leader, loop, webhook, book};
+  Dispatcher dispatcher{herd, store, leader, loop, book};
+  JobActions jobs{herd, store, leader, book};
+  ClusterHost cluster_host{
+      herd, store, daemons, own_containers, tools, workload_containers, networks, executor.puller(),
+      loop};
+  ClusterController cluster_controller{herd,   store, daemons, creator, containers,
+                                       leader, loop,  webhook, book,    jobs};
+  ClusterActions clusters{herd, store, daemons, quotas, jobs};
 
   // The JSON actions, by HTTP and by the bus.
-  WorkService workloads{herd, store, tools, book, jobs, task_host, clusters, cluster_host};
+  WorkloadService workloads{herd, store, tools, book, jobs, task_host, clusters, cluster_host};
   MoveService moves{herd, daemons, own_containers, mover, host_switch, workloads};
-  ClusterService actions{herd, executor, creator, containers, moves, workloads, herd_settings};
+  ActionService actions{herd, executor, creator, containers, moves, workloads, herd_settings};
   BusHandlers handlers{herd, actions, executor, peer_watcher, claims, quotas, keys};
 };
 

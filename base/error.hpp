@@ -13,7 +13,7 @@ namespace dockherd {
 /// Each value says who is at fault and whether anything may have been changed by the failed call.
 enum class errc {
   bad_request,     ///< Caller: the request is not understood. Nothing was changed.
-  not_found,       ///< Caller: no such container, node or template. Nothing was changed.
+  not_found,       ///< Caller: no such container, host or template. Nothing was changed.
   ambiguous,       ///< Caller: a prefix or name fits several. Nothing was changed.
   too_large,       ///< Caller: over a size limit. Nothing was changed.
   docker_refused,  ///< A daemon answered with an error status (`docker_status`). Nothing was
@@ -21,7 +21,7 @@ enum class errc {
   daemon_down,     ///< A daemon could not be reached. Nothing was changed.
   daemon_lost,     ///< A daemon broke the connection before answering, or its answer is not
                    ///< understood. May have been changed.
-  declined,        ///< A peer refused the task (not in the pool, stale count). Nothing was changed.
+  declined,        ///< A peer refused the task (not schedulable, stale count). Nothing was changed.
   not_sent,        ///< A peer could not be reached; the request never left. Nothing was changed.
   peer_lost,       ///< A peer was lost before it answered. May have been changed.
   timeout,         ///< The deadline passed before an answer. May have been changed.

@@ -1,4 +1,4 @@
-// Identifiers as distinct types, so that a container's id cannot be passed where a node's is meant.
+// Identifiers as distinct types, so that a container's id cannot be passed where a host's is meant.
 #pragma once
 
 #include <array>
@@ -12,7 +12,7 @@
 
 namespace dockherd {
 
-/// A node's UUID: made anew at each start of an agent (ZRE, RFC 36). Ordered by its bytes.
+/// A host's UUID: recreated at each start of an agent (ZRE, RFC 36). Ordered by its bytes.
 class NodeId {
  public:
   using Bytes = std::array<std::uint8_t, 16>;

@@ -63,7 +63,7 @@ inline constexpr std::size_t docker_own_looks = 8;          ///< For an agent's 
 /// Concurrent calls for metrics: dockerd 20.10 answers all of them at the end of the same second.
 inline constexpr std::size_t docker_statistics_at_once = 64;
 inline constexpr std::size_t docker_event_bytes = 1u << 20;  ///< One event.
-inline constexpr std::size_t kept_events = 4'096;  ///< From this node's daemon, and from the herd.
+inline constexpr std::size_t kept_events = 4'096;  ///< From this host's daemon, and from the herd.
 inline constexpr std::size_t kept_event_bytes = 2u << 20;
 inline constexpr std::chrono::seconds docker_inspect_timeout{10};  ///< For an agent's own calls.
 inline constexpr std::chrono::seconds docker_retry{1};  ///< After such a call has failed.
@@ -75,20 +75,22 @@ inline constexpr std::size_t stream_piece_bytes = 1u << 20;  ///< Decoded; large
 inline constexpr std::size_t refusal_bytes = 1u << 20;       ///< An error response, read whole.
 inline constexpr std::chrono::seconds refusal_timeout{30};
 
-// Verbs.
+// Actions.
 inline constexpr std::uint32_t instances = 10'000;  ///< One bulk.
 inline constexpr std::size_t ids_per_request = 10'000;
-inline constexpr std::size_t creates_per_node = 8;  ///< In flight to one node, per bulk.
+inline constexpr std::size_t creates_per_node = 8;  ///< In flight to one host, per bulk.
 inline constexpr std::size_t pulls = 32;            ///< At once; each holds a call to the daemon.
 inline constexpr std::size_t template_bytes = 1u << 20;
 /// Specifications of other hosts' containers, kept here to run them again if their host fails.
 inline constexpr std::size_t specification_bytes = 64u << 20;
 inline constexpr std::size_t name_collisions_shown = 100;  ///< At once, in a list or in the log.
-inline constexpr std::size_t create_keys = 4'096;          ///< Remembered by their judge.
-/// How long to wait for the agent that judges names, keys or quotas. If it does not answer it may
-/// be lost, and another agent judges.
-inline constexpr milliseconds judge_answers_in{1'000};
-inline constexpr std::size_t judges_asked = 2;
+inline constexpr std::size_t create_keys = 4'096;          ///< Remembered by their arbiter.
+/// How long to wait for the agent that is the arbiter of names, keys or quotas. If it does not
+/// answer it may be lost, and another agent decides.
+inline constexpr milliseconds arbiter_answers_in{1'000};
+inline constexpr std::size_t arbiters_asked = 2;
+/// The longest that a container is given to stop.
+inline constexpr std::chrono::seconds longest_grace{3600};
 /// How long a claim lasts when its create never reports an end, or its result is unknown.
 inline constexpr std::chrono::seconds longest_create{60};
 
@@ -96,8 +98,8 @@ inline constexpr std::chrono::seconds longest_create{60};
 inline constexpr std::size_t rule_bytes = 512;           ///< One expression, "node==h2".
 inline constexpr std::size_t rules = 256;                ///< On one container.
 inline constexpr std::size_t rule_subject_bytes = 1024;  ///< What a regex is matched against.
-inline constexpr milliseconds judging_time{50};  ///< For all rules of a create, on all hosts.
-inline constexpr std::size_t waiting_to_be_judged = 1024;  ///< Creates with rules.
+inline constexpr milliseconds arbitration_time{50};  ///< For all rules of a create, on all hosts.
+inline constexpr std::size_t awaiting_a_verdict = 1024;  ///< Creates with rules.
 /// Concurrent creates whose rules look at every container of the herd.
 inline constexpr std::size_t looks_at_all_containers = 4;
 

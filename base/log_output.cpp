@@ -68,8 +68,8 @@ void LogOutput::finish(std::chrono::milliseconds longest) {
   }
 }
 
-/// The stream may be shared with other programs, such as a shell. It is opened anew, because making
-/// it non-blocking would do so for them, too.
+/// The stream may be shared with other programs, such as a shell. It is opened again, because
+/// making it non-blocking would do so for them, too.
 void LogOutput::look_at_descriptor() {
   struct stat found {};
   if (::fstat(descriptor_, &found) != 0) return;
@@ -96,7 +96,7 @@ ssize_t LogOutput::write_some(std::string_view text) const {
     return ::send(descriptor_, text.data(), text.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
   }
   if (opened_ >= 0) return ::write(opened_, text.data(), text.size());
-  // The stream could not be opened anew, as it belongs to another user. If poll() reports room,
+  // The stream could not be opened again, as it belongs to another user. If poll() reports room,
   // there is room for PIPE_BUF bytes.
   pollfd look{descriptor_, POLLOUT, 0};
   if (::poll(&look, 1, 0) <= 0 || (look.revents & POLLOUT) == 0) return -1;

@@ -67,7 +67,7 @@ class LogOutput {
   Kind kind_ = Kind::file;
   dev_t device_ = 0;  // These two say which file the descriptor stood for.
   ino_t inode_ = 0;
-  int opened_ = -1;  // The same stream, opened anew so that writing to it does not wait.
+  int opened_ = -1;  // The same stream, opened again so that writing to it does not wait.
 };
 
 }  // namespace dockherd

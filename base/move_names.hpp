@@ -11,10 +11,10 @@ namespace dockherd {
 inline constexpr const char* move_label = "dockherd.move";
 
 /// Before the token, in the name of a container that holds volumes while they are copied.
-inline constexpr const char* carrier_prefix = "dockherd-carrier-";
+inline constexpr const char* volume_sync_prefix = "dockherd-carrier-";
 
-/// Whether it is a carrier, or a new container that does not have its name yet. `token`: its
-/// move_label.
+/// Whether it is a volume sync container, or a new container that does not have its name yet.
+/// `token`: its move_label.
 inline bool serves_a_move(std::string_view name, std::string_view token) {
   return !token.empty() && name.ends_with(token);
 }

@@ -1,4 +1,4 @@
-// Memory, CPUs and containers of hosts, as amounts: promised, used, requested or available. Pure.
+// Memory, CPUs and containers of hosts, as amounts: reserved, used, requested or available. Pure.
 #pragma once
 
 #include <cstdint>

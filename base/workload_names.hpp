@@ -8,7 +8,7 @@ namespace dockherd {
 inline constexpr const char* job_label = "dockherd.job";
 inline constexpr const char* task_label = "dockherd.task";
 inline constexpr const char* cluster_label = "dockherd.cluster";
-/// On a node: which settings it was made with.
+/// On a host: which settings it was created with.
 inline constexpr const char* cluster_node_label = "dockherd.cluster.node";
 
 /// Clusters' shared files are mounted below this folder of a host.

@@ -1,4 +1,4 @@
-// A request of 200 bytes and its reply between two nodes over TCP on loopback: through the event
+// A request of 200 bytes and its reply between two hosts over TCP on loopback: through the event
 // bus, and between bare ZeroMQ sockets in the same shape as ZRE's (each side a ROUTER to read from
 // and a DEALER to write to), which is what the bus can at best reach. One line of JSON comes out:
 // medians of each round.
@@ -89,7 +89,7 @@ double bare_round(const Options& options) {
 
 // ---- the bus
 
-/// Knows the other node beforehand.
+/// Knows the other host beforehand.
 class Introduction final : public bus::Discovery {
  public:
   void start(bus::DiscoveryListener& listener, const NodeId&, const std::string&) override {
@@ -124,7 +124,7 @@ NodeId new_id() {
   return NodeId::random(random);
 }
 
-/// A node that answers every request with the request's body, in a thread of its own.
+/// A host that answers every request with the request's body, in a thread of its own.
 class BusNode {
  public:
   explicit BusNode(const std::string& name)
@@ -136,7 +136,7 @@ class BusNode {
     bus_.serve(&BusNode::echo);
     bus_.start();
   }
-  /// In the node's own thread.
+  /// In the host's own thread.
   void run() { context_.run(); }
   void post_stop() {
     asio::post(context_, [this] { tasks_.spawn("stop", stop()); });

@@ -1,4 +1,4 @@
-// JSON on the ways that users take: a verb in, a daemon's list in, the herd's list out.
+// JSON on the ways that users take: an action in, a daemon's list in, the herd's list out.
 #include <benchmark/benchmark.h>
 
 #include "agent/actions/actions.hpp"
@@ -36,20 +36,20 @@ void count_bytes(benchmark::State& state, std::size_t bytes) {
   state.SetBytesProcessed(state.iterations() * static_cast<std::int64_t>(bytes));
 }
 
-void verb_decode_inspect(benchmark::State& state) {
+void action_decode_inspect(benchmark::State& state) {
   const std::string text = R"({"action":"inspect-container","id":")" + std::string(64, 'a') + "\"}";
-  for (auto _ : state) benchmark::DoNotOptimize(decode_verb(text, VerbOrigin::client));
+  for (auto _ : state) benchmark::DoNotOptimize(decode_action(text, ActionOrigin::client));
 }
-BENCHMARK(verb_decode_inspect);
+BENCHMARK(action_decode_inspect);
 
-void verb_decode_create(benchmark::State& state) {
+void action_decode_create(benchmark::State& state) {
   const std::string text =
       R"({"action":"create-container","instances":30,"start":true,"name":"web-{n}","body":)"
       R"({"Image":"busybox","Cmd":["sleep","3600"],"Env":["A=1","B=2"],)"
       R"("HostConfig":{"NetworkMode":"host","Memory":67108864}}})";
-  for (auto _ : state) benchmark::DoNotOptimize(decode_verb(text, VerbOrigin::client));
+  for (auto _ : state) benchmark::DoNotOptimize(decode_action(text, ActionOrigin::client));
 }
-BENCHMARK(verb_decode_create);
+BENCHMARK(action_decode_create);
 
 void daemon_list_decode(benchmark::State& state) {
   const std::string text = list_of(static_cast<std::size_t>(state.range(0)));
@@ -67,12 +67,12 @@ void herd_list_merge(benchmark::State& state) {
   for (int i = 0; i < state.range(0); ++i) {
     answers.emplace_back(NodeId::random(random), "host" + std::to_string(i), bus::Reply(200, body));
   }
-  ListVerb verb;
-  verb.all = true;
-  verb.shape = ListShape::flat;
+  ListAction action;
+  action.all = true;
+  action.shape = ListShape::flat;
   std::size_t bytes = 0;
   for (auto _ : state) {
-    VerbReply merged = merge_lists(answers, {}, verb, "host", TimePoint());
+    ActionReply merged = merge_lists(answers, {}, action, "host", TimePoint());
     bytes = merged.body.size();
     benchmark::DoNotOptimize(merged);
   }

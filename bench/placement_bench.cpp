@@ -1,6 +1,6 @@
 // Where the next container goes, over 1,000 hosts that have 100 containers each. The figure to
 // reach is for one container, by the 99th percentile of its CPU time, so single decisions are timed
-// and sorted. As in the agent each begins with what directory and node table say.
+// and sorted. As in the agent each begins with what directory and agent table say.
 #include <benchmark/benchmark.h>
 
 #include <time.h>
@@ -51,7 +51,7 @@ void place_one(benchmark::State& state) {
   std::vector<double> microseconds;
   for (auto _ : state) {
     const double begin = cpu_microseconds();
-    const Loads loads = loads_in_pool(known.nodes, known.directory);
+    const Loads loads = schedulable_loads(known.nodes, known.directory);
     benchmark::DoNotOptimize(spread(1, loads, random));
     microseconds.push_back(cpu_microseconds() - begin);
   }
@@ -69,7 +69,7 @@ void place_again_after_refusals(benchmark::State& state) {
     if (refused.size() < 10) refused.insert(node);
   }
   for (auto _ : state) {
-    const Loads loads = loads_in_pool(known.nodes, known.directory);
+    const Loads loads = schedulable_loads(known.nodes, known.directory);
     benchmark::DoNotOptimize(next_of_remainder(loads, {}, refused, random));
   }
 }
@@ -80,7 +80,7 @@ void place_bulk(benchmark::State& state) {
   std::mt19937_64 random(4);
   const auto instances = static_cast<std::uint32_t>(state.range(0));
   for (auto _ : state) {
-    const Loads loads = loads_in_pool(known.nodes, known.directory);
+    const Loads loads = schedulable_loads(known.nodes, known.directory);
     benchmark::DoNotOptimize(spread(instances, loads, random));
   }
 }

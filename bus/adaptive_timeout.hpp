@@ -16,11 +16,11 @@ inline Duration longest_silence(const LivenessSettings& times) {
   return times.probe_period + 3 * times.probe_timeout + times.suspicion;
 }
 
-/// After a standstill, a process gets this long to read what was sent to it meanwhile.
+/// After a stall, a process gets this long to read what was sent to it meanwhile.
 inline constexpr std::chrono::milliseconds reading_time{50};
 
 /// Purpose: learns from what this node can measure itself: how late its own deadlines are handled,
-/// and how long peers take to answer. A single standstill, or a single frozen peer, changes
+/// and how long peers take to answer. A single stall, or a single frozen peer, changes
 /// nothing; on a quiet machine the configured times apply.
 class AdaptiveTimeout {
  public:
@@ -31,7 +31,7 @@ class AdaptiveTimeout {
   /// Whether `late` means that this process did not run for a while, and is not just as late as
   /// always. Then everything that it waits for gets that much more time, however often this
   /// happens.
-  bool is_standstill(Duration late) const { return late >= standstill + lateness_.middle(); }
+  bool is_stall(Duration late) const { return late >= stall + lateness_.middle(); }
 
   /// To be added to every timeout for an answer from a peer.
   Duration extra() const {
@@ -66,7 +66,7 @@ class AdaptiveTimeout {
   static constexpr int turns = 8;
   /// Some answers take this many times as long as the usual one.
   static constexpr int spread = 4;
-  static constexpr std::chrono::milliseconds standstill{100};
+  static constexpr std::chrono::milliseconds stall{100};
   static constexpr std::chrono::milliseconds quiet_lateness{25};
   static constexpr std::chrono::milliseconds quiet_trip{50};
   static constexpr std::chrono::seconds most{15};

@@ -164,7 +164,7 @@ class BeaconDiscovery::Core : public std::enable_shared_from_this<BeaconDiscover
         [self = shared_from_this()](const error_code& error, std::size_t bytes) {
           if (self->listener_ == nullptr || error == asio::error::operation_aborted) return;
           if (error) {
-            // The next tick opens the socket anew. Doing it here could spin on a lasting error.
+            // The next tick opens the socket again. Doing it here could spin on a lasting error.
             error_code ignored;
             self->receiver_.close(ignored);
             return;

@@ -218,7 +218,7 @@ void EventBus::Core::on_request(const NodeId& from, const std::string& group,
 }
 
 /// If one node is wanted but a group was addressed, all members choose the same node, and only that
-/// one acts. Foreign peers may be members of the group, too, but they serve no verbs.
+/// one acts. Foreign peers may be members of the group, too, but they serve no actions.
 bool EventBus::Core::is_for_us(const NodeId& from, const std::string& group,
                                const RequestEnvelope& request) {
   if (!request.deliver_one) return true;

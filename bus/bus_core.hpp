@@ -18,7 +18,7 @@
 
 namespace dockherd::bus {
 
-/// How a request is to be made.
+/// How a request is to be created.
 struct RequestTerms {
   TimePoint deadline;
   bool local;
@@ -90,7 +90,7 @@ struct EventBus::Core final : TransportListener, DiscoveryListener {
   BusCounters counters;
   bool running = false;
   std::size_t acting = 0;
-  std::set<NodeId> gone_links;  // Sends failed, and no new link has been made since.
+  std::set<NodeId> gone_links;  // Sends failed, and no new link has been created since.
   std::optional<TaskCancellation> sleep_cancellation;
   TimePoint sleeping_until = TimePoint::min();  // min(): not asleep.
 };

@@ -1,9 +1,9 @@
 // The JSON frame that follows a WHISPER or SHOUT: requests, replies, notices and the agents' own
-// talk about liveness. Values to text and back; must not know peers, deadlines or verbs.
+// talk about liveness. Values to text and back; must not know peers, deadlines or actions.
 //
 //   request  {"dockherd":"request","id":"…","timeout":MS,"scope":"herd"|"local",
 //             "deliver":"all"|"one","one_of":["UUIDHEX",…],"body":{…}}
-//   request  {"action":…}: a bare verb, with the defaults and no id
+//   request  {"action":…}: a bare action, with the defaults and no id
 //   reply    {"dockherd":"reply","id":"…"|null,"status":200,"body":ANY}
 //   notice   {"dockherd":"notice","topic":"…","body":ANY}
 //   liveness {"dockherd":"liveness","kind":"probe"|"alive"|"suspect"|"lost","node":"UUIDHEX",
@@ -33,7 +33,7 @@ inline constexpr std::size_t one_of_nodes = 1024;
 
 struct RequestEnvelope {
   std::optional<std::string> id;  ///< Comes back in the reply; null there when absent.
-  /// How long the sender still waits; absent: as long as the verb takes.
+  /// How long the sender still waits; absent: as long as the action takes.
   std::optional<std::chrono::milliseconds> timeout;
   bool local = false;  ///< "scope":"local": the receiver acts itself, routes nothing on.
   /// "deliver": whether one or all members of a group act. Default: one with scope herd, where any

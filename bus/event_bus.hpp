@@ -1,5 +1,5 @@
 // The public face of the bus: peers, endpoints (ZRE groups), requests and replies, notices.
-// Must not know sockets (Transport and Discovery do), containers or verbs.
+// Must not know sockets (Transport and Discovery do), containers or actions.
 #pragma once
 
 #include <boost/asio/any_io_executor.hpp>
@@ -35,7 +35,7 @@ struct Reply {
   Reply() : status(500), body("null") {}  ///< Needed by asio::co_spawn only; callers never see it.
   Reply(int http_status, std::string json_text) : status(http_status), body(std::move(json_text)) {}
 
-  int status;        ///< As the same verb would answer by HTTP.
+  int status;        ///< As the same action would answer by HTTP.
   std::string body;  ///< One JSON document.
 };
 
@@ -45,8 +45,8 @@ struct IncomingRequest {
   std::string address;  ///< The group it was sent to; empty when sent to this node.
   bool local = false;   ///< "scope":"local": act here, do not route on.
   TimePoint deadline;   ///< On this node's clock; envelopes carry the time left, not a date.
-  /// False: the sender gave none and waits as long as the verb takes. Then the handler has to limit
-  /// the time, and `deadline` is the bus's own limit.
+  /// False: the sender gave none and waits as long as the action takes. Then the handler has to
+  /// limit the time, and `deadline` is the bus's own limit.
   bool deadline_given = true;
   std::string body;  ///< One JSON document, not yet parsed.
 };
@@ -67,7 +67,7 @@ class BusListener {
   virtual void on_notice(const NodeId& from, const std::string& topic, const std::string& body) = 0;
 };
 
-/// On whose behalf a request is made.
+/// On whose behalf a request is created.
 enum class Lane {
   work,     ///< For a caller. Refused at once while too much is waiting for the peer.
   control,  ///< For the herd itself: who is there, who may have a name. Small, and always sent.

@@ -205,7 +205,7 @@ void GossipSeed::ping_later() {
   timer_.expires_after(interval);
   timer_.async_wait([this, interval, alive = std::weak_ptr(alive_)](const error_code& error) {
     if (error || alive.expired() || closed_ || !up_) return;
-    take_turn();  // Read what has come before judging the seed.
+    take_turn();  // Read what has come before deciding about the seed.
     if (alive.expired() || closed_ || !up_) return;
     if (Clock::now() - last_heard_ > missed_pings * interval + interval / 2) {
       lost("it is silent", Clock::duration::zero());

@@ -29,7 +29,7 @@ Result<GossipAddress> parse_gossip_address(const std::string& text);
 
 /// Purpose: keeps a session with a seed. Resolves the name at each attempt (a seed may move), says
 /// HELLO and tells the whole table, sends PING often enough (czmq's server drops clients that are
-/// quiet for a second; ours does not), and begins anew when the connection breaks or the seed is
+/// quiet for a second; ours does not), and begins again when the connection breaks or the seed is
 /// silent. Between attempts it waits at most a second, so that a seed that returns is found within
 /// about that time. Owner: GossipDiscovery.
 class GossipSeed {

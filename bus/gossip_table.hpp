@@ -26,7 +26,7 @@ struct GossipTimes {
 /// zgossip itself never forgets a tuple: dead nodes stay and loop. Here the field `ttl`, which
 /// zgossip writes as 0 and never reads, carries the time that a tuple still has to live, in
 /// milliseconds, so that plain zgossip peers see nothing unusual:
-/// - A node publishes its own tuple anew every `refresh`, with ttl = `lifetime`.
+/// - A node publishes its own tuple again every `refresh`, with ttl = `lifetime`.
 /// - A tuple with ttl > 0 is news only if it adds half of `refresh` or more to the time left that
 ///   we know of. Then it is passed on to all other links with its time left. That time only shrinks
 ///   on the way, so an echo is never news, and a tuple that its node stopped refreshing ends

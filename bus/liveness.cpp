@@ -49,7 +49,7 @@ void Liveness::remove(const NodeId& id) {
 }
 
 void Liveness::heard(const NodeId& id, TimePoint now) {
-  allow_for_standstill(now);
+  allow_for_stall(now);
   const auto it = records_.find(id);
   if (it == records_.end()) return;
   it->second.last_heard = now;
@@ -71,7 +71,7 @@ void Liveness::answered(const NodeId& id, TimePoint now) {
 }
 
 void Liveness::control(const NodeId& from, const LivenessControl& control, TimePoint now) {
-  allow_for_standstill(now);
+  allow_for_stall(now);
   switch (control.kind) {
     case Kind::probe:
       return on_probe_request(from, control.node, now);
@@ -135,9 +135,9 @@ void Liveness::doubt(const NodeId& id, TimePoint now) {
 
 void Liveness::tick(TimePoint now) {
   if (const TimePoint due = next_deadline(); due <= now) adaptive_timeout_.note_lateness(now - due);
-  allow_for_standstill(now);
+  allow_for_stall(now);
   while (!deadlines_.empty() && deadlines_.begin()->first <= now) {
-    judge(records_.find(deadlines_.begin()->second), now);
+    check(records_.find(deadlines_.begin()->second), now);
   }
   watch_neighbour(now);
   probe_slowly(now);
@@ -158,10 +158,10 @@ bool Liveness::suspects(const NodeId& id) const {
   return it != records_.end() && it->second.phase == Phase::suspected;
 }
 
-void Liveness::allow_for_standstill(TimePoint now) {
+void Liveness::allow_for_stall(TimePoint now) {
   if (deadlines_.empty() || now - deadlines_.begin()->first <= usual_lateness) return;
   const Duration lateness = now - deadlines_.begin()->first;
-  const bool stood_still = adaptive_timeout_.is_standstill(lateness);
+  const bool stood_still = adaptive_timeout_.is_stall(lateness);
   for (auto it = records_.begin(); it != records_.end(); ++it) {
     Record& record = it->second;
     if (!record.has_deadline) continue;
@@ -176,7 +176,7 @@ void Liveness::allow_for_standstill(TimePoint now) {
   }
 }
 
-void Liveness::judge(Records::iterator it, TimePoint now) {
+void Liveness::check(Records::iterator it, TimePoint now) {
   Record& record = it->second;
   if (!record.is_agent) return look_at_foreign(it, now);
   switch (record.phase) {

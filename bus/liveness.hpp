@@ -23,7 +23,7 @@
 // not answer, its link is replaced.
 //
 // After this process itself stood still, it has not yet read what was sent to it meanwhile: running
-// timeouts are extended by the standstill (Lifeguard's idea) before any peer is judged. Where
+// timeouts are extended by the stall (Lifeguard's idea) before any peer is checked. Where
 // processors are busy all the time, all times are longer (adaptive_timeout).
 #pragma once
 
@@ -119,8 +119,8 @@ class Liveness {
   };
   using Records = std::map<NodeId, Record>;
 
-  void allow_for_standstill(TimePoint now);
-  void judge(Records::iterator it, TimePoint now);
+  void allow_for_stall(TimePoint now);
+  void check(Records::iterator it, TimePoint now);
   void look_at_foreign(Records::iterator it, TimePoint now);
   void watch_neighbour(TimePoint now);
   void probe_slowly(TimePoint now);

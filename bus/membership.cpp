@@ -42,11 +42,11 @@ bool RememberedIds::insert(const NodeId& id) {
 // ---- events
 
 /// Peers may have answered while this process did not run. Their deadlines are moved by that time,
-/// so that the answers are read before any peer is judged.
-void Membership::allow_for_standstill(TimePoint now) {
+/// so that the answers are read before any peer is checked.
+void Membership::allow_for_stall(TimePoint now) {
   const TimePoint awaited = std::max(last_turn_, next_deadline());
   last_turn_ = now;
-  if (now < awaited || !liveness_.adaptive_timeout().is_standstill(now - awaited)) return;
+  if (now < awaited || !liveness_.adaptive_timeout().is_stall(now - awaited)) return;
   const Duration missed = now - awaited + reading_time;
   for (auto it = peers_.begin(); it != peers_.end(); ++it) {
     Peer& peer = it->second;
@@ -96,7 +96,7 @@ void Membership::doubt(const NodeId& id, TimePoint now) {
 
 void Membership::message(const NodeId& from, Frames frames, TimePoint now,
                          std::string_view sender_address) {
-  allow_for_standstill(now);
+  allow_for_stall(now);
   if (closed_ || frames.empty() || from == settings_.id || refused_.contains(from)) return;
   auto message = decode_zre(frames.front());
   if (!message) {
@@ -124,14 +124,14 @@ void Membership::message(const NodeId& from, Frames frames, TimePoint now,
 }
 
 void Membership::hung_up(const NodeId& id, TimePoint now) {
-  allow_for_standstill(now);
+  allow_for_stall(now);
   const auto it = peers_.find(id);
   if (closed_ || it == peers_.end() || it->second.state != State::ready) return;
   if (it->second.checks == 0) check(it, now);
 }
 
 void Membership::link_closed(const NodeId& link, const std::string& reason, TimePoint now) {
-  allow_for_standstill(now);
+  allow_for_stall(now);
   const auto it = by_link(link);
   if (closed_ || it == peers_.end()) return;
   if (it->second.state == State::ready) {
@@ -146,7 +146,7 @@ void Membership::link_closed(const NodeId& link, const std::string& reason, Time
 
 void Membership::tick(TimePoint now) {
   if (closed_) return;
-  allow_for_standstill(now);
+  allow_for_stall(now);
   while (!dues_.empty() && dues_.begin()->first <= now) {
     const auto it = peers_.find(dues_.begin()->second);
     drop_due(it);
@@ -219,7 +219,7 @@ void Membership::on_hello(const NodeId& from, const ZreMessage& hello, TimePoint
 /// A HELLO from a ready peer: it began a new session.
 void Membership::renew(Peers::iterator it, const ZreMessage& hello, TimePoint now) {
   Peer& peer = it->second;
-  if (peer.counted_anew > 0 && peer.info.endpoint == hello.endpoint) return go_on(it, hello, now);
+  if (peer.counted_again > 0 && peer.info.endpoint == hello.endpoint) return go_on(it, hello, now);
   const bool is_answer = peer.hello_unanswered && is_fresh(peer.hello_sent, now);
   const bool again = is_fresh(peer.renewed_at, now);
   const bool fresh = (is_answer || again) && peer.info.endpoint == hello.endpoint;
@@ -233,10 +233,10 @@ void Membership::renew(Peers::iterator it, const ZreMessage& hello, TimePoint no
   if (fresh) check(it, now);
 }
 
-/// The answer to a HELLO of count_anew(): it is the same peer, and only its numbers begin again.
+/// The answer to a HELLO of count_again(): it is the same peer, and only its numbers begin again.
 void Membership::go_on(Peers::iterator it, const ZreMessage& hello, TimePoint now) {
   Peer& peer = it->second;
-  --peer.counted_anew;
+  --peer.counted_again;
   peer.expected = 2;
   peer.pings = 0;
   peer.info.name = hello.name;

@@ -1,5 +1,5 @@
 // Who is a peer: the sessions of ZRE (RFC 36) as deployed peers keep them. Pure: events and the
-// time go in, actions come out. Must not know sockets, requests or verbs.
+// time go in, actions come out. Must not know sockets, requests or actions.
 //
 // A peer is waiting (no link; dialled when due), greeting (linked, our HELLO sent), ready (its
 // HELLO came: it is in), or departed (said GOODBYE; sightings still on their way are ignored).
@@ -17,7 +17,7 @@
 // Sequence numbers go back to 0 after 65535, but with Pyre and zyre.js after 65534. We learn how a
 // foreign peer counts when its own numbers, or its answers, get that far. As long as we do not
 // know, we send it a HELLO on the same link before our numbers get there, so that nothing is lost
-// (count_anew).
+// (count_again).
 #pragma once
 
 #include <cstdint>
@@ -168,9 +168,9 @@ class Membership {
     std::uint16_t sent = 0;      ///< Sequence number of our last message.
     std::uint16_t expected = 0;  ///< Sequence number of its next one.
     Wrap wrap = Wrap::unknown;
-    unsigned counted_anew = 0;  ///< HELLOs of count_anew() that it has not answered by its own.
-    unsigned pings = 0;         ///< That it has not answered.
-    TimePoint due;              ///< To dial, to give up the greeting, to check, to forget.
+    unsigned counted_again = 0;  ///< HELLOs of count_again() that it has not answered by its own.
+    unsigned pings = 0;          ///< That it has not answered.
+    TimePoint due;               ///< To dial, to give up the greeting, to check, to forget.
     bool has_due = false;
     std::optional<TimePoint> hello_sent;
     bool hello_unanswered = false;        ///< Ours was not an answer itself, and got none yet.
@@ -190,7 +190,7 @@ class Membership {
     bool suspicious = false;
   };
 
-  void allow_for_standstill(TimePoint now);
+  void allow_for_stall(TimePoint now);
   Duration answer_time(Duration at_least) const;
   bool is_fresh(const std::optional<TimePoint>& hello, TimePoint now) const;
   void on_hello(const NodeId& from, const ZreMessage& hello, TimePoint now);
@@ -227,7 +227,7 @@ class Membership {
   void on_due(Peers::iterator it, TimePoint now);
   ZreMessage own_hello(const Peer& peer) const;
   void send(Peer& peer, ZreMessage message, std::optional<std::string> content = std::nullopt);
-  void count_anew(Peer& peer);
+  void count_again(Peer& peer);
   void use_silence(Peer& peer);
   void tell_groups(ZreKind kind, const std::string& group);
   void set_due(Peers::iterator it, TimePoint due);

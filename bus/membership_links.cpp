@@ -13,7 +13,7 @@ using std::chrono::milliseconds;
 using std::chrono::minutes;
 using std::chrono::seconds;
 
-/// An unanswered dial is given up after this time, at least, and begun anew: when a link has
+/// An unanswered dial is given up after this time, at least, and begun again: when a link has
 /// healed, a new connection gets through sooner than TCP's own retries, whose pauses double.
 constexpr milliseconds greeting_time{2'500};
 constexpr milliseconds longest_dial_pause{10'000};
@@ -23,7 +23,7 @@ constexpr minutes remember_lost{10};
 constexpr seconds remember_foreign{30};  // Foreign peers that return dial us themselves.
 /// How long a check waits for PING-OK, in probe timeouts. No other agent is asked about the peer.
 constexpr double check_time = 2.5;
-/// From this sequence number on, count_anew() is brought forward when the peer is silent.
+/// From this sequence number on, count_again() is brought forward when the peer is silent.
 constexpr std::uint16_t nearly_used_up = 60'000;
 /// How much longer a held peer waits than the probe of the peer at its endpoint can take.
 constexpr milliseconds beyond_probe{1'150};
@@ -184,7 +184,7 @@ void Membership::introduce(Peers::iterator it, TimePoint now) {
   peer.hello_unanswered = true;
   peer.sent = 0;
   peer.pings = 0;
-  peer.counted_anew = 0;
+  peer.counted_again = 0;
   send(peer, own_hello(peer));
 }
 
@@ -371,20 +371,20 @@ void Membership::send(Peer& peer, ZreMessage message, std::optional<std::string>
   frames.push_back(encode_zre(message));
   if (content) frames.push_back(std::move(*content));
   actions_.emplace_back(Send{peer.link, std::move(frames)});
-  count_anew(peer);
+  count_again(peer);
 }
 
 /// Sends a new HELLO after 65534, the last number that all peers use, to a foreign peer that may
 /// continue either way. The PING before it has the number 65535. A peer that counts that far
 /// answers it. For any other it breaks the sequence and ends the session, which zyre.js needs
 /// before it accepts a HELLO.
-void Membership::count_anew(Peer& peer) {
+void Membership::count_again(Peer& peer) {
   const bool may_part = peer.state == State::ready && !peer.info.is_agent &&
                         peer.wrap == Wrap::unknown && peer.sent == early_wrap - 1;
   if (!may_part || closed_) return;
   send(peer, zre_message(ZreKind::ping));
   peer.sent = 0;
-  ++peer.counted_anew;
+  ++peer.counted_again;
   send(peer, own_hello(peer));
 }
 
@@ -397,10 +397,10 @@ void Membership::use_silence(Peer& peer) {
   }
 }
 
-/// PING-OKs that come between our HELLO of count_anew() and the peer's own answer earlier PINGs.
+/// PING-OKs that come between our HELLO of count_again() and the peer's own answer earlier PINGs.
 /// When all of those have been answered, so was the one with the number 65535.
 void Membership::note_answer(Peer& peer) {
-  if (peer.pings > 0 && --peer.pings == 0 && peer.counted_anew > 0) peer.wrap = Wrap::late;
+  if (peer.pings > 0 && --peer.pings == 0 && peer.counted_again > 0) peer.wrap = Wrap::late;
 }
 
 }  // namespace dockherd::bus

@@ -18,7 +18,7 @@ namespace dockherd::bus {
 
 /// Purpose: dials until the peer answers, sends in order, notices when the connection breaks.
 /// Owner: ZmqTransport. One TCP connection at most carries one link: libzmq is told not to
-/// reconnect (RECONNECT_IVL -1), because a connection made anew would hide that messages were lost;
+/// reconnect (RECONNECT_IVL -1), because a connection recreated would hide that messages were lost;
 /// and to attach the connection only when it is up (IMMEDIATE), so that "writable" means
 /// "connected". That needs no socket monitor: at 100 peers it saves 200 sockets.
 class PeerLink {
@@ -45,7 +45,7 @@ class PeerLink {
   /// What libzmq has taken gets `linger_ms` milliseconds to leave.
   void close(int linger_ms);
 
-  /// When this link was made.
+  /// When this link was created.
   std::chrono::steady_clock::time_point since() const { return since_; }
 
   /// Bytes that wait here or inside libzmq. There only frames of more than a few kilobytes count.

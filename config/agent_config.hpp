@@ -36,7 +36,7 @@ struct BeaconConfig {
 
 struct GossipConfig {
   HostPort bind;                ///< An IPv4 address ("0.0.0.0" for all) and a port.
-  std::vector<HostPort> seeds;  ///< Host names or IPv4 addresses. May include this node itself.
+  std::vector<HostPort> seeds;  ///< Host names or IPv4 addresses. May include this agent itself.
 };
 
 struct BusConfig {

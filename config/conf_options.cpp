@@ -111,14 +111,14 @@ Result<void> read_expose(const JsonReader& conf, std::string_view key, NodeOptio
   return {};
 }
 
-Result<void> read_entry_port(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+Result<void> read_ingress_port(const JsonReader& conf, std::string_view key, NodeOptions& options) {
   constexpr std::int64_t first_free_port = 1'024;
   const auto port = conf.integer(key, 0, 65'532);
   if (!port) return port.error();
   if (*port && **port != 0 && **port < first_free_port) {
     return conf.wrong(key, "0 or a port from 1024 to 65532");
   }
-  if (*port) options.entry_port = static_cast<std::uint16_t>(**port);
+  if (*port) options.ingress_port = static_cast<std::uint16_t>(**port);
   return {};
 }
 
@@ -135,9 +135,9 @@ Result<void> read_unhealthy(const JsonReader& conf, std::string_view key, NodeOp
   const auto word = conf.string(key);
   if (!word) return word.error();
   if (!*word) return {};
-  const auto cure = placement::cure_of(**word);
-  if (!cure) return conf.wrong(key, placement::cure_words);
-  options.unhealthy = *cure;
+  const auto remedy = placement::remedy_of(**word);
+  if (!remedy) return conf.wrong(key, placement::remedy_words);
+  options.unhealthy = *remedy;
   return {};
 }
 
@@ -231,7 +231,7 @@ constexpr OtherOption other_options[] = {
     {"networkSocket", read_network_socket},
     {"proxySocket", read_proxy_socket},
     {"expose", read_expose},
-    {"entryPort", read_entry_port},
+    {"entryPort", read_ingress_port},
     {"httpCertificates", read_web_certificates},
     {"plainNames", read_name_style},
     {"prefixedNames", read_name_style},

@@ -29,14 +29,14 @@ struct NodeOptions {
   bus::LivenessSettings liveness;                           ///< `liveness`
 
   placement::Strategy strategy = placement::Strategy::spread;  ///< `strategy`
-  /// `overcommitPercent`: how much more than it has a host may promise, as a fraction.
+  /// `overcommitPercent`: how much more than it has a host may reserve, as a fraction.
   double overcommit = 0.05;
   std::chrono::milliseconds reschedule_after{2'000};  ///< `rescheduleAfter`: after a host is lost.
   std::uint16_t network_port = 7401;  ///< `networkPort`: UDP, between the hosts' networks.
   std::string network_socket = "/run/dockherd-net.sock";  ///< `networkSocket`: dockherd-net's.
   std::string proxy_socket = "/run/dockherd-proxy.sock";  ///< `proxySocket`
   bool has_private_ports = false;                         ///< `expose` is "private".
-  std::uint16_t entry_port =
+  std::uint16_t ingress_port =
       7480;  ///< `entryPort`: the first of four for all hosts' ports; 0: none.
   std::filesystem::path web_certificates;  ///< `httpCertificates`: a folder.
   bool remove_superseded = false;          ///< `superseded` is "remove", not "stop".
@@ -46,10 +46,10 @@ struct NodeOptions {
   std::string host_owner;  ///< `offer.owner`: a user who may switch this host off and on.
   placement::Hours hours;  ///< `offer.hours`
   Rebalancing rebalance;   ///< `rebalance`
-  std::chrono::milliseconds rebalance_interval{0};      ///< `rebalance.interval`; 0: never.
-  placement::Cure unhealthy = placement::Cure::ignore;  ///< `unhealthy`
-  std::chrono::milliseconds disk_interval{30'000};      ///< `diskInterval`
-  std::chrono::milliseconds drain_on_stop{0};           ///< `drainOnStop`: for so long at most.
+  std::chrono::milliseconds rebalance_interval{0};          ///< `rebalance.interval`; 0: never.
+  placement::Remedy unhealthy = placement::Remedy::ignore;  ///< `unhealthy`
+  std::chrono::milliseconds disk_interval{30'000};          ///< `diskInterval`
+  std::chrono::milliseconds drain_on_stop{0};               ///< `drainOnStop`: for so long at most.
 
   std::optional<std::int64_t> task_slots;             ///< `taskSlots`; nothing: as many as CPUs.
   std::chrono::milliseconds lost_task_after{60'000};  ///< `lostTaskAfter`

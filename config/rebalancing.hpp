@@ -10,10 +10,10 @@ namespace dockherd::config {
 struct Rebalancing {
   std::int64_t moves = 10;     ///< At most, at one time.
   std::int64_t tolerance = 1;  ///< Hosts may differ by so many containers.
-  bool interrupts = false;     ///< Containers may stand still for it.
+  bool interrupts = false;     ///< Containers may have downtime for it.
 };
 
-/// The setting and the verb have the same members. Those that are absent stay as they are.
+/// The setting and the action have the same members. Those that are absent stay as they are.
 Result<void> read_rebalancing(const JsonReader& reader, Rebalancing& bounds);
 
 }  // namespace dockherd::config

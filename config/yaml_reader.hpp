@@ -31,7 +31,7 @@ Result<YamlDocument> parse_yaml(std::string_view text, const std::string& file);
 /// "FILE:LINE: FIELD must be EXPECTED, got …", with the field's full name.
 class YamlReader {
  public:
-  /// A null node is an empty mapping. Fails on other things than a mapping, on keys not among
+  /// A null host is an empty mapping. Fails on other things than a mapping, on keys not among
   /// `known` and on a key given twice. `where` prefixes field names ("bus.").
   static Result<YamlReader> of(const YAML::Node& node, const std::string& file, std::string where,
                                std::initializer_list<std::string_view> known);

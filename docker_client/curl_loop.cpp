@@ -63,8 +63,8 @@ void CurlLoop::stop(CURL* easy) {
 
 /// Whether curl keeps the connection of an ending transfer for the next one. Curl then calls
 /// on_close() when it closes the socket. It does not do so for a connection that is given up before
-/// it is made, nor for the sockets of name look-ups: there CURL_POLL_REMOVE is the last notice, and
-/// another socket may have the same number a moment later.
+/// it is created, nor for the sockets of name look-ups: there CURL_POLL_REMOVE is the last notice,
+/// and another socket may have the same number a moment later.
 bool CurlLoop::is_kept(CURL* easy, curl_socket_t socket) {
   curl_socket_t kept = CURL_SOCKET_BAD;
   return curl_easy_getinfo(easy, CURLINFO_ACTIVESOCKET, &kept) == CURLE_OK && kept == socket;
@@ -82,7 +82,7 @@ int CurlLoop::on_socket(CURL* easy, curl_socket_t socket, int what, void* self, 
     found = loop.sockets_.emplace(socket, std::make_shared<Watched>(loop.executor_, socket)).first;
   }
   // When curl keeps a connection without using it, the wait for its socket goes on: the next
-  // transfer needs it, and ending it and beginning it anew would be two system calls.
+  // transfer needs it, and ending it and beginning it again would be two system calls.
   Watched& watched = *found->second;
   watched.wants_read = what == CURL_POLL_IN || what == CURL_POLL_INOUT;
   watched.wants_write = what == CURL_POLL_OUT || what == CURL_POLL_INOUT;
@@ -113,7 +113,7 @@ int CurlLoop::on_timer(CURLM*, long timeout_ms, void* self) {
 }
 
 void CurlLoop::arm_timer() {
-  // A timer that fires too early does no harm; setting it anew for each call would cost more.
+  // A timer that fires too early does no harm; setting it again for each call would cost more.
   if (wanted_ >= armed_) return;
   armed_ = wanted_;
   timer_.expires_at(armed_);

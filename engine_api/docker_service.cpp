@@ -21,7 +21,7 @@ namespace {
 constexpr docker_client::ApiVersion oldest_spoken{1, 24};
 
 constexpr std::string_view swarm_advice =
-    "dockherd drives plain containers and has no swarm mode: use docker run, or the verb "
+    "dockherd drives plain containers and has no swarm mode: use docker run, or the action "
     "create-container with instances";
 
 /// Calls that would start a swarm.
@@ -64,8 +64,8 @@ DockerService::DockerService(ApiContext& context)
       system_(context_),
       networks_(context_),
       volumes_(context_),
-      keeper_(context_),
-      events_(context_, keeper_) {}
+      recorder_(context_),
+      events_(context_, recorder_) {}
 
 asio::awaitable<void> DockerService::serve(http_api::Exchange& exchange) {
   std::string failure;
@@ -250,7 +250,7 @@ asio::awaitable<void> DockerService::dispatch_things(ApiRequest& request) {
   }
 }
 
-/// Answers a request that another agent has passed on to this node.
+/// Answers a request that another agent has passed on to this host.
 asio::awaitable<void> DockerService::dispatch_here(ApiRequest& request) {
   switch (request.route.call) {
     case Call::list_containers:

@@ -21,7 +21,7 @@
 
 namespace dockherd::engine_api {
 
-/// Purpose: answers every path but those of the JSON verbs.
+/// Purpose: answers every path but those of the JSON actions.
 /// Lifecycle: outlives the server. One thread only.
 class DockerService final : public http_api::DockerApi {
  public:
@@ -30,13 +30,13 @@ class DockerService final : public http_api::DockerApi {
   /// Starts to keep the daemon's events and to compare image ids, until the context's tasks end.
   /// Call it once.
   void start() {
-    keeper_.start();
+    recorder_.start();
     image_ids_.start();
   }
 
   asio::awaitable<void> serve(http_api::Exchange& exchange) override;
 
-  /// The JSON verbs and the web page use these parts, too.
+  /// The JSON actions and the web UI use these parts, too.
   ApiContext& context() { return context_; }
   EventStreams& event_streams() { return events_.streams(); }
   HostFinder& host_finder() { return hosts_; }
@@ -63,7 +63,7 @@ class DockerService final : public http_api::DockerApi {
   SystemCalls system_;
   NetworkCalls networks_;
   VolumeCalls volumes_;
-  EventKeeper keeper_;
+  EventRecorder recorder_;
   EventCalls events_;
 };
 

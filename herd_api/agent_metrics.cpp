@@ -22,16 +22,16 @@ void add_each(MetricsText& text, std::string_view name, MetricType type, std::st
 }
 
 void add_nodes(MetricsText& text, const HerdFigures& figures) {
-  std::uint64_t in_pool = 0;
+  std::uint64_t schedulable = 0;
   std::uint64_t daemon_down = 0;
   for (const engine_api::HerdNode& node : figures.nodes) {
     if (!node.daemon_up) ++daemon_down;
-    if (node.daemon_up && node.in_pool) ++in_pool;
+    if (node.daemon_up && node.schedulable) ++schedulable;
   }
   add_each(text, "dockherd_nodes", gauge,
            "Agents that this one knows, itself among them, by state.", "state",
-           {{"in_pool", in_pool},
-            {"out_of_pool", figures.nodes.size() - in_pool - daemon_down},
+           {{"in_pool", schedulable},
+            {"out_of_pool", figures.nodes.size() - schedulable - daemon_down},
             {"daemon_down", daemon_down}});
   text.add_only("dockherd_lost_hosts", gauge,
                 "Hosts that are absent: lost within the last hour, or in the herd's list of hosts.",
@@ -56,10 +56,10 @@ void add_host(MetricsText& text, const HerdFigures& figures) {
   text.add_only("dockherd_host_memory_bytes", gauge, "Memory of this host.",
                 static_cast<double>(figures.self.view.memory_bytes));
   text.add_only("dockherd_promised_cpus", gauge, "CPUs that this host's containers asked for.",
-                static_cast<double>(figures.promised.nano_cpus) / 1e9);
+                static_cast<double>(figures.reserved.nano_cpus) / 1e9);
   text.add_only("dockherd_promised_memory_bytes", gauge,
                 "Memory that this host's containers asked for.",
-                static_cast<double>(figures.promised.memory_bytes));
+                static_cast<double>(figures.reserved.memory_bytes));
 }
 
 void add_bus(MetricsText& text, const NodeFigures& node) {
@@ -85,7 +85,7 @@ void add_work(MetricsText& text, const HerdFigures& figures) {
   text.add_only("dockherd_tasks", gauge, "Tasks that this agent works on; some never end.",
                 number(node.tasks));
   add_each(text, "dockherd_docker_calls_total", counter,
-           "Calls that this agent has made of its Docker daemon for itself and for verbs.",
+           "Calls that this agent has made of its Docker daemon for itself and for actions.",
            "result",
            {{"answered", docker.answered}, {"refused", docker.refused}, {"failed", docker.failed}});
   add_each(text, "dockherd_creates_total", counter,
@@ -110,7 +110,7 @@ struct KindName {
 };
 
 constexpr std::array<KindName, http_api::RequestMeter::kinds> kind_names{{
-    {http_api::RequestKind::verb, "verb"},
+    {http_api::RequestKind::action, "verb"},
     {http_api::RequestKind::docker, "docker"},
     {http_api::RequestKind::agent, "agent"},
     {http_api::RequestKind::own, "own"},

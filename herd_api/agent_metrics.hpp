@@ -16,7 +16,7 @@
 
 namespace dockherd::herd_api {
 
-/// The herd as this node knows it, and this node's own part.
+/// The herd as this host knows it, and this host's own part.
 struct HerdFigures {
   std::string version;
   std::string key;         ///< Id of the herd's key that the agent serves with; empty: none.
@@ -26,7 +26,7 @@ struct HerdFigures {
   engine_api::HerdNode self;
   std::vector<engine_api::HerdNode> nodes;
   std::size_t name_collisions = 0;
-  Resources promised;
+  Resources reserved;
   NodeFigures node;
   docker_client::CallCounters docker;
 };

@@ -175,7 +175,7 @@ asio::awaitable<void> Console::say_end() {
   co_await say_last(clock_, channel_, std::move(last));
 }
 
-asio::awaitable<void> answer_with(http_api::Exchange& exchange, const http_api::VerbReply& reply,
+asio::awaitable<void> answer_with(http_api::Exchange& exchange, const http_api::ActionReply& reply,
                                   http::HeaderList headers) {
   headers.emplace_back("Content-Type", std::string(http_api::json_type));
   co_await exchange.respond(reply.status, std::move(headers), reply.body);
@@ -187,7 +187,7 @@ asio::awaitable<void> ConsoleCalls::serve(http_api::Exchange& exchange) {
   const auto asked = engine_api::find_docker_route("GET", exchange.target());
   auto wanted = read_console_query(engine_api::parse_query(asked.query));
   if (!wanted) {
-    const http_api::VerbReply reply = http_api::error_reply(wanted.error());
+    const http_api::ActionReply reply = http_api::error_reply(wanted.error());
     co_await answer_with(exchange, reply, http::HeaderList());
     co_return;
   }

@@ -11,7 +11,7 @@ namespace dockherd::herd_api {
 namespace asio = boost::asio;
 
 /// Purpose: checks whether the caller may have a console, and connects their WebSocket to an exec
-/// at the container's node. One thread only.
+/// at the container's host. One thread only.
 class ConsoleCalls {
  public:
   explicit ConsoleCalls(engine_api::ApiContext& context) : context_(context) {}

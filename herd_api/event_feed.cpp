@@ -36,7 +36,7 @@ asio::awaitable<void> EventFeed::serve(http_api::Exchange& exchange) {
   const auto feed = read_feed_query(engine_api::parse_query(asked.query),
                                     exchange.header("Last-Event-ID"), exchange.header("Accept"));
   if (!feed) {
-    const http_api::VerbReply refusal = http_api::error_reply(feed.error());
+    const http_api::ActionReply refusal = http_api::error_reply(feed.error());
     http::HeaderList headers{{"Content-Type", std::string(http_api::json_type)}};
     co_await exchange.respond(refusal.status, std::move(headers), refusal.body);
     co_return;
@@ -52,7 +52,7 @@ asio::awaitable<void> EventFeed::serve(http_api::Exchange& exchange) {
     co_await exchange.respond(200, feed_headers(feed->form), "");
     co_return;
   }
-  // When a node has died, all its readers reconnect at once.
+  // When a host has died, all its readers reconnect at once.
   co_await context_.turns.next();
   EventOrder order(engine_api::EventQuery(request.query), exchange.caller().principal);
   order.hold = engine_api::event_hold;
@@ -88,7 +88,7 @@ asio::awaitable<void> EventFeed::tell(http_api::Exchange& exchange, EventListene
     const TimePoint beat = form == FeedForm::server_sent ? quiet_until : TimePoint::max();
     co_await listener.wait(std::min(beat, listener.next_due()));
   }
-  // The agent is stopping: end the response properly, so that the reader goes on at another node.
+  // The agent is stopping: end the response properly, so that the reader goes on at another host.
   if (open && exchange.stopping()) co_await exchange.end();
 }
 

@@ -10,7 +10,7 @@ namespace dockherd::herd_api {
 
 namespace asio = boost::asio;
 
-/// Purpose: a stream of events that a reader can continue at any node where the last one ended.
+/// Purpose: a stream of events that a reader can continue at any host where the last one ended.
 /// One thread only.
 class EventFeed {
  public:

@@ -20,7 +20,7 @@ namespace dockherd::herd_api {
 struct HerdApiContext {
   engine_api::HerdPort& herd;
   http_api::DockerApi& docker;    ///< Has every path that is not ours.
-  docker_client::Docker& daemon;  ///< This node's.
+  docker_client::Docker& daemon;  ///< This host's.
   Clock& clock;
   TaskGroup& tasks;  ///< Closed before the service ends.
   const FiguresPort& figures;

@@ -1,4 +1,4 @@
-// dockherd's own paths on one screen: which are served beside the verbs and Docker's API. Pure.
+// dockherd's own paths on one screen: which are served beside the actions and Docker's API. Pure.
 #pragma once
 
 #include <span>
@@ -11,11 +11,11 @@ enum class HerdCall {
   live,          ///< GET /livez: the event loop runs.
   ready,         ///< GET /readyz: it can be given work.
   web_root,      ///< GET /ui: redirects to /ui/.
-  web,           ///< GET /ui/…: the web page's files.
+  web,           ///< GET /ui/…: the web UI's files.
   events,        ///< GET /herd/events: of all hosts, as a stream.
   console,       ///< GET /herd/exec: a program in any container, by a WebSocket.
-  metrics,       ///< GET /metrics: this node and its containers, for Prometheus.
-  openapi,       ///< GET /openapi.json: all of this and the verbs, for programs.
+  metrics,       ///< GET /metrics: this host and its containers, for Prometheus.
+  openapi,       ///< GET /openapi.json: all of this and the actions, for programs.
   wrong_method,  ///< The path is ours, but not with this method: 405 and allowed_methods().
   none,          ///< Not ours: Docker's API has it, or nobody.
 };

@@ -47,7 +47,7 @@ HerdFigures MetricsCalls::herd_figures() const {
   figures.self = context_.herd.self();
   figures.nodes = context_.herd.nodes();
   figures.name_collisions = context_.herd.name_collision_count();
-  figures.promised = context_.herd.promised();
+  figures.reserved = context_.herd.reserved();
   figures.node = context_.figures.figures();
   figures.docker = context_.daemon.counters();
   return figures;
@@ -66,7 +66,7 @@ asio::awaitable<void> MetricsCalls::serve(http_api::Exchange& exchange) {
     engine_api::HerdNode other = node;
     co_return co_await relay_to(context_.api, exchange, std::move(other), "/metrics");
   }
-  const http_api::VerbReply refusal = http_api::error_reply(
+  const http_api::ActionReply refusal = http_api::error_reply(
       Error(errc::not_found, "no host \"" + shortened(host, 100) + "\" in the herd")
           .at_field("node"));
   http::HeaderList headers{{"Content-Type", std::string(http_api::json_type)}};

@@ -15,7 +15,7 @@ class MetricsCalls {
  public:
   explicit MetricsCalls(HerdApiContext& context);
 
-  /// For this node, or for the one that the query names: ?node=HOST.
+  /// For this host, or for the one that the query names: ?node=HOST.
   asio::awaitable<void> serve(http_api::Exchange& exchange);
 
  private:

@@ -1,4 +1,4 @@
-// Port: what a node counts of the herd and of its own work, for metrics.
+// Port: what a host counts of the herd and of its own work, for metrics.
 #pragma once
 
 #include <cstddef>
@@ -29,7 +29,7 @@ struct NodeFigures {
   std::uint64_t peers_joined = 0;
   std::uint64_t peers_lost = 0;
 
-  // Creates that this node was asked for, wherever in the herd.
+  // Creates that this host was asked for, wherever in the herd.
   std::uint64_t created = 0;
   std::uint64_t create_failed = 0;
   std::uint64_t create_unknown = 0;

@@ -16,22 +16,22 @@ json own_document(std::string_view text) {
   return *std::move(document);
 }
 
-json schema_of(const std::string& action, const json& verb, const json& fields) {
+json schema_of(const std::string& action, const json& described, const json& fields) {
   json schema{{"type", "object"},
-              {"description", verb.at("description")},
+              {"description", described.at("description")},
               {"required", {"action"}},
               {"additionalProperties", false}};
   schema["properties"]["action"] = {{"const", action}};
-  for (const json& field : verb.at("fields")) {
+  for (const json& field : described.at("fields")) {
     const auto& name = field.get_ref<const std::string&>();
-    std::string of_this_verb = action;
-    of_this_verb.append(".").append(name);
-    schema["properties"][name] = fields.at(fields.contains(of_this_verb) ? of_this_verb : name);
+    std::string of_this_action = action;
+    of_this_action.append(".").append(name);
+    schema["properties"][name] = fields.at(fields.contains(of_this_action) ? of_this_action : name);
   }
-  if (const auto required = verb.find("required"); required != verb.end()) {
+  if (const auto required = described.find("required"); required != described.end()) {
     for (const json& field : *required) schema["required"].push_back(field);
   }
-  for (json example : verb.at("examples")) {
+  for (json example : described.at("examples")) {
     example["action"] = action;
     schema["examples"].push_back(std::move(example));
   }
@@ -43,13 +43,13 @@ json schema_of(const std::string& action, const json& verb, const json& fields) 
 json openapi_document(std::string_view version) {
   json document = own_document(openapi_paths);
   document["info"]["version"] = version;
-  const json verbs = own_document(openapi_actions);
+  const json actions = own_document(openapi_actions);
   json& schemas = document["components"]["schemas"];
   json& any = schemas["Verb"];
   any["discriminator"]["propertyName"] = "action";
-  for (const auto& [action, verb] : verbs.at("verbs").items()) {
+  for (const auto& [action, described] : actions.at("actions").items()) {
     const std::string reference = "#/components/schemas/" + action;
-    schemas[action] = schema_of(action, verb, verbs.at("fields"));
+    schemas[action] = schema_of(action, described, actions.at("fields"));
     any["oneOf"].push_back(json{{"$ref", reference}});
     any["discriminator"]["mapping"][action] = reference;
   }

@@ -1,6 +1,6 @@
 // The description of dockherd's own API (OpenAPI 3.1), out of two files that are in the program:
-// openapi_paths.json, the document without the verbs, and openapi_actions.json, which has each
-// field once and says which verb takes which. Pure.
+// openapi_paths.json, the document without the actions, and openapi_actions.json, which has each
+// field once and says which action takes which. Pure.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@
 
 namespace dockherd::herd_api {
 
-/// A schema for each verb under its action, and `Verb`, which is one of them.
+/// A schema for each action under its name, and `Verb`, which is one of them.
 json openapi_document(std::string_view version);
 
 }  // namespace dockherd::herd_api

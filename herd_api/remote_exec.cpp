@@ -40,7 +40,7 @@ asio::awaitable<Result<std::string>> RemoteExec::call(std::string method, std::s
 asio::awaitable<Result<void>> RemoteExec::start(engine_api::FoundContainer container,
                                                 ConsoleQuery wanted) {
   node_ = std::move(container.node);
-  // Another node checks the owner itself. This node's daemon knows no owners, so check here.
+  // Another host checks the owner itself. This host's daemon knows no owners, so check here.
   if (!only_of_.empty() && node_.self) {
     const auto owner = co_await container_owner(context_, container.id);
     if (!owner || *owner != only_of_) {
@@ -50,7 +50,7 @@ asio::awaitable<Result<void>> RemoteExec::start(engine_api::FoundContainer conta
   const auto made =
       co_await call("POST", "/containers/" + docker_client::url_encode(container.id) + "/exec",
                     wanted.exec_body());
-  // Another node's error names the container's id, which the caller must not learn.
+  // Another host's error names the container's id, which the caller must not learn.
   if (!made && restricted() && made.error().docker_status == 404) {
     co_return Error(errc::not_found, engine_api::no_such_container(wanted.container));
   }

@@ -1,4 +1,4 @@
-// A program in a container of any host, run by Docker's exec at the node that has it.
+// A program in a container of any host, run by Docker's exec at the agent that has it.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -14,8 +14,8 @@ namespace dockherd::herd_api {
 
 namespace asio = boost::asio;
 
-/// Purpose: makes the calls that one exec needs, at the container's own node and in the caller's
-/// name, so that this node checks the caller's rights.
+/// Purpose: makes the calls that one exec needs, at the container's own host and in the caller's
+/// name, so that this host checks the caller's rights.
 /// Lifecycle: start() once; then the stream belongs to the caller, and the rest may be called. The
 /// destructor ends the connection. One thread only.
 class RemoteExec {
@@ -35,7 +35,7 @@ class RemoteExec {
   /// Sets the terminal's size. A program that has just begun has no terminal for some milliseconds,
   /// so this waits for it.
   asio::awaitable<void> resize(TerminalSize size);
-  /// The program's exit code. Nothing when its node does not say.
+  /// The program's exit code. Nothing when its host does not say.
   asio::awaitable<std::optional<std::int64_t>> exit_code();
 
  private:

@@ -1,4 +1,4 @@
-// The files of the web page, and how a browser gets them. Pure: no socket, no disk.
+// The files of the web UI, and how a browser gets them. Pure: no socket, no disk.
 #pragma once
 
 #include <span>

@@ -36,11 +36,11 @@ class PassThrough {
 
   /// Checks the chunks of a request that have arrived, without taking any: see malformed().
   template <bool is_request>
-  void judge(boost::beast::flat_buffer& buffer,
+  void check(boost::beast::flat_buffer& buffer,
              const boost::beast::http::basic_parser<is_request>& parser) {
-    if (fault_ || !has_judged_chunks(parser) || judged_ >= buffer.size()) return;
+    if (fault_ || !has_checked_chunks(parser) || checked_ >= buffer.size()) return;
     const auto* bytes = static_cast<const char*>(buffer.data().data());
-    judged_ += framing_.take({bytes + judged_, buffer.size() - judged_});
+    checked_ += framing_.take({bytes + checked_, buffer.size() - checked_});
     fault_ = framing_.fault();
   }
 
@@ -49,7 +49,7 @@ class PassThrough {
     // Not for 0 bytes: that would move a buffer that somebody reads into.
     if (parsed_ > 0) buffer.consume(parsed_);
     passed_ = offered_ > parsed_ ? offered_ - parsed_ : 0;
-    judged_ -= std::min(judged_, parsed_);
+    checked_ -= std::min(checked_, parsed_);
     parsed_ = offered_ = 0;
   }
 
@@ -71,15 +71,15 @@ class PassThrough {
 
   /// Only requests are checked: a client gets a response as the daemon has framed it.
   template <bool is_request>
-  static bool has_judged_chunks(const boost::beast::http::basic_parser<is_request>& parser) {
+  static bool has_checked_chunks(const boost::beast::http::basic_parser<is_request>& parser) {
     return is_request && parser.chunked() && !parser.is_done();
   }
 
   template <bool is_request>
   void parse(boost::beast::flat_buffer& buffer,
              boost::beast::http::basic_parser<is_request>& parser) {
-    judge(buffer, parser);
-    const std::size_t end = has_judged_chunks(parser) ? judged_ : buffer.size();
+    check(buffer, parser);
+    const std::size_t end = has_checked_chunks(parser) ? checked_ : buffer.size();
     while (!fault_ && !parser.is_done() && parsed_ < end) {
       const boost::asio::const_buffer rest =
           boost::asio::buffer(buffer.data() + parsed_, end - parsed_);
@@ -105,7 +105,7 @@ class PassThrough {
   std::size_t parsed_ = 0;
   std::size_t passed_ = 0;   // Offered before, but not yet parsed.
   std::size_t offered_ = 0;  // The end of what is on offer.
-  std::size_t judged_ = 0;   // How much of a request in chunks was judged.
+  std::size_t checked_ = 0;  // How much of a request in chunks was checked.
   ChunkFraming framing_;
   bool waits_ = false;  // What follows parsed_ was too little for the parser.
   boost::system::error_code fault_;

@@ -73,7 +73,7 @@ TlsChannel::Progress TlsChannel::handshake() {
     learn_peer();
     return Progress::done;
   }
-  judge(result);
+  check(result);
   return failed() ? Progress::failed : Progress::needs_input;
 }
 
@@ -83,7 +83,7 @@ std::size_t TlsChannel::read(char* into, std::size_t room) {
   std::size_t count = 0;
   const int result = SSL_read_ex(ssl_.get(), into, room, &count);
   if (result == 1) return count;
-  judge(result);
+  check(result);
   return 0;
 }
 
@@ -100,7 +100,7 @@ bool TlsChannel::write(std::string_view first, std::string_view second) {
     std::size_t count = 0;
     const int result = SSL_write_ex(ssl_.get(), piece.data(), piece.size(), &count);
     if (result == 1) continue;
-    judge(result);
+    check(result);
     return false;
   }
   return !failed() && !ended_;
@@ -117,7 +117,7 @@ bool TlsChannel::holds_input() const {
   return buffers_.in.size() > 0 || SSL_has_pending(ssl_.get()) == 1;
 }
 
-void TlsChannel::judge(int result) {
+void TlsChannel::check(int result) {
   const int why = SSL_get_error(ssl_.get(), result);
   if (why == SSL_ERROR_WANT_READ) return;
   if (why == SSL_ERROR_ZERO_RETURN) {

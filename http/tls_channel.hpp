@@ -63,7 +63,7 @@ class TlsChannel {
   };
 
   /// Finds out why a call into OpenSSL did not succeed.
-  void judge(int result);
+  void check(int result);
   void learn_peer();
 
   TlsBuffers buffers_;

@@ -8,8 +8,8 @@
 
 namespace dockherd::http_api {
 
-asio::awaitable<VerbReply> run_verb(ClusterApi& cluster, std::string body, Caller caller,
-                                    Logger log) {
+asio::awaitable<ActionReply> run_action(ActionApi& cluster, std::string body, Caller caller,
+                                        Logger log) {
   if (body.find_first_not_of(" \t\r\n") == std::string::npos) {
     co_return error_reply(
         Error(errc::bad_request,
@@ -18,14 +18,14 @@ asio::awaitable<VerbReply> run_verb(ClusterApi& cluster, std::string body, Calle
   }
   std::string failure;
   try {
-    co_return co_await cluster.execute_verb(std::move(body), std::move(caller));
+    co_return co_await cluster.execute_action(std::move(body), std::move(caller));
   } catch (const boost::system::system_error& error) {
     if (is_cancellation(error.code())) throw;
     failure = error.what();
   } catch (const std::exception& error) {
     failure = error.what();
   }
-  log->error("verb failed error={}", failure);
+  log->error("action failed error={}", failure);
   co_return error_reply(Error(errc::internal, "the agent failed: " + failure));
 }
 

@@ -18,7 +18,7 @@ std::string_view host_of(std::string_view authority) {
 
 }  // namespace
 
-Origin judge_origin(std::string_view origin, std::string_view host, Callers callers) {
+Origin check_origin(std::string_view origin, std::string_view host, Callers callers) {
   if (origin.empty()) return Origin::trusted;
   const auto scheme = origin.find("://");
   if (scheme == origin.npos || host.empty() || origin.substr(scheme + 3) != host) {

@@ -15,12 +15,12 @@ enum class Origin {
   by_any_name,  ///< A page of the host that the request names, but anybody may own such a name.
 };
 
-/// Judges a request by these headers (empty when absent). A browser sends Origin with every POST
+/// Checks a request by these headers (empty when absent). A browser sends Origin with every POST
 /// and WebSocket (Fetch standard, 3.1), and it must name this very host. If anybody is let in, that
 /// name must also be an address or "localhost", because the owner of any other name can make it
 /// resolve to a loopback address (DNS rebinding). If callers are known, such a page gains nothing:
 /// the browser does not send the token that it keeps for this host, or the certificate, to that
-/// name. The content type cannot be checked instead, because verbs are accepted with any.
-Origin judge_origin(std::string_view origin, std::string_view host, Callers callers);
+/// name. The content type cannot be checked instead, because actions are accepted with any.
+Origin check_origin(std::string_view origin, std::string_view host, Callers callers);
 
 }  // namespace dockherd::http_api

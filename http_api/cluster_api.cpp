@@ -1,1 +1,1 @@
-#include "http_api/cluster_api.hpp"
+#include "http_api/action_api.hpp"

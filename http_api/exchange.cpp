@@ -109,7 +109,7 @@ void Exchange::begin_answer(int status) {
 asio::awaitable<void> Exchange::respond(int status, http::HeaderList headers,
                                         std::string_view body) {
   // A malformed upload has been cut off: that is the client's fault, not the upstream's.
-  VerbReply refusal(400, "");
+  ActionReply refusal(400, "");
   if (status >= 500 && body_->malformed()) {
     refusal = malformed_body_reply();
     status = refusal.status;

@@ -55,8 +55,8 @@ bool HeadReader::read(boost::beast::flat_buffer& buffer, boost::system::error_co
   return static_cast<bool>(fault);
 }
 
-std::optional<VerbReply> why_refused(const beast_http::header<true, beast_http::fields>& head,
-                                     Callers callers) {
+std::optional<ActionReply> why_refused(const beast_http::header<true, beast_http::fields>& head,
+                                       Callers callers) {
   const auto hosts = head.count(beast_http::field::host);
   if (hosts > 1 || (hosts == 0 && head.version() >= 11)) {
     return http_error_reply(400, "a request needs exactly one Host header");
@@ -64,7 +64,7 @@ std::optional<VerbReply> why_refused(const beast_http::header<true, beast_http::
   if (!is_plain_target(http::as_view(head.target()))) {
     return http_error_reply(400, "the request target must begin with /, http:// or https://");
   }
-  switch (judge_origin(http::as_view(head[beast_http::field::origin]),
+  switch (check_origin(http::as_view(head[beast_http::field::origin]),
                        http::as_view(head[beast_http::field::host]), callers)) {
     case Origin::trusted:
       break;

@@ -9,8 +9,8 @@
 #include <optional>
 #include <utility>
 
+#include "http_api/action_api.hpp"
 #include "http_api/browser_guard.hpp"
-#include "http_api/cluster_api.hpp"
 
 namespace dockherd::http_api {
 
@@ -37,7 +37,7 @@ class HeadReader {
 };
 
 /// Why a request may not run, whatever it asks for.
-std::optional<VerbReply> why_refused(
+std::optional<ActionReply> why_refused(
     const boost::beast::http::header<true, boost::beast::http::fields>& head, Callers callers);
 
 }  // namespace dockherd::http_api

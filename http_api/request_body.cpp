@@ -23,7 +23,7 @@ RequestBody::RequestBody(std::shared_ptr<http::Connection> client, HeadParser&& 
 }
 
 bool RequestBody::malformed() {
-  pass_.judge(client_->buffer(), parser_);
+  pass_.check(client_->buffer(), parser_);
   return pass_.malformed();
 }
 

@@ -11,7 +11,7 @@ namespace dockherd::http_api {
 
 /// What a request was.
 enum class RequestKind {
-  verb,    ///< POST /.
+  action,  ///< POST /.
   docker,  ///< Docker's API, from a client.
   agent,   ///< Docker's API, passed on by the agent that the client asked.
   own,     ///< dockherd's own paths, the greeting at / among them.

@@ -41,7 +41,7 @@ int http_status(const Error& error) {
   return 500;
 }
 
-VerbReply error_reply(const Error& error) {
+ActionReply error_reply(const Error& error) {
   json body = json::object();
   body["error"] = sentence(error.message);
   body["code"] = to_string(error.code);
@@ -53,11 +53,11 @@ VerbReply error_reply(const Error& error) {
   return {http_status(error), dump_json(body), error.code};
 }
 
-VerbReply http_error_reply(int status, std::string_view message) {
+ActionReply http_error_reply(int status, std::string_view message) {
   return {status, "{\"error\":" + quote_json(sentence(message)) + "}"};
 }
 
-VerbReply malformed_body_reply() {
+ActionReply malformed_body_reply() {
   return {400, "{\"message\":" + quote_json(malformed_body_sentence) + "}\n"};
 }
 
@@ -73,7 +73,7 @@ Response wrong_method_response(std::string_view method, std::string_view path) {
   const std::string allowed = allowed_methods(path);
   return Response(http_error_reply(405, shortened(method, 40) + " is not served at " +
                                             std::string(path) + ", expected one of " + allowed +
-                                            "; POST takes a JSON verb"))
+                                            "; POST takes a JSON action"))
       .with_header("Allow", allowed);
 }
 
@@ -81,7 +81,7 @@ namespace {
 
 Response in_form(int status, std::string_view sentence, bool for_docker) {
   if (!for_docker) return Response(http_error_reply(status, sentence));
-  return Response(VerbReply(status, "{\"message\":" + quote_json(sentence) + "}\n"));
+  return Response(ActionReply(status, "{\"message\":" + quote_json(sentence) + "}\n"));
 }
 
 }  // namespace

@@ -6,28 +6,28 @@
 #include <utility>
 
 #include "base/error.hpp"
+#include "http_api/action_api.hpp"
 #include "http_api/client_limits.hpp"
-#include "http_api/cluster_api.hpp"
 
 namespace dockherd::http_api {
 
 /// The one place that turns an error into an HTTP status and its JSON body:
 /// {"error": sentence, "code": name of the errc, "field"?: name, "dockerInstance"?: hostname}, and
 /// for not_found of an id also "status": "timeout or no such id".
-VerbReply error_reply(const Error& error);
+ActionReply error_reply(const Error& error);
 
 /// The HTTP status that error_reply() gives.
 int http_status(const Error& error);
 
 /// The same form for errors of HTTP itself (405, 408, 431, 505...).
-VerbReply http_error_reply(int status, std::string_view message);
+ActionReply http_error_reply(int status, std::string_view message);
 
 /// For an upload whose chunks may not be passed on as they are (see ChunkFraming); in Docker's
 /// form.
 inline constexpr std::string_view malformed_body_sentence =
     "the chunks of the request body are malformed: each must begin with a line of its size in "
     "hexadecimal digits alone, and nothing may follow the last one";
-VerbReply malformed_body_reply();
+ActionReply malformed_body_reply();
 
 /// Sent with each 503 of ours: an agent that is busy or stops can be asked again soon (RFC 9110,
 /// 10.2.3).
@@ -41,7 +41,7 @@ inline constexpr std::string_view text_type = "text/plain; charset=utf-8";
 struct Response {
   Response(int http_status, std::string_view type, std::string text)
       : status(http_status), content_type(type), body(std::move(text)) {}
-  explicit Response(VerbReply reply)
+  explicit Response(ActionReply reply)
       : status(reply.status), content_type(json_type), body(std::move(reply.body)) {}
 
   Response&& with_header(std::string_view name, std::string_view value) &&;
@@ -54,7 +54,7 @@ struct Response {
 
 /// 405 with Allow.
 Response wrong_method_response(std::string_view method, std::string_view path);
-/// 401: the caller is unknown. In the form of Docker's errors, or of the verbs'.
+/// 401: the caller is unknown. In the form of Docker's errors, or of the actions'.
 Response unauthorized_response(bool for_docker);
 /// 429 or 503 with Retry-After, in the same two forms.
 Response over_limit_response(const OverLimit& over, bool for_docker);

@@ -13,7 +13,7 @@ struct Entry {
 constexpr Entry table[] = {
     {beast_http::verb::get, "/", Route::greeting},
     {beast_http::verb::head, "/", Route::greeting},
-    {beast_http::verb::post, "/", Route::run_verb},
+    {beast_http::verb::post, "/", Route::run_action},
 };
 
 }  // namespace

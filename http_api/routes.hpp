@@ -13,7 +13,7 @@ namespace dockherd::http_api {
 namespace beast_http = boost::beast::http;
 
 enum class Route {
-  run_verb,      ///< POST /: a JSON verb, whatever the content type says.
+  run_action,    ///< POST /: a JSON action, whatever the content type says.
   greeting,      ///< GET and HEAD /: a short text.
   wrong_method,  ///< The path exists, not with this method: 405 and allowed_methods().
   docker,        ///< Every other path is the Docker Engine API's, known there or not.
@@ -31,7 +31,7 @@ bool is_plain_target(std::string_view target);
 std::string_view path_of(std::string_view target);
 
 /// What even unknown callers may ask: whether there is an agent and it is well, which version of
-/// Docker's API it speaks, and the files of the web page, which say nothing about the herd.
+/// Docker's API it speaks, and the files of the web UI, which say nothing about the herd.
 bool is_open_to_all(beast_http::verb method, std::string_view target);
 
 /// "GET, HEAD, POST": the value of Allow for that path, empty when no route has it.

@@ -16,7 +16,7 @@ namespace dockherd::http_api {
 
 /// What answers the requests. All must outlive the server.
 struct Handlers {
-  ClusterApi& cluster;
+  ActionApi& cluster;
   DockerApi& docker;
   http::UpstreamPool& upstreams;           ///< For requests that are passed on.
   Authenticator* authenticator = nullptr;  ///< Null: a herd without users.

@@ -21,7 +21,7 @@ Persistence persistence_of(const beast_http::request<http::PassingBody>& request
 }
 
 /// In Docker's form.
-VerbReply stopping_reply() {
+ActionReply stopping_reply() {
   return {503, "{\"message\":\"the agent stops; what the request began may have been done\"}\n"};
 }
 
@@ -82,7 +82,7 @@ class DockerAudit {
 };
 
 asio::awaitable<Response> run_audited(SessionContext& context, std::string body, Caller caller) {
-  VerbReply reply = co_await run_verb(context.cluster, std::move(body), caller, context.log);
+  ActionReply reply = co_await run_action(context.cluster, std::move(body), caller, context.log);
   context.audit.note(caller, reply.record);
   co_return Response(std::move(reply));
 }
@@ -145,9 +145,9 @@ asio::awaitable<bool> Session::serve_one() {
 asio::awaitable<bool> Session::serve_own(std::shared_ptr<RequestBody> body, Caller caller) {
   std::string text;
   const Head& head = body->head();
-  // Only verbs need a body. Other requests may come from unknown callers, who get little room.
+  // Only actions need a body. Other requests may come from unknown callers, who get little room.
   body_limit_ =
-      kind_ == RequestKind::verb ? context_.settings.max_body_bytes : limits::unused_body_bytes;
+      kind_ == RequestKind::action ? context_.settings.max_body_bytes : limits::unused_body_bytes;
   fault_ = co_await body->read_whole(text, body_limit_, context_.settings.body_timeout);
   phase_ = Phase::answering;
   if (fault_) {
@@ -157,8 +157,8 @@ asio::awaitable<bool> Session::serve_own(std::shared_ptr<RequestBody> body, Call
   }
   const Response response = co_await answer(head, std::move(text), std::move(caller));
   const bool with_body = head.method() != beast_http::verb::head;
-  // A verb may end with an answer although it was cancelled. After that nothing can be awaited, not
-  // even the start of send().
+  // An action may end with an answer although it was cancelled. After that nothing can be awaited,
+  // not even the start of send().
   const auto state = co_await asio::this_coro::cancellation_state;
   if (state.cancelled() != asio::cancellation_type::none) {
     count(kind_, response.status);
@@ -244,7 +244,7 @@ asio::awaitable<Response> Session::answer(const Head& head, std::string body, Ca
     co_return Response(std::move(*refusal));
   const std::string_view path = path_of(http::as_view(head.target()));
   switch (find_route(head.method(), http::as_view(head.target()))) {
-    case Route::run_verb:
+    case Route::run_action:
       try {
         co_return co_await run_audited(context_, std::move(body), std::move(caller));
       } catch (const boost::system::system_error&) {  // Cancelled: stopping, out of time.

@@ -11,10 +11,10 @@
 #include "http/connection.hpp"
 #include "http/http_date.hpp"
 #include "http/log_throttle.hpp"
+#include "http_api/action_api.hpp"
 #include "http_api/audit.hpp"
 #include "http_api/authenticator.hpp"
 #include "http_api/client_limits.hpp"
-#include "http_api/cluster_api.hpp"
 #include "http_api/docker_api.hpp"
 #include "http_api/head_reader.hpp"
 #include "http_api/request_meter.hpp"
@@ -26,7 +26,7 @@ namespace dockherd::http_api {
 
 /// What the sessions of one server share. Outlives them.
 struct SessionContext {
-  ClusterApi& cluster;
+  ActionApi& cluster;
   DockerApi& docker;
   ExchangeContext& exchange;
   const Clock& clock;
@@ -44,7 +44,8 @@ struct SessionContext {
 /// Purpose: reads requests within the limits, has them answered, writes the answers.
 /// Owner: the coroutine that the server spawned for the connection. The server also calls expire()
 /// and begin_stop().
-/// A client that goes away while its verb runs does not stop the verb: it is noticed at the write.
+/// A client that goes away while its action runs does not stop the action: it is noticed at the
+/// write.
 class Session {
  public:
   Session(http::Connection::Socket socket, SessionContext& context);

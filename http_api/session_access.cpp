@@ -32,7 +32,7 @@ bool is_paced(const Caller& caller) {
 }
 
 RequestKind kind_of(Route route) {
-  if (route == Route::run_verb) return RequestKind::verb;
+  if (route == Route::run_action) return RequestKind::action;
   return route == Route::docker ? RequestKind::docker : RequestKind::own;
 }
 

@@ -35,7 +35,7 @@ class ContainerPlaces {
   void look_at(const ContainerFacts& container, const HostFacts& host, std::size_t place);
 
   std::map<std::string, Asked, std::less<>> asked_;
-  AskedByText by_container_;                      // By the name without the node.
+  AskedByText by_container_;                      // By the name without the host.
   std::map<std::size_t, AskedByText> by_digits_;  // By the number of digits.
 };
 

@@ -16,7 +16,7 @@ inline constexpr std::chrono::milliseconds longest_piece{2};
 /// work in between shortens the budget.
 class CpuBudget {
  public:
-  explicit CpuBudget(std::chrono::microseconds most = limits::judging_time)
+  explicit CpuBudget(std::chrono::microseconds most = limits::arbitration_time)
       : left_(most), end_(now() + most) {}
 
   /// Before the first call there is one piece already, which may use the whole budget.

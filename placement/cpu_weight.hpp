@@ -22,7 +22,7 @@ void give_cpu_weight(json& body, std::int64_t host_cpus);
 /// container's cpus_label, or empty. After `docker update` they have nothing to do with it.
 std::int64_t shares_as_asked(std::int64_t shares, std::string_view label, std::int64_t host_cpus);
 
-/// Takes the translation back in the body of a container that was made on this host.
+/// Takes the translation back in the body of a container that was created on this host.
 void restore_cpu_shares(json& body, std::int64_t host_cpus);
 
 }  // namespace dockherd::placement

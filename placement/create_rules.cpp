@@ -77,20 +77,20 @@ class DistinctTexts {
 
 constexpr std::size_t longest_list = 1'000;
 
-Result<void> judge_size(const json* value, const std::string& place) {
+Result<void> check_size(const json* value, const std::string& place) {
   if (value == nullptr || !value->is_structured() || value->size() <= longest_list) return {};
   return Error(errc::bad_request, place + ": expected at most " + std::to_string(longest_list) +
                                       " members, got " + std::to_string(value->size()))
       .at_field(place);
 }
 
-Result<void> judge_endpoint_sizes(const json& body) {
+Result<void> check_endpoint_sizes(const json& body) {
   const json* networking = find_member(body, "NetworkingConfig");
   const json* endpoints =
       networking == nullptr ? nullptr : find_member(*networking, "EndpointsConfig");
   if (endpoints == nullptr || !endpoints->is_object()) return {};
   const std::string place = "NetworkingConfig.EndpointsConfig";
-  if (auto fits = judge_size(endpoints, place); !fits) return fits;
+  if (auto fits = check_size(endpoints, place); !fits) return fits;
   std::size_t links = 0;
   for (const auto& [name, endpoint] : endpoints->items()) {
     const json* of_one = find_member(endpoint, "Links");
@@ -103,11 +103,11 @@ Result<void> judge_endpoint_sizes(const json& body) {
       .at_field(place + ".Links");
 }
 
-Result<void> judge_sizes(const json& body) {
+Result<void> check_sizes(const json& body) {
   if (const json* host_config = find_member(body, "HostConfig")) {
     for (const char* name : {"Binds", "Mounts", "VolumesFrom", "Links"}) {
       const std::string place = std::string("HostConfig.") + name;
-      if (auto fits = judge_size(find_member(*host_config, name), place); !fits) return fits;
+      if (auto fits = check_size(find_member(*host_config, name), place); !fits) return fits;
     }
     if (claims_too_many_ports(*host_config)) {
       return Error(errc::bad_request, "HostConfig.PortBindings: expected at most " +
@@ -116,7 +116,7 @@ Result<void> judge_sizes(const json& body) {
           .at_field("HostConfig.PortBindings");
     }
   }
-  return judge_endpoint_sizes(body);
+  return check_endpoint_sizes(body);
 }
 
 // Rules.
@@ -252,7 +252,7 @@ Result<std::string> parse_policy(const Texts& policies) {
 
 // Other containers.
 
-/// Notes the container that `text` names in [begin, end), and leaves its name without the node.
+/// Notes the container that `text` names in [begin, end), and leaves its name without the host.
 void take_reference(std::string& text, std::size_t begin, std::size_t end,
                     DistinctTexts& references) {
   while (begin < end && text[begin] == '/') ++begin;  // "/web", as inspections write it.
@@ -394,7 +394,7 @@ Result<CreateRules> read_volume_rules(json& body) {
 }
 
 Result<CreateRules> read_create_rules(json& body) {
-  if (auto fits = judge_sizes(body); !fits) return fits.error();
+  if (auto fits = check_sizes(body); !fits) return fits.error();
   auto texts = take_rules(body);
   if (!texts) return texts.error();
   CreateRules rules;

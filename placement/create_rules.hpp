@@ -1,5 +1,5 @@
 // Reads from the body of POST /containers/create which hosts the container may go to. Must not know
-// hosts: placement_filter applies the rules, reservation holds what is promised.
+// hosts: placement_filter applies the rules, reservation holds what is reserved.
 //
 // Rules are written as Classic Swarm's users write them:
 //

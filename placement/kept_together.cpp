@@ -48,7 +48,7 @@ std::string home_of_volumes(const std::string& project, std::span<const HostFact
 std::string home_of_project(const std::string& project, std::span<const HostFacts> hosts) {
   std::vector<std::string> names;
   for (const HostFacts& host : hosts) {
-    if (host.in_pool && host.daemon_up) names.push_back(host.name);
+    if (host.schedulable && host.daemon_up) names.push_back(host.name);
   }
   return home_among(names, project);
 }
@@ -91,7 +91,7 @@ Places places_in_project(const CreateRules& rules, std::span<const HostFacts> ho
   const auto at_home = std::find_if(apart.begin(), apart.end(),
                                     [&](std::size_t place) { return hosts[place].name == home; });
   if (rules.copy == 1 && at_home != apart.end()) return {*at_home};
-  // Copies may be made at the same time, when no host has one yet: so each has its own place.
+  // Copies may be created at the same time, when no host has one yet: so each has its own place.
   const auto first = std::find_if(among.begin(), among.end(),
                                   [&](std::size_t place) { return hosts[place].name == home; });
   const auto offset = static_cast<std::size_t>(first == among.end() ? 0 : first - among.begin());
@@ -176,7 +176,7 @@ std::vector<std::string> out_of_reach(const CreateRules& rules, std::span<const 
     sentence.append(rules.nameless_networks.contains(network)
                         ? ", and a network without a gateway's address has no names of other "
                           "hosts: not found from "
-                        : ", and a network ends at each host: out of reach from ");
+                        : ", and a network is host-local: out of reach from ");
     sentence.append(host_name);
     sentences.push_back(std::move(sentence));
   }

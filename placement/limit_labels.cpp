@@ -34,56 +34,55 @@ std::uint32_t kilobits_of(std::string_view text) {
 
 }  // namespace
 
-std::optional<Cure> cure_of(std::string_view word) {
-  if (word == "ignore") return Cure::ignore;
-  if (word == "restart") return Cure::restart;
-  if (word == "move") return Cure::move;
+std::optional<Remedy> remedy_of(std::string_view word) {
+  if (word == "ignore") return Remedy::ignore;
+  if (word == "restart") return Remedy::restart;
+  if (word == "move") return Remedy::move;
   return std::nullopt;
 }
 
-CareLabels read_care_labels(const json& labels) {
-  CareLabels care;
+LimitLabels read_limit_labels(const json& labels) {
+  LimitLabels policy;
   const auto text = [&labels](const char* label) {
     const auto found = labels.find(label);
     return found != labels.end() && found->is_string() ? found->get<std::string>() : "";
   };
   const auto expect = [&](const char* label, bool is_understood, const char* expected) {
     if (!is_understood && !text(label).empty())
-      care.error = label_error(label, std::string("must be ") + expected + ", got " +
-                                          quote_json(text(label).substr(0, 64)));
+      policy.error = label_error(label, std::string("must be ") + expected + ", got " +
+                                            quote_json(text(label).substr(0, 64)));
   };
-  care.cure = cure_of(text(unhealthy_label));
-  expect(unhealthy_label, care.cure.has_value(), cure_words);
-  care.disk_bytes = bytes_of(text(disk_label)).value_or(0);
-  if (care.disk_bytes < 1 << 20) care.disk_bytes = 0;  // The unit was forgotten.
-  expect(disk_label, care.disk_bytes > 0, "a size of at least 1m, as 10g");
-  care.only_warns = text(disk_action_label) == "warn";
-  expect(disk_action_label, care.only_warns || text(disk_action_label) == "stop", "stop or warn");
-  care.kilobits = kilobits_of(text(bandwidth_label));
-  expect(bandwidth_label, care.kilobits > 0, "a rate from 1mbit to 100gbit");
-  care.has_own_cpus = text(cpuset_label) == "own";
-  expect(cpuset_label, care.has_own_cpus, "own");
-  care.has_own_gpus = text(gpus_label) == "own";
-  expect(gpus_label, care.has_own_gpus, "own");
+  policy.remedy = remedy_of(text(unhealthy_label));
+  expect(unhealthy_label, policy.remedy.has_value(), remedy_words);
+  policy.disk_bytes = bytes_of(text(disk_label)).value_or(0);
+  if (policy.disk_bytes < 1 << 20) policy.disk_bytes = 0;  // The unit was forgotten.
+  expect(disk_label, policy.disk_bytes > 0, "a size of at least 1m, as 10g");
+  policy.only_warns = text(disk_action_label) == "warn";
+  expect(disk_action_label, policy.only_warns || text(disk_action_label) == "stop", "stop or warn");
+  policy.kilobits = kilobits_of(text(bandwidth_label));
+  expect(bandwidth_label, policy.kilobits > 0, "a rate from 1mbit to 100gbit");
+  policy.has_own_cpus = text(cpuset_label) == "own";
+  expect(cpuset_label, policy.has_own_cpus, "own");
+  policy.has_own_gpus = text(gpus_label) == "own";
+  expect(gpus_label, policy.has_own_gpus, "own");
   expect(order_label, text(order_label) == "start-first" || text(order_label) == "stop-first",
          "start-first or stop-first");
   // A user's container may have any label by way of its image.
-  care.is_resident = labels.contains(resident_label) && !labels.contains(trust::owner_label);
-  return care;
+  policy.is_pinned = labels.contains(pinned_label) && !labels.contains(trust::owner_label);
+  return policy;
 }
 
-Result<void> check_care_labels(const json& body) {
+Result<void> check_limit_labels(const json& body) {
   const json& labels = member_at(body, {"Labels"});
-  const CareLabels care = read_care_labels(labels);
-  if (care.error) return *care.error;
-  if (labels.contains(resident_label))
-    return label_error(resident_label,
-                       "is for containers that are made at their host's own daemon");
+  const LimitLabels policy = read_limit_labels(labels);
+  if (policy.error) return *policy.error;
+  if (labels.contains(pinned_label))
+    return label_error(pinned_label, "is for containers that are made at their host's own daemon");
   const json& cpus = member_at(body, {"HostConfig", "NanoCpus"});
-  if (care.has_own_cpus && (!cpus.is_number_integer() || cpus < 1'000'000'000))
+  if (policy.has_own_cpus && (!cpus.is_number_integer() || cpus < 1'000'000'000))
     return label_error(cpuset_label, "needs --cpus of at least 1");
   const std::string network = find_text(member_at(body, {"HostConfig"}), "NetworkMode");
-  if (care.kilobits > 0 && (network == "host" || network.starts_with("container:")))
+  if (policy.kilobits > 0 && (network == "host" || network.starts_with("container:")))
     return label_error(bandwidth_label, "needs a bridge network, got " + quote_json(network));
   return {};
 }

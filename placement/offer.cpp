@@ -30,21 +30,21 @@ bool stays(const std::string& id, std::string_view replaced) {
 }  // namespace
 
 Share share_of(const json& labels, const json& host_config) {
-  const CareLabels care = read_care_labels(labels);
-  const Reservation promised = reservation_of(host_config);
+  const LimitLabels policy = read_limit_labels(labels);
+  const Reservation reserved = reservation_of(host_config);
   Share share;
   // Moby takes less than a hundredth of a CPU for no limit.
-  const bool limits_cpus = !promised.by_shares && promised.nano_cpus >= 10'000'000;
-  share.limits = {limits_cpus ? promised.nano_cpus : 0, promised.memory_bytes,
-                  care.only_warns ? 0 : care.disk_bytes};
+  const bool limits_cpus = !reserved.by_shares && reserved.nano_cpus >= 10'000'000;
+  share.limits = {limits_cpus ? reserved.nano_cpus : 0, reserved.memory_bytes,
+                  policy.only_warns ? 0 : policy.disk_bytes};
   share.cpuset = find_text(host_config, "CpusetCpus");
-  share.has_own_cpus = care.has_own_cpus && share.limits.nano_cpus >= 1'000'000'000;
-  share.is_resident = care.is_resident;
+  share.has_own_cpus = policy.has_own_cpus && share.limits.nano_cpus >= 1'000'000'000;
+  share.is_pinned = policy.is_pinned;
   for (const json& request : member_at(host_config, {"DeviceRequests"})) {
     for (const json& id : member_at(request, {"DeviceIDs"})) {
       if (id.is_string()) share.gpus.push_back(id.get<std::string>());
     }
-    if (care.has_own_gpus)
+    if (policy.has_own_gpus)
       share.own_gpus += amount_at(request, {"Count"}) + member_at(request, {"DeviceIDs"}).size();
   }
   return share;
@@ -93,13 +93,13 @@ std::map<std::string, std::string> ShareLedger::cpusets_due() const {
   CpuSet owned;
   for (const auto& [id, share] : shares_) {
     if (!share.has_own_cpus || is_leftover(share.cpuset)) continue;
-    // After a `docker update` its cpuset may be larger than what it is promised.
+    // After a `docker update` its cpuset may be larger than what it is reserved.
     owned.merge(choose_cores(cores_, all_but(read_cpu_set(share.cpuset)), share.limits.nano_cpus));
   }
   const std::string left = leftover_text(all_but(owned));
   std::map<std::string, std::string> due;
   for (const auto& [id, share] : shares_) {
-    if (left.empty() || share.cpuset == left || share.is_resident) continue;
+    if (left.empty() || share.cpuset == left || share.is_pinned) continue;
     if (share.cpuset.empty() ? !owned.empty() : is_leftover(share.cpuset)) due[id] = left;
   }
   return due;
@@ -108,7 +108,7 @@ std::map<std::string, std::string> ShareLedger::cpusets_due() const {
 Offer ShareLedger::taken(std::string_view replaced) const {
   Offer all;
   for (const auto& [id, share] : shares_) {
-    if (!stays(id, replaced) || share.is_resident) continue;
+    if (!stays(id, replaced) || share.is_pinned) continue;
     for (const OfferedKind& kind : offered_kinds)
       all.*kind.amount = saturated_sum(all.*kind.amount, share.limits.*kind.amount);
   }

@@ -22,7 +22,7 @@ struct Share {
   Offer limits;  ///< Those that it cannot go beyond.
   std::string cpuset;
   bool has_own_cpus = false;
-  bool is_resident = false;
+  bool is_pinned = false;
   std::vector<std::string> gpus;  ///< Those that it names.
   std::size_t own_gpus = 0;       ///< So many are chosen for it.
 };
@@ -47,7 +47,7 @@ class ShareLedger {
   void set_gpus(std::vector<std::string> gpus) { gpus_ = std::move(gpus); }
   /// Those that no container names. `replaced` as above.
   std::vector<std::string> free_gpus(std::string_view replaced = {}) const;
-  /// The limits of all guests together.
+  /// The limits of all managed containers together.
   Offer taken(std::string_view replaced = {}) const;
 
   /// The cpusets to be set, by id, so that no container runs on another one's own CPUs.

@@ -77,7 +77,7 @@ std::string moving_volume(const CreateRules& rules, std::span<const HostFacts> h
   for (const HostFacts& host : hosts) {
     for (const ContainerFacts& container : host.containers) {
       if (container.names.empty() ||
-          !without(container.names.front(), "/").starts_with(carrier_prefix))
+          !without(container.names.front(), "/").starts_with(volume_sync_prefix))
         continue;
       for (const std::string& volume : rules.volumes) {
         if (container.volumes.contains(volume)) return volume;
@@ -117,31 +117,31 @@ std::vector<Bond> bonds_of(const CreateRules& rules, std::span<const HostFacts> 
 
 /// Why this host does not fit; nothing when it does.
 std::optional<std::string> reason_against(std::size_t index, const HostFacts& host,
-                                          const Bond* elsewhere, bool with_soft, RuleJudge& judge) {
-  if (!host.in_pool) return "out of the pool";
+                                          const Bond* elsewhere, bool with_soft, RuleCheck& check) {
+  if (!host.schedulable) return "cordoned";
   if (!host.daemon_up) return "daemon down";
   const auto not_met = [](std::string_view kind, const RuleExpression& rule) {
     return std::string(kind) + " " + rule.text() + " not met";
   };
-  if (const auto* rule = judge.first_not_met(RuleJudge::Kind::constraint, index, with_soft)) {
+  if (const auto* rule = check.first_not_met(RuleCheck::Kind::constraint, index, with_soft)) {
     return not_met("constraint", *rule);
   }
-  if (const auto* rule = judge.first_not_met(RuleJudge::Kind::whitelist, index, with_soft)) {
+  if (const auto* rule = check.first_not_met(RuleCheck::Kind::whitelist, index, with_soft)) {
     return not_met("whitelist", *rule);
   }
   if (elsewhere != nullptr) return elsewhere->reason;
-  if (const auto* rule = judge.first_not_met(RuleJudge::Kind::affinity, index, with_soft)) {
+  if (const auto* rule = check.first_not_met(RuleCheck::Kind::affinity, index, with_soft)) {
     return not_met("affinity", *rule);
   }
   if (!host.refusal.empty()) return host.refusal;
   return std::nullopt;
 }
 
-bool meets_hard_rules(RuleJudge& judge, std::size_t host) {
-  using enum RuleJudge::Kind;
+bool meets_hard_rules(RuleCheck& check, std::size_t host) {
+  using enum RuleCheck::Kind;
   return std::ranges::all_of(
       std::array{constraint, whitelist, affinity},
-      [&](RuleJudge::Kind kind) { return judge.first_not_met(kind, host, false) == nullptr; });
+      [&](RuleCheck::Kind kind) { return check.first_not_met(kind, host, false) == nullptr; });
 }
 
 bool has_soft_rules(const CreateRules& rules) {
@@ -175,37 +175,37 @@ bool needs_project_volumes(const CreateRules& rules) {
 
 struct HostFilter::State {
   State(const CreateRules& of_container, std::span<const HostFacts> all)
-      : rules(of_container), hosts(all), bonds(bonds_of(rules, hosts)), judge(rules, hosts) {}
+      : rules(of_container), hosts(all), bonds(bonds_of(rules, hosts)), check(rules, hosts) {}
 
   bool is_overruled(const Bond& bond);
-  FilterOutcome judge_all(const std::vector<Bond>& holding, bool with_soft);
+  FilterOutcome check_all(const std::vector<Bond>& holding, bool with_soft);
   FilterOutcome find_with(const std::vector<Bond>& holding);
   FilterOutcome find();
 
   const CreateRules& rules;
   std::span<const HostFacts> hosts;
   const std::vector<Bond> bonds;
-  RuleJudge judge;
+  RuleCheck check;
 };
 
 bool HostFilter::State::is_overruled(const Bond& bond) {
   if (!bond.yields || !rules.has_own_rules()) return false;
   if (!bond.places.empty()) {
     return std::ranges::none_of(
-        bond.places, [this](std::size_t place) { return meets_hard_rules(judge, place); });
+        bond.places, [this](std::size_t place) { return meets_hard_rules(check, place); });
   }
   // Of a host that is away only the name is known.
   HostFacts absent;
   absent.name = bond.absent_host;
-  RuleJudge by_name(rules, std::span(&absent, 1));
+  RuleCheck by_name(rules, std::span(&absent, 1));
   return !meets_hard_rules(by_name, 0);
 }
 
-FilterOutcome HostFilter::State::judge_all(const std::vector<Bond>& holding, bool with_soft) {
+FilterOutcome HostFilter::State::check_all(const std::vector<Bond>& holding, bool with_soft) {
   FilterOutcome outcome;
   const FirstAgainst elsewhere = first_against(holding, with_soft, hosts.size());
-  for (std::size_t i = 0; i < hosts.size() && !judge.is_over(); ++i) {
-    if (auto reason = reason_against(i, hosts[i], elsewhere[i], with_soft, judge)) {
+  for (std::size_t i = 0; i < hosts.size() && !check.is_over(); ++i) {
+    if (auto reason = reason_against(i, hosts[i], elsewhere[i], with_soft, check)) {
       outcome.refusals.push_back({hosts[i].name, std::move(*reason)});
     } else {
       outcome.fitting.push_back(i);
@@ -215,9 +215,9 @@ FilterOutcome HostFilter::State::judge_all(const std::vector<Bond>& holding, boo
 }
 
 FilterOutcome HostFilter::State::find_with(const std::vector<Bond>& holding) {
-  FilterOutcome outcome = judge_all(holding, true);
+  FilterOutcome outcome = check_all(holding, true);
   if (outcome.fitting.empty() && has_soft_rules(rules)) {
-    outcome = judge_all(holding, false);
+    outcome = check_all(holding, false);
     outcome.soft_dropped = true;
   }
   return outcome;
@@ -231,7 +231,7 @@ FilterOutcome HostFilter::State::find() {
       std::erase_if(holding, [](const Bond& each) { return each.is_for_folder; }) > 0;
   if (outcome.fitting.empty() && has_folders) outcome = find_with(holding);
   if (outcome.fitting.empty() || (!has_folders && !has_soft_rules(rules))) return outcome;
-  for (const std::size_t place : judge_all(holding, false).fitting) {
+  for (const std::size_t place : check_all(holding, false).fitting) {
     if (!std::ranges::binary_search(outcome.fitting, place)) outcome.spare.push_back(place);
   }
   return outcome;
@@ -243,12 +243,12 @@ HostFilter::HostFilter(const CreateRules& rules, std::span<const HostFacts> host
 HostFilter::~HostFilter() = default;
 
 std::optional<FilterOutcome> HostFilter::go_on() {
-  RuleJudge& judge = state_->judge;
-  judge.begin_piece();
+  RuleCheck& check = state_->check;
+  check.begin_piece();
   FilterOutcome outcome = state_->find();
-  const bool is_known = !judge.is_over();
-  judge.end_piece();
-  if (judge.gives_up()) {
+  const bool is_known = !check.is_over();
+  check.end_piece();
+  if (check.gives_up()) {
     outcome = FilterOutcome();
     outcome.took_too_long = true;
     return outcome;
@@ -269,7 +269,7 @@ FilterOutcome filter_hosts(const CreateRules& rules, std::span<const HostFacts> 
 
 std::string no_host_text(const FilterOutcome& outcome) {
   if (outcome.took_too_long) {
-    return "the placement rules take too long to judge: expected fewer or simpler ones";
+    return "the placement rules take too long to check: expected fewer or simpler ones";
   }
   if (outcome.refusals.empty()) return "no host fits: none is known";
   std::vector<std::string> reasons;

@@ -53,7 +53,7 @@ struct HostFacts {
   std::map<std::string, VolumeFacts> volumes;
   bool is_silent = false;                 ///< It has not said which volumes it has.
   std::set<std::string> missing_folders;  ///< Those of the container that the host does not have.
-  bool in_pool = true;
+  bool schedulable = true;
   bool daemon_up = true;
   /// Why the host itself did not take the container (a port, memory); empty: it was not asked or
   /// would take it.
@@ -81,7 +81,7 @@ struct FilterOutcome {
   std::vector<std::size_t> spare;
   std::vector<Refusal> refusals;  ///< Why the others do not fit, in the same order.
   bool soft_dropped = false;      ///< No host met the soft rules as well.
-  bool took_too_long = false;     ///< Given up after limits::judging_time: nothing fits.
+  bool took_too_long = false;     ///< Given up after limits::arbitration_time: nothing fits.
 };
 
 /// Keys of constraints: "node" (a host's name or id), an engine label, or storagedriver,
@@ -112,7 +112,7 @@ class HostFilter {
   std::unique_ptr<State> state_;
 };
 
-/// "no host fits: h1: out of the pool; h2: constraint node==h3 not met"; or that it took too long.
+/// "no host fits: h1: cordoned; h2: constraint node==h3 not met"; or that it took too long.
 std::string no_host_text(const FilterOutcome& outcome);
 
 /// Whether a host with these images (as in HostFacts) has the one that a create body names:

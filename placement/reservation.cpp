@@ -14,20 +14,21 @@ namespace {
 
 constexpr std::int64_t nano = 1'000'000'000;
 /// 64 TiB, or 70,000 CPUs: more than a host has, and small enough that sums do not overflow.
-constexpr std::int64_t largest_promise = 1ll << 46;
+constexpr std::int64_t largest_reservation = 1ll << 46;
 
-std::int64_t promise(const json& host_config, std::string_view name) {
+std::int64_t reserved_amount(const json& host_config, std::string_view name) {
   const json* value = find_member(host_config, name);
   if (value == nullptr || !value->is_number_integer()) return 0;
-  if (value->is_number_unsigned() && value->get<std::uint64_t>() > std::uint64_t{largest_promise}) {
-    return largest_promise;
+  if (value->is_number_unsigned() &&
+      value->get<std::uint64_t>() > std::uint64_t{largest_reservation}) {
+    return largest_reservation;
   }
-  return std::clamp<std::int64_t>(value->get<std::int64_t>(), 0, largest_promise);
+  return std::clamp<std::int64_t>(value->get<std::int64_t>(), 0, largest_reservation);
 }
 
 std::int64_t cpus_of(const json& host_config) {
-  if (const std::int64_t asked = promise(host_config, "NanoCpus"); asked > 0) return asked;
-  const std::int64_t shares = promise(host_config, "CpuShares");
+  if (const std::int64_t asked = reserved_amount(host_config, "NanoCpus"); asked > 0) return asked;
+  const std::int64_t shares = reserved_amount(host_config, "CpuShares");
   return shares < shares_that_are_weights ? shares * nano : 0;
 }
 
@@ -139,16 +140,16 @@ std::string plain_cpus_text(std::int64_t nano_cpus) {
   return number_text(static_cast<double>(nano_cpus) / nano);
 }
 
-bool goes_beyond(std::int64_t promised, std::int64_t asked, std::int64_t capacity,
+bool goes_beyond(std::int64_t reserved, std::int64_t asked, std::int64_t capacity,
                  double overcommit) {
   if (asked == 0 || capacity == 0) return false;
   const double all = std::round(static_cast<double>(capacity) * (1 + overcommit));
-  return static_cast<double>(promised) + static_cast<double>(asked) > all;
+  return static_cast<double>(reserved) + static_cast<double>(asked) > all;
 }
 
-std::string refusal(const char* what, const std::string& promised, const std::string& capacity,
+std::string refusal(const char* what, const std::string& reserved, const std::string& capacity,
                     const std::string& asked, double overcommit) {
-  return std::string(what) + ": " + promised + " of " + capacity + " are promised, " + asked +
+  return std::string(what) + ": " + reserved + " of " + capacity + " are reserved, " + asked +
          " more asked, overcommit " + number_text(overcommit * 100) + " %";
 }
 
@@ -178,9 +179,10 @@ std::vector<PortClaim> exposed_ports(const json& config) {
 
 Reservation reservation_of(const json& host_config) {
   Reservation reservation;
-  reservation.memory_bytes = promise(host_config, "Memory");
+  reservation.memory_bytes = reserved_amount(host_config, "Memory");
   reservation.nano_cpus = cpus_of(host_config);
-  reservation.by_shares = reservation.nano_cpus > 0 && promise(host_config, "NanoCpus") == 0;
+  reservation.by_shares =
+      reservation.nano_cpus > 0 && reserved_amount(host_config, "NanoCpus") == 0;
   if (has_own_ports(host_config)) {
     reservation.ports = claims_of(find_member(host_config, "PortBindings"));
   }
@@ -214,9 +216,9 @@ Reservation reservation_of_inspection(const json& inspection) {
     const std::string text = has_number ? cpus->get<std::string>() : std::string();
     std::int64_t number = 0;
     std::from_chars(text.data(), text.data() + text.size(), number);
-    const bool is_promise = number > 0 && number < shares_that_are_weights;
-    if (is_promise) reservation.nano_cpus = number * nano;
-    reservation.by_shares = is_promise;
+    const bool is_reservation = number > 0 && number < shares_that_are_weights;
+    if (is_reservation) reservation.nano_cpus = number * nano;
+    reservation.by_shares = is_reservation;
   }
   const json* network = find_member(inspection, "NetworkSettings");
   if (network == nullptr) return reservation;

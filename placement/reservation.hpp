@@ -1,4 +1,4 @@
-// What a container is promised on its host (memory, CPUs, published ports), and the sum of it over
+// What a container is reserved on its host (memory, CPUs, published ports), and the sum of it over
 // the containers of one host. Must not know where containers come from.
 //
 // Which containers hold what, as in Classic Swarm except for ports:
@@ -6,7 +6,7 @@
 //                        only wait for their removal
 //   ports                a container that runs, is paused or restarts, and one that was created and
 //                        waits for its start. Classic Swarm let exited ones hold theirs, too; then
-//                        docker-compose, which makes the new container before it removes the old
+//                        docker-compose, which creates the new container before it removes the old
 //                        one, could not put it onto the same host.
 #pragma once
 
@@ -51,7 +51,7 @@ inline constexpr std::int64_t shares_that_are_weights = 128;
 
 /// Reads the HostConfig of a create body or of an inspection. CPUs are NanoCpus (--cpus); where
 /// there are none, CpuShares below 128 are a number of CPUs, as Classic Swarm read `-c 2`, while
-/// those above are Docker's weights (512, 1024…) and promise nothing. Ports that the daemon
+/// those above are Docker's weights (512, 1024…) and reserve nothing. Ports that the daemon
 /// chooses, and those of containers in the host's or another container's network, are not claimed.
 /// What is of a wrong type is left for the daemon to refuse. When there are more ports than
 /// most_claimed_ports, the first ones are claimed.
@@ -81,7 +81,7 @@ bool holds_resources(std::string_view state);
 /// or when it is no number, as in Classic Swarm.
 std::optional<std::size_t> container_slots(const std::map<std::string, std::string>& labels);
 
-/// What one host has promised to each of its containers. Its own agent keeps this, and checks it
+/// What one host has reserved for each of its containers. Its own agent keeps this, and checks it
 /// before a create.
 class ReservationLedger {
  public:
@@ -95,7 +95,7 @@ class ReservationLedger {
 
   const Resources& totals() const { return totals_; }
 
-  /// The reason why one more container does not fit: "memory: 900 MiB of 1000 MiB are promised, 200
+  /// The reason why one more container does not fit: "memory: 900 MiB of 1000 MiB are reserved, 200
   /// MiB more asked, overcommit 5 %". `overcommit` is a fraction (0.05). Nothing when it fits.
   std::optional<std::string> why_not(const Reservation& asked, const Resources& capacity,
                                      double overcommit, std::optional<std::size_t> slots) const;

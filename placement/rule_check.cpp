@@ -70,29 +70,29 @@ std::string_view repository_of(std::string_view image) {
   return tagged ? image.substr(0, colon) : image;
 }
 
-RuleJudge::RuleJudge(const CreateRules& rules, std::span<const HostFacts> hosts)
+RuleCheck::RuleCheck(const CreateRules& rules, std::span<const HostFacts> hosts)
     : rules_(rules),
       hosts_(hosts),
       answers_((rules.constraints.size() + rules.whitelists.size() + rules.affinities.size()) *
                hosts.size()) {}
 
-const std::vector<RuleExpression>& RuleJudge::rules_of(Kind kind) const {
+const std::vector<RuleExpression>& RuleCheck::rules_of(Kind kind) const {
   if (kind == Kind::constraint) return rules_.constraints;
   return kind == Kind::whitelist ? rules_.whitelists : rules_.affinities;
 }
 
-std::size_t RuleJudge::first_number(Kind kind) const {
+std::size_t RuleCheck::first_number(Kind kind) const {
   std::size_t before = 0;
   if (kind != Kind::constraint) before += rules_.constraints.size();
   if (kind == Kind::affinity) before += rules_.whitelists.size();
   return before * hosts_.size();
 }
 
-void RuleJudge::end_piece() {
+void RuleCheck::end_piece() {
   if (has_begun_) time_.end_piece();
 }
 
-const RuleExpression* RuleJudge::first_not_met(Kind kind, std::size_t host, bool with_soft) {
+const RuleExpression* RuleCheck::first_not_met(Kind kind, std::size_t host, bool with_soft) {
   std::size_t number = first_number(kind) + host;
   for (const RuleExpression& rule : rules_of(kind)) {
     const bool counts = with_soft || !rule.is_soft();
@@ -102,7 +102,7 @@ const RuleExpression* RuleJudge::first_not_met(Kind kind, std::size_t host, bool
   return nullptr;
 }
 
-bool RuleJudge::is_met(const RuleExpression& rule, Kind kind, const HostFacts& host,
+bool RuleCheck::is_met(const RuleExpression& rule, Kind kind, const HostFacts& host,
                        std::size_t number) {
   Answer& answer = answers_[number];
   if (answer == Answer::unknown) {
@@ -120,7 +120,7 @@ bool RuleJudge::is_met(const RuleExpression& rule, Kind kind, const HostFacts& h
   return answer == Answer::met;
 }
 
-void RuleJudge::gather(const RuleExpression& rule, Kind kind, const HostFacts& host) {
+void RuleCheck::gather(const RuleExpression& rule, Kind kind, const HostFacts& host) {
   Subjects& subjects = under_way_.subjects;
   if (kind == Kind::constraint) {
     subjects = subjects_of_constraint(rule.key(), host);
@@ -135,8 +135,8 @@ void RuleJudge::gather(const RuleExpression& rule, Kind kind, const HostFacts& h
   }
 }
 
-void RuleJudge::gather_containers(const RuleExpression& rule, const HostFacts& host) {
-  // Not for a regex, which would find the node's name in every "node/name".
+void RuleCheck::gather_containers(const RuleExpression& rule, const HostFacts& host) {
+  // Not for a regex, which would find the host's name in every "node/name".
   const bool names_node = !rule.is_regex() && rule.value().find('/') != std::string::npos;
   for (const ContainerFacts& container : host.containers) {
     under_way_.subjects.push_back(as_written(container.id, rule));

@@ -11,14 +11,14 @@
 
 namespace dockherd::placement {
 
-/// Purpose: judges each rule for each host only once, however often it is asked, and stops when the
+/// Purpose: checks each rule for each host only once, however often it is asked, and stops when the
 /// time of a piece is over.
 /// Keeps references to the rules and the hosts.
-class RuleJudge {
+class RuleCheck {
  public:
   enum class Kind { constraint, whitelist, affinity };
 
-  RuleJudge(const CreateRules& rules, std::span<const HostFacts> hosts);
+  RuleCheck(const CreateRules& rules, std::span<const HostFacts> hosts);
 
   /// Each piece goes on where the last one ended. Its time begins with the first answer that is not
   /// known yet, so that each piece finds out something.
@@ -26,7 +26,7 @@ class RuleJudge {
   void end_piece();
   /// The time of the piece is over: answers that were given since then are not valid.
   bool is_over() { return has_begun_ && time_.is_over(); }
-  /// All of limits::judging_time has been used.
+  /// All of limits::arbitration_time has been used.
   bool gives_up() const { return time_.is_used_up(); }
 
   /// The first rule of this kind that the host does not meet; null when it meets all.

@@ -34,7 +34,7 @@ class Letters : public boost::iterator_adaptor<Letters, const char*, boost::use_
 };
 
 /// How many compiled regexes are kept. A client that creates a hundred containers sends the same
-/// regex a hundred times, and compiling it takes longer than judging a host.
+/// regex a hundred times, and compiling it takes longer than checking a host.
 constexpr std::size_t most_compiled = 512;
 
 constexpr std::size_t shown_bytes = 100;  // How much of an expression a message shows.

@@ -16,7 +16,7 @@ bool is_nothing(const json& value) {
 
 }  // namespace
 
-Judge nothing(const std::string& permitted_by) {
+Check nothing(const std::string& permitted_by) {
   return [permitted_by](const std::string& place, const json& value) -> Result<void> {
     if (is_nothing(value)) return {};
     return refused(place,
@@ -24,12 +24,12 @@ Judge nothing(const std::string& permitted_by) {
   };
 }
 
-Judge with_flag(bool allowed, const std::string& key) {
+Check with_flag(bool allowed, const std::string& key) {
   if (allowed) return {};
   return nothing("\"" + key + "\": true in the user's \"allow\"");
 }
 
-Judge one_of(std::vector<std::string> texts) {
+Check one_of(std::vector<std::string> texts) {
   return [texts](const std::string& place, const json& value) -> Result<void> {
     const bool known = value.is_string() && std::find(texts.begin(), texts.end(),
                                                       value.get<std::string>()) != texts.end();
@@ -38,17 +38,17 @@ Judge one_of(std::vector<std::string> texts) {
   };
 }
 
-Judge each(Judge judge) {
-  return [judge](const std::string& place, const json& value) -> Result<void> {
+Check each(Check check) {
+  return [check](const std::string& place, const json& value) -> Result<void> {
     if (!value.is_array()) return refused(place, "it must be a list");
     for (const json& element : value) {
-      if (auto judged = judge(place, element); !judged) return judged.error();
+      if (auto checked = check(place, element); !checked) return checked.error();
     }
     return {};
   };
 }
 
-Result<void> judge_labels(const std::string& place, const json& value) {
+Result<void> check_labels(const std::string& place, const json& value) {
   if (!value.is_object()) return refused(place, "it must be an object");
   std::size_t bytes = 0;
   for (const auto& [key, text] : value.items()) {

@@ -1,4 +1,4 @@
-// Judges of single members that several policies share. Pure.
+// Checks of single members that several policies share. Pure.
 #pragma once
 
 #include <cstddef>
@@ -13,21 +13,21 @@ namespace dockherd::trust {
 
 /// The member may be present but must be empty: false, 0, "", [] or {}. `permitted_by`: what would
 /// permit more.
-Judge nothing(const std::string& permitted_by = "");
+Check nothing(const std::string& permitted_by = "");
 
 /// Harmless when the user has that flag; else it must be empty.
-Judge with_flag(bool allowed, const std::string& key);
+Check with_flag(bool allowed, const std::string& key);
 
 /// A text that is one of these.
-Judge one_of(std::vector<std::string> texts);
+Check one_of(std::vector<std::string> texts);
 
-/// A list whose elements are judged one by one.
-Judge each(Judge judge);
+/// A list whose elements are checked one by one.
+Check each(Check check);
 
 /// An object of labels whose keys and values have at most most_label_bytes together: a daemon sends
 /// all labels of a container with each of its events, which agents read.
 inline constexpr std::size_t most_label_bytes = 64u << 10;
-Result<void> judge_labels(const std::string& place, const json& value);
+Result<void> check_labels(const std::string& place, const json& value);
 
 /// Members that do no harm, whatever they are.
 std::vector<Member> harmless(std::initializer_list<std::string_view> names);

@@ -9,20 +9,20 @@
 namespace dockherd::trust {
 
 /// POST /containers/{id}/update: permits the restart policy and the like. Memory and CPUs must stay
-/// as they were created, because quotas and the host's promises count them.
-Result<void> judge_update(const json& body);
+/// as they were created, because quotas and the host's reservations count them.
+Result<void> check_update(const json& body);
 
 /// POST /containers/{id}/exec: permits only unprivileged ones.
-Result<void> judge_exec(const json& body);
+Result<void> check_exec(const json& body);
 
 /// POST /networks/create: permits only bridges of the host, without options of their driver.
-Result<void> judge_network(const json& body);
+Result<void> check_network(const json& body);
 
 /// POST /networks/{id}/connect and /disconnect.
-Result<void> judge_connection(const json& body);
+Result<void> check_connection(const json& body);
 
 /// POST /volumes/create: permits only the local driver, and without options, as these can mount
 /// anything.
-Result<void> judge_volume(const json& body);
+Result<void> check_volume(const json& body);
 
 }  // namespace dockherd::trust

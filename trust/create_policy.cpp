@@ -14,32 +14,32 @@ namespace {
 constexpr std::string_view container_prefix = "container:";
 constexpr std::size_t most_named_volumes = 100;
 
-/// Judges one body by what its sender is allowed, and collects what the body refers to.
+/// Checks one body by what its sender is allowed, and collects what the body refers to.
 class Policy {
  public:
   explicit Policy(const Allowance& allow) : allow_(allow) {}
 
-  Result<void> judge_body(const json& body);
+  Result<void> check_body(const json& body);
   References take_references() { return std::move(references_); }
 
  private:
   using Text = const std::string&;
   std::vector<Member> host_config();
 
-  Result<void> judge_bind(Text place, const json& value);
-  Result<void> judge_mount(Text place, const json& mount);
-  Result<void> judge_host_path(Text place, std::string_view path);
-  Result<void> judge_volume_options(Text place, const json& options);
-  Result<void> judge_device(Text place, const json& device);
-  Result<void> judge_capability(Text place, const json& value);
-  Result<void> judge_security(Text place, const json& value);
-  Result<void> judge_sysctls(Text place, const json& value);
-  Result<void> judge_log(Text place, const json& value);
-  Result<void> judge_runtime(Text place, const json& value);
-  Result<void> judge_network_mode(Text place, const json& value);
-  Result<void> judge_namespace(Text place, const json& value, std::string_view name);
-  Result<void> judge_networking(Text place, const json& value);
-  Result<void> judge_endpoint(Text place, const json& value);
+  Result<void> check_bind(Text place, const json& value);
+  Result<void> check_mount(Text place, const json& mount);
+  Result<void> check_host_path(Text place, std::string_view path);
+  Result<void> check_volume_options(Text place, const json& options);
+  Result<void> check_device(Text place, const json& device);
+  Result<void> check_capability(Text place, const json& value);
+  Result<void> check_security(Text place, const json& value);
+  Result<void> check_sysctls(Text place, const json& value);
+  Result<void> check_log(Text place, const json& value);
+  Result<void> check_runtime(Text place, const json& value);
+  Result<void> check_network_mode(Text place, const json& value);
+  Result<void> check_namespace(Text place, const json& value, std::string_view name);
+  Result<void> check_networking(Text place, const json& value);
+  Result<void> check_endpoint(Text place, const json& value);
   Result<void> note_container(Text place, const json& value);
 
   const Allowance& allow_;
@@ -82,12 +82,12 @@ std::vector<Member> empty_host_config() {
 }
 
 /// Without masks a container can read and write the host's /proc; an empty list removes the masks.
-Result<void> judge_masks(const std::string& place, const json&) {
+Result<void> check_masks(const std::string& place, const json&) {
   return refused(place, "it must be left out");
 }
 
 /// Each volume costs a call to the daemon, which also creates those that do not exist.
-Result<void> judge_volume_count(std::size_t count) {
+Result<void> check_volume_count(std::size_t count) {
   if (count <= most_named_volumes) return {};
   return refused("HostConfig.Binds with HostConfig.Mounts",
                  "they name " + std::to_string(count) + " volumes; operators may have at most " +
@@ -95,48 +95,48 @@ Result<void> judge_volume_count(std::size_t count) {
 }
 
 /// Not those that would give it priority over other programs of the host.
-Result<void> judge_ulimit(const std::string& place, const json& value) {
-  const Judge kind = one_of({"core", "cpu", "data", "fsize", "locks", "memlock", "msgqueue",
+Result<void> check_ulimit(const std::string& place, const json& value) {
+  const Check kind = one_of({"core", "cpu", "data", "fsize", "locks", "memlock", "msgqueue",
                              "nofile", "nproc", "rss", "sigpending", "stack"});
-  return judge_members(value, place + ".", {{"Name", kind}, {"Soft", {}}, {"Hard", {}}});
+  return check_members(value, place + ".", {{"Name", kind}, {"Soft", {}}, {"Hard", {}}});
 }
 
-Result<void> judge_oom_score(const std::string& place, const json& value) {
+Result<void> check_oom_score(const std::string& place, const json& value) {
   if (value.is_number_unsigned()) return {};
   return refused(place, "the kernel would rather end other programs of the host");
 }
 
 std::vector<Member> Policy::host_config() {
-  const auto by = [this](Result<void> (Policy::*judge)(Text, const json&)) -> Judge {
-    return [this, judge](Text place, const json& value) { return (this->*judge)(place, value); };
+  const auto by = [this](Result<void> (Policy::*check)(Text, const json&)) -> Check {
+    return [this, check](Text place, const json& value) { return (this->*check)(place, value); };
   };
-  const auto shares = [this](std::string_view name) -> Judge {
+  const auto shares = [this](std::string_view name) -> Check {
     return
-        [this, name](Text place, const json& value) { return judge_namespace(place, value, name); };
+        [this, name](Text place, const json& value) { return check_namespace(place, value, name); };
   };
   std::vector<Member> members{{"Privileged", with_flag(allow_.privileged, "privileged")},
-                              {"NetworkMode", by(&Policy::judge_network_mode)},
+                              {"NetworkMode", by(&Policy::check_network_mode)},
                               {"PidMode", shares("pid")},
                               {"IpcMode", shares("ipc")},
                               {"UTSMode", shares("uts")},
                               {"UsernsMode", shares("user")},
                               {"CgroupnsMode", shares("cgroup")},
-                              {"Binds", each(by(&Policy::judge_bind))},
-                              {"Mounts", each(by(&Policy::judge_mount))},
+                              {"Binds", each(by(&Policy::check_bind))},
+                              {"Mounts", each(by(&Policy::check_mount))},
                               {"VolumesFrom", each(by(&Policy::note_container))},
                               {"Links", each(by(&Policy::note_container))},
                               {"VolumeDriver", one_of({"", "local"})},
-                              {"Ulimits", each(judge_ulimit)},
-                              {"Devices", each(by(&Policy::judge_device))},
+                              {"Ulimits", each(check_ulimit)},
+                              {"Devices", each(by(&Policy::check_device))},
                               {"DeviceRequests", with_flag(allow_.gpus, "gpus")},
-                              {"CapAdd", each(by(&Policy::judge_capability))},
-                              {"SecurityOpt", each(by(&Policy::judge_security))},
-                              {"Runtime", by(&Policy::judge_runtime)},
-                              {"Sysctls", by(&Policy::judge_sysctls)},
-                              {"LogConfig", by(&Policy::judge_log)},
-                              {"MaskedPaths", judge_masks},
-                              {"ReadonlyPaths", judge_masks},
-                              {"OomScoreAdj", judge_oom_score},
+                              {"CapAdd", each(by(&Policy::check_capability))},
+                              {"SecurityOpt", each(by(&Policy::check_security))},
+                              {"Runtime", by(&Policy::check_runtime)},
+                              {"Sysctls", by(&Policy::check_sysctls)},
+                              {"LogConfig", by(&Policy::check_log)},
+                              {"MaskedPaths", check_masks},
+                              {"ReadonlyPaths", check_masks},
+                              {"OomScoreAdj", check_oom_score},
                               {"Isolation", one_of({"", "default"})}};
   for (const auto& more : {harmless_host_config(), empty_host_config()}) {
     members.insert(members.end(), more.begin(), more.end());
@@ -144,22 +144,22 @@ std::vector<Member> Policy::host_config() {
   return members;
 }
 
-Result<void> Policy::judge_body(const json& body) {
+Result<void> Policy::check_body(const json& body) {
   std::vector<Member> members = container_config();
-  members.push_back({"Labels", judge_labels});
+  members.push_back({"Labels", check_labels});
   members.push_back({"HostConfig", [this](Text place, const json& value) {
-                       return judge_members(value, place + ".", host_config());
+                       return check_members(value, place + ".", host_config());
                      }});
   members.push_back({"NetworkingConfig", [this](Text place, const json& value) {
-                       return judge_networking(place, value);
+                       return check_networking(place, value);
                      }});
-  if (auto judged = judge_members(body, "", members); !judged) return judged;
-  return judge_volume_count(references_.volumes.size());
+  if (auto checked = check_members(body, "", members); !checked) return checked;
+  return check_volume_count(references_.volumes.size());
 }
 
 // --- mounts --------------------------------------------------------------------------------------
 
-Result<void> Policy::judge_host_path(Text place, std::string_view path) {
+Result<void> Policy::check_host_path(Text place, std::string_view path) {
   const auto normal = normal_path(path);
   if (!normal) return refused(place, quote_json(path) + " is no absolute path within the root");
   if (gives_docker(*normal) && !allow_.docker_socket) {
@@ -172,7 +172,7 @@ Result<void> Policy::judge_host_path(Text place, std::string_view path) {
 }
 
 /// "SOURCE:TARGET:OPTIONS", "SOURCE:TARGET" or "TARGET".
-Result<void> Policy::judge_bind(Text place, const json& value) {
+Result<void> Policy::check_bind(Text place, const json& value) {
   static constexpr std::string_view harmless_options[] = {
       "ro", "rw", "z", "Z", "nocopy", "private", "rprivate", "consistent", "cached", "delegated"};
   const std::string bind = text_in(value);
@@ -191,13 +191,13 @@ Result<void> Policy::judge_bind(Text place, const json& value) {
     if (!known) return refused(place, "operators may not mount with " + quote_json(option));
   }
   if (source.find('/') != source.npos || source.starts_with('.') || source.empty()) {
-    return judge_host_path(place, source);
+    return check_host_path(place, source);
   }
   references_.volumes.insert(source);
   return {};
 }
 
-Result<void> Policy::judge_mount(Text place, const json& mount) {
+Result<void> Policy::check_mount(Text place, const json& mount) {
   const json* type = find_member(mount, "Type");
   const json* source_member = find_member(mount, "Source");
   const std::string kind = type == nullptr ? "" : text_in(*type);
@@ -208,7 +208,7 @@ Result<void> Policy::judge_mount(Text place, const json& mount) {
   }
   std::vector<Member> members = harmless({"Type", "Source", "Target", "ReadOnly", "Consistency"});
   members.push_back({"BindOptions", [](Text inner, const json& value) {
-                       return judge_members(value, inner + ".",
+                       return check_members(value, inner + ".",
                                             {{"Propagation", one_of({"", "private", "rprivate"})},
                                              {"NonRecursive", {}},
                                              {"CreateMountpoint", {}},
@@ -216,22 +216,22 @@ Result<void> Policy::judge_mount(Text place, const json& mount) {
                                              {"ReadOnlyForceRecursive", {}}});
                      }});
   members.push_back({"VolumeOptions", [this](Text inner, const json& value) {
-                       return judge_volume_options(inner, value);
+                       return check_volume_options(inner, value);
                      }});
   members.push_back({"TmpfsOptions", [](Text inner, const json& value) {
-                       return judge_members(
+                       return check_members(
                            value, inner + ".",
                            {{"SizeBytes", {}}, {"Mode", {}}, {"Options", nothing()}});
                      }});
-  if (auto judged = judge_members(mount, place + ".", members); !judged) return judged.error();
-  if (kind == "bind") return judge_host_path(place, source);
+  if (auto checked = check_members(mount, place + ".", members); !checked) return checked.error();
+  if (kind == "bind") return check_host_path(place, source);
   if (kind == "volume" && !source.empty()) references_.volumes.insert(source);
   return {};
 }
 
 /// Refuses options of the driver: with them the local driver can mount any directory of the host.
-Result<void> Policy::judge_volume_options(Text place, const json& options) {
-  return judge_members(options, place + ".",
+Result<void> Policy::check_volume_options(Text place, const json& options) {
+  return check_members(options, place + ".",
                        {{"NoCopy", {}},
                         {"Subpath", {}},
                         {"Labels",
@@ -241,10 +241,10 @@ Result<void> Policy::judge_volume_options(Text place, const json& options) {
                            }
                            if (labels.contains(move_label))
                              return refused(inner, "a move's label is set by the herd");
-                           return judge_labels(inner, labels);
+                           return check_labels(inner, labels);
                          }},
                         {"DriverConfig", [](Text inner, const json& value) {
-                           return judge_members(
+                           return check_members(
                                value, inner + ".",
                                {{"Name", one_of({"", "local"})}, {"Options", nothing()}});
                          }}});
@@ -252,17 +252,17 @@ Result<void> Policy::judge_volume_options(Text place, const json& options) {
 
 // --- devices, capabilities and the like ----------------------------------------------------------
 
-Result<void> Policy::judge_device(Text place, const json& device) {
+Result<void> Policy::check_device(Text place, const json& device) {
   const json* member = find_member(device, "PathOnHost");
   const auto path = normal_path(member == nullptr ? "" : text_in(*member));
   if (!path || !allow_.devices.contains(*path)) {
     return refused(place, needs("devices", path.value_or("the device's path")));
   }
-  return judge_members(device, place + ".",
+  return check_members(device, place + ".",
                        harmless({"PathOnHost", "PathInContainer", "CgroupPermissions"}));
 }
 
-Result<void> Policy::judge_capability(Text place, const json& value) {
+Result<void> Policy::check_capability(Text place, const json& value) {
   std::string name = text_in(value);
   std::transform(name.begin(), name.end(), name.begin(),
                  [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c; });
@@ -271,7 +271,7 @@ Result<void> Policy::judge_capability(Text place, const json& value) {
   return refused(place, needs("capabilities", name));
 }
 
-Result<void> Policy::judge_security(Text place, const json& value) {
+Result<void> Policy::check_security(Text place, const json& value) {
   const std::string option = text_in(value);
   const bool tightens = option == "no-new-privileges" || option == "no-new-privileges:true" ||
                         option == "no-new-privileges=true";
@@ -279,7 +279,7 @@ Result<void> Policy::judge_security(Text place, const json& value) {
   return refused(place, needs("securityOptions", option));
 }
 
-Result<void> Policy::judge_sysctls(Text place, const json& value) {
+Result<void> Policy::check_sysctls(Text place, const json& value) {
   if (!value.is_object()) return refused(place, "it must be an object");
   for (const auto& [key, setting] : value.items()) {
     if (!allow_.sysctls.contains(key)) return refused(place, needs("sysctls", key));
@@ -287,7 +287,7 @@ Result<void> Policy::judge_sysctls(Text place, const json& value) {
   return {};
 }
 
-Result<void> Policy::judge_runtime(Text place, const json& value) {
+Result<void> Policy::check_runtime(Text place, const json& value) {
   const std::string name = text_in(value);
   const bool usual = value.is_string() && (name.empty() || name == "runc");
   if (usual || allow_.runtimes.contains(name)) return {};
@@ -295,7 +295,7 @@ Result<void> Policy::judge_runtime(Text place, const json& value) {
 }
 
 /// A driver may send a container's output anywhere, with the daemon's rights.
-Result<void> Policy::judge_log(Text place, const json& value) {
+Result<void> Policy::check_log(Text place, const json& value) {
   const json* type = find_member(value, "Type");
   const std::string driver = type == nullptr ? "" : text_in(*type);
   const bool usual = driver.empty() || driver == "json-file" || driver == "local" ||
@@ -303,10 +303,10 @@ Result<void> Policy::judge_log(Text place, const json& value) {
   if (!usual && !allow_.log_drivers.contains(driver)) {
     return refused(place + ".Type", needs("logDrivers", driver));
   }
-  const Judge options = [usual](Text inner, const json& config) {
-    return judge_log_options(inner, config, usual);
+  const Check options = [usual](Text inner, const json& config) {
+    return check_log_options(inner, config, usual);
   };
-  return judge_members(value, place + ".", {{"Type", {}}, {"Config", options}});
+  return check_members(value, place + ".", {{"Type", {}}, {"Config", options}});
 }
 
 // --- namespaces and networks ---------------------------------------------------------------------
@@ -319,7 +319,7 @@ Result<void> Policy::note_container(Text place, const json& value) {
   return {};
 }
 
-Result<void> Policy::judge_namespace(Text place, const json& value, std::string_view name) {
+Result<void> Policy::check_namespace(Text place, const json& value, std::string_view name) {
   const std::string mode = text_in(value);
   if (value.is_string() && (mode.empty() || mode == "private")) return {};
   if (name == "ipc" && (mode == "shareable" || mode == "none")) return {};
@@ -333,9 +333,9 @@ Result<void> Policy::judge_namespace(Text place, const json& value, std::string_
   return refused(place, "operators may not have " + dump_json(value));
 }
 
-Result<void> Policy::judge_network_mode(Text place, const json& value) {
+Result<void> Policy::check_network_mode(Text place, const json& value) {
   const std::string mode = text_in(value);
-  if (mode == "host") return judge_namespace(place, value, "network");
+  if (mode == "host") return check_namespace(place, value, "network");
   if (!value.is_string()) return refused(place, "it must be a text");
   if (mode.empty() || mode == "default" || mode == "bridge" || mode == "none") return {};
   if (!mode.starts_with(container_prefix)) {
@@ -347,25 +347,25 @@ Result<void> Policy::judge_network_mode(Text place, const json& value) {
   return {};
 }
 
-Result<void> Policy::judge_networking(Text place, const json& value) {
-  return judge_members(
+Result<void> Policy::check_networking(Text place, const json& value) {
+  return check_members(
       value, place + ".",
       {{"EndpointsConfig", [this](Text inner, const json& endpoints) -> Result<void> {
           if (!endpoints.is_object()) return refused(inner, "it must be an object");
           for (const auto& [network, endpoint] : endpoints.items()) {
-            if (network == "host") return judge_namespace(inner, json("host"), "network");
+            if (network == "host") return check_namespace(inner, json("host"), "network");
             const bool open = network == "bridge" || network == "none" || network == "default";
             if (!open) references_.networks.insert(network);
             if (endpoint.is_null()) continue;
             std::string name = inner;
             name.append(".").append(network);
-            if (auto judged = judge_endpoint(name, endpoint); !judged) return judged.error();
+            if (auto checked = check_endpoint(name, endpoint); !checked) return checked.error();
           }
           return {};
         }}});
 }
 
-Result<void> Policy::judge_endpoint(Text place, const json& value) {
+Result<void> Policy::check_endpoint(Text place, const json& value) {
   std::vector<Member> members = harmless(
       {"IPAMConfig", "Aliases", "EndpointID", "Gateway", "IPAddress", "IPPrefixLen", "IPv6Gateway",
        "GlobalIPv6Address", "GlobalIPv6PrefixLen", "MacAddress", "DNSNames", "GwPriority"});
@@ -377,7 +377,7 @@ Result<void> Policy::judge_endpoint(Text place, const json& value) {
                        return note_container(inner, link);
                      })});
   members.push_back({"DriverOpts", nothing()});
-  return judge_members(value, place + ".", members);
+  return check_members(value, place + ".", members);
 }
 
 /// Replaces the name in "NAME" or "NAME:REST", which begins at `after`, by the full id.
@@ -398,9 +398,9 @@ json* member_of(json* object, std::string_view name) {
 
 // --- what others call ----------------------------------------------------------------------------
 
-Result<References> judge_create(const json& body, const Allowance& allow) {
+Result<References> check_create(const json& body, const Allowance& allow) {
   Policy policy(allow);
-  if (auto judged = policy.judge_body(body); !judged) return judged.error();
+  if (auto checked = policy.check_body(body); !checked) return checked.error();
   return policy.take_references();
 }
 

@@ -25,10 +25,10 @@ struct References {
 };
 
 /// Fails (403) with the field and what would permit it.
-Result<References> judge_create(const json& body, const Allowance& allow);
+Result<References> check_create(const json& body, const Allowance& allow);
 
 /// Replaces the names of containers that a body refers to by their full ids, so that it refers to
-/// the same containers that were judged, also when the new container starts again later.
+/// the same containers that were checked, also when the new container starts again later.
 void name_by_id(json& body, const std::map<std::string, std::string>& full_ids);
 
 }  // namespace dockherd::trust

@@ -19,7 +19,7 @@ constexpr std::uint64_t most_log_files = 100;
 constexpr std::string_view plain_tag_names[] = {"{{.ID}}", "{{.FullID}}", "{{.Name}}",
                                                 "{{.ImageName}}", "{{.DaemonName}}"};
 
-Result<void> judge_log_tag(const std::string& place, const json& value) {
+Result<void> check_log_tag(const std::string& place, const json& value) {
   if (value.is_string() && is_plain_log_tag(value.get_ref<const std::string&>())) return {};
   return refused(place,
                  "it must be a text in which \"{{\" begins no other template than {{.ID}}, "
@@ -40,21 +40,21 @@ std::optional<std::uint64_t> bytes_in(std::string_view size) {
 }
 
 /// "-1" means no limit.
-Result<void> judge_log_size(const std::string& place, const json& value) {
+Result<void> check_log_size(const std::string& place, const json& value) {
   const std::string text = text_in(value);
   if (text == "-1" || bytes_in(text).value_or(0) >= smallest_log_file) return {};
   return refused(place,
                  "it must be a text as \"4m\" (units b, k, m and g), of at least 64k, or \"-1\"");
 }
 
-Result<void> judge_log_files(const std::string& place, const json& value) {
+Result<void> check_log_files(const std::string& place, const json& value) {
   const auto files = bytes_in(text_in(value));
   if (files && *files > 0 && *files <= most_log_files) return {};
   return refused(place, "it must be a text with a number from 1 to 100");
 }
 
 /// Each container has a buffer of its own in the daemon's memory.
-Result<void> judge_log_buffer(const std::string& place, const json& value) {
+Result<void> check_log_buffer(const std::string& place, const json& value) {
   if (value.is_string() && is_modest_buffer(value.get_ref<const std::string&>())) return {};
   return refused(place, "it must be a text as \"4m\" (units b, k, m and g), of at most 64 MiB");
 }
@@ -79,25 +79,25 @@ bool is_modest_buffer(std::string_view size) {
   return bytes && *bytes <= largest_log_buffer;
 }
 
-Result<void> judge_log_options(const std::string& place, const json& config, bool usual) {
+Result<void> check_log_options(const std::string& place, const json& config, bool usual) {
   if (usual) {
     std::vector<Member> options =
         harmless({"compress", "mode", "labels", "labels-regex", "env", "env-regex"});
-    options.push_back({"max-size", judge_log_size});
-    options.push_back({"max-file", judge_log_files});
-    options.push_back({"max-buffer-size", judge_log_buffer});
-    options.push_back({"tag", judge_log_tag});
-    return judge_members(config, place + ".", options);
+    options.push_back({"max-size", check_log_size});
+    options.push_back({"max-file", check_log_files});
+    options.push_back({"max-buffer-size", check_log_buffer});
+    options.push_back({"tag", check_log_tag});
+    return check_members(config, place + ".", options);
   }
   if (!config.is_object()) return refused(place, "it must be an object");
   // The daemon looks these up in a map, so only this exact spelling counts.
   const auto buffer = config.find("max-buffer-size");
   if (buffer != config.end() && !buffer->is_null()) {
-    if (auto fits = judge_log_buffer(place + ".max-buffer-size", *buffer); !fits) return fits;
+    if (auto fits = check_log_buffer(place + ".max-buffer-size", *buffer); !fits) return fits;
   }
   const auto tag = config.find("tag");
   if (tag == config.end() || tag->is_null()) return {};
-  return judge_log_tag(place + ".tag", *tag);
+  return check_log_tag(place + ".tag", *tag);
 }
 
 }  // namespace dockherd::trust

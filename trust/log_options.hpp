@@ -11,8 +11,8 @@
 namespace dockherd::trust {
 
 /// `usual`: all options of the driver are known here. For another driver that the user is allowed,
-/// only the options that every driver takes are judged.
-Result<void> judge_log_options(const std::string& place, const json& config, bool usual);
+/// only the options that every driver takes are checked.
+Result<void> check_log_options(const std::string& place, const json& config, bool usual);
 
 /// Whether a tag has only plain text and the names of the container, its image and the daemon. The
 /// daemon runs any other template like a program: {{pad .ID 200000000000 0}} takes all its memory.

@@ -19,7 +19,7 @@ Error refused(const std::string& place, const std::string& why) {
   return forbidden(place + " is not permitted: " + why).at_field(place);
 }
 
-Result<void> judge_members(const json& object, const std::string& where,
+Result<void> check_members(const json& object, const std::string& where,
                            const std::vector<Member>& known) {
   const std::string own_place = where.empty() ? "the body" : where.substr(0, where.size() - 1);
   if (!object.is_object()) return refused(own_place, "it must be an object");
@@ -35,8 +35,8 @@ Result<void> judge_members(const json& object, const std::string& where,
     }
     const std::string place = where + std::string(member->name);
     if (!seen.insert(member->name).second) return refused(place, "it is given twice");
-    if (value.is_null() || !member->judge) continue;
-    if (auto judged = member->judge(place, value); !judged) return judged.error();
+    if (value.is_null() || !member->check) continue;
+    if (auto checked = member->check(place, value); !checked) return checked.error();
   }
   return {};
 }

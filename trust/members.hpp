@@ -1,6 +1,6 @@
-// Judges the members of a JSON object. Like dockerd, finds them in upper or lower case. Unlike
+// Checks the members of a JSON object. Like dockerd, finds them in upper or lower case. Unlike
 // dockerd, refuses members that are given twice or not listed, so that the daemon reads exactly
-// what has been judged. Pure.
+// what has been checked. Pure.
 #pragma once
 
 #include <functional>
@@ -13,18 +13,18 @@
 
 namespace dockherd::trust {
 
-/// Judges one member: success when it is permitted, else an error that says why not. Called with
+/// Checks one member: success when it is permitted, else an error that says why not. Called with
 /// the place ("HostConfig.Binds") and the value, which is not null.
-using Judge = std::function<Result<void>(const std::string& place, const json& value)>;
+using Check = std::function<Result<void>(const std::string& place, const json& value)>;
 
 struct Member {
   std::string_view name;
-  Judge judge;  ///< Empty: harmless, whatever it is.
+  Check check;  ///< Empty: harmless, whatever it is.
 };
 
-/// Judges every member of `object`; one that is null is as if it were not there. `where` is the
+/// Checks every member of `object`; one that is null is as if it were not there. `where` is the
 /// place of the object with its dot, or empty.
-Result<void> judge_members(const json& object, const std::string& where,
+Result<void> check_members(const json& object, const std::string& where,
                            const std::vector<Member>& known);
 
 /// 403, with the field.

@@ -1,4 +1,5 @@
-// Bearer tokens, by which users identify themselves. They are made here and stored only as hashes.
+// Bearer tokens, by which users identify themselves. They are created here and stored only as
+// hashes.
 #pragma once
 
 #include <optional>

@@ -38,8 +38,8 @@ class UserBook {
   /// Null when there is no such user. Valid until the next reload().
   const User* find(const std::string& name) const;
 
-  /// The rights that this node gives to a caller whom another agent has vouched for: the lower role
-  /// of the two nodes. Fails (403) for a user whom this node does not know. Without a users file,
+  /// The rights that this host gives to a caller whom another agent has vouched for: the lower role
+  /// of the two hosts. Fails (403) for a user whom this host does not know. Without a users file,
   /// an admin needs no entry: a certificate has made them one.
   Result<Principal> vouched_for(const Principal& caller) const;
 

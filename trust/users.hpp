@@ -1,4 +1,4 @@
-// Who may use the herd, as one node's users file says it. Plain values; must not know files.
+// Who may use the herd, as one host's users file says it. Plain values; must not know files.
 #pragma once
 
 #include <cstddef>

@@ -9,67 +9,67 @@ namespace {
 constexpr std::size_t longest_names = 128;
 
 struct RecordOf {
-  http_api::AuditEntry operator()(const CreateVerb& verb) const {
-    http_api::AuditEntry record = change(verb.raw ? "create-raw-container" : "create-container");
-    record.container = verb.overrides.name;
-    record.changes = !verb.dry_run;
+  http_api::AuditEntry operator()(const CreateAction& action) const {
+    http_api::AuditEntry record = change(action.raw ? "create-raw-container" : "create-container");
+    record.container = action.overrides.name;
+    record.changes = !action.dry_run;
     return record;
   }
-  http_api::AuditEntry operator()(const ContainerVerb& verb) const {
-    http_api::AuditEntry record = change(action_name(verb.action));
-    record.container = names_for_record(verb.ids);
-    record.changes = changes_container(verb.action) && !verb.dry_run;
+  http_api::AuditEntry operator()(const ContainerAction& action) const {
+    http_api::AuditEntry record = change(action_name(action.operation));
+    record.container = names_for_record(action.ids);
+    record.changes = changes_container(action.operation) && !action.dry_run;
     return record;
   }
-  http_api::AuditEntry operator()(const PoolVerb& verb) const {
-    http_api::AuditEntry record = change(verb.in_pool ? "register" : "unregister");
-    record.node = verb.hostname.value_or("");
+  http_api::AuditEntry operator()(const CordonAction& action) const {
+    http_api::AuditEntry record = change(action.schedulable ? "register" : "unregister");
+    record.node = action.hostname.value_or("");
     return record;
   }
-  http_api::AuditEntry operator()(const ForgetVerb& verb) const {
+  http_api::AuditEntry operator()(const ForgetAction& action) const {
     http_api::AuditEntry record = change("forget");
-    record.node = verb.hostname;
+    record.node = action.hostname;
     return record;
   }
-  http_api::AuditEntry operator()(const MoveVerb& verb) const {
-    http_api::AuditEntry record = question(action_name(verb.action));
-    (verb.is_about_a_container() ? record.container : record.node) = verb.subject;
-    record.changes = !verb.lists() && !verb.dry_run;
+  http_api::AuditEntry operator()(const MoveAction& action) const {
+    http_api::AuditEntry record = question(action_name(action.operation));
+    (action.is_about_a_container() ? record.container : record.node) = action.subject;
+    record.changes = !action.lists() && !action.dry_run;
     return record;
   }
-  http_api::AuditEntry operator()(const WorkVerb& verb) const {
-    http_api::AuditEntry record = question(verb.action);
-    record.container = find_text(verb.fields, "name").substr(0, longest_names);
-    record.changes = verb.changes;
+  http_api::AuditEntry operator()(const WorkloadAction& action) const {
+    http_api::AuditEntry record = question(action.operation);
+    record.container = find_text(action.fields, "name").substr(0, longest_names);
+    record.changes = action.changes;
     return record;
   }
-  http_api::AuditEntry operator()(const CreateOneVerb& verb) const {
+  http_api::AuditEntry operator()(const CreateOneAction& action) const {
     http_api::AuditEntry record = change("create-one");
-    record.container = verb.name;
+    record.container = action.name;
     return record;
   }
-  http_api::AuditEntry operator()(const ListVerb& verb) const {
-    return question(verb.images ? "list-images" : "list-containers");
+  http_api::AuditEntry operator()(const ListAction& action) const {
+    return question(action.images ? "list-images" : "list-containers");
   }
-  http_api::AuditEntry operator()(const ListNodesVerb&) const { return question("list-nodes"); }
-  http_api::AuditEntry operator()(const ListTemplatesVerb&) const {
+  http_api::AuditEntry operator()(const ListNodesAction&) const { return question("list-nodes"); }
+  http_api::AuditEntry operator()(const ListTemplatesAction&) const {
     return question("list-templates");
   }
-  http_api::AuditEntry operator()(const WhoamiVerb&) const { return question("whoami"); }
-  /// The other verbs between agents.
+  http_api::AuditEntry operator()(const WhoamiAction&) const { return question("whoami"); }
+  /// The other actions between agents.
   template <typename Other>
   http_api::AuditEntry operator()(const Other&) const {
     return question("a question between agents");
   }
 
  private:
-  static http_api::AuditEntry question(std::string_view action) {
+  static http_api::AuditEntry question(std::string_view operation) {
     http_api::AuditEntry record;
-    record.action = action;
+    record.action = operation;
     return record;
   }
-  static http_api::AuditEntry change(std::string_view action) {
-    http_api::AuditEntry record = question(action);
+  static http_api::AuditEntry change(std::string_view operation) {
+    http_api::AuditEntry record = question(operation);
     record.changes = true;
     return record;
   }
@@ -77,11 +77,11 @@ struct RecordOf {
 
 }  // namespace
 
-http_api::AuditEntry record_of(const Verb& verb) {
-  return std::visit(RecordOf(), verb);
+http_api::AuditEntry record_of(const Action& action) {
+  return std::visit(RecordOf(), action);
 }
 
-http_api::AuditEntry completed(http_api::AuditEntry record, const http_api::VerbReply& reply) {
+http_api::AuditEntry completed(http_api::AuditEntry record, const http_api::ActionReply& reply) {
   if (!reply.record.container.empty()) record.container = reply.record.container;
   if (!reply.record.node.empty()) record.node = reply.record.node;
   if (reply.status == 400) record.changes = false;

@@ -1,5 +1,5 @@
-// What the decoders of verbs have in common, and the decoders that have files of their own.
-// Internal to `verbs`.
+// What the decoders of actions have in common, and the decoders that have files of their own.
+// Internal to `actions`.
 #pragma once
 
 #include <span>
@@ -20,20 +20,20 @@ namespace dockherd::agent {
   auto& variable = *variable##_result
 // NOLINTEND(bugprone-macro-parentheses)
 
-struct VerbEntry {
-  std::string_view action;
-  Result<Verb> (*decode)(const JsonReader& request, std::string_view action);
+struct ActionEntry {
+  std::string_view operation;
+  Result<Action> (*decode)(const JsonReader& request, std::string_view operation);
 };
 
 /// Those that only agents send each other.
-std::span<const VerbEntry> peer_verbs();
+std::span<const ActionEntry> peer_actions();
 
-/// The verbs about containers that exist.
-Result<Verb> decode_container(const JsonReader& request, std::string_view action);
+/// The actions about containers that exist.
+Result<Action> decode_container(const JsonReader& request, std::string_view operation);
 
-Result<Verb> decode_move(const JsonReader& request, std::string_view action);
+Result<Action> decode_move(const JsonReader& request, std::string_view operation);
 
-Result<Verb> decode_work(const JsonReader& request, std::string_view action);
+Result<Action> decode_work(const JsonReader& request, std::string_view operation);
 
 /// "FIELD is missing, expected …".
 Error missing_field(std::string_view field, std::string_view expected);

@@ -1,91 +1,91 @@
-// Encodes the verbs that agents send each other; decode_verb() reads them.
+// Encodes the actions that agents send each other; decode_action() reads them.
 #include "agent/actions/action_user.hpp"
 #include "agent/actions/actions.hpp"
 
 namespace dockherd::agent {
 
-std::string encode_verb(const ContainerVerb& verb) {
-  json text{{"action", action_name(verb.action)}};
-  if (verb.several) {
-    text["ids"] = verb.ids;
+std::string encode_action(const ContainerAction& action) {
+  json text{{"action", action_name(action.operation)}};
+  if (action.several) {
+    text["ids"] = action.ids;
   } else {
-    text["id"] = verb.ids.front();
+    text["id"] = action.ids.front();
   }
-  if (verb.timeout) text["timeout"] = *verb.timeout;
-  if (verb.signal) text["signal"] = *verb.signal;
-  if (verb.force) text["force"] = true;
-  if (verb.volumes) text["volumes"] = true;
-  put_user(text, verb.user);
+  if (action.timeout) text["timeout"] = *action.timeout;
+  if (action.signal) text["signal"] = *action.signal;
+  if (action.force) text["force"] = true;
+  if (action.volumes) text["volumes"] = true;
+  put_user(text, action.user);
   return dump_json(text);
 }
 
-std::string encode_verb(const ListVerb& verb) {
-  json text{{"action", verb.images ? "list-images" : "list-containers"}};
-  if (!verb.filters.empty()) text["filters"] = verb.filters;
-  if (verb.known) text["known"] = *verb.known;
-  put_user(text, verb.user);
+std::string encode_action(const ListAction& action) {
+  json text{{"action", action.images ? "list-images" : "list-containers"}};
+  if (!action.filters.empty()) text["filters"] = action.filters;
+  if (action.known) text["known"] = *action.known;
+  put_user(text, action.user);
   return dump_json(text);
 }
 
-std::string encode_verb(const PoolVerb& verb) {
-  return dump_json(json{{"action", verb.in_pool ? "register" : "unregister"}});
+std::string encode_action(const CordonAction& action) {
+  return dump_json(json{{"action", action.schedulable ? "register" : "unregister"}});
 }
 
-std::string encode_verb(const CreateOneVerb& verb) {
-  json text{{"action", "create-one"}, {"start", verb.start}};
-  if (!verb.name.empty()) text["name"] = verb.name;
-  if (verb.max_load) text["max_load"] = *verb.max_load;
-  if (!verb.platform.empty()) text["platform"] = verb.platform;
-  if (!verb.api_version.empty()) text["api_version"] = verb.api_version;
-  if (!verb.pull) text["pull"] = false;
-  if (verb.once) text["once"] = true;
-  if (verb.again) text["again"] = true;
-  put_user(text, verb.user);
-  for (const auto& [name, value] : verb.headers) text["headers"][name] = value;
-  text["body"] = verb.body;
+std::string encode_action(const CreateOneAction& action) {
+  json text{{"action", "create-one"}, {"start", action.start}};
+  if (!action.name.empty()) text["name"] = action.name;
+  if (action.max_load) text["max_load"] = *action.max_load;
+  if (!action.platform.empty()) text["platform"] = action.platform;
+  if (!action.api_version.empty()) text["api_version"] = action.api_version;
+  if (!action.pull) text["pull"] = false;
+  if (action.once) text["once"] = true;
+  if (action.again) text["again"] = true;
+  put_user(text, action.user);
+  for (const auto& [name, value] : action.headers) text["headers"][name] = value;
+  text["body"] = action.body;
   return dump_json(text);
 }
 
-std::string encode_verb(const NodeInfoVerb&) {
+std::string encode_action(const NodeInfoAction&) {
   return R"({"action":"node-info"})";
 }
 
-std::string encode_verb(const HasImageVerb& verb) {
-  return dump_json(json{{"action", "has-image"}, {"image", verb.image}});
+std::string encode_action(const HasImageAction& action) {
+  return dump_json(json{{"action", "has-image"}, {"image", action.image}});
 }
 
-std::string encode_verb(const RoomForVerb& verb) {
-  return R"({"action":"room-for","instances":)" + std::to_string(verb.instances) +
-         ",\"host_config\":" + verb.host_config + "}";
+std::string encode_action(const RoomForAction& action) {
+  return R"({"action":"room-for","instances":)" + std::to_string(action.instances) +
+         ",\"host_config\":" + action.host_config + "}";
 }
 
-std::string encode_verb(const ClaimNameVerb& verb) {
-  return dump_json(json{{"action", "claim-name"}, {"name", verb.name}, {"token", verb.token}});
+std::string encode_action(const ClaimNameAction& action) {
+  return dump_json(json{{"action", "claim-name"}, {"name", action.name}, {"token", action.token}});
 }
 
-std::string encode_verb(const UsageVerb& verb) {
-  return dump_json(json{{"action", "usage"}, {"of", verb.user}});
+std::string encode_action(const UsageAction& action) {
+  return dump_json(json{{"action", "usage"}, {"of", action.user}});
 }
 
-std::string encode_verb(const ClaimKeyVerb& verb) {
-  return dump_json(json{{"action", "claim-key"}, {"key", verb.key}, {"token", verb.token}});
+std::string encode_action(const ClaimKeyAction& action) {
+  return dump_json(json{{"action", "claim-key"}, {"key", action.key}, {"token", action.token}});
 }
 
-std::string encode_verb(const FindKeyVerb& verb) {
-  return dump_json(json{{"action", "find-key"}, {"key", verb.key}, {"of", verb.user}});
+std::string encode_action(const FindKeyAction& action) {
+  return dump_json(json{{"action", "find-key"}, {"key", action.key}, {"of", action.user}});
 }
 
-std::string encode_verb(const ClaimQuotaVerb& verb) {
+std::string encode_action(const ClaimQuotaAction& action) {
   return dump_json(json{{"action", "claim-quota"},
-                        {"of", verb.user},
-                        {"token", verb.token},
-                        {"containers", verb.asked.containers},
-                        {"nano_cpus", verb.asked.nano_cpus},
-                        {"memory_bytes", verb.asked.memory_bytes}});
+                        {"of", action.user},
+                        {"token", action.token},
+                        {"containers", action.asked.containers},
+                        {"nano_cpus", action.asked.nano_cpus},
+                        {"memory_bytes", action.asked.memory_bytes}});
 }
 
-std::string encode_verb(const StatusVerb& verb) {
-  return R"({"action":"status","status":)" + verb.status + "}";
+std::string encode_action(const StatusAction& action) {
+  return R"({"action":"status","status":)" + action.status + "}";
 }
 
 }  // namespace dockherd::agent

@@ -35,42 +35,42 @@ ActOutcome outcome_of_start(const json& state) {
 
 }  // namespace
 
-bool is_in_doubt(const VerbReply& reply) {
+bool is_in_doubt(const ActionReply& reply) {
   Summary one;
   count(reply, one);
   return one.unknown > 0;
 }
 
-bool ends_process(const ContainerVerb& verb) {
-  if (verb.action == ContainerAction::stop) return true;
-  const std::string signal = verb.signal.value_or("KILL");
-  return verb.action == ContainerAction::kill &&
+bool ends_process(const ContainerAction& action) {
+  if (action.operation == ContainerOperation::stop) return true;
+  const std::string signal = action.signal.value_or("KILL");
+  return action.operation == ContainerOperation::kill &&
          (signal == "KILL" || signal == "SIGKILL" || signal == "9");
 }
 
-ActOutcome outcome_of(const ContainerVerb& verb, const VerbReply& inspection) {
-  const bool removes =
-      verb.action == ContainerAction::remove || verb.action == ContainerAction::shutdown;
+ActOutcome outcome_of(const ContainerAction& action, const ActionReply& inspection) {
+  const bool removes = action.operation == ContainerOperation::remove ||
+                       action.operation == ContainerOperation::shutdown;
   if (inspection.status == 404) return removes ? ActOutcome::done : ActOutcome::gone;
   const json state = inspection.status == 200 ? state_in(docker_body_in(inspection.body)) : json();
   if (!state.is_object()) return ActOutcome::under_way;  // The owner cannot say yet.
-  switch (verb.action) {
-    case ContainerAction::remove:
-    case ContainerAction::shutdown:
+  switch (action.operation) {
+    case ContainerOperation::remove:
+    case ContainerOperation::shutdown:
       return text_of(state, "Status") == "removing" ? ActOutcome::under_way : ActOutcome::not_done;
-    case ContainerAction::stop:
+    case ContainerOperation::stop:
       return done_if(!is_true(state, "Running"));
-    case ContainerAction::kill:
+    case ContainerOperation::kill:
       // Another signal than KILL leaves no trace that could be read.
-      return !ends_process(verb) ? ActOutcome::unclear : done_if(!is_true(state, "Running"));
-    case ContainerAction::pause:
+      return !ends_process(action) ? ActOutcome::unclear : done_if(!is_true(state, "Running"));
+    case ContainerOperation::pause:
       return done_if(is_true(state, "Paused"));
-    case ContainerAction::unpause:
+    case ContainerOperation::unpause:
       return done_if(!is_true(state, "Paused"));
-    case ContainerAction::start:
+    case ContainerOperation::start:
       return outcome_of_start(state);
-    case ContainerAction::restart:
-    case ContainerAction::inspect:
+    case ContainerOperation::restart:
+    case ContainerOperation::inspect:
       break;
   }
   return ActOutcome::unclear;

@@ -4,9 +4,10 @@
 
 namespace dockherd::agent {
 
-Result<std::optional<trust::Principal>> take_user(json& verb) {
-  if (!verb.contains("user") && !verb.contains("role")) return std::optional<trust::Principal>();
-  const auto reader = JsonReader::of(verb);
+Result<std::optional<trust::Principal>> take_user(json& action) {
+  if (!action.contains("user") && !action.contains("role"))
+    return std::optional<trust::Principal>();
+  const auto reader = JsonReader::of(action);
   if (!reader) return reader.error();
   const auto name = reader->string("user");
   if (!name) return name.error();
@@ -16,15 +17,15 @@ Result<std::optional<trust::Principal>> take_user(json& verb) {
   if (!*name || !trust::is_user_name(**name) || !role) {
     return reader->wrong("user", "a user's name beside a role");
   }
-  verb.erase("user");
-  verb.erase("role");
+  action.erase("user");
+  action.erase("role");
   return std::optional(trust::Principal{**name, *role});
 }
 
-void put_user(json& verb, const std::optional<trust::Principal>& user) {
+void put_user(json& action, const std::optional<trust::Principal>& user) {
   if (!user || user->name.empty()) return;
-  verb["user"] = user->name;
-  verb["role"] = to_string(user->role);
+  action["user"] = user->name;
+  action["role"] = to_string(user->role);
 }
 
 }  // namespace dockherd::agent

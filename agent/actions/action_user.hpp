@@ -1,4 +1,4 @@
-// The user for whom one agent sends a verb to another: the verb's members "user" and "role".
+// The user for whom one agent sends an action to another: the action's members "user" and "role".
 // Absent: the agent asks for itself, or its version knows no users. Pure.
 #pragma once
 
@@ -10,10 +10,10 @@
 
 namespace dockherd::agent {
 
-/// Removes both members from a verb and returns them. Fails when they make no sense.
-Result<std::optional<trust::Principal>> take_user(json& verb);
+/// Removes both members from an action and returns them. Fails when they make no sense.
+Result<std::optional<trust::Principal>> take_user(json& action);
 
-/// Adds both members to a verb, if there is a user.
-void put_user(json& verb, const std::optional<trust::Principal>& user);
+/// Adds both members to an action, if there is a user.
+void put_user(json& action, const std::optional<trust::Principal>& user);
 
 }  // namespace dockherd::agent

@@ -13,8 +13,8 @@ namespace dockherd::agent {
 
 namespace {
 
-Result<Verb> decode_create(const JsonReader& request, std::string_view action) {
-  const bool raw = action == "create-raw-container";
+Result<Action> decode_create(const JsonReader& request, std::string_view operation) {
+  const bool raw = operation == "create-raw-container";
   const auto known = raw ? request.only({"action", "body", "name", "instances", "start", "headers",
                                          "key", "dry_run"})
                          : request.only({"action", "template", "image",   "body",    "instances",
@@ -22,7 +22,7 @@ Result<Verb> decode_create(const JsonReader& request, std::string_view action) {
                                          "labels", "key",      "dry_run", "ports",   "volumes",
                                          "memory", "cpus",     "restart", "network", "host"});
   if (!known) return known.error();
-  CreateVerb verb;
+  CreateAction action;
   DOCKHERD_READ(template_name, request.string("template"));
   DOCKHERD_READ(body, request.object("body"));
   DOCKHERD_READ(instances, request.integer("instances", 1, limits::instances));
@@ -38,19 +38,19 @@ Result<Verb> decode_create(const JsonReader& request, std::string_view action) {
   if (!template_name && body == nullptr && !overrides.image) {
     return missing_field("template", "a template, an image or a body to create from");
   }
-  verb.raw = raw;
-  verb.template_name = template_name.value_or("");
-  if (body != nullptr) verb.body = *body;
-  verb.overrides = std::move(overrides);
-  if (instances) verb.instances = static_cast<std::uint32_t>(*instances);
-  verb.start = start.value_or(false);
-  verb.dry_run = dry_run.value_or(false);
-  verb.headers = std::move(headers);
+  action.raw = raw;
+  action.template_name = template_name.value_or("");
+  if (body != nullptr) action.body = *body;
+  action.overrides = std::move(overrides);
+  if (instances) action.instances = static_cast<std::uint32_t>(*instances);
+  action.start = start.value_or(false);
+  action.dry_run = dry_run.value_or(false);
+  action.headers = std::move(headers);
   if (key) {
     if (auto checked = check_key(*key, "key"); !checked) return checked.error();
-    verb.key = std::move(*key);
+    action.key = std::move(*key);
   }
-  return Verb(std::move(verb));
+  return Action(std::move(action));
 }
 
 Result<std::string> read_filters(const JsonReader& request) {
@@ -67,12 +67,12 @@ Result<std::string> read_filters(const JsonReader& request) {
   return dump_json(*parsed);
 }
 
-Result<Verb> decode_list(const JsonReader& request, std::string_view action) {
+Result<Action> decode_list(const JsonReader& request, std::string_view operation) {
   if (auto known = request.only({"action", "all", "hostname", "filters", "shape"}); !known) {
     return known.error();
   }
-  ListVerb verb;
-  verb.images = action == "list-images";
+  ListAction action;
+  action.images = operation == "list-images";
   DOCKHERD_READ(all, request.boolean("all"));
   DOCKHERD_READ(hostname, request.string("hostname"));
   DOCKHERD_READ(filters, read_filters(request));
@@ -83,131 +83,134 @@ Result<Verb> decode_list(const JsonReader& request, std::string_view action) {
                  "shape must be \"flat\", \"nodes\" or \"both\", got " + quote_json(*shape))
         .at_field("shape");
   }
-  verb.all = all.value_or(false);
-  if (verb.all && hostname) {
+  action.all = all.value_or(false);
+  if (action.all && hostname) {
     return Error(errc::bad_request, "all and hostname exclude each other").at_field("hostname");
   }
-  verb.hostname = std::move(hostname);
-  verb.filters = std::move(filters);
-  verb.known = std::move(known);
-  if (shape && *shape == "flat") verb.shape = ListShape::flat;
-  if (shape && *shape == "nodes") verb.shape = ListShape::nodes;
-  return Verb(std::move(verb));
+  action.hostname = std::move(hostname);
+  action.filters = std::move(filters);
+  action.known = std::move(known);
+  if (shape && *shape == "flat") action.shape = ListShape::flat;
+  if (shape && *shape == "nodes") action.shape = ListShape::nodes;
+  return Action(std::move(action));
 }
 
-Result<Verb> decode_list_nodes(const JsonReader& request, std::string_view) {
+Result<Action> decode_list_nodes(const JsonReader& request, std::string_view) {
   if (auto known = request.only({"action", "all"}); !known) return known.error();
-  return Verb(ListNodesVerb{});
+  return Action(ListNodesAction{});
 }
 
-/// A verb without fields.
+/// An action without fields.
 template <typename Plain>
-Result<Verb> decode_plain(const JsonReader& request, std::string_view) {
+Result<Action> decode_plain(const JsonReader& request, std::string_view) {
   if (auto known = request.only({"action"}); !known) return known.error();
-  return Verb(Plain());
+  return Action(Plain());
 }
 
-Result<Verb> decode_pool(const JsonReader& request, std::string_view action) {
+Result<Action> decode_cordon(const JsonReader& request, std::string_view operation) {
   if (auto known = request.only({"action", "hostname"}); !known) return known.error();
   DOCKHERD_READ(hostname, request.string("hostname"));
-  PoolVerb verb;
-  verb.in_pool = action == "register";
-  verb.hostname = std::move(hostname);
-  return Verb(std::move(verb));
+  CordonAction action;
+  action.schedulable = operation == "uncordon" || operation == "register";
+  action.hostname = std::move(hostname);
+  return Action(std::move(action));
 }
 
-Result<Verb> decode_forget(const JsonReader& request, std::string_view) {
+Result<Action> decode_forget(const JsonReader& request, std::string_view) {
   if (auto known = request.only({"action", "hostname"}); !known) return known.error();
   DOCKHERD_READ(hostname, request.string("hostname"));
   if (!hostname) return missing_field("hostname", "the name of a lost host");
-  return Verb(ForgetVerb{std::move(*hostname)});
+  return Action(ForgetAction{std::move(*hostname)});
 }
 
-constexpr std::array client_verbs{
-    VerbEntry{"create-container", decode_create},
-    VerbEntry{"create-raw-container", decode_create},
-    VerbEntry{"start-container", decode_container},
-    VerbEntry{"stop-container", decode_container},
-    VerbEntry{"restart-container", decode_container},
-    VerbEntry{"kill-container", decode_container},
-    VerbEntry{"pause-container", decode_container},
-    VerbEntry{"unpause-container", decode_container},
-    VerbEntry{"inspect-container", decode_container},
-    VerbEntry{"delete-container", decode_container},
-    VerbEntry{"shutdown-container", decode_container},
-    VerbEntry{"list-containers", decode_list},
-    VerbEntry{"list-images", decode_list},
-    VerbEntry{"list-nodes", decode_list_nodes},
-    VerbEntry{"list-templates", decode_plain<ListTemplatesVerb>},
-    VerbEntry{"whoami", decode_plain<WhoamiVerb>},
-    VerbEntry{"register", decode_pool},
-    VerbEntry{"unregister", decode_pool},
-    VerbEntry{"forget", decode_forget},
-    VerbEntry{"move-container", decode_move},
-    VerbEntry{"drain", decode_move},
-    VerbEntry{"list-moves", decode_move},
-    VerbEntry{"update-container", decode_move},
-    VerbEntry{"rebalance", decode_move},
-    VerbEntry{"switch-off", decode_move},
-    VerbEntry{"switch-on", decode_move},
-    VerbEntry{"list-warnings", decode_move},
-    VerbEntry{"run-job", decode_work},
-    VerbEntry{"list-jobs", decode_work},
-    VerbEntry{"inspect-job", decode_work},
-    VerbEntry{"job-logs", decode_work},
-    VerbEntry{"job-files", decode_work},
-    VerbEntry{"cancel-job", decode_work},
-    VerbEntry{"retry-job", decode_work},
-    VerbEntry{"delete-job", decode_work},
-    VerbEntry{"create-cluster", decode_work},
-    VerbEntry{"up", decode_work},
-    VerbEntry{"cluster-files", decode_work},
-    VerbEntry{"list-clusters", decode_work},
-    VerbEntry{"scale-cluster", decode_work},
-    VerbEntry{"start-cluster", decode_work},
-    VerbEntry{"stop-cluster", decode_work},
-    VerbEntry{"extend-cluster", decode_work},
-    VerbEntry{"open-cluster", decode_work},
-    VerbEntry{"save-node", decode_work},
-    VerbEntry{"delete-cluster", decode_work},
-    VerbEntry{"list-settings", decode_work},
-    VerbEntry{"change-settings", decode_work},
+constexpr std::array client_table{
+    ActionEntry{"create-container", decode_create},
+    ActionEntry{"create-raw-container", decode_create},
+    ActionEntry{"start-container", decode_container},
+    ActionEntry{"stop-container", decode_container},
+    ActionEntry{"restart-container", decode_container},
+    ActionEntry{"kill-container", decode_container},
+    ActionEntry{"pause-container", decode_container},
+    ActionEntry{"unpause-container", decode_container},
+    ActionEntry{"inspect-container", decode_container},
+    ActionEntry{"delete-container", decode_container},
+    ActionEntry{"shutdown-container", decode_container},
+    ActionEntry{"list-containers", decode_list},
+    ActionEntry{"list-images", decode_list},
+    ActionEntry{"list-nodes", decode_list_nodes},
+    ActionEntry{"list-templates", decode_plain<ListTemplatesAction>},
+    ActionEntry{"whoami", decode_plain<WhoamiAction>},
+    ActionEntry{"cordon", decode_cordon},
+    ActionEntry{"uncordon", decode_cordon},
+    ActionEntry{"register", decode_cordon},
+    ActionEntry{"unregister", decode_cordon},
+    ActionEntry{"forget", decode_forget},
+    ActionEntry{"move-container", decode_move},
+    ActionEntry{"drain", decode_move},
+    ActionEntry{"list-moves", decode_move},
+    ActionEntry{"update-container", decode_move},
+    ActionEntry{"rebalance", decode_move},
+    ActionEntry{"switch-off", decode_move},
+    ActionEntry{"switch-on", decode_move},
+    ActionEntry{"list-warnings", decode_move},
+    ActionEntry{"run-job", decode_work},
+    ActionEntry{"list-jobs", decode_work},
+    ActionEntry{"inspect-job", decode_work},
+    ActionEntry{"job-logs", decode_work},
+    ActionEntry{"job-files", decode_work},
+    ActionEntry{"cancel-job", decode_work},
+    ActionEntry{"retry-job", decode_work},
+    ActionEntry{"delete-job", decode_work},
+    ActionEntry{"create-cluster", decode_work},
+    ActionEntry{"up", decode_work},
+    ActionEntry{"cluster-files", decode_work},
+    ActionEntry{"list-clusters", decode_work},
+    ActionEntry{"scale-cluster", decode_work},
+    ActionEntry{"start-cluster", decode_work},
+    ActionEntry{"stop-cluster", decode_work},
+    ActionEntry{"extend-cluster", decode_work},
+    ActionEntry{"open-cluster", decode_work},
+    ActionEntry{"save-node", decode_work},
+    ActionEntry{"delete-cluster", decode_work},
+    ActionEntry{"list-settings", decode_work},
+    ActionEntry{"change-settings", decode_work},
 };
 
 std::vector<std::string_view> client_actions() {
   std::vector<std::string_view> names;
-  names.reserve(std::size(client_verbs));
-  for (const VerbEntry& entry : client_verbs) names.push_back(entry.action);
+  names.reserve(std::size(client_table));
+  for (const ActionEntry& entry : client_table) names.push_back(entry.operation);
   return names;
 }
 
-const VerbEntry* find_entry(std::span<const VerbEntry> verbs, std::string_view action) {
-  const auto entry = std::find_if(verbs.begin(), verbs.end(),
-                                  [&](const VerbEntry& each) { return each.action == action; });
-  return entry == verbs.end() ? nullptr : &*entry;
+const ActionEntry* find_entry(std::span<const ActionEntry> actions, std::string_view operation) {
+  const auto entry = std::find_if(actions.begin(), actions.end(), [&](const ActionEntry& each) {
+    return each.operation == operation;
+  });
+  return entry == actions.end() ? nullptr : &*entry;
 }
 
-/// Fails for a verb that agents never send for a user.
-Result<void> set_user(Verb& verb, trust::Principal user) {
+/// Fails for an action that agents never send for a user.
+Result<void> set_user(Action& action, trust::Principal user) {
   return std::visit(
       [&user](auto& known) -> Result<void> {
         if constexpr (requires { known.user.reset(); }) {
           known.user = std::move(user);
           return {};
         } else {
-          return Error(errc::bad_request, "user has no place in this verb").at_field("user");
+          return Error(errc::bad_request, "user has no place in this action").at_field("user");
         }
       },
-      verb);
+      action);
 }
 
 }  // namespace
 
-Result<Verb> decode_verb(std::string_view text, VerbOrigin origin, UnknownKeys unknown) {
+Result<Action> decode_action(std::string_view text, ActionOrigin origin, UnknownKeys unknown) {
   auto document = parse_json_strictly(text, "body");  // "body" is Docker's and stays unchecked.
   if (!document) return document.error();
   std::optional<trust::Principal> user;
-  if (origin == VerbOrigin::agent && document->is_object()) {
+  if (origin == ActionOrigin::agent && document->is_object()) {
     auto taken = take_user(*document);
     if (!taken) return taken.error();
     user = std::move(*taken);
@@ -215,21 +218,22 @@ Result<Verb> decode_verb(std::string_view text, VerbOrigin origin, UnknownKeys u
   auto request = JsonReader::of(*document);
   if (!request) return request.error();
   request->set_unknown_keys(unknown);
-  const auto action = request->string("action");
-  if (!action) return action.error();
-  if (!*action) return missing_field("action", suggest("", client_actions()));
-  const VerbEntry* entry = find_entry(client_verbs, **action);
-  if (entry == nullptr && origin == VerbOrigin::agent) entry = find_entry(peer_verbs(), **action);
+  const auto operation = request->string("action");
+  if (!operation) return operation.error();
+  if (!*operation) return missing_field("action", suggest("", client_actions()));
+  const ActionEntry* entry = find_entry(client_table, **operation);
+  if (entry == nullptr && origin == ActionOrigin::agent)
+    entry = find_entry(peer_actions(), **operation);
   if (entry == nullptr) {
-    return Error(errc::bad_request, "unknown action " + quote_json(**action) + ", expected " +
-                                        suggest(**action, client_actions()))
+    return Error(errc::bad_request, "unknown action " + quote_json(**operation) + ", expected " +
+                                        suggest(**operation, client_actions()))
         .at_field("action");
   }
-  auto verb = entry->decode(*request, **action);
-  if (verb && user) {
-    if (auto set = set_user(*verb, std::move(*user)); !set) return set.error();
+  auto action = entry->decode(*request, **operation);
+  if (action && user) {
+    if (auto set = set_user(*action, std::move(*user)); !set) return set.error();
   }
-  return verb;
+  return action;
 }
 
 }  // namespace dockherd::agent

@@ -1,5 +1,5 @@
-// The JSON verbs: ONE table of action names and decoders, and one of those between agents. Pure:
-// text in, typed value out. Must not know how a verb is carried out.
+// The JSON actions: ONE table of action names and decoders, and one of those between agents. Pure:
+// text in, typed value out. Must not know how an action is carried out.
 #pragma once
 
 #include <chrono>
@@ -20,7 +20,7 @@
 namespace dockherd::agent {
 
 /// create-container, create-raw-container.
-struct CreateVerb {
+struct CreateAction {
   bool raw = false;           ///< create-raw-container.
   std::string template_name;  ///< Exactly one of template_name, image (in overrides) and body is
   std::optional<json> body;   ///< the source; `image` beside another source overrides it.
@@ -32,7 +32,7 @@ struct CreateVerb {
   bool dry_run = false;  ///< Says where they would go, and creates nothing.
 };
 
-enum class ContainerAction {
+enum class ContainerOperation {
   start,
   stop,
   restart,
@@ -55,9 +55,9 @@ struct ContainerSelection {
   bool operator==(const ContainerSelection&) const = default;
 };
 
-/// The verbs about containers that exist.
-struct ContainerVerb {
-  ContainerAction action = ContainerAction::inspect;
+/// The actions about containers that exist.
+struct ContainerAction {
+  ContainerOperation operation = ContainerOperation::inspect;
   std::vector<std::string> ids;              ///< Full ids, unique prefixes, names or "HOST/NAME".
   bool several = false;                      ///< Given as `ids` or `select`: answered by a list.
   std::optional<ContainerSelection> select;  ///< Instead of ids; never between agents.
@@ -73,10 +73,10 @@ struct ContainerVerb {
 enum class ListShape { both, flat, nodes };
 
 /// list-containers, list-images.
-struct ListVerb {
+struct ListAction {
   bool images = false;
-  bool all = false;                     ///< Every node.
-  std::optional<std::string> hostname;  ///< One node. Neither: this node.
+  bool all = false;                     ///< Every host.
+  std::optional<std::string> hostname;  ///< One host. Neither: this host.
   std::string filters;                  ///< Docker's, JSON text; empty: none.
   ListShape shape = ListShape::both;
   std::optional<trust::Principal> user;  ///< For whom it is done; clients cannot set it.
@@ -85,22 +85,22 @@ struct ListVerb {
 };
 
 /// list-nodes.
-struct ListNodesVerb {};
+struct ListNodesAction {};
 
-/// list-templates: those of the node that is asked.
-struct ListTemplatesVerb {};
+/// list-templates: those of the host that is asked.
+struct ListTemplatesAction {};
 
 /// whoami.
-struct WhoamiVerb {};
+struct WhoamiAction {};
 
-/// register, unregister.
-struct PoolVerb {
-  bool in_pool = true;
-  std::optional<std::string> hostname;  ///< Absent: this node.
+/// cordon and uncordon. Between agents they have their older names, unregister and register.
+struct CordonAction {
+  bool schedulable = true;
+  std::optional<std::string> hostname;  ///< Absent: this host.
 };
 
 /// forget: a lost host does not come back.
-struct ForgetVerb {
+struct ForgetAction {
   std::string hostname;
 };
 
@@ -112,7 +112,7 @@ struct MoveOptions {
   MoveOrder order = MoveOrder::unsaid;
   bool force = false;         ///< Also without what it has of its host.
   std::int64_t parallel = 2;  ///< It begins when fewer containers are leaving its host.
-  bool interrupts = true;     ///< It may stand still.
+  bool interrupts = true;     ///< It may have downtime.
   bool together = false;      ///< Containers that share a volume with it go along.
   bool precopies = true;      ///< Volumes are copied while it runs, too.
   /// An update, to this image; empty: to what its tag means now. It stays on its host unless `to`
@@ -123,146 +123,148 @@ struct MoveOptions {
 };
 
 /// What becomes of the containers of a host that is switched off.
-enum class Guests { keep, stop, move };
+enum class Eviction { keep, stop, move };
 
-enum class MoveAction { list, move, drain, update, rebalance, switch_off, switch_on, warnings };
+enum class MoveOperation { list, move, drain, update, rebalance, switch_off, switch_on, warnings };
 
-/// The verbs of docs/moving.md and docs/resources.md.
-struct MoveVerb {
-  MoveAction action = MoveAction::list;
+/// The actions of docs/moving.md and docs/resources.md.
+struct MoveAction {
+  MoveOperation operation = MoveOperation::list;
   std::string subject;  ///< A container or a hostname; empty: all hosts.
   MoveOptions options;
   config::Rebalancing bounds;
-  Guests guests = Guests::keep;
+  Eviction eviction = Eviction::keep;
   bool dry_run = false;
   std::optional<trust::Principal> user;  ///< For whom it is done; clients cannot set it.
 
   bool is_about_a_container() const {
-    return action == MoveAction::move || action == MoveAction::update;
+    return operation == MoveOperation::move || operation == MoveOperation::update;
   }
-  bool lists() const { return action == MoveAction::list || action == MoveAction::warnings; }
+  bool lists() const {
+    return operation == MoveOperation::list || operation == MoveOperation::warnings;
+  }
 };
 
-/// The verbs of docs/jobs.md and docs/clusters.md, those about settings, and "work" between agents.
-/// The names of the fields are checked; whoever serves the verb reads their values.
-struct WorkVerb {
-  std::string action;
+/// The actions of docs/jobs.md and docs/clusters.md, those about settings, and "work" between
+/// agents. The names of the fields are checked; whoever serves the action reads their values.
+struct WorkloadAction {
+  std::string operation;
   json fields = json::object();
   bool changes = false;  ///< Or gives access that viewers do not have.
 };
 
-/// Between agents only: creates one container on the node that gets it.
-struct CreateOneVerb {
+/// Between agents only: creates one container on the host that gets it.
+struct CreateOneAction {
   json body = json::object();  ///< Docker's create body.
   std::string name;            ///< Empty: Docker chooses.
   bool start = false;
   std::vector<std::pair<std::string, std::string>> headers;
-  std::optional<std::uint64_t> max_load;  ///< Decline when this node has, or will have, more.
+  std::optional<std::uint64_t> max_load;  ///< Decline when this host has, or will have, more.
   std::string platform;                   ///< Docker's, as "linux/arm64"; empty: none.
   bool pull = true;                       ///< A missing image is pulled; else it is an error.
   std::string api_version;  ///< In which the body is written, "1.40"; empty: the newest.
   std::optional<trust::Principal> user;  ///< For whom. Nothing: for an agent itself.
   bool once = false;   ///< The body has a KeyMark: an existing container with it is the answer.
-  bool again = false;  ///< This node was asked before, with an unknown result.
+  bool again = false;  ///< This host was asked before, with an unknown result.
 };
 
-/// Between agents only: what list-nodes and image errors ask of each node.
-struct NodeInfoVerb {};
-struct HasImageVerb {
+/// Between agents only: what list-nodes and image errors ask of each host.
+struct NodeInfoAction {};
+struct HasImageAction {
   std::string image;
 };
 /// Between agents only: how many containers the receiver could take. See create_preview.
-struct RoomForVerb {
+struct RoomForAction {
   std::string host_config;  ///< Docker's, JSON text.
   std::uint32_t instances = 1;
 };
 /// Between agents only: the sender's status has changed; answered once the receiver has stored it.
-struct StatusVerb {
+struct StatusAction {
   std::string status;  ///< JSON text, see encode_status().
 };
 
 /// Between agents only: the receiver keeps a name for one create until it hears of its end. See
 /// name_claims.
-struct ClaimNameVerb {
+struct ClaimNameAction {
   std::string name;
   std::string token;  ///< Identifies this claim.
 };
 
-/// Between agents only: what a user has on the node that gets it. See quota_judge.
-struct UsageVerb {
+/// Between agents only: what a user has on the host that gets it. See quota_arbiter.
+struct UsageAction {
   std::string user;
 };
-/// Between agents only: the receiver judges whether the user's quota for the whole herd has room
-/// for this much more, and reserves it until it hears how the create ended. See quota_judge.
-struct ClaimQuotaVerb {
+/// Between agents only: the receiver checks whether the user's quota for the whole herd has room
+/// for this much more, and reserves it until it hears how the create ended. See quota_arbiter.
+struct ClaimQuotaAction {
   std::string user;
   std::string token;  ///< Identifies this claim.
   Resources asked;
 };
 
-/// Between agents only: the receiver judges whether a create under this key may begin, and says
+/// Between agents only: the receiver checks whether a create under this key may begin, and says
 /// what it knows of earlier ones. See create_keys.
-struct ClaimKeyVerb {
+struct ClaimKeyAction {
   std::string key;
   std::string token;  ///< Identifies this claim.
 };
 /// Between agents only: which containers of the receiver's daemon were created under the key.
-struct FindKeyVerb {
+struct FindKeyAction {
   std::string key;
   std::string user;
 };
 
-using Verb = std::variant<CreateVerb, ContainerVerb, ListVerb, ListNodesVerb, ListTemplatesVerb,
-                          WhoamiVerb, PoolVerb, CreateOneVerb, NodeInfoVerb, HasImageVerb,
-                          RoomForVerb, StatusVerb, ClaimNameVerb, UsageVerb, ClaimQuotaVerb,
-                          ClaimKeyVerb, FindKeyVerb, ForgetVerb, MoveVerb, WorkVerb>;
+using Action =
+    std::variant<CreateAction, ContainerAction, ListAction, ListNodesAction, ListTemplatesAction,
+                 WhoamiAction, CordonAction, CreateOneAction, NodeInfoAction, HasImageAction,
+                 RoomForAction, StatusAction, ClaimNameAction, UsageAction, ClaimQuotaAction,
+                 ClaimKeyAction, FindKeyAction, ForgetAction, MoveAction, WorkloadAction>;
 
-/// Who sent the verb. Clients cannot use the actions between agents.
-enum class VerbOrigin { client, agent };
+/// Who sent the action. Clients cannot use the actions between agents.
+enum class ActionOrigin { client, agent };
 
-/// The verb in `text`. Errors name the field; an unknown action lists those that exist. `unknown`:
-/// what to do with unknown fields, as an agent of a newer version may send some.
-Result<Verb> decode_verb(std::string_view text, VerbOrigin origin,
-                         UnknownKeys unknown = UnknownKeys::refused);
+/// The action in `text`. Errors name the field; an unknown action lists those that exist.
+/// `unknown`: what to do with unknown fields, as an agent of a newer version may send some.
+Result<Action> decode_action(std::string_view text, ActionOrigin origin,
+                             UnknownKeys unknown = UnknownKeys::refused);
 
-std::string encode_verb(const ContainerVerb& verb);
-std::string encode_verb(const ListVerb& verb);
-std::string encode_verb(const PoolVerb& verb);
-std::string encode_verb(const MoveVerb& verb);
-std::string encode_verb(const CreateOneVerb& verb);
-std::string encode_verb(const NodeInfoVerb& verb);
-std::string encode_verb(const HasImageVerb& verb);
-std::string encode_verb(const RoomForVerb& verb);
-std::string encode_verb(const StatusVerb& verb);
-std::string encode_verb(const ClaimNameVerb& verb);
-std::string encode_verb(const UsageVerb& verb);
-std::string encode_verb(const ClaimQuotaVerb& verb);
-std::string encode_verb(const ClaimKeyVerb& verb);
-std::string encode_verb(const FindKeyVerb& verb);
+std::string encode_action(const ContainerAction& action);
+std::string encode_action(const ListAction& action);
+std::string encode_action(const CordonAction& action);
+std::string encode_action(const MoveAction& action);
+std::string encode_action(const CreateOneAction& action);
+std::string encode_action(const NodeInfoAction& action);
+std::string encode_action(const HasImageAction& action);
+std::string encode_action(const RoomForAction& action);
+std::string encode_action(const StatusAction& action);
+std::string encode_action(const ClaimNameAction& action);
+std::string encode_action(const UsageAction& action);
+std::string encode_action(const ClaimQuotaAction& action);
+std::string encode_action(const ClaimKeyAction& action);
+std::string encode_action(const FindKeyAction& action);
 
-/// The action name of a container verb ("stop-container").
-std::string_view action_name(ContainerAction action);
-std::string_view action_name(MoveAction action);
+/// The action name of a container action ("stop-container").
+std::string_view action_name(ContainerOperation operation);
+std::string_view action_name(MoveOperation operation);
 
-/// True for the names of verbs about containers that exist: those that take an `id`.
+/// True for the names of actions about containers that exist: those that take an `id`.
 bool is_container_action(std::string_view name);
 
 /// Docker's own grace time when neither request nor container say another.
 inline constexpr std::chrono::seconds default_grace{10};
-inline constexpr std::chrono::seconds longest_grace{3600};
 
 /// True when Docker gives the container time to end by itself.
-bool has_grace(ContainerAction action);
+bool has_grace(ContainerOperation operation);
 
 /// All but inspections.
-bool changes_container(ContainerAction action);
+bool changes_container(ContainerOperation operation);
 
 /// How much longer than a quick task the action may take: the grace time where it has one. Without
 /// `timeout` that is the container's own, `stop_timeout`.
-std::chrono::seconds extra_time(const ContainerVerb& verb,
+std::chrono::seconds extra_time(const ContainerAction& action,
                                 std::chrono::seconds stop_timeout = default_grace);
 
-/// The grace time that a container was made with, from its inspection: Config.StopTimeout, or
+/// The grace time that a container was created with, from its inspection: Config.StopTimeout, or
 /// Docker's own. At most longest_grace, also where Docker would wait for ever.
 std::chrono::seconds stop_timeout_of(const json& inspection);
 

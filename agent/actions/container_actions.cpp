@@ -1,4 +1,4 @@
-// The verbs about containers that exist: their table and how they are decoded.
+// The actions about containers that exist: their table and how they are decoded.
 #include <algorithm>
 #include <array>
 
@@ -17,7 +17,7 @@ using Keys = std::span<const std::string_view>;
 
 struct ContainerEntry {
   std::string_view name;
-  ContainerAction action;
+  ContainerOperation operation;
   Keys options;  // Keys that a request may have besides common_keys.
 };
 
@@ -29,15 +29,15 @@ constexpr std::array<std::string_view, 2> remove_options{"force", "volumes"};
 constexpr std::array<std::string_view, 3> shutdown_options{"timeout", "signal", "volumes"};
 
 constexpr std::array<ContainerEntry, 9> container_actions{{
-    {"start-container", ContainerAction::start, {}},
-    {"stop-container", ContainerAction::stop, stop_options},
-    {"restart-container", ContainerAction::restart, stop_options},
-    {"kill-container", ContainerAction::kill, kill_options},
-    {"pause-container", ContainerAction::pause, {}},
-    {"unpause-container", ContainerAction::unpause, {}},
-    {"inspect-container", ContainerAction::inspect, {}},
-    {"delete-container", ContainerAction::remove, remove_options},
-    {"shutdown-container", ContainerAction::shutdown, shutdown_options},
+    {"start-container", ContainerOperation::start, {}},
+    {"stop-container", ContainerOperation::stop, stop_options},
+    {"restart-container", ContainerOperation::restart, stop_options},
+    {"kill-container", ContainerOperation::kill, kill_options},
+    {"pause-container", ContainerOperation::pause, {}},
+    {"unpause-container", ContainerOperation::unpause, {}},
+    {"inspect-container", ContainerOperation::inspect, {}},
+    {"delete-container", ContainerOperation::remove, remove_options},
+    {"shutdown-container", ContainerOperation::shutdown, shutdown_options},
 }};
 
 const ContainerEntry* find_container_entry(std::string_view name) {
@@ -47,15 +47,15 @@ const ContainerEntry* find_container_entry(std::string_view name) {
   return entry == container_actions.end() ? nullptr : entry;
 }
 
-Result<void> read_container_options(const JsonReader& request, ContainerVerb& verb) {
-  DOCKHERD_READ(timeout, request.integer("timeout", 0, longest_grace.count()));
+Result<void> read_container_options(const JsonReader& request, ContainerAction& action) {
+  DOCKHERD_READ(timeout, request.integer("timeout", 0, limits::longest_grace.count()));
   DOCKHERD_READ(signal, request.string("signal"));
   DOCKHERD_READ(force, request.boolean("force"));
   DOCKHERD_READ(volumes, request.boolean("volumes"));
-  if (timeout) verb.timeout = static_cast<std::uint32_t>(*timeout);
-  verb.signal = std::move(signal);
-  verb.force = force.value_or(false);
-  verb.volumes = volumes.value_or(false);
+  if (timeout) action.timeout = static_cast<std::uint32_t>(*timeout);
+  action.signal = std::move(signal);
+  action.force = force.value_or(false);
+  action.volumes = volumes.value_or(false);
   return {};
 }
 
@@ -128,7 +128,7 @@ Result<ContainerSelection> read_selection(const json& object) {
 }
 
 /// Which containers are meant: by one of id, ids and select.
-Result<void> read_containers(const JsonReader& request, ContainerVerb& verb) {
+Result<void> read_containers(const JsonReader& request, ContainerAction& action) {
   DOCKHERD_READ(id, request.string("id"));
   DOCKHERD_READ(ids, request.strings("ids", limits::ids_per_request));
   DOCKHERD_READ(select, request.object("select"));
@@ -140,15 +140,15 @@ Result<void> read_containers(const JsonReader& request, ContainerVerb& verb) {
   }
   if (select != nullptr) {
     DOCKHERD_READ(selection, read_selection(*select));
-    verb.select = std::move(selection);
+    action.select = std::move(selection);
   } else if (!id && !ids) {
     return missing_field("id", "a container's id, unique id prefix or name");
   }
-  verb.several = !id;
-  if (id) verb.ids.push_back(std::move(*id));
-  if (ids) verb.ids = std::move(*ids);
-  const std::string_view field = verb.several ? "ids" : "id";
-  for (const std::string& item : verb.ids) {
+  action.several = !id;
+  if (id) action.ids.push_back(std::move(*id));
+  if (ids) action.ids = std::move(*ids);
+  const std::string_view field = action.several ? "ids" : "id";
+  for (const std::string& item : action.ids) {
     if (!item.empty() && item.size() <= longest_reference) continue;
     return Error(errc::bad_request,
                  std::string(field) + " must be a container's id, unique id prefix or name, got " +
@@ -160,35 +160,35 @@ Result<void> read_containers(const JsonReader& request, ContainerVerb& verb) {
 
 /// Reads `expect` and `dry_run`, which keep a selection from doing more than is meant. Beside ids
 /// they would have no effect, so they are refused there.
-Result<void> read_caution(const JsonReader& request, ContainerVerb& verb) {
+Result<void> read_caution(const JsonReader& request, ContainerAction& action) {
   DOCKHERD_READ(expect, request.integer("expect", 1, limits::ids_per_request));
   DOCKHERD_READ(dry_run, request.boolean("dry_run"));
-  if (expect) verb.expect = static_cast<std::uint32_t>(*expect);
-  verb.dry_run = dry_run.value_or(false);
-  if (verb.select || (!verb.expect && !verb.dry_run)) return {};
-  const std::string field = verb.expect ? "expect" : "dry_run";
+  if (expect) action.expect = static_cast<std::uint32_t>(*expect);
+  action.dry_run = dry_run.value_or(false);
+  if (action.select || (!action.expect && !action.dry_run)) return {};
+  const std::string field = action.expect ? "expect" : "dry_run";
   return Error(errc::bad_request, field + " needs select, which this request does not have")
       .at_field(field);
 }
 
 }  // namespace
 
-Result<Verb> decode_container(const JsonReader& request, std::string_view action) {
-  const ContainerEntry& entry = *find_container_entry(action);
+Result<Action> decode_container(const JsonReader& request, std::string_view operation) {
+  const ContainerEntry& entry = *find_container_entry(operation);
   std::vector<std::string_view> keys(common_keys.begin(), common_keys.end());
   keys.insert(keys.end(), entry.options.begin(), entry.options.end());
   if (auto known = request.only(keys); !known) return known.error();
-  ContainerVerb verb;
-  verb.action = entry.action;
-  if (auto containers = read_containers(request, verb); !containers) return containers.error();
-  if (auto caution = read_caution(request, verb); !caution) return caution.error();
-  if (auto options = read_container_options(request, verb); !options) return options.error();
-  return Verb(std::move(verb));
+  ContainerAction action;
+  action.operation = entry.operation;
+  if (auto containers = read_containers(request, action); !containers) return containers.error();
+  if (auto caution = read_caution(request, action); !caution) return caution.error();
+  if (auto options = read_container_options(request, action); !options) return options.error();
+  return Action(std::move(action));
 }
 
-std::string_view action_name(ContainerAction action) {
+std::string_view action_name(ContainerOperation operation) {
   return std::find_if(container_actions.begin(), container_actions.end(),
-                      [&](const ContainerEntry& entry) { return entry.action == action; })
+                      [&](const ContainerEntry& entry) { return entry.operation == operation; })
       ->name;
 }
 
@@ -196,18 +196,18 @@ bool is_container_action(std::string_view name) {
   return find_container_entry(name) != nullptr;
 }
 
-bool has_grace(ContainerAction action) {
-  return action == ContainerAction::stop || action == ContainerAction::restart ||
-         action == ContainerAction::shutdown;
+bool has_grace(ContainerOperation operation) {
+  return operation == ContainerOperation::stop || operation == ContainerOperation::restart ||
+         operation == ContainerOperation::shutdown;
 }
 
-bool changes_container(ContainerAction action) {
-  return action != ContainerAction::inspect;
+bool changes_container(ContainerOperation operation) {
+  return operation != ContainerOperation::inspect;
 }
 
-std::chrono::seconds extra_time(const ContainerVerb& verb, std::chrono::seconds stop_timeout) {
-  if (!has_grace(verb.action)) return std::chrono::seconds(0);
-  return verb.timeout ? std::chrono::seconds(*verb.timeout) : stop_timeout;
+std::chrono::seconds extra_time(const ContainerAction& action, std::chrono::seconds stop_timeout) {
+  if (!has_grace(action.operation)) return std::chrono::seconds(0);
+  return action.timeout ? std::chrono::seconds(*action.timeout) : stop_timeout;
 }
 
 std::chrono::seconds stop_timeout_of(const json& inspection) {
@@ -216,7 +216,7 @@ std::chrono::seconds stop_timeout_of(const json& inspection) {
   if (value == nullptr || !value->is_number_integer()) return default_grace;
   const auto seconds = value->get<std::int64_t>();
   // Docker waits for ever when it is negative.
-  if (seconds < 0 || seconds > longest_grace.count()) return longest_grace;
+  if (seconds < 0 || seconds > limits::longest_grace.count()) return limits::longest_grace;
   return std::chrono::seconds(seconds);
 }
 

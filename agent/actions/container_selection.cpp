@@ -60,12 +60,12 @@ std::string words_for(const ContainerSelection& selection) {
 }
 
 /// A refusal that also names the hosts without an answer, as they might have changed the result.
-VerbReply refuse_selection(errc code, std::string text, const FoundContainers& found) {
+ActionReply refuse_selection(errc code, std::string text, const FoundContainers& found) {
   if (!found.missing.empty()) {
     text += "; " + std::to_string(found.missing.size()) +
             (found.missing.size() == 1 ? " host" : " hosts") + " did not say what is there";
   }
-  VerbReply reply = http_api::error_reply(Error(code, std::move(text)).at_field("select"));
+  ActionReply reply = http_api::error_reply(Error(code, std::move(text)).at_field("select"));
   reply.body = with_members(reply.body, "\"missing\":" + json_array(found.missing));
   return reply;
 }
@@ -108,9 +108,9 @@ FoundContainers find_selected(const ContainerSelection& selection,
   return found;
 }
 
-std::optional<VerbReply> refusal_of(const ContainerSelection& selection,
-                                    std::optional<std::uint32_t> expected,
-                                    const FoundContainers& found) {
+std::optional<ActionReply> refusal_of(const ContainerSelection& selection,
+                                      std::optional<std::uint32_t> expected,
+                                      const FoundContainers& found) {
   const std::size_t selected = found.containers.size();
   const std::string by = words_for(selection);
   if (selected == 0) {
@@ -132,7 +132,7 @@ std::optional<VerbReply> refusal_of(const ContainerSelection& selection,
   return std::nullopt;
 }
 
-VerbReply selected_reply(const FoundContainers& found) {
+ActionReply selected_reply(const FoundContainers& found) {
   std::vector<std::string> entries;
   entries.reserve(found.containers.size());
   for (const SelectedContainer& each : found.containers) {

@@ -33,20 +33,20 @@ struct FoundContainers {
 /// no filter is needed.
 std::string filters_for(const ContainerSelection& selection);
 
-/// `answers` are envelopes with lists that were made with filters_for(). A container that several
-/// agents beside one daemon list is returned once.
+/// `answers` are envelopes with lists that were created with filters_for(). A container that
+/// several agents beside one daemon list is returned once.
 FoundContainers find_selected(const ContainerSelection& selection,
                               const std::vector<NodeAnswer>& answers,
                               const std::vector<LostNode>& lost, TimePoint now);
 
 /// The refusal when no container is selected, too many are, or another number than was expected.
 /// Nothing when the request may go on.
-std::optional<VerbReply> refusal_of(const ContainerSelection& selection,
-                                    std::optional<std::uint32_t> expected,
-                                    const FoundContainers& found);
+std::optional<ActionReply> refusal_of(const ContainerSelection& selection,
+                                      std::optional<std::uint32_t> expected,
+                                      const FoundContainers& found);
 
 /// The answer to a dry run: {"selected": [{"id", "name", "dockerInstance", "image", "state"}],
 /// "summary": {"asked"}, "missing"}.
-VerbReply selected_reply(const FoundContainers& found);
+ActionReply selected_reply(const FoundContainers& found);
 
 }  // namespace dockherd::agent

@@ -12,7 +12,7 @@ CreateReply read_create_reply(int status, const std::string& body, const std::st
   CreateReply reply;
   reply.status = status;
   reply.host = hostname;
-  reply.envelope = status == 200 ? body : with_envelope(VerbReply(status, body), hostname);
+  reply.envelope = status == 200 ? body : with_envelope(ActionReply(status, body), hostname);
   const auto document = parse_json(body);
   if (!document || !document->is_object()) {
     reply.error = body;

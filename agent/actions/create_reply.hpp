@@ -12,7 +12,7 @@ namespace dockherd::agent {
 
 struct CreateReply {
   int status = 0;             ///< HTTP's for clients; 200 when it was created.
-  std::string envelope;       ///< What clients of the verbs get.
+  std::string envelope;       ///< What clients of the actions get.
   std::string host;           ///< Who answered.
   std::string id;             ///< The new container's.
   std::string docker_body;    ///< Docker's answer to the create, JSON text.

@@ -7,15 +7,15 @@
 
 namespace dockherd::agent {
 
-VerbReply to_reply(const Result<bus::Reply>& answer, const std::string& hostname) {
+ActionReply to_reply(const Result<bus::Reply>& answer, const std::string& hostname) {
   if (!answer) {
     const Error error = answer.error().at_node(hostname);
     return {http_api::http_status(error), error_envelope(error), error.code};
   }
-  VerbReply reply(answer->status, answer->body);
+  ActionReply reply(answer->status, answer->body);
   if (reply.status == 200) return reply;
   reply.code = code_of(reply.body);
-  // An error that the other node's bus wrote has neither status nor hostname, so they are added.
+  // An error that the other agent's bus wrote has neither status nor hostname, so they are added.
   reply.body = with_envelope(reply, hostname);
   return reply;
 }
@@ -48,12 +48,12 @@ std::vector<std::string> HerdClient::lost_hosts() const {
   return hostnames;
 }
 
-asio::awaitable<Result<bus::Reply>> HerdClient::ask(NodeId node, std::string verb,
+asio::awaitable<Result<bus::Reply>> HerdClient::ask(NodeId node, std::string action,
                                                     TimePoint deadline, bus::Lane lane) const {
-  co_return co_await herd_.bus.request(node, std::move(verb), deadline, true, lane);
+  co_return co_await herd_.bus.request(node, std::move(action), deadline, true, lane);
 }
 
-asio::awaitable<std::vector<NodeAnswer>> HerdClient::ask_all(std::string verb, TimePoint deadline,
+asio::awaitable<std::vector<NodeAnswer>> HerdClient::ask_all(std::string action, TimePoint deadline,
                                                              bus::Lane lane) const {
   std::vector<NodeId> nodes;
   std::vector<std::string> hostnames;
@@ -62,7 +62,7 @@ asio::awaitable<std::vector<NodeAnswer>> HerdClient::ask_all(std::string verb, T
     hostnames.push_back(status.hostname);
   }
   auto gathered =
-      co_await herd_.bus.gather(std::move(nodes), std::move(verb), deadline, true, lane);
+      co_await herd_.bus.gather(std::move(nodes), std::move(action), deadline, true, lane);
   std::vector<NodeAnswer> answers;
   answers.reserve(gathered.size());
   for (std::size_t i = 0; i < gathered.size(); ++i) {

@@ -1,4 +1,4 @@
-// Asks other nodes by the bus: one of them, or all. Must not know what is asked.
+// Asks other hosts by the bus: one of them, or all. Must not know what is asked.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -12,24 +12,24 @@
 namespace dockherd::agent {
 
 /// Turns a host's answer into one for a client: a failure gets an envelope.
-VerbReply to_reply(const Result<bus::Reply>& answer, const std::string& hostname);
+ActionReply to_reply(const Result<bus::Reply>& answer, const std::string& hostname);
 
 /// Owned by the service that uses it; keeps nothing between calls. One thread only.
 class HerdClient {
  public:
   explicit HerdClient(Herd& herd) : herd_(herd) {}
 
-  /// The one node of that hostname. Fails, with field "hostname", with not_found or ambiguous, or
+  /// The one agent of that hostname. Fails, with field "hostname", with not_found or ambiguous, or
   /// with not_sent when it is lost.
   Result<NodeId> node_named(const std::string& hostname) const;
   /// Hosts that were lost within the last hour, sorted by name.
   std::vector<std::string> lost_hosts() const;
 
-  /// Asks one node, which carries out the verb itself.
-  asio::awaitable<Result<bus::Reply>> ask(NodeId node, std::string verb, TimePoint deadline,
+  /// Asks one host, which carries out the action itself.
+  asio::awaitable<Result<bus::Reply>> ask(NodeId node, std::string action, TimePoint deadline,
                                           bus::Lane lane = bus::Lane::work) const;
-  /// Asks all nodes that are there, this one among them. Answers are sorted by hostname.
-  asio::awaitable<std::vector<NodeAnswer>> ask_all(std::string verb, TimePoint deadline,
+  /// Asks all agents that are there, this one among them. Answers are sorted by hostname.
+  asio::awaitable<std::vector<NodeAnswer>> ask_all(std::string action, TimePoint deadline,
                                                    bus::Lane lane = bus::Lane::work) const;
 
   /// For a task that begins now.

@@ -50,14 +50,14 @@ std::string error_text(const std::string& body) {
   return body;
 }
 
-/// Why this node's answer cannot be used; empty when it can.
+/// Why this host's answer cannot be used; empty when it can.
 std::string failure_of(const NodeAnswer& answer) {
   if (!answer.reply) return answer.reply.error().message;
   if (answer.reply->status != 200) return error_text(answer.reply->body);
   return {};
 }
 
-VerbReply reply_of(const NodeAnswer& answer) {
+ActionReply reply_of(const NodeAnswer& answer) {
   if (answer.reply) return {answer.reply->status, answer.body(), code_of(answer.body())};
   return http_api::error_reply(answer.reply.error().at_node(answer.hostname));
 }
@@ -98,7 +98,7 @@ std::string collision_members(const SharedNames& names) {
   return members;
 }
 
-/// Every entry of every node, as one list.
+/// Every entry of every host, as one list.
 void append_entries(std::string& out, const std::vector<NodeAnswer>& answers) {
   bool first = true;
   for (const NodeAnswer& answer : answers) {
@@ -140,10 +140,10 @@ std::string_view list_in(std::string_view envelope) {
   return list.starts_with('[') ? list : std::string_view();
 }
 
-std::optional<VerbReply> nobody_lists(const std::vector<NodeAnswer>& answers) {
+std::optional<ActionReply> nobody_lists(const std::vector<NodeAnswer>& answers) {
   if (answers.empty() || std::any_of(answers.begin(), answers.end(), has_list)) return std::nullopt;
   const NodeAnswer& first = answers.front();
-  return VerbReply(reply_of(first).status, "{" + failure_members(first) + "}");
+  return ActionReply(reply_of(first).status, "{" + failure_members(first) + "}");
 }
 
 std::vector<std::string> missing_hosts(const std::vector<NodeAnswer>& answers,
@@ -162,8 +162,8 @@ std::vector<std::string> missing_hosts(const std::vector<NodeAnswer>& answers,
   return missing;
 }
 
-VerbReply merge_lists(const std::vector<NodeAnswer>& answers, const std::vector<LostNode>& lost,
-                      const ListVerb& verb, std::string_view hostname, TimePoint now) {
+ActionReply merge_lists(const std::vector<NodeAnswer>& answers, const std::vector<LostNode>& lost,
+                        const ListAction& action, std::string_view hostname, TimePoint now) {
   std::size_t size = 1024;
   for (const NodeAnswer& answer : answers) {
     if (answer.reply) size += 2 * answer.body().size();
@@ -175,13 +175,13 @@ VerbReply merge_lists(const std::vector<NodeAnswer>& answers, const std::vector<
   out +=
       "{\"statusCode\":" + std::to_string(status) + ",\"dockerInstance\":" + quote_json(hostname);
   if (failed) out += "," + failure_members(answers.front());
-  if (verb.shape != ListShape::nodes) {
+  if (action.shape != ListShape::nodes) {
     out += ",\"Response\":{\"Content-Type\":\"application/json\",\"Body\":[";
     append_entries(out, answers);
     out += "]}";
   }
-  if (verb.shape != ListShape::flat) {
-    out += verb.images ? ",\"images\":[" : ",\"containers\":[";
+  if (action.shape != ListShape::flat) {
+    out += action.images ? ",\"images\":[" : ",\"containers\":[";
     for (std::size_t i = 0; i < answers.size(); ++i) {
       if (i > 0) out += ',';
       append_envelope(out, answers[i]);
@@ -190,8 +190,8 @@ VerbReply merge_lists(const std::vector<NodeAnswer>& answers, const std::vector<
   }
   // Of a lost host's containers we know neither the owners nor what else could be filtered by. So
   // they are listed only without filters, and only for callers who see all containers.
-  const bool sees_all = !verb.user || verb.user->role != trust::Role::operator_;
-  const bool with_containers = !verb.images && verb.filters.empty() && sees_all;
+  const bool sees_all = !action.user || action.user->role != trust::Role::operator_;
+  const bool with_containers = !action.images && action.filters.empty() && sees_all;
   out += ",\"missing\":" + json_array(missing_hosts(answers, lost, now, with_containers)) + "}";
   return {status, std::move(out)};
 }
@@ -202,8 +202,8 @@ std::string with_round_trip(std::string_view row, double round_trip_ms) {
          "}";
 }
 
-VerbReply merge_nodes(const std::vector<NodeAnswer>& answers, const std::vector<LostNode>& lost,
-                      const SharedNames& names, std::string_view hostname, TimePoint now) {
+ActionReply merge_nodes(const std::vector<NodeAnswer>& answers, const std::vector<LostNode>& lost,
+                        const SharedNames& names, std::string_view hostname, TimePoint now) {
   std::vector<std::pair<std::string, std::string>> rows;  // By hostname.
   std::vector<std::string> missing;
   for (const NodeAnswer& answer : answers) {

@@ -1,4 +1,4 @@
-// Lists of several nodes merged into one answer. Pure: each node's answer in, one document out.
+// Lists of several hosts merged into one answer. Pure: each host's answer in, one document out.
 #pragma once
 
 #include <memory>
@@ -16,7 +16,7 @@
 
 namespace dockherd::agent {
 
-/// What one node answered.
+/// What one host answered.
 struct NodeAnswer {
   NodeAnswer(const NodeId& id, std::string name, Result<bus::Reply> answer)
       : node(id), hostname(std::move(name)), reply(std::move(answer)) {}
@@ -36,7 +36,7 @@ bool has_list(const NodeAnswer& answer);
 std::string_view list_in(std::string_view envelope);
 
 /// The error when no host has a list, as the first host gives it; nothing when one has a list.
-std::optional<VerbReply> nobody_lists(const std::vector<NodeAnswer>& answers);
+std::optional<ActionReply> nobody_lists(const std::vector<NodeAnswer>& answers);
 
 /// {"dockerInstance", "error"} for each host that gave no list, and each that is lost. If asked
 /// for, lost hosts also have `containers` with their ids and names.
@@ -44,12 +44,12 @@ std::vector<std::string> missing_hosts(const std::vector<NodeAnswer>& answers,
                                        const std::vector<LostNode>& lost, TimePoint now,
                                        bool with_containers = false);
 
-/// The answer to a list of every node, in the shapes asked for: `Response.Body` with every entry,
+/// The answer to a list of every agent, in the shapes asked for: `Response.Body` with every entry,
 /// `containers` (or `images`) with one envelope per host; and `missing` with each host that did not
 /// answer, or that was lost, and why. When no host has a list, the status and error are those of
 /// the first: an empty list would say that there is nothing.
-VerbReply merge_lists(const std::vector<NodeAnswer>& answers, const std::vector<LostNode>& lost,
-                      const ListVerb& verb, std::string_view hostname, TimePoint now);
+ActionReply merge_lists(const std::vector<NodeAnswer>& answers, const std::vector<LostNode>& lost,
+                        const ListAction& action, std::string_view hostname, TimePoint now);
 
 /// A name that containers of several hosts have.
 struct SharedName {
@@ -63,12 +63,12 @@ struct SharedNames {
   std::size_t not_shown = 0;  ///< How many more names there are.
 };
 
-/// The answer to list-nodes: a row per node; those that did not answer or were lost have a row that
-/// says so, and stand in `missing` too. `names`: the name collisions that this node sees.
-VerbReply merge_nodes(const std::vector<NodeAnswer>& answers, const std::vector<LostNode>& lost,
-                      const SharedNames& names, std::string_view hostname, TimePoint now);
+/// The answer to list-nodes: a row per host; those that did not answer or were lost have a row that
+/// says so, and stand in `missing` too. `names`: the name collisions that this host sees.
+ActionReply merge_nodes(const std::vector<NodeAnswer>& answers, const std::vector<LostNode>& lost,
+                        const SharedNames& names, std::string_view hostname, TimePoint now);
 
-/// Adds `round_trip_ms` to a node's row of list-nodes: how long it took to ask for it.
+/// Adds `round_trip_ms` to a host's row of list-nodes: how long it took to ask for it.
 std::string with_round_trip(std::string_view row, double milliseconds);
 
 }  // namespace dockherd::agent

@@ -49,20 +49,20 @@ void ListMemory::complete(NodeAnswer& answer, const Known& asked) {
   known_[answer.node] = Known{std::move(tag), answer.known};
 }
 
-VerbReply ListMemory::merge(const std::vector<NodeAnswer>& answers,
-                            const std::vector<LostNode>& lost, const ListVerb& verb,
-                            std::string_view hostname, TimePoint now) {
+ActionReply ListMemory::merge(const std::vector<NodeAnswer>& answers,
+                              const std::vector<LostNode>& lost, const ListAction& action,
+                              std::string_view hostname, TimePoint now) {
   std::vector<std::shared_ptr<const std::string>> lists;
   for (const NodeAnswer& answer : answers) {
     if (answer.known) lists.push_back(answer.known);
   }
   // Missing hosts are listed with the seconds since they were lost, so that text cannot be cached.
   const bool is_whole = lists.size() == answers.size() && lost.empty();
-  if (!is_whole) return merge_lists(answers, lost, verb, hostname, now);
-  if (merged_of_ != lists || merged_shape_ != verb.shape) {
-    merged_ = merge_lists(answers, lost, verb, hostname, now).body;
+  if (!is_whole) return merge_lists(answers, lost, action, hostname, now);
+  if (merged_of_ != lists || merged_shape_ != action.shape) {
+    merged_ = merge_lists(answers, lost, action, hostname, now).body;
     merged_of_ = std::move(lists);
-    merged_shape_ = verb.shape;
+    merged_shape_ = action.shape;
   }
   return {200, merged_};
 }

@@ -1,4 +1,4 @@
-// Keeps the last lists of other nodes, so that an unchanged list is not sent again. Pure.
+// Keeps the last lists of other hosts, so that an unchanged list is not sent again. Pure.
 #pragma once
 
 #include <map>
@@ -16,14 +16,14 @@ namespace dockherd::agent {
 void add_tag(std::string& envelope, std::string_view tag);
 std::string take_tag(std::string& envelope);
 
-/// A node's answer when its list still has the tag that the request named.
+/// A host's answer when its list still has the tag that the request named.
 inline constexpr int unchanged_status = 304;
 
-/// Purpose: the last list of each node, with its tag. One thread only.
+/// Purpose: the last list of each host, with its tag. One thread only.
 class ListMemory {
  public:
   struct Known {
-    std::string tag;  ///< For ListVerb::known. Empty: there is none.
+    std::string tag;  ///< For ListAction::known. Empty: there is none.
     std::shared_ptr<const std::string> envelope;
   };
 
@@ -34,8 +34,8 @@ class ListMemory {
   void forget_others_than(const std::vector<NodeId>& nodes);
 
   /// As merge_lists(), but the text is cached as long as the lists stay the same.
-  VerbReply merge(const std::vector<NodeAnswer>& answers, const std::vector<LostNode>& lost,
-                  const ListVerb& verb, std::string_view hostname, TimePoint now);
+  ActionReply merge(const std::vector<NodeAnswer>& answers, const std::vector<LostNode>& lost,
+                    const ListAction& action, std::string_view hostname, TimePoint now);
 
  private:
   std::map<NodeId, Known> known_;

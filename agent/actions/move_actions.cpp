@@ -1,4 +1,4 @@
-// Reads and writes a MoveVerb.
+// Reads and writes a MoveAction.
 #include <algorithm>
 
 #include "agent/actions/action_decoders.hpp"
@@ -14,7 +14,7 @@ constexpr std::string_view move_actions[] = {"list-moves",       "move-container
                                              "update-container", "rebalance",      "switch-off",
                                              "switch-on",        "list-warnings"};
 constexpr std::string_view order_words[] = {"", "start-first", "stop-first"};
-constexpr std::string_view guests_words[] = {"keep", "stop", "move"};
+constexpr std::string_view eviction_words[] = {"keep", "stop", "move"};
 
 template <typename Choice>
 bool read_choice(std::span<const std::string_view> words, std::string_view word, Choice& choice) {
@@ -23,15 +23,15 @@ bool read_choice(std::span<const std::string_view> words, std::string_view word,
   return found != words.end();
 }
 
-std::vector<std::string_view> move_fields(const MoveVerb& verb) {
-  using enum MoveAction;
-  if (verb.action == rebalance)
+std::vector<std::string_view> move_fields(const MoveAction& action) {
+  using enum MoveOperation;
+  if (action.operation == rebalance)
     return {"action", "hostname", "moves", "tolerance", "interrupt", "dry_run"};
-  std::vector<std::string_view> fields{"action", verb.is_about_a_container() ? "id" : "hostname"};
-  if (verb.action == switch_off) fields.emplace_back("guests");
-  if (verb.action == move) fields.emplace_back("together");
-  if (verb.action == update) fields.emplace_back("image");
-  if (verb.is_about_a_container() || verb.action == drain)
+  std::vector<std::string_view> fields{"action", action.is_about_a_container() ? "id" : "hostname"};
+  if (action.operation == switch_off) fields.emplace_back("guests");
+  if (action.operation == move) fields.emplace_back("together");
+  if (action.operation == update) fields.emplace_back("image");
+  if (action.is_about_a_container() || action.operation == drain)
     fields.insert(fields.end(),
                   {"to", "order", "force", "parallel", "interrupt", "precopy", "dry_run"});
   return fields;
@@ -58,60 +58,62 @@ Result<void> read_move_options(const JsonReader& request, MoveOptions& options) 
 
 }  // namespace
 
-std::string_view action_name(MoveAction action) {
-  return move_actions[static_cast<std::size_t>(action)];
+std::string_view action_name(MoveOperation operation) {
+  return move_actions[static_cast<std::size_t>(operation)];
 }
 
-Result<Verb> decode_move(const JsonReader& request, std::string_view action) {
-  MoveVerb verb;
-  read_choice(move_actions, action, verb.action);
-  if (auto known = request.only(move_fields(verb)); !known) return known.error();
-  const char* field = verb.is_about_a_container() ? "id" : "hostname";
+Result<Action> decode_move(const JsonReader& request, std::string_view operation) {
+  MoveAction action;
+  read_choice(move_actions, operation, action.operation);
+  if (auto known = request.only(move_fields(action)); !known) return known.error();
+  const char* field = action.is_about_a_container() ? "id" : "hostname";
   DOCKHERD_READ(subject, request.string(field));
   DOCKHERD_READ(image, request.string("image"));
-  DOCKHERD_READ(guests, request.string("guests"));
+  DOCKHERD_READ(eviction, request.string("guests"));
   DOCKHERD_READ(dry_run, request.boolean("dry_run"));
-  verb.subject = subject.value_or("");
-  if (verb.subject.empty() && !verb.lists() && verb.action != MoveAction::rebalance) {
+  action.subject = subject.value_or("");
+  if (action.subject.empty() && !action.lists() && action.operation != MoveOperation::rebalance) {
     return missing_field(
-        field, verb.is_about_a_container() ? "a container's name or id" : "a host's name");
+        field, action.is_about_a_container() ? "a container's name or id" : "a host's name");
   }
-  if (auto read = read_move_options(request, verb.options); !read) return read.error();
-  verb.bounds.moves = moves_by_hand;
-  if (auto read = config::read_rebalancing(request, verb.bounds); !read) return read.error();
-  if (!read_choice(guests_words, guests.value_or("keep"), verb.guests))
+  if (auto read = read_move_options(request, action.options); !read) return read.error();
+  action.bounds.moves = moves_by_hand;
+  if (auto read = config::read_rebalancing(request, action.bounds); !read) return read.error();
+  if (!read_choice(eviction_words, eviction.value_or("keep"), action.eviction))
     return request.wrong("guests", R"("keep", "stop" or "move")");
-  if (verb.action == MoveAction::drain) verb.guests = Guests::move;
-  if (verb.action == MoveAction::update) verb.options.image = image.value_or("");
-  verb.dry_run = dry_run.value_or(false);
-  if (verb.action == MoveAction::rebalance && !verb.subject.empty() && !verb.dry_run)
+  if (action.operation == MoveOperation::drain) action.eviction = Eviction::move;
+  if (action.operation == MoveOperation::update) action.options.image = image.value_or("");
+  action.dry_run = dry_run.value_or(false);
+  if (action.operation == MoveOperation::rebalance && !action.subject.empty() && !action.dry_run)
     return request.wrong("hostname", "left out, unless it is a dry run");
-  if (verb.action == MoveAction::rebalance) verb.options.interrupts = verb.bounds.interrupts;
-  return Verb(std::move(verb));
+  if (action.operation == MoveOperation::rebalance)
+    action.options.interrupts = action.bounds.interrupts;
+  return Action(std::move(action));
 }
 
-std::string encode_verb(const MoveVerb& verb) {
-  const MoveOptions& options = verb.options;
-  const json all{{"action", action_name(verb.action)},
-                 {"id", verb.subject},
-                 {"hostname", verb.subject},
-                 {"to", options.to},
-                 {"order", order_words[static_cast<std::size_t>(options.order)]},
-                 {"force", options.force},
-                 {"parallel", options.parallel},
-                 {"interrupt", verb.action == MoveAction::rebalance ? verb.bounds.interrupts
-                                                                    : options.interrupts},
-                 {"precopy", options.precopies},
-                 {"together", options.together},
-                 {"image", options.image.value_or("")},
-                 {"moves", verb.bounds.moves},
-                 {"tolerance", verb.bounds.tolerance},
-                 {"guests", guests_words[static_cast<std::size_t>(verb.guests)]},
-                 {"dry_run", verb.dry_run}};
+std::string encode_action(const MoveAction& action) {
+  const MoveOptions& options = action.options;
+  const json all{
+      {"action", action_name(action.operation)},
+      {"id", action.subject},
+      {"hostname", action.subject},
+      {"to", options.to},
+      {"order", order_words[static_cast<std::size_t>(options.order)]},
+      {"force", options.force},
+      {"parallel", options.parallel},
+      {"interrupt", action.operation == MoveOperation::rebalance ? action.bounds.interrupts
+                                                                 : options.interrupts},
+      {"precopy", options.precopies},
+      {"together", options.together},
+      {"image", options.image.value_or("")},
+      {"moves", action.bounds.moves},
+      {"tolerance", action.bounds.tolerance},
+      {"guests", eviction_words[static_cast<std::size_t>(action.eviction)]},
+      {"dry_run", action.dry_run}};
   json text;
-  for (const std::string_view field : move_fields(verb)) text[field] = all.at(field);
+  for (const std::string_view field : move_fields(action)) text[field] = all.at(field);
   if (!options.together) text.erase("together");  // Older agents do not know it.
-  put_user(text, verb.user);
+  put_user(text, action.user);
   return dump_json(text);
 }
 

@@ -1,4 +1,4 @@
-// What a node answers on its own: who calls it, and its templates. Values in, JSON text out.
+// What a host answers on its own: who calls it, and its templates. Values in, JSON text out.
 #pragma once
 
 #include <string>

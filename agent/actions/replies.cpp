@@ -106,18 +106,18 @@ docker_client::DockerResponse created_response(const std::string& id) {
   return response;
 }
 
-VerbReply docker_reply(std::string_view hostname, const docker_client::DockerResponse& response) {
+ActionReply docker_reply(std::string_view hostname, const docker_client::DockerResponse& response) {
   const int status = client_status(response.status);
   const auto code = status == 200 ? std::nullopt : std::optional(errc::docker_refused);
   return {status, docker_envelope(hostname, response), code};
 }
 
 std::string error_envelope(const Error& error) {
-  const VerbReply reply = http_api::error_reply(error);
+  const ActionReply reply = http_api::error_reply(error);
   return with_members(reply.body, "\"statusCode\":" + std::to_string(reply.status));
 }
 
-std::string with_envelope(const VerbReply& failure, std::string_view hostname) {
+std::string with_envelope(const ActionReply& failure, std::string_view hostname) {
   const auto members = slice_json_object(failure.body);
   if (!members) return failure.body;
   const auto has = [&](std::string_view key) {
@@ -210,7 +210,7 @@ std::optional<errc> code_of(std::string_view body) {
   return std::nullopt;
 }
 
-void count(const VerbReply& reply, Summary& summary) {
+void count(const ActionReply& reply, Summary& summary) {
   if (reply.status == 200) {
     ++summary.created;
     return;

@@ -1,5 +1,5 @@
-// The JSON answers of the verbs: DockerMod's envelope and lists of envelopes. Pure: values in, text
-// out. Bodies that a daemon wrote are put in as they are.
+// The JSON answers of the actions: DockerMod's envelope and lists of envelopes. Pure: values in,
+// text out. Bodies that a daemon wrote are put in as they are.
 #pragma once
 
 #include <cstdint>
@@ -11,11 +11,11 @@
 #include "base/error.hpp"
 #include "base/json_reader.hpp"
 #include "docker_client/docker.hpp"
-#include "http_api/cluster_api.hpp"
+#include "http_api/action_api.hpp"
 
 namespace dockherd::agent {
 
-using http_api::VerbReply;
+using http_api::ActionReply;
 
 /// A daemon's status as an HTTP status of ours: 200 for what succeeded (201, 204 and 304 included).
 int client_status(int docker_status);
@@ -29,14 +29,14 @@ std::string docker_envelope(std::string_view hostname,
 docker_client::DockerResponse created_response(const std::string& id);
 
 /// The envelope as a reply, with the HTTP status that goes with it.
-VerbReply docker_reply(std::string_view hostname, const docker_client::DockerResponse& response);
+ActionReply docker_reply(std::string_view hostname, const docker_client::DockerResponse& response);
 
 /// {"statusCode", "dockerInstance", "error", "code", …}: an envelope for what no daemon answered.
 std::string error_envelope(const Error& error);
 
 /// A failure as an envelope: with `statusCode` and `dockerInstance`, where it has none of its own.
 /// An empty `hostname` adds none.
-std::string with_envelope(const VerbReply& failure, std::string_view hostname);
+std::string with_envelope(const ActionReply& failure, std::string_view hostname);
 
 /// What the daemon said, out of an envelope; null when there is nothing.
 json docker_body_in(std::string_view envelope);
@@ -67,7 +67,7 @@ struct Summary {
 
 /// Counts one answer as created (or otherwise succeeded), failed, or unknown where its code does
 /// not prove that nothing was changed. The caller sets `asked`.
-void count(const VerbReply& reply, Summary& summary);
+void count(const ActionReply& reply, Summary& summary);
 
 /// The `code` in an answer that is not 200, as another agent wrote it; nothing when it has none
 /// that we know.

@@ -1,4 +1,4 @@
-// Makes one container's create body from a template and a request's overrides. Pure: no file, no
+// Creates one container's create body from a template and a request's overrides. Pure: no file, no
 // Docker.
 #pragma once
 
@@ -31,12 +31,12 @@ struct TemplateOverrides {
 /// The values of one container's placeholders.
 struct TemplateVariables {
   std::uint32_t n = 0;        ///< {n}: which of the bulk, from 1.
-  std::string hostname;       ///< {hostname}: of the node that creates it.
+  std::string hostname;       ///< {hostname}: of the agent that creates it.
   std::string template_name;  ///< {template}; empty without a template.
   std::string bulk;           ///< For the label dockherd.bulk; empty: no such label.
 };
 
-/// The fields `image`, `env`, `cmd`, `labels` and `name` of a verb request, and those of
+/// The fields `image`, `env`, `cmd`, `labels` and `name` of an action request, and those of
 /// read_run_options(); errors name the field.
 /// `cmd` is a list, or a string that is run by "/bin/sh -c". Other fields are not looked at.
 Result<TemplateOverrides> read_overrides(const JsonReader& request);

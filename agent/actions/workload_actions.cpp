@@ -1,4 +1,4 @@
-// Which fields the verbs of jobs and clusters have.
+// Which fields the actions of jobs and clusters have.
 #include <algorithm>
 
 #include "agent/actions/action_decoders.hpp"
@@ -9,7 +9,7 @@ namespace dockherd::agent {
 namespace {
 
 struct WorkFields {
-  std::string_view action;
+  std::string_view operation;
   bool changes;
   std::string_view names;
 };
@@ -45,20 +45,20 @@ constexpr WorkFields work_fields[] = {
 
 }  // namespace
 
-Result<Verb> decode_work(const JsonReader& request, std::string_view action) {
+Result<Action> decode_work(const JsonReader& request, std::string_view operation) {
   const WorkFields& known =
       *std::find_if(std::begin(work_fields), std::end(work_fields),
-                    [action](const auto& each) { return each.action == action; });
-  WorkVerb verb;
-  verb.action = action;
-  verb.changes = known.changes;
+                    [operation](const auto& each) { return each.operation == operation; });
+  WorkloadAction action;
+  action.operation = operation;
+  action.changes = known.changes;
   std::vector<std::string_view> names = split_at(known.names, " ");
   for (const std::string_view name : names) {
-    if (const json* value = request.any(name)) verb.fields[std::string(name)] = *value;
+    if (const json* value = request.any(name)) action.fields[std::string(name)] = *value;
   }
   names.insert(names.begin(), "action");
   if (auto done = request.only(names); !done) return done.error();
-  return Verb(std::move(verb));
+  return Action(std::move(action));
 }
 
 }  // namespace dockherd::agent

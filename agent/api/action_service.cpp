@@ -16,31 +16,31 @@ namespace {
 
 constexpr std::size_t nodes_at_once = 256;
 
-bool sees_all(const ListVerb& verb) {
-  return !verb.user || verb.user->role != trust::Role::operator_;
+bool sees_all(const ListAction& action) {
+  return !action.user || action.user->role != trust::Role::operator_;
 }
 
 }  // namespace
 
-asio::awaitable<VerbReply> ClusterService::execute(std::string request, trust::Principal caller,
-                                                   std::string key) {
-  auto verb = decode_verb(request, VerbOrigin::client);
-  if (!verb) co_return http_api::error_reply(verb.error());
-  http_api::AuditEntry record = record_of(*verb);
-  VerbReply reply =
-      co_await carry_out(std::move(*verb), std::move(request), std::move(caller), std::move(key));
+asio::awaitable<ActionReply> ActionService::execute(std::string request, trust::Principal caller,
+                                                    std::string key) {
+  auto action = decode_action(request, ActionOrigin::client);
+  if (!action) co_return http_api::error_reply(action.error());
+  http_api::AuditEntry record = record_of(*action);
+  ActionReply reply =
+      co_await carry_out(std::move(*action), std::move(request), std::move(caller), std::move(key));
   reply.record = completed(std::move(record), reply);
   co_return reply;
 }
 
-asio::awaitable<VerbReply> ClusterService::carry_out(Verb verb, std::string request,
-                                                     trust::Principal caller, std::string key) {
-  if (auto may = may_ask(caller, verb); !may) co_return http_api::error_reply(may.error());
-  if (auto* act = std::get_if<ContainerVerb>(&verb)) {
+asio::awaitable<ActionReply> ActionService::carry_out(Action action, std::string request,
+                                                      trust::Principal caller, std::string key) {
+  if (auto may = may_ask(caller, action); !may) co_return http_api::error_reply(may.error());
+  if (auto* act = std::get_if<ContainerAction>(&action)) {
     if (!caller.name.empty()) act->user = caller;
     co_return co_await containers_.act(std::move(*act));
   }
-  if (auto* bulk = std::get_if<CreateVerb>(&verb)) {
+  if (auto* bulk = std::get_if<CreateAction>(&action)) {
     if (bulk->key.empty() && !key.empty()) {
       if (auto checked = check_key(key, "Idempotency-Key"); !checked) {
         co_return http_api::error_reply(checked.error());
@@ -49,67 +49,70 @@ asio::awaitable<VerbReply> ClusterService::carry_out(Verb verb, std::string requ
     }
     co_return co_await creator_.create(std::move(*bulk), std::move(caller), std::move(request));
   }
-  if (auto* lists = std::get_if<ListVerb>(&verb)) {
+  if (auto* lists = std::get_if<ListAction>(&action)) {
     if (!caller.name.empty()) lists->user = caller;
     co_return co_await list(std::move(*lists));
   }
-  if (auto* pool = std::get_if<PoolVerb>(&verb)) co_return co_await set_pool(std::move(*pool));
-  if (auto* move = std::get_if<MoveVerb>(&verb)) {
+  if (auto* pool = std::get_if<CordonAction>(&action))
+    co_return co_await set_schedulable(std::move(*pool));
+  if (auto* move = std::get_if<MoveAction>(&action)) {
     if (!caller.name.empty()) move->user = caller;
     co_return co_await moves_.pass_on(std::move(*move));
   }
-  if (auto* work = std::get_if<WorkVerb>(&verb))
+  if (auto* work = std::get_if<WorkloadAction>(&action))
     co_return co_await serve_work(std::move(*work), std::move(caller));
-  if (const auto* lost = std::get_if<ForgetVerb>(&verb)) co_return forget(*lost);
-  if (std::holds_alternative<WhoamiVerb>(verb)) co_return whoami(caller);
-  if (std::holds_alternative<ListTemplatesVerb>(verb)) co_return list_templates();
+  if (const auto* lost = std::get_if<ForgetAction>(&action)) co_return forget(*lost);
+  if (std::holds_alternative<WhoamiAction>(action)) co_return whoami(caller);
+  if (std::holds_alternative<ListTemplatesAction>(action)) co_return list_templates();
   co_return co_await list_nodes(std::move(caller));
 }
 
-asio::awaitable<VerbReply> ClusterService::serve_work(WorkVerb verb, trust::Principal caller) {
+asio::awaitable<ActionReply> ActionService::serve_work(WorkloadAction action,
+                                                       trust::Principal caller) {
   Result<json> answer = json();
-  if (verb.action.ends_with("-settings")) {
-    answer = settings_.serve(verb.action, verb.fields, caller);
+  if (action.operation.ends_with("-settings")) {
+    answer = settings_.serve(action.operation, action.fields, caller);
   } else {
-    answer = co_await workloads_.serve(std::move(verb), std::move(caller));
+    answer = co_await workloads_.serve(std::move(action), std::move(caller));
   }
   if (!answer) co_return http_api::error_reply(answer.error());
-  co_return VerbReply(200, dump_json(*answer));
+  co_return ActionReply(200, dump_json(*answer));
 }
 
-VerbReply ClusterService::whoami(const trust::Principal& caller) const {
+ActionReply ActionService::whoami(const trust::Principal& caller) const {
   return {200, encode_whoami(caller, users_of(herd_).in_use(), herd_.settings.hostname)};
 }
 
-VerbReply ClusterService::list_templates() const {
+ActionReply ActionService::list_templates() const {
   return {200, encode_templates(creator_.templates())};
 }
 
-asio::awaitable<VerbReply> ClusterService::list(ListVerb verb) {
+asio::awaitable<ActionReply> ActionService::list(ListAction action) {
   const TimePoint deadline = peers_.task_deadline();
-  if (!verb.all && !verb.hostname) co_return co_await executor_.list(std::move(verb), deadline);
-  if (verb.hostname) {
-    const auto node = peers_.node_named(*verb.hostname);
+  if (!action.all && !action.hostname)
+    co_return co_await executor_.list(std::move(action), deadline);
+  if (action.hostname) {
+    const auto node = peers_.node_named(*action.hostname);
     if (!node) co_return http_api::error_reply(node.error());
-    const auto answer = co_await peers_.ask(*node, encode_verb(verb), deadline);
-    co_return to_reply(answer, *verb.hostname);
+    const auto answer = co_await peers_.ask(*node, encode_action(action), deadline);
+    co_return to_reply(answer, *action.hostname);
   }
-  // For callers who see all containers, nodes send their list only if it has changed since the last
+  // For callers who see all containers, hosts send their list only if it has changed since the last
   // request. Other lists are made for each request.
-  const bool is_plain = !verb.images && verb.filters.empty() && sees_all(verb);
+  const bool is_plain = !action.images && action.filters.empty() && sees_all(action);
   if (is_plain) {
     const std::vector<NodeAnswer> answers = co_await whole_lists(deadline);
     const TimePoint now = herd_.clock.now();
-    co_return lists_.merge(answers, herd_.nodes.lost(now), verb, herd_.settings.hostname, now);
+    co_return lists_.merge(answers, herd_.nodes.lost(now), action, herd_.settings.hostname, now);
   }
-  const std::vector<NodeAnswer> answers = co_await peers_.ask_all(encode_verb(verb), deadline);
+  const std::vector<NodeAnswer> answers = co_await peers_.ask_all(encode_action(action), deadline);
   const TimePoint now = herd_.clock.now();
-  co_return merge_lists(answers, herd_.nodes.lost(now), verb, herd_.settings.hostname, now);
+  co_return merge_lists(answers, herd_.nodes.lost(now), action, herd_.settings.hostname, now);
 }
 
-/// The containers of every node, by hostname. A node sends its list only if it has changed since
+/// The containers of every agent, by hostname. An agent sends its list only if it has changed since
 /// the last request.
-asio::awaitable<std::vector<NodeAnswer>> ClusterService::whole_lists(TimePoint deadline) {
+asio::awaitable<std::vector<NodeAnswer>> ActionService::whole_lists(TimePoint deadline) {
   struct Run {
     std::vector<NodeId> nodes;
     std::vector<NodeAnswer> answers;
@@ -120,10 +123,10 @@ asio::awaitable<std::vector<NodeAnswer>> ClusterService::whole_lists(TimePoint d
   IndexedTask each = [this, run, deadline](std::size_t index) -> asio::awaitable<void> {
     const NodeId node = run->nodes[index];
     const ListMemory::Known known = lists_.of(node);
-    ListVerb question;
+    ListAction question;
     question.known = known.tag;
     NodeAnswer answer(node, herd_.hostname_of(node), Error(errc::timeout, ""));
-    answer.reply = co_await peers_.ask(node, encode_verb(question), deadline);
+    answer.reply = co_await peers_.ask(node, encode_action(question), deadline);
     lists_.complete(answer, known);
     run->answers.push_back(std::move(answer));
   };
@@ -135,7 +138,7 @@ asio::awaitable<std::vector<NodeAnswer>> ClusterService::whole_lists(TimePoint d
 
 /// Operators get only the number of such names, because the names would reveal other users'
 /// containers.
-SharedNames ClusterService::shared_names(const trust::Principal& caller) const {
+SharedNames ActionService::shared_names(const trust::Principal& caller) const {
   const auto& standing = herd_.name_collisions.standing();
   const bool sees_all = caller.role != trust::Role::operator_;
   SharedNames names;
@@ -152,7 +155,7 @@ SharedNames ClusterService::shared_names(const trust::Principal& caller) const {
   return names;
 }
 
-asio::awaitable<VerbReply> ClusterService::list_nodes(trust::Principal caller) {
+asio::awaitable<ActionReply> ActionService::list_nodes(trust::Principal caller) {
   struct Run {
     std::vector<NodeId> nodes;
     std::vector<NodeAnswer> answers;
@@ -165,7 +168,7 @@ asio::awaitable<VerbReply> ClusterService::list_nodes(trust::Principal caller) {
     const std::string hostname = herd_.hostname_of(node);
     const TimePoint asked = herd_.clock.now();
     auto reply =
-        co_await peers_.ask(node, encode_verb(NodeInfoVerb()), deadline, bus::Lane::control);
+        co_await peers_.ask(node, encode_action(NodeInfoAction()), deadline, bus::Lane::control);
     if (reply) {
       const std::chrono::duration<double, std::milli> took = herd_.clock.now() - asked;
       reply->body = with_round_trip(reply->body, took.count());
@@ -179,55 +182,56 @@ asio::awaitable<VerbReply> ClusterService::list_nodes(trust::Principal caller) {
                         shared_names(caller), herd_.settings.hostname, now);
 }
 
-asio::awaitable<VerbReply> ClusterService::set_pool(PoolVerb verb) {
+asio::awaitable<ActionReply> ActionService::set_schedulable(CordonAction action) {
   const TimePoint deadline = peers_.task_deadline();
-  if (!verb.hostname) co_return co_await set_own_pool(verb.in_pool, deadline);
-  const auto node = peers_.node_named(*verb.hostname);
+  if (!action.hostname) co_return co_await set_own_schedulable(action.schedulable, deadline);
+  const auto node = peers_.node_named(*action.hostname);
   if (!node) co_return http_api::error_reply(node.error());
-  const auto answer = co_await peers_.ask(*node, encode_verb(verb), deadline);
-  co_return to_reply(answer, *verb.hostname);
+  const auto answer = co_await peers_.ask(*node, encode_action(action), deadline);
+  co_return to_reply(answer, *action.hostname);
 }
 
 /// An agent that does not know of the loss may have been started after it, so it tells the other
 /// agents all the same.
-VerbReply ClusterService::forget(const ForgetVerb& verb) {
-  if (!herd_.nodes.named(verb.hostname).empty()) {
+ActionReply ActionService::forget(const ForgetAction& action) {
+  if (!herd_.nodes.named(action.hostname).empty()) {
     return http_api::error_reply(
-        Error(errc::not_found, verb.hostname + " is here, and not lost").at_field("hostname"));
+        Error(errc::not_found, action.hostname + " is here, and not lost").at_field("hostname"));
   }
   bool is_awaited = false;
-  herd_.events.host_forgotten.emit(verb.hostname, is_awaited);
-  const bool is_known = herd_.nodes.forget(verb.hostname) || is_awaited;
+  herd_.events.host_forgotten.emit(action.hostname, is_awaited);
+  const bool is_known = herd_.nodes.forget(action.hostname) || is_awaited;
   const bool saw_every_loss = herd_.clock.now() - herd_.started >= NodeTable::lost_for;
   if (!is_known && (saw_every_loss || herd_.nodes.nodes().size() == 1)) {
     const std::vector<std::string> lost = peers_.lost_hosts();
     return http_api::error_reply(
-        Error(errc::not_found, "no host " + quote_json(verb.hostname) + " is lost" +
+        Error(errc::not_found, "no host " + quote_json(action.hostname) + " is lost" +
                                    (lost.empty() ? "" : ", expected " + join(lost)))
             .at_field("hostname"));
   }
-  const json body{{"hostname", verb.hostname}, {"state", "forgotten"}, {"known_here", is_known}};
+  const json body{{"hostname", action.hostname}, {"state", "forgotten"}, {"known_here", is_known}};
   herd_.bus.notify_all(std::string(topic_forgotten), dump_json(body));
-  herd_.log->info("lost host forgotten host={}", loggable(verb.hostname));
+  herd_.log->info("lost host forgotten host={}", loggable(action.hostname));
   return {200, body_envelope(herd_.settings.hostname, dump_json(body))};
 }
 
-asio::awaitable<VerbReply> ClusterService::set_own_pool(bool in_pool, TimePoint deadline) {
-  const bool was_out = !std::exchange(herd_.own_status().in_pool, in_pool);
-  if (in_pool) co_await moves_.entered_pool(was_out);
-  herd_.log->info("this host {} the pool", in_pool ? "enters" : "leaves");
-  StatusVerb notice;
+asio::awaitable<ActionReply> ActionService::set_own_schedulable(bool schedulable,
+                                                                TimePoint deadline) {
+  const bool was_out = !std::exchange(herd_.own_status().schedulable, schedulable);
+  if (schedulable) co_await moves_.uncordoned(was_out);
+  herd_.log->info("this host is {}", schedulable ? "uncordoned" : "cordoned");
+  StatusAction notice;
   notice.status = encode_status(herd_.own_status());
   std::vector<std::string> missing;
-  const auto answers = co_await peers_.ask_all(encode_verb(notice), deadline, bus::Lane::control);
+  const auto answers = co_await peers_.ask_all(encode_action(notice), deadline, bus::Lane::control);
   for (const NodeAnswer& answer : answers) {
     if (!answer.reply || answer.reply->status != 200) missing.push_back(answer.hostname);
   }
   const json body{{"hostname", herd_.settings.hostname},
-                  {"in_pool", in_pool},
+                  {"in_pool", schedulable},
                   {"state", herd_.own_status().state()},
                   {"not_confirmed_by", missing}};
-  VerbReply reply(200, body_envelope(herd_.settings.hostname, dump_json(body)));
+  ActionReply reply(200, body_envelope(herd_.settings.hostname, dump_json(body)));
   reply.record.node = herd_.settings.hostname;
   co_return reply;
 }

@@ -1,5 +1,5 @@
-// The verbs over the whole herd: finds the nodes concerned, asks them, merges their answers.
-// VerbExecutor does what one node can do alone.
+// The actions over the whole herd: finds the hosts concerned, asks them, merges their answers.
+// ActionExecutor does what one host can do alone.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -22,10 +22,11 @@
 
 namespace dockherd::agent {
 
-class ClusterService {
+class ActionService {
  public:
-  ClusterService(Herd& herd, VerbExecutor& executor, Creator& creator, ContainerService& containers,
-                 MoveService& moves, WorkService& workloads, SettingsExchange& settings)
+  ActionService(Herd& herd, ActionExecutor& executor, Creator& creator,
+                ContainerService& containers, MoveService& moves, WorkloadService& workloads,
+                SettingsExchange& settings)
       : herd_(herd),
         executor_(executor),
         creator_(creator),
@@ -35,46 +36,46 @@ class ClusterService {
         settings_(settings),
         peers_(herd) {}
 
-  /// `request` is a verb as a client sent it. `key` comes from the header Idempotency-Key, and is
-  /// used when the verb has none. Always answers.
-  asio::awaitable<VerbReply> execute(std::string request, trust::Principal caller,
-                                     std::string key = {});
+  /// `request` is an action as a client sent it. `key` comes from the header Idempotency-Key, and
+  /// is used when the action has none. Always answers.
+  asio::awaitable<ActionReply> execute(std::string request, trust::Principal caller,
+                                       std::string key = {});
 
-  /// Acts on one container of this node's own daemon, named by its id, with the action's own
+  /// Acts on one container of this host's own daemon, named by its id, with the action's own
   /// timeout.
-  asio::awaitable<VerbReply> act_here(ContainerVerb verb) {
-    return containers_.act_at(herd_.self(), herd_.settings.hostname, std::move(verb));
+  asio::awaitable<ActionReply> act_here(ContainerAction action) {
+    return containers_.act_at(herd_.self(), herd_.settings.hostname, std::move(action));
   }
 
   MoveService& moves() { return moves_; }
 
   /// Jobs, clusters, and the herd-wide settings.
-  asio::awaitable<VerbReply> serve_work(WorkVerb verb, trust::Principal caller);
+  asio::awaitable<ActionReply> serve_work(WorkloadAction action, trust::Principal caller);
 
-  /// Answers that this node gives without asking others.
-  VerbReply whoami(const trust::Principal& caller) const;
-  VerbReply list_templates() const;
+  /// Answers that this host gives without asking others.
+  ActionReply whoami(const trust::Principal& caller) const;
+  ActionReply list_templates() const;
 
-  /// This node enters or leaves the pool. Returns once all peers have confirmed, or at `deadline`.
-  asio::awaitable<VerbReply> set_own_pool(bool in_pool, TimePoint deadline);
+  /// This host is uncordoned or cordoned. Returns once all peers have confirmed, or at `deadline`.
+  asio::awaitable<ActionReply> set_own_schedulable(bool schedulable, TimePoint deadline);
 
  private:
-  asio::awaitable<VerbReply> carry_out(Verb verb, std::string request, trust::Principal caller,
-                                       std::string key);
-  asio::awaitable<VerbReply> list(ListVerb verb);
+  asio::awaitable<ActionReply> carry_out(Action action, std::string request,
+                                         trust::Principal caller, std::string key);
+  asio::awaitable<ActionReply> list(ListAction action);
   asio::awaitable<std::vector<NodeAnswer>> whole_lists(TimePoint deadline);
-  asio::awaitable<VerbReply> list_nodes(trust::Principal caller);
-  asio::awaitable<VerbReply> set_pool(PoolVerb verb);
-  VerbReply forget(const ForgetVerb& verb);
+  asio::awaitable<ActionReply> list_nodes(trust::Principal caller);
+  asio::awaitable<ActionReply> set_schedulable(CordonAction action);
+  ActionReply forget(const ForgetAction& action);
 
   SharedNames shared_names(const trust::Principal& caller) const;
 
   Herd& herd_;
-  VerbExecutor& executor_;
+  ActionExecutor& executor_;
   Creator& creator_;
   ContainerService& containers_;
   MoveService& moves_;
-  WorkService& workloads_;
+  WorkloadService& workloads_;
   SettingsExchange& settings_;
   HerdClient peers_;
   ListMemory lists_;

@@ -12,20 +12,20 @@ namespace {
 /// timeout does.
 constexpr std::chrono::milliseconds answer_ahead{20};
 
-/// Adds the container's id to a container verb that was sent to the container's own endpoint and
+/// Adds the container's id to a container action that was sent to the container's own endpoint and
 /// names no other.
 std::string with_id_of_endpoint(std::string body, const std::string& address) {
   if (address.size() != 64 || !looks_like_container_id(address)) return body;
-  auto verb = parse_json_strictly(body, "body");  // decode_verb() reports errors later.
-  if (!verb || !verb->is_object()) return body;
+  auto action = parse_json_strictly(body, "body");  // decode_action() reports errors later.
+  if (!action || !action->is_object()) return body;
   for (const char* names_others : {"id", "ids", "select"}) {
-    if (verb->contains(names_others)) return body;
+    if (action->contains(names_others)) return body;
   }
-  const auto action = verb->find("action");
-  if (action == verb->end() || !action->is_string()) return body;
-  if (!is_container_action(action->get_ref<const std::string&>())) return body;
-  (*verb)["id"] = address;
-  return dump_json(*verb);
+  const auto operation = action->find("action");
+  if (operation == action->end() || !operation->is_string()) return body;
+  if (!is_container_action(operation->get_ref<const std::string&>())) return body;
+  (*action)["id"] = address;
+  return dump_json(*action);
 }
 
 Error elsewhere(std::string_view field, const std::string& expected) {
@@ -34,29 +34,30 @@ Error elsewhere(std::string_view field, const std::string& expected) {
       .at_field(std::string(field));
 }
 
-/// The error for a verb that would need another node; nothing when this node can act alone.
-std::optional<Error> leads_elsewhere(const Verb& verb, const std::string& own_hostname) {
+/// The error for an action that would need another host; nothing when this host can act alone.
+std::optional<Error> leads_elsewhere(const Action& action, const std::string& own_hostname) {
   const std::optional<std::string>* hostname = nullptr;
-  if (const auto* list = std::get_if<ListVerb>(&verb)) {
+  if (const auto* list = std::get_if<ListAction>(&action)) {
     if (list->all) return elsewhere("all", "false or left out");
     hostname = &list->hostname;
   }
-  if (const auto* pool = std::get_if<PoolVerb>(&verb)) hostname = &pool->hostname;
+  if (const auto* pool = std::get_if<CordonAction>(&action)) hostname = &pool->hostname;
   if (hostname == nullptr || !*hostname || **hostname == own_hostname) return std::nullopt;
   return elsewhere("hostname", quote_json(own_hostname) + " or left out");
 }
 
 }  // namespace
 
-VerbReply BusHandlers::declined() const {
+ActionReply BusHandlers::declined() const {
   const std::string& hostname = herd_.settings.hostname;
   const Error error = Error(errc::declined, hostname + " is stopping").at_node(hostname);
   return {http_api::http_status(error), error_envelope(error), error.code};
 }
 
-TimePoint BusHandlers::deadline_of(const bus::IncomingRequest& request, const Verb& verb) const {
+TimePoint BusHandlers::deadline_of(const bus::IncomingRequest& request,
+                                   const Action& action) const {
   if (request.deadline_given) return request.deadline - answer_ahead;
-  const bool creates = std::holds_alternative<CreateOneVerb>(verb);
+  const bool creates = std::holds_alternative<CreateOneAction>(action);
   const NodeSettings& settings = herd_.settings;
   return herd_.clock.now() + (creates ? settings.new_container_timeout : settings.task_timeout);
 }
@@ -67,7 +68,7 @@ asio::awaitable<bus::Reply> BusHandlers::handle(bus::IncomingRequest request) {
   // Requests of other agents are in the audit log of the agent that the client called.
   const bool by_agent = request.local && herd_.nodes.find(request.from) != nullptr;
   const NodeId from = request.from;
-  VerbReply reply(500, "{}");
+  ActionReply reply(500, "{}");
   if (herd_.stopping && request.from != herd_.self()) {
     reply = declined();
   } else if (request.local) {
@@ -82,74 +83,74 @@ asio::awaitable<bus::Reply> BusHandlers::handle(bus::IncomingRequest request) {
   co_return bus::Reply(reply.status, std::move(reply.body));
 }
 
-asio::awaitable<VerbReply> BusHandlers::handle_local(bus::IncomingRequest request) {
+asio::awaitable<ActionReply> BusHandlers::handle_local(bus::IncomingRequest request) {
   // An agent of a newer version may send unknown fields. Any other peer is a user's program, and
   // gets an error for them.
   const bool of_agent = herd_.nodes.find(request.from) != nullptr;
-  auto verb = decode_verb(request.body, VerbOrigin::agent,
-                          of_agent ? UnknownKeys::ignored : UnknownKeys::refused);
-  if (!verb) co_return http_api::error_reply(verb.error());
-  if (const auto error = leads_elsewhere(*verb, herd_.settings.hostname)) {
+  auto action = decode_action(request.body, ActionOrigin::agent,
+                              of_agent ? UnknownKeys::ignored : UnknownKeys::refused);
+  if (!action) co_return http_api::error_reply(action.error());
+  if (const auto error = leads_elsewhere(*action, herd_.settings.hostname)) {
     co_return http_api::error_reply(*error);
   }
-  http_api::AuditEntry record = record_of(*verb);
+  http_api::AuditEntry record = record_of(*action);
   record.node = herd_.settings.hostname;
-  const TimePoint deadline = deadline_of(request, *verb);
-  VerbReply reply =
-      co_await answer(std::move(*verb), request.from, deadline, request.deadline_given);
+  const TimePoint deadline = deadline_of(request, *action);
+  ActionReply reply =
+      co_await answer(std::move(*action), request.from, deadline, request.deadline_given);
   reply.record = completed(std::move(record), reply);
   co_return reply;
 }
 
-asio::awaitable<VerbReply> BusHandlers::answer(Verb verb, NodeId from, TimePoint deadline,
-                                               bool deadline_given) {
-  if (auto* act = std::get_if<ContainerVerb>(&verb); act != nullptr && !act->several) {
+asio::awaitable<ActionReply> BusHandlers::answer(Action action, NodeId from, TimePoint deadline,
+                                                 bool deadline_given) {
+  if (auto* act = std::get_if<ContainerAction>(&action); act != nullptr && !act->several) {
     if (!deadline_given) co_return co_await cluster_.act_here(std::move(*act));
     co_return co_await executor_.act(std::move(*act), deadline);
   }
-  if (auto* create = std::get_if<CreateOneVerb>(&verb)) {
+  if (auto* create = std::get_if<CreateOneAction>(&action)) {
     if (herd_.stopping) co_return declined();
     co_return co_await executor_.create_one(std::move(*create), deadline);
   }
-  if (auto* list = std::get_if<ListVerb>(&verb)) {
+  if (auto* list = std::get_if<ListAction>(&action)) {
     co_return co_await executor_.list(std::move(*list), deadline);
   }
-  if (auto* image = std::get_if<HasImageVerb>(&verb)) {
+  if (auto* image = std::get_if<HasImageAction>(&action)) {
     co_return co_await executor_.has_image(std::move(*image), deadline);
   }
-  if (const auto* room = std::get_if<RoomForVerb>(&verb)) co_return executor_.room_for(*room);
-  if (auto* pool = std::get_if<PoolVerb>(&verb)) {
-    co_return co_await cluster_.set_own_pool(pool->in_pool, deadline);
+  if (const auto* room = std::get_if<RoomForAction>(&action)) co_return executor_.room_for(*room);
+  if (auto* pool = std::get_if<CordonAction>(&action)) {
+    co_return co_await cluster_.set_own_schedulable(pool->schedulable, deadline);
   }
-  if (auto* move = std::get_if<MoveVerb>(&verb)) {
+  if (auto* move = std::get_if<MoveAction>(&action)) {
     co_return co_await cluster_.moves().serve_here(std::move(*move));
   }
-  if (auto* work = std::get_if<WorkVerb>(&verb))
+  if (auto* work = std::get_if<WorkloadAction>(&action))
     co_return co_await cluster_.serve_work(std::move(*work), trust::Principal());
-  if (const auto* claim = std::get_if<ClaimNameVerb>(&verb)) co_return claims_.judge(*claim);
-  if (auto* claim = std::get_if<ClaimQuotaVerb>(&verb)) {
-    co_return co_await quotas_.judge(std::move(*claim), deadline);
+  if (const auto* claim = std::get_if<ClaimNameAction>(&action)) co_return claims_.decide(*claim);
+  if (auto* claim = std::get_if<ClaimQuotaAction>(&action)) {
+    co_return co_await quotas_.decide(std::move(*claim), deadline);
   }
-  if (auto* usage = std::get_if<UsageVerb>(&verb)) {
+  if (auto* usage = std::get_if<UsageAction>(&action)) {
     co_return co_await quotas_.usage(std::move(*usage), deadline);
   }
-  if (const auto* claim = std::get_if<ClaimKeyVerb>(&verb)) {
-    co_return keys_.judge(from, *claim);
+  if (const auto* claim = std::get_if<ClaimKeyAction>(&action)) {
+    co_return keys_.decide(from, *claim);
   }
-  if (auto* find = std::get_if<FindKeyVerb>(&verb)) {
+  if (auto* find = std::get_if<FindKeyAction>(&action)) {
     co_return co_await keys_.find(std::move(*find), deadline);
   }
-  if (std::holds_alternative<WhoamiVerb>(verb)) co_return cluster_.whoami(trust::Principal());
-  if (std::holds_alternative<ListTemplatesVerb>(verb)) co_return cluster_.list_templates();
-  if (std::holds_alternative<NodeInfoVerb>(verb)) {
-    co_return VerbReply(200, executor_.node_info());
+  if (std::holds_alternative<WhoamiAction>(action)) co_return cluster_.whoami(trust::Principal());
+  if (std::holds_alternative<ListTemplatesAction>(action)) co_return cluster_.list_templates();
+  if (std::holds_alternative<NodeInfoAction>(action)) {
+    co_return ActionReply(200, executor_.node_info());
   }
-  if (auto* status = std::get_if<StatusVerb>(&verb)) {
+  if (auto* status = std::get_if<StatusAction>(&action)) {
     if (from != herd_.self()) {
       const auto taken = peers_.take_status(from, status->status);
       if (!taken) co_return http_api::error_reply(taken.error());
     }
-    co_return VerbReply(200, "{}");
+    co_return ActionReply(200, "{}");
   }
   co_return http_api::error_reply(
       Error(errc::bad_request, "this action concerns the herd, not one node").at_field("action"));

@@ -1,5 +1,5 @@
-// Requests that arrive by the bus. One that says "local" is for this node's own daemon; any other
-// is a client's verb and is handled like one that came by HTTP.
+// Requests that arrive by the bus. One that says "local" is for this host's own daemon; any other
+// is a client's action and is handled like one that came by HTTP.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -15,8 +15,8 @@ namespace dockherd::agent {
 
 class BusHandlers {
  public:
-  BusHandlers(Herd& herd, ClusterService& cluster, VerbExecutor& executor, PeerWatcher& peers,
-              NameClaims& claims, QuotaJudge& quotas, CreateKeys& keys)
+  BusHandlers(Herd& herd, ActionService& cluster, ActionExecutor& executor, PeerWatcher& peers,
+              NameClaims& claims, QuotaArbiter& quotas, CreateKeys& keys)
       : herd_(herd),
         cluster_(cluster),
         executor_(executor),
@@ -29,20 +29,20 @@ class BusHandlers {
   asio::awaitable<bus::Reply> handle(bus::IncomingRequest request);
 
  private:
-  asio::awaitable<VerbReply> handle_local(bus::IncomingRequest request);
-  asio::awaitable<VerbReply> answer(Verb verb, NodeId from, TimePoint deadline,
-                                    bool deadline_given);
-  /// The answer of a node that is stopping: nothing was changed.
-  VerbReply declined() const;
-  /// A request that was sent without a timeout gets the one that the same verb has by HTTP.
-  TimePoint deadline_of(const bus::IncomingRequest& request, const Verb& verb) const;
+  asio::awaitable<ActionReply> handle_local(bus::IncomingRequest request);
+  asio::awaitable<ActionReply> answer(Action action, NodeId from, TimePoint deadline,
+                                      bool deadline_given);
+  /// The answer of a host that is stopping: nothing was changed.
+  ActionReply declined() const;
+  /// A request that was sent without a timeout gets the one that the same action has by HTTP.
+  TimePoint deadline_of(const bus::IncomingRequest& request, const Action& action) const;
 
   Herd& herd_;
-  ClusterService& cluster_;
-  VerbExecutor& executor_;
+  ActionService& cluster_;
+  ActionExecutor& executor_;
   PeerWatcher& peers_;
   NameClaims& claims_;
-  QuotaJudge& quotas_;
+  QuotaArbiter& quotas_;
   CreateKeys& keys_;
   http_api::AuditLog audit_;  ///< For requests that come from no agent.
 };

@@ -76,8 +76,8 @@ CreateAnswer refused_create(const BulkItem& item, const std::vector<std::string>
 }  // namespace
 
 DockerHerd::DockerHerd(Herd& herd, DockerWatcher& watcher, Reservations& reservations,
-                       VerbExecutor& executor, NameClaims& claims, QuotaJudge& quotas,
-                       CreateKeys& keys, const NetworkService& networks, EntryService& entry,
+                       ActionExecutor& executor, NameClaims& claims, QuotaArbiter& quotas,
+                       CreateKeys& keys, const NetworkService& networks, IngressService& ingress,
                        AddressGuard& addresses, ImagesNeeded images_needed)
     : herd_(herd),
       watcher_(watcher),
@@ -87,7 +87,7 @@ DockerHerd::DockerHerd(Herd& herd, DockerWatcher& watcher, Reservations& reserva
       quotas_(quotas),
       keys_(keys),
       networks_(networks),
-      entry_(entry),
+      ingress_(ingress),
       addresses_(addresses),
       images_needed_(std::move(images_needed)) {
   herd.events.name_collision.connect([this](const CollisionChange& change) {
@@ -118,7 +118,7 @@ HerdNode DockerHerd::node_of(const NodeId& id, const NodeStatus& status) const {
   node.facts = status.facts;
   node.containers = herd_.directory.count(id);
   node.self = id == herd_.self();
-  node.in_pool = status.in_pool;
+  node.schedulable = status.schedulable;
   node.daemon_up = status.daemon_up;
   node.daemon_error = status.daemon_error;
   node.api_version = status.docker_api_version;
@@ -181,7 +181,7 @@ std::vector<engine_api::LostContainer> DockerHerd::lost_containers() const {
   return containers;
 }
 
-/// Leaves out containers whose node was lost meanwhile.
+/// Leaves out containers whose host was lost meanwhile.
 engine_api::NameCollision DockerHerd::collision_of(const std::string& name,
                                                    const Resolution& containers) const {
   engine_api::NameCollision collision;
@@ -285,7 +285,7 @@ asio::awaitable<Result<engine_api::OwnList>> DockerHerd::own_list(bool all, Time
   co_return co_await watcher_.herd_list(self().view, herd_.settings.name_style, all, deadline);
 }
 
-Resources DockerHerd::promised() const {
+Resources DockerHerd::reserved() const {
   return reservations_.totals();
 }
 
@@ -348,7 +348,7 @@ asio::awaitable<CreateAnswer> DockerHerd::create(engine_api::CreateOrder order) 
   plan.headers = std::move(order.headers);
   plan.caller = std::move(order.caller);
   const json& body = *plan.exact_body;
-  const bool is_served = EntryService::will_serve(body);
+  const bool is_served = IngressService::will_serve(body);
   auto grant = co_await quotas_.claim(plan.caller, body, 1);
   if (!grant) {
     co_return CreateAnswer(http_api::http_status(grant.error()),
@@ -369,7 +369,7 @@ asio::awaitable<CreateAnswer> DockerHerd::create(engine_api::CreateOrder order) 
   const BulkItem& item = run->items().front();
   if (item.state == BulkItem::State::created) {
     CreateAnswer answer = created_answer(item.reply);
-    if (is_served) entry_.expect(answer.id);
+    if (is_served) ingress_.expect(answer.id);
     co_return answer;
   }
   co_return refused_create(item, order.reasons);

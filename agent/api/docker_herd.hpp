@@ -20,9 +20,9 @@ class DockerHerd final : public engine_api::HerdPort {
  public:
   using ImagesNeeded = std::function<std::vector<std::string>()>;
 
-  DockerHerd(Herd& herd, DockerWatcher& watcher, Reservations& reservations, VerbExecutor& executor,
-             NameClaims& claims, QuotaJudge& quotas, CreateKeys& keys,
-             const NetworkService& networks, EntryService& entry, AddressGuard& addresses,
+  DockerHerd(Herd& herd, DockerWatcher& watcher, Reservations& reservations,
+             ActionExecutor& executor, NameClaims& claims, QuotaArbiter& quotas, CreateKeys& keys,
+             const NetworkService& networks, IngressService& ingress, AddressGuard& addresses,
              ImagesNeeded images_needed);
 
   std::string version() const override { return dockherd::version(); }
@@ -45,11 +45,11 @@ class DockerHerd final : public engine_api::HerdPort {
   std::int64_t created_nano(const std::string& id) const override {
     return watcher_.created_nano(id);
   }
-  Resources promised() const override;
+  Resources reserved() const override;
   bool is_linked(const std::string& network) const override { return networks_.is_linked(network); }
-  bool serves_all_ports() const override { return entry_.is_open(); }
+  bool serves_all_ports() const override { return ingress_.is_open(); }
   asio::awaitable<void> wait_for_ports(std::string container) override {
-    return entry_.wait_for(std::move(container));
+    return ingress_.wait_for(std::move(container));
   }
   void changed(const std::string& id, engine_api::ContainerChange change) override;
   void renamed(const engine_api::FoundContainer& container, const std::string& name) override;
@@ -84,12 +84,12 @@ class DockerHerd final : public engine_api::HerdPort {
   Herd& herd_;
   DockerWatcher& watcher_;
   Reservations& reservations_;
-  VerbExecutor& executor_;
+  ActionExecutor& executor_;
   NameClaims& claims_;
-  QuotaJudge& quotas_;
+  QuotaArbiter& quotas_;
   CreateKeys& keys_;
   const NetworkService& networks_;
-  EntryService& entry_;
+  IngressService& ingress_;
   AddressGuard& addresses_;
   ImagesNeeded images_needed_;
   CollisionListener on_collision_;

@@ -33,7 +33,7 @@ Result<Caller> Gatekeeper::authenticate(const Credentials& credentials) {
 }
 
 /// Another agent calls for itself, or for a user whom it has authenticated. The user's rights are
-/// those in this node's own users file.
+/// those in this host's own users file.
 Result<Principal> Gatekeeper::agents_word(const Credentials& credentials) const {
   if (credentials.user.empty() && credentials.role.empty()) return Principal();
   const auto role = trust::role_from_string(credentials.role);

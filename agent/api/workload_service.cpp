@@ -16,9 +16,9 @@ Error bad_step(Error malformed) {
 
 }  // namespace
 
-WorkService::WorkService(Herd& herd, Store& store, const Tools& tools, JobBook& book,
-                         JobVerbs& jobs, TaskHost& task_host, ClusterVerbs& clusters,
-                         ClusterHost& cluster_host)
+WorkloadService::WorkloadService(Herd& herd, Store& store, const Tools& tools, JobBook& book,
+                                 JobActions& jobs, TaskHost& task_host, ClusterActions& clusters,
+                                 ClusterHost& cluster_host)
     : herd_(herd),
       store_(store),
       tools_(tools),
@@ -32,16 +32,16 @@ WorkService::WorkService(Herd& herd, Store& store, const Tools& tools, JobBook& 
   });
 }
 
-asio::awaitable<Result<json>> WorkService::take_step(std::string step, json body) {
+asio::awaitable<Result<json>> WorkloadService::take_step(std::string step, json body) {
   Fields fields(body);
   if (step == "promise" || step == "take") {
     // A promise is asked for by key and stamp alone.
-    auto card = step == "take" ? card_from(body, "body") : record_from<Card>(body, "body");
-    if (!card) co_return bad_step(card.error());
-    co_return co_await store_.vote(step == "take", std::move(*card));
+    auto record = step == "take" ? record_from(body, "body") : struct_from<Record>(body, "body");
+    if (!record) co_return bad_step(record.error());
+    co_return co_await store_.vote(step == "take", std::move(*record));
   }
   if (step == "round") {
-    const auto orders = record_from<JobOrders>(fields.any("orders"), "orders");
+    const auto orders = struct_from<JobOrders>(fields.any("orders"), "orders");
     if (!orders) co_return bad_step(orders.error());
     co_return task_host_.round(*orders, fields.text("keeper"));
   }
@@ -49,7 +49,7 @@ asio::awaitable<Result<json>> WorkService::take_step(std::string step, json body
   if (step == "survey") co_return co_await cluster_host_.survey(fields.texts("names"));
   if (step == "image") co_return co_await cluster_host_.fetch_image(fields.text("image"));
   if (step == "log" || step == "files") {
-    const auto job = record_from<Job>(fields.any("job"), "job");
+    const auto job = struct_from<Job>(fields.any("job"), "job");
     if (!job) co_return bad_step(job.error());
     if (step == "files") co_return co_await offer_files(tools_, *job);
     co_return co_await read_log(tools_, *job, fields.number("task", 0, no_limit, 0),
@@ -60,16 +60,16 @@ asio::awaitable<Result<json>> WorkService::take_step(std::string step, json body
   co_return Error(errc::bad_request, "unknown step " + quote_json(step)).at_field("step");
 }
 
-/// The steps that are sent the body of a card.
-asio::awaitable<Result<json>> WorkService::take_step_on_body(std::string step, json body) {
-  const auto work = record_from<Work>(body, "body");
+/// The steps that are sent the body of a record.
+asio::awaitable<Result<json>> WorkloadService::take_step_on_body(std::string step, json body) {
+  const auto work = struct_from<Workload>(body, "body");
   if (!work) co_return bad_step(work.error());
-  if (work->id.empty()) co_return bad_step(malformed_record("body", "it has no id"));
+  if (work->id.empty()) co_return bad_step(malformed_struct("body", "it has no id"));
   Result<void> outcome;
   if (step == "clear-job") outcome = co_await task_host_.clear(*work);
   if (step == "clear-cluster") outcome = co_await cluster_host_.clear(*work);
   if (step == "provide" || step == "offer") {
-    const auto cluster = record_from<Cluster>(body, "body");
+    const auto cluster = struct_from<Cluster>(body, "body");
     if (!cluster) co_return bad_step(cluster.error());
     outcome = co_await cluster_host_.provide(*cluster, TimePoint::max());
     if (outcome && step == "offer")
@@ -80,11 +80,11 @@ asio::awaitable<Result<json>> WorkService::take_step_on_body(std::string step, j
   co_return json::object();
 }
 
-bool WorkService::forget(const std::string& host) {
+bool WorkloadService::forget(const std::string& host) {
   const auto all = store_.all();
-  const auto awaits_host = [&host](const CardTable::Version& card) {
-    const auto work = body_of<Work>(*card);
-    return card->all_hosts().contains(host) || (work && work->used.contains(host));
+  const auto awaits_host = [&host](const RecordTable::Version& record) {
+    const auto work = body_of<Workload>(*record);
+    return record->all_hosts().contains(host) || (work && work->used.contains(host));
   };
   const bool is_awaited =
       herd_.nodes.named(host).empty() && std::any_of(all.begin(), all.end(), awaits_host);
@@ -92,7 +92,7 @@ bool WorkService::forget(const std::string& host) {
   return is_awaited;
 }
 
-std::vector<std::string> WorkService::images_needed() {
+std::vector<std::string> WorkloadService::images_needed() {
   std::set<std::string> images;
   for (const auto& [name, entry] : book_.read()) {
     const Job& job = *entry.job;
@@ -102,11 +102,11 @@ std::vector<std::string> WorkService::images_needed() {
   return {images.begin(), images.end()};
 }
 
-std::vector<WorkData> WorkService::data_here() {
+std::vector<WorkloadData> WorkloadService::data_here() {
   const std::string& own = herd_.settings.hostname;
-  std::vector<WorkData> data;
-  for (const auto& card : store_.all(clusters_prefix)) {
-    const auto cluster = body_of<Cluster>(*card);
+  std::vector<WorkloadData> data;
+  for (const auto& record : store_.all(clusters_prefix)) {
+    const auto cluster = body_of<Cluster>(*record);
     if (!cluster || cluster->deleted != 0 || cluster->home != own) continue;
     data.push_back({home_volume_of(cluster->id), "the files of the cluster " + cluster->name,
                     "copy them by dockherd scp, and delete the cluster"});
@@ -120,15 +120,16 @@ std::vector<WorkData> WorkService::data_here() {
   return data;
 }
 
-asio::awaitable<Result<json>> WorkService::serve(WorkVerb verb, trust::Principal caller) {
-  if (verb.action == "work") {
-    json body = std::move(verb.fields["body"]);
-    co_return co_await take_step(find_text(verb.fields, "step"), std::move(body));
+asio::awaitable<Result<json>> WorkloadService::serve(WorkloadAction action,
+                                                     trust::Principal caller) {
+  if (action.operation == "work") {
+    json body = std::move(action.fields["body"]);
+    co_return co_await take_step(find_text(action.fields, "step"), std::move(body));
   }
-  co_await herd_.clock.sleep_until(herd_.started + cards_known_after);
-  if (verb.action.find("job") != std::string::npos)
-    co_return co_await jobs_.serve(std::move(verb), std::move(caller));
-  co_return co_await clusters_.serve(std::move(verb), std::move(caller));
+  co_await herd_.clock.sleep_until(herd_.started + records_known_after);
+  if (action.operation.find("job") != std::string::npos)
+    co_return co_await jobs_.serve(std::move(action), std::move(caller));
+  co_return co_await clusters_.serve(std::move(action), std::move(caller));
 }
 
 }  // namespace dockherd::agent

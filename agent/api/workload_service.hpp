@@ -10,16 +10,16 @@
 namespace dockherd::agent {
 
 /// One thread only.
-class WorkService {
+class WorkloadService {
  public:
-  WorkService(Herd& herd, Store& store, const Tools& tools, JobBook& book, JobVerbs& jobs,
-              TaskHost& task_host, ClusterVerbs& clusters, ClusterHost& cluster_host);
+  WorkloadService(Herd& herd, Store& store, const Tools& tools, JobBook& book, JobActions& jobs,
+                  TaskHost& task_host, ClusterActions& clusters, ClusterHost& cluster_host);
 
-  asio::awaitable<Result<json>> serve(WorkVerb verb, trust::Principal caller);
+  asio::awaitable<Result<json>> serve(WorkloadAction action, trust::Principal caller);
 
   /// The images that schedules and jobs will need.
   std::vector<std::string> images_needed();
-  std::vector<WorkData> data_here();
+  std::vector<WorkloadData> data_here();
 
  private:
   asio::awaitable<Result<json>> take_step(std::string step, json body);
@@ -30,9 +30,9 @@ class WorkService {
   Store& store_;
   const Tools& tools_;
   JobBook& book_;
-  JobVerbs& jobs_;
+  JobActions& jobs_;
   TaskHost& task_host_;
-  ClusterVerbs& clusters_;
+  ClusterActions& clusters_;
   ClusterHost& cluster_host_;
 };
 

@@ -21,7 +21,7 @@ constexpr std::chrono::seconds acquaintance{3};
 constexpr std::chrono::seconds longest_unrest{8};
 /// If a lost agent was there for less than this, the trouble is its own: we were not cut off.
 constexpr std::chrono::seconds fleeting{10};
-/// A claim that is older than this has to be made again before anything is created.
+/// A claim that is older than this has to be recreated before anything is created.
 constexpr std::chrono::seconds claim_holds{2};
 constexpr std::chrono::milliseconds claim_key_again_after{50};
 constexpr std::chrono::milliseconds longest_claim_pause{1000};
@@ -59,7 +59,7 @@ KeyMark CreateKeys::Use::mark_of(std::uint32_t item) const {
   return mark;
 }
 
-/// A key that is claimed for one request. Tells the judges when it ends.
+/// A key that is claimed for one request. Tells the arbiters when it ends.
 class CreateKeys::Held final : public Use {
  public:
   Held(CreateKeys& keys, std::string scoped_key, std::string token)
@@ -70,7 +70,7 @@ class CreateKeys::Held final : public Use {
     const auto keys = keys_.lock();
     if (!keys) return;
     (*keys)->live_.erase(token_);
-    if (!judges_.empty()) tell(json{{"ended", true}});
+    if (!arbiters_.empty()) tell(json{{"ended", true}});
   }
   Held(const Held&) = delete;
   Held& operator=(const Held&) = delete;
@@ -78,7 +78,8 @@ class CreateKeys::Held final : public Use {
   void give(std::uint32_t item, const std::string& hostname) override {
     tell_given({{item, hostname}});
   }
-  /// Tells the judges what exists already, as a judge may have joined only after it was created.
+  /// Tells the arbiters what exists already, as an arbiter may have joined only after it was
+  /// created.
   void remind() {
     KeyPlaces places;
     for (const auto& [item, container] : made) places[item] = container.host;
@@ -89,25 +90,25 @@ class CreateKeys::Held final : public Use {
   const std::string& token() const { return token_; }
   TimePoint claimed_at() const { return claimed_at_; }
   void claimed(TimePoint now) { claimed_at_ = now; }
-  bool has(const NodeId& judge) const { return judges_.contains(judge); }
-  /// A judge that does not answer may still take the claim, so it has to hear of its end, too.
-  void add(const NodeId& judge) { judges_.insert(judge); }
-  /// `answer`: what a judge remembers.
+  bool has(const NodeId& arbiter) const { return arbiters_.contains(arbiter); }
+  /// An arbiter that does not answer may still take the claim, so it has to hear of its end, too.
+  void add(const NodeId& arbiter) { arbiters_.insert(arbiter); }
+  /// `answer`: what an arbiter remembers.
   void learn(const std::string& answer) {
     const auto body = parse_json(answer);
     if (body) given.merge(key_places_in(*body));
   }
-  /// For a judge that did not grant this claim itself, as it judges in place of another, or that
-  /// has lost what it was told.
-  void tell_all_to(const NodeId& judge) {
+  /// For an arbiter that did not grant this claim itself, as it decides in place of another, or
+  /// that has lost what it was told.
+  void tell_all_to(const NodeId& arbiter) {
     const auto keys = keys_.lock();
     if (!keys || claimed_at_ == TimePoint()) return;
-    judges_.insert(judge);
+    arbiters_.insert(arbiter);
     KeyNews news;
     news.key = scoped_key_;
     news.token = token_;
     news.given = told_;
-    (*keys)->tell_now({judge}, encode_key_news(news));
+    (*keys)->tell_now({arbiter}, encode_key_news(news));
   }
 
  private:
@@ -124,21 +125,21 @@ class CreateKeys::Held final : public Use {
     if (!keys) return;
     notice["key"] = scoped_key_;
     notice["token"] = token_;
-    (*keys)->tell(std::vector<NodeId>(judges_.begin(), judges_.end()), notice);
+    (*keys)->tell(std::vector<NodeId>(arbiters_.begin(), arbiters_.end()), notice);
   }
 
   std::weak_ptr<CreateKeys*> keys_;
-  std::set<NodeId> judges_;
+  std::set<NodeId> arbiters_;
   std::string scoped_key_;
   std::string token_;
   KeyPlaces told_;
-  TimePoint claimed_at_{};  // By all judges; zero: not yet.
+  TimePoint claimed_at_{};  // By all arbiters; zero: not yet.
 };
 
 CreateKeys::CreateKeys(Herd& herd, docker_client::Docker& docker)
     : herd_(herd),
       docker_(docker),
-      judge_(herd),
+      arbiter_(herd),
       started_(herd.clock.now()),
       settled_at_(started_ + acquaintance) {
   herd.events.peer_joined.connect(std::bind_front(&CreateKeys::on_joined, this));
@@ -148,9 +149,9 @@ CreateKeys::CreateKeys(Herd& herd, docker_client::Docker& docker)
   herd.events.on_notice(topic_key, std::bind_front(&CreateKeys::noted, this));
 }
 
-// --- as the node that was asked ------------------------------------------------------------------
+// --- as the host that was asked ------------------------------------------------------------------
 
-/// Agents that joined a moment ago: others may not know yet that they judge.
+/// Agents that joined a moment ago: others may not know yet that they decide.
 std::set<NodeId> CreateKeys::newcomers() const {
   std::set<NodeId> young;
   for (const auto& [node, joined] : joined_) {
@@ -159,15 +160,15 @@ std::set<NodeId> CreateKeys::newcomers() const {
   return young;
 }
 
-/// Asks one judge. False when that agent knows no keys, as in older releases.
-asio::awaitable<Result<bool>> CreateKeys::claim_of(NodeId judge, std::shared_ptr<Held> held) {
-  ClaimKeyVerb verb;
-  verb.key = held->scoped_key();
-  verb.token = held->token();
-  held->add(judge);
-  const TimePoint deadline = herd_.clock.now() + limits::judge_answers_in;
-  const auto answer =
-      co_await herd_.bus.request(judge, encode_verb(verb), deadline, true, bus::Lane::control);
+/// Asks one arbiter. False when that agent knows no keys, as in older releases.
+asio::awaitable<Result<bool>> CreateKeys::claim_of(NodeId arbiter, std::shared_ptr<Held> held) {
+  ClaimKeyAction action;
+  action.key = held->scoped_key();
+  action.token = held->token();
+  held->add(arbiter);
+  const TimePoint deadline = herd_.clock.now() + limits::arbiter_answers_in;
+  const auto answer = co_await herd_.bus.request(arbiter, encode_action(action), deadline, true,
+                                                 bus::Lane::control);
   if (!answer) co_return unknown_use();
   if (answer->status == 409) {
     co_return refused(409,
@@ -181,23 +182,23 @@ asio::awaitable<Result<bool>> CreateKeys::claim_of(NodeId judge, std::shared_ptr
   co_return true;
 }
 
-/// Asks the judges one after the other, so that of two simultaneous requests the first judge lets
-/// only one pass. Both have to answer: perhaps only the silent one remembers, or has let pass,
+/// Asks the arbiters one after the other, so that of two simultaneous requests the first arbiter
+/// lets only one pass. Both have to answer: perhaps only the silent one remembers, or has let pass,
 /// another request.
 asio::awaitable<Result<void>> CreateKeys::claim(std::shared_ptr<Held> held) {
   std::map<NodeId, bool> asked;  // Whether it knows of keys.
   std::vector<std::vector<NodeId>> ranks;
-  ranks.push_back(key_judges(herd_, held->scoped_key()));
-  ranks.push_back(key_judges(herd_, held->scoped_key(), newcomers()));
+  ranks.push_back(key_arbiters(herd_, held->scoped_key()));
+  ranks.push_back(key_arbiters(herd_, held->scoped_key(), newcomers()));
   for (const std::vector<NodeId>& ranked : ranks) {
-    std::size_t needed = judges_of_a_key;
-    for (const NodeId& judge : ranked) {
+    std::size_t needed = arbiters_of_a_key;
+    for (const NodeId& arbiter : ranked) {
       if (needed == 0) break;
-      auto known = asked.find(judge);
+      auto known = asked.find(arbiter);
       if (known == asked.end()) {
-        const auto passed = co_await claim_of(judge, held);
+        const auto passed = co_await claim_of(arbiter, held);
         if (!passed) co_return passed.error();
-        known = asked.emplace(judge, *passed).first;
+        known = asked.emplace(arbiter, *passed).first;
       }
       if (known->second) --needed;
     }
@@ -207,8 +208,8 @@ asio::awaitable<Result<void>> CreateKeys::claim(std::shared_ptr<Held> held) {
 }
 
 /// Claims the key, and tries again for a while when it is refused. A client may repeat its request
-/// at once through another node, before the judges have heard that the first one has ended. And a
-/// judge that is silent is soon lost, so that another judges.
+/// at once through another host, before the arbiters have heard that the first one has ended. And
+/// an arbiter that is silent is soon lost, so that another decides.
 asio::awaitable<Result<std::shared_ptr<CreateKeys::Held>>> CreateKeys::claim_at_rest(
     std::string key) {
   const TimePoint limit = herd_.clock.now() + longest_unrest;
@@ -256,9 +257,9 @@ asio::awaitable<Result<std::shared_ptr<CreateKeys::Use>>> CreateKeys::begin(
 }
 
 asio::awaitable<Result<void>> CreateKeys::find_made(std::shared_ptr<Use> use) {
-  FindKeyVerb verb;
-  verb.key = use->key;
-  verb.user = use->user;
+  FindKeyAction action;
+  action.key = use->key;
+  action.user = use->user;
   std::vector<NodeId> nodes;
   std::map<NodeId, std::string> hosts;
   for (const auto& [node, status] : herd_.nodes.nodes()) {
@@ -266,7 +267,7 @@ asio::awaitable<Result<void>> CreateKeys::find_made(std::shared_ptr<Use> use) {
     hosts.emplace(node, status.hostname);
   }
   const TimePoint deadline = herd_.clock.now() + herd_.settings.task_timeout;
-  const auto answers = co_await herd_.bus.gather(std::move(nodes), encode_verb(verb), deadline,
+  const auto answers = co_await herd_.bus.gather(std::move(nodes), encode_action(action), deadline,
                                                  true, bus::Lane::control);
   std::vector<std::string> silent;
   for (const bus::GatheredReply& answer : answers) {
@@ -281,7 +282,7 @@ asio::awaitable<Result<void>> CreateKeys::find_made(std::shared_ptr<Use> use) {
     if (!taken) co_return taken;
   }
   for (const auto& [item, container] : use->made) use->given.erase(item);
-  co_return judge_silence(*use, silent);
+  co_return arbiter_silence(*use, silent);
 }
 
 /// `place`: where it was found.
@@ -312,8 +313,8 @@ Result<void> CreateKeys::take_found(Use& use, const KeyedContainer& place,
 }
 
 /// Fails when a container was given to a host that is lost or does not answer: it may be there.
-Result<void> CreateKeys::judge_silence(const Use& use,
-                                       const std::vector<std::string>& silent) const {
+Result<void> CreateKeys::arbiter_silence(const Use& use,
+                                         const std::vector<std::string>& silent) const {
   for (const auto& [item, host] : use.given) {
     const bool is_here = !herd_.nodes.named(host).empty();
     const bool answers = std::find(silent.begin(), silent.end(), host) == silent.end();
@@ -326,41 +327,41 @@ Result<void> CreateKeys::judge_silence(const Use& use,
   return {};
 }
 
-void CreateKeys::tell(const std::vector<NodeId>& judges, const json& notice) {
+void CreateKeys::tell(const std::vector<NodeId>& arbiters, const json& notice) {
   const std::string text = dump_json(notice);
-  tell_now(judges, text);
+  tell_now(arbiters, text);
   if (notice.contains("ended") && !herd_.stopping) {
-    herd_.tasks.spawn("end of a key", say_again(judges, text));
+    herd_.tasks.spawn("end of a key", say_again(arbiters, text));
   }
 }
 
-void CreateKeys::tell_now(const std::vector<NodeId>& judges, const std::string& text) {
-  for (const NodeId& judge : judges) {
-    if (judge != herd_.self()) {
-      herd_.bus.notify(judge, std::string(topic_key), text);
-    } else if (const auto taken = noted(judge, text); !taken) {
+void CreateKeys::tell_now(const std::vector<NodeId>& arbiters, const std::string& text) {
+  for (const NodeId& arbiter : arbiters) {
+    if (arbiter != herd_.self()) {
+      herd_.bus.notify(arbiter, std::string(topic_key), text);
+    } else if (const auto taken = noted(arbiter, text); !taken) {
       herd_.log->debug("news of a key not understood error={}", taken.error().message);
     }
   }
 }
 
-/// Repeats the notice, as it may be lost with its connection, and a judge that does not hear of the
-/// end refuses repeated requests.
-asio::awaitable<void> CreateKeys::say_again(std::vector<NodeId> judges, std::string text) {
+/// Repeats the notice, as it may be lost with its connection, and an arbiter that does not hear of
+/// the end refuses repeated requests.
+asio::awaitable<void> CreateKeys::say_again(std::vector<NodeId> arbiters, std::string text) {
   for (const std::chrono::seconds later : {std::chrono::seconds(1), std::chrono::seconds(5)}) {
     co_await herd_.clock.sleep_for(later);
-    tell_now(judges, text);
+    tell_now(arbiters, text);
   }
 }
 
 void CreateKeys::on_joined(const NodeId& peer) {
   joined_[peer] = herd_.clock.now();
-  judge_.tell(peer);
-  tell_new_judges();
+  arbiter_.tell(peer);
+  tell_new_arbiters();
 }
 
 void CreateKeys::tell_again(const NodeId& peer) {
-  judge_.tell(peer);
+  arbiter_.tell(peer);
   for (const auto& [token, held] : live_) {
     if (held->has(peer)) held->tell_all_to(peer);
   }
@@ -374,25 +375,26 @@ void CreateKeys::on_lost(const NodeId& peer, bool said_goodbye) {
                            joined->second - started_ >= fleeting;
   if (joined != joined_.end()) joined_.erase(joined);
   if (!said_goodbye && !was_passing) settled_at_ = std::max(settled_at_, now + acquaintance);
-  judge_.on_lost(peer);
-  tell_new_judges();
+  arbiter_.on_lost(peer);
+  tell_new_arbiters();
 }
 
-/// Tells new judges of all claims that are held here, however many judges have gone meanwhile.
-void CreateKeys::tell_new_judges() {
+/// Tells new arbiters of all claims that are held here, however many arbiters have gone meanwhile.
+void CreateKeys::tell_new_arbiters() {
   for (const auto& [token, held] : live_) {
-    std::vector<NodeId> judges = key_judges(herd_, held->scoped_key());
-    if (judges.size() > judges_of_a_key) judges.resize(judges_of_a_key);
-    for (const NodeId& judge : judges) {
-      if (!held->has(judge)) held->tell_all_to(judge);
+    std::vector<NodeId> arbiters = key_arbiters(herd_, held->scoped_key());
+    if (arbiters.size() > arbiters_of_a_key) arbiters.resize(arbiters_of_a_key);
+    for (const NodeId& arbiter : arbiters) {
+      if (!held->has(arbiter)) held->tell_all_to(arbiter);
     }
   }
 }
 
-// --- as any node ---------------------------------------------------------------------------------
+// --- as any host ---------------------------------------------------------------------------------
 
-asio::awaitable<VerbReply> CreateKeys::find(FindKeyVerb verb, TimePoint deadline) {
-  const std::string filters = dump_json(json{{"label", {std::string(key_label) + "=" + verb.key}}});
+asio::awaitable<ActionReply> CreateKeys::find(FindKeyAction action, TimePoint deadline) {
+  const std::string filters =
+      dump_json(json{{"label", {std::string(key_label) + "=" + action.key}}});
   auto request = docker_client::list_containers_request(true, filters, deadline);
   const auto response = co_await docker_.call(std::move(request));
   if (!response) co_return http_api::error_reply(response.error());
@@ -405,16 +407,17 @@ asio::awaitable<VerbReply> CreateKeys::find(FindKeyVerb verb, TimePoint deadline
     // An image may bring these labels, but not the owner's.
     const auto owner = summary.labels.find(std::string(trust::owner_label));
     const bool is_his =
-        verb.user.empty() || (owner != summary.labels.end() && owner->second == verb.user);
+        action.user.empty() || (owner != summary.labels.end() && owner->second == action.user);
     const bool retired =
         !summary.names.empty() && summary.names.front().find(retired_mark) != std::string::npos;
-    if (!mark || mark->key != verb.key || mark->user != verb.user || !is_his || retired) continue;
+    if (!mark || mark->key != action.key || mark->user != action.user || !is_his || retired)
+      continue;
     found.push_back(json{{"id", summary.id},
                          {"item", mark->item},
                          {"request", mark->request},
                          {"begun", summary.state != "created"}});
   }
-  co_return VerbReply(200, dump_json(json{{"found", std::move(found)}}));
+  co_return ActionReply(200, dump_json(json{{"found", std::move(found)}}));
 }
 
 }  // namespace dockherd::agent

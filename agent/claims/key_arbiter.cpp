@@ -19,18 +19,18 @@ constexpr std::chrono::seconds may_be_back{3};
 
 }  // namespace
 
-std::vector<NodeId> key_judges(const Herd& herd, const std::string& key,
-                               const std::set<NodeId>& left_out) {
-  return judges_of(herd, "key " + key, left_out);
+std::vector<NodeId> key_arbiters(const Herd& herd, const std::string& key,
+                                 const std::set<NodeId>& left_out) {
+  return arbiters_of(herd, "key " + key, left_out);
 }
 
-bool KeyJudge::is_judge(const std::string& key, const NodeId& node) const {
-  return is_judge_of(herd_, "key " + key, node, judges_of_a_key);
+bool KeyArbiter::is_arbiter(const std::string& key, const NodeId& node) const {
+  return is_arbiter_of(herd_, "key " + key, node, arbiters_of_a_key);
 }
 
 /// Forgets what has expired, and if there are still too many the one that expires next. False when
 /// all others are in use.
-bool KeyJudge::make_room() {
+bool KeyArbiter::make_room() {
   const TimePoint now = herd_.clock.now();
   std::erase_if(entries_, [now](const auto& entry) {
     const Entry& of_key = entry.second;
@@ -47,20 +47,20 @@ bool KeyJudge::make_room() {
   return true;
 }
 
-VerbReply KeyJudge::judge(const NodeId& from, const ClaimKeyVerb& verb) {
-  if (!entries_.contains(verb.key) && !make_room()) {
+ActionReply KeyArbiter::decide(const NodeId& from, const ClaimKeyAction& action) {
+  if (!entries_.contains(action.key) && !make_room()) {
     return http_api::error_reply(Error(errc::busy, "too many creates with keys are under way"));
   }
-  Entry& entry = entries_[verb.key];
+  Entry& entry = entries_[action.key];
   const TimePoint now = herd_.clock.now();
   // A claim whose lease is over does not count: the notice of its end may have been lost.
-  if (!entry.token.empty() && now < entry.lease && entry.token != verb.token) {
+  if (!entry.token.empty() && now < entry.lease && entry.token != action.token) {
     Error under_way(errc::docker_refused, "a create with this key is under way");
     under_way.docker_status = 409;
     return http_api::error_reply(under_way);
   }
   entry.from = from;
-  entry.token = verb.token;
+  entry.token = action.token;
   entry.lease = now + longest_request;
   if (entry.until <= now) entry.given.clear();
   json given = json::object();
@@ -68,14 +68,14 @@ VerbReply KeyJudge::judge(const NodeId& from, const ClaimKeyVerb& verb) {
   return {200, dump_json(json{{"given", std::move(given)}})};
 }
 
-Result<void> KeyJudge::noted(const NodeId& from, const std::string& notice) {
+Result<void> KeyArbiter::noted(const NodeId& from, const std::string& notice) {
   auto news = decode_key_news(notice);
   if (!news) return news.error();
   if (!news->token) return remember(news->key, std::move(news->given));
   auto entry = entries_.find(news->key);
   const bool is_free = entry == entries_.end() || entry->second.token.empty();
   if (is_free) {
-    // An agent that judges in place of a lost one hears of running requests like this.
+    // An agent that decides in place of a lost one hears of running requests like this.
     if (news->ended || (entry == entries_.end() && !make_room())) return {};
     entry = entries_.try_emplace(news->key).first;
     entry->second.from = from;
@@ -100,7 +100,7 @@ Result<void> KeyJudge::noted(const NodeId& from, const std::string& notice) {
   return {};
 }
 
-Result<void> KeyJudge::remember(const std::string& key, KeyPlaces places) {
+Result<void> KeyArbiter::remember(const std::string& key, KeyPlaces places) {
   if (!entries_.contains(key) && !make_room()) return {};
   Entry& entry = entries_[key];
   entry.given.merge(places);
@@ -108,31 +108,31 @@ Result<void> KeyJudge::remember(const std::string& key, KeyPlaces places) {
   return {};
 }
 
-void KeyJudge::hand_on(const std::string& key, const Entry& entry, const NodeId& judge) {
-  if (judge == herd_.self() || entry.given.empty() || herd_.clock.now() >= entry.until) return;
+void KeyArbiter::hand_on(const std::string& key, const Entry& entry, const NodeId& arbiter) {
+  if (arbiter == herd_.self() || entry.given.empty() || herd_.clock.now() >= entry.until) return;
   KeyNews news;
   news.key = key;
   news.given = entry.given;
-  herd_.bus.notify(judge, std::string(topic_key), encode_key_news(news));
+  herd_.bus.notify(arbiter, std::string(topic_key), encode_key_news(news));
 }
 
-void KeyJudge::tell(const NodeId& peer) {
+void KeyArbiter::tell(const NodeId& peer) {
   for (auto& [key, entry] : entries_) {
     if (entry.from == peer) entry.lease = herd_.clock.now() + longest_request;
-    if (is_judge(key, peer)) hand_on(key, entry, peer);
+    if (is_arbiter(key, peer)) hand_on(key, entry, peer);
   }
 }
 
-/// Passes on what this judge knows when the other judge of a key is lost. The new judge may have
-/// been there all the time, and so was not told when it joined. Without this, nobody would know
-/// once both judges have been lost, one after the other.
-void KeyJudge::on_lost(const NodeId& peer) {
+/// Passes on what this arbiter knows when the other arbiter of a key is lost. The new arbiter may
+/// have been there all the time, and so was not told when it joined. Without this, nobody would
+/// know once both arbiters have been lost, one after the other.
+void KeyArbiter::on_lost(const NodeId& peer) {
   for (auto& [key, entry] : entries_) {
     if (entry.from == peer) entry.lease = std::min(entry.lease, herd_.clock.now() + may_be_back);
-    if (entry.given.empty() || !is_judge(key, peer)) continue;
-    std::vector<NodeId> judges = key_judges(herd_, key);
-    if (judges.size() > judges_of_a_key) judges.resize(judges_of_a_key);
-    for (const NodeId& judge : judges) hand_on(key, entry, judge);
+    if (entry.given.empty() || !is_arbiter(key, peer)) continue;
+    std::vector<NodeId> arbiters = key_arbiters(herd_, key);
+    if (arbiters.size() > arbiters_of_a_key) arbiters.resize(arbiters_of_a_key);
+    for (const NodeId& arbiter : arbiters) hand_on(key, entry, arbiter);
   }
 }
 

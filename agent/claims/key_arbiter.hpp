@@ -1,4 +1,4 @@
-// Who judges the keys of creates, and what a judge remembers of them. See create_keys.
+// Who decides the keys of creates, and what an arbiter remembers of them. See create_keys.
 #pragma once
 
 #include <map>
@@ -14,31 +14,31 @@
 
 namespace dockherd::agent {
 
-/// Notice to a judge of a key: {"key","token"} and "given" (host by item, empty where it certainly
-/// was not made), or "ended": true. Without "token": what another judge remembers.
+/// Notice to an arbiter of a key: {"key","token"} and "given" (host by item, empty where it
+/// certainly was not created), or "ended": true. Without "token": what another arbiter remembers.
 inline constexpr std::string_view topic_key = "create-key";
 
-/// How many judges have to let a request pass.
-inline constexpr std::size_t judges_of_a_key = 2;
+/// How many arbiters have to let a request pass.
+inline constexpr std::size_t arbiters_of_a_key = 2;
 
-/// All agents but those left out, in the order in which they judge this key.
-std::vector<NodeId> key_judges(const Herd& herd, const std::string& key,
-                               const std::set<NodeId>& left_out = {});
+/// All agents but those left out, in the order in which they decide this key.
+std::vector<NodeId> key_arbiters(const Herd& herd, const std::string& key,
+                                 const std::set<NodeId>& left_out = {});
 
 /// Purpose: one of the two agents that let only one request under a key go on at a time, and that
 /// know for an hour to which host each container was given. Bounded by limits::create_keys.
 /// Owned by CreateKeys. One thread only.
-class KeyJudge {
+class KeyArbiter {
  public:
-  explicit KeyJudge(Herd& herd) : herd_(herd) {}
+  explicit KeyArbiter(Herd& herd) : herd_(herd) {}
 
   /// Lets a request pass, or answers 409 while another goes on.
-  VerbReply judge(const NodeId& from, const ClaimKeyVerb& verb);
+  ActionReply decide(const NodeId& from, const ClaimKeyAction& action);
   Result<void> noted(const NodeId& from, const std::string& notice);
   /// An agent has joined, or has lost what it was told: tells it what is known here of the keys
-  /// that it judges.
+  /// that it decides.
   void tell(const NodeId& peer);
-  /// An agent is gone: tells those that judge in its place what is known here.
+  /// An agent is gone: tells those that decide in its place what is known here.
   void on_lost(const NodeId& peer);
 
  private:
@@ -50,9 +50,9 @@ class KeyJudge {
     TimePoint lease;  ///< The request counts as running until then; its notices extend this.
   };
 
-  bool is_judge(const std::string& key, const NodeId& node) const;
+  bool is_arbiter(const std::string& key, const NodeId& node) const;
   Result<void> remember(const std::string& key, KeyPlaces places);
-  void hand_on(const std::string& key, const Entry& entry, const NodeId& judge);
+  void hand_on(const std::string& key, const Entry& entry, const NodeId& arbiter);
   bool make_room();
 
   Herd& herd_;

@@ -17,9 +17,9 @@ namespace {
 
 /// How long a used name stays claimed: the owner's notice of the new container is on its way.
 constexpr std::chrono::seconds until_heard_of{5};
-/// The judge may hear of a removal later than the node that is asked for the name again.
+/// The arbiter may hear of a removal later than the host that is asked for the name again.
 constexpr std::chrono::milliseconds removal_is_heard_in{500};
-constexpr std::chrono::milliseconds ask_judge_again{20};
+constexpr std::chrono::milliseconds ask_arbiter_again{20};
 constexpr const char* being_created = "a container that is being created";
 /// A name with fewer hexadecimal digits is the beginning of an id only by chance.
 constexpr std::size_t fewest_id_digits = 6;
@@ -35,16 +35,16 @@ Error conflict(const std::string& name, const std::string& by) {
 
 }  // namespace
 
-/// Tells the judge how the claim ended, in every case.
+/// Tells the arbiter how the claim ended, in every case.
 class NameClaims::Held final : public Ticket {
  public:
-  Held(std::weak_ptr<NameClaims*> claims, NodeId judge, std::string name, std::string token)
+  Held(std::weak_ptr<NameClaims*> claims, NodeId arbiter, std::string name, std::string token)
       : claims_(std::move(claims)),
-        judge_(judge),
+        arbiter_(arbiter),
         name_(std::move(name)),
         token_(std::move(token)) {}
   ~Held() override {
-    if (const auto claims = claims_.lock()) (*claims)->release(judge_, name_, token_, used_);
+    if (const auto claims = claims_.lock()) (*claims)->release(arbiter_, name_, token_, used_);
   }
   Held(const Held&) = delete;
   Held& operator=(const Held&) = delete;
@@ -53,7 +53,7 @@ class NameClaims::Held final : public Ticket {
 
  private:
   std::weak_ptr<NameClaims*> claims_;
-  NodeId judge_;
+  NodeId arbiter_;
   std::string name_;
   std::string token_;
   bool used_ = false;
@@ -85,38 +85,39 @@ asio::awaitable<Result<std::shared_ptr<NameClaims::Ticket>>> NameClaims::claim(s
   if (lost == LostHosts::keep_names) {
     if (const auto error = taken_by_lost_host(name)) co_return *error;
   }
-  ClaimNameVerb verb;
-  verb.name = name;
-  verb.token = random_token(herd_.random);
+  ClaimNameAction action;
+  action.name = name;
+  action.token = random_token(herd_.random);
   const TimePoint heard_by = herd_.clock.now() + removal_is_heard_in;
   Verdict verdict;
   for (;;) {
-    JudgeRequest request(name, encode_verb(verb), limits::judge_answers_in);
-    verdict = co_await ask_judge(herd_, std::move(request));
+    ArbiterRequest request(name, encode_action(action), limits::arbiter_answers_in);
+    verdict = co_await ask_arbiter(herd_, std::move(request));
     if (!verdict.reply || verdict.reply->status != 409) break;
     Error refused = conflict(name, being_created);
     const auto body = parse_json(verdict.reply->body);
     if (body && body->is_object() && body->contains("error") && (*body)["error"].is_string()) {
       refused.message = (*body)["error"].get<std::string>();
     }
-    // This node knows of no container with the name: perhaps it has heard of a removal first.
+    // This host knows of no container with the name: perhaps it has heard of a removal first.
     const bool is_certain = body && member_at(*body, {"is_claimed"}) == true;
     if (is_certain || taken(name) || herd_.clock.now() >= heard_by) co_return refused;
-    co_await herd_.clock.sleep_for(ask_judge_again);
+    co_await herd_.clock.sleep_for(ask_arbiter_again);
   }
-  // Without an answer from a judge, this node decides by what it knows, as in a split herd.
-  std::shared_ptr<Ticket> ticket = std::make_shared<Held>(alive_, verdict.judge, name, verb.token);
+  // Without an answer from an arbiter, this host decides by what it knows, as in a split herd.
+  std::shared_ptr<Ticket> ticket =
+      std::make_shared<Held>(alive_, verdict.arbiter, name, action.token);
   co_return ticket;
 }
 
-VerbReply NameClaims::judge(const ClaimNameVerb& verb) {
+ActionReply NameClaims::decide(const ClaimNameAction& action) {
   const TimePoint now = herd_.clock.now();
   std::erase_if(claims_, [now](const auto& claim) { return claim.second.until <= now; });
-  if (const auto error = taken(verb.name)) return http_api::error_reply(*error);
+  if (const auto error = taken(action.name)) return http_api::error_reply(*error);
   const auto [claim, free] =
-      claims_.try_emplace(verb.name, Claim{verb.token, now + limits::longest_create});
-  if (!free && claim->second.token != verb.token) {
-    VerbReply reply = http_api::error_reply(conflict(verb.name, being_created));
+      claims_.try_emplace(action.name, Claim{action.token, now + limits::longest_create});
+  if (!free && claim->second.token != action.token) {
+    ActionReply reply = http_api::error_reply(conflict(action.name, being_created));
     json body = *parse_json(reply.body);
     body["is_claimed"] = true;
     reply.body = dump_json(body);
@@ -125,9 +126,9 @@ VerbReply NameClaims::judge(const ClaimNameVerb& verb) {
   return {200, "{}"};
 }
 
-void NameClaims::release(const NodeId& judge, const std::string& name, const std::string& token,
+void NameClaims::release(const NodeId& arbiter, const std::string& name, const std::string& token,
                          bool used) {
-  if (judge == herd_.self()) {
+  if (arbiter == herd_.self()) {
     end_claim(name, token, used);
     return;
   }
@@ -135,7 +136,7 @@ void NameClaims::release(const NodeId& judge, const std::string& name, const std
   released.name = name;
   released.token = token;
   released.used = used;
-  herd_.bus.notify(judge, std::string(topic_name_released), encode_released_name(released));
+  herd_.bus.notify(arbiter, std::string(topic_name_released), encode_released_name(released));
 }
 
 void NameClaims::end_claim(const std::string& name, const std::string& token, bool used) {

@@ -1,5 +1,5 @@
-// Container names are unique over the herd, also when two nodes are asked for one at the same
-// moment: before a create or a rename, a node asks the agent that judges this name (see judges).
+// Container names are unique over the herd, also when two hosts are asked for one at the same
+// moment: before a create or a rename, a host asks the agent that is the arbiter of this name.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -14,7 +14,7 @@
 
 namespace dockherd::agent {
 
-/// Notice to the judge of a name: {"name", "token", "used"}.
+/// Notice to the arbiter of a name: {"name", "token", "used"}.
 inline constexpr std::string_view topic_name_released = "name-released";
 
 /// Owned by Node. One thread only.
@@ -38,9 +38,9 @@ class NameClaims {
   asio::awaitable<Result<std::shared_ptr<Ticket>>> claim(std::string name,
                                                          LostHosts lost = LostHosts::keep_names);
 
-  /// As the judge: 200, or 409 with Docker's message.
-  VerbReply judge(const ClaimNameVerb& verb);
-  /// As the judge: takes the notice that a claim has ended.
+  /// As the arbiter: 200, or 409 with Docker's message.
+  ActionReply decide(const ClaimNameAction& action);
+  /// As the arbiter: takes the notice that a claim has ended.
   Result<void> released(const std::string& notice);
 
  private:
@@ -50,7 +50,7 @@ class NameClaims {
   };
   class Held;
 
-  void release(const NodeId& judge, const std::string& name, const std::string& token, bool used);
+  void release(const NodeId& arbiter, const std::string& name, const std::string& token, bool used);
   void end_claim(const std::string& name, const std::string& token, bool used);
   std::optional<Error> taken(const std::string& name) const;
   std::optional<Error> taken_by_lost_host(const std::string& name) const;

@@ -92,14 +92,17 @@ std::string sentence_in(const std::string& body) {
 
 }  // namespace
 
-/// Tells the judge when it ends.
-class QuotaJudge::Held final : public Grant {
+/// Tells the arbiter when it ends.
+class QuotaArbiter::Held final : public Grant {
  public:
-  Held(std::weak_ptr<QuotaJudge*> judge, NodeId node, std::string user, std::string token)
-      : judge_(std::move(judge)), node_(node), user_(std::move(user)), token_(std::move(token)) {}
+  Held(std::weak_ptr<QuotaArbiter*> arbiter, NodeId node, std::string user, std::string token)
+      : arbiter_(std::move(arbiter)),
+        node_(node),
+        user_(std::move(user)),
+        token_(std::move(token)) {}
   ~Held() override {
-    const auto judge = judge_.lock();
-    if (judge && !in_doubt_) (*judge)->release(node_, user_, token_);
+    const auto arbiter = arbiter_.lock();
+    if (arbiter && !in_doubt_) (*arbiter)->release(node_, user_, token_);
   }
   Held(const Held&) = delete;
   Held& operator=(const Held&) = delete;
@@ -107,14 +110,14 @@ class QuotaJudge::Held final : public Grant {
   void in_doubt() override { in_doubt_ = true; }
 
  private:
-  std::weak_ptr<QuotaJudge*> judge_;
+  std::weak_ptr<QuotaArbiter*> arbiter_;
   NodeId node_;
   std::string user_;
   std::string token_;
   bool in_doubt_ = false;
 };
 
-asio::awaitable<Result<std::shared_ptr<QuotaJudge::Grant>>> QuotaJudge::claim(
+asio::awaitable<Result<std::shared_ptr<QuotaArbiter::Grant>>> QuotaArbiter::claim(
     trust::Principal user, const json& body, std::uint32_t instances) {
   const trust::User* rules = users_of(herd_).find(user.name);
   if (user.name.empty() || rules == nullptr || rules->quota.empty()) {
@@ -122,17 +125,17 @@ asio::awaitable<Result<std::shared_ptr<QuotaJudge::Grant>>> QuotaJudge::claim(
   }
   if (auto stated = states_what_is_counted(body, rules->quota); !stated) co_return stated.error();
   const Resources asked = usage_by(body, instances);
-  ClaimQuotaVerb verb;
-  verb.user = user.name;
-  verb.token = random_token(herd_.random);
-  verb.asked = asked;
-  JudgeRequest request("quota " + user.name, encode_verb(verb), herd_.settings.task_timeout);
+  ClaimQuotaAction action;
+  action.user = user.name;
+  action.token = random_token(herd_.random);
+  action.asked = asked;
+  ArbiterRequest request("quota " + user.name, encode_action(action), herd_.settings.task_timeout);
   request.verdicts = {200, 403, 503};
-  request.on_no_verdict = [&](const NodeId& judge) { release(judge, user.name, verb.token); };
-  const Verdict verdict = co_await ask_judge(herd_, std::move(request));
+  request.on_no_verdict = [&](const NodeId& arbiter) { release(arbiter, user.name, action.token); };
+  const Verdict verdict = co_await ask_arbiter(herd_, std::move(request));
   if (verdict.reply && verdict.reply->status == 200) {
     std::shared_ptr<Grant> grant =
-        std::make_shared<Held>(alive_, verdict.judge, user.name, verb.token);
+        std::make_shared<Held>(alive_, verdict.arbiter, user.name, action.token);
     co_return grant;
   }
   if (verdict.reply) {
@@ -144,8 +147,8 @@ asio::awaitable<Result<std::shared_ptr<QuotaJudge::Grant>>> QuotaJudge::claim(
                         " is used; nothing was made, try again");
 }
 
-asio::awaitable<Result<void>> QuotaJudge::would_grant(trust::Principal user, json body,
-                                                      std::uint32_t instances) {
+asio::awaitable<Result<void>> QuotaArbiter::would_grant(trust::Principal user, json body,
+                                                        std::uint32_t instances) {
   const trust::User* rules = users_of(herd_).find(user.name);
   if (user.name.empty() || rules == nullptr || rules->quota.empty()) co_return Result<void>();
   if (auto stated = states_what_is_counted(body, rules->quota); !stated) co_return stated.error();
@@ -153,26 +156,26 @@ asio::awaitable<Result<void>> QuotaJudge::would_grant(trust::Principal user, jso
   co_return co_await has_room(user.name, more);
 }
 
-asio::awaitable<Result<void>> QuotaJudge::has_room(std::string user, Resources more) {
+asio::awaitable<Result<void>> QuotaArbiter::has_room(std::string user, Resources more) {
   auto used = co_await usage_in_herd(user, herd_.clock.now() + herd_.settings.task_timeout);
   if (!used) co_return used.error();
   co_return weigh(user, *used, {}, more);
 }
 
-asio::awaitable<Result<void>> QuotaJudge::is_within(std::string user, trust::Quota quota) {
+asio::awaitable<Result<void>> QuotaArbiter::is_within(std::string user, trust::Quota quota) {
   const auto found = co_await usage_in_herd(user, herd_.clock.now() + herd_.settings.task_timeout);
   if (!found) co_return found.error();
   if (why_beyond(quota, Resources(), found->used).empty()) co_return Result<void>();
   co_return trust::forbidden(user + " has more than the quota permits: remove containers first");
 }
 
-asio::awaitable<Result<QuotaJudge::InHerd>> QuotaJudge::usage_in_herd(std::string user,
-                                                                      TimePoint deadline) {
-  UsageVerb verb;
-  verb.user = user;
+asio::awaitable<Result<QuotaArbiter::InHerd>> QuotaArbiter::usage_in_herd(std::string user,
+                                                                          TimePoint deadline) {
+  UsageAction action;
+  action.user = user;
   std::vector<NodeId> nodes;
   for (const auto& [node, status] : herd_.nodes.nodes()) nodes.push_back(node);
-  const auto answers = co_await herd_.bus.gather(std::move(nodes), encode_verb(verb), deadline,
+  const auto answers = co_await herd_.bus.gather(std::move(nodes), encode_action(action), deadline,
                                                  true, bus::Lane::control);
   InHerd found;
   for (const auto& answer : answers) {
@@ -196,43 +199,44 @@ asio::awaitable<Result<QuotaJudge::InHerd>> QuotaJudge::usage_in_herd(std::strin
   co_return found;
 }
 
-asio::awaitable<VerbReply> QuotaJudge::judge(ClaimQuotaVerb verb, TimePoint deadline) {
+asio::awaitable<ActionReply> QuotaArbiter::decide(ClaimQuotaAction action, TimePoint deadline) {
   const TimePoint now = herd_.clock.now();
-  std::erase_if(claims_[verb.user], [now](const auto& claim) { return claim.second.until <= now; });
-  std::map<std::string, Claim> before = claims_[verb.user];
+  std::erase_if(claims_[action.user],
+                [now](const auto& claim) { return claim.second.until <= now; });
+  std::map<std::string, Claim> before = claims_[action.user];
   Claim own;
-  own.asked = verb.asked;
+  own.asked = action.asked;
   own.until = now + limits::longest_create;
-  // Stored at once, so that other claims that are judged meanwhile count it.
-  if (before.size() < most_claims) claims_[verb.user][verb.token] = own;
-  Error refusal = unavailable("too many creates of " + verb.user + " are under way");
+  // Stored at once, so that other claims that are decided meanwhile count it.
+  if (before.size() < most_claims) claims_[action.user][action.token] = own;
+  Error refusal = unavailable("too many creates of " + action.user + " are under way");
   for (unsigned tries = 0; tries < tries_at_most && before.size() < most_claims; ++tries) {
-    const auto used = co_await usage_in_herd(verb.user, deadline - quota_poll_interval);
+    const auto used = co_await usage_in_herd(action.user, deadline - quota_poll_interval);
     if (!used) {
       refusal = used.error();
       break;
     }
-    const auto verdict = weigh(verb.user, *used, before, own.asked);
-    if (verdict) co_return VerbReply(200, "{}");
+    const auto verdict = weigh(action.user, *used, before, own.asked);
+    if (verdict) co_return ActionReply(200, "{}");
     refusal = verdict.error();
     // An earlier claim may end soon, or its end may not have been heard of yet.
     if (before.empty() || herd_.clock.now() + wait_for_others >= deadline) break;
     co_await herd_.clock.sleep_for(wait_for_others);
-    const auto& open = claims_[verb.user];
+    const auto& open = claims_[action.user];
     std::erase_if(before, [&open](const auto& claim) { return !open.contains(claim.first); });
   }
-  auto& claims = claims_[verb.user];
-  claims.erase(verb.token);
-  if (claims.empty()) claims_.erase(verb.user);
+  auto& claims = claims_[action.user];
+  claims.erase(action.token);
+  if (claims.empty()) claims_.erase(action.user);
   co_return http_api::error_reply(refusal);
 }
 
-/// Claims that were granted before the nodes were asked count even if they have ended meanwhile: a
-/// node may have answered before it counted the new container. What the nodes are creating was
-/// granted, too, but perhaps by a judge that is gone; so the larger of the two sums counts.
-Result<void> QuotaJudge::weigh(const std::string& user, const InHerd& found,
-                               const std::map<std::string, Claim>& granted,
-                               const Resources& asked) const {
+/// Claims that were granted before the hosts were asked count even if they have ended meanwhile: a
+/// host may have answered before it counted the new container. What the hosts are creating was
+/// granted, too, but perhaps by an arbiter that is gone; so the larger of the two sums counts.
+Result<void> QuotaArbiter::weigh(const std::string& user, const InHerd& found,
+                                 const std::map<std::string, Claim>& granted,
+                                 const Resources& asked) const {
   const trust::User* rules = users_of(herd_).find(user);
   if (rules == nullptr) {
     return trust::forbidden("the user " + user + " is not in the users file of " +
@@ -246,35 +250,36 @@ Result<void> QuotaJudge::weigh(const std::string& user, const InHerd& found,
   return trust::forbidden("this goes beyond the quota of " + user + ": " + why);
 }
 
-asio::awaitable<VerbReply> QuotaJudge::usage(UsageVerb verb, TimePoint deadline) {
-  auto used = reservations_.usage_of(verb.user);
+asio::awaitable<ActionReply> QuotaArbiter::usage(UsageAction action, TimePoint deadline) {
+  auto used = reservations_.usage_of(action.user);
   while (!used && herd_.clock.now() + quota_poll_interval < deadline) {
     co_await herd_.clock.sleep_for(quota_poll_interval);
-    used = reservations_.usage_of(verb.user);
+    used = reservations_.usage_of(action.user);
   }
   if (!used) {
     co_return http_api::error_reply(
         unavailable(herd_.settings.hostname + " has not counted its containers yet"));
   }
   json answer = to_json(*used);
-  answer["being_made"] = to_json(reservations_.being_made_for(verb.user));
-  co_return VerbReply(200, dump_json(answer));
+  answer["being_made"] = to_json(reservations_.being_made_for(action.user));
+  co_return ActionReply(200, dump_json(answer));
 }
 
-void QuotaJudge::release(const NodeId& judge, const std::string& user, const std::string& token) {
+void QuotaArbiter::release(const NodeId& arbiter, const std::string& user,
+                           const std::string& token) {
   ReleasedGrant grant;
   grant.user = user;
   grant.token = token;
   const std::string notice = encode_released_grant(grant);
-  if (judge == herd_.self()) {
+  if (arbiter == herd_.self()) {
     const auto done = released(notice);
     if (!done) herd_.log->error("a grant was not released error={}", done.error().message);
     return;
   }
-  herd_.bus.notify(judge, std::string(topic_quota_released), notice);
+  herd_.bus.notify(arbiter, std::string(topic_quota_released), notice);
 }
 
-Result<void> QuotaJudge::released(const std::string& notice) {
+Result<void> QuotaArbiter::released(const std::string& notice) {
   const auto released = decode_released_grant(notice);
   if (!released) return released.error();
   const auto claims = claims_.find(released->user);

@@ -1,10 +1,10 @@
-// Quotas hold over the whole herd, also when several nodes are asked for containers of one user at
-// the same moment: before a create, a node asks the one agent that judges this user. The judge asks
-// every node what the user has there, adds what it has granted and not yet heard the end of, and
-// refuses what goes beyond the quota.
+// Quotas hold over the whole herd, also when several agents are asked for containers of one user at
+// the same moment: before a create, an agent asks the one agent that is the arbiter of this user.
+// The arbiter asks every agent what the user has there, adds what it has granted and not yet heard
+// the end of, and refuses what goes beyond the quota.
 //
-// If a node of the herd does not say what the user has there, the judge refuses (503): better no
-// container than one too many. What a lost host has is not counted until it is back.
+// If an agent of the herd does not say what the user has there, the arbiter refuses (503): better
+// no container than one too many. What a lost host has is not counted until it is back.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -19,26 +19,26 @@
 
 namespace dockherd::agent {
 
-/// Notice to the judge of a user, {"user", "token"}: the containers that were granted are counted
+/// Notice to the arbiter of a user, {"user", "token"}: the containers that were granted are counted
 /// by their owner, or were not created.
 inline constexpr std::string_view topic_quota_released = "quota-released";
 
 /// Owned by Node. One thread only.
-class QuotaJudge {
+class QuotaArbiter {
  public:
-  QuotaJudge(Herd& herd, Reservations& reservations) : herd_(herd), reservations_(reservations) {
+  QuotaArbiter(Herd& herd, Reservations& reservations) : herd_(herd), reservations_(reservations) {
     herd.events.on_notice(topic_quota_released, [this](const NodeId&, const std::string& body) {
       return released(body);
     });
   }
-  QuotaJudge(const QuotaJudge&) = delete;
-  QuotaJudge& operator=(const QuotaJudge&) = delete;
+  QuotaArbiter(const QuotaArbiter&) = delete;
+  QuotaArbiter& operator=(const QuotaArbiter&) = delete;
 
   /// A granted claim. It holds as long as this object lives.
   class Grant {
    public:
     virtual ~Grant() = default;
-    /// A container may exist that is not counted yet: the judge keeps the claim for a while.
+    /// A container may exist that is not counted yet: the arbiter keeps the claim for a while.
     virtual void in_doubt() = 0;
   };
 
@@ -57,12 +57,12 @@ class QuotaJudge {
   /// Fails when the user has more than the quota already.
   asio::awaitable<Result<void>> is_within(std::string user, trust::Quota quota);
 
-  /// As the judge.
-  asio::awaitable<VerbReply> judge(ClaimQuotaVerb verb, TimePoint deadline);
+  /// As the arbiter.
+  asio::awaitable<ActionReply> decide(ClaimQuotaAction action, TimePoint deadline);
   Result<void> released(const std::string& notice);
 
-  /// As any node: what the user has here.
-  asio::awaitable<VerbReply> usage(UsageVerb verb, TimePoint deadline);
+  /// As any host: what the user has here.
+  asio::awaitable<ActionReply> usage(UsageAction action, TimePoint deadline);
 
  private:
   struct Claim {
@@ -75,7 +75,7 @@ class QuotaJudge {
   };
   class Held;
 
-  void release(const NodeId& judge, const std::string& user, const std::string& token);
+  void release(const NodeId& arbiter, const std::string& user, const std::string& token);
   Result<void> weigh(const std::string& user, const InHerd& found,
                      const std::map<std::string, Claim>& granted, const Resources& asked) const;
   asio::awaitable<Result<InHerd>> usage_in_herd(std::string user, TimePoint deadline);
@@ -83,7 +83,7 @@ class QuotaJudge {
   Herd& herd_;
   Reservations& reservations_;
   std::map<std::string, std::map<std::string, Claim>> claims_;  // User -> token -> claim.
-  std::shared_ptr<QuotaJudge*> alive_ = std::make_shared<QuotaJudge*>(this);
+  std::shared_ptr<QuotaArbiter*> alive_ = std::make_shared<QuotaArbiter*>(this);
 };
 
 }  // namespace dockherd::agent

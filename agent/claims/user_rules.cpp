@@ -9,29 +9,29 @@ namespace dockherd::agent {
 
 namespace {
 
-/// The verb's name if operators may not use it; else empty.
-std::string_view refused_to_operators(const Verb& verb) {
-  if (const auto* pool = std::get_if<PoolVerb>(&verb)) {
-    return pool->in_pool ? "register" : "unregister";
+/// The action's name if operators may not use it; else empty.
+std::string_view refused_to_operators(const Action& action) {
+  if (const auto* pool = std::get_if<CordonAction>(&action)) {
+    return pool->schedulable ? "register" : "unregister";
   }
-  if (std::holds_alternative<ForgetVerb>(verb)) return "forget";
-  const auto* move = std::get_if<MoveVerb>(&verb);
+  if (std::holds_alternative<ForgetAction>(action)) return "forget";
+  const auto* move = std::get_if<MoveAction>(&action);
   if (move != nullptr &&
-      (move->action == MoveAction::drain || move->action == MoveAction::rebalance))
-    return action_name(move->action);
+      (move->operation == MoveOperation::drain || move->operation == MoveOperation::rebalance))
+    return action_name(move->operation);
   return {};
 }
 
-std::string_view refused_to_viewers(const Verb& verb) {
-  if (std::holds_alternative<CreateVerb>(verb)) return "create-container";
-  if (const auto* act = std::get_if<ContainerVerb>(&verb)) {
-    if (act->action != ContainerAction::inspect) return action_name(act->action);
+std::string_view refused_to_viewers(const Action& action) {
+  if (std::holds_alternative<CreateAction>(action)) return "create-container";
+  if (const auto* act = std::get_if<ContainerAction>(&action)) {
+    if (act->operation != ContainerOperation::inspect) return action_name(act->operation);
   }
-  const auto* move = std::get_if<MoveVerb>(&verb);
-  if (move != nullptr && !move->lists()) return action_name(move->action);
-  if (const auto* work = std::get_if<WorkVerb>(&verb); work != nullptr && work->changes)
-    return work->action;
-  return refused_to_operators(verb);
+  const auto* move = std::get_if<MoveAction>(&action);
+  if (move != nullptr && !move->lists()) return action_name(move->operation);
+  if (const auto* work = std::get_if<WorkloadAction>(&action); work != nullptr && work->changes)
+    return work->operation;
+  return refused_to_operators(action);
 }
 
 /// Moby counts in hundredths of a CPU, and takes less than one of them for no limit.
@@ -58,10 +58,11 @@ const trust::UserBook& users_of(const Herd& herd) {
   return herd.users == nullptr ? nobody : *herd.users;
 }
 
-Result<void> may_ask(const trust::Principal& caller, const Verb& verb) {
+Result<void> may_ask(const trust::Principal& caller, const Action& action) {
   if (caller.is_admin()) return {};
-  const std::string_view refused =
-      caller.role == trust::Role::viewer ? refused_to_viewers(verb) : refused_to_operators(verb);
+  const std::string_view refused = caller.role == trust::Role::viewer
+                                       ? refused_to_viewers(action)
+                                       : refused_to_operators(action);
   if (refused.empty()) return {};
   return trust::forbidden("the role " + std::string(to_string(caller.role)) + " of " + caller.name +
                           " does not permit " + std::string(refused));

@@ -1,4 +1,4 @@
-// Which JSON verbs users may send, and which limits a create must state so that a quota can count
+// Which JSON actions users may send, and which limits a create must state so that a quota can count
 // it. Pure.
 #pragma once
 
@@ -13,12 +13,12 @@
 
 namespace dockherd::agent {
 
-/// The users that this node knows; none in a herd without a users file.
+/// The users that this host knows; none in a herd without a users file.
 const trust::UserBook& users_of(const Herd& herd);
 
-/// Fails with 403 when the caller's role does not have that verb at all. Whether the caller may use
-/// it on a certain container is decided by the container's node.
-Result<void> may_ask(const trust::Principal& caller, const Verb& verb);
+/// Fails with 403 when the caller's role does not have that action at all. Whether the caller may
+/// use it on a certain container is decided by the container's host.
+Result<void> may_ask(const trust::Principal& caller, const Action& action);
 
 /// Operators may send Docker only the header for a registry; fails for any other.
 Result<void> only_registry_headers(const std::vector<std::pair<std::string, std::string>>& headers);

@@ -9,13 +9,13 @@
 namespace dockherd::agent {
 
 /// By then a new agent has met the others, and has heard of their records.
-inline constexpr std::chrono::seconds cards_known_after{2};
+inline constexpr std::chrono::seconds records_known_after{2};
 
 /// Also the controller of the records themselves: it settles versions that are in doubt, and
 /// replaces replicas whose hosts stay away. One thread only.
-class Keeper {
+class Leader {
  public:
-  Keeper(Herd& herd, Store& store, ControlLoop& loop);
+  Leader(Herd& herd, Store& store, ControlLoop& loop);
 
   std::string host() const;
   bool is_here() const;
@@ -26,7 +26,7 @@ class Keeper {
 
   /// Whether this agent may act on that version. If not, it writes the record again, to find out
   /// whether there is a later one.
-  bool is_sure_of(const Card& card);
+  bool is_sure_of(const Record& record);
 
  private:
   void repair_records();

@@ -1,4 +1,4 @@
-// The certificates of names on the web, from a folder that people and programs like certbot write.
+// The certificates of HTTP routes, from a folder that people and programs like certbot write.
 #pragma once
 
 #include <filesystem>

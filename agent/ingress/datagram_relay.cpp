@@ -24,11 +24,12 @@ asio::awaitable<bool> readable(asio::ip::udp::socket& socket) {
 }  // namespace
 
 std::map<std::uint16_t, std::uint16_t> DatagramRelay::serve(
-    const std::map<EntryPort, std::vector<EntryTarget>>& ports, const std::set<std::string>& kept) {
+    const std::map<IngressPort, std::vector<IngressTarget>>& ports,
+    const std::set<std::string>& kept) {
   std::erase_if(ports_, [&ports, &kept](const auto& served) {
-    const auto wanted = ports.find(EntryPort{served.first, true});
+    const auto wanted = ports.find(IngressPort{served.first, true});
     const bool stays = wanted != ports.end();
-    served.second->targets = stays ? wanted->second : std::vector<EntryTarget>();
+    served.second->targets = stays ? wanted->second : std::vector<IngressTarget>();
     boost::system::error_code ignored;
     if (!stays) served.second->socket.close(ignored);
     const auto& targets = served.second->targets;
@@ -107,7 +108,7 @@ std::shared_ptr<DatagramRelay::Client> DatagramRelay::client_of(const std::share
   if (known != port->clients.end()) return known->second;
   if (port->targets.empty()) return nullptr;
   if (port->clients.size() >= most_datagram_clients) drop_idlest(*port);
-  const EntryTarget& target = port->targets[port->next++ % port->targets.size()];
+  const IngressTarget& target = port->targets[port->next++ % port->targets.size()];
   boost::system::error_code failure;
   const auto address = asio::ip::make_address(target.address, failure);
   Socket socket(tasks_.executor());

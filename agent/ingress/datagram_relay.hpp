@@ -32,7 +32,7 @@ class DatagramRelay {
   /// Serves the UDP ports among these, and no others. Returns the local port for each, where what
   /// comes for it has to be sent. The containers in `kept` keep their clients in any case.
   std::map<std::uint16_t, std::uint16_t> serve(
-      const std::map<EntryPort, std::vector<EntryTarget>>& ports,
+      const std::map<IngressPort, std::vector<IngressTarget>>& ports,
       const std::set<std::string>& kept = {});
 
  private:
@@ -40,18 +40,18 @@ class DatagramRelay {
   using Endpoint = asio::ip::udp::endpoint;
 
   struct Client {
-    Client(Socket to, EntryTarget its_target)
+    Client(Socket to, IngressTarget its_target)
         : socket(std::move(to)), target(std::move(its_target)) {}
 
     Socket socket;  ///< Connected to its container.
-    EntryTarget target;
+    IngressTarget target;
     TimePoint last_used{};
   };
   struct Port {
     explicit Port(Socket from) : socket(std::move(from)) {}
 
     Socket socket;
-    std::vector<EntryTarget> targets;
+    std::vector<IngressTarget> targets;
     std::map<Endpoint, std::shared_ptr<Client>> clients;
     std::size_t next = 0;  ///< Whose turn it is.
   };

@@ -17,7 +17,7 @@ constexpr const char* no_such_name =
     "  http-request return status 404 content-type text/plain string \"No container has this "
     "name.\\n\"";
 
-std::string map_value_of(const EntryTarget& target) {
+std::string map_value_of(const IngressTarget& target) {
   const std::string proxy = target.proxy.empty() ? "" : "_" + target.proxy;
   return target.address + "_" + std::to_string(target.port) + proxy;
 }
@@ -87,7 +87,7 @@ std::string routing(const std::string& map) {
 
 }  // namespace
 
-std::map<std::string, std::string> port_map(const EntryPlan& plan) {
+std::map<std::string, std::string> port_map(const IngressPlan& plan) {
   std::map<std::string, std::string> map;
   for (const auto& [port, targets] : plan.ports) {
     if (port.is_udp) continue;

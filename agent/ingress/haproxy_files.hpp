@@ -27,14 +27,14 @@ inline constexpr const char* certificates_directory = "certificates";
 
 /// Keys and values of the map: "8080" is "10.77.1.5_80_v2". A port of several containers has a key
 /// for each of its turns, "8080.0" to "8080.59".
-std::map<std::string, std::string> port_map(const EntryPlan& plan);
+std::map<std::string, std::string> port_map(const IngressPlan& plan);
 
 std::string ports_config(const HaproxySettings& settings);
 
 std::string web_config(const HaproxySettings& settings, const WebSlots& slots,
                        bool has_certificates, const std::set<std::string>& private_web = {});
 
-/// From names on the web to the servers in that configuration.
+/// From HTTP routes to the servers in that configuration.
 std::string web_map(const std::map<std::string, WebSlots::Slots>& routes, std::string_view kind);
 
 }  // namespace dockherd::agent

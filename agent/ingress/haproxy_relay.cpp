@@ -17,7 +17,7 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::chrono::seconds certificates_look{5};
-/// For so long a name on the web is known after its last container, which may be replaced just now.
+/// For so long an HTTP route is known after its last container, which may be replaced just now.
 constexpr std::chrono::minutes name_stays{5};
 
 bool has_ipv6() {
@@ -102,7 +102,7 @@ RelayState HaproxyRelay::state() const {
           datagram_ports_};
 }
 
-void HaproxyRelay::resume(const RelayState& before, const EntryPlan& plan,
+void HaproxyRelay::resume(const RelayState& before, const IngressPlan& plan,
                           InheritedSockets& sockets) {
   if (!make_directory()) return;
   ports_process_->adopt(before.ports_processes);
@@ -120,7 +120,7 @@ void HaproxyRelay::resume(const RelayState& before, const EntryPlan& plan,
   datagram_ports_ = datagrams_.serve(plan.ports);
 }
 
-asio::awaitable<Result<void>> HaproxyRelay::serve(EntryPlan plan) {
+asio::awaitable<Result<void>> HaproxyRelay::serve(IngressPlan plan) {
   if (auto made = make_directory(); !made) co_return made;
   keep_names(plan);
   auto ports = co_await serve_ports(plan);
@@ -132,7 +132,7 @@ asio::awaitable<Result<void>> HaproxyRelay::serve(EntryPlan plan) {
 }
 
 /// Names without containers cost little, and each change of the names a new process.
-void HaproxyRelay::keep_names(EntryPlan& plan) {
+void HaproxyRelay::keep_names(IngressPlan& plan) {
   const TimePoint now = clock_.now();
   for (const auto& [name, targets] : plan.web) names_seen_.insert_or_assign(name, now);
   std::erase_if(names_seen_, [now](const auto& seen) { return now - seen.second > name_stays; });
@@ -142,7 +142,7 @@ void HaproxyRelay::keep_names(EntryPlan& plan) {
   }
 }
 
-asio::awaitable<Result<void>> HaproxyRelay::serve_ports(const EntryPlan& plan) {
+asio::awaitable<Result<void>> HaproxyRelay::serve_ports(const IngressPlan& plan) {
   const std::string file = settings_.directory + "/" + port_map_file;
   std::map<std::string, std::string> map = port_map(plan);
   if (ports_process_->runs() && !ports_are_outdated_) {
@@ -187,12 +187,12 @@ void HaproxyRelay::copy_certificates() {
   log_->info("certificates for the web are read count={}", certificates.size() - faults.size());
 }
 
-asio::awaitable<Result<void>> HaproxyRelay::serve_web(const EntryPlan& plan) {
+asio::awaitable<Result<void>> HaproxyRelay::serve_web(const IngressPlan& plan) {
   if (plan.web.empty()) {
     web_process_->end();
     co_return Result<void>();
   }
-  const bool is_certified_anew = certificates_have_changed();
+  const bool is_certified_again = certificates_have_changed();
   const auto commands = slots_.change(plan.web, plan.own_web);
   // A name stays private while it has no containers: its next one must not be public for a moment.
   std::set<std::string> private_web = plan.private_web;
@@ -201,12 +201,12 @@ asio::awaitable<Result<void>> HaproxyRelay::serve_web(const EntryPlan& plan) {
   }
   web_is_outdated_ = web_is_outdated_ || private_web != private_web_;
   private_web_ = std::move(private_web);
-  if (commands && !is_certified_anew && !web_is_outdated_ && web_process_->runs()) {
+  if (commands && !is_certified_again && !web_is_outdated_ && web_process_->runs()) {
     if (commands->empty()) co_return Result<void>();
     const auto told = co_await web_process_->tell(*commands);
     if (told && told->find("No such") == told->npos) co_return Result<void>();
   }
-  if (is_certified_anew) copy_certificates();
+  if (is_certified_again) copy_certificates();
   const std::string maps = settings_.directory + "/";
   const bool are_written =
       trust::replace_file(maps + web_map_file, web_map(slots_.web(), "web")) &&
@@ -219,7 +219,7 @@ asio::awaitable<Result<void>> HaproxyRelay::serve_web(const EntryPlan& plan) {
 }
 
 /// A dockherd-net of an older version declines, and has no such guard.
-asio::awaitable<Result<void>> HaproxyRelay::guard(const EntryPlan& plan,
+asio::awaitable<Result<void>> HaproxyRelay::guard(const IngressPlan& plan,
                                                   net::RedirectPorts redirects) {
   net::GuardPorts request{settings_.ports_port, settings_.own_port, {}};
   if (web_process_->runs()) {  // Clients may also call these ports themselves.
@@ -244,7 +244,7 @@ asio::awaitable<Result<void>> HaproxyRelay::guard(const EntryPlan& plan,
 }
 
 /// A published port 80 is the container's; else browsers find names there.
-asio::awaitable<Result<void>> HaproxyRelay::redirect(const EntryPlan& plan) {
+asio::awaitable<Result<void>> HaproxyRelay::redirect(const IngressPlan& plan) {
   net::RedirectPorts request;
   datagram_ports_ = datagrams_.serve(plan.ports, plan.out_of_sight);
   for (const auto& [port, local] : datagram_ports_)
@@ -279,8 +279,7 @@ asio::awaitable<Result<void>> HaproxyRelay::redirect(const EntryPlan& plan) {
   if (const std::string ports = join(in_use); ports != in_use_) {
     in_use_ = ports;
     if (!ports.empty()) {
-      log_->warn("this host uses {} itself: names on the web are at port {}", ports,
-                 settings_.web_port);
+      log_->warn("this host uses {} itself: HTTP routes are at port {}", ports, settings_.web_port);
     }
   }
   if (are_too_many) {

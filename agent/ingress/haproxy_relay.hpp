@@ -1,5 +1,5 @@
-// This host's entry: HAProxy takes TCP and the web, DatagramRelay takes UDP, and dockherd-net sends
-// them what comes for published ports.
+// This host's ingress: HAProxy takes TCP and the web, DatagramRelay takes UDP, and dockherd-net
+// sends them what comes for published ports.
 #pragma once
 
 #include <filesystem>
@@ -30,7 +30,7 @@ struct RelayState {
 };
 
 /// Owned by the proxy, or by an agent without one. One thread only.
-class HaproxyRelay final : public EntryRelay {
+class HaproxyRelay final : public IngressRelay {
  public:
   /// `port`: the first of four that it uses. `certificates`: a folder; empty: no TLS. `directory`:
   /// for its files; empty: a temporary one.
@@ -38,25 +38,25 @@ class HaproxyRelay final : public EntryRelay {
                std::filesystem::path certificates, Logger log, std::string directory = "");
   ~HaproxyRelay() override;
 
-  asio::awaitable<Result<void>> serve(EntryPlan plan) override;
+  asio::awaitable<Result<void>> serve(IngressPlan plan) override;
   bool is_there() const override { return HaproxyProcess::is_installed(); }
   std::uint16_t own_port() const override { return settings_.own_port; }
 
   RelayState state() const;
   /// Goes on with the processes and sockets of `before`, which has served `plan`. Before the first
   /// serve().
-  void resume(const RelayState& before, const EntryPlan& plan, InheritedSockets& sockets);
+  void resume(const RelayState& before, const IngressPlan& plan, InheritedSockets& sockets);
 
  private:
   std::string templates() const;
-  asio::awaitable<Result<void>> guard(const EntryPlan& plan, net::RedirectPorts redirects);
+  asio::awaitable<Result<void>> guard(const IngressPlan& plan, net::RedirectPorts redirects);
   Result<void> make_directory();
-  void keep_names(EntryPlan& plan);
-  asio::awaitable<Result<void>> serve_ports(const EntryPlan& plan);
-  asio::awaitable<Result<void>> serve_web(const EntryPlan& plan);
+  void keep_names(IngressPlan& plan);
+  asio::awaitable<Result<void>> serve_ports(const IngressPlan& plan);
+  asio::awaitable<Result<void>> serve_web(const IngressPlan& plan);
   bool certificates_have_changed();
   void copy_certificates();
-  asio::awaitable<Result<void>> redirect(const EntryPlan& plan);
+  asio::awaitable<Result<void>> redirect(const IngressPlan& plan);
 
   Clock& clock_;
   LinkPort& links_;
@@ -64,7 +64,7 @@ class HaproxyRelay final : public EntryRelay {
   Logger log_;
   HaproxySettings settings_;
   DatagramRelay datagrams_;
-  std::unique_ptr<HaproxyProcess> ports_process_;  // Null until its directory is made.
+  std::unique_ptr<HaproxyProcess> ports_process_;  // Null until its directory is created.
   std::unique_ptr<HaproxyProcess> web_process_;
   std::map<std::string, std::string> port_map_;  // As HAProxy has it.
   WebSlots slots_;

@@ -13,18 +13,18 @@ enum class Fitness { ready, agent_away, not_ready };
 
 struct PortCandidate {
   Fitness fitness;
-  EntryTarget target;
+  IngressTarget target;
   std::string owner;
 };
 using Candidates = std::vector<PortCandidate>;
 
-std::vector<EntryTarget> best_of(Candidates candidates, const std::string& owner, Fitness worst) {
+std::vector<IngressTarget> best_of(Candidates candidates, const std::string& owner, Fitness worst) {
   std::erase_if(candidates, [&owner, worst](const PortCandidate& each) {
     return each.owner != owner || each.fitness > worst;
   });
   Fitness best = worst;
   for (const PortCandidate& each : candidates) best = std::min(best, each.fitness);
-  std::vector<EntryTarget> targets;
+  std::vector<IngressTarget> targets;
   for (PortCandidate& each : candidates) {
     if (each.fitness == best) targets.push_back(std::move(each.target));
   }
@@ -53,7 +53,7 @@ class Claims {
   std::map<std::string, Claim> claims_;
 };
 
-std::string port_text(const EntryPort& port) {
+std::string port_text(const IngressPort& port) {
   return (port.is_udp ? "udp:" : "tcp:") + std::to_string(port.port);
 }
 
@@ -84,8 +84,8 @@ class Planner {
     }
   }
 
-  EntryPlan plan() {
-    EntryPlan plan;
+  IngressPlan plan() {
+    IngressPlan plan;
     for (auto& [port, candidates] : ports_) {
       if (own_ports_.contains(port) || hides_names_of_others(port)) continue;
       for (const PortCandidate& each : candidates) {
@@ -121,15 +121,15 @@ class Planner {
 
  private:
   /// Copies share their clients, so one that is private makes all of them so.
-  bool has_any_of(const std::vector<EntryTarget>& targets, Exposure at_least) const {
-    return std::ranges::any_of(targets, [&](const EntryTarget& target) {
+  bool has_any_of(const std::vector<IngressTarget>& targets, Exposure at_least) const {
+    return std::ranges::any_of(targets, [&](const IngressTarget& target) {
       const auto found = restricted_.find(target.container);
       return found != restricted_.end() && found->second >= at_least;
     });
   }
 
-  /// An operator's port 80 or 443 would get the clients of names on the web that came before it.
-  bool hides_names_of_others(const EntryPort& port) const {
+  /// An operator's port 80 or 443 would get the clients of HTTP routes that came before it.
+  bool hides_names_of_others(const IngressPort& port) const {
     const std::string& owner = claims_.owner_of(port_text(port));
     if (owner.empty() || port.is_udp || (port.port != http_port && port.port != https_port))
       return false;
@@ -149,12 +149,12 @@ class Planner {
 
   void add_port(bool is_own, const ServingHost& host, const ServedContainer& container,
                 const PublishedPort& port, const std::string& direct, Fitness fitness) {
-    const EntryPort key{port.host, port.is_udp};
+    const IngressPort key{port.host, port.is_udp};
     if (is_own && port.by_daemon) {
       own_ports_.insert(key);
       return;
     }
-    EntryTarget target{container.id, direct, port.container, container.proxy};
+    IngressTarget target{container.id, direct, port.container, container.proxy};
     if (direct.empty()) target = {container.id, host.address, port.host, ""};
     if (target.address.empty()) return;
     claims_.add(port_text(key), container);
@@ -163,7 +163,7 @@ class Planner {
 
   void add_web(bool is_own, const ServingHost& host, const ServedContainer& container,
                const std::string& direct, Fitness fitness) {
-    EntryTarget target{container.id, direct, container.web_port, ""};
+    IngressTarget target{container.id, direct, container.web_port, ""};
     if (direct.empty() && !is_own) {
       target.address = host.address;
       target.port = port_at_host(container);
@@ -199,17 +199,17 @@ class Planner {
   std::map<std::string, const ServedContainer*> known_;
   std::map<std::string, Exposure> restricted_;  // Other hosts' containers.
   Claims claims_;
-  std::set<EntryPort> own_ports_;
-  std::map<EntryPort, Candidates> ports_;
+  std::set<IngressPort> own_ports_;
+  std::map<IngressPort, Candidates> ports_;
   std::map<std::string, Candidates> web_;
   std::map<std::string, Candidates> own_web_;
 };
 
 }  // namespace
 
-EntryPlan plan_entry(const ServedTable& table, const NodeId& self,
-                     const std::function<bool(const std::string& network)>& is_linked,
-                     std::uint16_t own_port) {
+IngressPlan plan_ingress(const ServedTable& table, const NodeId& self,
+                         const std::function<bool(const std::string& network)>& is_linked,
+                         std::uint16_t own_port) {
   Planner planner(self, is_linked, own_port);
   const auto own = table.hosts().find(self);
   if (own != table.hosts().end()) planner.add(self, own->second);

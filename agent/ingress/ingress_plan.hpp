@@ -1,4 +1,4 @@
-// Where a host's entry leads: from its ports, and from names on the web, to containers of all
+// Where a host's ingress leads: from its ports, and from HTTP routes, to containers of all
 // hosts. Pure.
 #pragma once
 
@@ -22,48 +22,48 @@ inline constexpr std::uint16_t https_port = 443;
 /// host. It is in Docker's default subnet, and given to no container.
 inline constexpr const char* stand_in_address = "172.17.255.254";
 
-struct EntryTarget {
+struct IngressTarget {
   std::string container;  ///< Its id.
   std::string address;    ///< IPv4.
   std::uint16_t port = 0;
   std::string proxy;  ///< The client's address is told by this version of the PROXY protocol.
 
-  bool operator==(const EntryTarget&) const = default;
+  bool operator==(const IngressTarget&) const = default;
 };
 
-struct EntryPort {
+struct IngressPort {
   std::uint16_t port = 0;
   bool is_udp = false;
 
-  auto operator<=>(const EntryPort&) const = default;
+  auto operator<=>(const IngressPort&) const = default;
 };
 
-using WebRoutes = std::map<std::string, std::vector<EntryTarget>>;  ///< By web_name().
+using WebRoutes = std::map<std::string, std::vector<IngressTarget>>;  ///< By web_name().
 
-struct EntryPlan {
+struct IngressPlan {
   /// Published ports, without those that this host's daemon publishes.
-  std::map<EntryPort, std::vector<EntryTarget>> ports;
+  std::map<IngressPort, std::vector<IngressTarget>> ports;
   WebRoutes web;
   /// Containers of this host that the other hosts' entries reach by this one only.
   WebRoutes own_web;
 
-  std::set<EntryPort> private_ports;  ///< These are served within private networks only.
+  std::set<IngressPort> private_ports;  ///< These are served within private networks only.
   std::set<std::string> private_web;
   /// For each port a container's own address and port, which rules of a firewall are about.
-  std::map<EntryPort, HostPort> inside;
+  std::map<IngressPort, HostPort> inside;
 
   /// Containers whose agents are away. They get no new clients of UDP while there are others, but
   /// keep those that they have.
   std::set<std::string> out_of_sight;
 
   bool empty() const { return ports.empty() && web.empty() && own_web.empty(); }
-  bool operator==(const EntryPlan&) const = default;
+  bool operator==(const IngressPlan&) const = default;
 };
 
 /// `is_linked`: whether this host reaches containers of others in the network. `own_port`: where
 /// the other hosts' entries take what is for the web.
-EntryPlan plan_entry(const ServedTable& table, const NodeId& self,
-                     const std::function<bool(const std::string& network)>& is_linked,
-                     std::uint16_t own_port);
+IngressPlan plan_ingress(const ServedTable& table, const NodeId& self,
+                         const std::function<bool(const std::string& network)>& is_linked,
+                         std::uint16_t own_port);
 
 }  // namespace dockherd::agent

@@ -9,13 +9,14 @@
 
 namespace dockherd::agent {
 
-class EntryRelay {
+class IngressRelay {
  public:
-  virtual ~EntryRelay() = default;
+  virtual ~IngressRelay() = default;
 
-  /// From now on this host's entry leads where the plan says. May be repeated: it also looks after
-  /// what this host itself has changed since. A failure names what does not work; the rest does.
-  virtual asio::awaitable<Result<void>> serve(EntryPlan plan) = 0;
+  /// From now on this host's ingress leads where the plan says. May be repeated: it also looks
+  /// after what this host itself has changed since. A failure names what does not work; the rest
+  /// does.
+  virtual asio::awaitable<Result<void>> serve(IngressPlan plan) = 0;
 
   /// One that outlives the agent keeps a text for the next agent, which it is given with the next
   /// plan.

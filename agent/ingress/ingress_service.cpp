@@ -25,8 +25,8 @@ constexpr std::chrono::seconds compared_again{1};
 constexpr std::chrono::seconds planned_again{5};
 constexpr std::chrono::seconds tried_again{5};
 constexpr std::chrono::milliseconds looked_again{50};
-/// A client does not wait longer for the entry than this.
-constexpr std::chrono::seconds longest_entry_wait{1};
+/// A client does not wait longer for the ingress than this.
+constexpr std::chrono::seconds longest_ingress_wait{1};
 constexpr std::chrono::milliseconds port_look{2};
 
 template <typename Protocol>
@@ -41,8 +41,8 @@ bool can_bind(const asio::any_io_executor& executor, std::uint16_t port) {
 
 }  // namespace
 
-EntryService::EntryService(Herd& herd, docker_client::Docker& docker,
-                           const NetworkService& networks, EntryRelay* relay)
+IngressService::IngressService(Herd& herd, docker_client::Docker& docker,
+                               const NetworkService& networks, IngressRelay* relay)
     : herd_(herd),
       docker_(docker),
       networks_(networks),
@@ -51,60 +51,60 @@ EntryService::EntryService(Herd& herd, docker_client::Docker& docker,
   // Hosts begin at different places.
   const std::uint64_t place = mixed(fnv1a(fnv1a_start, herd.settings.hostname));
   next_port_ = static_cast<std::uint16_t>(first_chosen + place % (last_chosen - first_chosen));
-  herd.events.container_listed.connect(std::bind_front(&EntryService::listed, this));
-  herd.events.container_removed.connect(std::bind_front(&EntryService::removed, this));
-  herd.events.peer_needs_state.connect(std::bind_front(&EntryService::tell_everything, this));
-  herd.events.checksums_due.connect(std::bind_front(&EntryService::tell_everything, this));
+  herd.events.container_listed.connect(std::bind_front(&IngressService::listed, this));
+  herd.events.container_removed.connect(std::bind_front(&IngressService::removed, this));
+  herd.events.peer_needs_state.connect(std::bind_front(&IngressService::tell_everything, this));
+  herd.events.checksums_due.connect(std::bind_front(&IngressService::tell_everything, this));
   herd.events.peer_departed.connect([this](const DepartedPeer&) { wake(); });
-  herd.events.on_notice(topic_served, std::bind_front(&EntryService::take, this));
+  herd.events.on_notice(topic_served, std::bind_front(&IngressService::take, this));
 }
 
-void EntryService::start() {
+void IngressService::start() {
   if (relay_ != nullptr) herd_.tasks.spawn("entry", run());
 }
 
-/// Without dockherd-net nothing leads what comes for a port to the entry.
-bool EntryService::has_way() const {
+/// Without dockherd-net nothing leads what comes for a port to the ingress.
+bool IngressService::has_way() const {
   const NodeStatus* own = herd_.nodes.find(herd_.self());
   return relay_ != nullptr && own != nullptr && !own->link_address.empty();
 }
 
-bool EntryService::is_open() const {
+bool IngressService::is_open() const {
   return has_way() && failure().empty();
 }
 
-std::string EntryService::failure() const {
+std::string IngressService::failure() const {
   if (!has_way()) return "";
   return relay_->is_there() ? failure_ : "haproxy is not installed";
 }
 
-void EntryService::wake() {
+void IngressService::wake() {
   ++changes_;
   wake_.try_send(boost::system::error_code());
 }
 
-asio::awaitable<void> EntryService::wait_for_wake() {
+asio::awaitable<void> IngressService::wait_for_wake() {
   co_await wake_.async_receive(asio::use_awaitable);
 }
 
-void EntryService::make_plan() {
+void IngressService::make_plan() {
   planned_ = herd_.clock.now();
   table_.update(herd_.nodes, planned_);
   const auto is_linked = [this](const std::string& name) { return networks_.is_connected(name); };
-  plan_ = plan_entry(table_, herd_.self(), is_linked, relay_->own_port());
+  plan_ = plan_ingress(table_, herd_.self(), is_linked, relay_->own_port());
   if (relay_->outlives_agent()) relay_->remember(table_.memory(herd_.self()));
 }
 
 /// The last agent's plan is being served. This one's must not lack what it has only not heard of
 /// yet.
-asio::awaitable<void> EntryService::take_over() {
+asio::awaitable<void> IngressService::take_over() {
   const std::string memory = co_await relay_->recall();
   table_.recall(memory, herd_.clock.now());
   while (!herd_.daemon_asked() || !networks_.has_tried_to_link())
     co_await herd_.clock.sleep_for(looked_again);
 }
 
-asio::awaitable<void> EntryService::run() {
+asio::awaitable<void> IngressService::run() {
   bool has_served = relay_->outlives_agent();
   if (has_served) co_await take_over();
   for (;;) {
@@ -130,13 +130,13 @@ asio::awaitable<void> EntryService::run() {
   }
 }
 
-void EntryService::tell(ServedNotice change) {
+void IngressService::tell(ServedNotice change) {
   if (!table_.apply(herd_.self(), change)) return;
   herd_.bus.notify_all(std::string(topic_served), encode_served(change));
   wake();
 }
 
-void EntryService::listed(const docker_client::ContainerSummary& container) {
+void IngressService::listed(const docker_client::ContainerSummary& container) {
   if (relay_ == nullptr) return;
   const auto asked = container.labels.find(std::string(engine_api::asked_label));
   if (asked != container.labels.end()) {
@@ -156,7 +156,7 @@ void EntryService::listed(const docker_client::ContainerSummary& container) {
   tell(std::move(change));
 }
 
-void EntryService::removed(const std::string& container) {
+void IngressService::removed(const std::string& container) {
   if (relay_ == nullptr) return;
   chosen_.erase(container);
   ServedNotice change;
@@ -164,12 +164,12 @@ void EntryService::removed(const std::string& container) {
   tell(std::move(change));
 }
 
-void EntryService::tell_everything(const NodeId& to) {
+void IngressService::tell_everything(const NodeId& to) {
   if (relay_ == nullptr) return;
   herd_.bus.notify(to, std::string(topic_served), encode_served(table_.snapshot(herd_.self())));
 }
 
-Result<void> EntryService::take(const NodeId& from, const std::string& notice) {
+Result<void> IngressService::take(const NodeId& from, const std::string& notice) {
   if (herd_.nodes.find(from) == nullptr || from == herd_.self()) {
     return Error(errc::bad_request, "served containers of a node that is not a peer");
   }
@@ -179,7 +179,7 @@ Result<void> EntryService::take(const NodeId& from, const std::string& notice) {
   return {};
 }
 
-bool EntryService::is_free(std::uint16_t port, bool is_udp) const {
+bool IngressService::is_free(std::uint16_t port, bool is_udp) const {
   const bool is_chosen = std::any_of(chosen_.begin(), chosen_.end(), [port](const auto& entry) {
     return std::find(entry.second.begin(), entry.second.end(), port) != entry.second.end();
   });
@@ -188,7 +188,7 @@ bool EntryService::is_free(std::uint16_t port, bool is_udp) const {
   return is_udp ? can_bind<asio::ip::udp>(executor, port) : can_bind<asio::ip::tcp>(executor, port);
 }
 
-std::optional<std::uint16_t> EntryService::choose_port(bool is_udp) {
+std::optional<std::uint16_t> IngressService::choose_port(bool is_udp) {
   for (int tried = first_chosen; tried <= last_chosen; ++tried) {
     const std::uint16_t port = next_port_;
     next_port_ = port == last_chosen ? first_chosen : static_cast<std::uint16_t>(port + 1);
@@ -197,7 +197,7 @@ std::optional<std::uint16_t> EntryService::choose_port(bool is_udp) {
   return std::nullopt;
 }
 
-bool EntryService::will_serve(const json& body) {
+bool IngressService::will_serve(const json& body) {
   const json* host_config = engine_api::object_in(&body, "HostConfig");
   const json* ports = engine_api::object_in(host_config, "PortBindings");
   const json* labels = engine_api::object_in(&body, "Labels");
@@ -205,9 +205,9 @@ bool EntryService::will_serve(const json& body) {
   return has_web_name || (ports != nullptr && !ports->empty());
 }
 
-asio::awaitable<void> EntryService::wait_for(std::string container) {
+asio::awaitable<void> IngressService::wait_for(std::string container) {
   if (!is_open() || !expected_.contains(container)) co_return;
-  const TimePoint deadline = herd_.clock.now() + longest_entry_wait;
+  const TimePoint deadline = herd_.clock.now() + longest_ingress_wait;
   std::optional<std::uint64_t> change;  // With which it was heard of.
   while (herd_.clock.now() < deadline && (!change || served_ < *change)) {
     if (!change && table_.has(container)) change = changes_;
@@ -215,7 +215,7 @@ asio::awaitable<void> EntryService::wait_for(std::string container) {
   }
 }
 
-asio::awaitable<void> EntryService::prepare(json& body) {
+asio::awaitable<void> IngressService::prepare(json& body) {
   if (!is_open()) co_return;
   if (engine_api::leaves_ports_open(body)) {
     json exposed;

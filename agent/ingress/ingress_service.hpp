@@ -1,5 +1,5 @@
-// Every host answers for the published ports of all, and for containers' names on the web. Puts
-// together what containers offer in the herd, and this host's entry.
+// Every host answers for the published ports of all, and for containers' HTTP routes. Puts
+// together what containers offer in the herd, and this host's ingress.
 #pragma once
 
 #include <boost/asio/experimental/channel.hpp>
@@ -19,11 +19,11 @@
 namespace dockherd::agent {
 
 /// Owned by Node. One thread only.
-class EntryService {
+class IngressService {
  public:
   /// Without `relay`, ports are published on their container's host only.
-  EntryService(Herd& herd, docker_client::Docker& docker, const NetworkService& networks,
-               EntryRelay* relay);
+  IngressService(Herd& herd, docker_client::Docker& docker, const NetworkService& networks,
+                 IngressRelay* relay);
 
   void start();
 
@@ -32,14 +32,14 @@ class EntryService {
   /// Why it does not; empty: it does, or it has no way to other hosts at all.
   std::string failure() const;
 
-  /// Whether a create's body makes a container with published ports or names on the web.
+  /// Whether a create's body creates a container with published ports or HTTP routes.
   static bool will_serve(const json& body);
   /// A client of this host has such a container made.
   void expect(const std::string& container) { expected_.add(container); }
-  /// Waits a moment until this host's entry leads to an expected container that runs now.
+  /// Waits a moment until this host's ingress leads to an expected container that runs now.
   asio::awaitable<void> wait_for(std::string container);
 
-  /// To be called before a container is made here: chooses the host ports that its user has left
+  /// To be called before a container is created here: chooses the host ports that its user has left
   /// open, so that no two hosts have the same.
   asio::awaitable<void> prepare(json& body);
 
@@ -61,15 +61,15 @@ class EntryService {
   Herd& herd_;
   docker_client::Docker& docker_;
   const NetworkService& networks_;
-  EntryRelay* relay_;
+  IngressRelay* relay_;
   ServedTable table_;
-  EntryPlan plan_;  // As it was last made.
+  IngressPlan plan_;  // As it was last made.
   TimePoint planned_{};
   std::map<std::string, std::vector<std::uint16_t>> chosen_;  // By container, running or not.
   std::uint16_t next_port_ = 0;
   RecentIds expected_;
   std::uint64_t changes_ = 0;  // Of what is to be served.
-  std::uint64_t served_ = 0;   // Those that the entry has taken over.
+  std::uint64_t served_ = 0;   // Those that the ingress has taken over.
   std::string failure_;
   asio::experimental::channel<void(boost::system::error_code)> wake_;
 };

@@ -97,7 +97,7 @@ Error wrong_label(std::string_view label, const std::string& expected, const std
 
 }  // namespace
 
-Result<void> check_entry_labels(const json& body) {
+Result<void> check_ingress_labels(const json& body) {
   const json* labels = engine_api::object_in(&body, "Labels");
   if (labels == nullptr) return {};
   std::istringstream words(find_text(*labels, web_label));
@@ -169,7 +169,7 @@ std::optional<ServedContainer> read_served(const docker_client::ContainerSummary
       status.find("(unhealthy)") == status.npos && status.find("(health: starting)") == status.npos;
   if (!container.names.empty() && is_leaving(container.names.front(), container.id))
     served.is_ready = false;
-  // A container that was made at a daemon may have any word. A mistyped one must not expose it.
+  // A container that was created at a daemon may have any word. A mistyped one must not expose it.
   const std::string expose = label_of(container, engine_api::expose_label);
   if (!expose.empty() && expose != "public") served.exposure = Exposure::all_private;
   served.proxy = engine_api::proxy_version(label_of(container, engine_api::proxy_label));

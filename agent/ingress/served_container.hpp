@@ -21,7 +21,7 @@ inline constexpr std::string_view web_port_label = "dockherd.http.port";
 /// Whom the other hosts serve.
 enum class Exposure {
   everybody,
-  private_ports,  ///< Ports only within private networks; names on the web to everybody.
+  private_ports,  ///< Ports only within private networks; HTTP routes to everybody.
   all_private,
 };
 
@@ -63,8 +63,8 @@ struct ServedContainer {
 /// Nothing when it does not run or offers nothing.
 std::optional<ServedContainer> read_served(const docker_client::ContainerSummary& container);
 
-/// Refuses a create's body whose labels for the entry are not understood. Empty ones say nothing.
-Result<void> check_entry_labels(const json& body);
+/// Refuses a create's body whose labels for the ingress are not understood. Empty ones say nothing.
+Result<void> check_ingress_labels(const json& body);
 
 /// "Shop.example.org/a" as "shop.example.org/a/". Nothing when it is no name for the web: "*.org",
 /// "a b", "http://shop".

@@ -1,4 +1,4 @@
-// What containers of the whole herd offer to clients, as one node knows it. Pure.
+// What containers of the whole herd offer to clients, as one host knows it. Pure.
 #pragma once
 
 #include <chrono>
@@ -32,7 +32,7 @@ class ServedTable {
   ServedNotice snapshot(const NodeId& node) const;
 
   /// Takes over where the hosts are and which agents are away. Hosts that are gone for good, or are
-  /// back as another node, are forgotten.
+  /// back as another agent, are forgotten.
   void update(const NodeTable& nodes, TimePoint now);
 
   /// The other hosts as text, and taking that over after a start, as of agents that are away.

@@ -15,9 +15,9 @@ std::size_t slots_for(std::size_t containers) {
 }
 
 /// Brings one route's slots up to date; there are enough of them.
-void refill(WebSlots::Slots& slots, const std::vector<EntryTarget>& targets,
+void refill(WebSlots::Slots& slots, const std::vector<IngressTarget>& targets,
             const std::string& backend, std::vector<std::string>& commands) {
-  const auto in = [](const auto& list, const EntryTarget& target) {
+  const auto in = [](const auto& list, const IngressTarget& target) {
     return std::find(list.begin(), list.end(), target) != list.end();
   };
   const auto server = [&](std::size_t index) {
@@ -28,7 +28,7 @@ void refill(WebSlots::Slots& slots, const std::vector<EntryTarget>& targets,
     slots[i].reset();
     commands.push_back(server(i) + "state maint");
   }
-  for (const EntryTarget& target : targets) {
+  for (const IngressTarget& target : targets) {
     if (in(slots, target)) continue;
     const auto free = std::find(slots.begin(), slots.end(), std::nullopt);
     *free = target;
@@ -39,7 +39,7 @@ void refill(WebSlots::Slots& slots, const std::vector<EntryTarget>& targets,
   }
 }
 
-/// False: the configuration has to be written anew.
+/// False: the configuration has to be written again.
 bool refill_all(std::map<std::string, WebSlots::Slots>& all, const WebRoutes& routes,
                 std::string_view kind, std::vector<std::string>& commands) {
   const auto is_gone = [&routes](const auto& entry) { return !routes.contains(entry.first); };

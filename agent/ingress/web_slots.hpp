@@ -1,4 +1,4 @@
-// HAProxy's servers for names on the web. Each name has some more servers than containers, so that
+// HAProxy's servers for HTTP routes. Each name has some more servers than containers, so that
 // most changes need no new configuration, which would leave an old process to its open connections.
 // Pure.
 #pragma once
@@ -15,7 +15,7 @@ namespace dockherd::agent {
 class WebSlots {
  public:
   /// A server of HAProxy's, with the container that it is used for now.
-  using Slots = std::vector<std::optional<EntryTarget>>;
+  using Slots = std::vector<std::optional<IngressTarget>>;
 
   WebSlots() = default;
   /// As a running HAProxy has them.
@@ -25,7 +25,7 @@ class WebSlots {
   /// Returns commands for HAProxy that bring it up to date. Nothing: it needs a new configuration.
   std::optional<std::vector<std::string>> change(const WebRoutes& web, const WebRoutes& own_web);
 
-  /// By name on the web. Only the second ones are used for what other hosts' entries pass on.
+  /// By HTTP route. Only the second ones are used for what other hosts' entries pass on.
   const std::map<std::string, Slots>& web() const { return web_; }
   const std::map<std::string, Slots>& own_web() const { return own_web_; }
 

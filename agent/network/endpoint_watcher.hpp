@@ -1,4 +1,4 @@
-// Finds out by which names and addresses this host's containers are in networks over several hosts.
+// Finds out by which names and addresses this host's containers are in herd-wide networks.
 // The daemon's list shows when something has changed; an inspection has the names.
 #pragma once
 
@@ -36,7 +36,7 @@ class EndpointWatcher {
   void start();
   void listed(const docker_client::ContainerSummary& container);
   void removed(const std::string& container);
-  /// Looks at all containers anew: they were listed before their networks were known.
+  /// Looks at all containers again: they were listed before their networks were known.
   void set_networks(std::vector<OwnNetwork> networks);
 
   /// By the ids of the running containers that are in such networks.

@@ -16,8 +16,8 @@ constexpr std::chrono::seconds drop_is_recent{30};
 void FirewallWatcher::start(LinkPort& links) {
   const NodeSettings& settings = herd_.settings;
   ports_.network_port = settings.network_port;
-  ports_.entry_port =
-      settings.entry_port == 0 ? config::NodeOptions().entry_port : settings.entry_port;
+  ports_.ingress_port =
+      settings.ingress_port == 0 ? config::NodeOptions().ingress_port : settings.ingress_port;
   ports_.agent_ports = settings.agent_ports;
   herd_.tasks.spawn("firewall", run(links));
 }
@@ -32,7 +32,7 @@ asio::awaitable<void> FirewallWatcher::run(LinkPort& links) {
 
 void FirewallWatcher::take(std::vector<std::string> words) {
   lacks_dockers_rules_ = std::erase(words, net::dockers_rules_are_gone) > 0;
-  if (words.empty()) {  // The counters may have begun anew.
+  if (words.empty()) {  // The counters may have begun again.
     for (auto& [kind, dropped] : dropped_) dropped.packets = 0;
   }
   for (const std::string& word : words) {
@@ -57,7 +57,7 @@ json FirewallWatcher::report() const {
           {"drops", kinds},
           {"docker_rules_flushed", lacks_dockers_rules_},
           {"network_port", ports_.network_port},
-          {"entry_port", ports_.entry_port},
+          {"entry_port", ports_.ingress_port},
           {"agent_ports", ports_.agent_ports}};
 }
 

@@ -11,10 +11,10 @@ class FirewallWatcher {
  public:
   explicit FirewallWatcher(Herd& herd) : herd_(herd) {}
 
-  /// `links` outlives the node's tasks.
+  /// `links` outlives the host's tasks.
   void start(LinkPort& links);
 
-  /// {"program", "drops": [KIND], "network_port", "entry_port", "agent_ports"} with the words of
+  /// {"program", "drops": [KIND], "network_port", "ingress_port", "agent_ports"} with the words of
   /// firewall_report; null when nothing has been dropped.
   json report() const;
 

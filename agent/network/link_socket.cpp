@@ -66,7 +66,7 @@ asio::awaitable<Result<LinkAnswer>> LinkSocket::exchange(std::string request) {
   const bool was_open = socket_.is_open();
   if (const auto connected = connect(); !connected) co_return connected.error();
   ssize_t sent = ::send(socket_.native_handle(), request.data(), request.size(), MSG_NOSIGNAL);
-  if (sent < 0 && was_open) {  // The program has started anew since.
+  if (sent < 0 && was_open) {  // The program has restarted since.
     boost::system::error_code ignored;
     socket_.close(ignored);
     if (const auto connected = connect(); !connected) co_return connected.error();

@@ -9,7 +9,7 @@ void LinkedHosts::note_gone(LinkedHost host) {
   gone_.push_back(std::move(host));
 }
 
-/// By hostname. An agent that has started anew is there before its old session has ended.
+/// By hostname. An agent that has restarted is there before its old session has ended.
 std::map<std::string, NodeId> LinkedHosts::newest_agents(const NodeTable& nodes,
                                                          const NodeId& self) const {
   const auto newness = [this](const NodeId& id) {

@@ -34,7 +34,7 @@ class LinkedHosts {
   /// stays.
   static constexpr std::chrono::seconds handed_over_in{5};
 
-  /// Takes what the nodes say now. Returns those that are gone for good: their hostname has come
+  /// Takes what the agents say now. Returns those that are gone for good: their hostname has come
   /// back under another id, or their time is over.
   std::vector<NodeId> update(const NodeTable& nodes, const NodeId& self, TimePoint now);
 

@@ -39,7 +39,7 @@ net::SetMesh mesh_of(const config::AgentConfig& config, const config::TunnelHost
   return mesh;
 }
 
-Result<void> MeshKeeper::open() const {
+Result<void> MeshLinker::open() const {
   asio::io_context io(1);
   SystemClock clock;
   LinkSocket links(io.get_executor(), clock, config_.network_socket);
@@ -52,7 +52,7 @@ Result<void> MeshKeeper::open() const {
       .at_field("tunnel");
 }
 
-asio::awaitable<void> MeshKeeper::keep(LinkPort& links, Clock& clock, Logger log) {
+asio::awaitable<void> MeshLinker::keep(LinkPort& links, Clock& clock, Logger log) {
   for (std::string last_failure;;) {
     const auto answer = co_await links.ask(net::NetRequest(wanted_));
     const std::string failure = answer ? "" : answer.error().message;
@@ -62,12 +62,12 @@ asio::awaitable<void> MeshKeeper::keep(LinkPort& links, Clock& clock, Logger log
   }
 }
 
-void MeshKeeper::set_hosts(const config::TunnelHosts& hosts) {
+void MeshLinker::set_hosts(const config::TunnelHosts& hosts) {
   wanted_ = mesh_of(config_, hosts);
   wakeup_.wake();
 }
 
-std::vector<asio::ip::address_v4> MeshKeeper::addresses() const {
+std::vector<asio::ip::address_v4> MeshLinker::addresses() const {
   std::vector<asio::ip::address_v4> all;
   all.reserve(wanted_.hosts.size());
   for (const net::MeshHost& host : wanted_.hosts) all.push_back(host.inside.to_v4());

@@ -1,5 +1,5 @@
 // Tells dockherd-net the hosts of a herd whose traffic all goes through the tunnel. The bus is
-// inside the tunnel, so this begins before the node does.
+// inside the tunnel, so this begins before the agent does.
 #pragma once
 
 #include "agent/network/link_port.hpp"
@@ -13,16 +13,16 @@ namespace dockherd::agent {
 net::SetMesh mesh_of(const config::AgentConfig& config, const config::TunnelHosts& hosts);
 
 /// One thread only.
-class MeshKeeper {
+class MeshLinker {
  public:
   /// `config` has a tunnel, and outlives this.
-  MeshKeeper(const asio::any_io_executor& executor, const config::AgentConfig& config,
+  MeshLinker(const asio::any_io_executor& executor, const config::AgentConfig& config,
              const config::TunnelHosts& hosts)
       : config_(config), wanted_(mesh_of(config, hosts)), wakeup_(executor) {}
 
   /// Blocks until this host has its address in the tunnel.
   Result<void> open() const;
-  /// Repeats the request now and then, as dockherd-net may have started anew. The arguments outlive
+  /// Repeats the request now and then, as dockherd-net may have restarted. The arguments outlive
   /// it.
   asio::awaitable<void> keep(LinkPort& links, Clock& clock, Logger log);
 

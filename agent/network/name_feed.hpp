@@ -1,4 +1,4 @@
-// Keeps the name server up to date with what this node knows. It is sent the hosts that have
+// Keeps the name server up to date with what this agent knows. It is sent the hosts that have
 // changed.
 #pragma once
 
@@ -20,7 +20,7 @@ class NameFeed {
         endpoints_(endpoints),
         wakeup_(herd.tasks.executor()) {}
 
-  /// `server` outlives the node's tasks.
+  /// `server` outlives the host's tasks.
   void start(NamesPort& server);
   void wake() { wakeup_.wake(); }
 

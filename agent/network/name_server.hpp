@@ -1,4 +1,4 @@
-// Answers the names of the herd's containers, on the gateway of each network over several hosts.
+// Answers the names of the herd's containers, on the gateway of each herd-wide network.
 // dockerd asks here for what it does not know itself. Names that are not the herd's are asked of
 // the host's servers (outside_names), or refused, so that dockerd asks the container's next server.
 #pragma once

@@ -89,7 +89,7 @@ void NetworkDirectory::take(const NodeId& node, const EndpointKey& key) {
   const Place place(endpoint.vni, endpoint.address);
   if (by_address_.at(place).size() <= 2) shared_.erase(place);
   take_out(by_address_, place, holder);
-  // Another node may report the same container, as an agent does that has started anew.
+  // Another host may report the same container, as an agent does that has restarted.
   const auto networks = by_container_.find(endpoint.container);
   if (networks != by_container_.end()) {
     networks->second.erase(networks->second.find(endpoint.vni));
@@ -247,7 +247,7 @@ std::vector<std::string> NetworkDirectory::doubled_addresses() const {
   std::vector<std::string> doubled;
   for (const Place& place : shared_) {
     const std::set<Holder>& holders = by_address_.at(place);
-    // What a node had when its agent went away may be gone, or be reported by its next agent.
+    // What a host had when its agent went away may be gone, or be reported by its next agent.
     std::set<NodeId> nodes;
     std::set<std::string> containers;
     for (const auto& [node, key] : holders) {

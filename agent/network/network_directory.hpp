@@ -20,21 +20,21 @@ class NetworkDirectory {
  public:
   void apply(const NodeId& node, const NetworksNotice& notice);
   void remove_node(const NodeId& node) { apply(node, everything_gone()); }
-  /// The node's agent is away. Its containers may run, so they count like unhealthy ones.
+  /// The host's agent is away. Its containers may run, so they count like unhealthy ones.
   void set_away(const NodeId& node);
   bool is_away(const NodeId& node) const {
     return nodes_.contains(node) && nodes_.at(node).is_away;
   }
   bool has(const NodeId& node) const { return nodes_.contains(node); }
 
-  /// All that the node has, with the sum.
+  /// All that the host has, with the sum.
   NetworksNotice snapshot(const NodeId& node) const;
-  /// A checksum, 16 hexadecimal digits: two directories that know the same of a node have the same.
+  /// A checksum, 16 hexadecimal digits: two directories that know the same of a host have the same.
   std::string sum(const NodeId& node) const;
 
-  /// The nodes that have the network.
+  /// The hosts that have the network.
   std::vector<NodeId> hosts_of(std::uint32_t vni) const;
-  /// The addresses of these nodes in it. Nodes whose agents are away are left out.
+  /// The addresses of these hosts in it. Hosts whose agents are away are left out.
   std::map<NodeId, std::string> gateways_of(std::uint32_t vni) const;
 
   /// The endpoints of that name as a container at `asker` in the network sees them: in all networks
@@ -51,7 +51,7 @@ class NetworkDirectory {
   struct HeldAddress {
     std::string address;
     NodeId node;
-    std::string container;  ///< Empty: it is the node's gateway.
+    std::string container;  ///< Empty: it is the host's gateway.
     bool is_away = false;
   };
   /// The IPv4 addresses that are in use in the network, and whose text has that beginning.
@@ -59,7 +59,7 @@ class NetworkDirectory {
   /// Those that several containers have.
   std::vector<HeldAddress> shared_addresses_in(std::uint32_t vni) const;
 
-  /// Addresses that containers of several nodes have in one network: after a split each side may
+  /// Addresses that containers of several hosts have in one network: after a split each side may
   /// have given it.
   std::vector<std::string> doubled_addresses() const;
 

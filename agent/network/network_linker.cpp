@@ -61,14 +61,14 @@ asio::awaitable<void> NetworkLinker::run() {
     if (hands_over) pause = links_tried_again;
     const bool woken =
         co_await with_deadline(herd_.clock, wait_for_wake(), herd_.clock.now() + pause);
-    all_anew_ = all_anew_ || !(woken || hands_over) || !done;
+    all_again_ = all_again_ || !(woken || hands_over) || !done;
   }
 }
 
 /// Logs a failure when it begins and when it ends.
 void NetworkLinker::note(const Result<void>& done) {
   const std::string failure = done ? "" : done.error().message;
-  if (done) all_anew_ = false;
+  if (done) all_again_ = false;
   if (failure == failure_) return;
   failure_ = failure;
   refusal_ = !done && done.error().code == errc::declined ? failure : "";
@@ -78,12 +78,12 @@ void NetworkLinker::note(const Result<void>& done) {
     herd_.log->warn("networks are not all connected with other hosts error={}",
                     loggable(failure, 512));
   } else {
-    herd_.log->info("networks end at this host reason={}", loggable(failure, 512));
+    herd_.log->info("networks are host-local reason={}", loggable(failure, 512));
   }
 }
 
 void NetworkLinker::daemon_came_back() {
-  all_anew_ = true;
+  all_again_ = true;
   wake();
 }
 
@@ -93,7 +93,7 @@ void NetworkLinker::note_endpoint(const NodeId& node, const Endpoint& endpoint) 
   if (last_hosts_.size() >= most_addresses_remembered) last_hosts_.clear();
   NodeId& last = last_hosts_.try_emplace({endpoint.vni, endpoint.address}, node).first->second;
   if (std::exchange(last, node) == node || !connected_.contains(endpoint.vni)) return;
-  to_learn_anew_.insert(endpoint.vni);
+  to_learn_again_.insert(endpoint.vni);
   wake();
 }
 
@@ -149,8 +149,8 @@ asio::awaitable<Result<void>> NetworkLinker::bring_in_line() {
     directory_.remove_node(gone);
     if (hosts_gone_) hosts_gone_();
   }
-  // One refusal does not keep the other networks from being connected. And a network that is made
-  // while the host withdraws its address stays host-local for good.
+  // One refusal does not keep the other networks from being connected. And a network that is
+  // created while the host withdraws its address stays host-local for good.
   Result<void> outcome = co_await remove_unused();
   Result<void> done = outcome;
   if (outcome || outcome.error().code == errc::declined) done = co_await open_way();
@@ -163,7 +163,7 @@ asio::awaitable<Result<void>> NetworkLinker::bring_in_line() {
   if (done) done = co_await close_agents_ports();
   if (!done) co_return done;
   for (const OwnNetwork& network : std::vector<OwnNetwork>(own_)) {
-    if (is_linked(network) && !all_anew_ && !to_learn_anew_.contains(network.vni)) continue;
+    if (is_linked(network) && !all_again_ && !to_learn_again_.contains(network.vni)) continue;
     done = co_await connect(network);
     if (!done) outcome = done;
     if (!done && done.error().code != errc::declined) break;
@@ -194,7 +194,7 @@ asio::awaitable<Result<void>> NetworkLinker::open_way() {
   const NodeSettings& settings = herd_.settings;
   std::string key = herd_.own_status().link_key;
   if (settings.encrypts_links && !settings.is_meshed && !own_.empty() &&
-      (key.empty() || all_anew_)) {
+      (key.empty() || all_again_)) {
     const auto answer =
         co_await port_->ask(net::NetRequest(net::OpenTunnel{settings.network_port}));
     if (!answer) co_return answer.error();
@@ -208,12 +208,12 @@ asio::awaitable<Result<void>> NetworkLinker::open_way() {
 }
 
 asio::awaitable<void> NetworkLinker::set_tunnel_mtu(bool is_open) {
-  if (all_anew_) link_mtu_ = mtu_at(herd_.settings.link_address);
+  if (all_again_) link_mtu_ = mtu_at(herd_.settings.link_address);
   // Clouds have jumbo frames inside, but not on the way to other hosts' public addresses.
   if (herd_.settings.is_meshed || is_public_address(herd_.settings.advertised_address))
     link_mtu_ = std::min(link_mtu_, dockers_mtu);
   const auto mtu = static_cast<std::uint32_t>(tunnel_mtu_on(link_mtu_, own_));
-  if (is_open ? mtu == tunnel_mtu_ && !all_anew_ : !all_anew_ || link_mtu_ <= dockers_mtu)
+  if (is_open ? mtu == tunnel_mtu_ && !all_again_ : !all_again_ || link_mtu_ <= dockers_mtu)
     co_return;
   // A dockherd-net of an older version refuses this, and keeps the MTU for links of 1500.
   const auto answer = co_await port_->ask(net::NetRequest(net::SetTunnelMtu{mtu}));
@@ -251,10 +251,10 @@ net::NetRequest NetworkLinker::hosts_request() const {
 }
 
 asio::awaitable<Result<void>> NetworkLinker::lead_to_hosts() {
-  if (herd_.settings.is_meshed) co_return Result<void>();  // MeshKeeper does.
+  if (herd_.settings.is_meshed) co_return Result<void>();  // MeshLinker does.
   net::NetRequest request = hosts_request();
   std::string text = net::encode_request(request);
-  if (text == told_hosts_ && !all_anew_) co_return Result<void>();
+  if (text == told_hosts_ && !all_again_) co_return Result<void>();
   const auto answer = co_await port_->ask(std::move(request));
   if (!answer) co_return answer.error();
   told_hosts_ = std::move(text);
@@ -289,7 +289,7 @@ asio::awaitable<Result<void>> NetworkLinker::close_agents_ports() {
       request.hosts.push_back(*outside);
   }
   std::string text = net::encode_request(net::NetRequest(request));
-  if (text == told_closed_ && !all_anew_) co_return Result<void>();
+  if (text == told_closed_ && !all_again_) co_return Result<void>();
   const auto answer = co_await port_->ask(net::NetRequest(std::move(request)));
   if (!answer) co_return answer.error();
   told_closed_ = std::move(text);
@@ -318,7 +318,7 @@ net::ConnectBridge NetworkLinker::wanted_for(const OwnNetwork& network) const {
     const auto address = inside(host->second.address, host->second.key);
     if (address && *address != wanted.self) wanted.others.push_back(*address);
   }
-  // A host is there twice while its agent starts anew.
+  // A host is there twice while its agent restarts.
   std::ranges::sort(wanted.others);
   wanted.others.erase(std::unique(wanted.others.begin(), wanted.others.end()), wanted.others.end());
   for (const LinkedHost& host : hosts_.gone()) {
@@ -333,7 +333,7 @@ net::ConnectBridge NetworkLinker::wanted_for(const OwnNetwork& network) const {
 asio::awaitable<Result<void>> NetworkLinker::connect(OwnNetwork network) {
   net::ConnectBridge wanted = wanted_for(network);
   net::ConnectBridge asked = wanted;
-  if (to_learn_anew_.erase(network.vni) > 0)
+  if (to_learn_again_.erase(network.vni) > 0)
     asked.gone.insert(asked.gone.end(), asked.others.begin(), asked.others.end());
   const auto answer = co_await port_->ask(net::NetRequest(std::move(asked)));
   if (!answer) co_return answer.error();

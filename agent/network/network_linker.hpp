@@ -1,6 +1,6 @@
 // Connects this host's networks with those of other hosts, by dockherd-net. It compares what is
 // with what has to be whenever something has changed, and now and then in any case: so a bridge
-// that dockerd has made anew, or a host that has restarted, is connected again by itself.
+// that dockerd has recreated, or a host that has restarted, is connected again by itself.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -35,10 +35,10 @@ class NetworkLinker {
   void start();
   /// Something has changed: a network, a host, or who has which network.
   void wake();
-  /// dockerd may have made its bridges anew.
+  /// dockerd may have made its bridges again.
   void daemon_came_back();
   /// A container runs on that host. If its address was on another before, the kernel learns its way
-  /// anew.
+  /// again.
   void note_endpoint(const NodeId& node, const Endpoint& endpoint);
 
   const std::vector<OwnNetwork>& own() const { return own_; }
@@ -53,7 +53,7 @@ class NetworkLinker {
   bool is_linked(const OwnNetwork& network) const;
   /// Whether it has been connected, even if its hosts have just changed.
   bool is_connected(const OwnNetwork& network) const { return connected_.contains(network.vni); }
-  /// Waits a moment for a network that was made just now. Null: it ends at this host.
+  /// Waits a moment for a network that was created just now. Null: it is host-local.
   asio::awaitable<const OwnNetwork*> wait_for(std::string name);
 
  private:
@@ -85,9 +85,9 @@ class NetworkLinker {
   std::string told_closed_;                                // The same for close_agents_ports().
   std::map<std::uint32_t, net::ConnectBridge> connected_;  // By VNI, as last asked for.
   std::map<std::pair<std::uint32_t, std::string>, NodeId> last_hosts_;  // By VNI and address.
-  std::set<std::uint32_t> to_learn_anew_;
-  bool all_anew_ = true;  // Do everything again, also what seems to be done.
-  std::string failure_;   // Why networks end at this host; empty: they do not.
+  std::set<std::uint32_t> to_learn_again_;
+  bool all_again_ = true;  // Do everything again, also what seems to be done.
+  std::string failure_;    // Why networks are host-local; empty: they do not.
   std::string refusal_;
   std::int64_t link_mtu_ = dockers_mtu;
   std::uint32_t tunnel_mtu_ = 0;  // As last asked for.

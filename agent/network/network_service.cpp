@@ -14,7 +14,7 @@ namespace {
 /// For this long no second request is sent: the answer to the first may be on its way.
 constexpr std::chrono::seconds ask_networks_again_after{2};
 
-/// The networks that a create's body names, the one that the container is made on first.
+/// The networks that a create's body names, the one that the container is created on first.
 std::vector<std::string> networks_in(const json& body) {
   std::vector<std::string> names;
   const json* host_config = find_member(body, "HostConfig");
@@ -68,7 +68,7 @@ void NetworkService::start() {
   firewall_.start(*port_);
 }
 
-/// Changes what this node has in the directory, and tells the others.
+/// Changes what this host has in the directory, and tells the others.
 void NetworkService::tell(NetworksNotice change) {
   if (change.changes_nothing()) return;
   directory_.apply(herd_.self(), change);

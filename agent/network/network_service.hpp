@@ -1,4 +1,4 @@
-// Networks over several hosts, as the agent's other parts see them. Puts together who is in which
+// Herd-wide networks, as the agent's other parts see them. Puts together who is in which
 // network, the connections between hosts, and the name server.
 #pragma once
 
@@ -55,7 +55,7 @@ class NetworkService {
   /// Networks with Docker's default MTU, whose longest packets the tunnel does not carry.
   std::vector<std::string> oversized() const;
   const std::vector<OwnNetwork>& own() const { return linker_.own(); }
-  /// Null: the network ends at this host.
+  /// Null: the network is host-local.
   const OwnNetwork* own(const std::string& name) const { return linker_.own(name); }
   const NetworkDirectory& directory() const { return directory_; }
   /// Addresses that containers of several hosts have, as after a split: "10.0.0.5 in shop".
@@ -70,8 +70,8 @@ class NetworkService {
     return directory_.at_address(address, vni);
   }
 
-  /// To be called before a container is made here: waits until its networks are connected, and has
-  /// it ask this agent for names.
+  /// To be called before a container is created here: waits until its networks are connected, and
+  /// has it ask this agent for names.
   asio::awaitable<void> prepare(json& body);
 
  private:
@@ -101,7 +101,7 @@ class NetworkService {
   bool is_redirecting_ = false;
   std::map<std::string, std::set<std::uint32_t>>
       told_;                           // Containers, and the networks they are in.
-  std::map<NodeId, TimePoint> asked_;  // When a node was asked for everything.
+  std::map<NodeId, TimePoint> asked_;  // When a host was asked for everything.
 };
 
 }  // namespace dockherd::agent

@@ -1,4 +1,4 @@
-// What agents tell each other about networks over several hosts: which of them a host has, and who
+// What agents tell each other about herd-wide networks: which of them a host has, and who
 // is in them there. Values to text and back. Pure.
 #pragma once
 

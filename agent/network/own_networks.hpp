@@ -1,4 +1,4 @@
-// The networks over several hosts that this host's daemon has. Pure.
+// The herd-wide networks that this host's daemon has. Pure.
 #pragma once
 
 #include <cstdint>
@@ -30,7 +30,7 @@ struct OwnNetwork {
   bool operator==(const OwnNetwork&) const = default;
 };
 
-/// `list`: the answer to GET /networks. Networks that end at this host are left out.
+/// `list`: the answer to GET /networks. Networks that are host-local are left out.
 Result<std::vector<OwnNetwork>> read_own_networks(std::string_view list);
 
 /// What of a container's entry in the daemon's list matters to its endpoints: when this text is the

@@ -22,15 +22,15 @@ constexpr std::chrono::seconds proxy_round{1}, longest_turn{30}, longest_wait_fo
 constexpr std::chrono::milliseconds quiet_look{2};
 constexpr std::size_t most_waiting_turns = 16;
 
-/// What depends on the settings, and is made anew when they change.
+/// What depends on the settings, and is recreated when they change.
 struct ProxyServices {
   ProxyServices(const asio::any_io_executor& executor, Clock& clock, const Logger& log,
                 const ProxySettings& settings, const std::filesystem::path& folder)
       : tasks(executor, log),
         links(executor, clock, settings.network_socket),
         names(tasks, clock, log, links) {
-    if (settings.entry_port != 0)
-      relay.emplace(tasks, clock, links, settings.entry_port, settings.certificates, log,
+    if (settings.ingress_port != 0)
+      relay.emplace(tasks, clock, links, settings.ingress_port, settings.certificates, log,
                     folder / "haproxy");
   }
 

@@ -52,7 +52,7 @@ asio::awaitable<Result<NamesPort::Gateways>> ProxyClient::tell(NamesUpdate updat
 }
 
 /// A proxy that has replaced itself is asked a second time, on a new connection.
-asio::awaitable<Result<void>> ProxyClient::serve(EntryPlan plan) {
+asio::awaitable<Result<void>> ProxyClient::serve(IngressPlan plan) {
   for (bool may_repeat = for_ports_.is_open();; may_repeat = false) {
     ProxyRequest request;
     if (!for_ports_.is_open() || told_plan_ != plan || told_memory_ != memory_) {

@@ -7,7 +7,7 @@ namespace dockherd::agent {
 
 /// Names and ports each have a connection, so that a start of HAProxy holds up no name. One thread
 /// only.
-class ProxyClient final : public NamesPort, public EntryRelay {
+class ProxyClient final : public NamesPort, public IngressRelay {
  public:
   ProxyClient(const asio::any_io_executor& executor, Clock& clock, std::string path,
               ProxySettings settings)
@@ -22,13 +22,13 @@ class ProxyClient final : public NamesPort, public EntryRelay {
 
   asio::awaitable<Result<Gateways>> tell(NamesUpdate update) override;
 
-  asio::awaitable<Result<void>> serve(EntryPlan plan) override;
+  asio::awaitable<Result<void>> serve(IngressPlan plan) override;
   bool outlives_agent() const override { return true; }
   void remember(const std::string& memory) override { memory_ = memory; }
   asio::awaitable<std::string> recall() override;
   bool is_there() const override { return HaproxyProcess::is_installed(); }
   std::uint16_t own_port() const override {
-    return static_cast<std::uint16_t>(settings_.entry_port + 3);
+    return static_cast<std::uint16_t>(settings_.ingress_port + 3);
   }
 
  private:
@@ -39,7 +39,7 @@ class ProxyClient final : public NamesPort, public EntryRelay {
   std::string path_;
   ProxySettings settings_;
   ProxySocket for_names_, for_ports_;
-  std::optional<EntryPlan> told_plan_;  // On this connection.
+  std::optional<IngressPlan> told_plan_;  // On this connection.
   std::string memory_, told_memory_;
 };
 

@@ -20,25 +20,37 @@ struct adl_serializer<std::optional<Value>> {
 
 namespace dockherd {
 
-DOCKHERD_RECORD(HostPort, host, port)
+DOCKHERD_JSON_STRUCT(HostPort, host, port)
 
 }  // namespace dockherd
 
 namespace dockherd::agent {
 
-DOCKHERD_RECORD(ProxySettings, network_socket, entry_port, certificates)
-DOCKHERD_RECORD(NamedNetwork, id, name, vni, gateway, subnet)
-DOCKHERD_RECORD(NameAsker, has_hosts_servers, links, redirected_server, is_forwarded, gateway,
-                address, addresses)
-DOCKHERD_RECORD(LinkedNetwork, vni, name, gateway)
-DOCKHERD_RECORD(Endpoint, container, vni, names, address, address6, is_unhealthy)
-DOCKHERD_RECORD(NetworksNotice, all, networks, endpoints)
-DOCKHERD_RECORD(HostNames, hostname, is_away, is_gone, all)
-DOCKHERD_RECORD(EntryTarget, container, address, port, proxy)
-DOCKHERD_RECORD(EntryPort, port, is_udp)
-DOCKHERD_RECORD(EntryPlan, ports, web, own_web, private_ports, private_web, inside, out_of_sight)
-DOCKHERD_RECORD(RelayState, templates, ports_processes, web_processes, port_map, web, own_web,
-                private_web, certificates, has_certificates, datagram_ports)
+void to_json(json& value, const ProxySettings& settings) {
+  value = {{"network_socket", settings.network_socket},
+           {"entry_port", settings.ingress_port},
+           {"certificates", settings.certificates}};
+}
+
+void from_json(const json& value, ProxySettings& settings) {
+  read_member(value, "network_socket", settings.network_socket);
+  read_member(value, "entry_port", settings.ingress_port);
+  read_member(value, "certificates", settings.certificates);
+}
+
+DOCKHERD_JSON_STRUCT(NamedNetwork, id, name, vni, gateway, subnet)
+DOCKHERD_JSON_STRUCT(NameAsker, has_hosts_servers, links, redirected_server, is_forwarded, gateway,
+                     address, addresses)
+DOCKHERD_JSON_STRUCT(LinkedNetwork, vni, name, gateway)
+DOCKHERD_JSON_STRUCT(Endpoint, container, vni, names, address, address6, is_unhealthy)
+DOCKHERD_JSON_STRUCT(NetworksNotice, all, networks, endpoints)
+DOCKHERD_JSON_STRUCT(HostNames, hostname, is_away, is_gone, all)
+DOCKHERD_JSON_STRUCT(IngressTarget, container, address, port, proxy)
+DOCKHERD_JSON_STRUCT(IngressPort, port, is_udp)
+DOCKHERD_JSON_STRUCT(IngressPlan, ports, web, own_web, private_ports, private_web, inside,
+                     out_of_sight)
+DOCKHERD_JSON_STRUCT(RelayState, templates, ports_processes, web_processes, port_map, web, own_web,
+                     private_web, certificates, has_certificates, datagram_ports)
 
 inline void to_json(json& text, const NamesUpdate& update) {
   text = {{"is_first", update.is_first},
@@ -57,9 +69,9 @@ inline void from_json(const json& text, NamesUpdate& update) {
   }
 }
 
-DOCKHERD_RECORD(ProxyRequest, settings, names, plan, memory, recalls)
-DOCKHERD_RECORD(ProxyAnswer, gateways, failure, memory)
-DOCKHERD_RECORD(ProxyState, told, relay)
+DOCKHERD_JSON_STRUCT(ProxyRequest, settings, names, plan, memory, recalls)
+DOCKHERD_JSON_STRUCT(ProxyAnswer, gateways, failure, memory)
+DOCKHERD_JSON_STRUCT(ProxyState, told, relay)
 
 namespace {
 
@@ -67,7 +79,7 @@ template <typename Message>
 Result<Message> proxy_message_in(std::string_view text) {
   const auto document = parse_large_json(text, longest_proxy_message);
   if (!document) return document.error();
-  return record_from<Message>(*document, "a message of the proxy");
+  return struct_from<Message>(*document, "a message of the proxy");
 }
 
 }  // namespace

@@ -13,7 +13,7 @@ inline constexpr std::size_t longest_proxy_message = 256u << 20;
 /// From the agent's configuration: the proxy has none of its own.
 struct ProxySettings {
   std::string network_socket;
-  std::uint16_t entry_port = 0;  ///< 0: it serves no ports.
+  std::uint16_t ingress_port = 0;  ///< 0: it serves no ports.
   std::string certificates;
 
   bool operator==(const ProxySettings&) const = default;
@@ -22,8 +22,8 @@ struct ProxySettings {
 struct ProxyRequest {
   ProxySettings settings;
   std::optional<NamesUpdate> names = {};
-  std::optional<EntryPlan> plan = {};
-  std::string memory = {};  ///< Comes with a plan: see EntryRelay.
+  std::optional<IngressPlan> plan = {};
+  std::string memory = {};  ///< Comes with a plan: see IngressRelay.
   bool recalls = false;
 };
 

@@ -38,49 +38,49 @@ asio::awaitable<void> take_response(asio::awaitable<Result<DockerResponse>> call
 
 }  // namespace
 
-VerbReply VerbExecutor::failure(const Error& error) const {
+ActionReply ActionExecutor::failure(const Error& error) const {
   Error here = error;
   here.node = herd_.settings.hostname;
   if (here.code == errc::daemon_down) {
     here.message = "the Docker daemon of " + here.node + " cannot be reached: " + here.message;
   }
-  VerbReply reply = http_api::error_reply(here);
+  ActionReply reply = http_api::error_reply(here);
   reply.body = with_members(reply.body, "\"statusCode\":" + std::to_string(reply.status));
   return reply;
 }
 
-asio::awaitable<Result<DockerResponse>> VerbExecutor::call_for(const ContainerVerb& verb,
-                                                               TimePoint deadline) {
-  const std::string& id = verb.ids.front();
+asio::awaitable<Result<DockerResponse>> ActionExecutor::call_for(const ContainerAction& action,
+                                                                 TimePoint deadline) {
+  const std::string& id = action.ids.front();
   const auto grace =
-      verb.timeout ? std::optional(std::chrono::seconds(*verb.timeout)) : std::nullopt;
-  const std::string signal = verb.signal.value_or("");
-  switch (verb.action) {
-    case ContainerAction::start:
+      action.timeout ? std::optional(std::chrono::seconds(*action.timeout)) : std::nullopt;
+  const std::string signal = action.signal.value_or("");
+  switch (action.operation) {
+    case ContainerOperation::start:
       co_return co_await start(docker_client::start_request(id, deadline), id);
-    case ContainerAction::stop:
+    case ContainerOperation::stop:
       co_return co_await docker_.call(docker_client::stop_request(id, grace, deadline, signal));
-    case ContainerAction::restart:
+    case ContainerOperation::restart:
       co_return co_await start(docker_client::restart_request(id, grace, deadline, signal), id);
-    case ContainerAction::kill:
+    case ContainerOperation::kill:
       co_return co_await docker_.call(docker_client::kill_request(id, signal, deadline));
-    case ContainerAction::pause:
+    case ContainerOperation::pause:
       co_return co_await docker_.call(docker_client::pause_request(id, deadline));
-    case ContainerAction::unpause:
+    case ContainerOperation::unpause:
       co_return co_await docker_.call(docker_client::unpause_request(id, deadline));
-    case ContainerAction::inspect:
+    case ContainerOperation::inspect:
       co_return co_await docker_.call(docker_client::inspect_request(id, deadline));
-    case ContainerAction::remove:
+    case ContainerOperation::remove:
       co_return co_await docker_.call(
-          docker_client::remove_request(id, verb.force, verb.volumes, deadline));
-    case ContainerAction::shutdown:
-      co_return co_await stop_and_remove(verb, deadline);
+          docker_client::remove_request(id, action.force, action.volumes, deadline));
+    case ContainerOperation::shutdown:
+      co_return co_await stop_and_remove(action, deadline);
   }
   co_return Error(errc::internal, "an action without a call");
 }
 
-asio::awaitable<Result<DockerResponse>> VerbExecutor::start(docker_client::DockerRequest request,
-                                                            std::string container) {
+asio::awaitable<Result<DockerResponse>> ActionExecutor::start(docker_client::DockerRequest request,
+                                                              std::string container) {
   const auto addresses = co_await addresses_.before_start(std::move(container));
   if (!addresses) {
     co_return DockerResponse(addresses.error().docker_status,
@@ -91,16 +91,16 @@ asio::awaitable<Result<DockerResponse>> VerbExecutor::start(docker_client::Docke
   co_return response;
 }
 
-asio::awaitable<Result<DockerResponse>> VerbExecutor::stop_and_remove(const ContainerVerb& verb,
-                                                                      TimePoint deadline) {
-  const std::string& id = verb.ids.front();
+asio::awaitable<Result<DockerResponse>> ActionExecutor::stop_and_remove(
+    const ContainerAction& action, TimePoint deadline) {
+  const std::string& id = action.ids.front();
   const auto grace =
-      verb.timeout ? std::optional(std::chrono::seconds(*verb.timeout)) : std::nullopt;
-  const std::string signal = verb.signal.value_or("");
+      action.timeout ? std::optional(std::chrono::seconds(*action.timeout)) : std::nullopt;
+  const std::string signal = action.signal.value_or("");
   auto stopped = co_await docker_.call(docker_client::stop_request(id, grace, deadline, signal));
   if (!stopped || !stopped->ok()) co_return stopped;
   auto removed =
-      co_await docker_.call(docker_client::remove_request(id, true, verb.volumes, deadline));
+      co_await docker_.call(docker_client::remove_request(id, true, action.volumes, deadline));
   if (!removed) co_return after_change(removed.error(), "it was stopped, but perhaps not removed");
   // Docker itself removes containers that were run with --rm.
   if (is_gone(*removed)) co_return stopped;
@@ -108,14 +108,14 @@ asio::awaitable<Result<DockerResponse>> VerbExecutor::stop_and_remove(const Cont
 }
 
 /// Docker accepts `signal` with a stop since API 1.42; older daemons ignore it silently.
-std::optional<Error> VerbExecutor::cannot_signal(const ContainerVerb& verb) const {
-  if (!verb.signal || !has_grace(verb.action)) return std::nullopt;
+std::optional<Error> ActionExecutor::cannot_signal(const ContainerAction& action) const {
+  if (!action.signal || !has_grace(action.operation)) return std::nullopt;
   const std::string spoken = docker_.version().api_version;
   const auto version = docker_client::ApiVersion::parse(spoken);
   if (version && *version >= first_api_with_stop_signal) return std::nullopt;
   return Error(errc::bad_request,
                "signal needs Docker API " + first_api_with_stop_signal.text() + " with " +
-                   std::string(action_name(verb.action)) + "; this daemon " +
+                   std::string(action_name(action.operation)) + "; this daemon " +
                    (spoken.empty() ? "has not been reached yet" : "speaks " + spoken))
       .at_field("signal");
 }
@@ -123,7 +123,7 @@ std::optional<Error> VerbExecutor::cannot_signal(const ContainerVerb& verb) cons
 /// Returns when the daemon has given no sign of life for the length of the task timeout. A daemon
 /// that removes many containers may not list them for minutes, and then counts as down, but it
 /// still answers a ping.
-asio::awaitable<void> VerbExecutor::until_daemon_is_given_up() {
+asio::awaitable<void> ActionExecutor::until_daemon_is_given_up() {
   const Duration patience = herd_.settings.task_timeout;
   for (TimePoint was_up = herd_.clock.now(); herd_.clock.now() - was_up < patience;) {
     co_await herd_.clock.sleep_for(patience / 4);
@@ -138,35 +138,35 @@ asio::awaitable<void> VerbExecutor::until_daemon_is_given_up() {
 }
 
 /// Waits until `deadline` as long as the daemon gives signs of life.
-asio::awaitable<Result<DockerResponse>> VerbExecutor::call_while_up(const ContainerVerb& verb,
-                                                                    TimePoint deadline) {
+asio::awaitable<Result<DockerResponse>> ActionExecutor::call_while_up(const ContainerAction& action,
+                                                                      TimePoint deadline) {
   Result<DockerResponse> response =
       Error(errc::timeout, "the daemon has stopped answering").at_node(herd_.settings.hostname);
-  co_await until_one_ends(take_response(call_for(verb, deadline), response),
+  co_await until_one_ends(take_response(call_for(action, deadline), response),
                           until_daemon_is_given_up());
   co_return response;
 }
 
-asio::awaitable<VerbReply> VerbExecutor::act(ContainerVerb verb, TimePoint deadline) {
-  if (verb.user) {
-    const auto may = co_await guard_.may_act(*verb.user, verb, deadline);
+asio::awaitable<ActionReply> ActionExecutor::act(ContainerAction action, TimePoint deadline) {
+  if (action.user) {
+    const auto may = co_await guard_.may_act(*action.user, action, deadline);
     if (!may) co_return failure(may.error());
   }
-  if (const auto error = cannot_signal(verb)) co_return failure(*error);
-  const std::string id = verb.ids.front();
-  const bool changes = changes_container(verb.action);
+  if (const auto error = cannot_signal(action)) co_return failure(*error);
+  const std::string id = action.ids.front();
+  const bool changes = changes_container(action.operation);
   // Not "changes ? co_await … : co_await …": g++ 12 destroys the chosen one twice.
   Result<DockerResponse> response = DockerResponse();
   if (changes) {
-    response = co_await call_while_up(verb, deadline);
+    response = co_await call_while_up(action, deadline);
   } else {
-    response = co_await call_for(verb, deadline);
+    response = co_await call_for(action, deadline);
   }
-  const bool removes =
-      verb.action == ContainerAction::remove || verb.action == ContainerAction::shutdown;
+  const bool removes = action.operation == ContainerOperation::remove ||
+                       action.operation == ContainerOperation::shutdown;
   if (changes) {
     if (removes && response && response->ok()) watcher_.removed(id);
-    if (response && response->ok() && ends_process(verb)) {
+    if (response && response->ok() && ends_process(action)) {
       watcher_.stopped(id);
     } else {
       watcher_.touch(id);
@@ -176,18 +176,18 @@ asio::awaitable<VerbReply> VerbExecutor::act(ContainerVerb verb, TimePoint deadl
     const std::string& hostname = herd_.settings.hostname;
     co_return failure(changes ? with_advice(response.error(), hostname) : response.error());
   }
-  VerbReply reply = docker_reply(herd_.settings.hostname, *response);
+  ActionReply reply = docker_reply(herd_.settings.hostname, *response);
   if (response->status == 404) {
     reply.body = with_members(reply.body, "\"status\":\"timeout or no such id\"");
   }
   co_return reply;
 }
 
-bool VerbExecutor::is_gone(const DockerResponse& removal) {
+bool ActionExecutor::is_gone(const DockerResponse& removal) {
   return removal.status == 404 || removal.status == 409;
 }
 
-Error VerbExecutor::after_change(const Error& error, const std::string& what_is_known) {
+Error ActionExecutor::after_change(const Error& error, const std::string& what_is_known) {
   return {error.code == errc::timeout ? errc::timeout : errc::daemon_lost,
           what_is_known + ": " + error.message};
 }

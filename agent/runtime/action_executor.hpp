@@ -1,5 +1,5 @@
-// Carries out verbs on this node's own daemon. The owner acts: whatever changes a container is done
-// here, once. Must not know other nodes.
+// Carries out actions on this host's own daemon. The owner acts: whatever changes a container is
+// done here, once. Must not know other hosts.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -20,22 +20,22 @@
 
 namespace dockherd::agent {
 
-class VerbExecutor {
+class ActionExecutor {
  public:
   /// Called before each create, to provide what the container needs on this host.
   using Provider =
       std::function<asio::awaitable<Result<void>>(const json& body, TimePoint deadline)>;
 
   /// `api` need not be constructed yet.
-  VerbExecutor(Herd& herd, docker_client::Docker& docker, engine_api::ApiContext& api,
-               DockerWatcher& watcher, Reservations& reservations, NetworkService& networks,
-               EntryService& entry, AddressGuard& addresses, Provider provide)
+  ActionExecutor(Herd& herd, docker_client::Docker& docker, engine_api::ApiContext& api,
+                 DockerWatcher& watcher, Reservations& reservations, NetworkService& networks,
+                 IngressService& ingress, AddressGuard& addresses, Provider provide)
       : herd_(herd),
         docker_(docker),
         watcher_(watcher),
         reservations_(reservations),
         networks_(networks),
-        entry_(entry),
+        ingress_(ingress),
         addresses_(addresses),
         guard_(herd, docker),
         puller_(herd, docker, api),
@@ -47,66 +47,68 @@ class VerbExecutor {
 
   /// Acts on one container, named by its full id or by anything that the daemon understands.
   /// Answers with one envelope.
-  asio::awaitable<VerbReply> act(ContainerVerb verb, TimePoint deadline);
+  asio::awaitable<ActionReply> act(ContainerAction action, TimePoint deadline);
   /// Creates one container, and starts it if asked. If the status is not 200, `code` in the reply
   /// says whether anything was changed. "declined" comes with `load` when the only reason is that
-  /// this node has more than `max_load` containers. `image_missing` names an image that could not
+  /// this host has more than `max_load` containers. `image_missing` names an image that could not
   /// be pulled, or, with code image_pulling, one that is still being pulled: ask again.
-  asio::awaitable<VerbReply> create_one(CreateOneVerb verb, TimePoint deadline);
+  asio::awaitable<ActionReply> create_one(CreateOneAction action, TimePoint deadline);
   /// Creates a container that takes the place of one on this host, so the host need not have room
   /// and may be cordoned. Returns its id.
   asio::awaitable<Result<std::string>> create_in_place(std::string name, json body);
 
-  /// Waits until the daemon has answered or failed once since this node's start: before that, the
-  /// node does not know its containers. False when `deadline` comes first.
+  /// Waits until the daemon has answered or failed once since this host's start: before that, the
+  /// host does not know its containers. False when `deadline` comes first.
   asio::awaitable<bool> wait_until_asked(TimePoint deadline);
-  /// An envelope with this node's containers or images.
-  asio::awaitable<VerbReply> list(ListVerb wanted, TimePoint deadline);
+  /// An envelope with this host's containers or images.
+  asio::awaitable<ActionReply> list(ListAction wanted, TimePoint deadline);
   /// {"has_image": bool}.
-  asio::awaitable<VerbReply> has_image(HasImageVerb verb, TimePoint deadline);
+  asio::awaitable<ActionReply> has_image(HasImageAction action, TimePoint deadline);
   /// {"room", "reason"?}: how many such containers this host could take now, and why not one more.
-  VerbReply room_for(const RoomForVerb& verb) const;
-  /// This node as a row of list-nodes.
+  ActionReply room_for(const RoomForAction& action) const;
+  /// This host as a row of list-nodes.
   std::string node_info() const;
 
  private:
-  asio::awaitable<Result<docker_client::DockerResponse>> call_for(const ContainerVerb& verb,
+  asio::awaitable<Result<docker_client::DockerResponse>> call_for(const ContainerAction& action,
                                                                   TimePoint deadline);
   /// Starts or restarts a container, unless another host's has an address that was set for it.
   asio::awaitable<Result<docker_client::DockerResponse>> start(docker_client::DockerRequest request,
                                                                std::string container);
   asio::awaitable<void> until_daemon_is_given_up();
-  asio::awaitable<Result<docker_client::DockerResponse>> call_while_up(const ContainerVerb& verb,
-                                                                       TimePoint deadline);
-  asio::awaitable<Result<docker_client::DockerResponse>> stop_and_remove(const ContainerVerb& verb,
-                                                                         TimePoint deadline);
+  asio::awaitable<Result<docker_client::DockerResponse>> call_while_up(
+      const ContainerAction& action, TimePoint deadline);
+  asio::awaitable<Result<docker_client::DockerResponse>> stop_and_remove(
+      const ContainerAction& action, TimePoint deadline);
   /// Creates a container and adopts it. Until then the create counts as under way.
   asio::awaitable<Result<docker_client::DockerResponse>> create_counted(
-      const CreateOneVerb& verb, std::set<std::string> new_volumes, std::string& missing_image,
+      const CreateOneAction& action, std::set<std::string> new_volumes, std::string& missing_image,
       TimePoint deadline);
   asio::awaitable<std::optional<docker_client::DockerResponse>> lacking_image(
-      const CreateOneVerb& verb, TimePoint deadline);
+      const CreateOneAction& action, TimePoint deadline);
   asio::awaitable<Result<docker_client::DockerResponse>> create_pulling(
-      const CreateOneVerb& verb, std::set<std::string> new_volumes, std::string& missing_image,
+      const CreateOneAction& action, std::set<std::string> new_volumes, std::string& missing_image,
       TimePoint deadline);
   /// Creates the container and its new volumes, or neither.
   asio::awaitable<Result<docker_client::DockerResponse>> create_with_volumes(
-      const CreateOneVerb& verb, std::set<std::string> new_volumes, TimePoint deadline);
+      const CreateOneAction& action, std::set<std::string> new_volumes, TimePoint deadline);
   /// The container that an earlier try of this create has made, or is still making, known by its
   /// mark. If another container has the name: `conflict`.
   asio::awaitable<Result<docker_client::DockerResponse>> made_before(
-      const CreateOneVerb& verb, docker_client::DockerResponse conflict, TimePoint deadline);
-  std::optional<VerbReply> decline_for_load(const CreateOneVerb& verb) const;
+      const CreateOneAction& action, docker_client::DockerResponse conflict, TimePoint deadline);
+  std::optional<ActionReply> decline_for_load(const CreateOneAction& action) const;
   /// Returns a warning for the user, or nothing.
-  asio::awaitable<Result<std::string>> check_image(const CreateOneVerb& verb, TimePoint deadline);
+  asio::awaitable<Result<std::string>> check_image(const CreateOneAction& action,
+                                                   TimePoint deadline);
   asio::awaitable<std::string> rescheduling_warning(const json& body, std::string id,
                                                     TimePoint deadline);
-  asio::awaitable<VerbReply> create_judged(CreateGuard::Judged judged, std::string warning,
-                                           TimePoint deadline);
-  static VerbReply with_image(VerbReply reply, const std::string& missing_image);
-  asio::awaitable<VerbReply> start_created(std::string id, VerbReply created, TimePoint deadline);
-  std::optional<Error> cannot_signal(const ContainerVerb& verb) const;
-  VerbReply failure(const Error& error) const;
+  asio::awaitable<ActionReply> create_checked(CreateGuard::Checked checked, std::string warning,
+                                              TimePoint deadline);
+  static ActionReply with_image(ActionReply reply, const std::string& missing_image);
+  asio::awaitable<ActionReply> start_created(std::string id, ActionReply created,
+                                             TimePoint deadline);
+  std::optional<Error> cannot_signal(const ContainerAction& action) const;
+  ActionReply failure(const Error& error) const;
   /// 404: it is not there. 409, to a removal by force: Docker is removing it already.
   static bool is_gone(const docker_client::DockerResponse& removal);
   /// The second of two calls failed. Even if its error proves that it did nothing, the first call
@@ -118,7 +120,7 @@ class VerbExecutor {
   DockerWatcher& watcher_;
   Reservations& reservations_;
   NetworkService& networks_;
-  EntryService& entry_;
+  IngressService& ingress_;
   AddressGuard& addresses_;
   CreateGuard guard_;
   ImagePuller puller_;

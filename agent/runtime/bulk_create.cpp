@@ -59,7 +59,7 @@ Loads BulkPlan::wanted(Loads loads) const {
 }
 
 BulkCreate::BulkCreate(Herd& herd, NameClaims& claims, BulkPlan plan,
-                       std::shared_ptr<QuotaJudge::Grant> grant)
+                       std::shared_ptr<QuotaArbiter::Grant> grant)
     : herd_(herd),
       claims_(claims),
       plan_(std::move(plan)),
@@ -70,7 +70,7 @@ BulkCreate::BulkCreate(Herd& herd, NameClaims& claims, BulkPlan plan,
 }
 
 Loads BulkCreate::loads() const {
-  Loads loads = herd_.loads_in_pool();
+  Loads loads = herd_.schedulable_loads();
   for (const auto& [node, reported] : reported_loads_) {
     const auto it = loads.find(node);
     if (it != loads.end()) it->second = std::max(it->second, reported);
@@ -114,12 +114,12 @@ CreateReply BulkCreate::made_before(const KeyedContainer& container) const {
 
 asio::awaitable<void> BulkCreate::start_made(std::shared_ptr<BulkCreate> /*keep_alive*/,
                                              BulkItem& item, KeyedContainer container) {
-  ContainerVerb start;
-  start.action = ContainerAction::start;
+  ContainerAction start;
+  start.operation = ContainerOperation::start;
   start.ids = {container.id};
   if (!plan_.caller.name.empty()) start.user = plan_.caller;
   const std::string hostname = container.host;
-  const auto answer = co_await herd_.bus.request(container.node, encode_verb(start), deadline_);
+  const auto answer = co_await herd_.bus.request(container.node, encode_action(start), deadline_);
   if (answer && answer->status == 200) {
     end(item, BulkItem::State::created, made_before(container));
   } else if (answer) {
@@ -166,8 +166,8 @@ void BulkCreate::assign_shares(const std::vector<BulkItem*>& waiting, const Load
     return;
   }
   // Numbers go round-robin, so that web-1, web-2, web-3 land on different hosts. The remainder
-  // comes last, because a node accepts or declines it by the containers that it has with its whole
-  // share under way.
+  // comes last, because an agent accepts or declines it by the containers that it has with its
+  // whole share under way.
   auto item = waiting.begin();
   for (std::uint32_t round = 0; round < asked / shares.size(); ++round) {
     for (const auto& [node, share] : shares) assign(**item++, node);
@@ -194,14 +194,14 @@ void BulkCreate::assign_extra(BulkItem& item, const NodeId& node,
   assign(item, node);
 }
 
-/// The next node to ask for an item that others have refused.
+/// The next host to ask for an item that others have refused.
 std::optional<NodeId> BulkCreate::next_node(const Loads& loads, const BulkItem& item) const {
   if (packs()) return fullest(loads, item.refused_by);
   return next_of_remainder(loads, extras_, item.refused_by, herd_.random);
 }
 
 void BulkCreate::reassign(BulkItem& item, const NodeId& not_taken_by) {
-  if (plan_.use) plan_.use->give(item.number, "");  // That host has not made it.
+  if (plan_.use) plan_.use->give(item.number, "");  // That host has not created it.
   if (item.extra) --extras_[not_taken_by];
   item.extra = false;
   Loads now = loads();
@@ -215,7 +215,7 @@ void BulkCreate::reassign(BulkItem& item, const NodeId& not_taken_by) {
     end(item, BulkItem::State::failed, std::move(item.reply));
     return;
   }
-  // The nodes' loads may change faster than this node learns of it. So after many declines an item
+  // The hosts' loads may change faster than this host learns of it. So after many declines an item
   // is sent without `max_load`, or it might go round for ever.
   item.given_before = false;
   const bool insist = packs() || item.declines > 2 * now.size() + 8;
@@ -241,12 +241,12 @@ asio::awaitable<void> BulkCreate::attempt(BulkItem& item, NodeId node) {
   TemplateVariables variables = plan_.variables;
   variables.n = item.number;
   variables.hostname = herd_.hostname_of(node);
-  auto verb = verb_for(item, variables);
+  auto action = action_for(item, variables);
   Result<void> ready;
-  if (!verb) {
-    ready = verb.error();
+  if (!action) {
+    ready = action.error();
   } else if (herd_.clock.now() < deadline_) {
-    ready = co_await claim_name(item, verb->name);
+    ready = co_await claim_name(item, action->name);
   }
   if (ready && herd_.clock.now() >= deadline_) {
     ready = Error(errc::not_begun, "the deadline passed before this one was begun")
@@ -258,45 +258,46 @@ asio::awaitable<void> BulkCreate::attempt(BulkItem& item, NodeId node) {
     co_return;
   }
   if (plan_.use) plan_.use->give(item.number, variables.hostname);
-  placement::put_reason(verb->body, reason_for(item, node));
+  placement::put_reason(action->body, reason_for(item, node));
   // An agent of 0.1.0 passes the API version on to its daemon unchanged.
   const NodeStatus* status = herd_.nodes.find(node);
   if (status != nullptr && !status->is_after_0_1) {
-    verb->api_version = docker_client::older_version(verb->api_version, status->docker_api_version);
+    action->api_version =
+        docker_client::older_version(action->api_version, status->docker_api_version);
   }
-  const auto answer = co_await ask(node, encode_verb(*verb));
+  const auto answer = co_await ask(node, encode_action(*action));
   herd_.release(node);
-  judge(item, node, variables.hostname, answer);
+  classify(item, node, variables.hostname, answer);
 }
 
-Result<CreateOneVerb> BulkCreate::verb_for(const BulkItem& item,
-                                           const TemplateVariables& variables) const {
-  CreateOneVerb verb;
+Result<CreateOneAction> BulkCreate::action_for(const BulkItem& item,
+                                               const TemplateVariables& variables) const {
+  CreateOneAction action;
   auto name = plan_.exact_body ? Result<std::string>(plan_.exact_name)
                                : render_name(plan_.overrides, variables);
   if (!name) return name.error();
-  verb.name = std::move(*name);
+  action.name = std::move(*name);
   auto body = plan_.exact_body ? Result<json>(*plan_.exact_body) : plan_.render(variables);
   if (!body) return body.error();
-  verb.body = *std::move(body);
-  // Only a container that is made again on another host keeps the marks in its labels.
+  action.body = *std::move(body);
+  // Only a container that is recreated on another host keeps the marks in its labels.
   if (plan_.use || !plan_.keep_marks) {
-    drop_mark(verb.body);
-    if (!plan_.keep_marks) drop_supersedes(verb.body);
-    give_swarm_id(verb.body, herd_.random);
+    drop_mark(action.body);
+    if (!plan_.keep_marks) drop_supersedes(action.body);
+    give_swarm_id(action.body, herd_.random);
   }
-  if (plan_.use) put_mark(verb.body, plan_.use->mark_of(item.number));
-  if (plan_.use && verb.name.empty()) verb.name = name_for(plan_.use->mark_of(item.number));
-  verb.once = plan_.use != nullptr;
-  verb.again = item.given_before;
-  verb.platform = plan_.platform;
-  verb.api_version = plan_.api_version;
-  verb.pull = plan_.pull;
-  verb.start = plan_.start;
-  if (!plan_.caller.name.empty()) verb.user = plan_.caller;
-  verb.headers = plan_.headers;
-  if (item.max_load) verb.max_load = *item.max_load;
-  return verb;
+  if (plan_.use) put_mark(action.body, plan_.use->mark_of(item.number));
+  if (plan_.use && action.name.empty()) action.name = name_for(plan_.use->mark_of(item.number));
+  action.once = plan_.use != nullptr;
+  action.again = item.given_before;
+  action.platform = plan_.platform;
+  action.api_version = plan_.api_version;
+  action.pull = plan_.pull;
+  action.start = plan_.start;
+  if (!plan_.caller.name.empty()) action.user = plan_.caller;
+  action.headers = plan_.headers;
+  if (item.max_load) action.max_load = *item.max_load;
+  return action;
 }
 
 std::string BulkCreate::reason_for(const BulkItem& item, const NodeId& node) const {
@@ -308,8 +309,8 @@ std::string BulkCreate::reason_for(const BulkItem& item, const NodeId& node) con
 
 /// An item that another host has refused keeps its claim on the name.
 asio::awaitable<Result<void>> BulkCreate::claim_name(BulkItem& item, std::string name) {
-  // This host was asked before, and may be making the container. It makes sure itself that there is
-  // only one.
+  // This host was asked before, and may be creating the container. It makes sure itself that there
+  // is only one.
   if (item.given_before) co_return Result<void>();
   if (const auto taken = name_conflict(herd_, name)) co_return *taken;
   // A name made from the idempotency key belongs to this request alone, and only one request with
@@ -323,18 +324,18 @@ asio::awaitable<Result<void>> BulkCreate::claim_name(BulkItem& item, std::string
   co_return Result<void>();
 }
 
-asio::awaitable<Result<bus::Reply>> BulkCreate::ask(NodeId node, std::string verb) {
+asio::awaitable<Result<bus::Reply>> BulkCreate::ask(NodeId node, std::string action) {
   for (;;) {
     const TimePoint now = herd_.clock.now();
     const TimePoint deadline = std::min(deadline_, now + herd_.settings.new_container_timeout);
-    auto answer = co_await herd_.bus.request(node, verb, deadline);
+    auto answer = co_await herd_.bus.request(node, action, deadline);
     const bool pulling =
         answer && answer->status != 200 && code_of(answer->body) == errc::image_pulling;
     if (!pulling) co_return answer;
     // A pull may take longer than any create. Nothing was created yet, and another host would not
-    // be quicker: wait for it as `docker run` does. The node answers when the pull has ended, or
+    // be quicker: wait for it as `docker run` does. The agent answers when the pull has ended, or
     // after half of its time.
-    // Counted from its first answer, so that the node's own limit ends the pull first, and says
+    // Counted from its first answer, so that the agent's own limit ends the pull first, and says
     // why.
     if (!pulls_end_) pulls_end_ = herd_.clock.now() + herd_.settings.pull_timeout;
     if (herd_.clock.now() >= *pulls_end_) co_return answer;
@@ -342,14 +343,14 @@ asio::awaitable<Result<bus::Reply>> BulkCreate::ask(NodeId node, std::string ver
   }
 }
 
-void BulkCreate::judge(BulkItem& item, const NodeId& node, const std::string& hostname,
-                       const Result<bus::Reply>& answer) {
+void BulkCreate::classify(BulkItem& item, const NodeId& node, const std::string& hostname,
+                          const Result<bus::Reply>& answer) {
   if (answer) {
     CreateReply reply = read_create_reply(answer->status, answer->body, hostname);
     if (reply.status == 200) {
       end(item, BulkItem::State::created, std::move(reply));
     } else {
-      judge_refusal(item, node, std::move(reply));
+      classify_refusal(item, node, std::move(reply));
     }
     return;
   }
@@ -364,7 +365,7 @@ void BulkCreate::judge(BulkItem& item, const NodeId& node, const std::string& ho
   }
 }
 
-void BulkCreate::judge_refusal(BulkItem& item, const NodeId& node, CreateReply reply) {
+void BulkCreate::classify_refusal(BulkItem& item, const NodeId& node, CreateReply reply) {
   const auto code = reply.code;
   const int status = reply.status;
   const std::optional<std::size_t> load = reply.load;

@@ -1,7 +1,7 @@
 // Carries out one bulk of creates, from the hosts' shares to the result of every item. Runs on the
-// node that was asked; each container is one request to the node that is to create it, a few in
-// flight to each node, so that when a node dies only those in flight are in doubt and the rest go
-// elsewhere.
+// agent that was asked; each container is one request to the agent that is to create it, a few in
+// flight to each agent, so that when an agent dies only those in flight are in doubt and the rest
+// go elsewhere.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -38,9 +38,9 @@ struct BulkPlan {
   /// The create body, sent as it is: neither template nor overrides are looked at.
   std::optional<json> exact_body;
   std::string exact_name;                      ///< Goes with exact_body; the caller has claimed it.
-  std::string platform;                        ///< See CreateOneVerb.
-  std::string api_version;                     ///< See CreateOneVerb.
-  bool pull = true;                            ///< See CreateOneVerb.
+  std::string platform;                        ///< See CreateOneAction.
+  std::string api_version;                     ///< See CreateOneAction.
+  bool pull = true;                            ///< See CreateOneAction.
   std::optional<std::set<NodeId>> eligible;    ///< Only these hosts may get it.
   std::set<NodeId> preferred;                  ///< Other hosts only when none of these takes it.
   std::map<NodeId, std::string> not_eligible;  ///< Why the others may not, where known.
@@ -54,8 +54,8 @@ struct BulkPlan {
   bool start = false;
   std::vector<std::pair<std::string, std::string>> headers;
   trust::Principal caller;  ///< The user, whose label new containers get.
-  /// Null for a request without an idempotency key. With one, containers that exist are not made
-  /// again.
+  /// Null for a request without an idempotency key. With one, containers that exist are not
+  /// recreated.
   std::shared_ptr<CreateKeys::Use> use;
   bool keep_marks = false;  ///< The body is that of an earlier container, and keeps its marks.
 };
@@ -69,11 +69,11 @@ struct BulkItem {
   CreateReply reply;                                  ///< The last answer.
   std::vector<std::pair<std::string, int>> refusals;  ///< "h1: why" and status of each refusal.
 
-  std::set<NodeId> refused_by;          ///< Nodes that are not asked again.
-  std::optional<std::size_t> max_load;  ///< The node declines if it has more containers.
-  std::uint32_t declines = 0;           ///< How often a node declined for that reason.
-  bool extra = false;                   ///< Counted in extras_ of its node.
-  bool begun = false;                   ///< It was made by an earlier try.
+  std::set<NodeId> refused_by;          ///< Hosts that are not asked again.
+  std::optional<std::size_t> max_load;  ///< The host declines if it has more containers.
+  std::uint32_t declines = 0;           ///< How often a host declined for that reason.
+  bool extra = false;                   ///< Counted in extras_ of its host.
+  bool begun = false;                   ///< It was created by an earlier try.
   bool given_before = false;            ///< Its host was asked before; the outcome is unknown.
 
   std::string claimed;  ///< The name that the ticket is for.
@@ -86,7 +86,7 @@ class BulkCreate : public std::enable_shared_from_this<BulkCreate> {
  public:
   /// `grant`: of the caller's quota; null when there is none.
   BulkCreate(Herd& herd, NameClaims& claims, BulkPlan plan,
-             std::shared_ptr<QuotaJudge::Grant> grant = nullptr);
+             std::shared_ptr<QuotaArbiter::Grant> grant = nullptr);
 
   /// Returns when every item has been answered or is past its deadline. While a host pulls the
   /// image, the deadline is put off, for at most the time that a pull may take.
@@ -111,15 +111,17 @@ class BulkCreate : public std::enable_shared_from_this<BulkCreate> {
   asio::awaitable<void> work(std::shared_ptr<BulkCreate> keep_alive, NodeId node);
   asio::awaitable<void> attempt(BulkItem& item, NodeId node);
   /// What is sent: body and name of the item for that host.
-  Result<CreateOneVerb> verb_for(const BulkItem& item, const TemplateVariables& variables) const;
+  Result<CreateOneAction> action_for(const BulkItem& item,
+                                     const TemplateVariables& variables) const;
   std::string reason_for(const BulkItem& item, const NodeId& node) const;
   asio::awaitable<Result<void>> claim_name(BulkItem& item, std::string name);
-  /// Repeats the request as long as the node pulls the image.
-  asio::awaitable<Result<bus::Reply>> ask(NodeId node, std::string verb);
-  /// `hostname`: the node's name when it was asked, because the names of lost nodes are not known.
-  void judge(BulkItem& item, const NodeId& node, const std::string& hostname,
-             const Result<bus::Reply>& answer);
-  void judge_refusal(BulkItem& item, const NodeId& node, CreateReply reply);
+  /// Repeats the request as long as the host pulls the image.
+  asio::awaitable<Result<bus::Reply>> ask(NodeId node, std::string action);
+  /// `hostname`: the agent's name when it was asked, because the names of lost agents are not
+  /// known.
+  void classify(BulkItem& item, const NodeId& node, const std::string& hostname,
+                const Result<bus::Reply>& answer);
+  void classify_refusal(BulkItem& item, const NodeId& node, CreateReply reply);
   void take_refusal(BulkItem& item, const NodeId& node);
   void end(BulkItem& item, BulkItem::State state, CreateReply reply);
   void count(const BulkItem& item);
@@ -131,15 +133,15 @@ class BulkCreate : public std::enable_shared_from_this<BulkCreate> {
   Herd& herd_;
   NameClaims& claims_;
   BulkPlan plan_;
-  std::shared_ptr<QuotaJudge::Grant> grant_;
+  std::shared_ptr<QuotaArbiter::Grant> grant_;
   Duration allowed_{};                  // For the whole bulk, without pulls.
   TimePoint deadline_;                  // Put off while an image is being pulled.
   std::optional<TimePoint> pulls_end_;  // No pull is waited for after this.
   std::vector<BulkItem> items_;
   std::map<NodeId, std::deque<BulkItem*>> queues_;
   std::map<NodeId, std::size_t> workers_;
-  std::map<NodeId, std::size_t> reported_loads_;  // From nodes that declined.
-  Loads extras_;  // What nodes have, or get, beyond their equal shares.
+  std::map<NodeId, std::size_t> reported_loads_;  // From hosts that declined.
+  Loads extras_;  // What hosts have, or get, beyond their equal shares.
   struct Refusal {
     CreateReply reply;
     std::pair<std::string, int> text;

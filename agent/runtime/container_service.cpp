@@ -25,31 +25,31 @@ constexpr int patient_look = 4;
 constexpr std::chrono::seconds outcome_sought{60};
 constexpr std::chrono::milliseconds outcome_look{500};
 
-VerbReply not_begun_reply() {
+ActionReply not_begun_reply() {
   return http_api::error_reply(
       Error(errc::not_begun, "its host has stopped answering; this one was not begun"));
 }
 
 /// Docker's answer to an action that it has carried out.
-VerbReply done_reply(const std::string& hostname) {
+ActionReply done_reply(const std::string& hostname) {
   return docker_reply(hostname, docker_client::DockerResponse(204, ""));
 }
 
 /// Whether Docker refused a removal because the container is already gone, or being removed.
-bool is_removal_of_gone(const ContainerVerb& verb, const VerbReply& reply) {
-  const bool removes =
-      verb.action == ContainerAction::remove || verb.action == ContainerAction::shutdown;
+bool is_removal_of_gone(const ContainerAction& action, const ActionReply& reply) {
+  const bool removes = action.operation == ContainerOperation::remove ||
+                       action.operation == ContainerOperation::shutdown;
   return removes && (reply.status == 404 || reply.status == 409);
 }
 
 /// Whether a retry may succeed a moment later: the host was not reached, or had too much to do.
-bool may_be_repeated(const VerbReply& reply) {
+bool may_be_repeated(const ActionReply& reply) {
   return reply.code == errc::not_sent || reply.code == errc::busy;
 }
 
 /// Operators must not learn which containers other users have.
-bool may_see_all(const ContainerVerb& verb) {
-  return !verb.user || verb.user->role != trust::Role::operator_;
+bool may_see_all(const ContainerAction& action) {
+  return !action.user || action.user->role != trust::Role::operator_;
 }
 
 /// One host's part of a request for several containers.
@@ -71,36 +71,36 @@ asio::awaitable<void> on_each_host(TaskGroup& tasks, std::shared_ptr<std::vector
       HostShare& host = (*hosts)[number];
       return (*task)(host, host.places[index]);
     };
-    return for_each_index(tasks, "verb on several", (*hosts)[number].places.size(), at_once,
+    return for_each_index(tasks, "action on several", (*hosts)[number].places.size(), at_once,
                           std::move(one));
   };
-  co_await for_each_index(tasks, "verb on several hosts", hosts->size(), hosts->size(),
+  co_await for_each_index(tasks, "action on several hosts", hosts->size(), hosts->size(),
                           std::move(host_after_host));
 }
 
 /// When many containers are acted on, some answers are lost with a connection or an agent. Then the
 /// container's state shows whether the action was carried out; if not, it is requested again.
-asio::awaitable<VerbReply> find_out(ContainerService& service, const HerdClient& peers,
-                                    Clock& clock, NodeId node, std::string hostname,
-                                    ContainerVerb verb, VerbReply reply) {
+asio::awaitable<ActionReply> find_out(ContainerService& service, const HerdClient& peers,
+                                      Clock& clock, NodeId node, std::string hostname,
+                                      ContainerAction action, ActionReply reply) {
   const TimePoint end = clock.now() + outcome_sought;
-  ContainerVerb inspect;
-  inspect.ids = verb.ids;
-  inspect.user = verb.user;
+  ContainerAction inspect;
+  inspect.ids = action.ids;
+  inspect.user = action.user;
   while (clock.now() < end) {
     co_await clock.sleep_for(outcome_look);
     // An agent that was started again has another id.
     if (const auto there = peers.node_named(hostname)) node = *there;
-    VerbReply found = co_await service.act_at(node, hostname, inspect);
-    const ActOutcome outcome = outcome_of(verb, found);
+    ActionReply found = co_await service.act_at(node, hostname, inspect);
+    const ActOutcome outcome = outcome_of(action, found);
     if (outcome == ActOutcome::done) co_return done_reply(hostname);
     if (outcome == ActOutcome::gone) co_return found;
     if (outcome == ActOutcome::unclear) co_return reply;
     if (outcome == ActOutcome::under_way) continue;
-    VerbReply again = co_await service.act_at(node, hostname, verb);
+    ActionReply again = co_await service.act_at(node, hostname, action);
     // After a refused removal (404, 409) look again: the daemon is removing it, or has.
     const bool is_certain = !is_in_doubt(again) && !may_be_repeated(again);
-    if (is_certain && !is_removal_of_gone(verb, again)) co_return again;
+    if (is_certain && !is_removal_of_gone(action, again)) co_return again;
   }
   co_return reply;
 }
@@ -142,9 +142,9 @@ Result<ContainerLocation> ContainerService::locate(const std::string& reference)
       .at_field("id");
 }
 
-/// A container that no node knows may still exist on a lost host, so the answer names those.
-VerbReply ContainerService::not_located(const Error& error) const {
-  VerbReply reply = http_api::error_reply(error);
+/// A container that no agent knows may still exist on a lost host, so the answer names those.
+ActionReply ContainerService::not_located(const Error& error) const {
+  ActionReply reply = http_api::error_reply(error);
   const std::vector<std::string> lost = peers_.lost_hosts();
   if (error.code == errc::not_found && !lost.empty()) {
     reply.body = with_members(reply.body, "\"lost\":" + dump_json(json(lost)));
@@ -153,45 +153,46 @@ VerbReply ContainerService::not_located(const Error& error) const {
 }
 
 /// The same for callers who must not learn whether somebody else has such a container.
-VerbReply ContainerService::hidden(const std::string& reference) const {
+ActionReply ContainerService::hidden(const std::string& reference) const {
   const Error error(errc::not_found, "no container " + quote_json(reference) + " in the herd");
   return http_api::error_reply(Error(error).at_field("id"));
 }
 
-asio::awaitable<VerbReply> ContainerService::act(ContainerVerb verb) {
-  if (verb.select) co_return co_await act_on_selected(std::move(verb));
-  if (!verb.several) co_return co_await act_on_one(std::move(verb));
-  co_await await_unseen_containers(herd_, verb.ids);
-  std::vector<Target> targets(verb.ids.size());
-  for (std::size_t i = 0; i < targets.size(); ++i) targets[i].reference = verb.ids[i];
-  co_return co_await act_on_several(std::move(verb), std::move(targets));
+asio::awaitable<ActionReply> ContainerService::act(ContainerAction action) {
+  if (action.select) co_return co_await act_on_selected(std::move(action));
+  if (!action.several) co_return co_await act_on_one(std::move(action));
+  co_await await_unseen_containers(herd_, action.ids);
+  std::vector<Target> targets(action.ids.size());
+  for (std::size_t i = 0; i < targets.size(); ++i) targets[i].reference = action.ids[i];
+  co_return co_await act_on_several(std::move(action), std::move(targets));
 }
 
-asio::awaitable<VerbReply> ContainerService::act_on_one(ContainerVerb verb) {
-  const std::string reference = verb.ids.front();
+asio::awaitable<ActionReply> ContainerService::act_on_one(ContainerAction action) {
+  const std::string reference = action.ids.front();
   auto located = locate(reference);
   if (!located && !herd_.daemon_asked()) {
     co_await executor_.wait_until_asked(peers_.task_deadline());
     located = locate(reference);
   }
-  if (!located && !verb.several) {  // For several, act() has waited.
+  if (!located && !action.several) {  // For several, act() has waited.
     co_await await_unseen_containers(herd_, std::vector<std::string>(1, reference));
     located = locate(reference);
   }
-  if (!located) co_return may_see_all(verb) ? not_located(located.error()) : hidden(reference);
-  verb.ids.front() = located->id;
+  if (!located) co_return may_see_all(action) ? not_located(located.error()) : hidden(reference);
+  action.ids.front() = located->id;
   std::string hostname = herd_.hostname_of(located->node);
-  co_return co_await act_for_caller(located->node, std::move(hostname), reference, std::move(verb));
+  co_return co_await act_for_caller(located->node, std::move(hostname), reference,
+                                    std::move(action));
 }
 
-asio::awaitable<VerbReply> ContainerService::act_for_caller(NodeId node, std::string hostname,
-                                                            std::string reference,
-                                                            ContainerVerb verb) {
-  const bool tells_all = may_see_all(verb);
-  const bool insists = std::exchange(verb.several, false) && changes_container(verb.action);
-  VerbReply reply = co_await act_at(node, hostname, verb);
+asio::awaitable<ActionReply> ContainerService::act_for_caller(NodeId node, std::string hostname,
+                                                              std::string reference,
+                                                              ContainerAction action) {
+  const bool tells_all = may_see_all(action);
+  const bool insists = std::exchange(action.several, false) && changes_container(action.operation);
+  ActionReply reply = co_await act_at(node, hostname, action);
   if (insists && (is_in_doubt(reply) || may_be_repeated(reply))) {
-    reply = co_await find_out(*this, peers_, herd_.clock, node, hostname, std::move(verb),
+    reply = co_await find_out(*this, peers_, herd_.clock, node, hostname, std::move(action),
                               std::move(reply));
   }
   if (!tells_all && reply.status == 404) co_return hidden(reference);
@@ -199,49 +200,48 @@ asio::awaitable<VerbReply> ContainerService::act_for_caller(NodeId node, std::st
   co_return reply;
 }
 
-asio::awaitable<VerbReply> ContainerService::act_at(NodeId node, std::string hostname,
-                                                    ContainerVerb verb) {
-  if (!changes_container(verb.action)) {
-    co_return co_await hand_over(node, hostname, std::move(verb), peers_.task_deadline());
+asio::awaitable<ActionReply> ContainerService::act_at(NodeId node, std::string hostname,
+                                                      ContainerAction action) {
+  if (!changes_container(action.operation)) {
+    co_return co_await hand_over(node, hostname, std::move(action), peers_.task_deadline());
   }
-  std::chrono::seconds grace = extra_time(verb);
-  if (has_grace(verb.action) && !verb.timeout) {
+  std::chrono::seconds grace = extra_time(action);
+  if (has_grace(action.operation) && !action.timeout) {
     // Docker waits for the stop timeout that the container was created with; so must we.
-    ContainerVerb inspect;
-    inspect.ids = verb.ids;
-    inspect.user = verb.user;
+    ContainerAction inspect;
+    inspect.ids = action.ids;
+    inspect.user = action.user;
     const TimePoint answered_by = herd_.clock.now() + patient_look * herd_.settings.task_timeout;
-    VerbReply found = co_await hand_over(node, hostname, std::move(inspect), answered_by);
+    ActionReply found = co_await hand_over(node, hostname, std::move(inspect), answered_by);
     if (found.status != 200) co_return found;
-    grace = extra_time(verb, stop_timeout_of(docker_body_in(found.body)));
+    grace = extra_time(action, stop_timeout_of(docker_body_in(found.body)));
   }
   const TimePoint ended_by = herd_.clock.now() + herd_.settings.longest_act + grace;
-  co_return co_await hand_over(node, hostname, std::move(verb), ended_by);
+  co_return co_await hand_over(node, hostname, std::move(action), ended_by);
 }
 
-asio::awaitable<VerbReply> ContainerService::hand_over(NodeId node, std::string hostname,
-                                                       ContainerVerb verb, TimePoint deadline) {
-  if (node == herd_.self()) co_return co_await executor_.act(std::move(verb), deadline);
-  if (verb.action == ContainerAction::inspect) {
-    auto inspected = co_await inspect_by_http(node, hostname, verb, deadline);
+asio::awaitable<ActionReply> ContainerService::hand_over(NodeId node, std::string hostname,
+                                                         ContainerAction action,
+                                                         TimePoint deadline) {
+  if (node == herd_.self()) co_return co_await executor_.act(std::move(action), deadline);
+  if (action.operation == ContainerOperation::inspect) {
+    auto inspected = co_await inspect_by_http(node, hostname, action, deadline);
     if (inspected) co_return *std::move(inspected);
   }
-  const auto answer = co_await peers_.ask(node, encode_verb(verb), deadline);
+  const auto answer = co_await peers_.ask(node, encode_action(action), deadline);
   co_return to_reply(answer, hostname);
 }
 
 /// An answer takes half as long by HTTP as by the bus, which passes it from thread to thread.
-asio::awaitable<std::optional<VerbReply>> ContainerService::inspect_by_http(NodeId node,
-                                                                            std::string hostname,
-                                                                            ContainerVerb verb,
-                                                                            TimePoint deadline) {
+asio::awaitable<std::optional<ActionReply>> ContainerService::inspect_by_http(
+    NodeId node, std::string hostname, ContainerAction action, TimePoint deadline) {
   const NodeStatus* status = herd_.nodes.find(node);
   // An agent of 0.1.0 would answer with the herd's changes, not with the daemon's own text.
   const bool may_ask = status != nullptr && status->is_after_0_1;
   if (!may_ask) co_return std::nullopt;
-  trust::Principal caller = verb.user.value_or(trust::Principal());
+  trust::Principal caller = action.user.value_or(trust::Principal());
   const auto response =
-      co_await inspections_.ask(std::move(verb.ids.front()), std::move(caller), deadline);
+      co_await inspections_.ask(std::move(action.ids.front()), std::move(caller), deadline);
   if (!response) co_return std::nullopt;
   co_return docker_reply(hostname, *response);
 }
@@ -263,32 +263,32 @@ std::map<NodeId, std::vector<std::size_t>> ContainerService::by_host(
   return hosts;
 }
 
-asio::awaitable<VerbReply> ContainerService::act_on_several(ContainerVerb verb,
-                                                            std::vector<Target> targets) {
+asio::awaitable<ActionReply> ContainerService::act_on_several(ContainerAction action,
+                                                              std::vector<Target> targets) {
   struct Run {
-    Run(ContainerVerb asked, std::vector<Target> containers)
-        : verb(std::move(asked)),
+    Run(ContainerAction asked, std::vector<Target> containers)
+        : action(std::move(asked)),
           targets(std::move(containers)),
           envelopes(targets.size()),
           statuses(targets.size()) {}
-    ContainerVerb verb;
+    ContainerAction action;
     std::vector<Target> targets;
     std::vector<std::string> envelopes;
     std::vector<int> statuses;
     std::set<std::string> hosts;
     Summary summary;
   };
-  verb.ids.clear();
-  const std::size_t at_once = has_grace(verb.action) ? waits_at_once : acts_at_once;
+  action.ids.clear();
+  const std::size_t at_once = has_grace(action.operation) ? waits_at_once : acts_at_once;
   const auto hosts = std::make_shared<std::vector<HostShare>>();
   for (auto& [node, places] : by_host(targets)) hosts->emplace_back(std::move(places));
-  const auto run = std::make_shared<Run>(std::move(verb), std::move(targets));
+  const auto run = std::make_shared<Run>(std::move(action), std::move(targets));
   run->summary.asked = static_cast<std::uint32_t>(run->targets.size());
   OneOfHost each = [this, run](HostShare& host, std::size_t index) -> asio::awaitable<void> {
     const Target& target = run->targets[index];
     const TimePoint begun = herd_.clock.now();
-    VerbReply reply = not_begun_reply();
-    if (!host.silent) reply = co_await act_on_target(run->verb, target);
+    ActionReply reply = not_begun_reply();
+    if (!host.silent) reply = co_await act_on_target(run->action, target);
     // To wait for a silent host again for each of its containers would take for ever.
     const bool failed = is_in_doubt(reply) || may_be_repeated(reply);
     if (failed && herd_.clock.now() - begun >= outcome_sought) host.silent = true;
@@ -305,45 +305,46 @@ asio::awaitable<VerbReply> ContainerService::act_on_several(ContainerVerb verb,
                                           [](int status_of_one) { return status_of_one != 200; });
   const int status =
       first_failure == run->statuses.end() ? 200 : summary_status(run->summary, *first_failure);
-  VerbReply reply(status, "{\"containers\":" + json_array(run->envelopes) +
-                              ",\"summary\":" + encode_summary(run->summary, "succeeded") + "}");
+  ActionReply reply(status, "{\"containers\":" + json_array(run->envelopes) +
+                                ",\"summary\":" + encode_summary(run->summary, "succeeded") + "}");
   reply.record.node = names_for_record({run->hosts.begin(), run->hosts.end()});
   co_return reply;
 }
 
-asio::awaitable<VerbReply> ContainerService::act_on_target(ContainerVerb verb, Target target) {
-  verb.ids = {target.reference};
-  if (!target.selected) co_return co_await act_on_one(std::move(verb));
-  // The owner has listed it, so ask that node: the directory may not know the container yet.
+asio::awaitable<ActionReply> ContainerService::act_on_target(ContainerAction action,
+                                                             Target target) {
+  action.ids = {target.reference};
+  if (!target.selected) co_return co_await act_on_one(std::move(action));
+  // The owner has listed it, so ask that host: the directory may not know the container yet.
   const NodeId node = target.selected->node;
   co_return co_await act_for_caller(node, std::move(target.selected->hostname),
-                                    std::move(target.reference), std::move(verb));
+                                    std::move(target.reference), std::move(action));
 }
 
 /// Finds the selected containers once, and then acts on each by its id. Hosts that do not list
 /// their containers do not stop the action on the others; the answer names them.
-asio::awaitable<VerbReply> ContainerService::act_on_selected(ContainerVerb verb) {
-  const ContainerSelection selection = *std::exchange(verb.select, std::nullopt);
-  ListVerb question;
+asio::awaitable<ActionReply> ContainerService::act_on_selected(ContainerAction action) {
+  const ContainerSelection selection = *std::exchange(action.select, std::nullopt);
+  ListAction question;
   question.filters = filters_for(selection);
-  question.user = verb.user;
+  question.user = action.user;
   // Wait longer than usual: if a slow host were left out, the caller would have to ask again.
   const TimePoint deadline = herd_.clock.now() + patient_look * herd_.settings.task_timeout;
   std::vector<NodeAnswer> answers;
   std::vector<LostNode> lost;
   if (selection.hostname.empty()) {
-    answers = co_await peers_.ask_all(encode_verb(question), deadline);
+    answers = co_await peers_.ask_all(encode_action(question), deadline);
     lost = herd_.nodes.lost(herd_.clock.now());
   } else {
     const auto node = peers_.node_named(selection.hostname);
     if (!node) co_return http_api::error_reply(Error(node.error()).at_field("select.hostname"));
-    auto answer = co_await peers_.ask(*node, encode_verb(question), deadline);
+    auto answer = co_await peers_.ask(*node, encode_action(question), deadline);
     answers.emplace_back(*node, selection.hostname, std::move(answer));
   }
   if (auto nobody = nobody_lists(answers)) co_return *std::move(nobody);
   const FoundContainers found = find_selected(selection, answers, lost, herd_.clock.now());
-  if (auto refusal = refusal_of(selection, verb.expect, found)) co_return *std::move(refusal);
-  if (verb.dry_run) co_return selected_reply(found);
+  if (auto refusal = refusal_of(selection, action.expect, found)) co_return *std::move(refusal);
+  if (action.dry_run) co_return selected_reply(found);
   std::vector<std::string> names;
   std::vector<Target> targets(found.containers.size());
   for (std::size_t i = 0; i < targets.size(); ++i) {
@@ -351,7 +352,7 @@ asio::awaitable<VerbReply> ContainerService::act_on_selected(ContainerVerb verb)
     targets[i].selected = found.containers[i];
     names.push_back(found.containers[i].name);
   }
-  VerbReply reply = co_await act_on_several(std::move(verb), std::move(targets));
+  ActionReply reply = co_await act_on_several(std::move(action), std::move(targets));
   reply.body.pop_back();
   reply.body += ",\"missing\":" + json_array(found.missing) + "}";
   if (reply.status == 200 && !found.missing.empty()) reply.status = 207;

@@ -1,5 +1,5 @@
-// The verbs about containers that exist: finds their owners, has these act, and merges the answers.
-// Must not know how a container is made.
+// The actions about containers that exist: finds their owners, has these act, and merges the
+// answers. Must not know how a container is created.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -20,14 +20,14 @@ namespace dockherd::agent {
 /// Owned by Node. One thread only.
 class ContainerService {
  public:
-  ContainerService(Herd& herd, VerbExecutor& executor, engine_api::OwnerInspection& inspections)
+  ContainerService(Herd& herd, ActionExecutor& executor, engine_api::OwnerInspection& inspections)
       : herd_(herd), executor_(executor), inspections_(inspections), peers_(herd) {}
 
   /// Acts on one container, on several by their references, or on all that are selected.
-  asio::awaitable<VerbReply> act(ContainerVerb verb);
+  asio::awaitable<ActionReply> act(ContainerAction action);
 
-  /// Acts on one of that node's containers, by its id, with the action's own timeout.
-  asio::awaitable<VerbReply> act_at(NodeId node, std::string hostname, ContainerVerb verb);
+  /// Acts on one of that host's containers, by its id, with the action's own timeout.
+  asio::awaitable<ActionReply> act_at(NodeId node, std::string hostname, ContainerAction action);
 
  private:
   /// One of several, and what is known of it.
@@ -36,26 +36,27 @@ class ContainerService {
     std::optional<SelectedContainer> selected;
   };
 
-  asio::awaitable<VerbReply> act_on_one(ContainerVerb verb);
-  asio::awaitable<VerbReply> act_on_selected(ContainerVerb verb);
-  asio::awaitable<VerbReply> act_on_target(ContainerVerb verb, Target target);
+  asio::awaitable<ActionReply> act_on_one(ContainerAction action);
+  asio::awaitable<ActionReply> act_on_selected(ContainerAction action);
+  asio::awaitable<ActionReply> act_on_target(ContainerAction action, Target target);
   std::map<NodeId, std::vector<std::size_t>> by_host(const std::vector<Target>& targets) const;
-  asio::awaitable<VerbReply> act_on_several(ContainerVerb verb, std::vector<Target> targets);
+  asio::awaitable<ActionReply> act_on_several(ContainerAction action, std::vector<Target> targets);
   /// `reference`: as the caller named it.
-  asio::awaitable<VerbReply> act_for_caller(NodeId node, std::string hostname,
-                                            std::string reference, ContainerVerb verb);
-  asio::awaitable<VerbReply> hand_over(NodeId node, std::string hostname, ContainerVerb verb,
-                                       TimePoint deadline);
+  asio::awaitable<ActionReply> act_for_caller(NodeId node, std::string hostname,
+                                              std::string reference, ContainerAction action);
+  asio::awaitable<ActionReply> hand_over(NodeId node, std::string hostname, ContainerAction action,
+                                         TimePoint deadline);
 
-  asio::awaitable<std::optional<VerbReply>> inspect_by_http(NodeId node, std::string hostname,
-                                                            ContainerVerb verb, TimePoint deadline);
+  asio::awaitable<std::optional<ActionReply>> inspect_by_http(NodeId node, std::string hostname,
+                                                              ContainerAction action,
+                                                              TimePoint deadline);
 
   Result<ContainerLocation> locate(const std::string& reference) const;
-  VerbReply not_located(const Error& error) const;
-  VerbReply hidden(const std::string& reference) const;
+  ActionReply not_located(const Error& error) const;
+  ActionReply hidden(const std::string& reference) const;
 
   Herd& herd_;
-  VerbExecutor& executor_;
+  ActionExecutor& executor_;
   engine_api::OwnerInspection& inspections_;
   HerdClient peers_;
 };

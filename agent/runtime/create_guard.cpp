@@ -49,26 +49,27 @@ asio::awaitable<Result<json>> CreateGuard::ask(DockerRequest request) {
   co_return answer;
 }
 
-asio::awaitable<Result<CreateGuard::Judged>> CreateGuard::judge(CreateOneVerb asked,
-                                                                TimePoint deadline) {
-  Judged judged;
-  judged.verb = std::move(asked);
-  CreateOneVerb& verb = judged.verb;
-  if (!verb.user) co_return judged;
-  const auto user = known(*verb.user);
+asio::awaitable<Result<CreateGuard::Checked>> CreateGuard::check(CreateOneAction asked,
+                                                                 TimePoint deadline) {
+  Checked checked;
+  checked.action = std::move(asked);
+  CreateOneAction& action = checked.action;
+  if (!action.user) co_return checked;
+  const auto user = known(*action.user);
   if (!user) co_return user.error();
-  if (user->is_admin()) co_return judged;
+  if (user->is_admin()) co_return checked;
   if (user->role == trust::Role::viewer) {
     co_return trust::forbidden("the role viewer of " + user->name + " does not permit a create");
   }
-  if (const auto headers = only_registry_headers(verb.headers); !headers) co_return headers.error();
-  json& body = verb.body;
+  if (const auto headers = only_registry_headers(action.headers); !headers)
+    co_return headers.error();
+  json& body = action.body;
   const trust::User* rules = users_of(herd_).find(user->name);
-  auto references = trust::judge_create(body, rules->allow);
+  auto references = trust::check_create(body, rules->allow);
   if (!references) co_return references.error();
   if (auto claimed = trust::claim_for(*user, body); !claimed) co_return claimed.error();
   if (auto within = states_what_is_counted(body, rules->quota); !within) co_return within.error();
-  if (auto free = trust::may_take_name(users_of(herd_), user->name, verb.name); !free)
+  if (auto free = trust::may_take_name(users_of(herd_), user->name, action.name); !free)
     co_return free.error();
   auto ids = co_await own_containers(std::move(references->containers), user->name, deadline);
   if (!ids) co_return ids.error();
@@ -77,8 +78,8 @@ asio::awaitable<Result<CreateGuard::Judged>> CreateGuard::judge(CreateOneVerb as
   auto volumes = co_await missing_volumes(std::move(references->volumes), user->name, deadline);
   if (!volumes) co_return volumes.error();
   trust::name_by_id(body, *ids);
-  judged.volumes = *std::move(volumes);
-  co_return judged;
+  checked.volumes = *std::move(volumes);
+  co_return checked;
 }
 
 /// The containers' full ids, by the names that were given. Fails when one is not the owner's.
@@ -162,17 +163,17 @@ asio::awaitable<void> CreateGuard::unmake_volumes(std::set<std::string> names, T
   }
 }
 
-asio::awaitable<Result<void>> CreateGuard::may_act(Principal user, ContainerVerb verb,
+asio::awaitable<Result<void>> CreateGuard::may_act(Principal user, ContainerAction action,
                                                    TimePoint deadline) {
   const auto principal = known(user);
   if (!principal) co_return principal.error();
   if (principal->is_admin()) co_return Result<void>();
   if (principal->role == trust::Role::viewer) {
-    if (verb.action == ContainerAction::inspect) co_return Result<void>();
+    if (action.operation == ContainerOperation::inspect) co_return Result<void>();
     co_return trust::forbidden("the role viewer of " + principal->name + " does not permit " +
-                               std::string(action_name(verb.action)));
+                               std::string(action_name(action.operation)));
   }
-  const std::string id = verb.ids.front();
+  const std::string id = action.ids.front();
   const auto container = co_await ask(docker_client::inspect_request(id, deadline));
   if (!container) co_return container.error();
   if (owner_of(*container) == principal->name) co_return Result<void>();
@@ -180,16 +181,16 @@ asio::awaitable<Result<void>> CreateGuard::may_act(Principal user, ContainerVerb
       .at_field("id");
 }
 
-Result<ListVerb> CreateGuard::narrowed(ListVerb verb) const {
-  if (!verb.user) return verb;
-  const auto user = known(*verb.user);
+Result<ListAction> CreateGuard::narrowed(ListAction action) const {
+  if (!action.user) return action;
+  const auto user = known(*action.user);
   if (!user) return user.error();
-  if (user->role != trust::Role::operator_ || verb.images) return verb;
-  auto filters = engine_api::read_filters(verb.filters);
+  if (user->role != trust::Role::operator_ || action.images) return action;
+  auto filters = engine_api::read_filters(action.filters);
   if (!filters) return filters.error();
   (*filters)["label"][std::string(trust::owner_label) + "=" + user->name] = true;
-  verb.filters = dump_json(*filters);
-  return verb;
+  action.filters = dump_json(*filters);
+  return action;
 }
 
 }  // namespace dockherd::agent

@@ -1,5 +1,5 @@
-// Checks what a user may have this node's daemon create or do. The node that acts judges by its own
-// users file, whatever another node has allowed.
+// Checks what a user may have this host's daemon create or do. The host that acts checks by its own
+// users file, whatever another host has allowed.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -17,8 +17,8 @@ namespace dockherd::agent {
 /// Owned by Node. One thread only.
 class CreateGuard {
  public:
-  struct Judged {
-    CreateOneVerb verb;             ///< The create as it is to be carried out.
+  struct Checked {
+    CreateOneAction action;         ///< The create as it is to be carried out.
     std::set<std::string> volumes;  ///< Volumes for make_volumes() to create first.
   };
 
@@ -26,7 +26,7 @@ class CreateGuard {
 
   /// Fails when the user may not create that, because the body breaks a rule, or names a container,
   /// a volume or a network that is not theirs. Creates nothing.
-  asio::awaitable<Result<Judged>> judge(CreateOneVerb asked, TimePoint deadline);
+  asio::awaitable<Result<Checked>> check(CreateOneAction asked, TimePoint deadline);
 
   /// Creates volumes with the user's label, so that they own them. Volumes that the daemon creates
   /// along with a container get no label.
@@ -38,11 +38,11 @@ class CreateGuard {
 
   /// Whether the user may act on the container, or look at it. Fails with not_found when it is not
   /// theirs, as if there were none.
-  asio::awaitable<Result<void>> may_act(trust::Principal user, ContainerVerb verb,
+  asio::awaitable<Result<void>> may_act(trust::Principal user, ContainerAction action,
                                         TimePoint deadline);
 
   /// The request, limited to the containers that the user may see.
-  Result<ListVerb> narrowed(ListVerb verb) const;
+  Result<ListAction> narrowed(ListAction action) const;
 
  private:
   Result<trust::Principal> known(const trust::Principal& user) const;

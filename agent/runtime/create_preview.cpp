@@ -60,13 +60,14 @@ std::vector<std::string> CreatePreview::taken_names(const BulkPlan& plan) const 
 
 asio::awaitable<Loads> CreatePreview::ask_for_room(const Loads& loads, const json& host_config,
                                                    std::uint32_t instances, Reasons& reasons) {
-  RoomForVerb question;
+  RoomForAction question;
   question.host_config = dump_json(host_config);
   question.instances = instances;
   std::vector<NodeId> nodes;
   for (const auto& [node, load] : loads) nodes.push_back(node);
   const TimePoint deadline = herd_.clock.now() + herd_.settings.task_timeout;
-  const auto answers = co_await herd_.bus.gather(std::move(nodes), encode_verb(question), deadline);
+  const auto answers =
+      co_await herd_.bus.gather(std::move(nodes), encode_action(question), deadline);
   Loads room;
   for (const bus::GatheredReply& answer : answers) {
     std::size_t& taken = room[answer.node];
@@ -87,8 +88,8 @@ asio::awaitable<Loads> CreatePreview::ask_for_room(const Loads& loads, const jso
   co_return room;
 }
 
-/// Why some nodes get no containers, or no more: they have no room, may not have them, are out of
-/// the pool, or are lost.
+/// Why some hosts get no containers, or no more: they have no room, may not have them, are
+/// cordoned, or are lost.
 std::vector<std::string> CreatePreview::refusals(const Placed& placed,
                                                  const Reasons& reasons) const {
   Rows rows;
@@ -97,7 +98,7 @@ std::vector<std::string> CreatePreview::refusals(const Placed& placed,
     const bool is_asked = placed.shares.contains(node);
     if (reason != reasons.end() && (!is_asked || placed.refusing.contains(node))) {
       rows.emplace(status.hostname, refused_host(status.hostname, reason->second));
-    } else if (!is_asked && !(status.in_pool && status.daemon_up)) {
+    } else if (!is_asked && !(status.schedulable && status.daemon_up)) {
       const std::string why = status.daemon_error.empty() ? "" : ": " + status.daemon_error;
       rows.emplace(status.hostname, refused_host(status.hostname, status.state() + why));
     }
@@ -108,7 +109,7 @@ std::vector<std::string> CreatePreview::refusals(const Placed& placed,
   return texts_of(rows);
 }
 
-asio::awaitable<VerbReply> CreatePreview::show(BulkPlan plan, json body) {
+asio::awaitable<ActionReply> CreatePreview::show(BulkPlan plan, json body) {
   const std::vector<std::string> taken = taken_names(plan);
   const auto free = static_cast<std::uint32_t>(plan.instances - taken.size());
   if (free == 0) {
@@ -117,7 +118,7 @@ asio::awaitable<VerbReply> CreatePreview::show(BulkPlan plan, json body) {
   }
   const auto granted = co_await quotas_.would_grant(plan.caller, body, free);
   if (!granted) co_return http_api::error_reply(granted.error());
-  const Loads loads = plan.wanted(herd_.loads_in_pool());
+  const Loads loads = plan.wanted(herd_.schedulable_loads());
   if (loads.empty()) co_return http_api::error_reply(nowhere_to_go(herd_));
   Reasons reasons = plan.not_eligible;
   const json host_config = host_config_of_each(plan, body);
@@ -136,8 +137,8 @@ asio::awaitable<VerbReply> CreatePreview::show(BulkPlan plan, json body) {
   std::string answer = "{\"plan\":" + json_array(texts_of(rows)) +
                        ",\"refused\":" + json_array(refusals(placed, reasons));
   if (!taken.empty()) answer += ",\"names_taken\":" + dump_json(json(taken));
-  co_return VerbReply(200, answer + ",\"summary\":{\"asked\":" + std::to_string(plan.instances) +
-                               ",\"placed\":" + std::to_string(free - placed.left) + "}}");
+  co_return ActionReply(200, answer + ",\"summary\":{\"asked\":" + std::to_string(plan.instances) +
+                                 ",\"placed\":" + std::to_string(free - placed.left) + "}}");
 }
 
 }  // namespace dockherd::agent

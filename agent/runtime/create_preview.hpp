@@ -18,24 +18,24 @@ namespace dockherd::agent {
 /// Owned by Creator. One thread only.
 class CreatePreview {
  public:
-  CreatePreview(Herd& herd, QuotaJudge& quotas) : herd_(herd), quotas_(quotas) {}
+  CreatePreview(Herd& herd, QuotaArbiter& quotas) : herd_(herd), quotas_(quotas) {}
 
   /// {"plan": [{"dockerInstance", "count", "containers_now"}], "refused": [{"dockerInstance",
   /// "reason"}], "summary": {"asked", "placed"}}, and "names_taken" where some are. `body`: that of
   /// one container. A bulk that would be refused as a whole is refused here, too.
-  asio::awaitable<VerbReply> show(BulkPlan plan, json body);
+  asio::awaitable<ActionReply> show(BulkPlan plan, json body);
 
  private:
   using Reasons = std::map<NodeId, std::string>;
 
   std::vector<std::string> taken_names(const BulkPlan& plan) const;
-  /// How many of the containers each node of `loads` would take, and why not more.
+  /// How many of the containers each host of `loads` would take, and why not more.
   asio::awaitable<Loads> ask_for_room(const Loads& loads, const json& host_config,
                                       std::uint32_t instances, Reasons& reasons);
   std::vector<std::string> refusals(const Placed& placed, const Reasons& reasons) const;
 
   Herd& herd_;
-  QuotaJudge& quotas_;
+  QuotaArbiter& quotas_;
 };
 
 }  // namespace dockherd::agent

@@ -15,7 +15,7 @@ Error nowhere_to_go(const Herd& herd) {
 }
 
 /// Docker keeps names unique on each host. dockherd keeps them unique in the whole herd, as far as
-/// this node knows, because a name of two containers is of no use to anybody.
+/// this agent knows, because a name of two containers is of no use to anybody.
 std::optional<Error> name_conflict(const Herd& herd, const std::string& name) {
   if (name.empty()) return std::nullopt;
   const Resolution holders = herd.directory.named(name);

@@ -17,7 +17,7 @@ namespace dockherd::agent {
 
 namespace {
 
-/// Reads the answer to HasImageVerb.
+/// Reads the answer to HasImageAction.
 bool says_it_has(const std::string& body) {
   const auto document = parse_json(body);
   if (!document) return false;
@@ -28,8 +28,8 @@ bool says_it_has(const std::string& body) {
 }
 
 /// The answer to a create without `instances` is the container's envelope alone.
-VerbReply reply_to_single(CreateReply created) {
-  VerbReply reply(created.status, std::move(created.envelope), created.code);
+ActionReply reply_to_single(CreateReply created) {
+  ActionReply reply(created.status, std::move(created.envelope), created.code);
   reply.record.container = std::move(created.id);
   reply.record.node = std::move(created.host);
   return reply;
@@ -53,57 +53,58 @@ std::string hosts_of(const std::vector<CreateReply>& replies) {
 }  // namespace
 
 /// Checks whether the caller may create this, before anything is created. Admins always may.
-Result<void> Creator::judge_plan(const BulkPlan& plan, const json& body) const {
+Result<void> Creator::check_plan(const BulkPlan& plan, const json& body) const {
   if (plan.caller.is_admin()) return {};
   if (auto headers = only_registry_headers(plan.headers); !headers) return headers.error();
   const trust::User* user = users_of(herd_).find(plan.caller.name);
-  const auto judged = trust::judge_create(body, user == nullptr ? trust::Allowance() : user->allow);
-  if (!judged) return judged.error();
+  const auto checked =
+      trust::check_create(body, user == nullptr ? trust::Allowance() : user->allow);
+  if (!checked) return checked.error();
   return {};
 }
 
-Result<BulkPlan> Creator::plan(CreateVerb verb, trust::Principal caller) {
+Result<BulkPlan> Creator::plan(CreateAction action, trust::Principal caller) {
   BulkPlan plan;
   plan.caller = std::move(caller);
-  if (!verb.template_name.empty()) {
-    auto body = templates_.load(verb.template_name);
+  if (!action.template_name.empty()) {
+    auto body = templates_.load(action.template_name);
     if (!body) return body.error();
     const auto remarks = docker_client::check_create_body(*body);
     for (const std::string& remark : *remarks) {
       herd_.log->warn("a part of a template has no effect template={} reason={}",
-                      verb.template_name, remark);
+                      action.template_name, remark);
     }
     plan.body = std::move(*body);
     plan.expand_body = true;
-  } else if (verb.body) {
-    plan.body = std::move(*verb.body);
+  } else if (action.body) {
+    plan.body = std::move(*action.body);
   } else {
     plan.body = json::object();  // The overrides give the image, Docker the other defaults.
   }
-  plan.instances = verb.instances.value_or(1);
-  if (plan.instances > 1 && !verb.overrides.name.empty() && !uses_number(verb.overrides.name)) {
+  plan.instances = action.instances.value_or(1);
+  if (plan.instances > 1 && !action.overrides.name.empty() && !uses_number(action.overrides.name)) {
     return Error(errc::bad_request,
                  "name must contain {n} when there are several instances, as in \"web-{n}\"; got " +
-                     quote_json(verb.overrides.name))
+                     quote_json(action.overrides.name))
         .at_field("name");
   }
-  plan.overrides = std::move(verb.overrides);
-  plan.variables.template_name = verb.template_name;
+  plan.overrides = std::move(action.overrides);
+  plan.variables.template_name = action.template_name;
   plan.variables.bulk = random_token(herd_.random);
-  plan.start = verb.start;
-  plan.headers = std::move(verb.headers);
+  plan.start = action.start;
+  plan.headers = std::move(action.headers);
   // An error in the first container would be in all of them: report it once, before any is created.
   TemplateVariables first = plan.variables;
   first.n = 1;
   first.hostname = herd_.settings.hostname;
   auto body = plan.render(first);
   if (body) {
-    if (auto judged = judge_plan(plan, *body); !judged) return judged.error();
+    if (auto checked = check_plan(plan, *body); !checked) return checked.error();
   } else {
-    if (verb.template_name.empty()) return body.error();
+    if (action.template_name.empty()) return body.error();
     Error error = body.error();
     error.message =
-        "template " + templates_.file_of(verb.template_name).string() + ": " + error.message;
+        "template " + templates_.file_of(action.template_name).string() + ": " + error.message;
     return error;
   }
   if (auto name = render_name(plan.overrides, first); !name) return name.error();
@@ -139,13 +140,13 @@ asio::awaitable<Result<void>> Creator::choose_hosts(BulkPlan& plan, json body) {
                                    ties);
 }
 
-asio::awaitable<VerbReply> Creator::create(CreateVerb verb, trust::Principal caller,
-                                           std::string request) {
-  const bool single = !verb.instances.has_value();
-  const bool dry_run = verb.dry_run;
-  std::string key = std::move(verb.key);
+asio::awaitable<ActionReply> Creator::create(CreateAction action, trust::Principal caller,
+                                             std::string request) {
+  const bool single = !action.instances.has_value();
+  const bool dry_run = action.dry_run;
+  std::string key = std::move(action.key);
   co_await executor_.wait_until_asked(peers_.task_deadline());
-  auto planned = plan(std::move(verb), std::move(caller));
+  auto planned = plan(std::move(action), std::move(caller));
   if (!planned) co_return http_api::error_reply(planned.error());
   const std::string bulk = planned->variables.bulk;
   TemplateVariables first = planned->variables;
@@ -178,9 +179,9 @@ asio::awaitable<VerbReply> Creator::create(CreateVerb verb, trust::Principal cal
   const Summary summary = run->summary();
   if (summary.failed > 0) co_await name_hosts_with_image(replies);
   if (single) co_return reply_to_single(std::move(replies.front()));
-  VerbReply reply(summary_status(summary, run->first_failure()),
-                  "{\"bulk\":" + quote_json(bulk) + ",\"containers\":" + envelopes_of(replies) +
-                      ",\"summary\":" + encode_summary(summary, "created") + "}");
+  ActionReply reply(summary_status(summary, run->first_failure()),
+                    "{\"bulk\":" + quote_json(bulk) + ",\"containers\":" + envelopes_of(replies) +
+                        ",\"summary\":" + encode_summary(summary, "created") + "}");
   reply.record.container = "bulk:" + bulk;
   reply.record.node = hosts_of(replies);
   co_return reply;
@@ -193,10 +194,10 @@ asio::awaitable<void> Creator::name_hosts_with_image(std::vector<CreateReply>& r
   for (CreateReply& reply : replies) {
     if (reply.missing_image.empty()) continue;
     if (!sentences.contains(reply.missing_image)) {
-      HasImageVerb question;
+      HasImageAction question;
       question.image = reply.missing_image;
       std::vector<std::string> hosts;
-      const auto answers = co_await peers_.ask_all(encode_verb(question), peers_.task_deadline());
+      const auto answers = co_await peers_.ask_all(encode_action(question), peers_.task_deadline());
       for (const NodeAnswer& answer : answers) {
         if (answer.reply && says_it_has(answer.reply->body)) hosts.push_back(answer.hostname);
       }

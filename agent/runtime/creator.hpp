@@ -14,7 +14,7 @@ namespace dockherd::agent {
 /// One thread only.
 class Creator {
  public:
-  Creator(Herd& herd, VerbExecutor& executor, NameClaims& claims, QuotaJudge& quotas,
+  Creator(Herd& herd, ActionExecutor& executor, NameClaims& claims, QuotaArbiter& quotas,
           CreateKeys& keys, HostChooser& hosts)
       : herd_(herd),
         executor_(executor),
@@ -27,21 +27,21 @@ class Creator {
         templates_(herd.settings.templates) {}
 
   /// `request` is the text by which a repeat under the same idempotency key is recognized.
-  asio::awaitable<VerbReply> create(CreateVerb verb, trust::Principal caller,
-                                    std::string request = {});
+  asio::awaitable<ActionReply> create(CreateAction action, trust::Principal caller,
+                                      std::string request = {});
 
   const TemplateStore& templates() const { return templates_; }
 
  private:
-  Result<BulkPlan> plan(CreateVerb verb, trust::Principal caller);
-  Result<void> judge_plan(const BulkPlan& plan, const json& body) const;
+  Result<BulkPlan> plan(CreateAction action, trust::Principal caller);
+  Result<void> check_plan(const BulkPlan& plan, const json& body) const;
   asio::awaitable<Result<void>> choose_hosts(BulkPlan& plan, json body);
   asio::awaitable<void> name_hosts_with_image(std::vector<CreateReply>& replies);
 
   Herd& herd_;
-  VerbExecutor& executor_;
+  ActionExecutor& executor_;
   NameClaims& claims_;
-  QuotaJudge& quotas_;
+  QuotaArbiter& quotas_;
   CreateKeys& keys_;
   HostChooser& hosts_;
   HerdClient peers_;

@@ -1,4 +1,4 @@
-// The part of VerbExecutor that only reports: lists of this daemon, and what this node has.
+// The part of ActionExecutor that only reports: lists of this daemon, and what this host has.
 #include <cmath>
 
 #include "agent/actions/list_memory.hpp"
@@ -35,22 +35,23 @@ json round_trips(const Herd& herd) {
 
 }  // namespace
 
-asio::awaitable<VerbReply> VerbExecutor::list(ListVerb wanted, TimePoint deadline) {
+asio::awaitable<ActionReply> ActionExecutor::list(ListAction wanted, TimePoint deadline) {
   auto narrowed = guard_.narrowed(std::move(wanted));
   if (!narrowed) co_return failure(narrowed.error());
-  const ListVerb verb = std::move(*narrowed);
-  if (!verb.images && verb.filters.empty()) {
+  const ListAction action = std::move(*narrowed);
+  if (!action.images && action.filters.empty()) {
     const bool asked = co_await wait_until_asked(deadline);
     if (!asked) co_return failure(Error(errc::timeout, std::string(daemon_silent)));
     const auto own = co_await watcher_.list(deadline);
     if (!own) co_return failure(own.error());
-    if (verb.known == own->tag) co_return VerbReply(unchanged_status, "{}");
-    VerbReply reply(200, body_envelope(herd_.settings.hostname, *own->text));
-    if (verb.known) add_tag(reply.body, own->tag);
+    if (action.known == own->tag) co_return ActionReply(unchanged_status, "{}");
+    ActionReply reply(200, body_envelope(herd_.settings.hostname, *own->text));
+    if (action.known) add_tag(reply.body, own->tag);
     co_return reply;
   }
-  auto request = verb.images ? docker_client::list_images_request(false, verb.filters, deadline)
-                             : docker_client::list_containers_request(true, verb.filters, deadline);
+  auto request = action.images
+                     ? docker_client::list_images_request(false, action.filters, deadline)
+                     : docker_client::list_containers_request(true, action.filters, deadline);
   auto response = co_await docker_.call(std::move(request));
   if (!response) co_return failure(response.error());
   if (!response->ok()) co_return docker_reply(herd_.settings.hostname, *response);
@@ -61,25 +62,25 @@ asio::awaitable<VerbReply> VerbExecutor::list(ListVerb wanted, TimePoint deadlin
   co_return docker_reply(herd_.settings.hostname, *response);
 }
 
-asio::awaitable<VerbReply> VerbExecutor::has_image(HasImageVerb verb, TimePoint deadline) {
+asio::awaitable<ActionReply> ActionExecutor::has_image(HasImageAction action, TimePoint deadline) {
   const auto response =
-      co_await docker_.call(docker_client::inspect_image_request(verb.image, deadline));
+      co_await docker_.call(docker_client::inspect_image_request(action.image, deadline));
   const bool has = response && response->ok();
-  co_return VerbReply(200, has ? R"({"has_image":true})" : R"({"has_image":false})");
+  co_return ActionReply(200, has ? R"({"has_image":true})" : R"({"has_image":false})");
 }
 
-VerbReply VerbExecutor::room_for(const RoomForVerb& verb) const {
-  const auto host_config = parse_json(verb.host_config);
+ActionReply ActionExecutor::room_for(const RoomForAction& action) const {
+  const auto host_config = parse_json(action.host_config);
   if (!host_config) return http_api::error_reply(host_config.error());
-  const Reservations::Room room = reservations_.room_for(*host_config, verb.instances);
+  const Reservations::Room room = reservations_.room_for(*host_config, action.instances);
   json answer{{"room", room.containers}};
   if (room.reason) answer["reason"] = *room.reason;
   return {200, dump_json(answer)};
 }
 
-std::string VerbExecutor::node_info() const {
+std::string ActionExecutor::node_info() const {
   const NodeStatus& status = *herd_.nodes.find(herd_.self());
-  const auto& promised = reservations_.totals();
+  const auto& reserved = reservations_.totals();
   const auto uptime =
       std::chrono::duration_cast<std::chrono::seconds>(herd_.clock.now() - herd_.started);
   nlohmann::ordered_json row{{"hostname", status.hostname},
@@ -88,8 +89,8 @@ std::string VerbExecutor::node_info() const {
                              {"running", watcher_.running()},
                              {"cpus", status.cpus},
                              {"memory_bytes", status.memory_bytes},
-                             {"promised_cpus", static_cast<double>(promised.nano_cpus) / 1e9},
-                             {"promised_memory_bytes", promised.memory_bytes},
+                             {"promised_cpus", static_cast<double>(reserved.nano_cpus) / 1e9},
+                             {"promised_memory_bytes", reserved.memory_bytes},
                              {"name_collision_count", herd_.name_collisions.standing().size()},
                              {"address", status.address},
                              {"docker_version", status.docker_version},
@@ -98,7 +99,7 @@ std::string VerbExecutor::node_info() const {
                              {"kernel", status.facts.kernel_version},
                              {"agent_version", status.version},
                              {"uptime_seconds", uptime.count()},
-                             {"in_pool", status.in_pool},
+                             {"in_pool", status.schedulable},
                              {"links_networks", !status.link_address.empty()},
                              {"under_way",
                               {{"tasks", herd_.tasks.size()},
@@ -115,14 +116,14 @@ std::string VerbExecutor::node_info() const {
   if (!status.host_address.empty()) row["host_address"] = status.host_address;
   if (herd_.settings.is_meshed) row["tunnel"] = true;
   if (herd_.settings.has_private_ports) row["expose"] = "private";
-  row["serves_ports"] = entry_.is_open();
+  row["serves_ports"] = ingress_.is_open();
   if (!herd_.settings_sum.empty()) row["settings_sum"] = herd_.settings_sum;
   if (const json firewall = networks_.firewall(); !firewall.is_null()) row["firewall"] = firewall;
   if (!networks_.names_failure().empty()) row["names_error"] = networks_.names_failure();
   if (!networks_.unreached().empty()) row["networks_do_not_reach"] = networks_.unreached();
   if (!networks_.refusal().empty()) row["networks_error"] = networks_.refusal();
   if (const auto names = networks_.oversized(); !names.empty()) row["networks_without_mtu"] = names;
-  if (const std::string why = entry_.failure(); !why.empty()) row["ports_do_not_answer"] = why;
+  if (const std::string why = ingress_.failure(); !why.empty()) row["ports_do_not_answer"] = why;
   const auto doubled = networks_.doubled_addresses();
   if (!doubled.empty()) row["doubled_addresses"] = doubled;
   if (status.insecure) {

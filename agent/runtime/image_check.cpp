@@ -11,7 +11,7 @@
 namespace dockherd::agent {
 namespace {
 
-/// Builds and pulls through the herd reach every host that is in the pool. So a tag is compared
+/// Builds and pulls through the herd reach every host that is schedulable. So a tag is compared
 /// again at once only after this host has been away, and else for what was done at a daemon itself.
 constexpr std::chrono::seconds comparison_holds_for{10};
 

@@ -13,7 +13,7 @@
 
 namespace dockherd::agent {
 
-/// Owned by VerbExecutor. Its work runs in herd.tasks. One thread only.
+/// Owned by ActionExecutor. Its work runs in herd.tasks. One thread only.
 class ImageCheck {
  public:
   ImageCheck(Herd& herd, docker_client::Docker& docker, engine_api::ApiContext& api)
@@ -23,7 +23,7 @@ class ImageCheck {
   /// the user. Fails with image_pulling when the copy still goes on at `until`.
   asio::awaitable<Result<std::string>> bring_up_to_date(std::string image, TimePoint until);
 
-  /// The inspection of the image that would replace it, and else null. Asks the other hosts anew,
+  /// The inspection of the image that would replace it, and else null. Asks the other hosts again,
   /// and so does the next bring_up_to_date().
   asio::awaitable<json> replacement_of(std::string image);
 

@@ -15,7 +15,7 @@ namespace dockherd::agent {
 /// Networks, each with its EndpointSettings.
 using LaterNetworks = std::vector<std::pair<std::string, json>>;
 
-/// Takes out of a create body all networks but the one that the container is made on. Pure.
+/// Takes out of a create body all networks but the one that the container is created on. Pure.
 LaterNetworks take_later_networks(json& body);
 
 /// Copies the MAC address of the only network to where daemons before API 1.44 look for it. Returns

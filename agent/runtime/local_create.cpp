@@ -1,4 +1,4 @@
-// The part of VerbExecutor that creates a container on this host.
+// The part of ActionExecutor that creates a container on this host.
 #include "agent/runtime/action_executor.hpp"
 
 #include <algorithm>
@@ -44,7 +44,7 @@ TimePoint end_of_wait(TimePoint now, TimePoint deadline) {
   return now + (deadline - now) / 2;
 }
 
-/// Counts one more create as under way on this node while it lives.
+/// Counts one more create as under way on this host while it lives.
 class RunningCreate {
  public:
   explicit RunningCreate(CreatesUnderWay& creates) : creates_(creates) { creates_.begin(); }
@@ -58,33 +58,33 @@ class RunningCreate {
 
 }  // namespace
 
-asio::awaitable<Result<DockerResponse>> VerbExecutor::create_counted(
-    const CreateOneVerb& verb, std::set<std::string> new_volumes, std::string& missing_image,
+asio::awaitable<Result<DockerResponse>> ActionExecutor::create_counted(
+    const CreateOneAction& action, std::set<std::string> new_volumes, std::string& missing_image,
     TimePoint deadline) {
   // Its destructor also stops counting a create that is cancelled at its deadline.
   const RunningCreate running(herd_.creating_here);
-  Reservations::Promise promise(reservations_, verb.body);
-  auto response = co_await create_pulling(verb, std::move(new_volumes), missing_image, deadline);
-  if (verb.once && response && response->status == 409) {
-    response = co_await made_before(verb, *std::move(response), deadline);
+  Reservations::Hold hold(reservations_, action.body);
+  auto response = co_await create_pulling(action, std::move(new_volumes), missing_image, deadline);
+  if (action.once && response && response->status == 409) {
+    response = co_await made_before(action, *std::move(response), deadline);
   }
   if (!response || !response->ok()) co_return response;
   const auto id = docker_client::created_id(response->body);
   if (!id) co_return Error(errc::internal, "Docker answered a create without an Id");
-  promise.made(*id);
+  hold.made(*id);
   // Adopt it while it still counts as under way, so that it is counted exactly once at any moment.
-  watcher_.adopt(*id, verb.name);
+  watcher_.adopt(*id, action.name);
   co_return response;
 }
 
 /// The daemon reserves the name when it begins a create, but shows the container only when the
 /// create has ended. So this waits until it can read the container's mark.
-asio::awaitable<Result<DockerResponse>> VerbExecutor::made_before(const CreateOneVerb& verb,
-                                                                  DockerResponse conflict,
-                                                                  TimePoint deadline) {
-  const auto wanted = mark_in_body(verb.body);
+asio::awaitable<Result<DockerResponse>> ActionExecutor::made_before(const CreateOneAction& action,
+                                                                    DockerResponse conflict,
+                                                                    TimePoint deadline) {
+  const auto wanted = mark_in_body(action.body);
   while (wanted && herd_.clock.now() < deadline) {
-    const auto there = co_await docker_.call(docker_client::inspect_request(verb.name, deadline));
+    const auto there = co_await docker_.call(docker_client::inspect_request(action.name, deadline));
     // A failed inspection says nothing about the create.
     const bool found_it = there && there->ok();
     const auto inspection = found_it ? parse_json(there->body) : Result<json>(json());
@@ -102,71 +102,72 @@ asio::awaitable<Result<DockerResponse>> VerbExecutor::made_before(const CreateOn
   co_return Error(errc::timeout, "an earlier try to create this container has not ended yet");
 }
 
-VerbReply VerbExecutor::with_image(VerbReply reply, const std::string& missing_image) {
+ActionReply ActionExecutor::with_image(ActionReply reply, const std::string& missing_image) {
   if (missing_image.empty()) return reply;
   reply.body = with_members(reply.body, "\"image_missing\":" + quote_json(missing_image));
   return reply;
 }
 
-std::optional<VerbReply> VerbExecutor::decline_for_load(const CreateOneVerb& verb) const {
+std::optional<ActionReply> ActionExecutor::decline_for_load(const CreateOneAction& action) const {
   const std::size_t load = herd_.directory.count(herd_.self()) + herd_.creating_here.hidden();
-  if (!verb.max_load || load <= *verb.max_load) return std::nullopt;
-  VerbReply reply =
+  if (!action.max_load || load <= *action.max_load) return std::nullopt;
+  ActionReply reply =
       failure(Error(errc::declined, herd_.settings.hostname + " has more containers"));
   reply.body = with_members(reply.body, "\"load\":" + std::to_string(load));
   return reply;
 }
 
-asio::awaitable<VerbReply> VerbExecutor::create_one(CreateOneVerb verb, TimePoint deadline) {
+asio::awaitable<ActionReply> ActionExecutor::create_one(CreateOneAction action,
+                                                        TimePoint deadline) {
   const NodeStatus& status = herd_.own_status();
   const TimePoint known_by = end_of_wait(herd_.clock.now(), deadline);
   while (status.daemon_up && herd_.clock.now() < known_by &&
-         (herd_.may_be_off || reservations_.lacks_shares_for(verb.body))) {
+         (herd_.may_be_off || reservations_.lacks_shares_for(action.body))) {
     co_await herd_.clock.sleep_for(first_answer_look);
   }
-  // A node that was asked before (`again`) may be making the container, and counts its resources as
-  // promised already. So it must not decline, but find out.
-  if (!status.in_pool && !verb.again) {
-    co_return failure(Error(errc::declined, status.hostname + " is out of the pool"));
+  // A host that was asked before (`again`) may be creating the container, and counts its resources
+  // as reserved already. So it must not decline, but find out.
+  if (!status.schedulable && !action.again) {
+    co_return failure(Error(errc::declined, status.hostname + " is cordoned"));
   }
   if (herd_.clock.now() >= deadline) {
     co_return failure(Error(errc::not_begun, "the deadline passed before this one was begun"));
   }
-  if (auto declined = decline_for_load(verb)) co_return *std::move(declined);
-  if (auto labels = check_entry_labels(verb.body); !labels) co_return failure(labels.error());
-  if (auto labels = placement::check_care_labels(verb.body); !labels)
+  if (auto declined = decline_for_load(action)) co_return *std::move(declined);
+  if (auto labels = check_ingress_labels(action.body); !labels) co_return failure(labels.error());
+  if (auto labels = placement::check_limit_labels(action.body); !labels)
     co_return failure(labels.error());
-  if (auto provided = co_await provide_(verb.body, known_by); !provided)
+  if (auto provided = co_await provide_(action.body, known_by); !provided)
     co_return failure(Error(errc::declined, provided.error().message));
-  auto judged = co_await guard_.judge(std::move(verb), deadline);
-  if (!judged) co_return failure(judged.error());
-  if (judged->verb.platform.empty())
-    judged->verb.platform = engine_api::platform_asked(judged->verb.body);
-  auto warning = co_await check_image(judged->verb, deadline);
+  auto checked = co_await guard_.check(std::move(action), deadline);
+  if (!checked) co_return failure(checked.error());
+  if (checked->action.platform.empty())
+    checked->action.platform = engine_api::platform_asked(checked->action.body);
+  auto warning = co_await check_image(checked->action, deadline);
   if (!warning) co_return failure(warning.error());
   const std::string of_data =
-      co_await forgotten_data_warning(herd_, docker_, judged->verb.body, deadline);
+      co_await forgotten_data_warning(herd_, docker_, checked->action.body, deadline);
   if (!of_data.empty()) *warning += (warning->empty() ? "" : "; ") + of_data;
-  co_return co_await create_judged(*std::move(judged), *std::move(warning), deadline);
+  co_return co_await create_checked(*std::move(checked), *std::move(warning), deadline);
 }
 
-asio::awaitable<Result<std::string>> VerbExecutor::check_image(const CreateOneVerb& verb,
-                                                               TimePoint deadline) {
-  const std::string image = image_of_body(verb.body).value_or("");
+asio::awaitable<Result<std::string>> ActionExecutor::check_image(const CreateOneAction& action,
+                                                                 TimePoint deadline) {
+  const std::string image = image_of_body(action.body).value_or("");
   // A move has brought the image that the container ran on, whatever its tag means by now.
-  if (verb.again ||
-      serves_a_move(verb.name, find_text(member_at(verb.body, {"Labels"}), move_label)))
+  if (action.again ||
+      serves_a_move(action.name, find_text(member_at(action.body, {"Labels"}), move_label)))
     co_return std::string();
   auto warning = co_await images_.bring_up_to_date(image, end_of_wait(herd_.clock.now(), deadline));
-  if (!warning || !verb.platform.empty()) co_return warning;
+  if (!warning || !action.platform.empty()) co_return warning;
   if (const auto why = co_await images_.why_not_here(image, deadline))
     co_return Error(errc::declined, *why);
   co_return warning;
 }
 
 /// Only the inspection has the anonymous volumes that an image asks for.
-asio::awaitable<std::string> VerbExecutor::rescheduling_warning(const json& body, std::string id,
-                                                                TimePoint deadline) {
+asio::awaitable<std::string> ActionExecutor::rescheduling_warning(const json& body, std::string id,
+                                                                  TimePoint deadline) {
   std::map<std::string, std::string> labels;
   for (const auto& [key, value] : member_at(body, {"Labels"}).items()) {
     if (value.is_string()) labels.emplace(key, value.get<std::string>());
@@ -181,60 +182,62 @@ asio::awaitable<std::string> VerbExecutor::rescheduling_warning(const json& body
       join(data.things) + "; reschedule:if-stateless waits for its host instead";
 }
 
-asio::awaitable<VerbReply> VerbExecutor::create_judged(CreateGuard::Judged judged,
-                                                       std::string warning, TimePoint deadline) {
-  CreateOneVerb& verb = judged.verb;
+asio::awaitable<ActionReply> ActionExecutor::create_checked(CreateGuard::Checked checked,
+                                                            std::string warning,
+                                                            TimePoint deadline) {
+  CreateOneAction& action = checked.action;
   // Other creates may have begun during the checks. Nothing waits from here until this one counts.
-  if (auto declined = decline_for_load(verb)) co_return *std::move(declined);
-  const auto why = verb.again ? std::nullopt : reservations_.why_not(verb.name, verb.body);
+  if (auto declined = decline_for_load(action)) co_return *std::move(declined);
+  const auto why = action.again ? std::nullopt : reservations_.why_not(action.name, action.body);
   if (why) {
     // The client pulls the image only when every host says that it lacks it, so this one must say
     // so even if it has no room.
-    const auto lacking = co_await lacking_image(verb, deadline);
+    const auto lacking = co_await lacking_image(action, deadline);
     if (lacking) co_return docker_reply(herd_.settings.hostname, *lacking);
     co_return failure(Error(errc::declined, *why));
   }
-  reservations_.choose_processors(verb.name, verb.body);
+  reservations_.choose_processors(action.name, action.body);
   std::string missing_image;
-  auto response = co_await create_counted(verb, std::move(judged.volumes), missing_image, deadline);
+  auto response =
+      co_await create_counted(action, std::move(checked.volumes), missing_image, deadline);
   if (!response) co_return with_image(failure(response.error()), missing_image);
   std::string created = docker_client::created_id(response->body).value_or("");
   if (response->ok()) {
     std::vector<std::string> warnings(2, warning);
-    warnings.back() = co_await rescheduling_warning(verb.body, created, deadline);
+    warnings.back() = co_await rescheduling_warning(action.body, created, deadline);
     std::erase(warnings, "");
     response->body = docker_client::with_warnings(std::move(response->body), warnings);
   }
-  VerbReply reply = with_image(docker_reply(herd_.settings.hostname, *response), missing_image);
-  if (reply.status != 200 || !verb.start) co_return reply;
+  ActionReply reply = with_image(docker_reply(herd_.settings.hostname, *response), missing_image);
+  if (reply.status != 200 || !action.start) co_return reply;
   co_return co_await start_created(std::move(created), std::move(reply), deadline);
 }
 
 /// The daemon's 404 for a missing image, if the create does not pull.
-asio::awaitable<std::optional<DockerResponse>> VerbExecutor::lacking_image(
-    const CreateOneVerb& verb, TimePoint deadline) {
-  const auto image = verb.pull ? std::nullopt : image_of_body(verb.body);
+asio::awaitable<std::optional<DockerResponse>> ActionExecutor::lacking_image(
+    const CreateOneAction& action, TimePoint deadline) {
+  const auto image = action.pull ? std::nullopt : image_of_body(action.body);
   if (!image) co_return std::nullopt;
   auto response = co_await docker_.call(docker_client::inspect_image_request(*image, deadline));
   if (!response || response->status != 404) co_return std::nullopt;
   co_return *std::move(response);
 }
 
-asio::awaitable<Result<DockerResponse>> VerbExecutor::create_with_volumes(
-    const CreateOneVerb& verb, std::set<std::string> new_volumes, TimePoint deadline) {
+asio::awaitable<Result<DockerResponse>> ActionExecutor::create_with_volumes(
+    const CreateOneAction& action, std::set<std::string> new_volumes, TimePoint deadline) {
   if (!new_volumes.empty()) {
-    const auto made = co_await guard_.make_volumes(new_volumes, *verb.user, deadline);
+    const auto made = co_await guard_.make_volumes(new_volumes, *action.user, deadline);
     if (!made) co_return made.error();
   }
-  json body = verb.body;
+  json body = action.body;
   placement::give_cpu_weight(body, herd_.own_status().cpus);
   co_await inherit_superseded(docker_, body, deadline);
   co_await networks_.prepare(body);
-  co_await entry_.prepare(body);
-  engine_api::remember_for_successors(body, verb.platform);
-  auto request = docker_client::create_request(verb.name, "", deadline, verb.platform)
-                     .with_headers(verb.headers)
-                     .with_api_version(verb.api_version);
+  co_await ingress_.prepare(body);
+  engine_api::remember_for_successors(body, action.platform);
+  auto request = docker_client::create_request(action.name, "", deadline, action.platform)
+                     .with_headers(action.headers)
+                     .with_api_version(action.api_version);
   auto response = co_await create_on_networks(docker_, std::move(request), std::move(body));
   if (!new_volumes.empty() && response && !response->ok()) {
     co_await guard_.unmake_volumes(std::move(new_volumes), deadline);
@@ -242,12 +245,12 @@ asio::awaitable<Result<DockerResponse>> VerbExecutor::create_with_volumes(
   co_return response;
 }
 
-asio::awaitable<Result<DockerResponse>> VerbExecutor::create_pulling(
-    const CreateOneVerb& verb, std::set<std::string> new_volumes, std::string& missing_image,
+asio::awaitable<Result<DockerResponse>> ActionExecutor::create_pulling(
+    const CreateOneAction& action, std::set<std::string> new_volumes, std::string& missing_image,
     TimePoint deadline) {
-  auto response = co_await create_with_volumes(verb, new_volumes, deadline);
-  if (!response || response->status != 404 || !verb.pull) co_return response;
-  const auto image = image_of_body(verb.body);
+  auto response = co_await create_with_volumes(action, new_volumes, deadline);
+  if (!response || response->status != 404 || !action.pull) co_return response;
+  const auto image = image_of_body(action.body);
   if (!image) co_return response;
   // Docker also answers 404 for other missing things that a body names. Even if this inspection
   // fails, the create's answer is certain: nothing was created.
@@ -256,7 +259,7 @@ asio::awaitable<Result<DockerResponse>> VerbExecutor::create_pulling(
   if (!present || (!present->ok() && present->status != 404)) co_return response;
   if (present->status == 404) {
     const TimePoint until = end_of_wait(herd_.clock.now(), deadline);
-    const auto pulled = co_await puller_.pull(*image, verb.headers, until);
+    const auto pulled = co_await puller_.pull(*image, action.headers, until);
     if (!pulled) {
       missing_image = *image;
       const std::string missing = "No such image on " + herd_.settings.hostname + ": " + *image;
@@ -269,11 +272,11 @@ asio::awaitable<Result<DockerResponse>> VerbExecutor::create_pulling(
     }
   }
   // Also if the image was there: a pull may have ended between the two requests.
-  co_return co_await create_with_volumes(verb, std::move(new_volumes), deadline);
+  co_return co_await create_with_volumes(action, std::move(new_volumes), deadline);
 }
 
-asio::awaitable<VerbReply> VerbExecutor::start_created(std::string id, VerbReply created,
-                                                       TimePoint deadline) {
+asio::awaitable<ActionReply> ActionExecutor::start_created(std::string id, ActionReply created,
+                                                           TimePoint deadline) {
   const auto started = co_await start(docker_client::start_request(id, deadline), id);
   watcher_.touch(id);
   if (!started) {
@@ -298,7 +301,7 @@ asio::awaitable<VerbReply> VerbExecutor::start_created(std::string id, VerbReply
   co_return docker_reply(herd_.settings.hostname, *started);
 }
 
-asio::awaitable<bool> VerbExecutor::wait_until_asked(TimePoint deadline) {
+asio::awaitable<bool> ActionExecutor::wait_until_asked(TimePoint deadline) {
   while (!herd_.daemon_asked() && herd_.clock.now() < deadline) {
     co_await herd_.clock.sleep_until(
         std::min<TimePoint>(deadline, herd_.clock.now() + first_answer_look));
@@ -306,7 +309,7 @@ asio::awaitable<bool> VerbExecutor::wait_until_asked(TimePoint deadline) {
   co_return herd_.daemon_asked();
 }
 
-asio::awaitable<Result<std::string>> VerbExecutor::create_in_place(std::string name, json body) {
+asio::awaitable<Result<std::string>> ActionExecutor::create_in_place(std::string name, json body) {
   auto request = docker_client::create_request(name, "", herd_.clock.now() + limits::longest_create,
                                                engine_api::platform_asked(body));
   placement::give_cpu_weight(body, herd_.own_status().cpus);

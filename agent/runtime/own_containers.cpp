@@ -19,10 +19,10 @@ OwnContainer own_container(const docker_client::ContainerSummary& summary, std::
       summary.id, label(trust::owner_label),
       summary.state == "running" || summary.state == "restarting" || summary.state == "paused"};
   // Users choose their containers' names, labels and commands.
-  container.is_guest = !container.owner.empty() ||
-                       !(summary.labels.contains(placement::resident_label) ||
-                         serves_a_move(name, label(move_label)) ||
-                         placement::is_herds_program(command.substr(0, command.find(' '))));
+  container.is_managed = !container.owner.empty() ||
+                         !(summary.labels.contains(placement::pinned_label) ||
+                           serves_a_move(name, label(move_label)) ||
+                           placement::is_herds_program(command.substr(0, command.find(' '))));
   container.is_task = is_task(name, label(task_label));
   return container;
 }
@@ -40,16 +40,17 @@ asio::awaitable<Result<std::vector<OwnContainer>>> OwnContainers::list() const {
   co_return containers;
 }
 
-asio::awaitable<Result<void>> OwnContainers::act_on(std::string id, ContainerAction action) const {
-  ContainerVerb verb;
-  verb.action = action;
+asio::awaitable<Result<void>> OwnContainers::act_on(std::string id,
+                                                    ContainerOperation operation) const {
+  ContainerAction action;
+  action.operation = operation;
   const HostDaemon own = daemons_.own();
   const auto inspection = co_await own.inspect(id);
-  if (inspection && has_grace(action))
-    verb.timeout = std::min(stop_timeout_of(*inspection), longest_forced_grace).count();
-  verb.ids.push_back(std::move(id));
-  const TimePoint deadline = herd_.clock.now() + herd_.settings.longest_act + extra_time(verb);
-  const VerbReply reply = co_await executor_.act(std::move(verb), deadline);
+  if (inspection && has_grace(operation))
+    action.timeout = std::min(stop_timeout_of(*inspection), longest_forced_grace).count();
+  action.ids.push_back(std::move(id));
+  const TimePoint deadline = herd_.clock.now() + herd_.settings.longest_act + extra_time(action);
+  const ActionReply reply = co_await executor_.act(std::move(action), deadline);
   if (reply.status < 400) co_return Result<void>();
   const auto refusal = parse_json(reply.body);
   co_return Error(errc::docker_refused, refusal ? find_text(*refusal, "error") : reply.body);

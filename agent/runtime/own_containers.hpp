@@ -10,8 +10,9 @@ struct OwnContainer {
   std::string id;
   std::string owner;
   bool runs = false;
-  bool is_guest = false;  ///< Not a resident, a part of the agent, or a move's own container.
-  bool is_task = false;   ///< Of a job.
+  bool is_managed =
+      false;  ///< Not a pinned container, a part of the agent, or a move's own container.
+  bool is_task = false;  ///< Of a job.
 };
 
 /// Pure.
@@ -23,18 +24,18 @@ inline constexpr std::chrono::seconds longest_forced_grace{120};
 /// One thread only.
 class OwnContainers {
  public:
-  OwnContainers(Herd& herd, const Daemons& daemons, VerbExecutor& executor)
+  OwnContainers(Herd& herd, const Daemons& daemons, ActionExecutor& executor)
       : herd_(herd), daemons_(daemons), executor_(executor) {}
 
   HostDaemon daemon() const { return daemons_.own(); }
   asio::awaitable<Result<std::vector<OwnContainer>>> list() const;
-  /// As the verb does it, so a start claims the container's fixed addresses.
-  asio::awaitable<Result<void>> act_on(std::string id, ContainerAction action) const;
+  /// As the action does it, so a start claims the container's fixed addresses.
+  asio::awaitable<Result<void>> act_on(std::string id, ContainerOperation operation) const;
 
  private:
   Herd& herd_;
   const Daemons& daemons_;
-  VerbExecutor& executor_;
+  ActionExecutor& executor_;
 };
 
 }  // namespace dockherd::agent

@@ -1,5 +1,5 @@
 // Reports when containers on several hosts have got the same name, and when the name is unique
-// again: in the log, and to Herd::on_name_collision. Every node reports what it sees itself.
+// again: in the log, and to Herd::on_name_collision. Every agent reports what it sees itself.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>

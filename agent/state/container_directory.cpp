@@ -119,7 +119,7 @@ Resolution ContainerDirectory::resolve_name(std::string_view name,
   for (auto it = begin; it != end; ++it) {
     if (!on || it->second.second == *on) keys.push_back(&it->second);
   }
-  // Only the first 16 are returned, and all nodes are to return the same ones.
+  // Only the first 16 are returned, and all hosts are to return the same ones.
   std::sort(keys.begin(), keys.end(), [](const Key* a, const Key* b) { return *a < *b; });
   Resolution resolution;
   for (const Key* key : keys) {

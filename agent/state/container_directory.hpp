@@ -1,5 +1,5 @@
-// Which node owns which container, over the whole herd: full id, name or unique id prefix -> node.
-// Pure: updated by docker_watcher (this node) and peer_watcher (all others). Must not know verbs.
+// Which host owns which container, over the whole herd: full id, name or unique id prefix -> host.
+// Pure: updated by docker_watcher (this host) and peer_watcher (all others). Must not know actions.
 #pragma once
 
 #include <cstddef>
@@ -28,45 +28,45 @@ struct ContainerLocation {
 
 /// The containers that a user's reference may mean.
 struct Resolution {
-  /// Empty: unknown. One: found. Several: ambiguous; sorted by id, then node, at most 16.
+  /// Empty: unknown. One: found. Several: ambiguous; sorted by id, then host, at most 16.
   std::vector<ContainerLocation> candidates;
   bool more = false;  ///< There are others besides the candidates.
 
   bool found() const { return candidates.size() == 1; }
 };
 
-/// The herd as one node sees it; one thread only. When several agents run beside one daemon, each
+/// The herd as one host sees it; one thread only. When several agents run beside one daemon, each
 /// of them reports the same container id: it counts for each of them and resolves to the preferred
 /// one.
 class ContainerDirectory {
  public:
-  /// `preferred`: the node that is chosen when several own the same id, usually this one.
+  /// `preferred`: the host that is chosen when several own the same id, usually this one.
   explicit ContainerDirectory(NodeId preferred) : preferred_(preferred) {}
 
   void put(const NodeId& node, const std::string& id, std::vector<std::string> names);
   void remove(const NodeId& node, const std::string& id);
   void remove_node(const NodeId& node);
-  /// Removes the node, too, and returns what it had as a directory of its own.
+  /// Removes the host, too, and returns what it had as a directory of its own.
   ContainerDirectory take_node(const NodeId& node);
 
   /// As Docker resolves: the full id, else a name, else a unique prefix of an id. `on` limits the
-  /// search to one node ("h2/web").
+  /// search to one host ("h2/web").
   Resolution resolve(std::string_view reference,
                      const std::optional<NodeId>& on = std::nullopt) const;
 
   /// Containers of exactly that name, anywhere; the first 16 by id.
   Resolution named(std::string_view name) const { return resolve_name(name, std::nullopt); }
 
-  /// Containers of one node, running or not.
+  /// Containers of one host, running or not.
   std::size_t count(const NodeId& node) const;
   std::size_t size() const { return containers_.size(); }
   bool has(const NodeId& node, const std::string& id) const;
-  /// The container's names; none when the node does not have it.
+  /// The container's names; none when the host does not have it.
   std::vector<std::string> names_of(const NodeId& node, const std::string& id) const;
   /// Whether this full id is one of the last thousand that were removed.
   bool had(std::string_view id) const { return removed_.contains(id); }
-  /// A checksum over a node's containers and their names: two directories that know the same of a
-  /// node have the same sum.
+  /// A checksum over a host's containers and their names: two directories that know the same of a
+  /// host have the same sum.
   std::uint64_t sum(const NodeId& node) const;
 
   /// The listener is called with a name that several containers have, or had, when one of them gets
@@ -94,8 +94,8 @@ class ContainerDirectory {
   std::multimap<std::string, Key, std::less<>> by_name_;
   RecentIds removed_;
   std::function<void(const std::string& name)> on_shared_name_;
-  // The containers of one node, as pointers to their keys in containers_, which never move. So a
-  // node that joins or is lost costs as much as it has, not as much as the herd has. The hash
+  // The containers of one host, as pointers to their keys in containers_, which never move. So a
+  // host that joins or is lost costs as much as it has, not as much as the herd has. The hash
   // tables are never walked where their order would show.
   struct OfNode {
     std::unordered_set<const Key*> keys;

@@ -47,7 +47,7 @@ void ContainerTable::forget(const Entry& entry) {
 }
 
 void ContainerTable::forget_texts() {
-  verb_list_.text.reset();
+  action_list_.text.reset();
   for (auto& list : herd_lists_) list.text.reset();
   ++version_;
 }
@@ -137,8 +137,8 @@ std::vector<const ContainerTable::Entry*> ContainerTable::newest_first() const {
   return listed;
 }
 
-engine_api::OwnList ContainerTable::verb_list(std::string_view hostname) const {
-  if (verb_list_.text) return verb_list_;
+engine_api::OwnList ContainerTable::action_list(std::string_view hostname) const {
+  if (action_list_.text) return action_list_;
   const std::vector<const Entry*> listed = newest_first();
   const std::string member = "{\"dockerInstance\":" + quote_json(hostname) + ",";
   std::size_t size = 2;
@@ -152,9 +152,9 @@ engine_api::OwnList ContainerTable::verb_list(std::string_view hostname) const {
     text.append(entry->text, 1);
   }
   text += ']';
-  verb_list_.text = std::make_shared<const std::string>(std::move(text));
-  verb_list_.tag = std::to_string(version_);
-  return verb_list_;
+  action_list_.text = std::make_shared<const std::string>(std::move(text));
+  action_list_.tag = std::to_string(version_);
+  return action_list_;
 }
 
 engine_api::OwnList ContainerTable::herd_list(const engine_api::NodeView& node,

@@ -1,4 +1,4 @@
-// This node's own containers as its daemon lists them, kept up to date by docker_watcher. Pure.
+// This host's own containers as its daemon lists them, kept up to date by docker_watcher. Pure.
 #pragma once
 
 #include <cstddef>
@@ -52,7 +52,7 @@ class ContainerTable {
 
   /// The list as the daemon orders it, newest first: a JSON array, each entry as the daemon gave it
   /// with `dockerInstance` put before its members. Cached until the table changes.
-  engine_api::OwnList verb_list(std::string_view hostname) const;
+  engine_api::OwnList action_list(std::string_view hostname) const;
   /// The same list as the herd's Docker API shows it: all containers, or those that run. Cached
   /// until the table changes.
   engine_api::OwnList herd_list(const engine_api::NodeView& node, engine_api::NameStyle style,
@@ -80,8 +80,8 @@ class ContainerTable {
   std::size_t seconds_ = 0;
   std::size_t running_ = 0;
   std::uint64_t version_ = 0;  // Changes with any entry.
-  // Cached lists. One without text has to be made again.
-  mutable engine_api::OwnList verb_list_;
+  // Cached lists. One without text has to be recreated.
+  mutable engine_api::OwnList action_list_;
   mutable engine_api::OwnList herd_lists_[2];  // [0]: those that run, [1]: all.
 };
 

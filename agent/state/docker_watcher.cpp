@@ -56,8 +56,8 @@ bool changes_listing(std::string_view action) {
   static constexpr std::array<std::string_view, 13> changing{
       "create", "start",   "die",    "stop",    "kill", "destroy",      "rename",
       "pause",  "unpause", "update", "restart", "oom",  "health_status"};
-  const std::string_view verb = action.substr(0, action.find(':'));
-  return std::find(changing.begin(), changing.end(), verb) != changing.end();
+  const std::string_view kind = action.substr(0, action.find(':'));
+  return std::find(changing.begin(), changing.end(), kind) != changing.end();
 }
 
 /// A daemon has each name once. So a container that is still known by a name which another one has
@@ -349,7 +349,7 @@ void DockerWatcher::removed(const std::string& id) {
 asio::awaitable<Result<engine_api::OwnList>> DockerWatcher::list(TimePoint deadline) {
   const auto fresh = co_await catch_up(deadline);
   if (!fresh) co_return fresh.error();
-  co_return table_.verb_list(herd_.settings.hostname);
+  co_return table_.action_list(herd_.settings.hostname);
 }
 
 asio::awaitable<Result<engine_api::OwnList>> DockerWatcher::herd_list(engine_api::NodeView node,

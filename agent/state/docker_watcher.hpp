@@ -1,6 +1,6 @@
-// Follows this node's daemon: puts its events and its list of containers into the table, the
-// directory, the bus (an endpoint per container), and tells the other nodes. The only writer of
-// this node's own part of the directory.
+// Follows this host's daemon: puts its events and its list of containers into the table, the
+// directory, the bus (an endpoint per container), and tells the other hosts. The only writer of
+// this host's own part of the directory.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -52,7 +52,7 @@ class DockerWatcher {
   /// The container was just renamed here. The herd knows it before this returns.
   void renamed(const std::string& id, const std::string& name);
 
-  /// The list of this node's containers as of now (see ContainerTable::verb_list), or why the
+  /// The list of this host's containers as of now (see ContainerTable::action_list), or why the
   /// daemon cannot be asked.
   asio::awaitable<Result<engine_api::OwnList>> list(TimePoint deadline);
 
@@ -61,7 +61,7 @@ class DockerWatcher {
                                                          engine_api::NameStyle style, bool all,
                                                          TimePoint deadline);
 
-  /// The notice that tells a new peer all of this node's containers.
+  /// The notice that tells a new peer all of this host's containers.
   std::string snapshot() const;
 
   std::int64_t created_nano(const std::string& id) const { return table_.created_nano(id); }

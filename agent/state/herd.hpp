@@ -1,4 +1,4 @@
-// The state that a node's services share: what it knows of the herd, and its clock, bus and tasks.
+// The state that a host's services share: what it knows of the herd, and its clock, bus and tasks.
 // They get it by reference. No behaviour of its own beyond short look-ups and the counts of creates
 // under way.
 #pragma once
@@ -24,7 +24,7 @@
 
 namespace dockherd::agent {
 
-/// Counts the creates under way on one node. The daemon's event may put a new container into the
+/// Counts the creates under way on one host. The daemon's event may put a new container into the
 /// directory before the create is answered; that container is not counted twice.
 class CreatesUnderWay {
  public:
@@ -45,7 +45,7 @@ class CreatesUnderWay {
   std::size_t shown_ = 0;
 };
 
-/// What this node has done since its start, on any host of the herd; for metrics.
+/// What this agent has done since its start, on any host of the herd; for metrics.
 struct HerdCounters {
   std::uint64_t created = 0;  ///< Containers, by the result that the client got.
   std::uint64_t failed = 0;
@@ -90,19 +90,19 @@ struct Herd {
     return status.daemon_up || !status.daemon_error.empty();
   }
 
-  /// A node's hostname, or the first digits of its id when its status has not arrived yet.
+  /// An agent's hostname, or the first digits of its id when its status has not arrived yet.
   std::string hostname_of(const NodeId& node) const {
     const NodeStatus* status = nodes.find(node);
     return status != nullptr ? status->hostname : node.short_hex();
   }
 
-  /// The name of a container of this node, or the first digits of its id.
+  /// The name of a container of this host, or the first digits of its id.
   std::string name_of(const std::string& container) const {
     const auto names = directory.names_of(self(), container);
     return names.empty() ? container.substr(0, 12) : names.front();
   }
 
-  /// Sets one kind of warning about a container of this node; an empty text takes it back.
+  /// Sets one kind of warning about a container of this host; an empty text takes it back.
   void warn_of(const std::string& container, const std::string& owner, const std::string& kind,
                const std::string& text) {
     if (text.empty()) {
@@ -116,19 +116,19 @@ struct Herd {
                 loggable(text, 512));
   }
 
-  /// The sum that other nodes get when what they know of this one is right.
+  /// The sum that other hosts get when what they know of this one is right.
   std::string own_sum() { return view_sum(directory.sum(self()), encode_status(own_status())); }
 
-  /// Nodes that take new containers, with the containers that each has or is about to get from us.
-  Loads loads_in_pool() const {
-    Loads loads = agent::loads_in_pool(nodes, directory);
+  /// Hosts that take new containers, with the containers that each has or is about to get from us.
+  Loads schedulable_loads() const {
+    Loads loads = agent::schedulable_loads(nodes, directory);
     for (const auto& [node, creates] : assigned_) {
       if (const auto it = loads.find(node); it != loads.end()) it->second += creates.hidden();
     }
     return loads;
   }
 
-  /// assign(): a create is given to a node. release(): it has ended. In between the node counts as
+  /// assign(): a create is given to a host. release(): it has ended. In between the host counts as
   /// having one container more, but not twice once that container is in the directory.
   void assign(const NodeId& node) { assigned_[node].begin(); }
   void release(const NodeId& node) {
@@ -145,7 +145,7 @@ struct Herd {
     }
   }
 
-  /// The container is gone from that node; the node itself is still there.
+  /// The container is gone from that host; the host itself is still there.
   void remove(const NodeId& node, const std::string& id) {
     former_hosts.note(directory.names_of(node, id), hostname_of(node));
     directory.remove(node, id);
@@ -167,25 +167,25 @@ struct Herd {
   bus::EventBus bus;
   ContainerDirectory directory;
   FormerHosts former_hosts;
-  /// Notices from two nodes may reach a third in the wrong order. A collision has to last longer
+  /// Notices from two hosts may reach a third in the wrong order. A collision has to last longer
   /// than such a mix-up.
   NameCollisions name_collisions{std::chrono::milliseconds(500)};
   NodeTable nodes;
-  std::string settings_sum;  ///< Of the herd-wide settings; empty: this node takes none.
+  std::string settings_sum;  ///< Of the herd-wide settings; empty: this host takes none.
   std::vector<std::string> listed_hosts;  ///< By the cluster file, or by `dockherd host add`.
   HerdEvents events;
   /// Counts the moments after which this host may have missed a build or a pull: when it meets a
-  /// peer, and when it enters the pool.
+  /// peer, and when it is uncordoned.
   std::uint64_t returns = 0;
-  CreatesUnderWay creating_here;  ///< By this node's own daemon, for any caller.
+  CreatesUnderWay creating_here;  ///< By this host's own daemon, for any caller.
   HerdCounters counters;
-  std::map<std::string, ContainerWarnings> warnings;  ///< Of this node, by id.
+  std::map<std::string, ContainerWarnings> warnings;  ///< Of this host, by id.
   TimePoint started{};
   bool may_be_off = false;  ///< The daemon has yet to say whether this host was switched off.
   bool stopping = false;    ///< Takes no more work for peers.
 
  private:
-  std::map<NodeId, CreatesUnderWay> assigned_;  // Creates that this node has sent.
+  std::map<NodeId, CreatesUnderWay> assigned_;  // Creates that this host has sent.
 };
 
 }  // namespace dockherd::agent

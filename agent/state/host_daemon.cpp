@@ -1,7 +1,7 @@
 #include "agent/state/host_daemon.hpp"
 
-#include "agent/actions/actions.hpp"
 #include "base/json_path.hpp"
+#include "base/limits.hpp"
 #include "base/object_text.hpp"
 #include "base/run_both.hpp"
 #include "docker_client/docker_requests.hpp"
@@ -12,7 +12,7 @@ namespace dockherd::agent {
 namespace {
 
 /// A stop waits for the container's grace time; other calls may walk the disk.
-constexpr auto longest_change = longest_grace + engine_api::longest_walk;
+constexpr auto longest_change = limits::longest_grace + engine_api::longest_walk;
 constexpr std::chrono::milliseconds presence_look{500};
 
 /// A host's loss ends the connections to it, but not a try to connect.

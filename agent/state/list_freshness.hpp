@@ -1,4 +1,4 @@
-// How fresh this node's view of its daemon's containers is: which of them to list again, and which
+// How fresh this host's view of its daemon's containers is: which of them to list again, and which
 // parts of an answer are already outdated. Pure: no daemon, no clock of its own.
 #pragma once
 

@@ -6,7 +6,7 @@ namespace dockherd::agent {
 
 namespace {
 
-/// Containers of one node do not collide: they have the same name only while one of them is being
+/// Containers of one host do not collide: they have the same name only while one of them is being
 /// renamed or removed. Several agents beside one daemon report one and the same container.
 bool collide(const Resolution& holders) {
   const auto& all = holders.candidates;

@@ -23,7 +23,7 @@
 
 namespace dockherd::agent {
 
-class EntryRelay;
+class IngressRelay;
 class LinkPort;
 class NamesPort;
 
@@ -38,7 +38,7 @@ struct NodePorts {
   NamesPort* names = nullptr;                 ///< Null: the agent answers names itself.
   config::SettingsStore* settings = nullptr;  ///< Null: it takes no herd-wide settings.
   LinkPort* links = nullptr;                  ///< Null: networks are host-local.
-  EntryRelay* relay = nullptr;  ///< Null: each host serves its own published ports only.
+  IngressRelay* relay = nullptr;  ///< Null: each host serves its own published ports only.
   engine_api::NodeCaller* caller = nullptr;  ///< Null: daemons and agents are called by HTTP.
   http::UpstreamTls upstream_tls = {};
 };

@@ -18,7 +18,7 @@ constexpr std::size_t most_subnets = 65'536;
 
 std::string NodeStatus::state() const {
   if (!daemon_up) return "daemon down";
-  return in_pool ? "in the pool" : "out of the pool";
+  return schedulable ? "in the pool" : "out of the pool";
 }
 
 std::string encode_status(const NodeStatus& status) {
@@ -26,7 +26,7 @@ std::string encode_status(const NodeStatus& status) {
                         {"address", status.address},
                         {"agents_address", status.agents_address},
                         {"version", status.version},
-                        {"in_pool", status.in_pool},
+                        {"in_pool", status.schedulable},
                         {"daemon_up", status.daemon_up},
                         {"daemon_error", status.daemon_error},
                         {"docker_version", status.docker_version},
@@ -82,7 +82,7 @@ Result<NodeStatus> decode_status(const std::string& text) {
                            read_text("daemon_error", status.daemon_error),
                            read_text("docker_version", status.docker_version),
                            read_text("docker_api_version", status.docker_api_version),
-                           read_flag("in_pool", status.in_pool),
+                           read_flag("in_pool", status.schedulable),
                            read_flag("daemon_up", status.daemon_up),
                            read_flag("insecure", status.insecure),
                            read_flag("relays_builds", status.is_after_0_1),

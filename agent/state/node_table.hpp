@@ -1,5 +1,5 @@
-// What this node knows of every node of the herd: pool, daemon, versions, and which hosts are lost.
-// Pure: updated by docker_watcher (this node) and peer_watcher (the others).
+// What this agent knows of every agent of the herd: pool, daemon, versions, and which hosts are
+// lost. Pure: updated by docker_watcher (this agent) and peer_watcher (the others).
 #pragma once
 
 #include <cstdint>
@@ -20,13 +20,13 @@ namespace dockherd::agent {
 
 class ContainerDirectory;
 
-/// What a node says of itself (notice "status") and shows in list-nodes.
+/// What a host says of itself (notice "status") and shows in list-nodes.
 struct NodeStatus {
   std::string hostname;
   std::string address;         ///< HTTP, "ADDRESS:PORT": where clients call.
   std::string agents_address;  ///< Where other agents call; empty: as clients do.
   std::string version;         ///< The agent's.
-  bool in_pool = true;         ///< Takes new containers.
+  bool schedulable = true;     ///< Takes new containers.
   bool daemon_up = false;      ///< Its daemon answered last time.
   std::string daemon_error;    ///< Why it did not.
   std::string docker_version;
@@ -51,7 +51,7 @@ struct NodeStatus {
 
   bool operator==(const NodeStatus&) const = default;
 
-  /// The address at which other agents call this node.
+  /// The address at which other agents call this host.
   const std::string& called_at() const { return agents_address.empty() ? address : agents_address; }
 
   /// For list-nodes: "in the pool", "out of the pool" or "daemon down".
@@ -61,8 +61,8 @@ struct NodeStatus {
 std::string encode_status(const NodeStatus& status);
 Result<NodeStatus> decode_status(const std::string& text);
 
-/// A checksum over what a node has told of itself, 16 hexadecimal digits: over its containers
-/// (ContainerDirectory::sum) and the text of its status. Nodes that know the same of it get the
+/// A checksum over what a host has told of itself, 16 hexadecimal digits: over its containers
+/// (ContainerDirectory::sum) and the text of its status. Hosts that know the same of it get the
 /// same sum.
 std::string view_sum(std::uint64_t containers, std::string_view status);
 
@@ -80,7 +80,7 @@ class NodeTable {
  public:
   /// Inserts or replaces. A hostname that comes back is no longer lost.
   void put(const NodeId& node, NodeStatus status);
-  /// The node is gone; with a reason it is remembered as lost, without one it said goodbye.
+  /// The host is gone; with a reason it is remembered as lost, without one it said goodbye.
   void remove(const NodeId& node, const std::optional<std::string>& lost_because, TimePoint now,
               std::shared_ptr<const ContainerDirectory> containers = nullptr);
 
@@ -94,7 +94,7 @@ class NodeTable {
 
   const NodeStatus* find(const NodeId& node) const;
   NodeStatus* find(const NodeId& node);
-  /// Nodes of that hostname; usually one.
+  /// Agents of that hostname; usually one.
   std::vector<NodeId> named(const std::string& hostname) const;
   const std::map<NodeId, NodeStatus>& nodes() const { return nodes_; }
 

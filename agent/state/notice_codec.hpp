@@ -16,7 +16,7 @@
 
 namespace dockherd::agent {
 
-/// A node's containers, or what has changed of them: {"all", "put": [{"id", "names"}], "removed":
+/// A host's containers, or what has changed of them: {"all", "put": [{"id", "names"}], "removed":
 /// [id], "sum"}.
 struct ContainersNotice {
   using Named = std::pair<std::string, std::vector<std::string>>;  ///< Id, names.
@@ -62,7 +62,7 @@ KeyPlaces key_places_in(const json& body);
 /// News of a create under an Idempotency-Key: {"key", "token", "given": {"1": host}, "ended"}.
 struct KeyNews {
   std::string key;
-  std::optional<std::string> token;  ///< Absent: another judge passes on what it remembers.
+  std::optional<std::string> token;  ///< Absent: another check passes on what it remembers.
   KeyPlaces given;
   bool ended = false;
 

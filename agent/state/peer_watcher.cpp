@@ -54,7 +54,7 @@ void PeerWatcher::on_peer_joined(const bus::PeerInfo& peer) {
     herd_.log->warn("another agent has this hostname too host={} endpoint={}", loggable(peer.name),
                     peer.endpoint);
   }
-  // Until its status arrives the node is known by name, but gets no containers.
+  // Until its status arrives the host is known by name, but gets no containers.
   NodeStatus status;
   status.hostname = peer.name;
   status.daemon_error = "its status has not arrived yet";
@@ -131,14 +131,14 @@ Result<void> PeerWatcher::take_status(const NodeId& from, const std::string& tex
   if (known == nullptr || from == herd_.self()) {
     return Error(errc::bad_request, "a status from a node that is not a peer");
   }
-  if (known->in_pool != status->in_pool) {
-    herd_.log->info("node {} the pool host={}", status->in_pool ? "enters" : "leaves",
+  if (known->schedulable != status->schedulable) {
+    herd_.log->info("a host is {} host={}", status->schedulable ? "uncordoned" : "cordoned",
                     loggable(status->hostname));
   }
-  const bool is_linked_anew =
+  const bool is_linked_again =
       known->link_address != status->link_address || known->link_key != status->link_key;
   herd_.nodes.put(from, std::move(*status));
-  if (is_linked_anew) herd_.events.peer_link_changed.emit();
+  if (is_linked_again) herd_.events.peer_link_changed.emit();
   told_[from].status = text;
   return {};
 }
@@ -157,7 +157,7 @@ void PeerWatcher::compare(const NodeId& from, const std::string& sum) {
   if (sum == view_sum(herd_.directory.sum(from), told.status)) return;
   if (told.asked && herd_.clock.now() - *told.asked < ask_again_after) return;
   told.asked = herd_.clock.now();
-  herd_.log->warn("what is known of a node is wrong, asking it anew host={}",
+  herd_.log->warn("what is known of a host is wrong, asking it again host={}",
                   loggable(herd_.hostname_of(from)));
   herd_.bus.notify(from, std::string(topic_resend), "{}");
 }

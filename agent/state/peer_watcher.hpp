@@ -1,9 +1,9 @@
-// Follows the other nodes: puts their status and containers into the node table and the directory,
-// and tells new nodes what this node has. The only writer of the others' part of the directory.
+// Follows the other hosts: puts their status and containers into the host table and the directory,
+// and tells new hosts what this host has. The only writer of the others' part of the directory.
 //
-// Nodes tell each other only changes, so one lost notice would leave a node with wrong data for
-// good. Therefore a node sends a checksum of all that it has told with every change, and at
-// intervals to one other node in turn, which costs each node the same in a herd of any size. A node
+// Hosts tell each other only changes, so one lost notice would leave a host with wrong data for
+// good. Therefore a host sends a checksum of all that it has told with every change, and at
+// intervals to one other host in turn, which costs each host the same in a herd of any size. A host
 // that gets a different checksum asks for everything again.
 #pragma once
 
@@ -29,7 +29,7 @@ class PeerWatcher final : public bus::BusListener {
   void on_session_renewed(const bus::PeerInfo& peer) override;
   void on_notice(const NodeId& from, const std::string& topic, const std::string& body) override;
 
-  /// Stores a node's status. It comes as a notice, or as StatusVerb, which is answered.
+  /// Stores a host's status. It comes as a notice, or as StatusAction, which is answered.
   Result<void> take_status(const NodeId& from, const std::string& text);
 
  private:
@@ -42,7 +42,7 @@ class PeerWatcher final : public bus::BusListener {
 
   Herd& herd_;
   const DockerWatcher& own_containers_;
-  /// For each node: the text of its last status, and when it was asked for everything anew.
+  /// For each host: the text of its last status, and when it was asked for everything again.
   struct Told {
     std::string status;
     std::optional<TimePoint> asked;

@@ -19,7 +19,7 @@ struct Candidate {
   auto operator<=>(const Candidate&) const = default;
 };
 
-/// Nodes that can take more containers of a bulk.
+/// Hosts that can take more containers of a bulk.
 struct OpenNodes {
   Loads loads;   // Including what they have got of this bulk.
   Loads extras;  // What they have got beyond their equal shares.
@@ -33,7 +33,7 @@ struct OpenNodes {
     extras.erase(node);
   }
 
-  /// The nodes with the fewest extras: each gets one before any other node does.
+  /// The hosts with the fewest extras: each gets one before any other host does.
   std::vector<NodeId> next() const {
     std::vector<NodeId> nodes;
     std::size_t fewest = std::numeric_limits<std::size_t>::max();
@@ -47,11 +47,11 @@ struct OpenNodes {
 
 }  // namespace
 
-Loads loads_in_pool(const NodeTable& nodes, const ContainerDirectory& directory) {
+Loads schedulable_loads(const NodeTable& nodes, const ContainerDirectory& directory) {
   Loads loads;
   loads.reserve(nodes.nodes().size());
   for (const auto& [node, status] : nodes.nodes()) {
-    if (!status.in_pool || !status.daemon_up) continue;
+    if (!status.schedulable || !status.daemon_up) continue;
     loads.emplace_hint(loads.end(), node, directory.count(node));  // Both are in order.
   }
   return loads;
@@ -113,7 +113,7 @@ Placed place_within(std::uint32_t instances, const Loads& loads, const Loads& ro
     open.extras[node] = share.extra;
   }
   while (placed.left > 0 && !open.loads.empty()) {
-    // While there is one for each of the next nodes, each gets one, in whatever order.
+    // While there is one for each of the next hosts, each gets one, in whatever order.
     const std::vector<NodeId> next = open.next();
     if (next.size() > placed.left) {
       open.give_one(*next_of_remainder(open.loads, open.extras, {}, random), room, placed);

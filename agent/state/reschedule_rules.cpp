@@ -167,13 +167,13 @@ Result<Specification> specification_of(const json& inspection, std::int64_t cpus
 }
 
 std::string encode_specification(const Specification& specification) {
-  json keepers = json::array();
-  for (const NodeId& keeper : specification.keepers) keepers.push_back(keeper.hex());
+  json holders = json::array();
+  for (const NodeId& holder : specification.holders) holders.push_back(holder.hex());
   return dump_json(json{{"id", specification.id},
                         {"name", specification.name},
                         {"body", specification.body},
                         {"runs", specification.runs},
-                        {"keepers", std::move(keepers)}});
+                        {"keepers", std::move(holders)}});
 }
 
 Result<Specification> decode_specification(const std::string& text) {
@@ -186,28 +186,28 @@ Result<Specification> decode_specification(const std::string& text) {
   const auto name = reader->string("name");
   const auto body = reader->string("body");
   const auto runs = reader->boolean("runs");
-  const auto keepers = reader->strings("keepers", specification_keepers);
+  const auto holders = reader->strings("keepers", specification_holders);
   if (!id || !*id || (*id)->size() != id_digits || !looks_like_container_id(**id)) {
     return Error(errc::bad_request, "id must be a container's id").at_field("id");
   }
   if (!name) return name.error();
   if (!body) return body.error();
   if (!runs) return runs.error();
-  if (!keepers) return keepers.error();
+  if (!holders) return holders.error();
   specification.id = **id;
   specification.name = name->value_or("");
   specification.body = body->value_or("");
   specification.runs = runs->value_or(false);
-  for (const std::string& keeper : keepers->value_or(std::vector<std::string>())) {
-    const auto node = NodeId::from_hex(keeper);
+  for (const std::string& holder : holders->value_or(std::vector<std::string>())) {
+    const auto node = NodeId::from_hex(holder);
     if (!node) return Error(errc::bad_request, "keepers must be ids of nodes").at_field("keepers");
-    specification.keepers.push_back(*node);
+    specification.holders.push_back(*node);
   }
   return specification;
 }
 
-std::vector<NodeId> keepers_of(const std::string& container, const std::vector<NodeId>& agents) {
-  return rank_for(Ranking::agents, container, agents, specification_keepers);
+std::vector<NodeId> holders_of(const std::string& container, const std::vector<NodeId>& agents) {
+  return rank_for(Ranking::agents, container, agents, specification_holders);
 }
 
 bool may_reschedule(const std::vector<std::string>& here, const std::vector<std::string>& lost) {

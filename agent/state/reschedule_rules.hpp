@@ -3,7 +3,7 @@
 //
 // The rule of a split: a side acts only when it has more than half of the hosts that it knows,
 // those it lost within the last hour included; with exactly half, when it has the host of the
-// lowest name. So never more than one side acts, and no container is made anew by both.
+// lowest name. So never more than one side acts, and no container is recreated by both.
 #pragma once
 
 #include <cstddef>
@@ -29,7 +29,7 @@ inline constexpr const char* started_empty_label = "dockherd.started-empty";
 
 /// How many agents keep a container's specification besides its owner: two of them may be lost
 /// together with the owner.
-inline constexpr std::size_t specification_keepers = 3;
+inline constexpr std::size_t specification_holders = 3;
 
 /// Whether a container has the policy by a label: com.docker.swarm.reschedule-policies, or
 /// reschedule:POLICY as the docker command writes it.
@@ -41,19 +41,19 @@ bool asks_for_rescheduling(const std::map<std::string, std::string>& labels);
 /// Takes supersedes_label and started_empty_label out of a create body: no request may bring them.
 void drop_supersedes(json& body);
 
-/// Classic Swarm's label for an id that stays the same when a container is created again elsewhere.
+/// Classic Swarm's label for an id that stays the same when a container is recreated elsewhere.
 inline constexpr const char* swarm_id_label = "com.docker.swarm.id";
 
 /// Adds swarm_id_label to a create body that asks for rescheduling, unless it has one.
 void give_swarm_id(json& body, std::mt19937_64& random);
 
-/// What is needed to make a container again.
+/// What is needed to create a container again.
 struct Specification {
   std::string id;    ///< The container that it describes.
   std::string name;  ///< Without the slash.
   std::string body;  ///< Docker's create body. Its label supersedes_label names `id`.
   bool runs = false;
-  std::vector<NodeId> keepers;  ///< The agents that have this; the first one present acts.
+  std::vector<NodeId> holders;  ///< The agents that have this; the first one present acts.
 
   bool operator==(const Specification&) const = default;
 };
@@ -68,7 +68,7 @@ Result<Specification> decode_specification(const std::string& text);
 
 /// Those of `agents` that are to keep the container's specification, in the order in which they are
 /// to act: by the hash of id and agent, so that all agree without asking.
-std::vector<NodeId> keepers_of(const std::string& container, const std::vector<NodeId>& agents);
+std::vector<NodeId> holders_of(const std::string& container, const std::vector<NodeId>& agents);
 
 /// Whether the side with hosts `here` acts when it has lost those in `lost`. Names of hosts.
 bool may_reschedule(const std::vector<std::string>& here, const std::vector<std::string>& lost);

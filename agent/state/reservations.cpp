@@ -16,7 +16,7 @@ namespace dockherd::agent {
 
 namespace {
 
-/// When a container is created again elsewhere, its body comes from its old daemon, which lists the
+/// When a container is recreated elsewhere, its body comes from its old daemon, which lists the
 /// image's ports as exposed, too. So exposed ports do not count.
 placement::Reservation reservation_in(const json& create_body) {
   placement::Reservation reservation = placement::reservation_of_create(create_body);
@@ -67,7 +67,7 @@ Reservations::Reservations(Herd& herd, docker_client::Docker& docker)
 }
 
 void Reservations::start() {
-  herd_.tasks.spawn("docker promises", learn());
+  herd_.tasks.spawn("reservations", learn());
 }
 
 void Reservations::listed(const std::string& id, const std::string& state,
@@ -87,7 +87,7 @@ void Reservations::listed(const std::string& id, const std::string& state,
 
 void Reservations::changed(const std::string& id) {
   if (known_.erase(id) == 0) return;
-  unknown_.insert(id);  // Until then its old promise counts.
+  unknown_.insert(id);  // Until then its old reservation counts.
   wake_.try_send(boost::system::error_code());
 }
 
@@ -117,7 +117,7 @@ std::optional<std::string> Reservations::why_not(std::string_view name, const js
   if (lacks_shares_for(body)) return "it has not counted its containers yet";
   if (const auto share = shares_.admit(share_in(body), replaced); !share)
     return share.error().message;
-  if (placement::read_care_labels(member_at(body, {"Labels"})).kilobits > 0 &&
+  if (placement::read_limit_labels(member_at(body, {"Labels"})).kilobits > 0 &&
       herd_.own_status().link_address.empty())
     return "it has no dockherd-net, which limits bandwidth";
   if (replaced.empty()) return why_not(ledger_, asked);
@@ -187,30 +187,30 @@ Reservations::Room Reservations::room_for(const json& host_config, std::uint32_t
   return room;
 }
 
-Reservations::Promise::Promise(Reservations& keeper, const json& create_body)
-    : keeper_(keeper),
-      key_("create " + std::to_string(++keeper.promises_ever_)),
+Reservations::Hold::Hold(Reservations& reservations, const json& create_body)
+    : reservations_(reservations),
+      key_("create " + std::to_string(++reservations.reservations_ever_)),
       reservation_(reservation_in(create_body)),
       share_(share_in(create_body)),
       owner_(owner_in(create_body)) {
-  if (!owner_.empty()) keeper_.being_made_[key_] = {owner_, reservation_};
-  keeper_.ledger_.put(key_, reservation_, true);
-  keeper_.shares_.put(key_, share_);
+  if (!owner_.empty()) reservations_.being_made_[key_] = {owner_, reservation_};
+  reservations_.ledger_.put(key_, reservation_, true);
+  reservations_.shares_.put(key_, share_);
 }
 
-Reservations::Promise::~Promise() {
-  keeper_.ledger_.remove(key_);
-  keeper_.shares_.remove(key_);
-  keeper_.being_made_.erase(key_);
+Reservations::Hold::~Hold() {
+  reservations_.ledger_.remove(key_);
+  reservations_.shares_.remove(key_);
+  reservations_.being_made_.erase(key_);
 }
 
-void Reservations::Promise::made(const std::string& id) {
-  keeper_.known_[id] = reservation_;
-  if (!owner_.empty()) keeper_.owners_[id] = owner_;
-  keeper_.being_made_.erase(key_);
-  keeper_.unknown_.erase(id);
-  keeper_.ledger_.put(id, reservation_, true);
-  keeper_.shares_.put(id, share_);
+void Reservations::Hold::made(const std::string& id) {
+  reservations_.known_[id] = reservation_;
+  if (!owner_.empty()) reservations_.owners_[id] = owner_;
+  reservations_.being_made_.erase(key_);
+  reservations_.unknown_.erase(id);
+  reservations_.ledger_.put(id, reservation_, true);
+  reservations_.shares_.put(id, share_);
 }
 
 std::optional<Resources> Reservations::usage_of(const std::string& owner) const {

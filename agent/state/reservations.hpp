@@ -1,4 +1,4 @@
-// What this node's containers are promised (memory, CPUs, ports), kept up to date.
+// What this host's containers are reserved (memory, CPUs, ports), kept up to date.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -17,7 +17,7 @@
 namespace dockherd::agent {
 
 /// Purpose: says whether this host can take one more container. The daemon's list does not tell
-/// what a container was promised, so each is inspected once, one after the other; those created by
+/// what a container was reserved, so each is inspected once, one after the other; those created by
 /// this agent are known without. Lifecycle: start() spawns its loop into herd.tasks. One thread
 /// only.
 class Reservations {
@@ -41,7 +41,8 @@ class Reservations {
   /// If the new container replaces an old one, what the old one has counts as free.
   std::optional<std::string> why_not(std::string_view name, const json& create_body) const;
 
-  /// Gives it the CPUs and GPUs of its own that it asks for. Its Promise follows without a wait.
+  /// Gives it the CPUs and GPUs of its own that it asks for. Its Reservation follows without a
+  /// wait.
   void choose_processors(std::string_view name, json& create_body) const;
   void set_gpus(std::vector<std::string> gpus) { shares_.set_gpus(std::move(gpus)); }
   /// Why this host takes nothing at this hour.
@@ -59,26 +60,26 @@ class Reservations {
   };
   Room room_for(const json& host_config, std::uint32_t most) const;
 
-  /// Reserves what a create under way will need, until the container is known or the promise ends
-  /// unused.
-  class Promise {
+  /// Reserves what a create under way will need, until the container is known or the reservation
+  /// ends unused.
+  class Hold {
    public:
-    Promise(Reservations& keeper, const json& create_body);
-    ~Promise();
-    Promise(const Promise&) = delete;
-    Promise& operator=(const Promise&) = delete;
-    /// The create has succeeded: what was promised belongs to this container.
+    Hold(Reservations& reservations, const json& create_body);
+    ~Hold();
+    Hold(const Hold&) = delete;
+    Hold& operator=(const Hold&) = delete;
+    /// The create has succeeded: what was reserved belongs to this container.
     void made(const std::string& id);
 
    private:
-    Reservations& keeper_;
+    Reservations& reservations_;
     std::string key_;
     placement::Reservation reservation_;
     placement::Share share_;
     const std::string owner_;
   };
 
-  /// What a user's containers here have been promised, running or not. Nothing as long as some of
+  /// What a user's containers here have been reserved, running or not. Nothing as long as some of
   /// it is not known yet.
   std::optional<Resources> usage_of(const std::string& owner) const;
   /// The same for containers that are being created.
@@ -103,10 +104,10 @@ class Reservations {
   std::map<std::string, std::string> states_;  // As last listed.
   std::map<std::string, std::string> owners_;  // By container, where it has an owner.
   std::map<std::string, std::pair<std::string, placement::Reservation>>
-      being_made_;                 // By the promise's key: owner and what is promised.
+      being_made_;                 // By the reservation's key: owner and what is reserved.
   std::set<std::string> unknown_;  // To be inspected.
   std::function<void(const std::string&, std::int64_t)> on_created_;
-  std::uint64_t promises_ever_ = 0;
+  std::uint64_t reservations_ever_ = 0;
   asio::experimental::channel<void(boost::system::error_code)> wake_;
 };
 

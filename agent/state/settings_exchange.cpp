@@ -90,14 +90,14 @@ Result<void> SettingsExchange::change(json values) {
   return {};
 }
 
-Result<json> SettingsExchange::serve(const std::string& action, const json& fields,
+Result<json> SettingsExchange::serve(const std::string& operation, const json& fields,
                                      const trust::Principal& caller) {
   if (!caller.is_admin()) return trust::forbidden("the herd's users and settings are for admins");
   if (store_ == nullptr)
     return Error(errc::bad_request,
                  herd_.settings.hostname +
                      " keeps no settings of the herd: its conf.json has no stateDirectory");
-  if (action == "change-settings") {
+  if (operation == "change-settings") {
     if (auto changed = change(member_at(fields, {"changes"})); !changed) return changed.error();
   }
   json answer{{"settings", store_->settings().values_of("setting")},

@@ -13,14 +13,15 @@ inline constexpr std::string_view topic_settings = "settings";
 /// One thread only.
 class SettingsExchange {
  public:
-  /// Without a store this node takes no part.
+  /// Without a store this host takes no part.
   SettingsExchange(Herd& herd, config::SettingsStore* store);
 
   void tell_sum(const NodeId& to);
   Result<void> take(const NodeId& from, const std::string& notice);
 
   /// The actions list-settings and change-settings.
-  Result<json> serve(const std::string& action, const json& fields, const trust::Principal& caller);
+  Result<json> serve(const std::string& operation, const json& fields,
+                     const trust::Principal& caller);
 
  private:
   void show_to_herd();

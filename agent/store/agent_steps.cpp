@@ -53,8 +53,9 @@ Result<json> answer_in(int status, const std::string& body) {
 
 asio::awaitable<Result<json>> ask_step(Herd& herd, NodeId node, std::string step, json body,
                                        Duration limit) {
-  std::string verb = dump_json(json{{"action", "work"}, {"step", step}, {"body", std::move(body)}});
-  auto reply = co_await herd.bus.request(node, std::move(verb), herd.clock.now() + limit);
+  std::string action =
+      dump_json(json{{"action", "work"}, {"step", step}, {"body", std::move(body)}});
+  auto reply = co_await herd.bus.request(node, std::move(action), herd.clock.now() + limit);
   if (!reply) co_return reply.error();
   co_return answer_in(reply->status, reply->body);
 }

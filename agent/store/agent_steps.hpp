@@ -1,4 +1,4 @@
-// Requests between agents about cards, jobs and clusters: the verb "work".
+// Requests between agents about records, jobs and clusters: the action "work".
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@
 
 namespace dockherd::agent {
 
-/// The agents that know this verb, this one among them.
+/// The agents that know this action, this one among them.
 std::vector<NodeId> working_agents(const Herd& herd);
 /// The names of those whose daemon is up.
 std::set<std::string> working_hosts(const Herd& herd);
@@ -28,7 +28,7 @@ asio::awaitable<StepAnswers> ask_hosts(Herd& herd, std::set<std::string> hosts, 
                                        json body, Duration limit,
                                        std::function<bool(const StepAnswers&)> enough = nullptr);
 
-/// The JSON of a reply to a verb, or its error.
+/// The JSON of a reply to an action, or its error.
 Result<json> answer_in(int status, const std::string& body);
 
 /// Seconds since 1970.

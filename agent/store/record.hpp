@@ -1,5 +1,5 @@
-// A card is all that the herd knows of one job or cluster. Three hosts hold it, and a change counts
-// once two of them have it. Pure.
+// A record is all that the herd knows of one job or cluster. Three hosts hold it, and a change
+// counts once two of them have it. Pure.
 #pragma once
 
 #include <chrono>
@@ -14,14 +14,14 @@
 
 namespace dockherd::agent {
 
-inline constexpr std::size_t hosts_of_a_card = 3;
-/// For this long a removed card is remembered. Cards in use are written more often than that.
-inline constexpr std::chrono::minutes card_memory{10};
+inline constexpr std::size_t replicas_of_a_record = 3;
+/// For this long a removed record is remembered. Records in use are written more often than that.
+inline constexpr std::chrono::minutes record_memory{10};
 
-/// See Card::is_lasting_removal().
+/// See Record::is_lasting_removal().
 inline constexpr std::chrono::days lasting_removal{90};
 
-/// Orders the versions of a card. A writer takes a new term, and counts its writes in it from 1.
+/// Orders the versions of a record. A writer takes a new term, and counts its writes in it from 1.
 struct Stamp {
   std::int64_t term = 0;
   std::string writer;
@@ -29,10 +29,10 @@ struct Stamp {
 
   auto operator<=>(const Stamp&) const = default;
 };
-DOCKHERD_RECORD(Stamp, term, writer, count)
+DOCKHERD_JSON_STRUCT(Stamp, term, writer, count)
 
-struct Card {
-  std::string key;  ///< "job/sim.ann"; empty: there is no card.
+struct Record {
+  std::string key;  ///< "job/sim.ann"; empty: there is no record.
   Stamp stamp;
   std::vector<std::string> hosts;
   std::vector<std::string> former;  ///< While the hosts change, those before must agree, too.
@@ -48,14 +48,14 @@ struct Card {
 
   /// Whether a majority of its hosts may have been forgotten since it was written.
   bool may_be_outdated(std::int64_t now) const {
-    return !body.is_null() &&
-           (hosts.size() < hosts_of_a_card || std::chrono::seconds(now - written) > card_memory);
+    return !body.is_null() && (hosts.size() < replicas_of_a_record ||
+                               std::chrono::seconds(now - written) > record_memory);
   }
 
   /// A removal that hosts have missed which are a majority of their old copy. They would bring the
-  /// card back if the removal were forgotten as soon as others are.
+  /// record back if the removal were forgotten as soon as others are.
   bool is_lasting_removal(std::int64_t now) const {
-    return body.is_null() && has_stray_copies && !is_void && hosts.size() < hosts_of_a_card &&
+    return body.is_null() && has_stray_copies && !is_void && hosts.size() < replicas_of_a_record &&
            std::chrono::seconds(now - written) < lasting_removal;
   }
   /// Whether they are a majority of its hosts, and of the former ones. Of two hosts the first by
@@ -64,43 +64,45 @@ struct Card {
   bool is_agreed_by(const std::set<std::string>& some,
                     const std::set<std::string>& forgotten) const;
 };
-DOCKHERD_RECORD(Card, key, stamp, hosts, former, written, body, is_sure, is_void, has_stray_copies)
+DOCKHERD_JSON_STRUCT(Record, key, stamp, hosts, former, written, body, is_sure, is_void,
+                     has_stray_copies)
 
-/// As record_from(), and fails for a version without a stamp or without hosts, on which any hosts
-/// would agree. An empty card is valid.
-Result<Card> card_from(const json& value, std::string_view what);
+/// As struct_from(), and fails for a version without a stamp or without hosts, on which any hosts
+/// would agree. An empty record is valid.
+Result<Record> record_from(const json& value, std::string_view what);
 
 /// What one host holds.
-struct CardCopy {
+struct Replica {
   std::string key;
   Stamp promised;  ///< It takes no version before this one.
-  Card card;
+  Record record;
 
   /// Both are false when a later writer has come first.
   bool promise(const Stamp& term);
-  bool take(Card version);
+  bool take(Record version);
 };
-DOCKHERD_RECORD(CardCopy, key, promised, card)
+void to_json(json& value, const Replica& copy);
+void from_json(const json& value, Replica& copy);
 
 /// A host's answer to the steps "promise" and "take".
-struct CardVote {
+struct RecordVote {
   bool yes = false;
   Stamp promised;
-  Card card;  ///< What it holds. Only a yes to "promise" tells it.
+  Record record;  ///< What it holds. Only a yes to "promise" tells it.
 };
 
 /// Fails for anything but a whole answer: a damaged one must not count as "I hold nothing".
-Result<CardVote> vote_from(const json& answer, bool to_promise);
+Result<RecordVote> vote_from(const json& answer, bool to_promise);
 
 /// What the copies of some hosts say.
-struct CardReading {
-  Card newest;               ///< Void when the card is gone, or never was.
+struct RecordReading {
+  Record newest;             ///< Void when the record is gone, or never was.
   bool is_complete = false;  ///< No other host can have a later version that counts.
 };
 
 /// `expected` has the hosts that were asked. `now`: seconds since 1970.
-CardReading read_copies(const Card& expected, const std::map<std::string, Card>& by_host,
-                        const std::set<std::string>& forgotten, std::int64_t now);
+RecordReading read_copies(const Record& expected, const std::map<std::string, Record>& by_host,
+                          const std::set<std::string>& forgotten, std::int64_t now);
 
 /// Fills `hosts` up with the same ones of `present` on all agents.
 std::vector<std::string> with_more_hosts(const std::string& key, std::vector<std::string> hosts,

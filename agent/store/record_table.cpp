@@ -10,165 +10,167 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr const char* topic_cards = "cards";
-constexpr std::size_t cards_notice_bytes = 256u << 10;
+constexpr const char* topic_records = "cards";
+constexpr std::size_t records_notice_bytes = 256u << 10;
 constexpr std::chrono::milliseconds between_notices{25};
-constexpr std::chrono::seconds cards_look{2};
+constexpr std::chrono::seconds records_look{2};
 /// Progress is told less often in a larger herd.
 constexpr std::chrono::milliseconds news_delay{100}, news_delay_per_host{10};
 
 }  // namespace
 
-CardTable::CardTable(Herd& herd, CardCopies& copies) : herd_(herd), copies_(copies) {
-  herd.events.peer_needs_state.connect(std::bind_front(&CardTable::met, this));
+RecordTable::RecordTable(Herd& herd, Replicas& replicas) : herd_(herd), replicas_(replicas) {
+  herd.events.peer_needs_state.connect(std::bind_front(&RecordTable::met, this));
   herd.events.on_notice(
-      topic_cards, [this](const NodeId&, const std::string& body) { return take_notice(body); });
+      topic_records, [this](const NodeId&, const std::string& body) { return take_notice(body); });
   herd_.tasks.spawn("cards", keep());
 }
 
-CardTable::Version CardTable::find(const std::string& key) const {
+RecordTable::Version RecordTable::find(const std::string& key) const {
   const auto found = known_.find(key);
-  return found == known_.end() || found->second.card->body.is_null() ? nullptr : found->second.card;
+  return found == known_.end() || found->second.record->body.is_null() ? nullptr
+                                                                       : found->second.record;
 }
 
-Card CardTable::last_of(const std::string& key) const {
-  return known_.contains(key) ? *known_.at(key).card : Card();
+Record RecordTable::last_of(const std::string& key) const {
+  return known_.contains(key) ? *known_.at(key).record : Record();
 }
 
-std::vector<CardTable::Version> CardTable::all(const std::string& prefix) const {
-  std::vector<Version> cards;
+std::vector<RecordTable::Version> RecordTable::all(const std::string& prefix) const {
+  std::vector<Version> records;
   for (auto each = known_.lower_bound(prefix);
        each != known_.end() && each->first.starts_with(prefix); ++each) {
-    if (!each->second.card->body.is_null()) cards.push_back(each->second.card);
+    if (!each->second.record->body.is_null()) records.push_back(each->second.record);
   }
-  return cards;
+  return records;
 }
 
-std::vector<std::string> CardTable::in_doubt() const {
+std::vector<std::string> RecordTable::in_doubt() const {
   std::vector<std::string> keys;
   for (const auto& [key, known] : known_) {
-    if (!known.card->is_sure) keys.push_back(key);
+    if (!known.record->is_sure) keys.push_back(key);
   }
   return keys;
 }
 
-void CardTable::learn(Card card) {
-  if (card.key.empty()) return;
-  if (card.is_void) copies_.drop(card);
-  const auto rank = [](const Card& each) {
+void RecordTable::learn(Record record) {
+  if (record.key.empty()) return;
+  if (record.is_void) replicas_.drop(record);
+  const auto rank = [](const Record& each) {
     return std::tie(each.stamp, each.is_void, each.is_sure);
   };
-  Known& known = known_[card.key];
+  Known& known = known_[record.key];
   known.heard = herd_.clock.now();
-  if (known.card && rank(card) <= rank(*known.card)) return;
-  known.card = std::make_shared<const Card>(std::move(card));
+  if (known.record && rank(record) <= rank(*known.record)) return;
+  known.record = std::make_shared<const Record>(std::move(record));
   changed.emit();
 }
 
-void CardTable::announce(Card card, bool is_urgent) {
+void RecordTable::announce(Record record, bool is_urgent) {
   if (is_urgent) {
-    herd_.bus.notify_all(topic_cards, "[" + dump_json(card) + "]");
+    herd_.bus.notify_all(topic_records, "[" + dump_json(record) + "]");
   } else {
     if (untold_.empty()) herd_.tasks.spawn("cards", tell_later());
-    untold_.insert(card.key);
+    untold_.insert(record.key);
   }
-  learn(std::move(card));
+  learn(std::move(record));
 }
 
-asio::awaitable<void> CardTable::tell_later() {
+asio::awaitable<void> RecordTable::tell_later() {
   co_await herd_.clock.sleep_for(news_delay +
                                  news_delay_per_host * std::ssize(herd_.nodes.nodes()));
   co_await tell(std::exchange(untold_, {}), std::nullopt);
 }
 
 /// Without a peer: all. In pieces, as the bus drops a link that has too much unsent.
-asio::awaitable<void> CardTable::tell(std::set<std::string> keys, std::optional<NodeId> peer) {
+asio::awaitable<void> RecordTable::tell(std::set<std::string> keys, std::optional<NodeId> peer) {
   while (!keys.empty()) {
     std::string list;
-    for (; !keys.empty() && list.size() < cards_notice_bytes; keys.erase(keys.begin())) {
+    for (; !keys.empty() && list.size() < records_notice_bytes; keys.erase(keys.begin())) {
       if (const auto known = known_.find(*keys.begin()); known != known_.end())
-        list.append(list.empty() ? "[" : ",").append(dump_json(*known->second.card));
+        list.append(list.empty() ? "[" : ",").append(dump_json(*known->second.record));
     }
     if (list.empty()) break;
     list += "]";
-    peer ? herd_.bus.notify(*peer, topic_cards, list) : herd_.bus.notify_all(topic_cards, list);
+    peer ? herd_.bus.notify(*peer, topic_records, list) : herd_.bus.notify_all(topic_records, list);
     if (!keys.empty()) co_await herd_.clock.sleep_for(between_notices);
   }
 }
 
-Result<void> CardTable::take_notice(const std::string& body) {
-  const auto cards = parse_json(body);
+Result<void> RecordTable::take_notice(const std::string& body) {
+  const auto records = parse_json(body);
   const auto ignore = [this](const Error& error) {
-    herd_.log->warn("a notice of cards is ignored error={}", loggable(error.message, 256));
+    herd_.log->warn("a notice of records is ignored error={}", loggable(error.message, 256));
   };
-  if (!cards) {
-    ignore(cards.error());
+  if (!records) {
+    ignore(records.error());
     return {};
   }
-  for (const json& each : *cards) {
-    auto card = card_from(each, "a card");
-    card ? learn(std::move(*card)) : ignore(card.error());
+  for (const json& each : *records) {
+    auto record = record_from(each, "a record");
+    record ? learn(std::move(*record)) : ignore(record.error());
   }
   return {};
 }
 
-void CardTable::met(const NodeId& peer) {
+void RecordTable::met(const NodeId& peer) {
   ++meetings_;
   met_[herd_.hostname_of(peer)] = herd_.clock.now();
   std::set<std::string> keys;
   for (const auto& [key, known] : known_) {
-    if (known.card->all_hosts().contains(herd_.settings.hostname)) keys.insert(key);
+    if (known.record->all_hosts().contains(herd_.settings.hostname)) keys.insert(key);
   }
   if (!keys.empty()) herd_.tasks.spawn("cards", tell(std::move(keys), peer));
 }
 
-asio::awaitable<void> CardTable::keep() {
-  co_await copies_.load();
+asio::awaitable<void> RecordTable::keep() {
+  co_await replicas_.load();
   std::set<std::string> loaded;
-  for (const Card* card : copies_.cards()) {
-    loaded.insert(card->key);
-    learn(*card);
+  for (const Record* record : replicas_.records()) {
+    loaded.insert(record->key);
+    learn(*record);
   }
   co_await tell(std::move(loaded), std::nullopt);
   for (;;) {
-    co_await herd_.clock.sleep_for(cards_look);
-    if (known_.empty() && copies_.empty()) continue;
+    co_await herd_.clock.sleep_for(records_look);
+    if (known_.empty() && replicas_.empty()) continue;
     compare_copies();
     forget_old();
-    if (herd_.own_status().daemon_up) co_await copies_.tidy();
+    if (herd_.own_status().daemon_up) co_await replicas_.tidy();
   }
 }
 
-void CardTable::compare_copies() {
-  for (const Card* copy : copies_.cards(2 * cards_look)) {
+void RecordTable::compare_copies() {
+  for (const Record* copy : replicas_.records(2 * records_look)) {
     const auto known = known_.find(copy->key);
     // Its writer has died before it could tell.
-    if (known == known_.end() ? !copy->body.is_null() : copy->stamp > known->second.card->stamp)
+    if (known == known_.end() ? !copy->body.is_null() : copy->stamp > known->second.record->stamp)
       announce(*copy, true);
-    if (known != known_.end() && known->second.card->is_void) copies_.drop(*known->second.card);
+    if (known != known_.end() && known->second.record->is_void)
+      replicas_.drop(*known->second.record);
   }
-  for (const Card* copy : copies_.cards(2 * card_memory)) {
+  for (const Record* copy : replicas_.records(2 * record_memory)) {
     const Version newest = find(copy->key);
     if (newest && newest->is_sure && !newest->all_hosts().contains(herd_.settings.hostname))
-      copies_.drop(*newest);
+      replicas_.drop(*newest);
   }
 }
 
-/// Also cards that were removed while this agent was cut off: their hosts have said nothing of them
-/// since.
-void CardTable::forget_old() {
+/// Also records that were removed while this agent was cut off: their hosts have said nothing of
+/// them since.
+void RecordTable::forget_old() {
   const TimePoint now = herd_.clock.now();
   const std::set<std::string> present = working_hosts(herd_);
   std::erase_if(known_, [&](const auto& each) {
     const Known& known = each.second;
     const auto is_silent = [&](const std::string& host) {
       return present.contains(host) && met_.contains(host) && met_[host] > known.heard &&
-             now - met_[host] > 10 * cards_look;
+             now - met_[host] > 10 * records_look;
     };
-    return now - known.heard > card_memory &&
-           !known.card->is_lasting_removal(wall_seconds(herd_)) &&
-           (known.card->body.is_null() ||
-            std::all_of(known.card->hosts.begin(), known.card->hosts.end(), is_silent));
+    return now - known.heard > record_memory &&
+           !known.record->is_lasting_removal(wall_seconds(herd_)) &&
+           (known.record->body.is_null() ||
+            std::all_of(known.record->hosts.begin(), known.record->hosts.end(), is_silent));
   });
 }
 

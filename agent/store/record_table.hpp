@@ -1,4 +1,4 @@
-// The newest version of every card, as agents tell each other. So each agent lists jobs without
+// The newest version of every record, as agents tell each other. So each agent lists jobs without
 // asking.
 #pragma once
 
@@ -15,24 +15,24 @@
 namespace dockherd::agent {
 
 /// One thread only.
-class CardTable {
+class RecordTable {
  public:
-  using Version = std::shared_ptr<const Card>;
+  using Version = std::shared_ptr<const Record>;
 
-  CardTable(Herd& herd, CardCopies& copies);
+  RecordTable(Herd& herd, Replicas& replicas);
 
   bool empty() const { return known_.empty(); }
   /// Null when there is none, or it was removed.
   Version find(const std::string& key) const;
-  /// Also a removed one; else an empty card.
-  Card last_of(const std::string& key) const;
+  /// Also a removed one; else an empty record.
+  Record last_of(const std::string& key) const;
   /// Those that exist and whose key begins so.
   std::vector<Version> all(const std::string& prefix = "") const;
   /// The keys of versions that may or may not count, removals too.
   std::vector<std::string> in_doubt() const;
 
   /// Takes a version and tells all agents. Unless it is urgent, a later one may be told instead.
-  void announce(Card card, bool is_urgent);
+  void announce(Record record, bool is_urgent);
   /// How often this agent has met another. After that, others may have written what it does not
   /// know.
   std::int64_t meetings() const { return meetings_; }
@@ -41,13 +41,13 @@ class CardTable {
 
  private:
   struct Known {
-    Version card;
+    Version record;
     TimePoint heard;
   };
 
   void met(const NodeId& peer);
   Result<void> take_notice(const std::string& body);
-  void learn(Card card);
+  void learn(Record record);
   asio::awaitable<void> tell(std::set<std::string> keys, std::optional<NodeId> peer);
   asio::awaitable<void> keep();
   asio::awaitable<void> tell_later();
@@ -55,7 +55,7 @@ class CardTable {
   void forget_old();
 
   Herd& herd_;
-  CardCopies& copies_;
+  Replicas& replicas_;
   std::map<std::string, Known> known_;
   std::set<std::string> untold_;
   std::map<std::string, TimePoint> met_;  // By hostname.

@@ -1,4 +1,4 @@
-// Changes cards, from any agent. Each card is a Paxos register: a writer has most of its hosts
+// Changes records, from any agent. Each record is a Paxos register: a writer has most of its hosts
 // promise a new term, goes on from the newest version that they hold, and has most of them take the
 // next. Who wrote last needs no new term.
 #pragma once
@@ -17,29 +17,29 @@
 
 namespace dockherd::agent {
 
-/// Gets a card's body, null when there is none; makes it null to remove the card. It may be called
-/// again with its own result.
-using CardEdit = std::function<Result<void>(json& body)>;
+/// Gets a record's body, null when there is none; makes it null to remove the record. It may be
+/// called again with its own result.
+using RecordEdit = std::function<Result<void>(json& body)>;
 
 /// One thread only.
-class CardWriter {
+class RecordWriter {
  public:
-  CardWriter(Herd& herd, CardTable& table);
+  RecordWriter(Herd& herd, RecordTable& table);
 
-  /// Tries for some seconds. `hosts`: those for a new card; empty: any.
-  asio::awaitable<Result<void>> change(std::string key, CardEdit edit,
+  /// Tries for some seconds. `hosts`: those for a new record; empty: any.
+  asio::awaitable<Result<void>> change(std::string key, RecordEdit edit,
                                        std::vector<std::string> hosts = std::vector<std::string>());
   /// Tries once. Fails with peer_lost when too few hosts agree; the change may count all the same.
   asio::awaitable<Result<void>> try_change(
-      std::string key, CardEdit edit, bool is_urgent,
+      std::string key, RecordEdit edit, bool is_urgent,
       std::vector<std::string> hosts = std::vector<std::string>());
 
   /// This agent has written that version, and has met no other agent since it began to.
-  bool leads(const Card& card) const;
+  bool leads(const Record& record) const;
   /// The hosts that the next write gives it: others for those that stay away.
-  std::vector<std::string> next_hosts(const Card& card, const std::set<std::string>& present);
+  std::vector<std::string> next_hosts(const Record& record, const std::set<std::string>& present);
   /// Why it cannot be written; empty when it can.
-  std::string why_stuck(const Card& card, const std::set<std::string>& present) const;
+  std::string why_stuck(const Record& record, const std::set<std::string>& present) const;
 
   /// The host does not come back, and is not waited for unless it does.
   void forget(const std::string& host) { forgotten_.insert(host); }
@@ -52,16 +52,16 @@ class CardWriter {
     bool is_spent = false;  // The next stamp has been sent, and must not be used again.
   };
 
-  asio::awaitable<Result<Card>> begin_term(std::string key, std::vector<std::string> hosts);
-  asio::awaitable<Result<void>> commit(Card card, bool is_urgent);
-  std::map<std::string, Card> votes_in(const StepAnswers& answers, bool to_promise);
-  Error not_agreed(const Card& card, const StepAnswers& answers, bool to_promise) const;
+  asio::awaitable<Result<Record>> begin_term(std::string key, std::vector<std::string> hosts);
+  asio::awaitable<Result<void>> commit(Record record, bool is_urgent);
+  std::map<std::string, Record> votes_in(const StepAnswers& answers, bool to_promise);
+  Error not_agreed(const Record& record, const StepAnswers& answers, bool to_promise) const;
 
   Herd& herd_;
-  CardTable& table_;
-  std::int64_t term_ = 0;  // The highest that was seen, of any card.
+  RecordTable& table_;
+  std::int64_t term_ = 0;  // The highest that was seen, of any record.
   std::map<std::string, Written> written_;
-  KeyedMutex writing_;  // One write of a card at a time.
+  KeyedMutex writing_;  // One write of a record at a time.
   std::map<std::string, TimePoint> away_since_;
   std::set<std::string> forgotten_;
 };

@@ -12,32 +12,32 @@ namespace {
 
 constexpr LocalKind stored_replicas{"dockherd.card", "dockherd-card-", true};
 
-/// The name of each volume of that card, up to its random end.
+/// The name of each volume of that record, up to its random end.
 std::string volume_stem(std::string key) {
   std::replace(key.begin(), key.end(), '/', '-');
   return stored_replicas.prefix + key + "-";
 }
 
-Result<CardCopy> copy_in_label(const std::string& label, const std::string& what) {
+Result<Replica> copy_in_label(const std::string& label, const std::string& what) {
   const auto value = parse_json(label);
-  if (!value) return malformed_record(what, value.error().message);
-  if (auto card = card_from(member_at(*value, {"card"}), what); !card) return card.error();
-  auto copy = record_from<CardCopy>(*value, what);
-  if (copy && copy->key.empty()) return malformed_record(what, "it has no key");
+  if (!value) return malformed_struct(what, value.error().message);
+  if (auto record = record_from(member_at(*value, {"card"}), what); !record) return record.error();
+  auto copy = struct_from<Replica>(*value, what);
+  if (copy && copy->key.empty()) return malformed_struct(what, "it has no key");
   return copy;
 }
 
 }  // namespace
 
-CardCopies::CardCopies(Herd& herd, const Daemons& daemons)
+Replicas::Replicas(Herd& herd, const Daemons& daemons)
     : herd_(herd), local_(daemons, stored_replicas) {}
 
-asio::awaitable<void> CardCopies::load() {
+asio::awaitable<void> Replicas::load() {
   auto entries = co_await local_.load();
   for (auto& [name, text] : *entries) {
     auto copy = copy_in_label(text, "the volume " + name);
     if (!copy) {
-      herd_.log->error("a card cannot be read error={}", loggable(copy.error().message, 256));
+      herd_.log->error("a record cannot be read error={}", loggable(copy.error().message, 256));
       unreadable_[name.substr(0, name.rfind('-') + 1)] = copy.error().message;
       continue;
     }
@@ -53,32 +53,32 @@ asio::awaitable<void> CardCopies::load() {
   is_loaded_ = true;
 }
 
-std::vector<const Card*> CardCopies::cards(Duration unchanged) const {
-  std::vector<const Card*> all;
+std::vector<const Record*> Replicas::records(Duration unchanged) const {
+  std::vector<const Record*> all;
   for (const auto& [key, held] : held_) {
-    if (!held->copy.card.key.empty() && herd_.clock.now() - held->changed >= unchanged)
-      all.push_back(&held->copy.card);
+    if (!held->copy.record.key.empty() && herd_.clock.now() - held->changed >= unchanged)
+      all.push_back(&held->copy.record);
   }
   return all;
 }
 
-asio::awaitable<Result<json>> CardCopies::vote(bool takes, Card card) {
-  if (card.key.empty()) co_return Error(errc::bad_request, "a card needs a key");
+asio::awaitable<Result<json>> Replicas::vote(bool takes, Record record) {
+  if (record.key.empty()) co_return Error(errc::bad_request, "a record needs a key");
   if (!is_loaded_ || !herd_.own_status().daemon_up)
     co_return Error(errc::daemon_down, "its daemon does not answer");
-  if (const auto damage = unreadable_.find(volume_stem(card.key)); damage != unreadable_.end())
-    co_return Error(errc::internal, damage->second + " (bring the card's other hosts back)");
-  if (!held_.contains(card.key)) {
-    held_[card.key] = std::make_shared<Held>();
-    // A new card of an old name must come after any copy of the old one that a host brings back.
-    if (!takes) held_[card.key]->copy.promised = highest_erased_;
+  if (const auto damage = unreadable_.find(volume_stem(record.key)); damage != unreadable_.end())
+    co_return Error(errc::internal, damage->second + " (bring the record's other hosts back)");
+  if (!held_.contains(record.key)) {
+    held_[record.key] = std::make_shared<Held>();
+    // A new record of an old name must come after any copy of the old one that a host brings back.
+    if (!takes) held_[record.key]->copy.promised = highest_erased_;
   }
-  const auto held = held_[card.key];
-  held->copy.key = card.key;
-  const bool yes = takes ? held->copy.take(std::move(card)) : held->copy.promise(card.stamp);
+  const auto held = held_[record.key];
+  held->copy.key = record.key;
+  const bool yes = takes ? held->copy.take(std::move(record)) : held->copy.promise(record.stamp);
   json answer{{"yes", yes}, {"promised", held->copy.promised}};
   if (!yes) co_return answer;
-  if (!takes) answer["card"] = held->copy.card;
+  if (!takes) answer["card"] = held->copy.record;
   held->is_dropped = false;
   held->changed = herd_.clock.now();
   if (auto done = co_await save(held); !done) co_return done.error();
@@ -86,7 +86,7 @@ asio::awaitable<Result<json>> CardCopies::vote(bool takes, Card card) {
 }
 
 /// Changes that come during a write share the next one.
-asio::awaitable<Result<void>> CardCopies::save(std::shared_ptr<Held> held) {
+asio::awaitable<Result<void>> Replicas::save(std::shared_ptr<Held> held) {
   for (const std::int64_t wanted = ++held->changes; held->saved < wanted;) {
     if (!held->writing) {
       held->writing = std::make_shared<SharedEnd>(herd_.tasks.executor());
@@ -98,7 +98,7 @@ asio::awaitable<Result<void>> CardCopies::save(std::shared_ptr<Held> held) {
   co_return Result<void>();
 }
 
-asio::awaitable<void> CardCopies::write(std::shared_ptr<Held> held) {
+asio::awaitable<void> Replicas::write(std::shared_ptr<Held> held) {
   const std::int64_t changes = held->changes;
   std::string name = volume_stem(held->copy.key) + hex_of(herd_.random());
   held->written = co_await local_.write(name, held->copy);
@@ -109,36 +109,36 @@ asio::awaitable<void> CardCopies::write(std::shared_ptr<Held> held) {
   co_await remove_outdated(held);
 }
 
-asio::awaitable<void> CardCopies::remove_outdated(std::shared_ptr<Held> held) {
+asio::awaitable<void> Replicas::remove_outdated(std::shared_ptr<Held> held) {
   const std::vector<std::string> names = std::exchange(held->outdated, {});
   for (const std::string& name : names) {
     if (auto removed = co_await local_.remove(name); !removed) held->outdated.push_back(name);
   }
 }
 
-void CardCopies::drop(const Card& card) {
-  const auto found = held_.find(card.key);
-  if (found == held_.end() || found->second->copy.card.stamp > card.stamp) return;
+void Replicas::drop(const Record& record) {
+  const auto found = held_.find(record.key);
+  if (found == held_.end() || found->second->copy.record.stamp > record.stamp) return;
   Held& held = *found->second;
-  held.copy.card = Card();
+  held.copy.record = Record();
   held.is_dropped = true;
   if (!held.volume.empty()) held.outdated.push_back(std::exchange(held.volume, ""));
   herd_.tasks.spawn("card", remove_outdated(found->second));
 }
 
-asio::awaitable<void> CardCopies::tidy() {
+asio::awaitable<void> Replicas::tidy() {
   const auto all = held_;
   for (const auto& [key, held] : all) {
     if (!held->outdated.empty()) co_await remove_outdated(held);
-    if (!held->copy.card.body.is_null() ||
-        held->copy.card.is_lasting_removal(wall_seconds(herd_)) ||
-        herd_.clock.now() - held->changed < 2 * card_memory)
+    if (!held->copy.record.body.is_null() ||
+        held->copy.record.is_lasting_removal(wall_seconds(herd_)) ||
+        herd_.clock.now() - held->changed < 2 * record_memory)
       continue;
     if (held->is_dropped && held->outdated.empty()) {
       highest_erased_ = std::max(highest_erased_, held->copy.promised);
       held_.erase(key);
     }
-    Card removal = held->copy.card;
+    Record removal = held->copy.record;
     removal.key = key;
     drop(removal);
   }
@@ -146,7 +146,7 @@ asio::awaitable<void> CardCopies::tidy() {
 }
 
 /// Looks for one volume, as a prune removes all.
-asio::awaitable<void> CardCopies::restore() {
+asio::awaitable<void> Replicas::restore() {
   auto all = held_;
   std::erase_if(all, [](const auto& each) { return each.second->is_dropped; });
   if (all.empty()) co_return;

@@ -14,26 +14,26 @@
 namespace dockherd::agent {
 
 /// One thread only.
-class CardCopies {
+class Replicas {
  public:
-  CardCopies(Herd& herd, const Daemons& daemons);
+  Replicas(Herd& herd, const Daemons& daemons);
 
   /// Returns when the daemon has told what it has.
   asio::awaitable<void> load();
   bool empty() const { return held_.empty(); }
   /// Those that have not changed for so long. Valid until the next wait.
-  std::vector<const Card*> cards(Duration unchanged = {}) const;
+  std::vector<const Record*> records(Duration unchanged = {}) const;
 
   /// The steps "promise" and "take". Answers {"yes", "promised", "card"} once the daemon has it.
-  asio::awaitable<Result<json>> vote(bool takes, Card card);
+  asio::awaitable<Result<json>> vote(bool takes, Record record);
   /// Removes the copy if it is no newer than this.
-  void drop(const Card& card);
+  void drop(const Record& record);
   /// Writes again what a prune has removed, and forgets old removals.
   asio::awaitable<void> tidy();
 
  private:
   struct Held {
-    CardCopy copy;
+    Replica copy;
     std::int64_t changes = 0, saved = 0;
     bool is_dropped = false;
     TimePoint changed{};
@@ -52,7 +52,7 @@ class CardCopies {
   LocalStore local_;
   std::map<std::string, std::shared_ptr<Held>> held_;
   // What is wrong with volumes that cannot be read, by the stem of their names. This host does not
-  // vote on those cards, because it does not know what it has promised.
+  // vote on those records, because it does not know what it has promised.
   std::map<std::string, std::string> unreadable_;
   Stamp highest_erased_;  // The highest promise among the entries that have left held_.
   std::string probed_;    // The key whose volume was looked for last.

@@ -121,7 +121,7 @@ def preferred_session(nice):
 
 def listed(agent):
     """Ids of all containers, as an agent lists the herd."""
-    reply = agent.verb("list-containers", all=True, shape="flat")
+    reply = agent.action("list-containers", all=True, shape="flat")
     return {each["Id"] for each in reply.json["Response"]["Body"]}
 
 

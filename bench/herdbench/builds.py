@@ -1,4 +1,4 @@
-"""How long `docker build` by BuildKit takes through a node that does not build, against the builder's own
+"""How long `docker build` by BuildKit takes through an agent that does not build, against the builder's own
 daemon: with the builder alone in the pool, and with a second host that gets the image."""
 
 import itertools
@@ -34,7 +34,7 @@ def run(bench):
         daemon = build(f"unix://{builder.docker_socket}")
         herd = build(f"tcp://{agents[1].address}:8080")
         for what, in_pool, target in (("alone", False, 1.1), ("and onto a second host", True, None)):
-            agents[0].verb("register" if in_pool else "unregister", hostname=other.name)
+            agents[0].action("register" if in_pool else "unregister", hostname=other.name)
             daemon(), herd()
             rounds = interleave(bench.rounds, {"daemon": daemon, "herd": herd})
             middle = medians(rounds)

@@ -27,9 +27,9 @@ def run(bench: Bench) -> None:
     with working_herd(2, bench.binaries) as herd:
         for name, package in (("sshd:latest", "openssh-server"), ("jupyter:latest", "jupyter-notebook")):
             herd.hosts[0].daemon.load(package_image(name, package))
-        herd.verb("create-cluster", name="lab", image="sshd", workspace_image="jupyter", host="host1", share="/files")
+        herd.action("create-cluster", name="lab", image="sshd", workspace_image="jupyter", host="host1", share="/files")
         herd.cluster("lab", "ready")
-        agent, door = herd.agents[1], herd.verb("open-cluster", name="lab")
+        agent, door = herd.agents[1], herd.action("open-cluster", name="lab")
         environment = {"DOCKHERD_HOST": agent.url, "DOCKHERD_TOKEN": TOKENS["bob"], "HOME": str(herd.lab.directory), "PATH": "/usr/bin:/bin"}
 
         def ssh(script: str) -> float:

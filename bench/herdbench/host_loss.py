@@ -40,7 +40,7 @@ def run(bench):
 
 def fill(hosts, agents, name):
     call(hosts[0], "POST", "/services/create", service(name, EACH * len(hosts), "host", "any"))
-    reply = agents[0].verb("create-container", body=dict(SLEEPER, Labels=RESCHEDULED), start=True,
+    reply = agents[0].action("create-container", body=dict(SLEEPER, Labels=RESCHEDULED), start=True,
                            instances=EACH * len(hosts), name=name + "-{n}", timeout_seconds=60)
     if reply.status != 200:
         raise RuntimeError(f"the herd did not create its containers: {reply}")

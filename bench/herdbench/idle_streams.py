@@ -1,5 +1,5 @@
 """What 500 streams on which nothing happens cost the agents: attach, logs -f and events, all through
-a node whose own containers none of them is about."""
+a host whose own containers none of them is about."""
 
 import contextlib
 import resource

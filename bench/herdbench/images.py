@@ -19,7 +19,7 @@ def copy(agents: list[Agent], targets: int, name: str, *layers: bytes) -> tuple[
     """From the first host to so many others; returns the seconds, and the bytes that it has sent."""
     source = agents[0]
     for number, agent in enumerate(agents):
-        agent.verb("register" if number <= targets else "unregister")
+        agent.action("register" if number <= targets else "unregister")
     source.host.daemon.load(image_archive(name, *layers))
     begin, before = time.monotonic(), source.host.sent()
     reply = source.request("POST", f"/images/copy?name={name}", timeout=300)

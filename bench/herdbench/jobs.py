@@ -33,7 +33,7 @@ def empty_tasks(bench: Bench, herd: WorkingHerd) -> None:
     manager, numbers = Swarm(herd.hosts).hosts[0], itertools.count()
 
     def ours() -> float:
-        seconds = timed(lambda: herd.verb("run-job", "root", name="empty", image="busybox", cmd=["true"], network="host",
+        seconds = timed(lambda: herd.action("run-job", "root", name="empty", image="busybox", cmd=["true"], network="host",
                                           array=f"1-{TASKS}", parallel=AT_ONCE))
         seconds += timed(lambda: herd.job("empty", "root", state="done"))
         herd.clear()
@@ -64,14 +64,14 @@ def queue(herd: WorkingHerd) -> Figures:
 
     figures = {("an array of 10,000: submit", 0.1): submit("many", "1-10000")}
     herd.job("many", running=AT_ONCE)
-    figures["an array of 10,000: list", 0.05] = timed(lambda: herd.verb("list-jobs"))
+    figures["an array of 10,000: list", 0.05] = timed(lambda: herd.action("list-jobs"))
     figures[f"a second user has half of the slots, tasks of {TASK_SECONDS} s", 2 * TASK_SECONDS] = (
         submit("few", "1-10", "root") + timed(lambda: herd.job("few", "root", running=AT_ONCE // 2)))
-    herd.verb("delete-job", "root", name="few")
+    herd.action("delete-job", "root", name="few")
     herd.hosts[0].off()
     cut = time.monotonic()
     figures["the keeper's power cut: submit", 0.2] = submit("late", "1", "root")
-    figures["the keeper's power cut: list", 0.2] = timed(lambda: herd.verb("list-jobs"))
+    figures["the keeper's power cut: list", 0.2] = timed(lambda: herd.action("list-jobs"))
     herd.job("late", "root", waiting=0)
     figures["the keeper's power cut: the next task is handed out", 10] = time.monotonic() - cut
     herd.clear()

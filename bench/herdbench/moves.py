@@ -29,10 +29,10 @@ CLIENT = "for i in $(seq 20000); do timeout 2 wget -qO- http://web/ 2>/dev/null 
 
 
 def carry_out(agent: Agent, action: str, **fields: Any) -> None:
-    ids = {move["id"] for move in agent.verb(action, **fields).json["moves"]}
+    ids = {move["id"] for move in agent.action(action, **fields).json["moves"]}
 
     def unfinished() -> list[dict[str, Any]]:
-        return [move for move in agent.verb("list-moves").json["moves"] if move["id"] in ids and move["state"] != "moved"]
+        return [move for move in agent.action("list-moves").json["moves"] if move["id"] in ids and move["state"] != "moved"]
 
     until(lambda: all(move["state"] == "failed" for move in unfinished()), 900, interval=0.5)
     if unfinished():
@@ -70,7 +70,7 @@ def hundred(bench: Bench, agents: list[Agent]) -> None:
         bench.until_known(agents, bench.created(hosts[0], count, start=True))
         carry_out(agents[2], "drain", hostname=hosts[0].name, parallel=8)
         counts = [len(call(host, "GET", "/containers/json")) for host in hosts[1:]]
-        agents[0].verb("register")
+        agents[0].action("register")
         for host in hosts:
             strip(host.docker_socket)
         memory.append(sum(agent.resident_bytes() for agent in agents) / 1e6)
@@ -93,7 +93,7 @@ def lost_during(host: Host, daemon: str, network: str, drain: Callable[[], objec
 
 def drain_by_herd(agents: list[Agent]) -> int:
     drained, asked = agents[1], agents[2]
-    drained.verb("register")
+    drained.action("register")
     asked.request("POST", "/networks/create", '{"Name": "shop"}', {"Content-Type": "application/json"})
     for _ in range(10):
         drained.host.docker("run", "-d", "--init", "--network", "shop", "--network-alias", "web", *SERVER)

@@ -1,4 +1,4 @@
-"""One network over all hosts: TCP between containers of two hosts against the hosts themselves and against
+"""One herd-wide network: TCP between containers of two hosts against the hosts themselves and against
 Swarm mode's overlay on the same hosts, and with a key against a bare WireGuard tunnel; names against Docker's own; how soon a new container is found."""
 
 import json

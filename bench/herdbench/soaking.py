@@ -28,7 +28,7 @@ def add_rows(bench, soak, looks, seconds):
     bench.report.add(Row("agents that did not stop in order", failed, unit="", target=0))
     start, third, end = looks[0], looks[1], looks[-1]
     for index, name in enumerate(end):
-        # All but the first were started anew meanwhile.
+        # All but the first were restarted meanwhile.
         whose = f"{name}'s agent" + (", never ended" if index == 0 else "")
         bench.report.add(Row(f"descriptors, {whose}", end[name].descriptors,
                              start[name].descriptors, "", reference_name="at the start",

@@ -114,7 +114,7 @@ def load(bench, hosts, agents, image, megabytes):
 def set_pool(agents, hosts):
     wanted = {agent.name: agent.host in hosts for agent in agents}
     for agent in agents:
-        agent.verb("register" if wanted[agent.name] else "unregister")
+        agent.action("register" if wanted[agent.name] else "unregister")
     until(lambda: all({name: entry["in_pool"] for name, entry in agent.nodes().items()} == wanted
                       for agent in agents), 30, "every agent knows the pool")
 

@@ -111,7 +111,7 @@ class Starts:
     def herd(self):
         body = dict(SLEEPER, HostConfig={"NetworkMode": self.network})
         begin = time.monotonic()
-        reply = self.agents[0].verb("create-container", body=body, instances=COUNT, start=True,
+        reply = self.agents[0].action("create-container", body=body, instances=COUNT, start=True,
                                     timeout_seconds=60)
         seconds = time.monotonic() - begin
         if reply.json["summary"]["created"] != COUNT:
@@ -246,11 +246,11 @@ def herd_change(agents, hosts, survivors):
     identifier = call(owner, "POST", "/containers/create", SLEEPER)["Id"]
     call(owner, "POST", f"/containers/{identifier}/start")
     agent = agents[hosts.index(other)]
-    until(lambda: agent.verb("inspect-container", id=identifier).status == 200, 10,
+    until(lambda: agent.action("inspect-container", id=identifier).status == 200, 10,
           "the container is known")
 
     def change():
-        return all(agent.verb(f"{action}-container", id=identifier).status == 200
+        return all(agent.action(f"{action}-container", id=identifier).status == 200
                    for action in ("pause", "unpause"))
 
     return change

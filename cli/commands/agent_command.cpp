@@ -37,9 +37,10 @@ void AgentCommand::declare(CLI::App& app) {
   app.add_option("--docker", flags_.docker,
                  "the Docker daemon (default: $DOCKER_HOST, else unix:///var/run/docker.sock)")
       ->type_name("unix:///PATH|tcp://HOST:PORT");
-  app.add_option("--http", flags_.http,
-                 "where the verbs and the Docker Engine API are served (default:\n127.0.0.1:8080; "
-                 "with --insecure 0.0.0.0:8080)")
+  app.add_option(
+         "--http", flags_.http,
+         "where the actions and the Docker Engine API are served (default:\n127.0.0.1:8080; "
+         "with --insecure 0.0.0.0:8080)")
       ->type_name("ADDRESS:PORT");
   app.add_option("--templates", flags_.templates, "directory of container templates")
       ->type_name("DIRECTORY");

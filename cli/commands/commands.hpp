@@ -24,8 +24,8 @@ CommandMaker make_complete_command;  ///< Not in the table: for the scripts of `
 CommandMaker make_version_command;
 
 CommandMaker make_nodes_command;
-CommandMaker make_register_command;
-CommandMaker make_unregister_command;
+CommandMaker make_uncordon_command;
+CommandMaker make_cordon_command;
 CommandMaker make_forget_command;
 CommandMaker make_images_command;
 CommandMaker make_network_command;

@@ -38,13 +38,13 @@ class ConfigCommand final : public HerdCommand {
       return complain(code.error().message + "; times are in milliseconds, without a unit",
                       exit_code::usage);
     if (!code) return complain(code.error());
-    remark("agents start anew when a value has changed; containers, names and ports go on");
+    remark("agents restart when a value has changed; containers, names and ports go on");
     return *code;
   }
 
  private:
   int list(HerdClient& herd) const {
-    const auto answer = herd.verb(json{{"action", "list-settings"}});
+    const auto answer = herd.action(json{{"action", "list-settings"}});
     if (!answer) return complain(answer.error());
     Listing listing{{{"Key", "KEY"}, {"Value", "VALUE"}}, "Key", {}};
     for (const auto& [key, value] : member(*answer, "settings").items())

@@ -18,8 +18,8 @@ namespace dockherd::cli {
 namespace {
 
 /// How the commands differ.
-struct ContainerAction {
-  const char* action;       ///< The verb.
+struct ContainerOperation {
+  const char* action;       ///< The action.
   const char* imperative;   ///< "Stop", for the question.
   const char* done_word;    ///< "stopped"
   const char* event;        ///< Docker's event when it is done.
@@ -34,7 +34,7 @@ std::string count_of(std::size_t number, const std::string& thing) {
 
 class ContainerCommand final : public HerdCommand {
  public:
-  explicit ContainerCommand(const ContainerAction& action) : action_(action) {}
+  explicit ContainerCommand(const ContainerOperation& action) : action_(action) {}
 
  protected:
   void declare_own(CLI::App& app) override;
@@ -46,7 +46,7 @@ class ContainerCommand final : public HerdCommand {
   bool is_wanted(const json& selected) const;
   int tell_failure(const Error& error) const;
 
-  ContainerAction action_;
+  ContainerOperation action_;
   SelectionFlags selection_;
   bool yes_ = false;
   bool force_ = false;
@@ -87,7 +87,7 @@ int ContainerCommand::ask(HerdClient& herd) {
   if (!selection) return complain(selection.error());
   json request = request_with(*selection);
   if (selection_.selects()) return ask_selected(herd, std::move(request));
-  const auto answer = herd.verb(request);
+  const auto answer = herd.action(request);
   return answer ? tell_items(*answer, {}, force_) : tell_failure(answer.error());
 }
 
@@ -119,7 +119,7 @@ bool ContainerCommand::is_wanted(const json& selected) const {
 int ContainerCommand::ask_selected(HerdClient& herd, json request) const {
   json question = request;
   question["dry_run"] = true;
-  const auto preview = herd.verb(question);
+  const auto preview = herd.action(question);
   if (!preview) return complain(preview.error());
   const json& selected = list_member(*preview, "selected");
   if (!is_wanted(selected)) return exit_code::failed;
@@ -144,37 +144,37 @@ int ContainerCommand::ask_selected(HerdClient& herd, json request) const {
 
 std::unique_ptr<Command> make_start_command() {
   return std::make_unique<ContainerCommand>(
-      ContainerAction{"start-container", "Start", "started", "start"});
+      ContainerOperation{"start-container", "Start", "started", "start"});
 }
 
 std::unique_ptr<Command> make_stop_command() {
   return std::make_unique<ContainerCommand>(
-      ContainerAction{"stop-container", "Stop", "stopped", "stop", true, true});
+      ContainerOperation{"stop-container", "Stop", "stopped", "stop", true, true});
 }
 
 std::unique_ptr<Command> make_restart_command() {
   return std::make_unique<ContainerCommand>(
-      ContainerAction{"restart-container", "Restart", "restarted", "restart", true, true});
+      ContainerOperation{"restart-container", "Restart", "restarted", "restart", true, true});
 }
 
 std::unique_ptr<Command> make_kill_command() {
   return std::make_unique<ContainerCommand>(
-      ContainerAction{"kill-container", "Kill", "sent a signal", "kill", false, true});
+      ContainerOperation{"kill-container", "Kill", "sent a signal", "kill", false, true});
 }
 
 std::unique_ptr<Command> make_pause_command() {
   return std::make_unique<ContainerCommand>(
-      ContainerAction{"pause-container", "Pause", "paused", "pause"});
+      ContainerOperation{"pause-container", "Pause", "paused", "pause"});
 }
 
 std::unique_ptr<Command> make_unpause_command() {
   return std::make_unique<ContainerCommand>(
-      ContainerAction{"unpause-container", "Unpause", "unpaused", "unpause"});
+      ContainerOperation{"unpause-container", "Unpause", "unpaused", "unpause"});
 }
 
 std::unique_ptr<Command> make_rm_command() {
   return std::make_unique<ContainerCommand>(
-      ContainerAction{"delete-container", "Remove", "removed", "destroy", false, false, true});
+      ContainerOperation{"delete-container", "Remove", "removed", "destroy", false, false, true});
 }
 
 }  // namespace dockherd::cli

@@ -136,7 +136,7 @@ json CreateCommand::request() const {
 
 int CreateCommand::show_plan(HerdClient& herd, json request) const {
   request["dry_run"] = true;
-  const auto answer = herd.verb(request);
+  const auto answer = herd.action(request);
   if (!answer) return complain(answer.error());
   Listing listing;
   listing.columns = {{"Host", "HOST"}, {"New", "NEW"}, {"Now", "HAS NOW"}, {"Refused", "WHY NOT"}};
@@ -165,7 +165,7 @@ int CreateCommand::show_plan(HerdClient& herd, json request) const {
                   exit_code::failed);
 }
 
-/// Prints ids on standard output, as docker create, and on standard error what was not made, and
+/// Prints ids on standard output, as docker create, and on standard error what was not created, and
 /// why.
 int CreateCommand::tell(const json& answer, std::set<std::string>& shown) const {
   int code = exit_code::done;
@@ -203,10 +203,10 @@ int CreateCommand::tell(const json& answer, std::set<std::string>& shown) const 
 /// know what became of some containers.
 void CreateCommand::show_unanswered(HerdClient& herd, const std::string& label,
                                     const std::set<std::string>& shown) const {
-  const auto answer = herd.verb(json{{"action", "list-containers"},
-                                     {"all", true},
-                                     {"shape", "flat"},
-                                     {"filters", {{"label", {label}}}}});
+  const auto answer = herd.action(json{{"action", "list-containers"},
+                                       {"all", true},
+                                       {"shape", "flat"},
+                                       {"filters", {{"label", {label}}}}});
   if (!answer) return;
   for (const json& entry : list_member(member(*answer, "Response"), "Body")) {
     const std::string id = text_member(entry, "Id");
@@ -229,7 +229,7 @@ int CreateCommand::ask(HerdClient& herd) {
     json question = request;
     question["dry_run"] = true;
     // Without a plan there is no progress to be shown; the create says what is wrong.
-    const auto plan = herd.verb(question);
+    const auto plan = herd.action(question);
     const json shares = plan ? list_member(*plan, "plan") : json::array();
     for (const json& share : shares) {
       watch.asked[text_member(share, "dockerInstance")] =

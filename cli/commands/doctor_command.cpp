@@ -60,20 +60,20 @@ std::string table_of(const Findings& findings) {
 }
 
 /// Agents of older versions, and operators, are not told of conflicts.
-Findings judge_volumes(HerdClient& herd) {
+Findings check_volumes(HerdClient& herd) {
   HerdRequest request;
   request.target = "/system/volume-conflicts";
   request.time_limit = volumes_limit;
   const auto reply = herd.call(request);
   const auto conflicts = reply ? answer_of(*reply) : reply.error();
-  const auto warnings = herd.verb(json{{"action", "list-warnings"}});
-  return judge_data(conflicts ? *conflicts : json(), warnings ? *warnings : json());
+  const auto warnings = herd.action(json{{"action", "list-warnings"}});
+  return check_data(conflicts ? *conflicts : json(), warnings ? *warnings : json());
 }
 
-Findings judge_published(HerdClient& herd, const json& nodes) {
+Findings check_published(HerdClient& herd, const json& nodes) {
   const auto answer =
-      herd.verb(json{{"action", "list-containers"}, {"all", true}, {"shape", "flat"}});
-  return answer ? judge_exposure(nodes, list_member(member(*answer, "Response"), "Body"))
+      herd.action(json{{"action", "list-containers"}, {"all", true}, {"shape", "flat"}});
+  return answer ? check_exposure(nodes, list_member(member(*answer, "Response"), "Body"))
                 : Findings();
 }
 
@@ -83,9 +83,9 @@ class DoctorCommand final : public HerdCommand {
   int ask(HerdClient& herd) override;
 
  private:
-  static Finding judge_answer(const std::string& address, const HerdReply& reply);
-  static Findings judge_addresses(const HerdTarget& target);
-  Findings judge_nodes(HerdClient& herd) const;
+  static Finding check_answer(const std::string& address, const HerdReply& reply);
+  static Findings check_addresses(const HerdTarget& target);
+  Findings check_nodes(HerdClient& herd) const;
   int tell(const Findings& findings) const;
 
   std::string conf_ = "/etc/dockherd/conf.json";
@@ -99,7 +99,7 @@ void DoctorCommand::declare_own(CLI::App& app) {
   add_listing_options(app, flags_, "the checks' names");
 }
 
-Finding DoctorCommand::judge_answer(const std::string& address, const HerdReply& reply) {
+Finding DoctorCommand::check_answer(const std::string& address, const HerdReply& reply) {
   if (reply.status == 503) {
     return {"agent",
             Verdict::problem,
@@ -119,8 +119,8 @@ Finding DoctorCommand::judge_answer(const std::string& address, const HerdReply&
           {"dockherd context create herd --herd https://HOST:8080 --token-file FILE"}};
 }
 
-/// Checks each of the target's nodes separately.
-Findings DoctorCommand::judge_addresses(const HerdTarget& target) {
+/// Checks each of the target's hosts separately.
+Findings DoctorCommand::check_addresses(const HerdTarget& target) {
   Findings found;
   for (const HerdAddress& address : target.addresses) {
     HerdTarget one = target;
@@ -133,7 +133,7 @@ Findings DoctorCommand::judge_addresses(const HerdTarget& target) {
     while (!question->ended()) node.turn(view_limit);
     const auto reply = question->take();
     if (reply) {
-      found.push_back(judge_answer(address.text(), *reply));
+      found.push_back(check_answer(address.text(), *reply));
     } else if (question->advice()) {
       std::string advice = *question->advice() + ".";
       advice.front() = static_cast<char>(std::toupper(advice.front()));
@@ -149,11 +149,11 @@ Findings DoctorCommand::judge_addresses(const HerdTarget& target) {
   return found;
 }
 
-Findings DoctorCommand::judge_nodes(HerdClient& herd) const {
-  const auto answer = herd.verb(json{{"action", "list-nodes"}});
+Findings DoctorCommand::check_nodes(HerdClient& herd) const {
+  const auto answer = herd.action(json{{"action", "list-nodes"}});
   if (!answer) {
     const int status = answer.error().docker_status;
-    if (status == 0 || status == 400) return {};  // judge_addresses() reports it.
+    if (status == 0 || status == 400) return {};  // check_addresses() reports it.
     return {{"access", Verdict::problem, sentence_of(answer.error()),
              herd.target().token.empty()
                  ? "An admin of the herd makes you one. On a host:"
@@ -174,15 +174,15 @@ Findings DoctorCommand::judge_nodes(HerdClient& herd) const {
       views.emplace(host, metrics.error());
     }
   }
-  Findings found = judge_herd(*answer, views, text_member(*answer, "dockerInstance"));
+  Findings found = check_herd(*answer, views, text_member(*answer, "dockerInstance"));
   // The machine from which "host add" has made a herd has the package, too, but no key.
   const OwnKeys keys = own_keys(conf_);
   const bool is_only_a_client =
       keys && keys->empty() && !nodes.empty() && member(nodes[0], "tunnel") == true;
   for (const Findings& more :
-       {judge_firewalls(nodes), judge_published(herd, nodes), judge_volumes(herd),
-        is_only_a_client ? Findings() : judge_running_agent(conf_, views),
-        judge_own_network(nodes, own_cluster_file(conf_), keys)}) {
+       {check_firewalls(nodes), check_published(herd, nodes), check_volumes(herd),
+        is_only_a_client ? Findings() : check_running_agent(conf_, views),
+        check_own_network(nodes, own_cluster_file(conf_), keys)}) {
     found.insert(found.end(), more.begin(), more.end());
   }
   return found;
@@ -213,8 +213,8 @@ int DoctorCommand::tell(const Findings& findings) const {
 
 int DoctorCommand::ask(HerdClient& herd) {
   Findings all;
-  for (const Findings& some : {judge_own_daemon(), judge_own_files(conf_),
-                               judge_addresses(herd.target()), judge_nodes(herd)}) {
+  for (const Findings& some : {check_own_daemon(), check_own_files(conf_),
+                               check_addresses(herd.target()), check_nodes(herd)}) {
     all.insert(all.end(), some.begin(), some.end());
   }
   return tell(all);

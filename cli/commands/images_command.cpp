@@ -36,7 +36,7 @@ int copy_images(HerdClient& herd, const std::vector<json>& rows) {
     if (!loaded.empty()) {
       print(name + ": copied to " + value_text(loaded) + "\n");
     } else if (failed.empty()) {
-      print(name + ": on all hosts in the pool\n");
+      print(name + ": on all schedulable hosts\n");
     }
   }
   return code;
@@ -48,7 +48,7 @@ class ImagesCommand final : public HerdCommand {
     app.add_flag("--missing", missing_,
                  "only those that some host lacks, or has in an outdated version");
     app.add_flag("--copy", copies_,
-                 "copy those with names to the hosts in the pool that lack them");
+                 "copy those with names to the schedulable hosts that lack them");
     add_filter_option(app, filters_, "reference=web*, dangling=true, label=…, before=IMAGE");
     add_listing_options(app, flags_, "ids");
   }
@@ -58,7 +58,7 @@ class ImagesCommand final : public HerdCommand {
     if (!filters) return complain(filters.error());
     json request{{"action", "list-images"}, {"all", true}, {"shape", "nodes"}};
     if (!filters->empty()) request["filters"] = *filters;
-    const auto answer = herd.verb(request);
+    const auto answer = herd.action(request);
     if (!answer) return complain(answer.error());
     Listing listing;
     listing.columns = {{"Name", "IMAGE"},

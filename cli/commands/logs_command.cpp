@@ -17,7 +17,7 @@ namespace dockherd::cli {
 
 namespace {
 
-/// Each log needs a connection to the node, which allows 512 for each client.
+/// Each log needs a connection to the host, which allows 512 for each client.
 constexpr std::size_t most_logs = 400;
 /// How long a follower waits for lines of other hosts, so that all are printed in order.
 constexpr std::chrono::milliseconds follower_patience{200};

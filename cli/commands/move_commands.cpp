@@ -22,7 +22,7 @@ Error without_subject(Error error) {
 
 /// Adds the moves that the request begins. Returns the exit code.
 int ask_to_move(HerdClient& herd, const json& request, json& moves) {
-  const auto answer = herd.verb(request);
+  const auto answer = herd.action(request);
   if (!answer) return complain(without_subject(answer.error()));
   for (const json& each : list_member(*answer, "moves")) moves.push_back(each);
   return exit_code::done;
@@ -41,7 +41,7 @@ struct MoveFlags {
     app.add_option("--order", order,
                    "start-first or stop-first; without it start-first where no data is at stake")
         ->type_name("ORDER");
-    app.add_flag("--no-interrupt", never_stops, "refuse those that would stand still");
+    app.add_flag("--no-interrupt", never_stops, "refuse those that would have downtime");
     app.add_flag("--dry-run", dry_run,
                  "only say what would be done, what stops for how long, and what is refused");
   }
@@ -55,17 +55,17 @@ struct MoveFlags {
   }
 
   json request(const char* action, const char* field, const std::string& subject) const {
-    json verb{{"action", action},
-              {field, subject},
-              {"to", to},
-              {"order", order},
-              {"force", force},
-              {"interrupt", !never_stops},
-              {"precopy", !copies_stopped}};
-    if (parallel) verb["parallel"] = *parallel;
-    if (dry_run) verb["dry_run"] = true;
-    if (together) verb["together"] = true;
-    return verb;
+    json request{{"action", action},
+                 {field, subject},
+                 {"to", to},
+                 {"order", order},
+                 {"force", force},
+                 {"interrupt", !never_stops},
+                 {"precopy", !copies_stopped}};
+    if (parallel) request["parallel"] = *parallel;
+    if (dry_run) request["dry_run"] = true;
+    if (together) request["together"] = true;
+    return request;
   }
 };
 
@@ -225,7 +225,7 @@ class RebalanceCommand final : public HerdCommand {
     app.add_option("--moves", moves_, "at most so many (100)")->type_name("N");
     app.add_option("--tolerance", tolerance_, "hosts may differ by so many containers (1)")
         ->type_name("N");
-    app.add_flag("--interrupt", interrupts_, "also containers that stand still when they move");
+    app.add_flag("--interrupt", interrupts_, "also containers that have downtime when they move");
     app.add_flag("--dry-run", dry_run_, "only show the plan");
     app.add_flag("-y,--yes", yes_, "do not ask first");
   }
@@ -238,7 +238,7 @@ class RebalanceCommand final : public HerdCommand {
     int code = ask_to_move(herd, question, plan);
     if (plan.empty() && code == exit_code::done)
       remark(std::string("no move would make the hosts more even") +
-             (interrupts_ ? "" : "; those that would stand still move only with --interrupt"));
+             (interrupts_ ? "" : "; those that would have downtime move only with --interrupt"));
     if (plan.empty()) return code;
     show_plan(plan);
     if (dry_run_) return code;
@@ -264,7 +264,7 @@ class MovesCommand final : public HerdCommand {
   void declare_own(CLI::App& app) override { add_listing_options(app, flags_, "names"); }
 
   int ask(HerdClient& herd) override {
-    const auto answer = herd.verb(json{{"action", "list-moves"}});
+    const auto answer = herd.action(json{{"action", "list-moves"}});
     if (!answer) return complain(answer.error());
     const int code = show_moves(list_member(*answer, "moves"), flags_);
     remark_missing(*answer);

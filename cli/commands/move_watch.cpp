@@ -44,7 +44,7 @@ std::string move_note(const json& move) {
     notes.push_back(text_member(move, "image"));
     notes.push_back(text_member(move, "kind") == "volume" ? "a volume that no container mounts"
                     : stops.empty()                       ? "not interrupted"
-                                                          : "stands still for " +
+                                                          : "is stopped for " +
                                           about_seconds(move, "standstill_seconds") + ": " + stops);
     if (number_member(move, "total_bytes") > 0)
       notes.push_back(member_as_bytes(move, "total_bytes") + " to copy");
@@ -69,7 +69,7 @@ class MoveWatch {
     while (!open_.empty()) {
       herd.pause(moves_look);
       for (auto& [host, told] : open_) {
-        const auto answer = herd.verb(json{{"action", "list-moves"}, {"hostname", host}});
+        const auto answer = herd.action(json{{"action", "list-moves"}, {"hostname", host}});
         if (interrupted())
           return complain("the moves go on: see dockherd moves", exit_code::interrupted);
         if (!answer)
@@ -116,7 +116,7 @@ class MoveWatch {
       open.emplace(before.key(), now);
     }
     if (!told.empty())
-      code_ = complain("the agent of " + host + " has started anew: ask again", exit_code::failed);
+      code_ = complain("the agent of " + host + " has restarted: ask again", exit_code::failed);
     told = std::move(open);
   }
 

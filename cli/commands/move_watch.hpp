@@ -8,7 +8,7 @@ namespace dockherd::cli {
 
 int show_moves(const json& moves, const ListingFlags& flags);
 
-/// Shows moves that are planned or have just begun. Fails when one of them cannot be made.
+/// Shows moves that are planned or have just begun. Fails when one of them cannot be created.
 int show_plan(const json& moves);
 
 /// Tells each step, until all have ended. Returns the exit code.

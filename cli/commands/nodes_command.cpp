@@ -27,8 +27,8 @@ const std::vector<Column> node_columns = {
     {"Agent", "AGENT", true, 5},
     {"Address", "ADDRESS"},
     {"Uptime", "UPTIME", true, 3},
-    {"PromisedCpus", "PROMISED CPUS", false},
-    {"PromisedMemory", "PROMISED MEMORY", false},
+    {"PromisedCpus", "RESERVED CPUS", false},
+    {"PromisedMemory", "RESERVED MEMORY", false},
     {"RoundTrip", "ROUND TRIP MS", false},
     {"OperatingSystem", "OPERATING SYSTEM", false},
     {"Kernel", "KERNEL", false},
@@ -81,7 +81,7 @@ class NodesCommand final : public HerdCommand {
   void declare_own(CLI::App& app) override { add_listing_options(app, flags_, "the hosts' names"); }
 
   int ask(HerdClient& herd) override {
-    const auto answer = herd.verb(json{{"action", "list-nodes"}});
+    const auto answer = herd.action(json{{"action", "list-nodes"}});
     if (!answer) return complain(answer.error());
     Listing listing;
     listing.columns = node_columns;

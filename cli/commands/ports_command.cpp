@@ -20,10 +20,10 @@ class PortsCommand final : public HerdCommand {
   }
 
   int ask(HerdClient& herd) override {
-    const auto nodes = herd.verb(json{{"action", "list-nodes"}});
+    const auto nodes = herd.action(json{{"action", "list-nodes"}});
     if (!nodes) return complain(nodes.error());
     const auto answer =
-        herd.verb(json{{"action", "list-containers"}, {"all", true}, {"shape", "flat"}});
+        herd.action(json{{"action", "list-containers"}, {"all", true}, {"shape", "flat"}});
     if (!answer) return complain(answer.error());
     Listing listing{{{"Port", "PORT OR NAME"},
                      {"Name", "CONTAINER"},

@@ -25,7 +25,7 @@ HostAddresses addresses_for(HerdClient& herd, const json& entries) {
     return std::any_of(ports.begin(), ports.end(),
                        [](const json& port) { return is_every_address(text_member(port, "IP")); });
   });
-  const auto nodes = needed ? herd.verb(json{{"action", "list-nodes"}}) : Result<json>(json());
+  const auto nodes = needed ? herd.action(json{{"action", "list-nodes"}}) : Result<json>(json());
   return nodes ? addresses_in(list_member(*nodes, "nodes")) : HostAddresses();
 }
 
@@ -78,7 +78,7 @@ class PsCommand final : public HerdCommand {
     json request{{"action", "list-containers"}, {"all", true}, {"shape", "flat"}};
     if (host_) request = json{{"action", "list-containers"}, {"hostname", *host_}};
     if (!filters->empty()) request["filters"] = *filters;
-    const auto answer = herd.verb(request);
+    const auto answer = herd.action(request);
     if (!answer) return complain(answer.error());
     // As with docker ps, a filter by state also shows containers that do not run.
     const std::size_t most = latest_ ? 1 : last_;

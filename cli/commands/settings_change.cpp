@@ -32,12 +32,12 @@ ChangeReach reach_of(const json& nodes, const std::string& sum) {
 }  // namespace
 
 Result<int> change_settings(HerdClient& herd, const json& changes) {
-  const auto changed = herd.verb(json{{"action", "change-settings"}, {"changes", changes}});
+  const auto changed = herd.action(json{{"action", "change-settings"}, {"changes", changes}});
   if (!changed) return changed.error();
   ChangeReach reach;
   for (int looks = 0; looks < looks_for_change && (looks == 0 || !reach.behind.empty()); ++looks) {
     if (looks > 0) herd.pause(between_looks_for_change);
-    const auto nodes = herd.verb(json{{"action", "list-nodes"}});
+    const auto nodes = herd.action(json{{"action", "list-nodes"}});
     if (!nodes) break;  // The change may have taken the caller's own token.
     reach = reach_of(list_member(*nodes, "nodes"), text_member(*changed, "sum"));
   }

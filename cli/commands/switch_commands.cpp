@@ -27,12 +27,12 @@ class SwitchCommand final : public HerdCommand {
   int ask(HerdClient& herd) override {
     json request{{"action", "switch-" + position_}, {"hostname", host_}};
     if (guests_) request["guests"] = *guests_;
-    const auto answer = herd.verb(request);
+    const auto answer = herd.action(request);
     if (!answer)
       return complain(
           Error(answer.error()).at_field(answer.error().field == "guests" ? "guests" : ""));
     print(host_ + ": " + position_ +
-          (guests_ == "stop" ? "; its guests are being stopped\n" : "\n"));
+          (guests_ == "stop" ? "; its containers are being stopped\n" : "\n"));
     return follow_moves(herd, list_member(*answer, "moves"));
   }
 

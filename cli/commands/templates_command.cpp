@@ -16,7 +16,7 @@ class TemplatesCommand final : public HerdCommand {
   void declare_own(CLI::App& app) override { add_listing_options(app, flags_, "names"); }
 
   int ask(HerdClient& herd) override {
-    const auto answer = herd.verb(json{{"action", "list-templates"}});
+    const auto answer = herd.action(json{{"action", "list-templates"}});
     if (!answer) return complain(answer.error());
     Listing listing;
     listing.columns = {

@@ -30,7 +30,7 @@ class UserCommand final : public HerdCommand {
   }
 
   int ask(HerdClient& herd) override {
-    const auto settings = herd.verb(json{{"action", "list-settings"}});
+    const auto settings = herd.action(json{{"action", "list-settings"}});
     const auto users = settings ? users_in(*settings) : settings.error();
     if (!users) return complain(users.error());
     if (action_.starts_with('l')) return list(settings->at("users"));

@@ -35,7 +35,7 @@ class VersionCommand final : public HerdCommand {
     listing.key = "Version";
     listing.rows.push_back(
         json{{"Name", "this program"}, {"Version", version()}, {"Hosts", json::array()}});
-    const auto answer = herd.verb(json{{"action", "list-nodes"}});
+    const auto answer = herd.action(json{{"action", "list-nodes"}});
     if (answer) {
       add_versions(listing, list_member(*answer, "nodes"), "agent", "agent_version");
       add_versions(listing, list_member(*answer, "nodes"), "docker", "docker_version");

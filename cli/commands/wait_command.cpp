@@ -102,7 +102,7 @@ void WaitCommand::declare_own(CLI::App& app) {
   add_selection_options(app, selection_);
 }
 
-/// As HerdClient::verb(), but fails with errc::timeout when the time is over.
+/// As HerdClient::action(), but fails with errc::timeout when the time is over.
 Result<json> WaitCommand::ask_in_time(HerdClient& herd, const json& question) const {
   const auto limit = std::max(ends_at_.value_or(steady_clock::time_point::max()),
                               steady_clock::now() + shortest_look);

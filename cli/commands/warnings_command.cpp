@@ -14,7 +14,7 @@ class WarningsCommand final : public HerdCommand {
   void declare_own(CLI::App& app) override { add_listing_options(app, flags_, "names"); }
 
   int ask(HerdClient& herd) override {
-    const auto answer = herd.verb(json{{"action", "list-warnings"}});
+    const auto answer = herd.action(json{{"action", "list-warnings"}});
     if (!answer) return complain(answer.error());
     Listing listing;
     listing.columns = {{"Name", "NAME"}, {"Host", "HOST"}, {"Kind", "KIND"}, {"Text", "WARNING"}};

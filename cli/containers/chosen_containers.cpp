@@ -37,7 +37,7 @@ Result<ChosenContainers> find_chosen(HerdClient& herd, const SelectionFlags& sel
   if (!request) return request.error();
   json question = *request;
   question["action"] = "inspect-container";
-  const auto answer = herd.verb(question);
+  const auto answer = herd.action(question);
   if (!answer) return answer.error();
   ChosenContainers chosen;
   chosen.found = read_chosen(*answer);

@@ -1,4 +1,4 @@
-// Which ports and names on the web are reachable at which hosts, by the lists of hosts and
+// Which ports and HTTP routes are reachable at which hosts, by the lists of hosts and
 // containers. Pure.
 #pragma once
 
@@ -10,7 +10,7 @@
 namespace dockherd::cli {
 
 struct ExposedPort {
-  std::string port;  ///< "5432/tcp", or a name on the web: "http://shop.example.org".
+  std::string port;  ///< "5432/tcp", or an HTTP route: "http://shop.example.org".
   std::string container, host;
   std::int64_t container_port = 0;
   std::string only_at;      ///< The one address of its host that it is published on; else empty.

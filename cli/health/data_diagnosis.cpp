@@ -8,7 +8,7 @@
 namespace dockherd::cli {
 namespace {
 
-Finding judge_conflict(const json& conflict) {
+Finding check_conflict(const json& conflict) {
   const std::string name = text_member(conflict, "Name");
   const json& sizes = member(conflict, "Sizes");
   std::vector<std::string> places;
@@ -35,7 +35,7 @@ Finding judge_conflict(const json& conflict) {
 
 }  // namespace
 
-Findings judge_data(const json& conflicts, const json& warnings) {
+Findings check_data(const json& conflicts, const json& warnings) {
   Findings found;
   for (const json& warning : list_member(warnings, "warnings")) {
     if (text_member(warning, "kind") != "data") continue;
@@ -45,7 +45,7 @@ Findings judge_data(const json& conflicts, const json& warnings) {
                      ""});
   }
   for (const json& conflict : list_member(conflicts, "Conflicts"))
-    found.push_back(judge_conflict(conflict));
+    found.push_back(check_conflict(conflict));
   std::vector<std::string> missing;
   for (const json& host : list_member(conflicts, "Missing")) missing.push_back(value_text(host));
   if (!missing.empty())

@@ -32,7 +32,7 @@ std::string short_number(double number) {
   return std::to_string(tenths / 10) + fraction;
 }
 
-Findings judge_hosts(const json& nodes) {
+Findings check_hosts(const json& nodes) {
   constexpr std::size_t most_away_with_reason = 5;
   Findings found;
   std::vector<std::string> away;
@@ -79,7 +79,7 @@ bool is_refusal(const Error& error) {
   return error.docker_status == 401 || error.docker_status == 403;
 }
 
-Findings judge_views(const json& nodes, const HostViews& views, const std::string& asked) {
+Findings check_views(const json& nodes, const HostViews& views, const std::string& asked) {
   Findings found;
   const auto hosts = answering_hosts(nodes);
   for (const auto& [host, view] : views) {
@@ -122,7 +122,7 @@ HostsBy hosts_by(const HostViews& views, std::optional<std::string> HostView::*i
   return groups;
 }
 
-Findings judge_keys(const json& nodes, const HostViews& views) {
+Findings check_keys(const json& nodes, const HostViews& views) {
   const HostsBy groups = hosts_by(views, &HostView::key);
   if (groups.empty()) return {};  // Old agents do not report it.
   if (groups.size() > 1) {
@@ -135,14 +135,14 @@ Findings judge_keys(const json& nodes, const HostViews& views) {
   const auto& [key, hosts] = *groups.begin();
   if (!key.empty()) return {{"key", Verdict::ok, "all hosts have " + key, ""}};
   const bool is_alone = nodes.size() == 1 && text_member(nodes.front(), "warning").empty();
-  if (!is_alone) return {};  // All on one machine, or judge_access() reports it.
+  if (!is_alone) return {};  // All on one machine, or check_access() reports it.
   return {{"key", Verdict::warning, hosts.front() + " has none, and speaks to itself alone",
            "Hosts with the same key are a herd. Copy that of another host here; the first one is "
            "made by \"dockherd keygen herd.key\". Then:",
            put_key_in_place()}};
 }
 
-Findings judge_users(const HostViews& views) {
+Findings check_users(const HostViews& views) {
   Findings found;
   const std::vector<std::string> take_file = {"chown dockherd /etc/dockherd/users.json",
                                               "systemctl reload dockherd"};
@@ -177,7 +177,7 @@ std::string version_list(const HostsBy& versions) {
   return versions.size() == 1 ? versions.begin()->first : list_of(versions);
 }
 
-Findings judge_versions(const json& nodes) {
+Findings check_versions(const json& nodes) {
   auto agents = versions_in(nodes, "agent_version");
   const std::string docker = version_list(versions_in(nodes, "docker_version"));
   const std::string text = "agents " + version_list(agents) + "; Docker " + docker;
@@ -188,7 +188,7 @@ Findings judge_versions(const json& nodes) {
 }
 
 /// When the hosts agree with each other but not with this machine, this machine's clock is wrong.
-Findings judge_clocks(const HostViews& views) {
+Findings check_clocks(const HostViews& views) {
   std::map<double, std::string> clocks;
   for (const auto& [host, view] : views) {
     if (view) clocks.emplace(view->clock_ahead_seconds, host);
@@ -212,7 +212,7 @@ Findings judge_clocks(const HostViews& views) {
   return {{"clocks", Verdict::ok, "all within a second", ""}};
 }
 
-Findings judge_links(const json& nodes) {
+Findings check_links(const json& nodes) {
   double slowest = -1;
   std::string between;
   for (const json& node : nodes) {
@@ -231,7 +231,7 @@ Findings judge_links(const json& nodes) {
            "Lengthen the liveness times in the cluster file, or busy hosts are taken for lost."}};
 }
 
-Findings judge_names(const json& answer) {
+Findings check_names(const json& answer) {
   std::vector<std::string> names;
   for (const json& shared : list_member(answer, "name_collisions")) {
     std::vector<std::string> hosts;
@@ -247,7 +247,7 @@ Findings judge_names(const json& answer) {
 }
 
 /// What is wrong with the networks of a host that has dockherd-net.
-void judge_networks_of(const json& node, Findings& found) {
+void check_networks_of(const json& node, Findings& found) {
   const std::string host = text_member(node, "hostname");
   if (const std::string error = text_member(node, "networks_error"); !error.empty()) {
     found.push_back({"networks",
@@ -272,7 +272,7 @@ void judge_networks_of(const json& node, Findings& found) {
   }
 }
 
-/// The strings that any node has in that list.
+/// The strings that any host has in that list.
 std::vector<std::string> told_by_any(const json& nodes, std::string_view key) {
   std::set<std::string> all;
   for (const json& node : nodes) {
@@ -284,7 +284,7 @@ std::vector<std::string> told_by_any(const json& nodes, std::string_view key) {
 }
 
 /// Says nothing of herds in which no host has dockherd-net, nor of hosts that do not answer.
-Findings judge_networks(const json& nodes) {
+Findings check_networks(const json& nodes) {
   const std::vector<std::string> answering = answering_hosts(nodes);
   std::vector<std::string> without;
   Findings found;
@@ -293,7 +293,7 @@ Findings judge_networks(const json& nodes) {
     if (std::count(answering.begin(), answering.end(), host) == 0) continue;
     if (member(node, "links_networks") != true && text_member(node, "networks_error").empty())
       without.push_back(host);
-    judge_networks_of(node, found);
+    check_networks_of(node, found);
   }
   if (without.size() == answering.size()) return found;
   if (const auto names = told_by_any(nodes, "networks_without_mtu"); !names.empty()) {
@@ -305,12 +305,12 @@ Findings judge_networks(const json& nodes) {
   if (const auto doubled = told_by_any(nodes, "doubled_addresses"); !doubled.empty()) {
     found.push_back({"networks", Verdict::problem,
                      "several containers have the address " + join(doubled),
-                     "Remove one of them, and make it anew."});
+                     "Remove one of them, and recreate it."});
   }
   if (!without.empty()) {
     found.push_back({"networks",
                      Verdict::warning,
-                     "they end at " + join(without) + ", which has no dockherd-net",
+                     "they are host-local on " + join(without) + ", which has no dockherd-net",
                      "Start it there:",
                      {"systemctl start dockherd-net.socket"}});
   }
@@ -318,7 +318,7 @@ Findings judge_networks(const json& nodes) {
   return found;
 }
 
-Findings judge_ports(const json& nodes) {
+Findings check_ports(const json& nodes) {
   Findings found;
   for (const json& node : nodes) {
     const std::string why = text_member(node, "ports_do_not_answer");
@@ -334,7 +334,7 @@ Findings judge_ports(const json& nodes) {
   return found;
 }
 
-Findings judge_settings(const json& nodes) {
+Findings check_settings(const json& nodes) {
   const HostsBy sums = versions_in(nodes, "settings_sum");
   if (sums.size() <= 1) return {};
   return {{"settings",
@@ -344,7 +344,7 @@ Findings judge_settings(const json& nodes) {
            {"journalctl -u dockherd -n 20"}}};
 }
 
-Findings judge_access(const json& nodes) {
+Findings check_access(const json& nodes) {
   std::vector<std::string> hosts;
   std::string warning;
   for (const json& node : nodes) {
@@ -385,14 +385,14 @@ HostView read_host_view(const MetricsAnswer& metrics) {
   return view;
 }
 
-Findings judge_herd(const json& answer, const HostViews& views, const std::string& asked) {
+Findings check_herd(const json& answer, const HostViews& views, const std::string& asked) {
   const json& nodes = list_member(answer, "nodes");
   Findings all;
   for (const Findings& some :
-       {judge_hosts(nodes), judge_views(nodes, views, asked), judge_keys(nodes, views),
-        judge_users(views), judge_versions(nodes), judge_clocks(views), judge_links(nodes),
-        judge_names(answer), judge_networks(nodes), judge_ports(nodes), judge_settings(nodes),
-        judge_access(nodes)}) {
+       {check_hosts(nodes), check_views(nodes, views, asked), check_keys(nodes, views),
+        check_users(views), check_versions(nodes), check_clocks(views), check_links(nodes),
+        check_names(answer), check_networks(nodes), check_ports(nodes), check_settings(nodes),
+        check_access(nodes)}) {
     all.insert(all.end(), some.begin(), some.end());
   }
   return all;

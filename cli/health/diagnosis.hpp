@@ -1,4 +1,4 @@
-// Judges the health of a herd by what its nodes report about themselves and each other. Pure.
+// Checks the health of a herd by what its hosts report about themselves and each other. Pure.
 #pragma once
 
 #include <map>
@@ -51,6 +51,6 @@ HostView read_host_view(const MetricsAnswer& metrics);
 using HostViews = std::map<std::string, Result<HostView>>;
 
 /// `answer` of list-nodes; `asked` is the host that answered all requests.
-Findings judge_herd(const json& answer, const HostViews& views, const std::string& asked);
+Findings check_herd(const json& answer, const HostViews& views, const std::string& asked);
 
 }  // namespace dockherd::cli

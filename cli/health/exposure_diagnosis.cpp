@@ -30,7 +30,7 @@ bool has_trouble_between_hosts(const json& nodes) {
 
 }  // namespace
 
-Findings judge_firewalls(const json& nodes) {
+Findings check_firewalls(const json& nodes) {
   Findings found;
   const bool has_trouble = has_trouble_between_hosts(nodes);
   for (const json& node : nodes) {
@@ -70,7 +70,7 @@ Findings judge_firewalls(const json& nodes) {
   return found;
 }
 
-Findings judge_exposure(const json& nodes, const json& containers) {
+Findings check_exposure(const json& nodes, const json& containers) {
   Findings found;
   for (const ExposedPort& each : exposed_ports(nodes, containers)) {
     const std::string_view database = database_at(each.container_port);

@@ -1,4 +1,4 @@
-// Judges what hosts let in: too little by their firewalls, or too much by published ports. Pure.
+// Checks what hosts let in: too little by their firewalls, or too much by published ports. Pure.
 #pragma once
 
 #include "cli/health/diagnosis.hpp"
@@ -6,9 +6,9 @@
 namespace dockherd::cli {
 
 /// `nodes` of list-nodes.
-Findings judge_firewalls(const json& nodes);
+Findings check_firewalls(const json& nodes);
 
 /// `containers` of list-containers, with `dockerInstance`.
-Findings judge_exposure(const json& nodes, const json& containers);
+Findings check_exposure(const json& nodes, const json& containers);
 
 }  // namespace dockherd::cli

@@ -38,9 +38,9 @@ std::vector<Opening> openings_for(const FirewallNeeds& needs) {
   add("relay", {"", 0, 0, tunnel, true});
   for (const char* protocol : {"udp", "tcp"})
     add("names", {protocol, net::names_port, net::names_port, "br-+"});
-  add("ports", {"tcp", needs.entry_port, needs.entry_port + 2});
-  add("ports", {"udp", needs.entry_port,
-                std::min<std::int64_t>(needs.entry_port + net::usual_udp_ports - 1, 65'535)});
+  add("ports", {"tcp", needs.ingress_port, needs.ingress_port + 2});
+  add("ports", {"udp", needs.ingress_port,
+                std::min<std::int64_t>(needs.ingress_port + net::usual_udp_ports - 1, 65'535)});
   return all;
 }
 

@@ -12,7 +12,7 @@ namespace dockherd::cli {
 struct FirewallNeeds {
   std::string program;          ///< As programs/net/firewall_report names it.
   std::set<std::string> kinds;  ///< Its kinds of traffic, and "beacons".
-  std::int64_t network_port = 7401, entry_port = 7480;
+  std::int64_t network_port = 7401, ingress_port = 7480;
   std::vector<std::int64_t> agent_ports = {};
 };
 

@@ -1,4 +1,4 @@
-// The metrics of each host's agent, read through one node.
+// The metrics of each host's agent, read through one agent.
 #pragma once
 
 #include <functional>

@@ -81,7 +81,7 @@ std::string open_to_others(const NamedFile& file, mode_t mode) {
 }
 
 /// Checks the modes of the file and of its folder.
-Findings judge_file(const NamedFile& file, const std::string& user) {
+Findings check_file(const NamedFile& file, const std::string& user) {
   const std::string path = file.path.string();
   struct stat found {};
   if (::stat(path.c_str(), &found) != 0) {
@@ -119,7 +119,7 @@ Findings judge_file(const NamedFile& file, const std::string& user) {
 }
 
 /// The errors and warnings that the agent would report at its start.
-Findings judge_start(const std::string& conf, const std::string& user) {
+Findings check_start(const std::string& conf, const std::string& user) {
   const ActingAs agent(user);
   if (!agent.succeeded()) return {};
   config::AgentFlags flags;
@@ -136,14 +136,14 @@ Findings judge_start(const std::string& conf, const std::string& user) {
   std::vector<std::string> notes;
   if (config->tls) static_cast<void>(trust::listener_context(*config->tls, notes));
   for (const std::string& note : notes) {
-    found.push_back({check, Verdict::warning, note, "Mend it, then:", {reload}});
+    found.push_back({check, Verdict::warning, note, "Fix it, then:", {reload}});
   }
   return found;
 }
 
 /// For when the agent here is not in the herd that answers. If it has that herd's key, the cause is
 /// the network, which other checks look at.
-Findings judge_other_key(const OwnKeys& keys, const HostViews& views) {
+Findings check_other_key(const OwnKeys& keys, const HostViews& views) {
   if (!keys) return {};
   for (const auto& [host, view] : views) {
     if (!view || view->key.value_or("").empty()) continue;
@@ -161,24 +161,24 @@ Findings judge_other_key(const OwnKeys& keys, const HostViews& views) {
 
 }  // namespace
 
-Findings judge_own_files(const std::string& conf, const std::string& user) {
+Findings check_own_files(const std::string& conf, const std::string& user) {
   if (::access(conf.c_str(), R_OK) != 0) return {};
   const auto settings = config::read_conf_file(conf);
   if (!settings) return {problem(settings.error().message, "Correct it, then:", {restart})};
   Findings all;
   for (const NamedFile& file : files_of(*settings)) {
-    for (Finding& each : judge_file(file, user)) all.push_back(std::move(each));
+    for (Finding& each : check_file(file, user)) all.push_back(std::move(each));
   }
-  if (all.empty()) all = judge_start(conf, user);
+  if (all.empty()) all = check_start(conf, user);
   if (all.empty()) all.push_back({check, Verdict::ok, conf + " and what it names", "", {}});
   return all;
 }
 
-Findings judge_running_agent(const std::string& conf, const HostViews& views) {
+Findings check_running_agent(const std::string& conf, const HostViews& views) {
   const auto settings = config::read_conf_file(conf);
   if (!settings) return {};
   const auto own = views.find(settings->hostname.value_or(config::read_environment().hostname));
-  if (own == views.end()) return judge_other_key(own_keys(conf), views);
+  if (own == views.end()) return check_other_key(own_keys(conf), views);
   if (!own->second) return {};
   const HostView& view = *own->second;
   Findings found;

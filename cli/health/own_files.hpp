@@ -14,11 +14,11 @@ namespace dockherd::cli {
 /// Whether `user`, who runs the agent, can read the files that `conf` (conf.json) names, and other
 /// users have no more rights than they should; then whatever else would keep the agent from
 /// starting. Nothing when we cannot read `conf`.
-Findings judge_own_files(const std::string& conf, const std::string& user = packaged_user);
+Findings check_own_files(const std::string& conf, const std::string& user = packaged_user);
 
 /// Whether the agent that runs here has read the current key and users file. When that agent is not
 /// among `views`, whether its key differs from theirs.
-Findings judge_running_agent(const std::string& conf, const HostViews& views);
+Findings check_running_agent(const std::string& conf, const HostViews& views);
 
 /// The settings in the cluster file that `conf` names; the defaults when there is none that we can
 /// read.

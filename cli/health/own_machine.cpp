@@ -28,7 +28,7 @@ std::string own_daemon() {
 }
 
 /// Whether the agent may use the socket, too: we may have more rights than the agent.
-Findings judge_agents_access(const std::string& socket) {
+Findings check_agents_access(const std::string& socket) {
   struct stat found {};
   if (::stat(socket.c_str(), &found) != 0) return {};
   const group* const owner = ::getgrgid(found.st_gid);
@@ -45,7 +45,7 @@ Findings judge_agents_access(const std::string& socket) {
 
 }  // namespace
 
-Findings judge_own_daemon() {
+Findings check_own_daemon() {
   const std::string address = own_daemon();
   const std::string socket = address.substr(std::string_view("unix://").size());
   std::error_code ignored;
@@ -56,7 +56,7 @@ Findings judge_own_daemon() {
   const auto version = daemon.get("/version");
   const std::string here = "the one at " + socket;
   if (version) {
-    auto kept_out = judge_agents_access(socket);
+    auto kept_out = check_agents_access(socket);
     if (!kept_out.empty()) return kept_out;
     return {
         {"Docker here", Verdict::ok, here + " answers, " + text_member(*version, "Version"), ""}};

@@ -7,6 +7,6 @@ namespace dockherd::cli {
 
 /// Whether the daemon answers, and whether we and the agent may speak with it; nothing where there
 /// is none.
-Findings judge_own_daemon();
+Findings check_own_daemon();
 
 }  // namespace dockherd::cli

@@ -64,7 +64,7 @@ Findings check_ports_of_others(Others& others) {
   return found;
 }
 
-Findings judge_packets(const Others& others) {
+Findings check_packets(const Others& others) {
   std::vector<std::string> beyond;
   for (const std::string& port : beyond_large_packets(others.buses, arrives_within)) {
     beyond.push_back(others.names.at(parse_host_port(port, 0)->host));
@@ -77,7 +77,7 @@ Findings judge_packets(const Others& others) {
        "(ip link set DEVICE mtu 1400), or let ICMP through."}};
 }
 
-Findings judge_beacons(const Others& others, const Beacons& heard, std::uint16_t port) {
+Findings check_beacons(const Others& others, const Beacons& heard, std::uint16_t port) {
   std::set<std::string> senders;
   for (const auto& [datagram, sender] : heard) senders.insert(sender);
   std::vector<std::string> silent;
@@ -89,7 +89,7 @@ Findings judge_beacons(const Others& others, const Beacons& heard, std::uint16_t
            "Open UDP " + std::to_string(port) + ", or name seeds for gossip in the cluster file."}};
 }
 
-Findings judge_seeds(const std::vector<HostPort>& seeds) {
+Findings check_seeds(const std::vector<HostPort>& seeds) {
   Findings found;
   for (const auto& [seed, reason] : unreachable_ports(seeds, arrives_within)) {
     std::string text = "the seed ";
@@ -103,7 +103,7 @@ Findings judge_seeds(const std::vector<HostPort>& seeds) {
 
 }  // namespace
 
-Findings judge_own_network(const json& nodes, const config::ClusterFile& cluster,
+Findings check_own_network(const json& nodes, const config::ClusterFile& cluster,
                            const OwnKeys& keys) {
   Others others = others_than(own_addresses(), nodes);
   if (!others.are_asked_from_a_host) return {};
@@ -113,7 +113,7 @@ Findings judge_own_network(const json& nodes, const config::ClusterFile& cluster
   };
   if (!others.buses.empty()) {
     add(check_ports_of_others(others));
-    add(judge_packets(others));
+    add(check_packets(others));
   }
   if (cluster.tunnel) return all;
   if (cluster.beacon) {
@@ -121,10 +121,10 @@ Findings judge_own_network(const json& nodes, const config::ClusterFile& cluster
     std::set<std::string> awaited;
     for (const auto& [address, host] : others.names) awaited.insert(address);
     const auto heard = heard_beacons(awaited, port, beacon_comes_within, late_beacon_comes_within);
-    if (heard && !awaited.empty()) add(judge_beacons(others, *heard, port));
-    if (heard) add(judge_strangers(find_strangers(*heard, others.known, keys), keys, nodes));
+    if (heard && !awaited.empty()) add(check_beacons(others, *heard, port));
+    if (heard) add(check_strangers(find_strangers(*heard, others.known, keys), keys, nodes));
   }
-  if (cluster.gossip && !cluster.seeds.empty()) add(judge_seeds(cluster.seeds));
+  if (cluster.gossip && !cluster.seeds.empty()) add(check_seeds(cluster.seeds));
   return all;
 }
 

@@ -9,7 +9,7 @@ namespace dockherd::cli {
 
 /// Nothing when this machine is no host of the herd. `nodes` of list-nodes; `cluster` says how its
 /// hosts find each other.
-Findings judge_own_network(const json& nodes, const config::ClusterFile& cluster,
+Findings check_own_network(const json& nodes, const config::ClusterFile& cluster,
                            const OwnKeys& keys);
 
 }  // namespace dockherd::cli

@@ -40,7 +40,7 @@ Strangers find_strangers(const Beacons& heard, const std::set<std::string>& know
   return strangers;
 }
 
-Findings judge_strangers(const Strangers& strangers, const OwnKeys& keys, const json& nodes) {
+Findings check_strangers(const Strangers& strangers, const OwnKeys& keys, const json& nodes) {
   // Two herds in one network may be intended. A single host beside a herd hardly is.
   const Verdict verdict = nodes.size() == 1 ? Verdict::problem : Verdict::warning;
   const std::string others = address_list(strangers.with_another);

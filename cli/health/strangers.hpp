@@ -29,6 +29,6 @@ Strangers find_strangers(const Beacons& heard, const std::set<std::string>& know
                          const OwnKeys& keys);
 
 /// `nodes` of list-nodes, asked of this host.
-Findings judge_strangers(const Strangers& strangers, const OwnKeys& keys, const json& nodes);
+Findings check_strangers(const Strangers& strangers, const OwnKeys& keys, const json& nodes);
 
 }  // namespace dockherd::cli

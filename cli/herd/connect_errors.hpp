@@ -1,4 +1,4 @@
-// Errors of curl: which ones mean that a request did not reach its node, and what helps. Pure.
+// Errors of curl: which ones mean that a request did not reach its host, and what helps. Pure.
 #pragma once
 
 #include <curl/curl.h>

@@ -25,7 +25,7 @@ struct TlsPaths {
 
 /// How one herd is reached.
 struct HerdContext {
-  std::vector<std::string> herd;  ///< Addresses of its nodes, as typed: parse_herd_address().
+  std::vector<std::string> herd;  ///< Addresses of its hosts, as typed: parse_herd_address().
   std::string token;
   TlsPaths tls;
 };

@@ -1,4 +1,4 @@
-// Where a node of the herd serves HTTP, as people write it. Pure.
+// Where a host of the herd serves HTTP, as people write it. Pure.
 #pragma once
 
 #include <optional>

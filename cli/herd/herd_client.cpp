@@ -74,17 +74,17 @@ bool may_be_done(const Error& error) {
   return !nothing_was_changed(error.code);
 }
 
-HerdRequest request_of(const json& verb) {
+HerdRequest request_of(const json& action) {
   HerdRequest request;
   request.method = "POST";
-  request.body = dump_json(verb);
-  const bool asks = only_asks(text_member(verb, "action")) || verb.contains("dry_run");
-  request.repeatable = asks || verb.contains("key");
+  request.body = dump_json(action);
+  const bool asks = only_asks(text_member(action, "action")) || action.contains("dry_run");
+  request.repeatable = asks || action.contains("key");
   if (asks) request.time_limit = question_limit;
   return request;
 }
 
-Result<json> HerdClient::verb(const json& request) {
+Result<json> HerdClient::action(const json& request) {
   const auto reply = call(request_of(request));
   if (!reply) return reply.error();
   return answer_of(*reply);

@@ -1,4 +1,4 @@
-// Sends requests to the nodes of a herd, over libcurl. Calls block: a command line has nothing else
+// Sends requests to the hosts of a herd, over libcurl. Calls block: a command line has nothing else
 // to do.
 #pragma once
 
@@ -19,8 +19,8 @@
 
 namespace dockherd::cli {
 
-/// How long a node may take to answer a request that changes nothing, its own timeouts included. A
-/// node that takes longer is treated as dead.
+/// How long a host may take to answer a request that changes nothing, its own timeouts included. A
+/// host that takes longer is treated as dead.
 inline constexpr std::chrono::seconds question_limit{60};
 
 struct HerdRequest {
@@ -28,11 +28,11 @@ struct HerdRequest {
   std::string target = "/";  ///< Path and query.
   std::string body;
   std::vector<std::string> headers;  ///< "Name: value".
-  /// The request may be sent again to another node when a connection breaks, because it changes
+  /// The request may be sent again to another host when a connection breaks, because it changes
   /// nothing, or has a key by which the herd recognizes it. Other requests are sent again only when
-  /// no node has received them.
+  /// no host has received them.
   bool repeatable = false;
-  std::chrono::seconds time_limit{0};  ///< For the whole exchange with one node; 0: none.
+  std::chrono::seconds time_limit{0};  ///< For the whole exchange with one host; 0: none.
 };
 
 struct HerdReply {
@@ -54,19 +54,19 @@ class HerdTransfer {
   HerdTransfer& operator=(const HerdTransfer&) = delete;
 
   bool ended() const { return ended_; }
-  /// Once ended(): the reply, whatever its status, or why there is none: not_sent (no node answers)
+  /// Once ended(): the reply, whatever its status, or why there is none: not_sent (no host answers)
   /// or peer_lost (the request may have been carried out).
   Result<HerdReply> take();
-  /// Each node that could not answer, and why: "http://a:8080: Connection refused; …".
+  /// Each host that could not answer, and why: "http://a:8080: Connection refused; …".
   const std::string& failures() const { return failures_; }
   /// What to do about the last failure when TLS is the cause: see tls_advice().
   const std::optional<std::string>& advice() const { return advice_; }
   /// Whether the whole request was sent. The herd may then carry it out, even if nobody waits for
   /// the reply.
   bool was_sent() const;
-  /// Whether another node was asked before the one that answered.
+  /// Whether another host was asked before the one that answered.
   bool went_elsewhere() const { return tried_ > 1; }
-  /// Whether a node has begun to answer, even if the answer breaks off later.
+  /// Whether a host has begun to answer, even if the answer breaks off later.
   bool answered() const;
 
  private:
@@ -91,11 +91,11 @@ class HerdTransfer {
   char complaint_[CURL_ERROR_SIZE] = "";
   std::size_t address_ = 0;  ///< Index in the target's addresses.
   std::size_t tried_ = 0;
-  NodeProbe::Moment begun_;  ///< When this node was asked.
-  bool waits_long_ = false;  ///< No limit for silence: NodeProbe checks whether the node is alive.
+  NodeProbe::Moment begun_;  ///< When this host was asked.
+  bool waits_long_ = false;  ///< No limit for silence: NodeProbe checks whether the host is alive.
   std::string failures_;
   std::optional<std::string> advice_;
-  bool may_be_done_ = false;  ///< A node has received the request and did not answer.
+  bool may_be_done_ = false;  ///< A host has received the request and did not answer.
   HerdReply reply_;
   bool has_data_ = false;  ///< Some has been given to on_data_.
   bool answered_ = false;
@@ -103,7 +103,7 @@ class HerdTransfer {
   std::optional<Error> error_;
 };
 
-/// Purpose: sends a command's requests to whichever node of the herd answers.
+/// Purpose: sends a command's requests to whichever host of the herd answers.
 /// Lifecycle: outlives its transfers. One thread only.
 class HerdClient {
  public:
@@ -115,7 +115,7 @@ class HerdClient {
   /// POST / with {"action": …}. A refusal is an error with the message, code, field and status of
   /// the response. The response to a bulk request is returned whatever its status, because it has a
   /// result for each item (docs/rest.md).
-  Result<json> verb(const json& request);
+  Result<json> action(const json& request);
   /// GET of Docker's API or the herd's own, as JSON.
   Result<json> get(const std::string& target, std::chrono::seconds limit = question_limit);
 
@@ -133,7 +133,7 @@ class HerdClient {
   void pause(std::chrono::milliseconds duration);
 
   const HerdTarget& target() const { return target_; }
-  /// The node that answered last, or the one that will be asked first.
+  /// The host that answered last, or the one that will be asked first.
   const HerdAddress& address() const { return target_.addresses[current_]; }
 
  private:
@@ -147,22 +147,22 @@ class HerdClient {
   std::size_t current_;
 };
 
-/// Makes `easy` connect to that node; both outlive the transfer.
+/// Makes `easy` connect to that host; both outlive the transfer.
 void point_to(CURL* easy, const HerdAddress& address);
-/// Sets what is the same for every node of the target: TLS, timeouts, and the token, which is added
+/// Sets what is the same for every host of the target: TLS, timeouts, and the token, which is added
 /// to `headers`.
 curl_slist* introduce(CURL* easy, const HerdTarget& target, curl_slist* headers);
 
-/// The error in a reply of status 400 and above, in the format of the verbs or of Docker.
+/// The error in a reply of status 400 and above, in the format of the actions or of Docker.
 Error refusal_of(const HerdReply& reply);
 
 /// Whether the request may have been carried out in spite of this error.
 bool may_be_done(const Error& error);
 
-/// The JSON of a reply to a verb: see HerdClient::verb().
+/// The JSON of a reply to an action: see HerdClient::action().
 Result<json> answer_of(const HerdReply& reply);
 
-/// The HTTP request for a verb. It is repeatable when it changes nothing or has a key.
-HerdRequest request_of(const json& verb);
+/// The HTTP request for an action. It is repeatable when it changes nothing or has a key.
+HerdRequest request_of(const json& action);
 
 }  // namespace dockherd::cli

@@ -41,7 +41,7 @@ struct HerdEnvironment {
 HerdEnvironment read_herd_environment();
 
 struct HerdTarget {
-  std::vector<HerdAddress> addresses;  ///< Nodes of one herd; the next is asked when one is down.
+  std::vector<HerdAddress> addresses;  ///< Hosts of one herd; the next is asked when one is down.
   std::string token;                   ///< Empty: none.
   TlsPaths tls;
 };

@@ -13,7 +13,7 @@ namespace dockherd::cli {
 namespace {
 
 constexpr long connect_limit_ms = 5'000;
-/// A node that is silent for this long is given up while there are others to ask. Curl also counts
+/// A host that is silent for this long is given up while there are others to ask. Curl also counts
 /// the bytes that it has just sent, so the speed limit is higher than a short request.
 constexpr long silence_limit_seconds = 5;
 constexpr long silence_bytes_per_second = 1000;

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t read_bytes = 64u << 10;
 constexpr std::size_t longest_head = 64u << 10;
-/// How long a node may take to answer, or to accept the request.
+/// How long a host may take to answer, or to accept the request.
 constexpr std::chrono::milliseconds answer_limit{60'000};
 
 bool wait_for(int descriptor, short events) {

@@ -1,4 +1,4 @@
-// A connection to a node that, after one request, carries a program's input and output.
+// A connection to a host that, after one request, carries a program's input and output.
 #pragma once
 
 #include <curl/curl.h>
@@ -22,7 +22,7 @@ class HijackedConnection {
   HijackedConnection(const HijackedConnection&) = delete;
   HijackedConnection& operator=(const HijackedConnection&) = delete;
 
-  /// Sends the request to that node and waits until the node accepts it. Fails with the node's
+  /// Sends the request to that host and waits until the host accepts it. Fails with the host's
   /// error when it refuses.
   Result<void> open(const HerdTarget& target, const HerdAddress& node, const HerdRequest& request);
 

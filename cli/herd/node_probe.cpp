@@ -56,7 +56,7 @@ bool NodeProbe::seems_dead(std::size_t address, Moment waiting_since) {
   Node& node = nodes_[address];
   const Moment now = std::chrono::steady_clock::now();
   if (now - std::max(node.heard, waiting_since) < silence_limit) return false;
-  // For a request that began after the last probe, the node is probed again.
+  // For a request that began after the last probe, the host is probed again.
   if (node.unanswered >= most_unanswered && waiting_since <= node.asked) return true;
   if (answers(target_, target_.addresses[address])) {
     heard(address);

@@ -20,7 +20,7 @@ namespace {
 /// A bulk with a label may continue an earlier one, so the events of the last hour count, too.
 constexpr std::int64_t look_back_nano = 3'600'000'000'000;
 constexpr std::chrono::milliseconds bulk_turn{200};
-/// How long the herd may take to agree that the node which had the request first is lost.
+/// How long the herd may take to agree that the host which had the request first is lost.
 constexpr std::chrono::seconds agreement_limit{30};
 constexpr std::chrono::seconds repeat_pause{1};
 
@@ -73,7 +73,7 @@ bool is_under_way(const HerdReply& reply) {
 }
 
 /// The bulk's reply; nothing when Ctrl-C came first. If the same create is already running, this
-/// waits for it. When the bulk's node is lost, another node is asked, which may refuse for a while.
+/// waits for it. When the bulk's host is lost, another host is asked, which may refuse for a while.
 std::optional<Result<HerdReply>> reply_to(HerdClient& herd, const json& request) {
   using std::chrono::steady_clock;
   const auto last_try = steady_clock::now() + agreement_limit;

@@ -1,4 +1,4 @@
-// Runs a verb that takes long: shows its progress, and Ctrl-C ends the waiting.
+// Runs an action that takes long: shows its progress, and Ctrl-C ends the waiting.
 #pragma once
 
 #include <cstddef>
@@ -21,7 +21,7 @@ struct BulkWatch {
   std::set<std::string> ids;                 ///< without a label, those with these ids.
 };
 
-/// The answer to `request`, as HerdClient::verb() returns it. Ctrl-C ends the waiting with
+/// The answer to `request`, as HerdClient::action() returns it. Ctrl-C ends the waiting with
 /// errc::canceled and a message that says how many are done; the herd finishes the rest.
 Result<json> run_watched(HerdClient& herd, const json& request, const BulkWatch& watch);
 

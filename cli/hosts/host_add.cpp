@@ -234,7 +234,7 @@ Result<void> HostAdder::check(const Joining& each) {
   hosts->push_back(name);
   if (auto done = wait_until_it_sees(each.server, *hosts); !done) return done;
   if (auto done = add_to_context(context_, each.server); !done) return done;
-  // Only hosts in the pool get the network that is tried.
+  // Only schedulable hosts get the network that is tried.
   auto pool = hosts_seen_by(*each.server.remote, "in the pool");
   if (!pool) return pool.error();
   if (std::erase(*pool, name) == 0) {

@@ -61,8 +61,7 @@ Result<void> take_out(const Leaving& leaving, const Server* other, bool is_force
     if (*code != 0 && !is_forced)
       return Error(
           errc::declined,
-          leaving.name +
-              " stays, out of the pool: not everything has moved. --force leaves that behind");
+          leaving.name + " stays, cordoned: not everything has moved. --force leaves that behind");
   }
   if (leaving.server) {
     if (auto done = leaving.server->remote->run(purge_script()); !done) return done.error();

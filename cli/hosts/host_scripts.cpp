@@ -129,15 +129,15 @@ std::string join_input(const std::string& conf, const std::string& files) {
 
 std::vector<std::string> opening_commands(const HostFacts& facts, bool in_tunnel,
                                           bool serves_clients, std::int64_t network_port,
-                                          std::int64_t entry_port) {
+                                          std::int64_t ingress_port) {
   if (facts.firewall.empty()) return {};
   FirewallNeeds needs{
-      facts.firewall, {"tunnel", "inside", "names", "agents"}, network_port, entry_port};
+      facts.firewall, {"tunnel", "inside", "names", "agents"}, network_port, ingress_port};
   if (serves_clients) needs.agent_ports.push_back(digits_of(facts.http_port));
-  if (entry_port != 0) needs.kinds.insert("ports");
+  if (ingress_port != 0) needs.kinds.insert("ports");
   needs.kinds.insert(in_tunnel ? "relay" : "beacons");
   if (!in_tunnel) needs.agent_ports.insert(needs.agent_ports.end(), {5671, 7400, 7401});
-  if (!in_tunnel && entry_port != 0) needs.agent_ports.push_back(entry_port + 3);
+  if (!in_tunnel && ingress_port != 0) needs.agent_ports.push_back(ingress_port + 3);
   return firewall_commands(needs);
 }
 

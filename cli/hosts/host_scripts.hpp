@@ -25,7 +25,7 @@ struct HostIdentity {
 };
 
 /// Makes the host's certificate, puts the herd's files in place of its own, which go to
-/// /var/backups, and starts the agent anew.
+/// /var/backups, and starts the agent again.
 std::string join_script(const HostIdentity& host);
 /// Its input: the text of the host's conf.json, and that archive.
 std::string join_input(const std::string& conf, const std::string& files);
@@ -33,11 +33,11 @@ std::string join_input(const std::string& conf, const std::string& files);
 /// `in_tunnel`: the herd's traffic all goes through the tunnel.
 std::vector<std::string> opening_commands(const HostFacts& facts, bool in_tunnel,
                                           bool serves_clients, std::int64_t network_port,
-                                          std::int64_t entry_port);
+                                          std::int64_t ingress_port);
 /// Runs them, and has them last over a boot.
 std::string firewall_script(const std::vector<std::string>& commands);
 
-/// Runs a container in a network over all hosts, which calls each of `others` there. Writes the
+/// Runs a container in a herd-wide network, which calls each of `others` there. Writes the
 /// names of those that do not answer. No image is fetched.
 std::string reach_script(const std::vector<std::string>& others);
 

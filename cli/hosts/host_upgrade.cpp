@@ -52,25 +52,25 @@ Result<bool> has_newer(const Server& server, const Package& package) {
   return said->find("newer") != std::string::npos;
 }
 
-/// An agent starts in the pool, and a host that was drained is to stay out of it.
+/// An agent starts schedulable, and a host that was cordoned is to stay so.
 Result<void> upgrade_one(const Upgrade& each) {
   const RemoteHost& remote = *each.server.remote;
   const std::string& name = each.server.facts.hostname;
   const auto nodes =
       remote.ask_agent(json{{"action", "list-nodes"}});  // Older agents have no socket.
   std::vector<std::string> hosts{name};
-  bool is_in_pool = true;
+  bool is_schedulable = true;
   for (const json& node : nodes ? list_member(*nodes, "nodes") : json::array()) {
     if (text_member(node, "state").ends_with("the pool"))
       hosts.push_back(text_member(node, "hostname"));
-    if (member(node, "hostname") == name) is_in_pool = member(node, "in_pool") != false;
+    if (member(node, "hostname") == name) is_schedulable = member(node, "in_pool") != false;
   }
   print(name + ": installing\n");
   const auto bytes = each.package.bytes();
   const auto installed =
       bytes ? remote.run(install_script(each.package.file, false), *bytes) : bytes;
   if (!installed) return installed.error();
-  if (!is_in_pool) remote.ask_agent(json{{"action", "unregister"}, {"hostname", name}});
+  if (!is_schedulable) remote.ask_agent(json{{"action", "unregister"}, {"hostname", name}});
   if (auto done = wait_until_it_sees(each.server, hosts); !done) return done;
   print(name + ": back in the herd with " + each.package.version + "\n");
   return {};

@@ -51,7 +51,7 @@ std::string why_not(const HerdFacts& herd, const Newcomer& host) {
       std::any_of(herd.nodes.begin(), herd.nodes.end(), [&facts](const json& node) {
         return member(node, "hostname") == facts.hostname && member(node, "state") != "lost";
       });
-  // A listed host with this address was set up anew, or an earlier try was cut off.
+  // A listed host with this address was set up again, or an earlier try was cut off.
   const bool is_anothers =
       herd.hosts.contains(facts.hostname) && member(herd.hosts[facts.hostname], "ssh") != host.ssh;
   if (facts.key.empty() && (is_in_use || is_anothers))
@@ -93,7 +93,7 @@ Result<JoinSteps> plan_join(const HerdFacts& herd, const Newcomer& host) {
   if (!facts.was_opened)
     steps.firewall = opening_commands(facts, herd.in_tunnel, herd.serves_clients(),
                                       port_or("networkPort", usual.network_port),
-                                      port_or("entryPort", usual.entry_port));
+                                      port_or("entryPort", usual.ingress_port));
   steps.conf = conf_for(herd, host);
   return steps;
 }

@@ -18,7 +18,7 @@ inline constexpr int done = 0;
 inline constexpr int failed = 1;          ///< At least one of several things was not done.
 inline constexpr int usage = 2;           ///< The command line is not understood.
 inline constexpr int time_is_over = 124;  ///< As with timeout(1).
-inline constexpr int no_herd = 125;       ///< No node answers, or the herd does not let us in.
+inline constexpr int no_herd = 125;       ///< No host answers, or the herd does not let us in.
 inline constexpr int interrupted = 130;   ///< Ctrl-C ended the waiting.
 }  // namespace exit_code
 

@@ -8,14 +8,14 @@
 
 namespace dockherd::cli {
 
-/// The flag that sets a field of a verb: "instances" -> "--instances". Empty when no single flag
+/// The flag that sets a field of an action: "instances" -> "--instances". Empty when no single flag
 /// sets it; the name of the field when it is not known.
 std::string flag_of_field(std::string_view field);
 
 /// The error's sentence, beginning with the flag at fault where the herd names a field.
 std::string sentence_of(const Error& error);
 
-/// An error without a status (`docker_status`) does not come from a node: it gives no_herd,
+/// An error without a status (`docker_status`) does not come from a host: it gives no_herd,
 /// time_is_over, interrupted, usage or failed. With a status it is no_herd when the herd does not
 /// let us in, usage when a value is wrong, else failed.
 int exit_code_of(const Error& error);

@@ -109,7 +109,7 @@ Result<int> Console::exit_code() {
   ExecEnd end(Clock::now());
   for (;;) {
     const auto reply = herd_.call(inspect_exec_request(exec_));
-    if (const auto outcome = end.judge(reply, Clock::now())) return *outcome;
+    if (const auto outcome = end.check(reply, Clock::now())) return *outcome;
     herd_.pause(size_pause);
   }
 }

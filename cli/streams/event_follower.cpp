@@ -47,9 +47,9 @@ void EventFollower::take(std::string_view piece) {
   }
 }
 
-/// A node that stops ends its response properly, one that dies does not. In both cases the next
-/// node is asked.
-Result<void> EventFollower::judge() {
+/// A host that stops ends its response properly, one that dies does not. In both cases the next
+/// host is asked.
+Result<void> EventFollower::check() {
   const bool was_open = transfer_->answered();
   const auto reply = transfer_->take();
   const bool refused = reply && reply->status >= 400;
@@ -66,9 +66,9 @@ Result<void> EventFollower::judge() {
 
 Result<void> EventFollower::step(std::chrono::milliseconds at_most) {
   herd_.turn(at_most);
-  // No event can arrive before a node answers, so this time does not count as quiet.
+  // No event can arrive before a host answers, so this time does not count as quiet.
   if (!transfer_->answered()) last_came_ = Clock::now();
-  return transfer_->ended() ? judge() : Result<void>();
+  return transfer_->ended() ? check() : Result<void>();
 }
 
 }  // namespace dockherd::cli

@@ -1,4 +1,4 @@
-// Follows the herd's events, through any node that is alive.
+// Follows the herd's events, through any host that is alive.
 #pragma once
 
 #include <chrono>
@@ -11,7 +11,7 @@
 
 namespace dockherd::cli {
 
-/// Purpose: reads GET /herd/events. When its node dies, it continues at the next one after the last
+/// Purpose: reads GET /herd/events. When its host dies, it continues at the next one after the last
 /// event: none is missing, and none comes twice.
 class EventFollower {
  public:
@@ -24,7 +24,7 @@ class EventFollower {
   EventFollower& operator=(const EventFollower&) = delete;
 
   /// Waits for events, for at most this long. Fails when the herd refuses the request, or when no
-  /// node has answered for half a minute.
+  /// host has answered for half a minute.
   Result<void> step(std::chrono::milliseconds at_most);
 
   /// How long nothing has come.
@@ -35,7 +35,7 @@ class EventFollower {
 
   void begin();
   void take(std::string_view piece);
-  Result<void> judge();
+  Result<void> check();
 
   HerdClient& herd_;
   std::string since_;

@@ -83,7 +83,7 @@ std::optional<int> exit_code_in(const Result<HerdReply>& reply) {
   return code.is_number() ? std::optional(code.get<int>()) : std::nullopt;
 }
 
-std::optional<Result<int>> ExecEnd::judge(const Result<HerdReply>& reply, Clock::time_point now) {
+std::optional<Result<int>> ExecEnd::check(const Result<HerdReply>& reply, Clock::time_point now) {
   const auto code = exit_code_in(reply);
   ran_on_ = ran_on_ || (!code && now - output_ended_ > not_run_within);
   host_was_away_ =

@@ -45,7 +45,7 @@ class ExecEnd {
 
   /// `reply` to inspect_exec_request(). Returns the exit code, or why it is not known; nothing when
   /// the caller must ask again.
-  std::optional<Result<int>> judge(const Result<HerdReply>& reply, Clock::time_point now);
+  std::optional<Result<int>> check(const Result<HerdReply>& reply, Clock::time_point now);
 
  private:
   Clock::time_point output_ended_;

@@ -9,7 +9,7 @@ namespace dockherd::cli {
 namespace {
 
 /// How long a follower tries to reconnect to a container. The herd may need this long to notice
-/// that a node is lost, and a restarted agent to know its containers again.
+/// that a host is lost, and a restarted agent to know its containers again.
 constexpr std::chrono::seconds gives_up_after{30};
 constexpr std::chrono::seconds tries_every{1};
 
@@ -52,7 +52,7 @@ void LogStream::keep(std::vector<LogEntry> entries) {
   }
 }
 
-void LogStream::judge(const Result<HerdReply>& reply) {
+void LogStream::check(const Result<HerdReply>& reply) {
   if (reply && reply->status < 400) {
     keep(entries_.end());
     ended_ = true;
@@ -73,7 +73,7 @@ std::vector<LogEntry> LogStream::step() {
   if (transfer_ && transfer_->ended()) {
     const auto reply = transfer_->take();
     transfer_.reset();
-    judge(reply);
+    check(reply);
   }
   if (!transfer_ && !ended_ && Clock::now() >= begins_again_) begin();
   return std::exchange(arrived_, {});

@@ -19,7 +19,7 @@ struct LogQuery {
   std::string tail = "all";  ///< So many lines, or "all".
 };
 
-/// Purpose: reads a log through the herd. When the node that it comes through dies, it continues
+/// Purpose: reads a log through the herd. When the host that it comes through dies, it continues
 /// through another one after the last line.
 /// Lifecycle: step() after each HerdClient::turn(), until ended().
 class LogStream {
@@ -39,7 +39,7 @@ class LogStream {
   using Clock = std::chrono::steady_clock;
 
   void begin();
-  void judge(const Result<HerdReply>& reply);
+  void check(const Result<HerdReply>& reply);
   void keep(std::vector<LogEntry> entries);
   std::string target() const;
 

@@ -22,7 +22,7 @@ void RemoteCommand::step() {
 void RemoteCommand::take(const Result<HerdReply>& reply) {
   const auto now = ExecEnd::Clock::now();
   if (end_) {
-    outcome_ = end_->judge(reply, now);
+    outcome_ = end_->check(reply, now);
   } else if (exec_.empty()) {
     const auto exec = id_of_exec(reply);
     if (exec) {

@@ -21,8 +21,8 @@ constexpr std::chrono::seconds longest_outage{30};
 
 }  // namespace
 
-CLI::App& VerbCommands::add_verb(CLI::App& app, const char* word, const char* help,
-                                 const char* action, const char* subject, Show show) {
+CLI::App& ActionCommands::add_action(CLI::App& app, const char* word, const char* help,
+                                     const char* action, const char* subject, Show show) {
   app.require_subcommand(1);
   CLI::App& command = *app.add_subcommand(word, help);
   if (subject != nullptr) {
@@ -37,16 +37,16 @@ CLI::App& VerbCommands::add_verb(CLI::App& app, const char* word, const char* he
   return command;
 }
 
-void VerbCommands::add_field(CLI::App& command, const char* option, const char* field,
-                             const char* type, const char* help) {
+void ActionCommands::add_field(CLI::App& command, const char* option, const char* field,
+                               const char* type, const char* help) {
   command
       .add_option_function<std::string>(
           option, [this, field](const std::string& value) { request_[field] = value; }, help)
       ->type_name(type);
 }
 
-void VerbCommands::add_list(CLI::App& command, const char* option, const char* field,
-                            const char* type, const char* help) {
+void ActionCommands::add_list(CLI::App& command, const char* option, const char* field,
+                              const char* type, const char* help) {
   command
       .add_option_function<std::vector<std::string>>(
           option,
@@ -55,7 +55,7 @@ void VerbCommands::add_list(CLI::App& command, const char* option, const char* f
       ->allow_extra_args(false);
 }
 
-void VerbCommands::add_container_fields(CLI::App& command) {
+void ActionCommands::add_container_fields(CLI::App& command) {
   add_field(command, "--image", "image", "IMAGE", "what they are made from");
   add_list(command, "-e,--env", "env", "KEY[=VALUE]", "a variable; given once for each");
   add_list(command, "-l,--label", "labels", "KEY[=VALUE]", "a label; given once for each");
@@ -67,18 +67,18 @@ void VerbCommands::add_container_fields(CLI::App& command) {
   add_field(command, "--host", "host", "HOST", "where they may run; * stands for any letters");
 }
 
-int VerbCommands::ask(HerdClient& herd) {
+int ActionCommands::ask(HerdClient& herd) {
   if (request_.contains("env")) request_["env"] = with_own_values(request_["env"]);
   if (request_.contains("labels")) {
     for (const std::string& label :
          std::exchange(request_["labels"], json()).get<std::vector<std::string>>())
       request_["labels"][label.substr(0, label.find('='))] = halves_of(label, '=').second;
   }
-  const auto answer = herd.verb(request_);
+  const auto answer = herd.action(request_);
   return answer ? show_(herd, *answer) : complain_of_work(answer.error());
 }
 
-int VerbCommands::show_deleted(const json& answer) const {
+int ActionCommands::show_deleted(const json& answer) const {
   print(text_member(request_, "name") + "\n");
   const json& hosts = list_member(answer, "waits_for");
   if (!hosts.empty())
@@ -92,13 +92,13 @@ int complain_of_work(Error error) {
 }
 
 int follow(HerdClient& herd, const json& question,
-           const std::function<std::optional<int>(const json& answer)>& judge) {
+           const std::function<std::optional<int>(const json& answer)>& check) {
   using std::chrono::steady_clock;
   for (auto answered = steady_clock::now();; herd.pause(follow_pause)) {
-    const auto answer = herd.verb(question);
+    const auto answer = herd.action(question);
     if (answer) {
       answered = steady_clock::now();
-      if (const auto code = judge(*answer)) return *code;
+      if (const auto code = check(*answer)) return *code;
       continue;
     }
     const int status = answer.error().docker_status;

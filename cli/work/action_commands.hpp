@@ -1,4 +1,4 @@
-// A command whose subcommands each send one verb. Their options are its fields, which the herd
+// A command whose subcommands each send one action. Their options are its fields, which the herd
 // checks.
 #pragma once
 
@@ -11,7 +11,7 @@
 
 namespace dockherd::cli {
 
-class VerbCommands : public HerdCommand {
+class ActionCommands : public HerdCommand {
  public:
   bool has_rest_after_dashes() const override { return true; }
   void take_rest(std::vector<std::string> words) override {
@@ -22,13 +22,13 @@ class VerbCommands : public HerdCommand {
   using Show = std::function<int(HerdClient& herd, const json& answer)>;
 
   /// `subject`: what its argument is called, which is the field "name"; null: it has none.
-  CLI::App& add_verb(CLI::App& app, const char* word, const char* help, const char* action,
-                     const char* subject, Show show);
+  CLI::App& add_action(CLI::App& app, const char* word, const char* help, const char* action,
+                       const char* subject, Show show);
   void add_field(CLI::App& command, const char* option, const char* field, const char* type,
                  const char* help);
   void add_list(CLI::App& command, const char* option, const char* field, const char* type,
                 const char* help);
-  /// The options of `docker run` that tasks and nodes have.
+  /// The options of `docker run` that tasks and members have.
   void add_container_fields(CLI::App& command);
 
   int ask(HerdClient& herd) override;
@@ -44,9 +44,9 @@ class VerbCommands : public HerdCommand {
 /// Prints a refusal. Arguments and the keys of files keep their names.
 int complain_of_work(Error error);
 
-/// Asks again and again until `judge` returns an exit code. Rides out a restart of the agent.
+/// Asks again and again until `check` returns an exit code. Rides out a restart of the agent.
 int follow(HerdClient& herd, const json& question,
-           const std::function<std::optional<int>(const json& answer)>& judge);
+           const std::function<std::optional<int>(const json& answer)>& check);
 
 /// "in 7h59m", "3m ago"; empty for 0.
 std::string from_now(double time);

@@ -32,43 +32,43 @@ int show_saved(HerdClient&, const json& answer) {
   return exit_code::done;
 }
 
-class ClusterCommand final : public VerbCommands {
+class ClusterCommand final : public ActionCommands {
  protected:
   void declare_own(CLI::App& app) override {
     const Show changed = [this](HerdClient& herd, const json& answer) {
       if (request_["action"] == "create-cluster") remark_on_new(cluster_in(answer));
       return wait_.tell(herd, answer);
     };
-    declare_create(add_verb(app, "create",
-                            "Makes a cluster. A command for its nodes stands after --.",
-                            "create-cluster", "NAME", changed));
+    declare_create(add_action(app, "create",
+                              "Makes a cluster. A command for its nodes stands after --.",
+                              "create-cluster", "NAME", changed));
     add_listing_options(
-        *add_verb(app, "ls", "Lists clusters, and when they expire.", "list-clusters", nullptr,
-                  [this](HerdClient&, const json& answer) { return list(answer); })
+        *add_action(app, "ls", "Lists clusters, and when they expire.", "list-clusters", nullptr,
+                    [this](HerdClient&, const json& answer) { return list(answer); })
              .alias("list"),
         flags_, "names");
-    add_verb(app, "show", "Shows its nodes, and what is missing.", "list-clusters", "CLUSTER",
-             show_cluster);
-    add_verb(app, "open", "Opens its workspace in the browser.", "open-cluster", "CLUSTER",
-             open_workspace);
-    CLI::App& scale = add_verb(app, "scale", "Adds nodes, or removes the last ones.",
-                               "scale-cluster", "CLUSTER", changed);
+    add_action(app, "show", "Shows its nodes, and what is missing.", "list-clusters", "CLUSTER",
+               show_cluster);
+    add_action(app, "open", "Opens its workspace in the browser.", "open-cluster", "CLUSTER",
+               open_workspace);
+    CLI::App& scale = add_action(app, "scale", "Adds nodes, or removes the last ones.",
+                                 "scale-cluster", "CLUSTER", changed);
     add_field(scale, "NODES", "nodes", "", "how many there are to be");
     add_field(scale, "--service", "service", "SERVICE", "which service of its file");
     wait_.declare(scale);
-    wait_.declare(add_verb(app, "stop", "Stops all nodes. Their files stay.", "stop-cluster",
-                           "CLUSTER", changed));
-    wait_.declare(add_verb(app, "start", "Starts all nodes, and makes missing ones anew.",
-                           "start-cluster", "CLUSTER", changed));
-    add_field(add_verb(app, "extend", "Sets when it is deleted.", "extend-cluster", "CLUSTER",
-                       show_cluster),
+    wait_.declare(add_action(app, "stop", "Stops all nodes. Their files stay.", "stop-cluster",
+                             "CLUSTER", changed));
+    wait_.declare(add_action(app, "start", "Starts all nodes, and recreates missing ones.",
+                             "start-cluster", "CLUSTER", changed));
+    add_field(add_action(app, "extend", "Sets when it is deleted.", "extend-cluster", "CLUSTER",
+                         show_cluster),
               "TIME", "expire", "", "from now: 8h, or never; else as the last time");
-    add_field(add_verb(app, "save", "Saves a node as an image, without its volumes.", "save-node",
-                       "NODE", show_saved),
+    add_field(add_action(app, "save", "Saves a node as an image, without its volumes.", "save-node",
+                         "NODE", show_saved),
               "IMAGE", "image", "", "an operator's is USER/NAME");
     app.get_subcommand("save")->get_option("NODE")->description("as lab/node-2");
-    add_verb(app, "rm", "Deletes it with its shared files, and ends its jobs.", "delete-cluster",
-             "CLUSTER", [this](HerdClient&, const json& answer) { return show_deleted(answer); })
+    add_action(app, "rm", "Deletes it with its shared files, and ends its jobs.", "delete-cluster",
+               "CLUSTER", [this](HerdClient&, const json& answer) { return show_deleted(answer); })
         .alias("delete");
   }
 
@@ -76,7 +76,7 @@ class ClusterCommand final : public VerbCommands {
     const std::string given = text_member(request_, "name");
     const auto [cluster, node] = halves_of(given, '/', "node-1");
     if (request_["action"] == "save-node") request_.update({{"name", cluster}, {"node", node}});
-    return VerbCommands::ask(herd);
+    return ActionCommands::ask(herd);
   }
 
  private:

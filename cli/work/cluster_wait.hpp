@@ -12,7 +12,7 @@ struct ClusterWait {
   int seconds = 600;
 
   void declare(CLI::App& command);
-  /// `answer` is that of a verb that lists the cluster. Returns the exit code.
+  /// `answer` is that of an action that lists the cluster. Returns the exit code.
   int tell(HerdClient& herd, const json& answer) const;
 };
 

@@ -111,7 +111,7 @@ int show_log(const json& answer, bool was_named) {
   return remark_missing(answer) ? exit_code::failed : exit_code::done;
 }
 
-class JobCommand final : public VerbCommands {
+class JobCommand final : public ActionCommands {
  protected:
   void declare_own(CLI::App& app) override {
     const Show begun = [this](HerdClient& herd, const json& job) {
@@ -119,36 +119,38 @@ class JobCommand final : public VerbCommands {
       print(said(job, "name") + "\n");
       return exit_code::done;
     };
-    declare_run(add_verb(app, "run", "Submits a job. Its command stands after --.", "run-job",
-                         "NAME", begun));
-    add_listing_options(*add_verb(app, "ls", "Lists jobs, and why they wait.", "list-jobs", nullptr,
-                                  [this](HerdClient&, const json& answer) { return list(answer); })
-                             .alias("list"),
-                        flags_, "names");
-    add_verb(app, "show", "Shows what runs, and what has failed.", "inspect-job", "JOB", show_job);
-    add_verb(app, "watch", "Follows a job to its end; fails if it does.", "inspect-job", "JOB",
-             watch_job)
+    declare_run(add_action(app, "run", "Submits a job. Its command stands after --.", "run-job",
+                           "NAME", begun));
+    add_listing_options(
+        *add_action(app, "ls", "Lists jobs, and why they wait.", "list-jobs", nullptr,
+                    [this](HerdClient&, const json& answer) { return list(answer); })
+             .alias("list"),
+        flags_, "names");
+    add_action(app, "show", "Shows what runs, and what has failed.", "inspect-job", "JOB",
+               show_job);
+    add_action(app, "watch", "Follows a job to its end; fails if it does.", "inspect-job", "JOB",
+               watch_job)
         .alias("wait");
-    CLI::App& logs = add_verb(app, "logs", "Prints a task's output.", "job-logs", "JOB",
-                              [this](HerdClient&, const json& answer) {
-                                return show_log(answer, request_.contains("task"));
-                              });
+    CLI::App& logs = add_action(app, "logs", "Prints a task's output.", "job-logs", "JOB",
+                                [this](HerdClient&, const json& answer) {
+                                  return show_log(answer, request_.contains("task"));
+                                });
     add_field(logs, "TASK", "task", "", "its number; else the last that failed, or the first");
     add_field(logs, "-n,--tail", "tail", "LINES", "only the last lines");
-    add_verb(app, "fetch", "Copies all results and logs here.", "job-files", "JOB",
-             [this](HerdClient& herd, const json& offer) {
-               return fetch_job(herd, offer,
-                                folder_.empty() ? text_member(request_, "name") : folder_);
-             })
+    add_action(app, "fetch", "Copies all results and logs here.", "job-files", "JOB",
+               [this](HerdClient& herd, const json& offer) {
+                 return fetch_job(herd, offer,
+                                  folder_.empty() ? text_member(request_, "name") : folder_);
+               })
         .add_option("DIRECTORY", folder_, "where to; else the job's name");
-    add_verb(app, "cancel", "Stops a job, or pauses a schedule.", "cancel-job", "JOB", begun);
-    CLI::App& retry = add_verb(app, "retry", "Runs again what has failed or was cancelled.",
-                               "retry-job", "JOB", begun);
+    add_action(app, "cancel", "Stops a job, or pauses a schedule.", "cancel-job", "JOB", begun);
+    CLI::App& retry = add_action(app, "retry", "Runs again what has failed or was cancelled.",
+                                 "retry-job", "JOB", begun);
     retry.add_flag_callback(
         "--all", [this] { request_["all"] = true; }, "also what is done");
     retry.add_flag("--wait", waits_, "follow it to its end");
-    add_verb(app, "rm", "Deletes a job with its results and logs.", "delete-job", "JOB",
-             [this](HerdClient&, const json& answer) { return show_deleted(answer); })
+    add_action(app, "rm", "Deletes a job with its results and logs.", "delete-job", "JOB",
+               [this](HerdClient&, const json& answer) { return show_deleted(answer); })
         .alias("delete");
   }
 

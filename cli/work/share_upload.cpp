@@ -52,11 +52,11 @@ Result<std::string> pack_folder(const std::filesystem::path& folder) {
 
 Result<void> upload_to_share(HerdClient& herd, json up, std::string archive) {
   const json question{{"action", "cluster-files"}, {"name", up["name"]}};
-  auto offer = herd.verb(question);
+  auto offer = herd.action(question);
   if (const int status = offer ? 0 : offer.error().docker_status; status == 404 || status == 409) {
     up["start"] = false;
-    if (auto made = herd.verb(up); !made) return made.error();
-    offer = herd.verb(question);
+    if (auto made = herd.action(up); !made) return made.error();
+    offer = herd.action(question);
   }
   if (!offer) return offer.error();
   const std::string container = "/containers/" + text_member(*offer, "container");

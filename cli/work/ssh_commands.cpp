@@ -1,4 +1,4 @@
-// `dockherd ssh` and `scp`: OpenSSH's client talks to `sshd -i` through an exec. A node without
+// `dockherd ssh` and `scp`: OpenSSH's client talks to `sshd -i` through an exec. A member without
 // sshd gets a plain shell, and tar.
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -24,7 +24,7 @@ namespace {
 
 constexpr std::string_view ssh_domain = ".dockherd";
 
-/// Runs as root in the node. Its files are in memory, so no saved image has them. An exec's umask
+/// Runs as root in the member. Its files are in memory, so no saved image has them. An exec's umask
 /// can be 0, and sshd refuses a folder that others may write to.
 constexpr const char* sshd_script = R"(
 [ -x /usr/sbin/sshd ] || { echo "dockherd: this node has no /usr/sbin/sshd: install openssh-server there" >&2; exit 1; }
@@ -61,7 +61,7 @@ Result<std::string> public_key() {
   return read_text_file(key_file() + ".pub", 16u << 10);
 }
 
-/// "lab/node-2" as "node-2.lab.dockherd", and "lab" as its first node.
+/// "lab/node-2" as "node-2.lab.dockherd", and "lab" as its first member.
 std::string ssh_host(std::string_view node) {
   const auto [cluster, name] = halves_of(node, '/', "first");
   return std::string(name).append(".").append(cluster).append(ssh_domain);
@@ -70,7 +70,7 @@ std::string ssh_host(std::string_view node) {
 Result<std::string> container_at(HerdClient& herd, std::string_view host) {
   if (host.ends_with(ssh_domain)) host.remove_suffix(ssh_domain.size());
   const auto [wanted, cluster] = halves_of(host, '.');
-  auto answer = herd.verb({{"action", "list-clusters"}, {"name", cluster}});
+  auto answer = herd.action({{"action", "list-clusters"}, {"name", cluster}});
   if (!answer) return answer.error();
   std::vector<std::string> names;
   for (const json& node : list_member(cluster_in(*answer), "nodes")) {
@@ -125,7 +125,7 @@ class OpenSshCommand : public HerdCommand {
     if (herd_flags().token_file == "-") ::setenv("DOCKHERD_TOKEN", herd.target().token.c_str(), 1);
   }
 
-  /// The herd has proved who both ends are, so the node's key is new each time and not checked.
+  /// The herd has proved who both ends are, so the member's key is new each time and not checked.
   std::vector<std::string> settings() {
     return {"ProxyCommand " + boost::replace_all_copy(own_ssh(), "%", "%%") + " --stdio %n",
             "User root",
@@ -240,7 +240,7 @@ class ScpCommand final : public OpenSshCommand {
     return run_with_settings(herd, std::move(words));
   }
 
-  /// A pipe between a script here and one in the node.
+  /// A pipe between a script here and one in the member.
   Result<int> copy_by_tar(HerdClient& herd) {
     pass_token(herd);
     const auto path_of = [](const std::string& file) {

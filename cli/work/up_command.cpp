@@ -96,7 +96,7 @@ class UpCommand final : public HerdCommand {
         return complain(Error(done.error()).at_field(""));
       remark("what is in " + folder->string() + " has been copied to the shared files");
     }
-    const auto answer = herd.verb(up);
+    const auto answer = herd.action(up);
     if (!answer) return complain(Error(answer.error()).at_field(""));
     remark_on_new(cluster_in(*answer));
     const int code = wait_.tell(herd, *answer);

@@ -1,5 +1,5 @@
 // Opens a workspace in the browser. Browsers take names below "localhost" for this machine, so for
-// these a port here leads to the herd's entry.
+// these a port here leads to the herd's ingress.
 #pragma once
 
 #include "cli/herd/herd_client.hpp"

@@ -70,7 +70,7 @@ Error without_holder(const std::string& name) {
 }
 
 /// The docker command shows people where to connect. Other programs compare what they get with what
-/// they asked for: Terraform makes a container anew that is published elsewhere.
+/// they asked for: Terraform recreates a container that is published elsewhere.
 PortsAnswer ports_answer(const ApiContext& context, const ApiRequest& request) {
   const bool is_for_people = request.exchange.header("User-Agent").starts_with("Docker-Client/");
   return context.herd.serves_all_ports() && !is_for_people ? PortsAnswer::at_all_hosts
@@ -78,8 +78,8 @@ PortsAnswer ports_answer(const ApiContext& context, const ApiRequest& request) {
 }
 
 /// Whoever has started a container expects its ports and names to answer here at once.
-void wait_for_entry(ApiContext& context, const ApiRequest& request, const std::string& id,
-                    http_api::RelayOrder& order) {
+void wait_for_ingress(ApiContext& context, const ApiRequest& request, const std::string& id,
+                      http_api::RelayOrder& order) {
   if (request.route.rest != "/start") return;
   order.before_answer = [&context, id](unsigned status) {
     return context.herd.wait_for_ports(status == 204 ? id : std::string());
@@ -180,7 +180,7 @@ asio::awaitable<void> ContainerCalls::pass_to(ApiRequest& request, FoundContaine
       if (status == 204) context_.herd.removed(container);
     };
   }
-  wait_for_entry(context_, request, container.id, order);
+  wait_for_ingress(context_, request, container.id, order);
   if (request.route.call == Call::container_exec) {
     order.reword = [this, &container](unsigned status, std::string body) {
       if (status == 201) remember_exec(body, container.node.view.id);
@@ -207,7 +207,7 @@ asio::awaitable<void> ContainerCalls::serve_here(ApiRequest& request) {
   co_await pass_to_daemon(request, request.passed_target(), std::move(id));
 }
 
-/// `id`: the container's, when the call is about one that this node knows; otherwise empty.
+/// `id`: the container's, when the call is about one that this host knows; otherwise empty.
 asio::awaitable<void> ContainerCalls::pass_to_daemon(ApiRequest& request, std::string target,
                                                      std::string id) {
   const HerdNode self = context_.herd.self();
@@ -247,7 +247,7 @@ asio::awaitable<void> ContainerCalls::pass_to_daemon(ApiRequest& request, std::s
       context_.herd.changed(id, status < 400 ? change_of(request) : ContainerChange::touched);
     };
   }
-  wait_for_entry(context_, request, id, order);
+  wait_for_ingress(context_, request, id, order);
   if (request.route.call == Call::container_inspect && !wants_unchanged(request)) {
     const PortsAnswer ports = ports_answer(context_, request);
     order.reword = [this, &self, ports](unsigned status, std::string body) {

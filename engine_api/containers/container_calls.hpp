@@ -16,7 +16,7 @@ namespace dockherd::engine_api {
 /// walks the container's files. Pure.
 bool is_brief(const DockerRoute& route);
 
-/// Purpose: finds the node that has the container, and passes the call on. That node passes it to
+/// Purpose: finds the host that has the container, and passes the call on. That host passes it to
 /// its daemon and updates its lists with what the call has changed. For a caller who may touch only
 /// their own things, it first asks its daemon who owns the container, and then uses the container's
 /// id: by then another container may have the name. One thread only.
@@ -25,12 +25,12 @@ class ContainerCalls {
   ContainerCalls(ApiContext& context, const ImageIds& images)
       : context_(context), images_(images) {}
 
-  /// On the node that the client has asked: finds the node that has `route.name`, or the exec.
+  /// On the host that the client has asked: finds the host that has `route.name`, or the exec.
   asio::awaitable<void> serve(ApiRequest& request);
   asio::awaitable<void> serve_exec(ApiRequest& request);
   asio::awaitable<void> commit(ApiRequest& request);
 
-  /// On the node to which another agent has passed the call.
+  /// On the host to which another agent has passed the call.
   asio::awaitable<void> serve_here(ApiRequest& request);
 
  private:
@@ -40,14 +40,14 @@ class ContainerCalls {
   // owned_calls.cpp
   asio::awaitable<void> pass_if_own(ApiRequest& request, std::string id);
   asio::awaitable<bool> is_own(const ApiRequest& request, FoundContainer container);
-  asio::awaitable<void> pass_judged_body(ApiRequest& request, std::string target, std::string id);
+  asio::awaitable<void> pass_checked_body(ApiRequest& request, std::string target, std::string id);
   asio::awaitable<void> answer_not_own(ApiRequest& request);
   asio::awaitable<Result<HerdNode>> owner_of_exec(const ApiRequest& request);
   void remember_exec(const std::string& body, const std::string& node);
 
   ApiContext& context_;
   const ImageIds& images_;
-  // Exec id -> node, the latest first. Only a cache: for an unknown exec all nodes are asked.
+  // Exec id -> host, the latest first. Only a cache: for an unknown exec all hosts are asked.
   std::list<std::pair<std::string, std::string>> execs_;
   std::unordered_map<std::string, decltype(execs_)::iterator> exec_index_;
 };

@@ -8,7 +8,7 @@ namespace dockherd::engine_api {
 
 namespace {
 
-/// By then the container is listed, or it was not made.
+/// By then the container is listed, or it was not created.
 constexpr std::chrono::seconds listed_by{10};
 
 bool has_label(const placement::ContainerFacts& container, std::string_view label,

@@ -103,8 +103,8 @@ asio::awaitable<void> CreateCalls::serve(ApiRequest& request) {
     co_return;
   }
   request.exchange.set_subject(query_value(request.query, "name").value_or(""), "");
-  if (const auto judged = judge(request, *body); !judged) {
-    co_await answer_error(context_, request.exchange, judged.error());
+  if (const auto checked = check(request, *body); !checked) {
+    co_await answer_error(context_, request.exchange, checked.error());
     co_return;
   }
   co_await context_.turns.next();  // Reading the rules compiles regular expressions.
@@ -118,21 +118,21 @@ asio::awaitable<void> CreateCalls::serve(ApiRequest& request) {
   co_await answer_json(context_, request.exchange, answer.status, std::move(answer.body));
 }
 
-/// Checks whether an operator may have the container, by this node's users file, and labels it with
-/// its owner. The node that creates it checks again, by its own users file.
-Result<void> CreateCalls::judge(const ApiRequest& request, json& body) const {
+/// Checks whether an operator may have the container, by this host's users file, and labels it with
+/// its owner. The host that creates it checks again, by its own users file.
+Result<void> CreateCalls::check(const ApiRequest& request, json& body) const {
   const trust::Principal& caller = request.exchange.caller().principal;
   if (request.restricted) {
     const trust::User* user =
         context_.users == nullptr ? nullptr : context_.users->find(caller.name);
-    const auto judged =
-        trust::judge_create(body, user == nullptr ? trust::Allowance() : user->allow);
-    if (!judged) return judged.error();
+    const auto checked =
+        trust::check_create(body, user == nullptr ? trust::Allowance() : user->allow);
+    if (!checked) return checked.error();
   }
   return trust::claim_for(caller, body);
 }
 
-/// For a body that every daemon refuses: this node's daemon says so in Docker's words.
+/// For a body that every daemon refuses: this host's daemon says so in Docker's words.
 asio::awaitable<void> CreateCalls::let_daemon_refuse(ApiRequest& request, std::string body) {
   NodeCall call("POST", std::string(request.exchange.target()));
   call.body = std::move(body);
@@ -233,7 +233,7 @@ asio::awaitable<Result<RepeatedCreate>> CreateCalls::begin_once(ApiRequest& requ
 }
 
 /// The host of the last container of that name. A name is mostly used again for an update, and the
-/// container's directories are on that host. If this node has started too recently to know it, the
+/// container's directories are on that host. If this agent has started too recently to know it, the
 /// daemons are asked, which remember their latest events.
 asio::awaitable<std::string> CreateCalls::former_host(std::string name) {
   if (name.empty()) co_return std::string();
@@ -265,7 +265,7 @@ asio::awaitable<std::string> CreateCalls::former_host(std::string name) {
   co_return host;
 }
 
-/// Clients that create a container anew (watchtower) send back what its inspection says of its
+/// Clients that recreate a container (watchtower) send back what its inspection says of its
 /// networks. The herd's ids are removed from that, because the name of each endpoint says the same.
 asio::awaitable<void> CreateCalls::name_endpoints(json& body) {
   json* networking = find_member(body, "NetworkingConfig");

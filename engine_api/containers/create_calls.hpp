@@ -24,7 +24,7 @@ class CreateCalls {
   asio::awaitable<void> name_endpoints(json& body);
   asio::awaitable<std::string> former_host(std::string name);
   Result<void> take_network_scopes(json& body, placement::CreateRules& rules) const;
-  Result<void> judge(const ApiRequest& request, json& body) const;
+  Result<void> check(const ApiRequest& request, json& body) const;
   asio::awaitable<void> let_daemon_refuse(ApiRequest& request, std::string body);
   asio::awaitable<Result<RepeatedCreate>> begin_once(ApiRequest& request, const json& body,
                                                      CreateOrder& order);

@@ -304,7 +304,7 @@ asio::awaitable<std::vector<placement::HostFacts>> find_facts(ApiContext& contex
   // record of the volume's home.
   if (!rules.volumes.empty()) {
     // Other users' volumes count, too: the host that has such a volume refuses the container, while
-    // another host would make a second volume of that name.
+    // another host would create a second volume of that name.
     co_await finder.add_volumes(any_of("name", rules.volumes), true);
   }
   if (placement::needs_project_volumes(rules)) {

@@ -1,4 +1,4 @@
-// Addresses that a user sets for a container in a network over several hosts. Each host's daemon
+// Addresses that a user sets for a container in a herd-wide network. Each host's daemon
 // gives the addresses of its own range by itself, so such an address is best on that host.
 #pragma once
 

@@ -68,7 +68,7 @@ asio::awaitable<Result<HostChoice>> HostFinder::find(placement::CreateRules rule
     turn = co_await place_copy_.acquire(context_.clock.now() + longest_wait);
     copies_.add_to(choice.facts, rules, context_.clock.now());
   }
-  auto found = co_await judge_with_data(choice);
+  auto found = co_await check_with_data(choice);
   if (!found) co_return found.error();
   if (found->preferred.size() == 1) {
     copies_.note(rules, choice.facts[found->preferred.front()].id, context_.clock.now());
@@ -108,12 +108,12 @@ asio::awaitable<Result<HostChoice>> HostFinder::find(placement::CreateRules rule
   co_return choice;
 }
 
-asio::awaitable<Result<placement::FilterOutcome>> HostFinder::judge_with_data(HostChoice& choice) {
-  auto found = co_await judge(choice.rules, choice.facts);
+asio::awaitable<Result<placement::FilterOutcome>> HostFinder::check_with_data(HostChoice& choice) {
+  auto found = co_await check(choice.rules, choice.facts);
   if (!found || found->took_too_long) co_return found;
   if (placement::volumes_in_doubt(choice.rules, choice.facts, *found).empty()) co_return found;
   co_await weigh_volumes(context_, choice.facts, choice.rules.volumes);
-  co_return co_await judge(choice.rules, choice.facts);
+  co_return co_await check(choice.rules, choice.facts);
 }
 
 asio::awaitable<std::vector<std::string>> HostFinder::settle(const HostChoice& choice,
@@ -166,9 +166,9 @@ asio::awaitable<std::vector<std::string>> HostFinder::settle(const HostChoice& c
 }
 
 /// `rules` and `facts` outlive it.
-asio::awaitable<Result<placement::FilterOutcome>> HostFinder::judge(
+asio::awaitable<Result<placement::FilterOutcome>> HostFinder::check(
     const placement::CreateRules& rules, const std::vector<placement::HostFacts>& facts) {
-  const auto place = judged_.try_acquire();
+  const auto place = checked_.try_acquire();
   if (!place) co_return too_many_creates();
   co_await context_.turns.next();
   placement::HostFilter filter(rules, facts);
@@ -238,8 +238,8 @@ void HostFinder::prefer_linked_hosts(HostChoice& choice) const {
   choice.preference = "on a host with dockherd-net";
 }
 
-/// Creates the networks on hosts that have joined after the networks were made. A host that cannot
-/// have them cannot have the container.
+/// Creates the networks on hosts that have joined after the networks were created. A host that
+/// cannot have them cannot have the container.
 asio::awaitable<void> HostFinder::bring_networks(HostChoice& choice,
                                                  std::vector<std::string> networks) {
   std::vector<HerdNode> hosts = context_.herd.nodes();

@@ -1,4 +1,4 @@
-// Finds the hosts on which a container may be made. Asks them for what its rules need to know.
+// Finds the hosts on which a container may be created. Asks them for what its rules need to know.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -34,13 +34,13 @@ class HostFinder {
  public:
   explicit HostFinder(ApiContext& context)
       : context_(context),
-        judged_(context.tasks.executor(), limits::waiting_to_be_judged, 0),
+        checked_(context.tasks.executor(), limits::awaiting_a_verdict, 0),
         look_at_all_(context.tasks.executor(), limits::looks_at_all_containers,
-                     limits::waiting_to_be_judged),
-        place_copy_(context.tasks.executor(), 1, limits::waiting_to_be_judged) {}
+                     limits::awaiting_a_verdict),
+        place_copy_(context.tasks.executor(), 1, limits::awaiting_a_verdict) {}
 
   /// Finds the hosts for a container, and creates the networks that it needs there. An error says
-  /// why no host fits, as "no host fits: h1: out of the pool; h2: constraint node==h3 not met".
+  /// why no host fits, as "no host fits: h1: cordoned; h2: constraint node==h3 not met".
   /// `body` is Docker's, and outlives the call.
   asio::awaitable<Result<HostChoice>> find(placement::CreateRules rules, const json& body,
                                            std::string only_of,
@@ -51,8 +51,8 @@ class HostFinder {
   asio::awaitable<std::vector<std::string>> settle(const HostChoice& choice, std::string host);
 
  private:
-  asio::awaitable<Result<placement::FilterOutcome>> judge_with_data(HostChoice& choice);
-  asio::awaitable<Result<placement::FilterOutcome>> judge(
+  asio::awaitable<Result<placement::FilterOutcome>> check_with_data(HostChoice& choice);
+  asio::awaitable<Result<placement::FilterOutcome>> check(
       const placement::CreateRules& rules, const std::vector<placement::HostFacts>& facts);
   asio::awaitable<void> prefer_range(HostChoice& choice,
                                      std::map<std::string, std::string> addresses);
@@ -61,7 +61,7 @@ class HostFinder {
   asio::awaitable<void> bring_networks(HostChoice& choice, std::vector<std::string> networks);
 
   ApiContext& context_;
-  docker_client::Slots judged_;  // Creates whose hosts are being judged, piece by piece.
+  docker_client::Slots checked_;  // Creates whose hosts are being checked, piece by piece.
   /// Creates whose rules are about every container of the herd. Only a few at once, because each
   /// holds what is known of all containers.
   docker_client::Slots look_at_all_;

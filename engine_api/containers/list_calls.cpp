@@ -53,7 +53,7 @@ bool is_hidden_from_compose(std::string_view entry, const ListQuery& wanted) {
   return container && standing_of(*container) != Standing::own;
 }
 
-/// The list as the herd shows it, without entries that are out of bounds. Entries of another node
+/// The list as the herd shows it, without entries that are out of bounds. Entries of another host
 /// come in this form already.
 std::string decorated(std::string_view list, const HerdNode& node, const ApiContext& context,
                       const ListQuery& wanted) {
@@ -139,8 +139,8 @@ ListCalls::Part ListCalls::with_image_ids(Part own, bool all) {
   return known;
 }
 
-/// Forgets the lists of nodes that are gone, once there are many. An agent that restarts gets a new
-/// node id. The lists of lost hosts are needed for a while, to show what they had.
+/// Forgets the lists of agents that are gone, once there are many. An agent that restarts gets a
+/// new agent id. The lists of lost hosts are needed for a while, to show what they had.
 void ListCalls::forget_gone(const std::vector<HerdNode>& nodes) {
   if (parts_.size() <= 2 * (nodes.size() + context_.herd.lost_hosts().size()) + 16) return;
   std::erase_if(parts_, [&nodes](const auto& part) {
@@ -149,7 +149,7 @@ void ListCalls::forget_gone(const std::vector<HerdNode>& nodes) {
   });
 }
 
-/// The containers of lost hosts, as they were last listed if this node knows that.
+/// The containers of lost hosts, as they were last listed if this agent knows that.
 std::string ListCalls::lost_list(const std::vector<HerdNode>& nodes) const {
   const std::vector<LostContainer> lost = context_.herd.lost_containers();
   if (lost.empty()) return "[]";
@@ -228,7 +228,7 @@ asio::awaitable<void> ListCalls::serve_kept(ApiRequest& request, ListQuery wante
 }
 
 asio::awaitable<void> ListCalls::serve_here(ApiRequest& request) {
-  // The node that the client asked has already taken out the filters about hosts.
+  // The agent that the client asked has already taken out the filters about hosts.
   auto wanted = read_list_query(request.query, [](const std::string&) { return false; });
   if (!wanted) {
     co_await answer_error(context_, request.exchange, wanted.error());
@@ -264,7 +264,7 @@ asio::awaitable<void> ListCalls::serve_here(ApiRequest& request) {
 
 // --- with filters: each daemon applies them ------------------------------------------------------
 
-/// Asks a node for its part of a filtered list. Other agents answer in the herd's form; this node's
+/// Asks a host for its part of a filtered list. Other agents answer in the herd's form; this host's
 /// daemon answers in its own.
 asio::awaitable<Result<http::WholeResponse>> ListCalls::filtered_part(HerdNode node,
                                                                       std::string target,

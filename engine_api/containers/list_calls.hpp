@@ -1,4 +1,4 @@
-// GET /containers/json: this node's list, and those of all nodes as one.
+// GET /containers/json: this host's list, and those of all hosts as one.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -14,7 +14,7 @@
 
 namespace dockherd::engine_api {
 
-/// Purpose: answers lists. Without filters no daemon is asked: each node keeps its own list up to
+/// Purpose: answers lists. Without filters no daemon is asked: each host keeps its own list up to
 /// date, and answers 304 to other agents that already have its latest one (RFC 9110, 13.1.2).
 /// One thread only.
 class ListCalls {
@@ -23,11 +23,11 @@ class ListCalls {
 
   /// The herd's list.
   asio::awaitable<void> serve(ApiRequest& request);
-  /// This node's part of it, for another agent.
+  /// This host's part of it, for another agent.
   asio::awaitable<void> serve_here(ApiRequest& request);
 
  private:
-  /// The latest list of one node.
+  /// The latest list of one host.
   struct Part {
     std::string tag;
     std::shared_ptr<const std::string> text;
@@ -54,8 +54,8 @@ class ListCalls {
 
   ApiContext& context_;
   const ImageIds& images_;
-  std::map<bool, Part> own_parts_;  // all -> this node's list, with the herd's image ids.
-  std::map<std::pair<std::string, bool>, Part> parts_;  // (node, all) -> its latest list.
+  std::map<bool, Part> own_parts_;  // all -> this host's list, with the herd's image ids.
+  std::map<std::pair<std::string, bool>, Part> parts_;  // (host, all) -> its latest list.
   std::map<bool, Whole> wholes_;                        // all -> the merged list.
 };
 

@@ -1,4 +1,4 @@
-// The part of ContainerCalls for callers who may touch only their own things. It runs on the node
+// The part of ContainerCalls for callers who may touch only their own things. It runs on the host
 // whose daemon has the container.
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
@@ -31,7 +31,7 @@ asio::awaitable<void> ContainerCalls::answer_not_own(ApiRequest& request) {
   }
 }
 
-/// `id`: the container that the call is about; empty when this node knows none. Asks the daemon who
+/// `id`: the container that the call is about; empty when this host knows none. Asks the daemon who
 /// owns it, and then passes the call on with that id, not with the name.
 asio::awaitable<void> ContainerCalls::pass_if_own(ApiRequest& request, std::string id) {
   std::string target = request.passed_target();
@@ -56,23 +56,24 @@ asio::awaitable<void> ContainerCalls::pass_if_own(ApiRequest& request, std::stri
     co_return;
   }
   if (is_of_exec(request.route.call)) id.clear();
-  const bool judged = request.route.rest == "/update" || request.route.call == Call::container_exec;
-  if (judged) {
-    co_await pass_judged_body(request, std::move(target), std::move(id));
+  const bool checked =
+      request.route.rest == "/update" || request.route.call == Call::container_exec;
+  if (checked) {
+    co_await pass_checked_body(request, std::move(target), std::move(id));
   } else {
     co_await pass_to_daemon(request, std::move(target), std::move(id));
   }
 }
 
-/// Sends the body as it was understood and judged, not the caller's own text.
-asio::awaitable<void> ContainerCalls::pass_judged_body(ApiRequest& request, std::string target,
-                                                       std::string id) {
+/// Sends the body as it was understood and checked, not the caller's own text.
+asio::awaitable<void> ContainerCalls::pass_checked_body(ApiRequest& request, std::string target,
+                                                        std::string id) {
   auto body = co_await read_json_body(context_, request);
   if (!body) co_return;
   const bool is_exec = request.route.call == Call::container_exec;
-  const auto judged = is_exec ? trust::judge_exec(body->value) : trust::judge_update(body->value);
-  if (!judged) {
-    co_await answer_error(context_, request.exchange, judged.error());
+  const auto checked = is_exec ? trust::check_exec(body->value) : trust::check_update(body->value);
+  if (!checked) {
+    co_await answer_error(context_, request.exchange, checked.error());
     co_return;
   }
   NodeCall call("POST", std::move(target));
@@ -85,7 +86,7 @@ asio::awaitable<void> ContainerCalls::pass_judged_body(ApiRequest& request, std:
   co_await answer_as(context_, request.exchange, std::move(answer));
 }
 
-/// Whether the caller owns the container, as its own node says. Asked before the caller is told
+/// Whether the caller owns the container, as its own host says. Asked before the caller is told
 /// anything about names.
 asio::awaitable<bool> ContainerCalls::is_own(const ApiRequest& request, FoundContainer container) {
   if (container.node.self) {

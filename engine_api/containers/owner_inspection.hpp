@@ -1,5 +1,5 @@
-// Gets a container's inspection, unchanged, from the daemon of another node through its agent: for
-// the JSON verbs.
+// Gets a container's inspection, unchanged, from the daemon of another host through its agent: for
+// the JSON actions.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -18,14 +18,14 @@ inline constexpr std::string_view unchanged_header = "X-Dockherd-Unchanged";
 /// Whether this request asks for that. Only agents may.
 bool wants_unchanged(const ApiRequest& request);
 
-/// Purpose: asks another node's daemon by HTTP, which is faster than by the bus. One thread only.
+/// Purpose: asks another host's daemon by HTTP, which is faster than by the bus. One thread only.
 class OwnerInspection {
  public:
   explicit OwnerInspection(ApiContext& context) : context_(context) {}
 
   /// The daemon's answer when the container is there and `caller` may see it. Otherwise nothing:
-  /// the verb then asks by the bus, and that answer says why. Takes at most half of the time until
-  /// `deadline`.
+  /// the action then asks by the bus, and that answer says why. Takes at most half of the time
+  /// until `deadline`.
   asio::awaitable<std::optional<docker_client::DockerResponse>> ask(std::string id,
                                                                     trust::Principal caller,
                                                                     TimePoint deadline);

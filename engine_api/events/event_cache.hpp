@@ -21,7 +21,7 @@ struct EventText {
   std::string line;                       ///< Without a line end.
   std::optional<std::int64_t> time_nano;  ///< Its "timeNano".
   std::optional<std::int64_t> time;       ///< "timeNano", or else "time", in nanoseconds.
-  std::string identity;           ///< Tells events of the same time apart; the same at every node.
+  std::string identity;           ///< Tells events of the same time apart; the same at every host.
   bool is_of_own_volume = false;  ///< It is about one of the herd's records.
 };
 using SharedEvent = std::shared_ptr<const EventText>;
@@ -37,7 +37,7 @@ class EventCache {
   static SharedEvent of_herd(std::string line);
 
  private:
-  /// By the node's id, then by what it has sent.
+  /// By the host's id, then by what it has sent.
   std::unordered_map<std::string, std::unordered_map<std::string, SharedEvent>> known_;
   std::size_t bytes_ = 0;
 };

@@ -89,14 +89,14 @@ asio::awaitable<void> EventCalls::tell(ApiRequest& request, EventListener& liste
 }
 
 asio::awaitable<void> EventCalls::serve_kept(ApiRequest& request) {
-  if (!keeper_.ready()) {
+  if (!recorder_.ready()) {
     co_await answer_error(context_, request.exchange, 503, "the daemon has not told its events");
     co_return;
   }
-  KeptReader reader(keeper_.daemon(), KeptQuery::read(request.query));
+  KeptReader reader(recorder_.daemon(), KeptQuery::read(request.query));
   http_api::Exchange& exchange = request.exchange;
-  exchange.on_client_gone([this] { keeper_.wake(); });
-  exchange.on_stop([this] { keeper_.wake(); });
+  exchange.on_client_gone([this] { recorder_.wake(); });
+  exchange.on_stop([this] { recorder_.wake(); });
   bool open = co_await exchange.begin(200, own_headers(context_.herd, "application/json"));
   bool is_much = true;
   while (open && !exchange.client_is_gone() && !exchange.stopping()) {
@@ -109,7 +109,7 @@ asio::awaitable<void> EventCalls::serve_kept(ApiRequest& request) {
     }
     is_much = line.has_value();
     if (lines.empty()) {
-      co_await keeper_.more();
+      co_await recorder_.more();
     } else {
       open = co_await exchange.write(lines);
     }

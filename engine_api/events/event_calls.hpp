@@ -1,4 +1,4 @@
-// GET /events: Docker's clients get the events of all hosts, and other agents get what this node
+// GET /events: Docker's clients get the events of all hosts, and other agents get what this agent
 // has kept of its own.
 #pragma once
 
@@ -11,8 +11,8 @@ namespace dockherd::engine_api {
 /// One thread only.
 class EventCalls {
  public:
-  EventCalls(ApiContext& context, EventKeeper& keeper)
-      : context_(context), keeper_(keeper), streams_(context, keeper) {}
+  EventCalls(ApiContext& context, EventRecorder& recorder)
+      : context_(context), recorder_(recorder), streams_(context, recorder) {}
 
   asio::awaitable<void> serve(ApiRequest& request);
 
@@ -27,7 +27,7 @@ class EventCalls {
   asio::awaitable<void> tell(ApiRequest& request, EventListener& listener);
 
   ApiContext& context_;
-  EventKeeper& keeper_;
+  EventRecorder& recorder_;
   EventStreams streams_;
 };
 

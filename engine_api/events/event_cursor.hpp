@@ -1,10 +1,10 @@
 // How far a reader has got in the events of all hosts. Each event's id says this as text, so that
-// the reader can go on from there at any node. Pure.
+// the reader can go on from there at any agent. Pure.
 //
 //   1764016455160625531-9f2c01ab
 //   1764016450000000001-9f2c01ab~.1764016455160625531~host2.1764016450000000001
 //
-// The part before the first '~' belongs to the event and is the same at every node: its time in
+// The part before the first '~' belongs to the event and is the same at every agent: its time in
 // nanoseconds since 1970, and a hash that tells events of the same time apart. The reader has got
 // everything up to that time or, if the event came late, up to the time after "~.". The hosts that
 // are named after that were away or late: of each, the reader has only got what happened up to the

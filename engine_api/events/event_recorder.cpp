@@ -15,7 +15,7 @@ namespace dockherd::engine_api {
 namespace {
 
 constexpr std::chrono::seconds ask_again_after{1};
-/// How long an agent that starts needs to find the nodes that were there before it.
+/// How long an agent that starts needs to find the hosts that were there before it.
 constexpr std::chrono::seconds finds_the_herd_within{3};
 constexpr std::chrono::hours remembers_absent_for{1};
 constexpr std::size_t most_absent = 1024;
@@ -23,7 +23,7 @@ constexpr std::uint64_t daemon_remembers = 256;  // Events.
 
 }  // namespace
 
-EventKeeper::EventKeeper(ApiContext& context)
+EventRecorder::EventRecorder(ApiContext& context)
     : context_(context),
       daemon_(limits::kept_events, limits::kept_event_bytes),
       herd_(limits::kept_events, limits::kept_event_bytes),
@@ -34,15 +34,15 @@ EventKeeper::EventKeeper(ApiContext& context)
       [this](std::string_view action, const NodeView& node) { node_changed(action, node); });
 }
 
-EventKeeper::~EventKeeper() {
+EventRecorder::~EventRecorder() {
   context_.herd.on_node_change(nullptr);
 }
 
-void EventKeeper::start() {
+void EventRecorder::start() {
   context_.tasks.spawn("events kept", follow());
 }
 
-asio::awaitable<void> EventKeeper::more() {
+asio::awaitable<void> EventRecorder::more() {
   boost::system::error_code woken;
   co_await news_.async_wait(asio::redirect_error(asio::use_awaitable, woken));
   const auto state = co_await asio::this_coro::cancellation_state;
@@ -51,9 +51,9 @@ asio::awaitable<void> EventKeeper::more() {
   }
 }
 
-// --- this node's daemon --------------------------------------------------------------------------
+// --- this host's daemon --------------------------------------------------------------------------
 
-asio::awaitable<void> EventKeeper::follow() {
+asio::awaitable<void> EventRecorder::follow() {
   for (;;) {
     const bool asked = co_await ask_past();
     if (asked) co_await listen();
@@ -64,7 +64,7 @@ asio::awaitable<void> EventKeeper::follow() {
 /// Reads the events that the daemon remembers. If none of them is known here, some were missed: the
 /// daemon has been restarted, or more has happened than it remembers. False when the daemon did not
 /// answer.
-asio::awaitable<bool> EventKeeper::ask_past() {
+asio::awaitable<bool> EventRecorder::ask_past() {
   const std::int64_t now = context_.wall_nano();
   http::UpstreamCall call(context_.upstreams, context_.settings.daemon);
   http::RequestHead head(
@@ -95,7 +95,7 @@ asio::awaitable<bool> EventKeeper::ask_past() {
 }
 
 /// Reads new events until the connection breaks off.
-asio::awaitable<void> EventKeeper::listen() {
+asio::awaitable<void> EventRecorder::listen() {
   http::UpstreamCall call(context_.upstreams, context_.settings.daemon);
   http::RequestHead head("GET", "/events?since=" + event_time_text(heard_until_));
   const TimePoint deadline = context_.clock.now() + limits::docker_inspect_timeout;
@@ -113,7 +113,7 @@ asio::awaitable<void> EventKeeper::listen() {
 
 /// Whether the event is in the log. The daemon sends again what happened at the time of the last
 /// one.
-bool EventKeeper::is_kept(const KeptEvent& event) const {
+bool EventRecorder::is_kept(const KeptEvent& event) const {
   for (std::uint64_t number = daemon_.end(); number > daemon_.first(); --number) {
     if (daemon_.end() - number > daemon_remembers) return false;
     const KeptEvent& known = daemon_.at(number - 1);
@@ -122,7 +122,7 @@ bool EventKeeper::is_kept(const KeptEvent& event) const {
   return false;
 }
 
-void EventKeeper::take(KeptEvent event) {
+void EventRecorder::take(KeptEvent event) {
   if (is_kept(event)) return;
   heard_until_ = event.time_nano;
   daemon_.push(std::move(event));
@@ -130,12 +130,12 @@ void EventKeeper::take(KeptEvent event) {
 
 // --- the herd itself -----------------------------------------------------------------------------
 
-void EventKeeper::note_of_herd(std::string event) {
+void EventRecorder::note_of_herd(std::string event) {
   if (auto kept = kept_event(std::move(event))) herd_.push(std::move(*kept));
   wake();
 }
 
-std::set<std::string> EventKeeper::absent() const {
+std::set<std::string> EventRecorder::absent() const {
   std::set<std::string> names;
   for (const auto& [name, since] : absent_) {
     if (context_.clock.now() - since < remembers_absent_for) names.insert(name);
@@ -143,11 +143,11 @@ std::set<std::string> EventKeeper::absent() const {
   return names;
 }
 
-bool EventKeeper::finds_the_herd() const {
+bool EventRecorder::finds_the_herd() const {
   return context_.clock.now() - started_ < finds_the_herd_within;
 }
 
-void EventKeeper::node_changed(std::string_view action, const NodeView& node) {
+void EventRecorder::node_changed(std::string_view action, const NodeView& node) {
   if (action == "join") {
     absent_.erase(node.name);
     if (finds_the_herd()) return;

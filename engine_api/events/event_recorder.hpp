@@ -1,4 +1,4 @@
-// The events of this node's daemon and of the herd itself, heard all the time and kept for a while.
+// The events of this host's daemon and of the herd itself, heard all the time and kept for a while.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -16,25 +16,25 @@ namespace dockherd::engine_api {
 /// them when something is missing. dockerd remembers its last 256 events, which the creation of a
 /// hundred containers makes in a second, and none after a restart. One connection to the daemon
 /// serves all readers.
-class EventKeeper {
+class EventRecorder {
  public:
-  explicit EventKeeper(ApiContext& context);
-  ~EventKeeper();
-  EventKeeper(const EventKeeper&) = delete;
-  EventKeeper& operator=(const EventKeeper&) = delete;
+  explicit EventRecorder(ApiContext& context);
+  ~EventRecorder();
+  EventRecorder(const EventRecorder&) = delete;
+  EventRecorder& operator=(const EventRecorder&) = delete;
 
   void start();
 
-  /// The events of this node's daemon. Use them only when ready(): then the daemon has sent what it
+  /// The events of this host's daemon. Use them only when ready(): then the daemon has sent what it
   /// remembers.
   const EventLog& daemon() const { return daemon_; }
   bool ready() const { return ready_; }
-  /// What this node has seen of the herd: nodes that come and go, names that are not unique.
+  /// What this host has seen of the herd: hosts that come and go, names that are not unique.
   const EventLog& herd() const { return herd_; }
   void note_of_herd(std::string event);
-  /// The hostnames of nodes that left within the last hour and are not back.
+  /// The hostnames of agents that left within the last hour and are not back.
   std::set<std::string> absent() const;
-  /// This agent has just been started: nodes that join now were there before it.
+  /// This agent has just been started: hosts that join now were there before it.
   bool finds_the_herd() const;
 
   /// Returns when there may be something new in a log, or after wake().

@@ -28,7 +28,7 @@ struct EventOrder {
   Duration hold{};  ///< How long an event waits for older ones of other hosts.
 
   /// Reads what each host's agent has kept, not what its daemon remembers; for the herd itself,
-  /// what this node has kept. Then each event has an id, and only the filters of KeptQuery work.
+  /// what this agent has kept. Then each event has an id, and only the filters of KeptQuery work.
   bool kept = false;
   std::optional<EventCursor> from;  ///< With `kept`: go on there.
   std::size_t past = 0;             ///< With `kept`, without `from`: how many past events to get.
@@ -65,7 +65,7 @@ struct EventStream {
   EventOrder order;
   EventMerge merge;
   asio::experimental::channel<void(boost::system::error_code)> changed;
-  std::map<std::string, std::shared_ptr<EventSource>> sources;  ///< By the node's id.
+  std::map<std::string, std::shared_ptr<EventSource>> sources;  ///< By the agent's id.
   /// Where to go on with hosts that left, by hostname: an agent that has restarted has another id.
   std::map<std::string, std::optional<std::int64_t>> go_on_at;
   EventCursor told;      ///< How far the listener has got in kept events, but for absent hosts.

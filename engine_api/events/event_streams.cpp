@@ -45,8 +45,8 @@ std::string others_than(const std::string& id, const NameCollision& collision) {
 
 }  // namespace
 
-EventStreams::EventStreams(ApiContext& context, EventKeeper& keeper)
-    : context_(context), keeper_(keeper) {
+EventStreams::EventStreams(ApiContext& context, EventRecorder& recorder)
+    : context_(context), recorder_(recorder) {
   context_.herd.on_name_collision([this](const NameCollision& collision, bool begins) {
     tell_of_collision(collision, begins);
   });
@@ -67,7 +67,7 @@ EventStreams::Place EventStreams::begin(StreamPtr stream) {
     stream->merge.open(node.view.id);
   }
   if (from) {
-    for (const std::string& name : keeper_.absent()) {
+    for (const std::string& name : recorder_.absent()) {
       stream->go_on_at[name] = moment_after(from->told_of(name));
     }
   }
@@ -84,7 +84,7 @@ void EventStreams::end(Place place) {
   EventStream& stream = **place;
   stream.ended = true;
   for (auto& [id, source] : stream.sources) source->break_off();
-  if (stream.order.kept) keeper_.wake();
+  if (stream.order.kept) recorder_.wake();
   streams_.erase(place);
 }
 
@@ -173,20 +173,20 @@ asio::awaitable<bool> EventStreams::ask(StreamPtr stream, SourcePtr source) {
   co_return false;
 }
 
-/// Reads the events that this node has kept of its daemon.
+/// Reads the events that this host has kept of its daemon.
 asio::awaitable<void> EventStreams::read_own(StreamPtr stream, SourcePtr source) {
-  while (!keeper_.ready() && !stream->ended) co_await keeper_.more();
+  while (!recorder_.ready() && !stream->ended) co_await recorder_.more();
   stream->opened = true;
   if (!source->since) source->begin_at(context_.wall_nano());
-  co_await read_log(stream, source, keeper_.daemon());
+  co_await read_log(stream, source, recorder_.daemon());
 }
 
-/// Reads what this node has seen of the herd. The herd is no host: no event waits for it to send
+/// Reads what this agent has seen of the herd. The herd is no host: no event waits for it to send
 /// more.
 asio::awaitable<void> EventStreams::read_herd(StreamPtr stream) {
   const auto source = std::make_shared<EventSource>(HerdNode());
   if (stream->order.from) source->begin_at(moment_after(stream->order.from->time_nano));
-  co_await read_log(stream, source, keeper_.herd());
+  co_await read_log(stream, source, recorder_.herd());
 }
 
 asio::awaitable<void> EventStreams::read_log(StreamPtr stream, SourcePtr source,
@@ -202,7 +202,7 @@ asio::awaitable<void> EventStreams::read_log(StreamPtr stream, SourcePtr source,
     if (line) {
       co_await push(stream, source, std::move(*line));
     } else {
-      co_await keeper_.more();
+      co_await recorder_.more();
       read = 1;
     }
   }
@@ -267,7 +267,7 @@ void EventStreams::follow_nodes(const StreamPtr& stream, const Present& present)
     follow(stream, known->second);
     stream->merge.open(node.view.id);
   }
-  // A node that has left does not come back under its id. Nor does a lost one, once the herd has
+  // A host that has left does not come back under its id. Nor does a lost one, once the herd has
   // forgotten it.
   std::erase_if(stream->sources, [&lost = present.lost](const auto& entry) {
     const EventSource& source = *entry.second;
@@ -275,7 +275,7 @@ void EventStreams::follow_nodes(const StreamPtr& stream, const Present& present)
            !was_lost(lost, source.node.view.name);
   });
   if (!stream->order.kept || stream->go_on_at.empty()) return;
-  const std::set<std::string> absent = keeper_.absent();
+  const std::set<std::string> absent = recorder_.absent();
   std::erase_if(stream->go_on_at,
                 [&absent](const auto& entry) { return !absent.contains(entry.first); });
 }
@@ -288,7 +288,7 @@ std::optional<std::int64_t> EventStreams::beginning_of(EventStream& stream,
   const auto went = stream.go_on_at.extract(node.name);
   if (!went.empty()) return went.mapped();
   const bool was_away = stream.told.behind.contains(node.name);
-  if (stream.order.from && (was_away || keeper_.finds_the_herd())) {
+  if (stream.order.from && (was_away || recorder_.finds_the_herd())) {
     return moment_after(stream.told.told_of(node.name));
   }
   for (const auto& [id, source] : stream.sources) {
@@ -345,7 +345,7 @@ void EventStreams::tell_of_collision(const NameCollision& collision, bool begins
   for (const auto& [node, id] : collision.containers) {
     const std::string event = collision_event(action, node, id, collision.name,
                                               others_than(id, collision), context_.wall_nano());
-    keeper_.note_of_herd(event);
+    recorder_.note_of_herd(event);
     const SharedEvent told = EventCache::of_herd(event);
     for (const auto& stream : streams_) {
       const EventOrder& order = stream->order;

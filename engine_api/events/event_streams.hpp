@@ -26,7 +26,7 @@ class EventStreams {
  public:
   using Place = std::list<std::shared_ptr<EventStream>>::iterator;
 
-  EventStreams(ApiContext& context, EventKeeper& keeper);
+  EventStreams(ApiContext& context, EventRecorder& recorder);
   ~EventStreams();
   EventStreams(const EventStreams&) = delete;
   EventStreams& operator=(const EventStreams&) = delete;
@@ -71,7 +71,7 @@ class EventStreams {
   void tell_of_collision(const NameCollision& collision, bool begins);
 
   ApiContext& context_;
-  EventKeeper& keeper_;
+  EventRecorder& recorder_;
   EventCache texts_;
   std::list<StreamPtr> streams_;
   bool watching_ = false;

@@ -11,7 +11,7 @@ namespace dockherd::engine_api {
 /// Checks a client's request. False when it was refused and answered with 400, 403 or 404.
 asio::awaitable<bool> admit(ApiContext& context, ApiRequest& request);
 
-/// The same for a request that another agent has passed on. Asks this node's daemon who owns the
+/// The same for a request that another agent has passed on. Asks this host's daemon who owns the
 /// thing that the call is about. Calls that check the owner themselves, as `ContainerCalls` does,
 /// are let through.
 asio::awaitable<bool> admit_here(ApiContext& context, ApiRequest& request);

@@ -49,7 +49,7 @@ constexpr AccessEntry reach_table[] = {
     {Call::image, "/history", all, all},
     {Call::image, "/attestations", all, all},
     {Call::image_create, "*", none, own},  // Only pulls: access_guard refuses imports.
-    // engine_api/images/own_images judges these.
+    // engine_api/images/own_images checks these.
     {Call::build, "*", none, own},
     {Call::commit, "*", none, own},
     {Call::image_tag, "*", none, own},

@@ -21,7 +21,7 @@ namespace dockherd::engine_api {
 inline constexpr std::chrono::minutes longest_walk{10};
 
 struct ApiSettings {
-  std::string daemon = "unix:///var/run/docker.sock";  ///< This node's, in UpstreamPool's form.
+  std::string daemon = "unix:///var/run/docker.sock";  ///< This host's, in UpstreamPool's form.
   NameStyle names = NameStyle::node_prefixed;          ///< How lists show names.
   std::chrono::milliseconds task_timeout{2'500};  ///< How long a host may take for a short call.
 };
@@ -86,7 +86,7 @@ struct ApiRequest {
   std::string target(std::string_view path, const Query& fields) const;
 };
 
-/// Names the node that a request is for. Its agent then acts itself and does not pass the request
+/// Names the host that a request is for. Its agent then acts itself and does not pass the request
 /// on.
 inline constexpr std::string_view node_header = "X-Dockherd-Node";
 

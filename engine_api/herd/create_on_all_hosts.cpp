@@ -23,7 +23,7 @@ HostAnswer named(const HostAnswer& answer, const std::string& addition) {
   return {answer.hostname, answer.status, docker_message(message + addition)};
 }
 
-/// Removes what was made according to `answers`. Returns the names of hosts where that failed.
+/// Removes what was created according to `answers`. Returns the names of hosts where that failed.
 asio::awaitable<std::vector<std::string>> undo_all(ApiContext& context, const MakeOrder& order,
                                                    const std::vector<HostAnswer>& answers) {
   std::vector<std::string> left;
@@ -51,7 +51,7 @@ asio::awaitable<HostAnswer> create_on_all_hosts(ApiContext& context, MakeOrder o
     return made(answer) || (order.conflict_means_there && answer.status == 409);
   };
   // Ask the first host alone. It finds what is wrong with the request before anything has been
-  // made. And when two callers make the same thing at once, one of them comes second here.
+  // created. And when two callers make the same thing at once, one of them comes second here.
   std::vector<HerdNode> first_host(order.hosts.begin(), order.hosts.begin() + 1);
   std::vector<HostAnswer> answers =
       co_await call_nodes(context, std::move(first_host), order.call, change_deadline(context));

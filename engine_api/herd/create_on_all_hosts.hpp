@@ -1,4 +1,4 @@
-// Networks and volumes are created on every host of the pool, or on none.
+// Networks and volumes are created on every schedulable host, or on none.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -12,7 +12,7 @@
 
 namespace dockherd::engine_api {
 
-/// What is to be made.
+/// What is to be created.
 struct MakeOrder {
   explicit MakeOrder(NodeCall first_call) : call(std::move(first_call)) {}
 
@@ -27,7 +27,7 @@ struct MakeOrder {
 };
 
 /// Asks the first host and, when it has not refused, the others. The answer is that of the first
-/// host that made it; when one fails, what was made is removed again and the answer names that
+/// host that made it; when one fails, what was created is removed again and the answer names that
 /// host.
 asio::awaitable<HostAnswer> create_on_all_hosts(ApiContext& context, MakeOrder order);
 

@@ -16,7 +16,7 @@ enum class Call {
   ping,
   version,
   info,
-  any_daemon,  ///< Any daemon can answer, so this node's does.
+  any_daemon,  ///< Any daemon can answer, so this host's does.
 
   container,          ///< The daemon that has the container `name`.
   container_inspect,  ///< The same, with the herd's additions.
@@ -38,7 +38,7 @@ enum class Call {
   images_get,    ///< Several images, given in the query `names`.
   image_tag,     ///< Every host that has it.
   image_remove,  ///< The same.
-  image_create,  ///< Pull or import: every host in the pool.
+  image_create,  ///< Pull or import: every schedulable host.
   image_load,
   image_copy,  ///< The herd's own: to the hosts that lack it.
   image_send,  ///< These three are between agents only.

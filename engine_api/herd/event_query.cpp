@@ -72,7 +72,7 @@ bool EventQuery::wants_node(const NodeView& node) const {
 
 bool EventQuery::wants_node_event(std::string_view action, const NodeView& node) const {
   if (!wants_node(node) || nodes_.has_names()) return false;
-  // Any other filter asks for something that a node does not have: a container, an image, a label.
+  // Any other filter asks for something that a host does not have: a container, an image, a label.
   for (const auto& [key, values] : filters_.items()) {
     if (key != "type" && key != "event" && key != "scope") return false;
   }

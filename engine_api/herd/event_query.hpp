@@ -31,9 +31,9 @@ class EventQuery {
   /// wrong.
   explicit EventQuery(Query query);
 
-  /// Whether events of that node are wanted.
+  /// Whether events of that host are wanted.
   bool wants_node(const NodeView& node) const;
-  /// Whether the herd's own event about that node is wanted.
+  /// Whether the herd's own event about that host is wanted.
   bool wants_node_event(std::string_view action, const NodeView& node) const;
   /// Whether the herd's own event about a container, that others have its name, is wanted.
   bool wants_collision_event(std::string_view action, const NodeView& node, std::string_view id,
@@ -44,7 +44,7 @@ class EventQuery {
   /// The client's filters, as text.
   std::string filters() const { return query_value(query_, "filters").value_or(""); }
 
-  /// The query for a node's daemon; `since_nano` replaces the client's `since`.
+  /// The query for a host's daemon; `since_nano` replaces the client's `since`.
   Query for_daemon(const NodeView& node, std::optional<std::int64_t> since_nano) const;
 
  private:

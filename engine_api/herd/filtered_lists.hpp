@@ -9,7 +9,7 @@
 
 namespace dockherd::engine_api {
 
-/// Which nodes to ask for a list, and the query for their daemons. The filter `node` is applied
+/// Which hosts to ask for a list, and the query for their daemons. The filter `node` is applied
 /// here, because daemons do not know it. Invalid filters go to the daemons unchanged, which refuse
 /// them.
 struct ListOrder {

@@ -123,9 +123,9 @@ asio::awaitable<std::vector<HostAnswer>> call_all(ApiContext& context, NodeCall 
   return call_nodes(context, context.herd.nodes(), std::move(call), deadline);
 }
 
-std::vector<HerdNode> pool_of(const ApiContext& context) {
+std::vector<HerdNode> schedulable_hosts(const ApiContext& context) {
   std::vector<HerdNode> nodes = context.herd.nodes();
-  std::erase_if(nodes, [](const HerdNode& node) { return !node.in_pool || !node.daemon_up; });
+  std::erase_if(nodes, [](const HerdNode& node) { return !node.schedulable || !node.daemon_up; });
   return nodes;
 }
 

@@ -1,4 +1,4 @@
-// Calls to the daemons of one or all nodes, each through that node's agent.
+// Calls to the daemons of one or all hosts, each through that host's agent.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -37,11 +37,11 @@ class NodeCaller {
                                                             TimePoint deadline) = 0;
 };
 
-/// The address at which this agent reaches a node's daemon, and the header that a request there
+/// The address at which this agent reaches a host's daemon, and the header that a request there
 /// needs.
 std::string upstream_of(const ApiContext& context, const HerdNode& node);
 void add_node_header(const HerdNode& node, http::HeaderList& headers);
-/// The same, with headers that name the `caller`: that node checks their rights.
+/// The same, with headers that name the `caller`: that host checks their rights.
 void add_node_header(const HerdNode& node, const trust::Principal& caller,
                      http::HeaderList& headers);
 
@@ -50,37 +50,37 @@ void add_node_header(const HerdNode& node, const trust::Principal& caller,
 http::RequestHead passed_head(const http_api::Exchange& exchange, std::string target,
                               bool may_upgrade = false);
 
-/// Passes the request on to one node's daemon, with body and answer unchanged. A failure before the
-/// answer has begun is answered with an error that names the host.
+/// Passes the request on to one agent's daemon, with body and answer unchanged. A failure before
+/// the answer has begun is answered with an error that names the host.
 asio::awaitable<void> relay_to(ApiContext& context, http_api::Exchange& exchange, HerdNode node,
                                std::string target);
 
-/// One node's answer. An HTTP status that says an error is an answer, too.
+/// One host's answer. An HTTP status that says an error is an answer, too.
 asio::awaitable<Result<http::WholeResponse>> call_node(ApiContext& context, HerdNode node,
                                                        NodeCall call, TimePoint deadline);
 
-/// The answers of several nodes, in the order of `nodes`. A call that fails also gives an answer:
+/// The answers of several agents, in the order of `nodes`. A call that fails also gives an answer:
 /// the status that clients get for such a failure, and a {"message"} that names the host.
 asio::awaitable<std::vector<HostAnswer>> call_nodes(ApiContext& context,
                                                     std::vector<HerdNode> nodes, NodeCall call,
                                                     TimePoint deadline);
 
-/// The same for one node.
+/// The same for one host.
 asio::awaitable<HostAnswer> call_host(ApiContext& context, HerdNode node, NodeCall call,
                                       TimePoint deadline);
 
-/// The same for every node of the herd, sorted by hostname.
+/// The same for every agent of the herd, sorted by hostname.
 asio::awaitable<std::vector<HostAnswer>> call_all(ApiContext& context, NodeCall call,
                                                   TimePoint deadline);
 
-/// The nodes on which new things may be made, sorted by hostname.
-std::vector<HerdNode> pool_of(const ApiContext& context);
+/// The agents on which new things may be created, sorted by hostname.
+std::vector<HerdNode> schedulable_hosts(const ApiContext& context);
 
 std::vector<std::string> names_of(const std::vector<HerdNode>& nodes);
 
 /// The error when there are none.
-inline constexpr std::string_view no_host_in_pool =
-    "no host of the herd takes new things: none is in the pool and has a daemon that is up";
+inline constexpr std::string_view no_schedulable_host =
+    "no host of the herd takes new things: none is schedulable and has a daemon that is up";
 
 /// The hosts that a merged answer must name as missing: those left out and those lost.
 std::vector<std::string> missing_hosts(const ApiContext& context,

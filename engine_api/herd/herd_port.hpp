@@ -30,14 +30,14 @@ struct EngineFacts {
   bool operator==(const EngineFacts&) const = default;
 };
 
-/// One node of the herd, as known here.
+/// One host of the herd, as known here.
 struct HerdNode {
   NodeView view;          ///< Its id, hostname, address, CPUs, memory and labels.
   std::string called_at;  ///< "10.0.0.1:40001": where its agent answers other agents.
   EngineFacts facts;
   std::size_t containers = 0;  ///< Running or not.
   bool self = false;
-  bool in_pool = true;
+  bool schedulable = true;
   bool daemon_up = false;
   std::string daemon_error;  ///< Why it is not up.
   std::string api_version;   ///< Between its agent and its daemon; empty: not known yet.
@@ -87,7 +87,7 @@ struct FoundContainer {
   std::string reference;  ///< As its own daemon understands it: without "node/".
 };
 
-/// This node's containers as a list.
+/// This host's containers as a list.
 struct OwnList {
   std::string tag;  ///< Changes with the text.
   std::shared_ptr<const std::string> text;
@@ -100,13 +100,13 @@ struct CreateOrder {
   std::string platform;     ///< From the query; empty: none.
   std::string api_version;  ///< From the path: the version of the body; empty: none.
   http::HeaderList headers;
-  trust::Principal caller;  ///< For whom; the host's node checks their rights.
-  /// Ids of the nodes that may have it.
+  trust::Principal caller;  ///< For whom; the host's agent checks their rights.
+  /// Ids of the agents that may have it.
   std::vector<std::string> eligible;
   /// Those of them that are asked first, if any.
   std::vector<std::string> preferred;
   std::string preference;  ///< Why these come first; may be empty.
-  /// Why each of the others may not, for the error when none can: "h1: out of the pool".
+  /// Why each of the others may not, for the error when none can: "h1: cordoned".
   std::vector<std::string> reasons;
   std::shared_ptr<void> use;  ///< From begin_once(); null: there is no idempotency key.
 };
@@ -137,7 +137,7 @@ class HerdPort {
   virtual ~HerdPort() = default;
 
   virtual std::string version() const = 0;  ///< This program's.
-  /// All nodes that are present, sorted by hostname, including this one.
+  /// All agents that are present, sorted by hostname, including this one.
   virtual std::vector<HerdNode> nodes() const = 0;
   virtual HerdNode self() const = 0;
   /// The newest API version that a daemon of the herd speaks, but none newer than this program
@@ -156,30 +156,30 @@ class HerdPort {
   using CollisionListener = std::function<void(const NameCollision& collision, bool begins)>;
   virtual void on_name_collision(CollisionListener listener) = 0;
 
-  /// Sets the only listener. It is called for each node that comes or goes, with "join", "leave" or
+  /// Sets the only listener. It is called for each host that comes or goes, with "join", "leave" or
   /// "lost".
   using NodeListener = std::function<void(std::string_view action, const NodeView& node)>;
   virtual void on_node_change(NodeListener listener) = 0;
 
   /// Finds a container by full id, name, unique prefix of an id, or "node/" and one of these. Waits
-  /// for the daemon's first answer when this node has just started. Fails with not_found or
+  /// for the daemon's first answer when this host has just started. Fails with not_found or
   /// ambiguous, in Docker's words.
   virtual asio::awaitable<Result<FoundContainer>> find(std::string reference) = 0;
 
-  /// This node's containers as the herd shows them, up to date: all, or only the running ones.
+  /// This host's containers as the herd shows them, up to date: all, or only the running ones.
   virtual asio::awaitable<Result<OwnList>> own_list(bool all, TimePoint deadline) = 0;
 
-  /// When a container of this node was created, in nanoseconds since 1970; 0: only the second is
+  /// When a container of this host was created, in nanoseconds since 1970; 0: only the second is
   /// known.
   virtual std::int64_t created_nano(const std::string& id) const = 0;
 
-  /// The CPUs and memory that this node has promised to containers.
-  virtual Resources promised() const = 0;
+  /// The CPUs and memory that this host has reserved for containers.
+  virtual Resources reserved() const = 0;
 
-  /// To be called when a call has changed a container of this node's daemon.
+  /// To be called when a call has changed a container of this host's daemon.
   virtual void changed(const std::string& id, ContainerChange change) = 0;
-  /// To be called when a call has renamed or removed a container of any node: then this node knows
-  /// it before the notice of the container's own node arrives.
+  /// To be called when a call has renamed or removed a container of any host: then this host knows
+  /// it before the notice of the container's own host arrives.
   virtual void renamed(const FoundContainer& container, const std::string& name) = 0;
   virtual void removed(const FoundContainer& container) = 0;
 
@@ -196,7 +196,7 @@ class HerdPort {
   virtual asio::awaitable<void> wait_for_ports(std::string container) = 0;
 
   /// The host of the last removed container of that name; empty: there was none. Nothing when this
-  /// node has started recently and may not know.
+  /// agent has started recently and may not know.
   virtual std::optional<std::string> former_host(const std::string& name) const = 0;
 
   /// Reserves a container name in the whole herd for as long as the ticket lives. Fails with
@@ -209,15 +209,15 @@ class HerdPort {
   };
   using Tickets = std::vector<std::shared_ptr<NameTicket>>;
   virtual asio::awaitable<Result<std::shared_ptr<NameTicket>>> claim_name(std::string name) = 0;
-  /// The same for the address of a container of this node that joins a network that leads to other
-  /// hosts. `endpoint`, Docker's settings, gets one when the daemon cannot choose it, and outlives
-  /// the call. Fails with docker_refused (403).
+  /// The same for the address of a container of this agent that joins a herd-wide network.
+  /// `endpoint`, Docker's settings, gets one when the daemon cannot choose it, and outlives the
+  /// call. Fails with docker_refused (403).
   virtual asio::awaitable<Result<std::shared_ptr<NameTicket>>> claim_address(
       std::string network, json& endpoint, std::string container) = 0;
-  /// The same for all addresses of a container of this node, before it is started.
+  /// The same for all addresses of a container of this host, before it is started.
   virtual asio::awaitable<Result<Tickets>> claim_addresses_of(std::string container) = 0;
 
-  /// Begins a create that a client may repeat without making a second container. `request` is the
+  /// Begins a create that a client may repeat without creating a second container. `request` is the
   /// text by which a repeat is recognized. Fails with docker_refused: 409 while another request
   /// with the key is under way, 422 when the key was used for something else, 503 when it cannot be
   /// known whether the container exists.

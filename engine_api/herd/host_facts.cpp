@@ -12,7 +12,7 @@ placement::HostFacts facts_of(const HerdNode& node) {
   facts.architecture = node.facts.architecture;
   facts.kernel_version = node.facts.kernel_version;
   facts.storage_driver = node.facts.storage_driver;
-  facts.in_pool = node.in_pool;
+  facts.schedulable = node.schedulable;
   facts.daemon_up = node.daemon_up;
   return facts;
 }

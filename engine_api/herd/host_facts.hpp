@@ -9,7 +9,7 @@ namespace dockherd::engine_api {
 /// Without its containers, images and volumes.
 placement::HostFacts facts_of(const HerdNode& node);
 
-/// The nodes that the constraints and whitelists allow; an error says why there is none.
+/// The hosts that the constraints and whitelists allow; an error says why there is none.
 Result<std::vector<HerdNode>> hosts_allowed(const placement::CreateRules& rules,
                                             const std::vector<HerdNode>& nodes);
 

@@ -23,21 +23,21 @@ std::optional<std::string> refused_type(const ApiRequest& request) {
 /// Makes the caller the owner of what the body creates. False when the request was refused and
 /// answered.
 asio::awaitable<bool> take_ownership(ApiContext& context, ApiRequest& request, JsonBody& body,
-                                     Result<void> (*judge)(const json& body)) {
+                                     Result<void> (*check)(const json& body)) {
   const trust::Principal& caller = request.exchange.caller().principal;
   if (caller.name.empty()) co_return true;
   // Any daemon refuses a body that is no object.
   if (!body.value.is_object() && !request.restricted) co_return true;
-  Result<void> judged;
-  if (request.restricted) judged = judge(body.value);
-  if (judged && request.restricted && context.users != nullptr)
-    judged = trust::may_take_name(*context.users, caller.name, find_text(body.value, "Name"));
-  if (judged) judged = trust::claim_for(caller, body.value);
-  if (judged) {
+  Result<void> checked;
+  if (request.restricted) checked = check(body.value);
+  if (checked && request.restricted && context.users != nullptr)
+    checked = trust::may_take_name(*context.users, caller.name, find_text(body.value, "Name"));
+  if (checked) checked = trust::claim_for(caller, body.value);
+  if (checked) {
     body.text = dump_json(body.value);
     co_return true;
   }
-  co_await answer_error(context, request.exchange, judged.error());
+  co_await answer_error(context, request.exchange, checked.error());
   co_return false;
 }
 
@@ -57,8 +57,8 @@ asio::awaitable<std::optional<JsonBody>> read_json_body(ApiContext& context, Api
   body.text = std::move(*text);
   auto value = request.restricted ? parse_json_strictly(body.text) : parse_json(body.text);
   if (request.restricted) {
-    // A daemon may understand the caller's text differently than this program, which has judged it.
-    // So the daemon never gets that text.
+    // A daemon may understand the caller's text differently than this program, which has checked
+    // it. So the daemon never gets that text.
     if (!value) {
       co_await answer_error(context, request.exchange, 400, value.error().message);
       co_return std::nullopt;
@@ -70,10 +70,10 @@ asio::awaitable<std::optional<JsonBody>> read_json_body(ApiContext& context, Api
 }
 
 asio::awaitable<std::optional<NewThing>> read_new_thing(ApiContext& context, ApiRequest& request,
-                                                        Result<void> (*judge)(const json& body)) {
+                                                        Result<void> (*check)(const json& body)) {
   auto body = co_await read_json_body(context, request);
   if (!body) co_return std::nullopt;
-  const bool may = co_await take_ownership(context, request, *body, judge);
+  const bool may = co_await take_ownership(context, request, *body, check);
   if (!may) co_return std::nullopt;
   NewThing thing;
   thing.body = std::move(*body);

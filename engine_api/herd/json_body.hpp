@@ -13,7 +13,7 @@ namespace dockherd::engine_api {
 
 /// A JSON body: its text, and the parsed value.
 struct JsonBody {
-  std::string text;  ///< As received; from a restricted caller: written anew from `value`.
+  std::string text;  ///< As received; from a restricted caller: written again from `value`.
   json value;        ///< Null when the text is no JSON: the daemon then says what is wrong.
 };
 
@@ -27,9 +27,9 @@ struct NewThing {
   std::optional<HostScope> only;  ///< The one host that is to have it, when it was named HOST/NAME.
 };
 
-/// `judge` says whether a caller who is no admin may create it. Nothing when the request was
+/// `check` says whether a caller who is no admin may create it. Nothing when the request was
 /// refused and answered.
 asio::awaitable<std::optional<NewThing>> read_new_thing(ApiContext& context, ApiRequest& request,
-                                                        Result<void> (*judge)(const json& body));
+                                                        Result<void> (*check)(const json& body));
 
 }  // namespace dockherd::engine_api

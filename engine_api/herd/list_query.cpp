@@ -96,7 +96,7 @@ Query ListQuery::for_node(const NodeView& node) const {
   add_known(own, "since", since_bounds, node.id);
   Query query;
   // As with dockerd, a limit also counts stopped containers. Daemons do not get the limit when this
-  // node has to apply time bounds afterwards: they would cut off containers that belong in the
+  // host has to apply time bounds afterwards: they would cut off containers that belong in the
   // list.
   const bool bounded = !before_bounds.empty() || !since_bounds.empty();
   if (all || limit) query.emplace_back("all", "1");

@@ -34,13 +34,13 @@ struct ListQuery {
   std::vector<TimeBound> before_bounds;  ///< The same containers, looked up.
   std::vector<TimeBound> since_bounds;
 
-  /// Every node can answer from the list that it keeps, without its daemon.
+  /// Every host can answer from the list that it keeps, without its daemon.
   bool is_plain() const {
     return filters.empty() && !nodes.has_names() && !size && before.empty() && since.empty();
   }
-  /// The query for one node's daemon.
+  /// The query for one host's daemon.
   Query for_node(const NodeView& node) const;
-  /// Whether a container of `node` is within the bounds that the node's daemon does not know.
+  /// Whether a container of `node` is within the bounds that the host's daemon does not know.
   bool within_bounds(const std::string& node, std::int64_t created) const;
 };
 

@@ -7,7 +7,7 @@
 
 namespace dockherd::engine_api {
 
-/// 64 hexadecimal digits made of the network's name, the same on every node. Each host's daemon
+/// 64 hexadecimal digits made of the network's name, the same on every agent. Each host's daemon
 /// gives its own network of that name another id. But clients compare the id in a container with
 /// that of the network, so the herd must show the same one everywhere.
 std::string herd_network_id(std::string_view name);

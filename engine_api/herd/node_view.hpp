@@ -12,8 +12,8 @@ namespace dockherd::engine_api {
 inline constexpr std::string_view node_label = "dockherd.node";
 
 struct NodeView {
-  std::string id;       ///< Our own id of the node, never the engine's: cloned hosts share that.
-  std::string name;     ///< The hostname that the node announces.
+  std::string id;       ///< Our own id of the agent, never the engine's: cloned hosts share that.
+  std::string name;     ///< The hostname that the agent announces.
   std::string ip;       ///< Where ports published on 0.0.0.0 are reached; empty: unknown.
   std::string address;  ///< "10.0.0.1:8080": its agent.
   std::int64_t cpus = 0;
@@ -31,7 +31,7 @@ std::string labels_text(const std::map<std::string, std::string>& labels);
 /// Labels.
 std::string node_object(const NodeView& node);
 
-/// A name in another node's list without its host: "/h1/web" and "/web" are "web".
+/// A name in another agent's list without its host: "/h1/web" and "/web" are "web".
 inline std::string_view own_name_in(std::string_view listed) {
   return listed.substr(listed.rfind('/') + 1);
 }

@@ -1,4 +1,4 @@
-// Asks this node's daemon, or all daemons of the herd, who owns a thing.
+// Asks this host's daemon, or all daemons of the herd, who owns a thing.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -10,12 +10,12 @@
 
 namespace dockherd::engine_api {
 
-/// The owner of this node's container with that id; empty: nobody. Fails when there is no such
+/// The owner of this host's container with that id; empty: nobody. Fails when there is no such
 /// container, or the daemon does not answer.
 asio::awaitable<Result<std::string>> container_owner(ApiContext& context, std::string id);
-/// The id of the container in which an exec of this node's daemon runs. Fails when there is none.
+/// The id of the container in which an exec of this host's daemon runs. Fails when there is none.
 asio::awaitable<Result<std::string>> container_of_exec(ApiContext& context, std::string exec);
-/// The owner of the network or volume at that path of this node's daemon; empty: nobody, or it is
+/// The owner of the network or volume at that path of this host's daemon; empty: nobody, or it is
 /// not here.
 asio::awaitable<std::string> thing_owner(ApiContext& context, std::string path);
 

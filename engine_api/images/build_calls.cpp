@@ -36,9 +36,9 @@ std::string loaded_line(const std::string& hostname) {
 }  // namespace
 
 asio::awaitable<void> BuildCalls::serve(ApiRequest& request) {
-  std::vector<HerdNode> pool = pool_of(context_);
+  std::vector<HerdNode> pool = schedulable_hosts(context_);
   if (pool.empty()) {
-    co_await answer_error(context_, request.exchange, 503, std::string(no_host_in_pool));
+    co_await answer_error(context_, request.exchange, 503, std::string(no_schedulable_host));
     co_return;
   }
   const std::vector<std::string> constraints = take_constraints(request.query);

@@ -1,4 +1,4 @@
-// Builds and imports: one host makes the image, then all hosts in the pool get it.
+// Builds and imports: one host makes the image, then all schedulable hosts get it.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>

@@ -21,7 +21,7 @@ class BuildProgress {
 
   /// The build has told of an error.
   bool failed() const { return failed_; }
-  /// The id of the image that was made, or its beginning; empty when the build named none.
+  /// The id of the image that was created, or its beginning; empty when the build named none.
   const std::string& image_id() const { return image_id_; }
 
  private:

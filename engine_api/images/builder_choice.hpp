@@ -14,14 +14,14 @@ namespace dockherd::engine_api {
 /// default one.
 inline constexpr const char* builder_label = "dockherd.builder";
 
-/// Chooses among the pool's hosts whose daemons have BuildKit: first those with the label, then
-/// those with the newest Docker, then by name. All nodes choose the same host without asking each
-/// other, so all builds share one cache. `constraints` are rules like "node==h2", as for
+/// Chooses among the schedulable hosts whose daemons have BuildKit: first those with the label,
+/// then those with the newest Docker, then by name. All agents choose the same host without asking
+/// each other, so all builds share one cache. `constraints` are rules like "node==h2", as for
 /// containers. Fails with docker_refused and a message for the client when no host fits.
 Result<HerdNode> choose_builder(const std::vector<HerdNode>& nodes,
                                 const std::vector<std::string>& constraints);
 
-/// The nodes that meet the constraints, in the given order; an error when none does.
+/// The hosts that meet the constraints, in the given order; an error when none does.
 Result<std::vector<HerdNode>> hosts_meeting(const std::vector<HerdNode>& nodes,
                                             const std::vector<std::string>& constraints);
 

@@ -10,9 +10,9 @@
 namespace dockherd::engine_api {
 
 Result<HerdNode> BuildKitCalls::builder_for(const ApiRequest& request) const {
-  const std::vector<HerdNode> pool = pool_of(context_);
+  const std::vector<HerdNode> pool = schedulable_hosts(context_);
   const auto constraints = constraints_in(request.exchange.header(constraint_header));
-  if (pool.empty()) return Error(errc::declined, std::string(no_host_in_pool));
+  if (pool.empty()) return Error(errc::declined, std::string(no_schedulable_host));
   if (constraints.empty() && streams_ > 0) {
     const auto same = std::find_if(pool.begin(), pool.end(), [this](const HerdNode& node) {
       return node.view.id == builder_;

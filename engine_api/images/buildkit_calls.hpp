@@ -22,7 +22,7 @@ class BuildKitCalls {
   explicit BuildKitCalls(ApiContext& context) : context_(context), images_(context) {}
 
   asio::awaitable<void> serve(ApiRequest& request);
-  /// Serves a request that another node has passed to this one, which it has chosen as builder.
+  /// Serves a request that another host has passed to this one, which it has chosen as builder.
   asio::awaitable<void> serve_here(ApiRequest& request);
 
   /// The host that builds for this client.
@@ -34,7 +34,7 @@ class BuildKitCalls {
   ApiContext& context_;
   BuiltImages images_;
   /// All connections of a build must reach the same daemon, even if a better one joins meanwhile.
-  std::string builder_;      // Id of the node that builds.
+  std::string builder_;      // Id of the host that builds.
   std::size_t streams_ = 0;  // Connections open to it.
 };
 

@@ -145,7 +145,7 @@ asio::awaitable<BuiltImages::NamesById> BuiltImages::made_since(SeenImages& seen
 
 asio::awaitable<void> BuiltImages::bring(std::string id, std::vector<std::string> names,
                                          std::shared_ptr<SharedEnd> end) {
-  std::vector<HerdNode> others = pool_of(context_);
+  std::vector<HerdNode> others = schedulable_hosts(context_);
   std::erase_if(others, [](const HerdNode& node) { return node.self; });
   const Ending ending(*this, id + " " + join(names, " "), end);
   others = co_await hosts_for_built(context_, context_.herd.self(), id, std::move(others));

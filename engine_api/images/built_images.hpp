@@ -1,4 +1,4 @@
-// Copies images that BuildKit has made on this node's daemon to the other hosts of the pool.
+// Copies images that BuildKit has made on this agent's daemon to the other schedulable hosts.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>

@@ -60,7 +60,7 @@ asio::awaitable<void> HostStreams::open(std::shared_ptr<HostStreams> streams,
     streams->note_failure(host, sent.error());
     host.ended = true;
   };
-  co_await for_each_index(streams->context_.tasks, "call to the pool", streams->hosts_.size(),
+  co_await for_each_index(streams->context_.tasks, "call to all hosts", streams->hosts_.size(),
                           limits::hosts_at_once, std::move(each));
 }
 

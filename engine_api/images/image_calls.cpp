@@ -50,14 +50,14 @@ bool is_used(const HostAnswer& containers, const std::vector<std::string>& image
   });
 }
 
-/// This node if it is among them, as its answer need not come from another host.
+/// This agent if it is among them, as its answer need not come from another host.
 const HerdNode& nearest(const std::vector<HerdNode>& nodes) {
   const auto self =
       std::find_if(nodes.begin(), nodes.end(), [](const HerdNode& node) { return node.self; });
   return self == nodes.end() ? nodes.front() : *self;
 }
 
-/// The nodes that are in both lists.
+/// The hosts that are in both lists.
 std::vector<HerdNode> common(std::vector<HerdNode> nodes, const std::vector<HerdNode>& others) {
   std::erase_if(nodes, [&others](const HerdNode& node) {
     return std::none_of(others.begin(), others.end(),
@@ -175,7 +175,7 @@ asio::awaitable<void> ImageCalls::ask_lacking(ApiRequest& request, const Holders
   co_await relay_to(context_, request.exchange, std::move(node), std::move(target));
 }
 
-/// All nodes show the same host's inspection, because hosts with different image stores have
+/// All agents show the same host's inspection, because hosts with different image stores have
 /// different ids for one image.
 asio::awaitable<void> ImageCalls::inspect(ApiRequest& request) {
   const std::vector<HerdNode> nodes = in_order_of_trust(context_.herd.nodes());

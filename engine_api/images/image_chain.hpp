@@ -27,7 +27,7 @@ std::optional<HostFailure> load_failure(const HostAnswer& answer);
 /// Lifecycle: open(), write the archive to connection(), then answers(). One thread only.
 class ImageChain {
  public:
-  /// Several `hosts` must all pass images on, and this node must not be among them.
+  /// Several `hosts` must all pass images on, and this agent must not be among them.
   ImageChain(ApiContext& context, std::vector<HerdNode> hosts);
 
   /// Connects to the first host that can be reached. `framing` are the headers that say how the
@@ -54,11 +54,11 @@ class ImageChain {
 /// The headers of a request that say how its body ends.
 http::HeaderList framing_of(const http_api::Exchange& exchange);
 
-/// The nodes whose ids the query has under `key`, in that order: each once, and not this one.
+/// The hosts whose ids the query has under `key`, in that order: each once, and not this one.
 std::vector<HerdNode> other_nodes(const ApiContext& context, const Query& query,
                                   std::string_view key);
 
-/// POST /images/chain?next=ID&next=ID, by another agent: this node is one link.
+/// POST /images/chain?next=ID&next=ID, by another agent: this host is one link.
 asio::awaitable<void> serve_link(ApiContext& context, ApiRequest& request);
 
 }  // namespace dockherd::engine_api

@@ -264,7 +264,7 @@ asio::awaitable<void> ImageCopy::send_directly() {
   }
 }
 
-/// Daemons refuse to save an image without layers, so its archive is made here. False: it is not
+/// Daemons refuse to save an image without layers, so its archive is created here. False: it is not
 /// such an image.
 asio::awaitable<bool> ImageCopy::send_layerless() {
   const HostAnswer found = co_await inspect_at_source();

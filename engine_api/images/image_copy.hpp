@@ -68,7 +68,7 @@ asio::awaitable<std::vector<HerdNode>> hosts_for_built(ApiContext& context, Herd
 std::string copy_report(const std::vector<std::string>& loaded,
                         const std::vector<HostFailure>& failures);
 
-/// POST /images/send, by another agent: this node is the source of its copy.
+/// POST /images/send, by another agent: this host is the source of its copy.
 asio::awaitable<void> serve_send(ApiContext& context, ApiRequest& request);
 
 }  // namespace dockherd::engine_api

@@ -115,7 +115,7 @@ asio::awaitable<void> ImageIds::look() {
   if (trusted.empty()) {
     compared_.clear();
   } else {
-    // Ask the others only after a change here or a pause, as many nodes may ask the same hosts.
+    // Ask the others only after a change here or a pause, as many agents may ask the same hosts.
     NodeCall list("GET", "/images/json");
     HostAnswer own = co_await call_host(context_, self, list, context_.task_deadline());
     std::string compared = join(names_of(trusted)) + own.body;

@@ -13,7 +13,7 @@
 
 namespace dockherd::engine_api {
 
-/// Sorts the nodes: those with the newest Docker first, then by name. Where hosts may give
+/// Sorts the agents: those with the newest Docker first, then by name. Where hosts may give
 /// different answers about the same thing, all agents use that of the first in this order. Pure.
 std::vector<HerdNode> in_order_of_trust(std::vector<HerdNode> nodes);
 
@@ -24,7 +24,7 @@ bool is_store_of_containerd(const std::string& driver);
 /// image store makes ids in another way. Pure.
 bool have_different_ids(const std::string& driver, const std::string& other);
 
-/// The first few of the nodes before this one in in_order_of_trust(); none when all of them have
+/// The first few of the hosts before this one in in_order_of_trust(); none when all of them have
 /// the same kind of image store as this one. Pure.
 std::vector<HerdNode> more_trusted(std::vector<HerdNode> nodes);
 
@@ -40,8 +40,8 @@ struct ImageList {
 std::map<std::string, std::string> shown_ids(std::string_view own_list,
                                              const std::vector<ImageList>& trusted);
 
-/// Purpose: in what this node's daemon says of its containers, replaces each image id by the one
-/// that every node shows: that of the first host in order of trust that has the image. Ids differ
+/// Purpose: in what this agent's daemon says of its containers, replaces each image id by the one
+/// that every agent shows: that of the first host in order of trust that has the image. Ids differ
 /// because Docker's old image store makes them from an image's configuration and containerd's from
 /// its manifest, and upgraded hosts keep the old store.
 /// Lifecycle: start() once; ends with the tasks of the context. Sends no requests as long as all

@@ -113,7 +113,7 @@ asio::awaitable<void> Spread::copy_pulled(HerdNode source, std::vector<HerdNode>
   if (client_there_) co_await ImageCopy::run(copy_);
 }
 
-/// The archive goes to this node's daemon, whose progress the client sees, and into a chain.
+/// The archive goes to this host's daemon, whose progress the client sees, and into a chain.
 asio::awaitable<void> Spread::load(std::vector<HerdNode> pool) {
   const bool is_plain = !query_value(request_.query, "platform");
   std::vector<HerdNode> direct, chained;
@@ -201,9 +201,10 @@ asio::awaitable<void> Spread::finish() {
 }  // namespace
 
 asio::awaitable<void> spread_image(ApiContext& context, ApiRequest& request) {
-  std::vector<HerdNode> pool = pool_of(context);
+  std::vector<HerdNode> pool = schedulable_hosts(context);
   if (pool.empty()) {
-    co_return co_await answer_error(context, request.exchange, 503, std::string(no_host_in_pool));
+    co_return co_await answer_error(context, request.exchange, 503,
+                                    std::string(no_schedulable_host));
   }
   if (pool.size() == 1) {
     co_return co_await relay_to(context, request.exchange, pool.front(), request.passed_target());

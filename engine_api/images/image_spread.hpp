@@ -1,4 +1,4 @@
-// Pulls and loads images onto every host in the pool.
+// Pulls and loads images onto every schedulable host.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>

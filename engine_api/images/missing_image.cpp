@@ -27,7 +27,7 @@ bool is_by_digest(const std::string& image) {
 struct MissingImage {
   std::vector<std::shared_ptr<ImageCopy>>
       copies;                         ///< One for each architecture that has the image.
-  std::vector<HostFailure> left_out;  ///< Hosts in the pool that no copy is for.
+  std::vector<HostFailure> left_out;  ///< Schedulable hosts that no copy is for.
   bool is_unsure = false;             ///< A host has not said whether it has the image.
 };
 
@@ -59,7 +59,7 @@ asio::awaitable<MissingImage> find_missing(ApiContext& context, std::string imag
     sources.try_emplace(nodes[i].facts.architecture, i);
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     missing.is_unsure |= answers[i].status >= 500;
-    if (answers[i].status == 200 || !nodes[i].in_pool) continue;
+    if (answers[i].status == 200 || !nodes[i].schedulable) continue;
     if (answers[i].status == 404) {
       lacking[nodes[i].facts.architecture].push_back(nodes[i]);
     } else {
@@ -99,7 +99,7 @@ asio::awaitable<std::optional<ImageAtHost>> meant_elsewhere(ApiContext& context,
     return !each.daemon_up || each.facts.architecture != self.facts.architecture;
   });
   std::ranges::stable_sort(
-      hosts, {}, [](const HerdNode& each) { return std::pair(!each.self, !each.in_pool); });
+      hosts, {}, [](const HerdNode& each) { return std::pair(!each.self, !each.schedulable); });
   hosts.resize(std::min(hosts.size(), hosts_asked_for_a_tag));
   if (hosts.size() < 2 || !hosts.front().self) co_return std::nullopt;
   const NodeCall inspect("GET", "/images/" + docker_client::url_encode(image) + "/json");

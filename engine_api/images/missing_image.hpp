@@ -1,4 +1,4 @@
-// Brings an image that some host has to the hosts in the pool that lack it.
+// Brings an image that some host has to the schedulable hosts that lack it.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -19,7 +19,7 @@ struct SoughtImage {
   std::shared_ptr<void> turn;
 };
 
-/// For creates that lack an image. Many may ask at once, on any nodes: one of them copies or pulls.
+/// For creates that lack an image. Many may ask at once, on any hosts: one of them copies or pulls.
 asio::awaitable<SoughtImage> seek_image(ApiContext& context, std::string image);
 
 /// Gives this host the image that the tag means in the herd, if it has another one under that name.

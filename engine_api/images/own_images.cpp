@@ -97,7 +97,7 @@ bool is_own_image(std::string_view name, const std::string& user) {
   return prefix == user && !rest.empty() && rest.find_first_of("/@%") == rest.npos;
 }
 
-asio::awaitable<Result<void>> judge_own_image(ApiContext& context, std::string user,
+asio::awaitable<Result<void>> check_own_image(ApiContext& context, std::string user,
                                               std::string name, std::int64_t bytes) {
   const trust::User* rules = context.users == nullptr ? nullptr : context.users->find(user);
   if (rules == nullptr || !rules->quota.image_bytes)
@@ -138,13 +138,13 @@ asio::awaitable<Result<void>> admit_image_change(ApiContext& context, ApiRequest
     co_return Result<void>();
   const std::string name =
       query_value(request.query, call == Call::build ? "t" : "repo").value_or("");
-  if (auto done = co_await judge_own_image(context, user, name, 0); !done) co_return done.error();
-  // The daemon is to read the fields that were judged.
+  if (auto done = co_await check_own_image(context, user, name, 0); !done) co_return done.error();
+  // The daemon is to read the fields that were checked.
   request.reworded = true;
   if (call == Call::commit) {
     auto bytes = co_await own_containers_size(context, request);
     if (!bytes) co_return bytes.error();
-    co_return co_await judge_own_image(context, user, name, *bytes);
+    co_return co_await check_own_image(context, user, name, *bytes);
   }
   if (call != Call::build) co_return Result<void>();
   const trust::User* rules = context.users->find(user);

@@ -16,10 +16,10 @@ inline constexpr const char* image_maker_label = "dockherd.made-by";
 bool is_own_image(std::string_view name, const std::string& user);
 
 /// Whether an operator may make one more image of that name, with that many bytes. Fails with 403.
-asio::awaitable<Result<void>> judge_own_image(ApiContext& context, std::string user,
+asio::awaitable<Result<void>> check_own_image(ApiContext& context, std::string user,
                                               std::string name, std::int64_t bytes);
 
-/// Judges an operator's build, commit, tag or removal, and limits a build. Other calls pass.
+/// Checks an operator's build, commit, tag or removal, and limits a build. Other calls pass.
 asio::awaitable<Result<void>> admit_image_change(ApiContext& context, ApiRequest& request);
 
 }  // namespace dockherd::engine_api

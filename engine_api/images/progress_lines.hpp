@@ -43,7 +43,7 @@ class ProgressRelabel {
   /// hosts may still be at work. The caller puts it at the end.
   const std::optional<ProgressFailure>& failure() const { return failure_; }
 
-  /// Lines that name what was made ("Loaded image: x", "sha256:…"), as they came. feed() leaves
+  /// Lines that name what was created ("Loaded image: x", "sha256:…"), as they came. feed() leaves
   /// them out: SDKs look for them at the beginning of a line, so the caller writes them once for
   /// all hosts, without a host's name. Beyond `most_results` they are returned like other lines.
   const std::vector<std::string>& results() const { return results_; }

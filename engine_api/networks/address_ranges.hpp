@@ -1,4 +1,4 @@
-// Chooses the addresses of networks over several hosts: a subnet for each network, and in it a
+// Chooses the addresses of herd-wide networks: a subnet for each network, and in it a
 // range for each host, from which its daemon gives addresses by itself. Pure.
 #pragma once
 
@@ -18,7 +18,8 @@ std::optional<Subnet> parse_subnet(std::string_view text);
 bool overlap(const Subnet& one, const Subnet& other);
 
 /// A private subnet for the network of that name that overlaps none of `taken`. Different names
-/// mostly get different ones, also when two networks are made at once. Nothing when all are taken.
+/// mostly get different ones, also when two networks are created at once. Nothing when all are
+/// taken.
 std::optional<Subnet> choose_subnet(std::string_view network, const std::vector<Subnet>& taken);
 
 /// A host's range in `subnet`, for a network on that many hosts. It overlaps none of `taken`, and

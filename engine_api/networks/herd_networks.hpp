@@ -31,13 +31,13 @@ asio::awaitable<NetworkSearch> find_network(ApiContext& context, std::string ref
 asio::awaitable<void> name_filtered_networks(ApiContext& context, Query& query);
 
 /// Creates the networks that a container is to join on those of `hosts` that lack them, as another
-/// host has them: a host may have joined the herd after they were made. Networks that no host has
-/// are left for the daemon to refuse. Returns the answers of the hosts where it failed.
+/// host has them: a host may have joined the herd after they were created. Networks that no host
+/// has are left for the daemon to refuse. Returns the answers of the hosts where it failed.
 asio::awaitable<std::vector<HostAnswer>> ensure_networks(ApiContext& context,
                                                          std::vector<HerdNode> hosts,
                                                          std::vector<std::string> networks);
 
-/// The body of POST /networks/create that makes a network like the one inspected. Pure.
+/// The body of POST /networks/create that creates a network like the one inspected. Pure.
 std::string create_body_of(std::string_view inspection, bool with_addresses);
 
 }  // namespace dockherd::engine_api

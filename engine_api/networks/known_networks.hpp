@@ -18,7 +18,7 @@ namespace dockherd::engine_api {
 struct KnownNetworks {
   std::set<std::string>
       holders;  ///< Hostnames: they have a network of the name that was looked for.
-  /// Its span, with the ranges that any of them knows of. Nothing: it ends at each host.
+  /// Its span, with the ranges that any of them knows of. Nothing: it is host-local.
   std::optional<NetworkSpan> span;
   std::vector<Subnet> subnets;  ///< Of all networks, and what the hosts reach otherwise.
   std::set<std::uint32_t> vnis;

@@ -99,7 +99,7 @@ Merged merge_network_inspections(std::span<const HostAnswer> answers) {
   std::optional<ObjectText> network;
   ObjectText containers;
   json status;
-  ObjectText ranges;  // Of a network over several hosts.
+  ObjectText ranges;  // Of a herd-wide network.
   std::vector<std::string> nodes;
   auto left_out = take_good_answers(answers, NotFound::may_lack_it, [&](const HostAnswer& answer) {
     auto object = ObjectText::parsed(answer.body);

@@ -175,7 +175,7 @@ asio::awaitable<bool> NetworkCalls::has_too_many(std::string owner) {
 }
 
 asio::awaitable<void> NetworkCalls::create(ApiRequest& request) {
-  auto wanted = co_await read_new_thing(context_, request, trust::judge_network);
+  auto wanted = co_await read_new_thing(context_, request, trust::check_network);
   if (!wanted) co_return;
   json& body = wanted->body.value;
   const bool is_free = co_await may_make(request, find_text(body, "Name"));
@@ -206,11 +206,11 @@ asio::awaitable<void> NetworkCalls::create(ApiRequest& request) {
   }
   co_await wait_for_starting_agents(context_);
   MakeOrder order(std::move(call));
-  order.hosts = pool_of(context_);
+  order.hosts = schedulable_hosts(context_);
   if (wanted->only) order.hosts.assign(1, wanted->only->node);
   if (order.hosts.empty()) {
     co_await answer_error(context_, request.exchange, 503,
-                          "no host takes new networks: none is in the pool with a daemon that is "
+                          "no host takes new networks: none is schedulable with a daemon that is "
                           "up");
     co_return;
   }
@@ -294,8 +294,8 @@ asio::awaitable<void> NetworkCalls::connect(ApiRequest& request) {
   if (auto scope = host_scope(context_, network)) network = std::move(scope->name);
   if (request.restricted) {
     // Before anything else: this refuses other spellings of the members that are read below.
-    if (const auto judged = trust::judge_connection(body->value); !judged) {
-      co_await answer_error(context_, request.exchange, judged.error());
+    if (const auto checked = trust::check_connection(body->value); !checked) {
+      co_await answer_error(context_, request.exchange, checked.error());
       co_return;
     }
   }
@@ -352,7 +352,7 @@ asio::awaitable<void> NetworkCalls::connect(ApiRequest& request) {
 
 /// An operator may connect only their own containers, and only to their own networks or to those
 /// that everybody's containers are on. If so, returns nothing, and `network` becomes the name of
-/// the network that was judged.
+/// the network that was checked.
 asio::awaitable<std::optional<Error>> NetworkCalls::why_not_connect(const ApiRequest& request,
                                                                     const json& body,
                                                                     Result<FoundContainer> found,
@@ -373,10 +373,10 @@ asio::awaitable<std::optional<Error>> NetworkCalls::why_not_connect(const ApiReq
   co_return no_network;
 }
 
-/// The same check by this node's daemon, when another agent has passed on the request.
+/// The same check by this host's daemon, when another agent has passed on the request.
 asio::awaitable<bool> NetworkCalls::may_connect_here(const ApiRequest& request, const json& body,
                                                      std::string container) {
-  if (!trust::judge_connection(body)) co_return false;
+  if (!trust::check_connection(body)) co_return false;
   if (container.size() != 64) co_return false;  // Agents send the full id.
   const auto owner = co_await container_owner(context_, container);
   if (!owner || *owner != request.only_of) co_return false;
@@ -419,7 +419,7 @@ asio::awaitable<std::string> NetworkCalls::name_at(HerdNode host, std::string ne
   co_return search.name;
 }
 
-/// In a network that leads to other hosts the herd answers for the names of compose's services. A
+/// In a herd-wide network the herd answers for the names of compose's services. A
 /// daemon that knew them would answer itself, with its own host's containers only.
 asio::awaitable<void> NetworkCalls::take_service_alias(json& endpoint, std::string container) {
   json* aliases = find_member(endpoint, "Aliases");
@@ -435,7 +435,7 @@ asio::awaitable<void> NetworkCalls::take_service_alias(json& endpoint, std::stri
   aliases->erase(std::remove(aliases->begin(), aliases->end(), json(*service)), aliases->end());
 }
 
-/// Before a container of this node joins a network: what only the herd can judge.
+/// Before a container of this host joins a network: what only the herd can check.
 asio::awaitable<Result<NetworkClaim>> NetworkCalls::prepare_connection(JsonBody& body,
                                                                        std::string container,
                                                                        std::string network) {

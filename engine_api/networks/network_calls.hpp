@@ -22,7 +22,7 @@ class NetworkCalls {
   asio::awaitable<void> remove(ApiRequest& request);
   /// Connect and disconnect.
   asio::awaitable<void> connect(ApiRequest& request);
-  /// For another agent: connects a container of this node.
+  /// For another agent: connects a container of this host.
   asio::awaitable<void> connect_here(ApiRequest& request);
 
  private:

@@ -1,4 +1,4 @@
-// A network over several hosts: what it has to remember, and what each host's daemon is told of it.
+// A herd-wide network: what it has to remember, and what each host's daemon is told of it.
 // Its memory is a label of the network on every daemon. Pure.
 #pragma once
 
@@ -17,7 +17,7 @@ namespace dockherd::engine_api {
 
 /// A network's label that holds its NetworkSpan. Clients are not shown it.
 inline constexpr std::string_view span_label = "dockherd.span";
-/// A user's label: with the value "host" a network ends at each host.
+/// A user's label: with the value "host" a network is host-local.
 inline constexpr std::string_view scope_label = "dockherd.scope";
 
 inline constexpr std::string_view mtu_option = "com.docker.network.driver.mtu";
@@ -42,7 +42,7 @@ std::optional<NetworkSpan> decode_span(std::string_view text);
 /// The span in the labels of a network; nothing when it has none.
 std::optional<NetworkSpan> span_in(std::string_view labels);
 
-/// Why a network of this body has to end at each host; empty: it need not. It ends there if its
+/// Why a network of this body has to be host-local; empty: it need not. It ends there if its
 /// user says so, or if it cannot be connected: no bridge, a bridge with a name of its own, IPv6
 /// alone.
 std::string why_no_span(const json& body);
@@ -74,7 +74,7 @@ std::optional<AddressRoom> address_room_of(const NetworkSpan& span);
 json body_on_host(json body, const NetworkSpan& span, const std::string& host);
 
 /// Changes a network as its daemon describes it to what clients are shown: the addresses that were
-/// asked for, without the label. Networks that end at their host stay as they are.
+/// asked for, without the label. Networks that are host-local stay as they are.
 std::string as_asked(std::string_view network);
 
 }  // namespace dockherd::engine_api

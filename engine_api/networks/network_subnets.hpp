@@ -1,4 +1,4 @@
-// Which subnets a network may have that is made on several hosts. Pure.
+// Which subnets a network may have that is created on several hosts. Pure.
 #pragma once
 
 #include <optional>
@@ -15,7 +15,7 @@ namespace dockherd::engine_api {
 /// network.
 std::optional<std::string> why_no_subnet(const json& body, const std::vector<HerdNode>& hosts);
 
-/// Docker before 27 makes no network with IPv6 unless it is told a subnet. When some daemons of
+/// Docker before 27 creates no network with IPv6 unless it is told a subnet. When some daemons of
 /// `hosts` would choose one and older ones would refuse, the body gets a subnet made of the
 /// network's name. Returns whether it did.
 bool give_ipv6_subnet(json& body, const std::vector<HerdNode>& hosts);

@@ -21,7 +21,7 @@ bool is_open(const json& binding) {
   return is_for_all_addresses(binding) && (port.empty() || port == "0");
 }
 
-/// The network that a container is made on has no ports of its own.
+/// The network that a container is created on has no ports of its own.
 bool has_ports(const json& host_config) {
   const std::string mode = find_text(host_config, "NetworkMode");
   return mode != "host" && mode != "none" && !mode.starts_with("container:");

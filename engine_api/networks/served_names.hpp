@@ -1,4 +1,4 @@
-// Containers in a network over several hosts ask their host's agent for names, as it knows those of
+// Containers in a herd-wide network ask their host's agent for names, as it knows those of
 // all hosts. So a daemon is told other name servers, and other aliases, than the user asked for: an
 // alias that the daemon knows it answers by itself, with its own host's containers only. Pure.
 #pragma once

@@ -13,7 +13,7 @@ namespace dockherd::engine_api {
 namespace {
 
 constexpr std::chrono::milliseconds look_again{50};
-/// A network is made within seconds, on many hosts at once.
+/// A network is created within seconds, on many hosts at once.
 constexpr std::chrono::seconds longest_making{60};
 /// The agents connect a network when their daemons tell them of it, which takes milliseconds.
 constexpr std::chrono::seconds longest_linking{2};
@@ -27,7 +27,8 @@ asio::awaitable<KnownNetworks> networks_now(ApiContext& context, std::string nam
   co_return read_networks(lists, name, hosts);
 }
 
-/// How a network is to be made: with a span, or without one and a reason that its user should know.
+/// How a network is to be created: with a span, or without one and a reason that its user should
+/// know.
 struct Plan {
   std::optional<NetworkSpan> span;
   std::string warning;
@@ -58,12 +59,12 @@ Plan plan_network(const json& body, const std::vector<HerdNode>& hosts, KnownNet
                                     [](const HerdNode& host) { return host.links_networks; });
   if (!why_no_span(body).empty()) return plan;
   if (!may_link) {
-    if (hosts.size() > 1) plan.warning = "the network ends at each host: none has dockherd-net";
+    if (hosts.size() > 1) plan.warning = "the network is host-local: none has dockherd-net";
     return plan;
   }
   auto span = plan_span(body, names, known.subnets);
   if (!span) {
-    plan.warning = "the network ends at each host: " + span.error().message;
+    plan.warning = "the network is host-local: " + span.error().message;
     return plan;
   }
   span->vni = choose_vni(find_text(body, "Name"), moment, known.vnis);
@@ -85,7 +86,7 @@ void add_warning_to(HostAnswer& created, const std::string& warning) {
   created.body = answer->text() + "\n";
 }
 
-/// Containers that are made next should find the network connected, and be placed accordingly.
+/// Containers that are created next should find the network connected, and be placed accordingly.
 asio::awaitable<void> wait_until_linked(ApiContext& context, std::string name) {
   const TimePoint deadline = context.clock.now() + longest_linking;
   while (context.herd.self().links_networks && !context.herd.is_linked(name) &&
@@ -111,7 +112,7 @@ std::function<std::string(const HerdNode&)> bodies_on_hosts(json body, NetworkSp
 
 asio::awaitable<void> wait_for_starting_agents(ApiContext& context) {
   const TimePoint deadline = context.clock.now() + longest_start;
-  while (std::ranges::any_of(pool_of(context), &HerdNode::is_linking) &&
+  while (std::ranges::any_of(schedulable_hosts(context), &HerdNode::is_linking) &&
          context.clock.now() < deadline)
     co_await context.clock.sleep_for(look_again);
 }

@@ -21,22 +21,22 @@ struct NodeInfo {
   Status status = Status::pending;
   std::string info;   ///< The body of its daemon's GET /info; empty when it is not known.
   std::string error;  ///< Why it is unhealthy; else empty.
-  Resources promised;
+  Resources reserved;
 };
 
 /// How the herd names itself in its answers.
 struct HerdView {
   std::string id;                          ///< Not the id of any daemon.
-  std::string name;                        ///< The herd's, or that of the node that was asked.
+  std::string name;                        ///< The herd's, or that of the host that was asked.
   std::string version;                     ///< dockherd's.
   std::vector<std::string> warnings = {};  ///< About the herd, before those of its hosts.
 };
 
 /// Numbers are summed. Booleans, plugins and security options count only when all hosts have them.
 /// System, kernel and the like are those of all hosts, or "mixed". Warnings have their host's name
-/// (the herd's own have none). SystemStatus describes each node in Classic Swarm's rows, which
+/// (the herd's own have none). SystemStatus describes each agent in Classic Swarm's rows, which
 /// docker info prints. ServerVersion is the lowest of the daemons; everything else is the first
-/// healthy host's. A node whose `info` is not understood is left out, but has its rows.
+/// healthy host's. An agent whose `info` is not understood is left out, but has its rows.
 Merged merge_info(std::span<const NodeInfo> nodes, const HerdView& herd);
 
 /// Whether "20.10.5" is older than "20.10.24+dfsg1". Text after the numbers is ignored.

@@ -88,9 +88,9 @@ void add_node(Rows& rows, const NodeInfo& node) {
   rows.add_below("Status", status_word(node.status));
   if (!node.error.empty()) rows.add_below("Error", node.error);
   rows.add_below("Containers", containers_text(info));
-  rows.add_below("Reserved CPUs", cpus_text(node.promised.nano_cpus) + " / " +
+  rows.add_below("Reserved CPUs", cpus_text(node.reserved.nano_cpus) + " / " +
                                       std::to_string(total(node.node.cpus, info, "NCPU")));
-  rows.add_below("Reserved Memory", size_text(node.promised.memory_bytes) + " / " +
+  rows.add_below("Reserved Memory", size_text(node.reserved.memory_bytes) + " / " +
                                         size_text(total(node.node.memory_bytes, info, "MemTotal")));
   rows.add_below("Labels", labels_row(node, info));
   rows.add_below("ServerVersion", string_of(info.find("ServerVersion")).value_or(""));

@@ -1,4 +1,4 @@
-// The nodes of a herd as rows of text, which docker info prints one below the other. Pure.
+// The hosts of a herd as rows of text, which docker info prints one below the other. Pure.
 #pragma once
 
 #include <cstdint>

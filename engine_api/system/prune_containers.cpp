@@ -48,7 +48,7 @@ asio::awaitable<std::optional<Merged>> prune_containers_carefully(ApiContext& co
   NodeCall list("GET", stopped);
   const auto answers =
       co_await call_nodes(context, nodes, std::move(list), context.task_deadline());
-  // A container that stands still for its move has its own name yet. The move's record has its id.
+  // A container that is stopped for its move has its own name yet. The move's record has its id.
   NodeCall moves("GET", "/volumes?filters=" + docker_client::url_encode(dump_json(
                                                   json{{"label", json::array({move_label})}})));
   const auto records = co_await call_nodes(context, nodes, moves, context.task_deadline());

@@ -34,7 +34,7 @@ std::string id_in_answer(const HostAnswer& answer) {
   return answer.status < 300 && body ? find_text(*body, "Id") : "";
 }
 
-/// Adds to `held`. Fails when a host has the image and makes no container of it.
+/// Adds to `held`. Fails when a host has the image and creates no container of it.
 asio::awaitable<Result<void>> hold_image(ApiContext& context, std::string name,
                                          std::vector<HeldImage>& held, TimePoint deadline) {
   const std::vector<HerdNode> nodes = context.herd.nodes();

@@ -25,7 +25,7 @@ namespace {
 constexpr std::chrono::seconds versions_fresh_for{2};
 constexpr std::size_t most_warnings = 16;  // About names that several containers have.
 /// The member that an agent adds to its daemon's information, for other agents.
-constexpr std::string_view promised_key = "Dockherd";
+constexpr std::string_view reserved_key = "Dockherd";
 
 HerdView herd_view(const ApiContext& context) {
   HerdView view;
@@ -56,22 +56,22 @@ std::vector<std::string> collision_warnings(const HerdPort& herd, bool with_name
   return warnings;
 }
 
-std::string with_promises(const std::string& info, const Resources& promised) {
+std::string with_reservations(const std::string& info, const Resources& reserved) {
   auto object = ObjectText::sliced(info);
   if (!object) return info;
-  object->set(promised_key, "{\"NanoCpus\":" + std::to_string(promised.nano_cpus) +
-                                ",\"MemoryBytes\":" + std::to_string(promised.memory_bytes) + "}");
+  object->set(reserved_key, "{\"NanoCpus\":" + std::to_string(reserved.nano_cpus) +
+                                ",\"MemoryBytes\":" + std::to_string(reserved.memory_bytes) + "}");
   return object->text();
 }
 
-Resources promises_in(const std::string& info) {
-  Resources promised;
+Resources reservations_in(const std::string& info) {
+  Resources reserved;
   const auto object = ObjectText::sliced(info);
-  const auto ours = object ? ObjectText::sliced(object->find(promised_key)) : std::nullopt;
-  if (!ours) return promised;
-  promised.nano_cpus = integer_of(ours->find("NanoCpus")).value_or(0);
-  promised.memory_bytes = integer_of(ours->find("MemoryBytes")).value_or(0);
-  return promised;
+  const auto ours = object ? ObjectText::sliced(object->find(reserved_key)) : std::nullopt;
+  if (!ours) return reserved;
+  reserved.nano_cpus = integer_of(ours->find("NanoCpus")).value_or(0);
+  reserved.memory_bytes = integer_of(ours->find("MemoryBytes")).value_or(0);
+  return reserved;
 }
 
 /// True from Docker 23.0 on. Before, it depended on each daemon's configuration.
@@ -136,7 +136,7 @@ asio::awaitable<void> SystemCalls::info(ApiRequest& request) {
     if (answers[i].status == 200) {
       info.status = NodeInfo::Status::healthy;
       info.info = answers[i].body;
-      info.promised = nodes[i].self ? context_.herd.promised() : promises_in(answers[i].body);
+      info.reserved = nodes[i].self ? context_.herd.reserved() : reservations_in(answers[i].body);
     } else {
       info.status = nodes[i].daemon_up || !nodes[i].api_version.empty()
                         ? NodeInfo::Status::unhealthy
@@ -228,7 +228,7 @@ asio::awaitable<void> SystemCalls::info_here(ApiRequest& request) {
     co_return;
   }
   std::string body = std::move(response->body);
-  if (response->status == 200) body = with_promises(body, context_.herd.promised());
+  if (response->status == 200) body = with_reservations(body, context_.herd.reserved());
   co_await answer_json(context_, request.exchange, response->status, std::move(body));
 }
 

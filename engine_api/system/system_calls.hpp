@@ -21,9 +21,9 @@ class SystemCalls {
   asio::awaitable<void> prune(ApiRequest& request);
   asio::awaitable<void> disk_usage(ApiRequest& request);
 
-  /// For another node: this daemon's information, and the resources promised to its containers.
+  /// For another host: this daemon's information, and the resources reserved for its containers.
   asio::awaitable<void> info_here(ApiRequest& request);
-  /// For another node: prunes this daemon and updates this node's list of containers.
+  /// For another host: prunes this daemon and updates this host's list of containers.
   asio::awaitable<void> prune_here(ApiRequest& request);
 
  private:
@@ -33,7 +33,7 @@ class SystemCalls {
   ApiContext& context_;
   std::vector<HostAnswer> versions_;  // Cached for a moment, as each costs a daemon 5 ms.
   TimePoint versions_at_ = TimePoint::min();
-  std::size_t versions_of_ = 0;  // How many nodes the herd had then.
+  std::size_t versions_of_ = 0;  // How many hosts the herd had then.
 };
 
 }  // namespace dockherd::engine_api

@@ -26,7 +26,7 @@ namespace dockherd::engine_api {
 
 namespace {
 
-/// False for a plugin's volume: all hosts may share it, so only this node's daemon makes it.
+/// False for a plugin's volume: all hosts may share it, so only this agent's daemon makes it.
 bool is_volume_made_everywhere(const json& body) {
   const std::string driver = find_text(body, "Driver");
   return driver.empty() || driver == "local";
@@ -225,7 +225,7 @@ asio::awaitable<Result<void>> VolumeCalls::give_home(json& body, std::vector<Her
 }
 
 asio::awaitable<void> VolumeCalls::create(ApiRequest& request) {
-  auto wanted = co_await read_new_thing(context_, request, trust::judge_volume);
+  auto wanted = co_await read_new_thing(context_, request, trust::check_volume);
   if (!wanted) co_return;
   json& body = wanted->body.value;
   const bool is_free = co_await may_make(request, find_text(body, "Name"));
@@ -243,16 +243,16 @@ asio::awaitable<void> VolumeCalls::create(ApiRequest& request) {
     co_return;
   }
   MakeOrder order(std::move(call));
-  order.hosts = pool_of(context_);
+  order.hosts = schedulable_hosts(context_);
   if (wanted->only) order.hosts.assign(1, wanted->only->node);
   if (order.hosts.empty()) {
     co_await answer_error(context_, request.exchange, 503,
-                          "no host takes new volumes: none is in the pool with a daemon that is "
+                          "no host takes new volumes: none is schedulable with a daemon that is "
                           "up");
     co_return;
   }
   const bool is_shared = placement::is_shared_volume("", find_member(body, "DriverOpts"));
-  co_await context_.turns.next();  // Judging the rules may take long.
+  co_await context_.turns.next();  // Checking the rules may take long.
   const auto kept = keep_allowed(body, is_shared, order.hosts);
   if (!kept) {
     co_await answer_error(context_, request.exchange, kept.error());

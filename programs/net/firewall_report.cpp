@@ -22,8 +22,8 @@ std::vector<CountedTraffic> counted_traffic(const CountDropped& ports) {
       {"relay", "forward", "iifname " + tunnel + " oifname " + tunnel},
       {"names", "input", "iifname \"br-*\"" + transport + std::to_string(names_port)},
       {"ports", "input",
-       "ct status dnat" + transport + std::to_string(ports.entry_port) + "-" +
-           std::to_string(std::min(ports.entry_port + usual_udp_ports - 1, 65'535))}};
+       "ct status dnat" + transport + std::to_string(ports.ingress_port) + "-" +
+           std::to_string(std::min(ports.ingress_port + usual_udp_ports - 1, 65'535))}};
   std::vector<std::string> numbers;
   numbers.reserve(ports.agent_ports.size());
   for (const std::uint16_t port : ports.agent_ports) numbers.push_back(std::to_string(port));

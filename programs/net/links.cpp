@@ -41,7 +41,8 @@ void ask_for_kind(NetlinkMessage& dump, std::string_view kind) {
   dump.end_nest(info);
 }
 
-/// What distinguishes a port that was made for the same hosts' addresses. It is seen in `ip link`.
+/// What distinguishes a port that was created for the same hosts' addresses. It is seen in `ip
+/// link`.
 std::string remark_of(const ConnectBridge& wanted) {
   return "dockherd port " + std::to_string(wanted.port) + " from " + wanted.self.to_string();
 }
@@ -100,7 +101,7 @@ Result<void> Links::connect(const ConnectBridge& wanted) {
     port = find(name);
     if (!port) return failed_at(name, ENODEV);
   }
-  if (port->master != bridge->index) {  // dockerd has made the bridge anew.
+  if (port->master != bridge->index) {  // dockerd has made the bridge again.
     NetlinkMessage change(RTM_NEWLINK, 0);
     auto& link = change.body<ifinfomsg>();
     link.ifi_index = static_cast<int>(port->index);
@@ -109,14 +110,14 @@ Result<void> Links::connect(const ConnectBridge& wanted) {
     if (const int error = netlink_.ask(change)) return failed_at(name, error);
   }
   if (!wanted.gone.empty()) {
-    if (const int error = forget_cards(port->index)) return failed_at(name, error);
+    if (const int error = forget_records(port->index)) return failed_at(name, error);
   }
   return lead_to(port->index, wanted);
 }
 
 /// The bridge has a table of its own, beside the port's. A container that has come to this host and
 /// sends nothing would be looked for behind the port.
-int Links::forget_cards(std::uint32_t port) {
+int Links::forget_records(std::uint32_t port) {
   NetlinkMessage flush(RTM_NEWLINK, 0);
   flush.body<ifinfomsg>().ifi_index = static_cast<int>(port);
   nlattr* info = flush.begin_nest(IFLA_LINKINFO);
@@ -167,8 +168,8 @@ std::vector<Links::Neighbour> Links::neighbours(std::uint32_t port) {
       const auto type = mnl_attr_get_type(&attribute);
       if (type == NDA_DST) neighbour.host = address_in(attribute);
       if (type != NDA_LLADDR) return;
-      neighbour.card.assign(static_cast<const char*>(mnl_attr_get_payload(&attribute)),
-                            mnl_attr_get_payload_len(&attribute));
+      neighbour.record.assign(static_cast<const char*>(mnl_attr_get_payload(&attribute)),
+                              mnl_attr_get_payload_len(&attribute));
     });
     if (!neighbour.host.is_unspecified()) found.push_back(std::move(neighbour));
   });
@@ -183,7 +184,7 @@ int Links::change_neighbour(std::uint16_t type, std::uint16_t flags, std::uint32
   entry.ndm_ifindex = static_cast<int>(port);
   entry.ndm_state = NUD_NOARP | NUD_PERMANENT;
   entry.ndm_flags = NTF_SELF;
-  change.put_bytes(NDA_LLADDR, neighbour.card);
+  change.put_bytes(NDA_LLADDR, neighbour.record);
   change.put(NDA_DST, neighbour.host);
   return netlink_.ask(change);
 }
@@ -198,7 +199,7 @@ Result<void> Links::lead_to(std::uint32_t port, const ConnectBridge& wanted) {
     if (!named.contains(known.host)) {
       if (wanted.unnamed == Unnamed::kept && !gone.contains(known.host)) continue;
       change_neighbour(RTM_DELNEIGH, 0, port, known);
-    } else if (known.card == everybody) {
+    } else if (known.record == everybody) {
       missing.erase(known.host);
     } else if (gone.contains(known.host)) {
       change_neighbour(RTM_DELNEIGH, 0, port, known);

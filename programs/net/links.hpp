@@ -38,9 +38,9 @@ class Links {
     std::string remark;
     std::uint32_t master = 0;  ///< The bridge's index; 0: it is on none.
   };
-  /// Who is behind a VXLAN port: the address of a card, or all zeros for "everybody".
+  /// Who is behind a VXLAN port: the address of a record, or all zeros for "everybody".
   struct Neighbour {
-    std::string card;
+    std::string record;
     IpAddress host;
   };
 
@@ -53,7 +53,7 @@ class Links {
   std::vector<Neighbour> neighbours(std::uint32_t port);
   int change_neighbour(std::uint16_t type, std::uint16_t flags, std::uint32_t port,
                        const Neighbour& neighbour);
-  int forget_cards(std::uint32_t port);
+  int forget_records(std::uint32_t port);
   int remove(const Link& link);
   void remove_other_addresses(std::uint32_t link, const IpAddress& kept);
 

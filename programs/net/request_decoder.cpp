@@ -327,7 +327,7 @@ Result<NetRequest> read_guard(Words& words) {
 Result<NetRequest> read_count(Words& words) {
   CountDropped request;
   request.network_port = words.port();
-  request.entry_port = words.port();
+  request.ingress_port = words.port();
   request.agent_ports = words.all<std::uint16_t>([&words] { return words.port(); });
   return words.done(std::move(request));
 }

@@ -140,7 +140,7 @@ std::string encoded(const GuardPorts& request) {
 std::string encoded(const CountDropped& request) {
   std::string text = "dropped";
   add_word(text, request.network_port);
-  add_word(text, request.entry_port);
+  add_word(text, request.ingress_port);
   for (const std::uint16_t port : request.agent_ports) add_word(text, port);
   return text;
 }

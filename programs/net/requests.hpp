@@ -208,14 +208,14 @@ struct GuardPorts {
 /// Asks how many packets for the herd this host's firewall has dropped: see firewall_report.
 struct CountDropped {
   std::uint16_t network_port = 0;
-  std::uint16_t entry_port = 0;
+  std::uint16_t ingress_port = 0;
   std::vector<std::uint16_t> agent_ports;  ///< TCP.
   bool operator==(const CountDropped&) const = default;
 };
 
 /// Where questions to port 53 are answered.
 inline constexpr std::uint16_t names_port = 7453;
-/// For so many published UDP ports a firewall is opened, from the entry's first port on.
+/// For so many published UDP ports a firewall is opened, from the ingress's first port on.
 inline constexpr std::uint16_t usual_udp_ports = 256;
 
 using NetRequest =

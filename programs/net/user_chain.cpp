@@ -72,7 +72,7 @@ RuleWords with_new_target(RuleWords rule, const Chains& chains, std::vector<std:
   return rule;
 }
 
-/// Of TCP the entry has four.
+/// Of TCP the ingress has four.
 std::string local_ports(const GuardPorts& ports, bool is_udp, const char* between) {
   const int last = is_udp ? ports.last : std::min<int>(ports.first + 3, ports.last);
   return std::to_string(ports.first) + between + std::to_string(last);

@@ -21,7 +21,7 @@ class Client {
   Client(std::string server, std::string secret)
       : server_(std::move(server)), secret_(std::move(secret)) {}
 
-  /// Ends with EIO when `waits` says so, or when a change may or may not have been made.
+  /// Ends with EIO when `waits` says so, or when a change may or may not have been created.
   Reply call(CallHead head, std::string_view path, std::string_view data, const Patience& waits);
 
  private:

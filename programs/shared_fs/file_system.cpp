@@ -148,7 +148,7 @@ int get_space(const char*, struct statvfs* space) {
 void* begin(fuse_conn_info* connection, fuse_config* config) {
   connection->max_write = most_call_bytes;
   connection->want &= ~static_cast<unsigned>(FUSE_CAP_READDIRPLUS | FUSE_CAP_HANDLE_KILLPRIV);
-  // What one node has written, the next reads.
+  // What one host has written, the next reads.
   config->attr_timeout = config->entry_timeout = 0;
   config->use_ino = 1;
 #if FUSE_VERSION >= FUSE_MAKE_VERSION(3, 17)

@@ -35,7 +35,7 @@ class Moving:
         return json.loads(self.docker("inspect", name).out)[0]
 
     def row(self, name: str) -> dict[str, Any]:
-        rows = self.herd[0].verb("list-moves", hostname=self.old.name).json["moves"]
+        rows = self.herd[0].action("list-moves", hostname=self.old.name).json["moves"]
         return {row["name"]: row for row in rows}[name]
 
     def warnings(self) -> dict[str, str]:

@@ -1,4 +1,4 @@
-"""Who may do what in a herd that asks who calls: every role, through the node that has a container and
+"""Who may do what in a herd that asks who calls: every role, through the host that has a container and
 through one that has not."""
 
 import concurrent.futures
@@ -12,7 +12,7 @@ from web_socket import Console
 
 from herdlab import until
 
-OWNER, OTHER = 0, 1  # The node that has the container, and one that has not.
+OWNER, OTHER = 0, 1  # The host that has the container, and one that has not.
 BOTH = pytest.mark.parametrize("through", [OWNER, OTHER], ids=["owner", "other"])
 
 
@@ -51,8 +51,8 @@ def test_a_call_without_a_good_token_is_refused(guarded, authorization):
         assert reply.status == 401, reply
         assert "Bearer" in reply.headers["WWW-Authenticate"]
         assert "message" in reply.json
-    assert stranger.verb("list-nodes").status == 401
-    assert "error" in stranger.verb("list-nodes").json
+    assert stranger.action("list-nodes").status == 401
+    assert "error" in stranger.action("list-nodes").json
 
 
 def test_everybody_may_ask_whether_an_agent_is_there(guarded):
@@ -115,11 +115,11 @@ def test_a_viewer_reads_and_changes_nothing(guarded, through):
     for method, target in refused:
         reply = vera(method, target, {} if method == "POST" else None)
         assert reply.status == 403 and "viewer" in reply.json["message"], (target, reply)
-    assert vera.verb("inspect-container", id=name).status == 200
-    assert vera.verb("list-containers", all=True).status == 200
+    assert vera.action("inspect-container", id=name).status == 200
+    assert vera.action("list-containers", all=True).status == 200
     for action, fields in [("stop-container", {"id": name}), ("create-container", {"image": "x"}),
                            ("unregister", {})]:
-        assert vera.verb(action, **fields).status == 403, action
+        assert vera.action(action, **fields).status == 403, action
 
 
 @BOTH
@@ -136,8 +136,8 @@ def test_an_operator_acts_on_his_own(guarded, through):
     assert ann("POST", "/containers/hers/exec", {"Cmd": ["true"], "Privileged": True}).status == 403
     assert ann("POST", "/containers/hers/rename?name=renamed").status == 204
     assert ann("POST", "/containers/renamed/update", {"PidsLimit": 50}).status == 200
-    assert ann.verb("inspect-container", id="renamed").status == 200
-    assert ann.verb("stop-container", id="renamed", timeout=0).status == 200
+    assert ann.action("inspect-container", id="renamed").status == 200
+    assert ann.action("stop-container", id="renamed", timeout=0).status == 200
     assert ann("DELETE", "/containers/renamed?force=1").status == 204
 
 
@@ -163,10 +163,10 @@ def test_an_operator_does_not_see_what_is_of_others(guarded, through):
         assert reply.status == 404, reply
     for method, rest in [("GET", "/json"), ("POST", "/start")]:
         assert ann(method, f"/exec/{exec_id}{rest}").status == 404
-    same = [ann.verb("stop-container", id=each) for each in ("his", "nothing")]
+    same = [ann.action("stop-container", id=each) for each in ("his", "nothing")]
     assert [each.status for each in same] == [404, 404]
     assert same[0].text.replace("his", "nothing") == same[1].text
-    listed = ann.verb("list-containers", all=True).json["Response"]["Body"]
+    listed = ann.action("list-containers", all=True).json["Response"]["Body"]
     assert [each["Names"] for each in listed] == [["/hers"]]
     assert ann("GET", "/containers/json?all=1&before=his").status == 404
     usage = ann("GET", "/system/df").json
@@ -230,7 +230,7 @@ def test_an_operator_cannot_create_what_gives_him_more(with_bobs, escape):
     config = {"NetworkMode": "none", **escape}
     body = {"Image": "busybox", "Cmd": ["true"], "HostConfig": config}
     by_docker = ann("POST", "/containers/create", body)
-    by_verb = ann.verb("create-container", body=body)
+    by_verb = ann.action("create-container", body=body)
     shared = any("his" in json.dumps(value) for value in escape.values())
     allowed = (403, 404, 503) if shared else (403,)
     assert by_docker.status in allowed, by_docker
@@ -245,12 +245,12 @@ def test_nobody_forges_an_owner(guarded):
     for labels in [{"dockherd.owner": "bob"}, {"dockherd.owner": ""}]:
         body = {"Image": "busybox", "Labels": labels, "HostConfig": {}}
         assert ann("POST", "/containers/create", body).status == 403
-        assert ann.verb("create-container", body=body).status == 403
+        assert ann.action("create-container", body=body).status == 403
         assert ann("POST", "/volumes/create", {"Name": "x", "Labels": labels}).status == 403
         assert ann("POST", "/networks/create", {"Name": "x", "Labels": labels}).status == 403
     guarded.create("root", "given", Labels={"dockherd.owner": "ann"})
     assert ann.names() == {"given"}
-    made = ann.verb("create-container", image="busybox", cmd=["true"], instances=2)
+    made = ann.action("create-container", image="busybox", cmd=["true"], instances=2)
     assert made.status == 200, made
     assert len(ann.names()) == 3
 
@@ -309,7 +309,7 @@ def test_images_nodes_and_prunes_are_for_admins(guarded):
                            ("POST", "/images/prune"), ("POST", "/networks/prune")]:
         assert ann(method, target).status == 403, target
     for action, fields in [("unregister", {}), ("drain", {"hostname": "x"}), ("rebalance", {})]:
-        assert ann.verb(action, **fields).status == 403, action
+        assert ann.action(action, **fields).status == 403, action
     assert ann("POST", "/images/create?fromImage=a", **{
         "Content-Type": "application/x-www-form-urlencoded"}).status == 400
     assert ann("GET", "/containers/../info").status in (400, 404)
@@ -350,7 +350,7 @@ def test_a_quota_holds_over_the_herd(guarded):
     assert guarded.ask("quentin").create(Memory=128 << 20).status == 403
     unbounded = guarded.ask("quentin").create()
     assert unbounded.status == 403 and "HostConfig.Memory" in unbounded.json["message"]
-    bulk = guarded.ask("quentin", 1).verb("create-container", instances=3, body={
+    bulk = guarded.ask("quentin", 1).action("create-container", instances=3, body={
         "Image": "busybox", "HostConfig": {"Memory": 16 << 20}})
     assert bulk.status == 403, bulk
 
@@ -362,7 +362,7 @@ def test_each_changing_call_is_recorded_once_and_no_secret_is(guarded):
         OWNER)["Env"]])
     guarded.ask("ann", OTHER)("POST", "/containers/recorded/start?password=query-secret",
                               **{"X-Registry-Auth": "registry-secret"})
-    guarded.ask("ann", OTHER).verb("stop-container", id="recorded", timeout=0)
+    guarded.ask("ann", OTHER).action("stop-container", id="recorded", timeout=0)
     guarded.ask("vera", OTHER)("DELETE", "/containers/recorded")
     Asked(guarded.agents[0], "dht_wrong-token-of-a-guess")("GET", "/info")
     started = guarded.audit(user="ann", role="operator", action='"POST /containers/recorded/start"',
@@ -386,7 +386,7 @@ def test_a_caller_who_asks_too_fast_is_told_to_wait(guarded):
     vera = Asked(agent, guarded.tokens["vera"])
 
     def ask(_):
-        return vera("GET", "/containers/none/json").status  # Cheap, and answered by this node.
+        return vera("GET", "/containers/none/json").status  # Cheap, and answered by this host.
 
     with concurrent.futures.ThreadPoolExecutor(16) as pool:
         statuses = list(pool.map(ask, range(1500)))

@@ -201,12 +201,12 @@ def test_after_a_thousand_of_them_everything_still_answers(herd):
     for agent, resident in zip(herd.agents, before):
         assert agent.alive
         assert agent.get("/").status == 200
-        assert agent.verb("inspect-container", id=container).status == 200
-        assert len(agent.verb("list-nodes").json["nodes"]) == 3
+        assert agent.action("inspect-container", id=container).status == 200
+        assert len(agent.action("list-nodes").json["nodes"]) == 3
         # A sanitizer keeps freed memory back (256 MB by default); without one it is far less.
         allowed = 320 << 20 if "sanitize" in str(agent.program) else 32 << 20
         assert agent.resident_bytes() - resident < allowed
-    reply = herd[0].verb("create-container", template="test", instances=6)
+    reply = herd[0].action("create-container", template="test", instances=6)
     assert reply.status == 200, reply
     for connection in slow:
         connection.close()

@@ -55,7 +55,7 @@ class CertifiedHerd:
 
     def places(self, through, name):
         """(host, id) of the running containers of that name."""
-        reply = self.agents[through].verb("list-containers", all=True)
+        reply = self.agents[through].action("list-containers", all=True)
         return [(entry["dockerInstance"], entry["Id"]) for entry in reply.json["Response"]["Body"]
                 if f"/{name}" in entry["Names"] and entry["State"] == "running"]
 
@@ -120,7 +120,7 @@ def test_an_operators_container_is_still_his_where_it_runs_again(certified, tmp_
               "--read-only", "-e", f"constraint:node!={certified.hosts[0].name}").out.strip()
     (home, _), = certified.places(0, "moves")
     lost = [host.name for host in certified.hosts].index(home)
-    time.sleep(1)  # Its keepers are told once the daemon was asked.
+    time.sleep(1)  # Its leaders are told once the daemon was asked.
     certified.hosts[lost].off()
     until(lambda: len(certified.places(0, "moves")) == 1, 60, what="it runs again")
     (there, new), = certified.places(0, "moves")

@@ -101,6 +101,8 @@ def test_hosts_images_and_templates(dockherd, herd):
     assert "host2: out of the pool" in dockherd("unregister", "host2").out
     assert dockherd("nodes", "--format", "{{.State}}").lines[1] == "out of the pool"
     assert "host2: in the pool" in dockherd("register", "host2").out
+    assert "host2: out of the pool" in dockherd("cordon", "host2").out
+    assert "host2: in the pool" in dockherd("uncordon", "host2").out
     herd.hosts[0].docker("tag", "busybox", "only:here")
     try:
         row = re.search(r"only:here .*", dockherd("images", "--missing").out).group()
@@ -134,7 +136,7 @@ def test_a_token_is_needed_and_comes_with_the_context(two_nodes, tmp_path):
     (tmp_path / "token").write_text(token + "\n")
     dockherd("context", "create", "lab", "--herd", f"{dead},{address}", "--token-file",
              tmp_path / "token")
-    # The first node is down, and the next is asked.
+    # The first host is down, and the next is asked.
     assert dockherd("nodes", "-q").lines == ["node1", "node2"]
     file = tmp_path / ".config" / "dockherd" / "contexts.json"
     assert file.stat().st_mode & 0o777 == 0o600 and token in file.read_text()

@@ -17,7 +17,7 @@ COUNT = "n=0; while :; do n=$((n+1)); echo $n; sleep 0.05; done"
 
 def run_on_each(herd, script, name="web"):
     """One container on each host: NAME-1, NAME-2, NAME-3, with the label app=NAME."""
-    made = herd[0].verb("create-container", instances=3, name=name + "-{n}", start=True,
+    made = herd[0].action("create-container", instances=3, name=name + "-{n}", start=True,
                         labels={"app": name}, body={**SLEEP, "Cmd": ["sh", "-c", script]})
     assert made.status == 200, made
     assert herd.counts() == [1, 1, 1]
@@ -97,7 +97,7 @@ UNTIL_TOLD = "trap 'exit {}' TERM; while :; do sleep 0.1; done"
 def begin_job(agent, name, script, **host_config):
     """One container on that agent's host."""
     body = {**SLEEP, "Cmd": ["sh", "-c", script], "HostConfig": host_config}
-    made = agent.verb("create-container", name=name, start=True, body=body, labels={"job": name})
+    made = agent.action("create-container", name=name, start=True, body=body, labels={"job": name})
     assert made.status == 200, made
 
 

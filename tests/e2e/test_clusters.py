@@ -75,7 +75,7 @@ def test_a_cluster_from_its_creation_to_its_deletion(work: WorkingHerd, bob: Cli
 
 
 def test_shared_files_outlast_a_home_that_hangs_and_boots(work: WorkingHerd, bob: Cli) -> None:
-    work.verb("create-cluster", at=1, name="lab", image="busybox", nodes=2, share="/files", host="host3")
+    work.action("create-cluster", at=1, name="lab", image="busybox", nodes=2, share="/files", host="host3")
     assert work.cluster("lab", "ready")["home"] == "host2"
     bob("ssh", "lab", "echo kept > /files/note")
     work.hosts[1].pause()
@@ -116,7 +116,7 @@ def test_ssh_and_scp_need_no_port(work: WorkingHerd, bob: Cli, tmp_path: pathlib
 
 
 def test_an_idle_cluster_stops_and_a_forgotten_one_expires(work: WorkingHerd, bob: Cli) -> None:
-    work.verb("create-cluster", name="busy", image="busybox", idle="4s", cpus=0.2, cmd="while :; do :; done")
+    work.action("create-cluster", name="busy", image="busybox", idle="4s", cpus=0.2, cmd="while :; do :; done")
     work.cluster("busy", "ready")
     assert "is deleted in 7h59m" in bob("cluster", "create", "lab", "--image", "busybox", "--idle", "6s", "--expire", "479m59s", "--wait").out
     assert work.cluster("lab", "stopped")["stopped"] == "idle for 6s"
@@ -164,7 +164,7 @@ def test_operators_have_images_below_their_name_within_a_quota(work: WorkingHerd
     for options in ("-t busybox", "-t ann/a -t bob/a", "", "-t ann/a --network host"):
         assert "Error response" in docker("build", *options.split(), "-", stdin=recipe.format(1), check=False).err
     docker("create", "--name", "own", "-e", "constraint:node==host1", "-m", "64m", "--cpus", "0.1", "busybox")
-    work.verb("create-container", name="other", image="busybox")
+    work.action("create-container", name="other", image="busybox")
     assert "No such container" in docker("commit", "other", "ann/stolen", check=False).err
     docker("commit", "own", "ann/saved")
     for arguments in (["tag", "ann/saved", "busybox"], ["rmi", "busybox"], ["commit", "own", "bob/saved"]):
@@ -180,7 +180,7 @@ def test_operators_have_images_below_their_name_within_a_quota(work: WorkingHerd
 def test_an_external_volume_is_the_one_that_exists(work: WorkingHerd) -> None:
     def up() -> Any:
         file = {"services": {"db": {"image": "busybox", "volumes": ["rows:/d"]}}, "volumes": {"rows": {"external": {"name": "old-rows"}}}}
-        return work.ask("root").verb("up", name="shop", body=file)
+        return work.ask("root").action("up", name="shop", body=file)
 
     assert 'no host that answers has a volume "old-rows"' in up().json["error"]
     work.hosts[1].docker("volume", "create", "old-rows")

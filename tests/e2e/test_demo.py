@@ -23,7 +23,7 @@ LIMIT = 90  # Seconds for the demo to end; it takes about one.
 @contextlib.contextmanager
 def running_demo(*arguments):
     """The part of scripts/demo after packages and build, on the build under test. It has a session
-    of its own, as in a terminal, and ends with us whatever happens; its lab's keeper does the rest.
+    of its own, as in a terminal, and ends with us whatever happens; its lab's leader does the rest.
     """
     program = ("import sys; sys.path.insert(0, {lab!r}); import demo; demo.BINARIES = None;"
                "sys.argv[1:] = {arguments!r}; sys.exit(demo.main())")

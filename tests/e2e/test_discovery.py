@@ -196,11 +196,11 @@ def test_two_herds_on_one_network_do_not_mix(network, start):
     ours = start(network.hosts[:3], "herd: ours\n")
     theirs = start(network.hosts[3:], "herd: theirs\n")
     see_nobody_else(ours, theirs)
-    assert ours[0].verb("create-container", image="busybox", instances=6).status == 200
-    listed = theirs[0].verb("list-containers", all=True)
+    assert ours[0].action("create-container", image="busybox", instances=6).status == 200
+    listed = theirs[0].action("list-containers", all=True)
     assert listed.status == 200 and listed.json["Response"]["Body"] == []
     for agent in ours + theirs:
-        assert len(agent.verb("list-nodes").json["nodes"]) == 3
+        assert len(agent.action("list-nodes").json["nodes"]) == 3
 
 
 def test_agents_on_one_machine_find_each_other_without_configuration():

@@ -76,12 +76,12 @@ def test_creates_at_once_on_several_nodes_are_spread_too(one_docker, herd):
 def test_a_host_out_of_the_pool_gets_none(breakable_herd, tmp_path):
     herd = breakable_herd
     docker = Cli(herd[0], tmp_path)
-    assert herd[0].verb("unregister", hostname="host1").status == 200
+    assert herd[0].action("unregister", hostname="host1").status == 200
     for number in range(4):
         docker("create", *COMMAND)
     assert herd.counts() == [0, 2, 2]
     ended = create(docker, *on(herd.hosts[0]), check=False)
-    assert ended.code == 1 and "host1: out of the pool" in ended.err, ended
+    assert ended.code == 1 and "host1: cordoned" in ended.err, ended
 
 
 def test_a_name_is_unique_in_the_whole_herd(docker, herd):
@@ -110,7 +110,7 @@ def test_of_two_creates_of_one_name_at_once_exactly_one_wins(one_docker, herd):
     with ThreadPoolExecutor(2) as pool:
         for number in range(20):
             name = f"wanted{number}"
-            # By different nodes, for different hosts, neither of them the asked one's.
+            # By different agents, for different hosts, neither of them the asked one's.
             both = [pool.submit(attempt, 0, name, herd.hosts[1 + number % 2]),
                     pool.submit(attempt, 1 + number % 2, name, herd.hosts[0])]
             replies = sorted((each.result() for each in both), key=lambda reply: reply.status)

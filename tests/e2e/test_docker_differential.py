@@ -40,7 +40,7 @@ class Pair:
         """Both without containers, networks and volumes."""
         for host in self._hosts:
             strip(host.docker_socket)
-        until(lambda: self.agent.verb("list-containers", all=True).json["Response"]["Body"] == [], 60)
+        until(lambda: self.agent.action("list-containers", all=True).json["Response"]["Body"] == [], 60)
         return (Side(self._connect_bare, self._words(self._bare)),
                 Side(self.agent.open_socket, self._words(self._herds)))
 

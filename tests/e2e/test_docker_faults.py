@@ -130,7 +130,7 @@ def test_the_daemon_s_death_ends_its_streams_and_its_return_is_noticed(docker, b
     assert docker("exec", "box", "echo", "again").out == "again\n"
 
 
-# The asked node dies ------------------------------------------------------------------------------
+# The asked host dies ------------------------------------------------------------------------------
 
 def test_the_asked_node_s_death_ends_the_program_that_it_ran(docker, breakable_herd):
     herd = breakable_herd

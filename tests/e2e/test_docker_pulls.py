@@ -42,7 +42,7 @@ def test_what_no_registry_has_is_refused_as_one_daemon_refuses_it(docker, herd, 
 def test_a_pool_of_one_passes_what_its_daemon_says_as_it_is(one_docker, breakable_herd, registry):
     herd = breakable_herd
     for host in herd.hosts[1:]:
-        assert herd[0].verb("unregister", hostname=host.name).status == 200
+        assert herd[0].action("unregister", hostname=host.name).status == 200
     registry.start(herd.hosts[0], "alone:v1")
     until(lambda: all(agent.nodes()[host.name]["in_pool"] is (host is herd.hosts[0])
                       for agent in herd.agents for host in herd.hosts), 60,

@@ -47,8 +47,8 @@ def test_a_service_is_not_made_by_accident(docker, herd):
     assert herd.counts() == [0, 0, 0]
 
 
-def test_the_verbs_are_still_served_beside_docker_s_api(whole_herd):
-    assert whole_herd[1].verb("list-nodes").status == 200
+def test_the_actions_are_still_served_beside_docker_s_api(whole_herd):
+    assert whole_herd[1].action("list-nodes").status == 200
     assert whole_herd[1].get("/").status == 200
     reply = whole_herd[1].request("POST", "/", '{"action": "nonsense"}')
     assert reply.status == 400 and "error" in reply.json

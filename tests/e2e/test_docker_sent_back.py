@@ -1,4 +1,4 @@
-"""What the herd says is what clients send back: updaters make a container anew from its inspection, scripts
+"""What the herd says is what clients send back: updaters recreate a container from its inspection, scripts
 filter by the ids that lists gave, and an update is to find its data."""
 
 import json
@@ -16,7 +16,7 @@ def post(agent, path, body):
     return agent.request("POST", path, json.dumps(body), {"Content-Type": "application/json"})
 
 
-def test_a_container_is_made_anew_from_its_inspection(one_docker, herd):
+def test_a_container_is_made_again_from_its_inspection(one_docker, herd):
     one_docker("network", "create", "shop")
     one_docker("run", "-d", "--name", "web", "--network", "shop", *on(herd.hosts[2]), "busybox", "sleep", "3600")
     found = inspect(one_docker, "web")
@@ -85,8 +85,8 @@ def test_a_name_on_a_lost_host_is_taken_until_that_is_forgotten(one_docker, brea
     listed = one_docker("ps", "-a", "--format", "{{.Names}} {{.Status}}").lines
     assert "one Host Down" in listed
     assert one_docker("ps", "-q").lines == []
-    assert herd[0].verb("forget", hostname=herd.hosts[1].name).status == 404
-    assert herd[0].verb("forget", hostname=lost.name).status == 200
+    assert herd[0].action("forget", hostname=herd.hosts[1].name).status == 404
+    assert herd[0].action("forget", hostname=lost.name).status == 200
     until(lambda: one_docker("run", "--rm", "--name", "one", "busybox", "true", check=False).code == 0, 10,
           "the name is free")
 

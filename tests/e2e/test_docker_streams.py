@@ -443,7 +443,7 @@ def test_two_hundred_clients_at_once(herd, box):
         assert {client.read_until(b"to all\n")[8:] for client in clients} == {b"to all\n"}
         for client in clients:
             client.socket.close()
-        # At another node: the first may still be letting go of them, and bounds what one caller has.
+        # At another host: the first may still be letting go of them, and bounds what one caller has.
         clients = [RawClient(herd[2]) for _ in range(200)]
         for client in clients:
             client.head("GET", "/containers/box/json")

@@ -40,17 +40,17 @@ def test_containers_of_a_killed_agent_run_on(breakable_herd):
         until(lambda index=index: lists_as_lost(herd[index], "host2"), 30)
     assert state_of(herd.hosts[1], container)["Running"]
     for index in (0, 2):
-        reply = herd[index].verb("list-containers", all=True)
+        reply = herd[index].action("list-containers", all=True)
         assert reply.status == 200 and "host2" in missing(reply), reply
-        reply = herd[index].verb("inspect-container", id=container)
+        reply = herd[index].action("inspect-container", id=container)
         assert reply.status in (404, 502), reply
         assert reply.json["error"]
-        assert herd[index].verb("create-container", template="test").status == 200
+        assert herd[index].action("create-container", template="test").status == 200
     # It comes back and knows everything again.
     herd[1].start()
     all_know(herd, container)
     for agent in herd.agents:
-        assert "host2" not in missing(agent.verb("list-containers", all=True))
+        assert "host2" not in missing(agent.action("list-containers", all=True))
 
 
 def test_an_agent_that_stops_says_goodbye_and_is_no_longer_listed(breakable_herd):
@@ -59,9 +59,9 @@ def test_an_agent_that_stops_says_goodbye_and_is_no_longer_listed(breakable_herd
     assert herd[2].stop() == 0
     for index in (0, 1):
         until(lambda index=index: set(herd[index].nodes()) == {"host1", "host2"}, 30)
-        reply = herd[index].verb("list-containers", all=True)
+        reply = herd[index].action("list-containers", all=True)
         assert reply.status == 200 and missing(reply) == {}, reply
-        assert herd[index].verb("create-container", template="test", instances=4).status == 200
+        assert herd[index].action("create-container", template="test", instances=4).status == 200
     assert state_of(herd.hosts[2], container)["Running"]
 
 
@@ -72,7 +72,7 @@ def test_an_agent_that_stops_finishes_what_a_peer_asked_of_it(breakable_herd):
                                      "busybox", "sleep", "3600")
     until(lambda: knows(herd[0], container), 30)
     with ThreadPoolExecutor() as pool:
-        reply = pool.submit(herd[0].verb, "stop-container", id=container)
+        reply = pool.submit(herd[0].action, "stop-container", id=container)
         time.sleep(0.5)
         assert not reply.done()
         assert herd[1].stop() == 0
@@ -82,7 +82,7 @@ def test_an_agent_that_stops_finishes_what_a_peer_asked_of_it(breakable_herd):
 
 def test_two_seconds_after_a_restart_of_all_agents_each_knows_everything(breakable_herd):
     herd = breakable_herd
-    reply = herd[0].verb("create-container", template="test", instances=30)
+    reply = herd[0].action("create-container", template="test", instances=30)
     assert reply.status == 200, reply
     plain = herd.create_on(1, name="plain")
     ids = {each for host in herd.hosts for each in host.docker("ps", "-aq", "--no-trunc").split()}
@@ -103,7 +103,7 @@ def test_two_seconds_after_a_restart_of_all_agents_each_knows_everything(breakab
 
     assert_promise(2.0, attempt)
     for agent in herd.agents:
-        assert agent.verb("inspect-container", id=plain).json["dockerInstance"] == "host2"
+        assert agent.action("inspect-container", id=plain).json["dockerInstance"] == "host2"
 
 
 def test_a_killed_daemon_is_named_and_caught_up_with(breakable_herd):
@@ -113,14 +113,14 @@ def test_a_killed_daemon_is_named_and_caught_up_with(breakable_herd):
     herd.hosts[1].crash_dockerd()
     for agent in herd.agents:
         until(lambda agent=agent: agent.nodes()["host2"]["state"] == "daemon down", 30)
-        reply = agent.verb("inspect-container", id=kept)
+        reply = agent.action("inspect-container", id=kept)
         assert reply.status == 502 and reply.json["dockerInstance"] == "host2", reply
         assert "host2" in reply.json["error"]
-        assert "host2" in missing(agent.verb("list-containers", all=True))
-        reply = agent.verb("list-containers", hostname="host2")
+        assert "host2" in missing(agent.action("list-containers", all=True))
+        reply = agent.action("list-containers", hostname="host2")
         assert reply.status == 502 and reply.json["dockerInstance"] == "host2", reply
         # The others take the new ones.
-        assert agent.verb("create-container", template="test", instances=2).status == 200
+        assert agent.action("create-container", template="test", instances=2).status == 200
     herd.hosts[1].daemon.start()
     herd.hosts[1].finish_on()
     herd.hosts[1].docker("rm", removed)
@@ -136,7 +136,7 @@ def test_a_daemon_restarted_in_order_comes_back(breakable_herd):
     kept = herd.create_on(0, start=False)
     herd.hosts[0].restart_dockerd()
     for agent in herd.agents:
-        # An inspect goes to the daemon itself, which answers before its containers are read anew.
+        # An inspect goes to the daemon itself, which answers before its containers are read again.
         until(lambda agent=agent: knows(agent, kept)
               and agent.nodes()["host1"]["state"] == "in the pool", 60)
 
@@ -147,11 +147,11 @@ def test_a_frozen_daemon_does_not_hang_an_answer(breakable_herd):
     until(lambda: knows(herd[0], container), 30)
     herd.hosts[1].daemon.pause()
     try:
-        reply = herd[0].verb("inspect-container", id=container)
+        reply = herd[0].action("inspect-container", id=container)
         assert reply.status in (502, 504) and "host2" in reply.text, reply
-        assert herd[0].verb("list-containers", all=True).status == 200
+        assert herd[0].action("list-containers", all=True).status == 200
         # Lists come from what is known; the next full re-list finds the silence.
-        until(lambda: "host2" in missing(herd[0].verb("list-containers", all=True)), 90)
+        until(lambda: "host2" in missing(herd[0].action("list-containers", all=True)), 90)
     finally:
         herd.hosts[1].daemon.resume()
     until(lambda: knows(herd[0], container), 60)
@@ -167,9 +167,9 @@ def test_a_cut_link_is_noticed_and_healed(breakable_herd):
     # Both sides answer for what they have.
     until(lambda: lists_as_lost(herd[2], "host1") and lists_as_lost(herd[2], "host2"), 60)
     assert knows(herd[2], container)
-    assert set(missing(herd[2].verb("list-containers", all=True))) == {"host1", "host2"}
-    assert herd[2].verb("create-container", template="test").status == 200
-    assert herd[0].verb("create-container", template="test", instances=2).status == 200
+    assert set(missing(herd[2].action("list-containers", all=True))) == {"host1", "host2"}
+    assert herd[2].action("create-container", template="test").status == 200
+    assert herd[0].action("create-container", template="test", instances=2).status == 200
     herd.hosts[2].heal()
     herd.wait_until_whole()
     for agent in herd.agents:
@@ -197,7 +197,7 @@ def test_two_halves_of_a_split_heal(breakable_herd):
 
 def losses(herd):
     """How often each agent has declared a peer lost so far, by its log. A link that does not carry
-    is made anew, which the other side takes for a new session of a peer that it does not lose."""
+    is recreated, which the other side takes for a new session of a peer that it does not lose."""
     return [sum(" peer lost " in line and "it began a new session" not in line
                 for line in agent.log_text().splitlines()) for agent in herd.agents]
 

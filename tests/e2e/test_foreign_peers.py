@@ -91,7 +91,7 @@ def test_peers_that_come_and_go_and_send_garbage_harm_nobody(breakable_herd):
         reply = peer.shout(CLUSTER, {"action": "create-container", "template": "test",
                                      "instances": 6})
         assert reply["status"] == 200 and herd.counts() == [2, 2, 2], reply
-        # No agent began anew but the one that was killed. Zyre takes half a minute to miss it.
+        # No agent began again but the one that was killed. Zyre takes half a minute to miss it.
         peer.expect("EXIT", name="host3")
         exits = [event["name"] for event in peer.seen("EXIT")]
         assert [exits.count(agent.name) for agent in herd.agents] == [0, 0, 1]
@@ -122,4 +122,4 @@ for port in range(49152, 49160):
         result = herd.hosts[0].run("/usr/bin/python3", "-c", noise, host.address)
         assert result.returncode == 0
     herd.wait_until_whole()
-    assert herd[0].verb("create-container", template="test", instances=6).status == 200
+    assert herd[0].action("create-container", template="test", instances=6).status == 200

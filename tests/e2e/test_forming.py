@@ -8,7 +8,7 @@ from herdlab import client
 def test_every_node_lists_the_three(herd):
     names = {host.name for host in herd.hosts}
     for agent in herd.agents:
-        reply = agent.verb("list-nodes")
+        reply = agent.action("list-nodes")
         assert reply.status == 200
         nodes = {entry["hostname"]: entry for entry in reply.json["nodes"]}
         assert set(nodes) == names
@@ -50,6 +50,6 @@ def test_the_agents_are_reached_from_this_machine(whole_herd):
 
 
 @pytest.mark.parametrize("content_type", ["text/plain", "application/x-www-form-urlencoded", None])
-def test_a_verb_is_read_whatever_its_content_type(whole_herd, content_type):
+def test_an_action_is_read_whatever_its_content_type(whole_herd, content_type):
     headers = {"Content-Type": content_type} if content_type else {}
     assert whole_herd[0].request("POST", "/", '{"action":"list-nodes"}', headers).status == 200

@@ -22,7 +22,7 @@ def test_a_rebalance_shows_its_plan_and_interrupts_only_when_allowed(moving: Mov
     assert moving.herd.counts() == [6, 0, 0]
     moving.dockherd("rebalance")
     assert containers(moving.old) == ["db0 running", "db1 running", "db2 running"]
-    assert "stands still for about" in moving.dockherd("rebalance", "--interrupt").out
+    assert "is stopped for about" in moving.dockherd("rebalance", "--interrupt").out
     assert moving.herd.counts() == [2, 2, 2]
     assert "no move would" in moving.dockherd("rebalance").err
 
@@ -62,7 +62,7 @@ def test_guests_are_kept_or_moved_and_the_next_agent_takes_no_new_ones(moving: M
     moving.dockherd("off", "host1", "--guests", "move")
     moving.herd[0].kill()
     moving.herd[0].start()
-    assert "out of the pool" in moving.herd[0].verb("create-container", image="busybox", host="host1").text
+    assert "cordoned" in moving.herd[0].action("create-container", image="busybox", host="host1").text
     assert containers(moving.old) == ["own0 running"]
 
 

@@ -124,7 +124,7 @@ def test_a_pull_gets_the_layers_from_the_registry_once(chain: Herd, registry: Re
 def test_a_bulk_gets_its_image_from_the_registry_once(chain: Herd, registry: Registry) -> None:
     for host in chain.hosts:
         registry.start(host, "bulk:v1")
-    reply = chain[0].verb("create-container", image=pulled("bulk:v1"), instances=8, timeout_seconds=120)
+    reply = chain[0].action("create-container", image=pulled("bulk:v1"), instances=8, timeout_seconds=120)
     assert reply.status == 200 and chain.counts() == [2, 2, 2, 2], reply
     assert registry.layer_downloads("bulk:v1") == 1
 

@@ -109,7 +109,7 @@ def test_a_setting_reaches_all_hosts_and_leaves_a_drained_one_out_of_the_pool(he
     assert get(herd.stranger, f"http://{public_address(herd.hosts[0])}/", "-H", "Host: shop.example.org") == "web"
     assert herd.rows("config", "ls") == [{"Key": "expose", "Value": "private"}]
     herd.dockherd("config", "unset", "expose")
-    until(lambda: get(herd.stranger, url) == "web" and all(agent.log_text().count("starting anew") == 2 for agent in herd.agents), 30)
+    until(lambda: get(herd.stranger, url) == "web" and all(agent.log_text().count("restarting") == 2 for agent in herd.agents), 30)
     herd.wait_until_whole()
     assert "host1 out of the pool" in herd.dockherd("nodes", "--format", "{{.Host}} {{.State}}").lines
     herd.dockherd("register", "host1")

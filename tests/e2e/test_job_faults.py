@@ -63,7 +63,7 @@ def test_prunes_lose_nothing_and_repeat_nothing(work: WorkingHerd) -> None:
     for host in work.hosts:
         host.docker("volume", "rm", "-f", *host.docker("volume", "ls", "-q").split(), check=False)
     until(lambda: all("card" in host.docker("volume", "ls", "-q") for host in work.hosts), 60, what="the cards are back")
-    # An operator can make a volume with such a label, but not with the herd as its owner.
+    # An operator can create a volume with such a label, but not with the herd as its owner.
     card = work.hosts[0].docker("volume", "ls", "--format", '{{.Label "dockherd.card"}}', "-f", "label=dockherd.card").splitlines()[0]
     for host in work.hosts:
         host.docker("volume", "create", "--label", "dockherd.card=" + card.replace("count.root", "forged.root"), "dockherd-card-forged")
@@ -71,17 +71,17 @@ def test_prunes_lose_nothing_and_repeat_nothing(work: WorkingHerd) -> None:
         agent.kill()
     work.repair()
     work.job("count", "root", done=24)
-    assert [job["name"] for job in work.verb("list-jobs", "root")["jobs"]] == ["count"]
+    assert [job["name"] for job in work.action("list-jobs", "root")["jobs"]] == ["count"]
     work.everywhere("volume", "rm", "dockherd-card-forged")
 
 
-def test_work_and_a_schedule_go_on_without_the_keepers_host(work: WorkingHerd) -> None:
+def test_work_and_a_schedule_go_on_without_the_leaders_host(work: WorkingHerd) -> None:
     work.run("tick", "true", schedule="* * * * *", host="host3")
     first = work.job("tick")["created"] // 60 + 1
     work.run("held", "[ $DOCKHERD_ATTEMPT = 2 ] || sleep 600", host="host1", lost="hold")
     work.run("moved", "[ $DOCKHERD_ATTEMPT = 2 ] || sleep 600", env=["constraint:node!=host3"], array="1-3")
     until(lambda: len(work.everywhere("ps", "-qf", "name=held|moved")) == 4, 60, what="host1 and host2 are full")
-    assert work.verb("list-jobs")["keeper"] == "host1"
+    assert work.action("list-jobs")["keeper"] == "host1"
     work.hosts[0].off()
     work.run("after", "true")
     work.job("after", state="done")
@@ -93,14 +93,14 @@ def test_work_and_a_schedule_go_on_without_the_keepers_host(work: WorkingHerd) -
     work.job("moved", done=1)
 
     work.lab.split(work.hosts[:1], work.hosts[1:])
-    until(lambda: "away" in work.verb("inspect-job", at=0, name="tick")["why"], 60, what="host1 is alone", interval=0.3)
-    assert work.ask(at=0).verb("run-job", name="alone", image="busybox").status == 503
+    until(lambda: "away" in work.action("inspect-job", at=0, name="tick")["why"], 60, what="host1 is alone", interval=0.3)
+    assert work.ask(at=0).action("run-job", name="alone", image="busybox").status == 503
     last = int(time.time()) // 60 + 1
     work.job(time.strftime("tick-%Y%m%d-%H%M", time.gmtime(last * 60)), state="done")
     for agent in work.agents:
         agent.kill()
     work.repair()
-    work.verb("cancel-job", name="tick")
+    work.action("cancel-job", name="tick")
     fired = [calendar.timegm(time.strptime(job["name"], "tick-%Y%m%d-%H%M")) // 60
-             for job in work.verb("list-jobs", at=0)["jobs"] if job["name"].startswith("tick-")]
+             for job in work.action("list-jobs", at=0)["jobs"] if job["name"].startswith("tick-")]
     assert fired == list(range(first, last + 1))

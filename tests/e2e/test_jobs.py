@@ -62,9 +62,9 @@ def test_tasks_share_a_named_volume_wherever_its_contents_are(work: WorkingHerd)
         holder.docker("volume", "rm", name)
 
 
-def test_one_user_cannot_fill_the_herd_with_cards(work: WorkingHerd) -> None:
+def test_one_user_cannot_fill_the_herd_with_records(work: WorkingHerd) -> None:
     def submit(name: str, **fields: object) -> int:
-        return work.ask().verb("run-job", name=name, image="busybox", schedule="@yearly", **fields).status
+        return work.ask().action("run-job", name=name, image="busybox", schedule="@yearly", **fields).status
     assert submit("sparse", array="0-19998:2") == 400
     assert [submit(f"large{number}", cmd="x" * 120_000) for number in range(4)] == [200, 200, 200, 409]
     work.run("other", "true", "quentin")
@@ -112,13 +112,13 @@ def test_the_second_user_gets_half_of_the_slots(work: WorkingHerd) -> None:
 def test_users_wait_at_their_quota_and_see_only_their_own(work: WorkingHerd) -> None:
     work.run("sim", "sleep 1", "quentin", array="1-5", network="none")
     assert work.job("sim", "quentin", why="the quota of quentin")["running"] <= 2
-    assert work.verb("list-jobs")["jobs"] == []
+    assert work.action("list-jobs")["jobs"] == []
     for action in ("inspect-job", "job-logs", "job-files", "cancel-job", "retry-job", "delete-job"):
-        assert work.ask().verb(action, name="sim.quentin").status == 404
-        assert work.ask("vera").verb(action, name="sim.quentin").status == (200 if action in ("inspect-job", "job-logs") else 403)
+        assert work.ask().action(action, name="sim.quentin").status == 404
+        assert work.ask("vera").action(action, name="sim.quentin").status == (200 if action in ("inspect-job", "job-logs") else 403)
     for field, value in (("volumes", ["/:/host"]), ("network", "host"), ("gpus", 1)):
-        assert work.ask().verb("run-job", name="out", image="busybox", **{field: value}).status == 403
-    assert work.ask().verb("work", step="take").status == 400
+        assert work.ask().action("run-job", name="out", image="busybox", **{field: value}).status == 403
+    assert work.ask().action("work", step="take").status == 400
     work.job("sim", "quentin", state="done", repeats=0)
 
 
@@ -127,7 +127,7 @@ def test_a_host_takes_nothing_outside_its_hours(work: WorkingHerd) -> None:
     with work.settings(1, offer={"hours": other_day}):
         work.run("night", "true", host="host2")
         work.job("night", why=f"host2: it is offered only {other_day}")
-        assert "offered only" in work.ask().verb("create-container", image="busybox", host="host2").json["error"]
+        assert "offered only" in work.ask().action("create-container", image="busybox", host="host2").json["error"]
     work.repair()
     work.job("night", state="done")
 
@@ -141,9 +141,9 @@ def test_each_gpu_that_a_daemon_tells_of_is_given_once(work: WorkingHerd) -> Non
     body = {"Image": "busybox", "Labels": {"dockherd.gpus": "own"},
             "HostConfig": {"DeviceRequests": [{"Count": 1, "Capabilities": [["gpu"]]}]}}
     for name in "ab":
-        until(lambda: work.verb("create-container", "root", name=f"gpu-{name}", body=body), 30, what="a GPU is free", interval=0.3)
+        until(lambda: work.action("create-container", "root", name=f"gpu-{name}", body=body), 30, what="a GPU is free", interval=0.3)
         assert work.hosts[1].docker("inspect", "-f", "{{(index .HostConfig.DeviceRequests 0).DeviceIDs}}", f"gpu-{name}") == f"[GPU-{name}]"
-    assert "0 of its 2 GPUs are free" in work.ask("root").verb("create-container", body=body).json["error"]
+    assert "0 of its 2 GPUs are free" in work.ask("root").action("create-container", body=body).json["error"]
     work.job("train", "root", why="host1, host2, host3: not enough GPUs")
     work.hosts[1].remove_containers()
 
@@ -185,7 +185,7 @@ def test_the_herd_keeps_its_records_to_itself_and_a_prune_spares_what_jobs_need(
     docker("volume", "prune", "-f", *docker.named_volumes_too())
     assert "unused" not in work.everywhere("volume", "ls", "-q")
     drained = command_of("root", work, tmp_path)("drain", host.name, "--wait", check=False)
-    work.verb("register", "root", hostname=host.name)
+    work.action("register", "root", hostname=host.name)
     assert drained.code == 1 and "the results of the job sum.bob" in drained.err
     bob("job", "fetch", "sum", tmp_path / "got")
     assert (tmp_path / "got/1/sum").read_text() == "3\n"

@@ -61,7 +61,7 @@ def test_nothing_is_left_when_the_owner_is_killed():
     until(lambda: is_gone(directory, uplink), 60)
 
 
-def test_the_next_lab_sweeps_up_when_the_keeper_was_killed_too():
+def test_the_next_lab_sweeps_up_when_the_leader_was_killed_too():
     owner, directory, uplink, keeper_pid, holder = start_owner()
     processes.send_signal(keeper_pid, signal.SIGKILL)
     owner.kill()
@@ -161,7 +161,7 @@ def test_a_host_whose_first_process_is_gone_is_off():
         assert init is not None
         processes.send_signal(init, signal.SIGKILL)
         until(lambda: host.init is None, 30)
-        # Its number has become another's: that of the keeper, say.
+        # Its number has become another's: that of the leader, say.
         (host.directory / "init.pid").write_text(str(lab._keeper.pid))
         assert host.init is None
 

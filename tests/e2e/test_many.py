@@ -30,7 +30,7 @@ def test_twenty_form_a_herd(many):
 
 
 def test_a_bulk_is_spread_over_twenty(many):
-    reply = many[7].verb("create-container", image="busybox", instances=50)
+    reply = many[7].action("create-container", image="busybox", instances=50)
     assert reply.status == 200, reply
     assert reply.json["summary"]["created"] == 50
     counts = {}
@@ -39,7 +39,7 @@ def test_a_bulk_is_spread_over_twenty(many):
         counts[host] = counts.get(host, 0) + 1
     assert len(counts) == 20 and set(counts.values()) == {2, 3}
     for agent in many:
-        until(lambda agent=agent: len(agent.verb(
+        until(lambda agent=agent: len(agent.action(
             "list-containers", all=True, shape="flat").json["Response"]["Body"]) == 50, 60)
 
 

@@ -119,7 +119,7 @@ def prometheus(herd, tmp_path):
 
 def test_prometheus_takes_configuration_rules_and_dashboard(prometheus, herd):
     herd.hosts[0].docker("run", "-d", "--stop-signal", "KILL", "busybox", "sleep", "600")
-    herd[0].verb("list-nodes")
+    herd[0].action("list-nodes")
     prometheus.wait_for(f'sum(up{{job="dockherd"}}) == {len(herd.agents)}')
     prometheus.wait_for("rate(container_cpu_usage_seconds_total[20s])")
     for query in dashboard_queries():

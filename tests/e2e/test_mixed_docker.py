@@ -118,7 +118,7 @@ def test_a_step_that_fails_fails_the_build(mixed, clients, tmp_path):
 def test_what_containerds_store_has_built_is_everywhere_too(mixed, clients, tmp_path, platforms):
     old, other, _ = mixed.hosts
     write(tmp_path / "app", Dockerfile="FROM scratch\nARG TARGETARCH\nCOPY Dockerfile /$TARGETARCH\n")
-    mixed[0].verb("unregister", hostname=other.name)  # Or it would build.
+    mixed[0].action("unregister", hostname=other.name)  # Or it would build.
     try:
         clients[0]("build", "--platform", platforms, "-t", "app", ".", where="app")
         assert "app" in old.docker("images")
@@ -128,7 +128,7 @@ def test_what_containerds_store_has_built_is_everywhere_too(mixed, clients, tmp_
         until(lambda: ids == [docker("inspect", "of-app", "--format", "{{.Image}}").stdout
                               for docker in clients], 30, "the container has that image")
     finally:
-        mixed[0].verb("register", hostname=other.name)
+        mixed[0].action("register", hostname=other.name)
 
 
 @pytest.mark.parametrize("buildkit", ["0", "1"])

@@ -54,10 +54,10 @@ def test_volumes_are_copied_while_it_writes_and_nothing_is_lost(moving: Moving) 
     files = moving.shell("db", "head -c 12000000 /dev/urandom > /data/rows; md5sum /data/rows")
     moving.old.limit(24)
     before = moving.old.sent()
-    moving.herd[2].verb("move-container", id="db", to="host2")
+    moving.herd[2].action("move-container", id="db", to="host2")
     until(lambda: moving.old.sent() - before > 3_000_000, 60)
     assert "db running" in containers(moving.old)
-    assert "is under way" in moving.herd[2].verb("move-container", id="db", to="host3").text
+    assert "is under way" in moving.herd[2].action("move-container", id="db", to="host3").text
     last = int(moving.old.docker("logs", "-f", "db").split()[-1])
     assert moving.old.sent() - before > 12_000_000
     moving.comes_to([], ["db running"], [])
@@ -78,7 +78,7 @@ def test_deleted_files_stay_deleted_and_the_others_are_synced(moving: Moving) ->
                            "--format", "{{.TimeNano}} {{.Actor.Attributes.name}}")
         return min(int(line.split()[0]) for line in told.splitlines() if f" {name}" in line)
 
-    # A power cut in the lab loses no file. The carrier's only job in a move without volumes is to sync.
+    # A power cut in the lab loses no file. The volume sync container's only job in a move without volumes is to sync.
     assert first(moving.new, "start", "dockherd-carrier") < first(moving.old, "destroy", "work")
 
 

@@ -23,7 +23,7 @@ def database(moving: Moving, *options: str) -> str:
 
 
 def begin(moving: Moving, precopy: bool = False) -> None:
-    assert moving.herd[2].verb("move-container", id="db", to="host2", precopy=precopy).status == 200
+    assert moving.herd[2].action("move-container", id="db", to="host2", precopy=precopy).status == 200
 
 
 def until_successor_runs(moving: Moving) -> None:
@@ -194,7 +194,7 @@ def pair(moving: Moving, *options: str) -> str:
     """db, and backup with these options, which shares its volume. Their move is begun."""
     files = database(moving)
     moving.run("backup", "-v", "data:/data", *options, script="until [ -e /dev/shm/fail ]; do sleep 0.1; done; exit 3")
-    assert moving.herd[2].verb("move-container", id="db", to="host2", precopy=False, together=True).status == 200
+    assert moving.herd[2].action("move-container", id="db", to="host2", precopy=False, together=True).status == 200
     return files
 
 

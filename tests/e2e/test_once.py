@@ -15,7 +15,7 @@ def create(agent, key, instances=None, **fields):
     fields = fields or {"body": SLEEP}
     if instances:
         fields["instances"] = instances
-    return agent.verb("create-container", key=key, **fields)
+    return agent.action("create-container", key=key, **fields)
 
 
 def ids(reply):
@@ -45,14 +45,14 @@ def test_a_bulk_that_is_repeated_is_completed(herd):
     assert len(ids(first)) == 9, first
     gone = made(herd, "bulk")[:4]
     for identity in gone:
-        herd.agents[1].verb("delete-container", id=identity, force=True)
+        herd.agents[1].action("delete-container", id=identity, force=True)
     again = create(herd[2], "bulk", instances=9)
     assert again.json["summary"]["created"] == 9, again
     assert len(made(herd, "bulk")) == 9
     assert set(made(herd, "bulk")) == ids(again)
 
 
-def test_the_header_does_the_same_for_verbs_and_for_dockers_create(herd):
+def test_the_header_does_the_same_for_actions_and_for_dockers_create(herd):
     verb = json.dumps({"action": "create-container", "body": SLEEP})
     replies = [agent.request("POST", "/", verb, {HEADER: "verb"}) for agent in herd.agents]
     assert len({frozenset(ids(reply)) for reply in replies}) == 1, replies
@@ -125,15 +125,15 @@ def test_a_slow_owner_is_not_given_a_second_one_elsewhere(breakable_herd):
     """The daemon that was given the create hangs: until it answers nothing can be known."""
     herd = breakable_herd
     daemon = herd.hosts[1].daemon
-    herd[1].verb("register")
+    herd[1].action("register")
     for agent in (herd[0], herd[2]):
-        agent.verb("unregister")  # So that it goes there.
+        agent.action("unregister")  # So that it goes there.
     daemon.pause()
     try:
         first = create(herd[0], "slow")
         assert first.status in (503, 504), first
         for agent in (herd[0], herd[2]):
-            agent.verb("register")
+            agent.action("register")
         again = create(herd[2], "slow")
         assert again.status == 503 and herd.hosts[1].name in again.json["error"], again
         assert made_elsewhere(herd, "slow") == []

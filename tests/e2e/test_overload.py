@@ -73,7 +73,7 @@ class Calm:
     def _watch(self):
         while not self._ended.is_set() or not all(self.looks.values()):
             for agent in self._agents:
-                reply = agent.verb("list-nodes", timeout_seconds=60)
+                reply = agent.action("list-nodes", timeout_seconds=60)
                 if reply.status == 503:  # It is the one that is asked too much.
                     continue
                 self.looks[agent.name] += 1
@@ -93,7 +93,7 @@ def create_on(herd, index):
     assert reply.status == 201, reply
     identifier = reply.json["Id"]
     for agent in herd.agents:
-        until(lambda agent=agent: agent.verb("inspect-container", id=identifier).status == 200, 60)
+        until(lambda agent=agent: agent.action("inspect-container", id=identifier).status == 200, 60)
     return identifier
 
 
@@ -117,12 +117,12 @@ def test_ten_times_what_an_agent_answers_is_served_in_part_and_refused_in_part(c
     try:
         with Calm(crowd.agents):
             answers = offer(*[(crowd.agents[2], *verb("start-container", id=own))] * OFFERED)
-            assert crowd.agents[0].verb("inspect-container", id=other).status == 200
+            assert crowd.agents[0].action("inspect-container", id=other).status == 200
     finally:
         crowd.faults[2].unlink()
     refused_at_once(answers, OFFERED - BOUND - 8)
     assert sum(not answer.refused for answer in answers) <= BOUND
-    assert crowd.agents[2].verb("start-container", id=own).status == 200
+    assert crowd.agents[2].action("start-container", id=own).status == 200
 
 
 def test_one_peer_is_given_so_much_and_what_is_more_is_refused_at_once(crowd):
@@ -137,7 +137,7 @@ def test_one_peer_is_given_so_much_and_what_is_more_is_refused_at_once(crowd):
             flood.start()
             # Through the very agent that is asked so much, and of another host.
             while flood.is_alive():
-                assert crowd.agents[0].verb("inspect-container", id=other).status == 200
+                assert crowd.agents[0].action("inspect-container", id=other).status == 200
                 time.sleep(0.2)
             flood.join()
     finally:
@@ -152,7 +152,7 @@ def test_one_daemon_is_asked_so_much_and_what_is_more_is_refused_at_once(crowd):
     try:
         with Calm(crowd.agents):
             answers = offer(*[(crowd.agents[1], *verb("start-container", id=slow))] * asked)
-            assert crowd.agents[1].verb("inspect-container", id=other).status == 200
+            assert crowd.agents[1].action("inspect-container", id=other).status == 200
     finally:
         crowd.faults[1].unlink()
     assert all("node2" in answer.reply.text for answer in refused_at_once(answers, 128))

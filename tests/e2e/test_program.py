@@ -129,7 +129,7 @@ def test_it_runs_without_a_daemon_and_says_so(tmp_path):
         agent.conf["docker"] = f"unix://{tmp_path}/nobody.sock"
         agent.start()
         assert agent.nodes()["node1"]["state"] == "daemon down"
-        reply = agent.verb("list-containers")
+        reply = agent.action("list-containers")
         assert reply.status == 502 and reply.json["dockerInstance"] == "node1", reply
 
 
@@ -168,9 +168,9 @@ def test_errors_do_not_repeat_megabytes_that_were_sent():
     long = "x" * 3_000_000
     with LoopbackHerd(1) as herd:
         agent = herd.agents[0]
-        replies = [agent.verb(long), agent.verb("inspect-container", id=long),
-                   agent.verb("create-container", hostname=long, image="busybox"),
-                   agent.verb("list-containers", **{long: 1}),
+        replies = [agent.action(long), agent.action("inspect-container", id=long),
+                   agent.action("create-container", hostname=long, image="busybox"),
+                   agent.action("list-containers", **{long: 1}),
                    agent.request("POST", "/containers/create",
                                  json.dumps({"Image": "x", "Env": ["reschedule:" + long]}),
                                  {"Content-Type": "application/json"})]

@@ -55,7 +55,7 @@ def run(host, name, *arguments):
 
 def where(agent, name):
     """(host, id) of the running containers of that name."""
-    reply = agent.verb("list-containers", all=True)
+    reply = agent.action("list-containers", all=True)
     return [(entry["dockerInstance"], entry["Id"]) for entry in reply.json["Response"]["Body"]
             if f"/{name}" in entry["Names"] and entry["State"] == "running"]
 
@@ -76,7 +76,7 @@ def test_a_container_of_a_dead_host_runs_again_once_and_the_old_one_is_retired(f
     run(hosts[0], "plain")
     (home, _), = where(agents[0], "web")
     lost = index_of(hosts, home)
-    time.sleep(1)  # Its keepers are told once the daemon was asked.
+    time.sleep(1)  # Its leaders are told once the daemon was asked.
     hosts[lost].off()
     alive = [agent for number, agent in enumerate(agents) if number != lost]
     until(lambda: len(where(alive[0], "web")) == 1, 30, what="web runs again")

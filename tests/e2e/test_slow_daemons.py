@@ -61,7 +61,7 @@ def names_host(reply, *statuses):
 
 def others_answer(herd, containers):
     """Each agent, the slow one's too, for the containers of the other hosts."""
-    return all(agent.verb("inspect-container", id=container, timeout_seconds=IN_TIME).status == 200
+    return all(agent.action("inspect-container", id=container, timeout_seconds=IN_TIME).status == 200
                and agent.get(f"/containers/{container}/json", timeout=IN_TIME).status == 200
                for agent in herd.agents for container in containers)
 
@@ -73,11 +73,11 @@ def test_a_daemon_that_takes_half_a_minute_is_waited_for_in_bounds_and_is_not_de
     until(lambda: others_answer(herd, [slow, *others]), 60)
     herd.faults.write_text(f"{SLOW} /start\n{SLOW} /create\n{SLOW} {slow}/json\n")
     with ThreadPoolExecutor(16) as pool:
-        starts = [pool.submit(agent.verb, "start-container", id=slow, timeout_seconds=90)
+        starts = [pool.submit(agent.action, "start-container", id=slow, timeout_seconds=90)
                   for agent in herd.agents]
-        looks = [pool.submit(agent.verb, "inspect-container", id=slow, timeout_seconds=IN_TIME)
+        looks = [pool.submit(agent.action, "inspect-container", id=slow, timeout_seconds=IN_TIME)
                  for agent in herd.agents]
-        creates = [pool.submit(agent.verb, "create-container", timeout_seconds=IN_TIME,
+        creates = [pool.submit(agent.action, "create-container", timeout_seconds=IN_TIME,
                                body=body_on("node2")) for agent in herd.agents]
         # Whoever waits for the slow one is nobody else's concern, and nobody thinks that it is dead.
         throughout(lambda: others_answer(herd, others), 2)
@@ -86,7 +86,7 @@ def test_a_daemon_that_takes_half_a_minute_is_waited_for_in_bounds_and_is_not_de
             assert set(states.values()) == {"in the pool"}, states
         assert all(names_host(each.result(), 504) for each in looks)
         for each in creates:
-            # Verbs take no placement rules: two thirds land on hosts that are quick.
+            # Actions take no placement rules: two thirds land on hosts that are quick.
             reply = each.result()
             assert reply.status == 200 or names_host(reply, 504), reply
         # What changes something takes as long as the daemon does.
@@ -102,7 +102,7 @@ def test_whoever_asks_a_daemon_that_answers_wrongly_is_told_whose_it_is(faulty, 
     herd.faults.write_text(f"{fault} {broken}\n")
     for agent in herd.agents:
         for action in ("start-container", "stop-container", "inspect-container"):
-            reply = agent.verb(action, id=broken, timeout_seconds=IN_TIME)
+            reply = agent.action(action, id=broken, timeout_seconds=IN_TIME)
             if fault != "nonsense":  # Its status says that all went well.
                 names_host(reply, 500, 502)
             assert reply.json["dockerInstance"] == "node2", reply
@@ -110,14 +110,14 @@ def test_whoever_asks_a_daemon_that_answers_wrongly_is_told_whose_it_is(faulty, 
         if fault != "nonsense":
             assert reply.status >= 500 and reply.json["message"], reply
     if fault == "lost":
-        names_host(agent.verb("delete-container", id=broken, force=True,
+        names_host(agent.action("delete-container", id=broken, force=True,
                               timeout_seconds=IN_TIME), 502)
     assert others_answer(herd, others)
     herd.faults.unlink()
     herd_is_whole(herd.agents)
     # What was lost had been done.
     for agent in herd.agents:
-        until(lambda agent=agent: agent.verb("inspect-container", id=broken).status
+        until(lambda agent=agent: agent.action("inspect-container", id=broken).status
               == (404 if fault == "lost" else 200), 30)
 
 
@@ -128,7 +128,7 @@ def test_a_list_that_cannot_be_had_is_said_to_be_missing(faulty, fault):
     until(lambda: others_answer(herd, others), 60)
     herd.faults.write_text(f"{fault} /images/json\n")
     with ThreadPoolExecutor(6) as pool:
-        verbs = [pool.submit(agent.verb, "list-images", all=True, timeout_seconds=IN_TIME)
+        verbs = [pool.submit(agent.action, "list-images", all=True, timeout_seconds=IN_TIME)
                  for agent in herd.agents]
         lists = [pool.submit(agent.get, "/images/json", timeout=IN_TIME) for agent in herd.agents]
         for each in verbs:
@@ -146,7 +146,7 @@ def test_a_create_that_one_daemon_cannot_do_is_done_by_another(faulty):
     herd = faulty
     herd.faults.write_text("error /containers/create\n")
     with ThreadPoolExecutor(3) as pool:
-        bulks = [pool.submit(agent.verb, "create-container", image="busybox", instances=6,
+        bulks = [pool.submit(agent.action, "create-container", image="busybox", instances=6,
                              timeout_seconds=IN_TIME) for agent in herd.agents]
         for bulk in bulks:
             reply = bulk.result()
@@ -187,7 +187,7 @@ def full(breakable_herd):
 def test_a_full_disk_is_said_by_name_and_the_other_hosts_take_what_is_new(full):
     herd = full
     there = herd.create_on(2)
-    until(lambda: herd[0].verb("inspect-container", id=there).status == 200, 60)
+    until(lambda: herd[0].action("inspect-container", id=there).status == 200, 60)
     herd.fill()
     on_it = json.dumps({**SLEEP, "Env": ["constraint:node==host3"]})
     for agent in herd.agents:
@@ -196,8 +196,8 @@ def test_a_full_disk_is_said_by_name_and_the_other_hosts_take_what_is_new(full):
         assert reply.status >= 500, reply
         assert "host3" in reply.text and "no space left" in reply.text, reply
         # What is there still answers, and what may go elsewhere does.
-        assert agent.verb("inspect-container", id=there).status == 200
-        bulk = agent.verb("create-container", body=SLEEP, instances=4, timeout_seconds=60)
+        assert agent.action("inspect-container", id=there).status == 200
+        bulk = agent.action("create-container", body=SLEEP, instances=4, timeout_seconds=60)
         assert bulk.status == 200 and bulk.json["summary"]["created"] == 4, bulk
         assert {each["dockerInstance"] for each in bulk.json["containers"]} == {"host1", "host2"}
         assert agent.nodes()["host3"]["state"] == "in the pool"

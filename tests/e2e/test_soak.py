@@ -47,7 +47,7 @@ def test_after_a_minute_of_coming_going_and_breaking_all_is_as_before(young_herd
     for name, figures in end.items():
         assert figures.descriptors <= start[name].descriptors + MORE_DESCRIPTORS, looks
         assert figures.tasks <= start[name].tasks + MORE_TASKS, looks
-    oldest = herd[0].name  # The others have been started anew.
+    oldest = herd[0].name  # The others have been restarted.
     assert end[oldest].resident <= third[oldest].resident + MORE_BYTES, looks
     # An orderly end under sanitizers looks for leaks.
     codes = soak.exit_codes + [agent.stop() for agent in herd.agents]

@@ -58,7 +58,7 @@ def split(breakable_herd, tmp_path):
 
 def collisions(agent):
     """What list-nodes says: name -> {(host, id)}, and how many each node sees that is not lost."""
-    reply = agent.verb("list-nodes").json
+    reply = agent.action("list-nodes").json
     return ({entry["name"]: {(each["dockerInstance"], each["id"]) for each in entry["containers"]}
              for entry in reply["name_collisions"]},
             [row["name_collision_count"] for row in reply["nodes"] if row["state"] != "lost"])
@@ -81,14 +81,14 @@ def test_each_side_of_a_split_goes_on_and_says_whom_it_misses(split):
     for agent, own, misses in ((herd[0], here, {"host3"}), (herd[1], here, {"host3"}),
                                (herd[2], there, {"host1", "host2"})):
         until(lambda agent=agent, own=own: set(herd.list(agent)) == {own}, 30)
-        assert set(missing(agent.verb("list-containers", all=True))) == misses
-        assert set(missing(agent.verb("list-nodes"))) == misses
+        assert set(missing(agent.action("list-containers", all=True))) == misses
+        assert set(missing(agent.action("list-nodes"))) == misses
         warning = agent.get("/containers/json").headers["Warning"]
         assert all(host in warning for host in misses), warning
     split.heal()
     for agent in herd.agents:
         until(lambda agent=agent: set(herd.list(agent)) == {here, there}, 60)
-        assert missing(agent.verb("list-containers", all=True)) == {}
+        assert missing(agent.action("list-containers", all=True)) == {}
         assert collisions(agent) == ({}, [0, 0, 0])
 
 
@@ -136,12 +136,12 @@ def is_told_apart(herd, here, there):
         reply = agent.get("/containers/web/json")
         assert reply.status == 409, reply
         assert "(host1/web)" in reply.json["message"] and "(host3/web)" in reply.json["message"]
-        assert agent.verb("inspect-container", id="web").status == 409
+        assert agent.action("inspect-container", id="web").status == 409
         for reference, found in ((here, here), ("host1/web", here), (here[:12], here),
                                  (there, there), ("host3/web", there)):
             reply = agent.get(f"/containers/{reference}/json")
             assert reply.status == 200 and reply.json["Id"] == found, (reference, reply)
-            reply = agent.verb("inspect-container", id=reference)
+            reply = agent.action("inspect-container", id=reference)
             assert reply.status == 200, reply
             assert reply.json["Response"]["Body"]["Id"] == found
 

@@ -15,7 +15,7 @@ def spread_of(herd):
 
 @pytest.mark.parametrize("through", (0, *(pytest.param(other, marks=pytest.mark.long) for other in (1, 2))))
 def test_a_bulk_of_thirty_gives_each_host_ten(herd, through):
-    reply = herd[through].verb("create-container", template="test", instances=30, start=True)
+    reply = herd[through].action("create-container", template="test", instances=30, start=True)
     assert reply.status == 200, reply
     assert reply.json["summary"] == {"asked": 30, "created": 30, "failed": 0, "unknown": 0}
     assert len(reply.json["containers"]) == 30
@@ -32,7 +32,7 @@ def test_a_bulk_of_thirty_gives_each_host_ten(herd, through):
 def test_remainders_of_bulks_and_single_creates_even_out(herd):
     for step, instances in enumerate((4, 1, 2, 5, 1, 1, 7, 2, 1)):
         fields = {"template": "test"} | ({"instances": instances} if instances > 1 else {})
-        reply = herd[step % 3].verb("create-container", **fields)
+        reply = herd[step % 3].action("create-container", **fields)
         assert reply.status == 200, reply
         assert spread_of(herd) <= 1, herd.counts()
 
@@ -41,15 +41,15 @@ def test_a_remainder_goes_where_fewest_are_whoever_made_them(herd):
     for _ in range(4):
         herd.create_on(0, start=False)
     until(lambda: len(herd.list(herd[1])) == 4, 30)
-    assert herd[1].verb("create-container", template="test", instances=8).status == 200
+    assert herd[1].action("create-container", template="test", instances=8).status == 200
     assert herd.counts() == [6, 3, 3]
-    assert herd[2].verb("create-container", template="test").status == 200
-    assert herd[2].verb("create-container", template="test").status == 200
+    assert herd[2].action("create-container", template="test").status == 200
+    assert herd[2].action("create-container", template="test").status == 200
     assert herd.counts() == [6, 4, 4]
 
 
 def test_containers_of_a_bulk_carry_labels_of_template_and_bulk(herd):
-    reply = herd[0].verb("create-container", template="test", instances=3)
+    reply = herd[0].action("create-container", template="test", instances=3)
     assert reply.status == 200, reply
     bulks = set()
     for host in herd.hosts:
@@ -65,10 +65,10 @@ def names_on(host):
 
 
 def test_a_name_taken_on_one_host_is_a_conflict_for_all(herd):
-    # A name is not a reason to try elsewhere silently, and the other two are made all the same.
+    # A name is not a reason to try elsewhere silently, and the other two are created all the same.
     taken = herd.create_on(1, name="taken-1", start=False)
     until(lambda: taken in herd.list(herd[0]), 30)
-    reply = herd[0].verb("create-container", template="test", instances=3, name="taken-{n}")
+    reply = herd[0].action("create-container", template="test", instances=3, name="taken-{n}")
     assert reply.status == 207, reply
     assert reply.json["summary"] == {"asked": 3, "created": 2, "failed": 1, "unknown": 0}
     (failed,) = [each for each in reply.json["containers"] if each["statusCode"] >= 400]
@@ -86,7 +86,7 @@ def crash_in_the_middle(herd):
     and how many containers host 2 then has."""
     replies = []
     bulk = threading.Thread(target=lambda: replies.append(
-        herd[0].verb("create-container", template="test", instances=BULK, start=True,
+        herd[0].action("create-container", template="test", instances=BULK, start=True,
                      timeout_seconds=180)))
     bulk.start()
     until(lambda: len(herd.hosts[1].docker("ps", "-aq").split()) >= 3, 60, interval=0)
@@ -107,10 +107,10 @@ def test_a_bulk_never_creates_more_than_asked_when_a_daemon_dies_in_the_middle(b
         assert summary["asked"] == len(reply.json["containers"]) == BULK
         made = sum(herd.counts())
         assert made <= BULK, (summary, herd.counts())
-        # Whatever is there was reported as made, or as unknown; and what was made is there.
+        # Whatever is there was reported as made, or as unknown; and what was created is there.
         assert summary["created"] <= made <= summary["created"] + summary["unknown"], (
             summary, herd.counts())
-        # The others took what was certainly not made; only what is unknown is missing.
+        # The others took what was certainly not created; only what is unknown is missing.
         assert summary["failed"] == 0, reply
         unknown = [each for each in reply.json["containers"] if each["statusCode"] >= 400]
         assert len(unknown) == summary["unknown"]

@@ -29,7 +29,7 @@ def tell(peer, agent_name, topic, body):
 
 
 def nodes(agent):
-    return {each["hostname"]: each["state"] for each in agent.verb("list-nodes").json["nodes"]}
+    return {each["hostname"]: each["state"] for each in agent.action("list-nodes").json["nodes"]}
 
 
 @pytest.mark.parametrize("protocol", ["1.99", "1.0", None])
@@ -38,7 +38,7 @@ def test_an_agent_of_another_minor_version_is_understood(breakable_herd, protoco
     headers = headers_of_another_release(herd, protocol)
     with ForeignPeer(herd.hosts[0], headers=headers) as peer:
         peer.expect_herd(herd.agents)
-        # Out of the pool, for nobody would answer a create there.
+        # Cordoned, for nobody would answer a create there.
         status = {"hostname": peer.name, "address": "192.0.2.1:8080", "in_pool": False,
                   "daemon_up": True, "version": "0.99.0"}
         containers = {"all": True, "put": [{"id": IDENTITY, "names": ["far"], **LATER}]}
@@ -47,17 +47,17 @@ def test_an_agent_of_another_minor_version_is_understood(breakable_herd, protoco
             tell(peer, agent.name, "news", {})  # Nobody knows the topic.
             tell(peer, agent.name, "containers", containers)
         for agent in herd.agents:
-            # A node that is asked for its row, and has not learnt to answer.
+            # A host that is asked for its row, and has not learnt to answer.
             until(lambda agent=agent: nodes(agent).get(peer.name) == "not answering", 30)
             # It is known whose the container is, by name; its owner does not answer.
-            reply = agent.verb("inspect-container", id="far")
+            reply = agent.action("inspect-container", id="far")
             assert reply.status != 404, reply.json
         request = {"action": "list-containers", **LATER}
         for agent in herd.agents:
             reply = peer.whisper(agent.name, request, scope="local", **LATER)
             assert reply["status"] == 200, reply
         # The herd goes on.
-        assert herd[1].verb("create-container", template="test", instances=3).status == 200
+        assert herd[1].action("create-container", template="test", instances=3).status == 200
         assert herd.counts() == [1, 1, 1]
     herd.wait_until_whole()
 
@@ -70,9 +70,9 @@ def test_an_agent_of_the_first_release_gets_no_container_that_it_would_treat_wro
             tell(peer, agent.name, "status", {"hostname": peer.name, "address": f"{herd.hosts[0].address}:1", "in_pool": True,
                                               "daemon_up": True, "version": "0.1.0"})
         until(lambda: peer.name in nodes(herd[0]), 30)
-        refused = herd[0].verb("create-container", image="busybox", host=peer.name, labels={"dockherd.cluster.node": "mark"})
+        refused = herd[0].action("create-container", image="busybox", host=peer.name, labels={"dockherd.cluster.node": "mark"})
         assert "too old for clusters" in refused.json["error"]
-        refused = herd[0].verb("create-container", image="busybox", host=peer.name, labels={"dockherd.expose": "private"})
+        refused = herd[0].action("create-container", image="busybox", host=peer.name, labels={"dockherd.expose": "private"})
         assert "too old for dockherd.expose=private" in refused.json["error"]
     herd.wait_until_whole()
 
@@ -89,8 +89,8 @@ def test_an_agent_of_another_major_version_is_no_member_and_harms_nobody(breakab
             until(lambda agent=agent: f"speaks version {protocol}" in agent.log_text(), 30)
         for agent in herd.agents:
             assert set(nodes(agent)) == {"host1", "host2", "host3"}
-            assert agent.verb("inspect-container", id="far").status == 404
-        assert herd[1].verb("create-container", template="test", instances=3).status == 200
+            assert agent.action("inspect-container", id="far").status == 404
+        assert herd[1].action("create-container", template="test", instances=3).status == 200
     herd.wait_until_whole()
 
 

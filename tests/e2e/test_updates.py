@@ -86,7 +86,7 @@ def test_a_failing_update_is_taken_back_by_the_next_agent(moving: Moving) -> Non
     release(moving, "shop:1", 1)
     release(moving, "shop:2", 2, Healthcheck={"Test": ["CMD", "false"], "StartPeriod": 10**12})
     shop(moving, "db", "-v", "data:/data")
-    moving.herd[2].verb("update-container", id="db", image="shop:2")
+    moving.herd[2].action("update-container", id="db", image="shop:2")
     new = until(lambda: moving.old.docker("ps", "-q", "--filter", "ancestor=shop:2"), 60)
     moving.herd[0].kill()
     moving.old.docker("kill", new)
@@ -100,7 +100,7 @@ def test_an_update_onto_another_host_keeps_a_published_port_served(moving: Movin
     release(moving, "shop:2", 2)
     shop(moving, "web", "-p", "9400:80")
     update = ("update", "web", "--image", "shop:2", "--no-interrupt")
-    assert "it would stand still" in moving.dockherd(*update, check=False).err
+    assert "it would have downtime" in moving.dockherd(*update, check=False).err
     moving.dockherd(*update, "--to", "host2")
     assert containers(moving.new) == ["web running"] and moving.shell("web", "echo $RELEASE") == "2"
 

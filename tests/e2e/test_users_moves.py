@@ -21,13 +21,13 @@ def guarded() -> Iterator[GuardedHerd]:
 
 
 def moves(herd: GuardedHerd, user: str) -> dict[str, dict[str, Any]]:
-    return {row["id"]: row for row in herd.ask(user).verb("list-moves").json["moves"]}
+    return {row["id"]: row for row in herd.ask(user).action("list-moves").json["moves"]}
 
 
 def move(herd: GuardedHerd, user: str, *names: str) -> list[str]:
     """Their errors. The second host is asked, which hears of a new name a moment after the first has answered."""
     until(lambda: all(knows(herd.root(1), name) for name in names), 60)
-    replies = [herd.ask(user, 1).verb("move-container", id=name) for name in names]
+    replies = [herd.ask(user, 1).action("move-container", id=name) for name in names]
     assert all(reply.status == 200 for reply in replies), replies
     ids = [reply.json["moves"][0]["id"] for reply in replies]
     until(lambda: all(moves(herd, user)[each]["state"] in ("moved", "failed") for each in ids), 60, interval=0.2)
@@ -36,12 +36,12 @@ def move(herd: GuardedHerd, user: str, *names: str) -> list[str]:
 
 def test_operators_move_their_own_containers_only(guarded: GuardedHerd) -> None:
     made = guarded.create("ann", "db", Env=ANYWHERE, HostConfig={"Binds": ["rows:/data"]})
-    guarded.ask("ann").verb("start-container", id="db")
+    guarded.ask("ann").action("start-container", id="db")
     guarded.hosts[0].docker("exec", "db", "sh", "-c", "echo kept > /data/note")
     for action in ("move-container", "update-container"):
-        hidden, absent = (guarded.ask("quentin", 1).verb(action, id=name) for name in ("db", "nobody"))
+        hidden, absent = (guarded.ask("quentin", 1).action(action, id=name) for name in ("db", "nobody"))
         assert hidden.status == 404 and hidden.text == absent.text.replace("nobody", "db")
-        assert guarded.ask("vera").verb(action, id="db").status == 403
+        assert guarded.ask("vera").action(action, id="db").status == 403
     assert move(guarded, "ann", "db") == [""]
     assert guarded.hosts[1].docker("exec", "db", "cat", "/data/note") == "kept" and "db" in guarded.ask("ann").names()
     assert made in moves(guarded, "vera") and made not in moves(guarded, "quentin")
@@ -64,6 +64,6 @@ def test_a_full_quota_permits_moves_and_nothing_more(guarded: GuardedHerd) -> No
 
 def test_a_host_is_switched_by_its_owner(guarded: GuardedHerd) -> None:
     for action, in_pool in (("switch-off", False), ("switch-on", True)):
-        assert guarded.ask("ann", 1).verb(action, hostname="host1-guarded").status == 403
-        assert guarded.ask("bob", 1).verb(action, hostname="host1-guarded").status == 200
-        assert guarded.root(1).verb("list-nodes").json["nodes"][0]["in_pool"] == in_pool
+        assert guarded.ask("ann", 1).action(action, hostname="host1-guarded").status == 403
+        assert guarded.ask("bob", 1).action(action, hostname="host1-guarded").status == 200
+        assert guarded.root(1).action("list-nodes").json["nodes"][0]["in_pool"] == in_pool

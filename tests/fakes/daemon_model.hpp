@@ -75,8 +75,9 @@ class DaemonModel {
  public:
   explicit DaemonModel(DaemonSettings settings = {});
 
-  /// Answers any request but GET /events, whose stream belongs to the carrier. `target` may begin
-  /// with an API version. Events that it causes reach the observers before it returns.
+  /// Answers any request but GET /events, whose stream belongs to the volume sync container.
+  /// `target` may begin with an API version. Events that it causes reach the observers before it
+  /// returns.
   DockerResponse handle(std::string_view method, std::string_view target, std::string_view body,
                         WallTime now);
 
@@ -107,7 +108,7 @@ class DaemonModel {
   const nlohmann::json& networks() const { return networks_; }
   void add_image(std::string_view name_and_tag);
   void add_to_registry(std::string_view name_and_tag);
-  /// The daemon was upgraded or downgraded; the carrier should break connections.
+  /// The daemon was upgraded or downgraded; the volume sync container should break connections.
   void set_versions(std::string version, std::string api_version, std::string min_api_version);
 
   /// By id, in order of creation ids; the truth that checkers compare directories with.

@@ -69,12 +69,12 @@ Host host_of(const std::string& endpoint) {
 
 // As bus::ZmqTransport: a peer that closed its connection may be about to open another.
 constexpr Duration departure_grace = 200ms;
-// As there: a link that is younger was made because of what ended, and goes to what came after.
+// As there: a link that is younger was created because of what ended, and goes to what came after.
 constexpr Duration young_link = 1000ms;
 // RFC 6298 as Linux has it: the timer of retransmissions, doubled by each one.
 constexpr Duration first_retransmission = 200ms;
 constexpr Duration longest_retransmission = 120s;
-// As bus::PeerLink: a connection that is not up is begun anew at least so often.
+// As bus::PeerLink: a connection that is not up is begun again at least so often.
 constexpr Duration slowest_redial = 1600ms;
 
 TimePoint next_retransmission(TimePoint stalled_since, TimePoint now) {

@@ -95,7 +95,7 @@ class MemoryNetwork {
   const std::vector<std::string>& sends_to_lost_peers() const { return sends_to_lost_peers_; }
   /// A hash over all deliveries and closures so far, with their times.
   std::uint64_t trace_hash() const { return trace_hash_; }
-  /// Mixes something else into the hash: results of verbs.
+  /// Mixes something else into the hash: results of actions.
   void add_to_trace(std::string_view text);
   /// Is told every delivery and closure, for a person.
   std::function<void(const std::string&)> tracer;
@@ -159,7 +159,7 @@ class MemoryNetwork {
   std::uint64_t trace_hash_ = 1469598103934665603u;
 };
 
-/// One node's mailbox. Destroying it without stop() is the death of the process.
+/// One host's mailbox. Destroying it without stop() is the death of the process.
 class MemoryTransport final : public bus::Transport {
  public:
   MemoryTransport(MemoryNetwork& network, asio::io_context& context, Host host, NodeId self);
@@ -182,7 +182,7 @@ class MemoryTransport final : public bus::Transport {
   mutable std::string address_;  // From the last call of address_of().
 };
 
-/// Beacons of one node, heard by every other on the network: at start, then every interval.
+/// Beacons of one host, heard by every other on the network: at start, then every interval.
 class MemoryDiscovery final : public bus::Discovery {
  public:
   MemoryDiscovery(MemoryNetwork& network, asio::io_context& context, Host host);

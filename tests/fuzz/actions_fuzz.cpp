@@ -1,10 +1,10 @@
-// Any text as a verb, of a client and of an agent: an error that says something, or a verb that
-// reads the same when it is written again for another agent.
+// Any text as an action, of a client and of an agent: an error that says something, or an action
+// that reads the same when it is written again for another agent.
 #include "agent/actions/actions.hpp"
 
 #include "tests/fuzz/fuzz_target.hpp"
 
-namespace verbs_fuzz {
+namespace actions_fuzz {
 
 namespace {
 
@@ -12,43 +12,47 @@ using namespace dockherd;
 using namespace dockherd::agent;
 
 /// Only what agents send each other can be written.
-std::optional<std::string> written(const Verb& verb) {
-  if (const auto* act = std::get_if<ContainerVerb>(&verb)) {
-    return act->select ? std::nullopt : std::optional(encode_verb(*act));
+std::optional<std::string> written(const Action& action) {
+  if (const auto* act = std::get_if<ContainerAction>(&action)) {
+    return act->select ? std::nullopt : std::optional(encode_action(*act));
   }
-  if (const auto* list = std::get_if<ListVerb>(&verb)) return encode_verb(*list);
-  if (const auto* pool = std::get_if<PoolVerb>(&verb)) return encode_verb(*pool);
-  if (const auto* move = std::get_if<MoveVerb>(&verb)) return encode_verb(*move);
-  if (const auto* create = std::get_if<CreateOneVerb>(&verb)) return encode_verb(*create);
-  if (const auto* image = std::get_if<HasImageVerb>(&verb)) return encode_verb(*image);
-  if (const auto* room = std::get_if<RoomForVerb>(&verb)) return encode_verb(*room);
-  if (const auto* status = std::get_if<StatusVerb>(&verb)) return encode_verb(*status);
-  if (const auto* name = std::get_if<ClaimNameVerb>(&verb)) return encode_verb(*name);
-  if (const auto* usage = std::get_if<UsageVerb>(&verb)) return encode_verb(*usage);
-  if (const auto* quota = std::get_if<ClaimQuotaVerb>(&verb)) return encode_verb(*quota);
-  if (const auto* key = std::get_if<ClaimKeyVerb>(&verb)) return encode_verb(*key);
-  if (const auto* found = std::get_if<FindKeyVerb>(&verb)) return encode_verb(*found);
+  if (const auto* list = std::get_if<ListAction>(&action)) return encode_action(*list);
+  if (const auto* pool = std::get_if<CordonAction>(&action)) return encode_action(*pool);
+  if (const auto* move = std::get_if<MoveAction>(&action)) return encode_action(*move);
+  if (const auto* create = std::get_if<CreateOneAction>(&action)) return encode_action(*create);
+  if (const auto* image = std::get_if<HasImageAction>(&action)) return encode_action(*image);
+  if (const auto* room = std::get_if<RoomForAction>(&action)) return encode_action(*room);
+  if (const auto* status = std::get_if<StatusAction>(&action)) return encode_action(*status);
+  if (const auto* name = std::get_if<ClaimNameAction>(&action)) return encode_action(*name);
+  if (const auto* usage = std::get_if<UsageAction>(&action)) return encode_action(*usage);
+  if (const auto* quota = std::get_if<ClaimQuotaAction>(&action)) return encode_action(*quota);
+  if (const auto* key = std::get_if<ClaimKeyAction>(&action)) return encode_action(*key);
+  if (const auto* found = std::get_if<FindKeyAction>(&action)) return encode_action(*found);
   return std::nullopt;
 }
 
-bool is_between_agents(const Verb& verb) {
-  return std::holds_alternative<CreateOneVerb>(verb) ||
-         std::holds_alternative<NodeInfoVerb>(verb) || std::holds_alternative<HasImageVerb>(verb) ||
-         std::holds_alternative<RoomForVerb>(verb) || std::holds_alternative<StatusVerb>(verb) ||
-         std::holds_alternative<ClaimNameVerb>(verb) || std::holds_alternative<UsageVerb>(verb) ||
-         std::holds_alternative<ClaimQuotaVerb>(verb) ||
-         std::holds_alternative<ClaimKeyVerb>(verb) || std::holds_alternative<FindKeyVerb>(verb);
+bool is_between_agents(const Action& action) {
+  return std::holds_alternative<CreateOneAction>(action) ||
+         std::holds_alternative<NodeInfoAction>(action) ||
+         std::holds_alternative<HasImageAction>(action) ||
+         std::holds_alternative<RoomForAction>(action) ||
+         std::holds_alternative<StatusAction>(action) ||
+         std::holds_alternative<ClaimNameAction>(action) ||
+         std::holds_alternative<UsageAction>(action) ||
+         std::holds_alternative<ClaimQuotaAction>(action) ||
+         std::holds_alternative<ClaimKeyAction>(action) ||
+         std::holds_alternative<FindKeyAction>(action);
 }
 
-void check(std::string_view text, VerbOrigin origin) {
-  const auto verb = decode_verb(text, origin);
-  if (!verb) return fuzz::require(!verb.error().message.empty());
-  fuzz::require(origin == VerbOrigin::agent || !is_between_agents(*verb));
-  if (const auto* act = std::get_if<ContainerVerb>(&*verb)) (void)extra_time(*act);
-  const auto sent = written(*verb);
+void check(std::string_view text, ActionOrigin origin) {
+  const auto action = decode_action(text, origin);
+  if (!action) return fuzz::require(!action.error().message.empty());
+  fuzz::require(origin == ActionOrigin::agent || !is_between_agents(*action));
+  if (const auto* act = std::get_if<ContainerAction>(&*action)) (void)extra_time(*act);
+  const auto sent = written(*action);
   if (!sent) return;
-  const auto received = decode_verb(*sent, VerbOrigin::agent);
-  fuzz::require(received && received->index() == verb->index());
+  const auto received = decode_action(*sent, ActionOrigin::agent);
+  fuzz::require(received && received->index() == action->index());
   fuzz::require(written(*received) == sent);
 }
 
@@ -56,10 +60,10 @@ void check(std::string_view text, VerbOrigin origin) {
 
 void run_input(const std::uint8_t* data, std::size_t size) {
   const auto text = fuzz::text_of(data, size);
-  check(text, VerbOrigin::client);
-  check(text, VerbOrigin::agent);
+  check(text, ActionOrigin::client);
+  check(text, ActionOrigin::agent);
 }
 
-const dockherd::fuzz::Target target("verbs", run_input);
+const dockherd::fuzz::Target target("actions", run_input);
 
-}  // namespace verbs_fuzz
+}  // namespace actions_fuzz

@@ -6,6 +6,7 @@
 #include "agent/state/container_directory.hpp"
 #include "agent/state/notice_codec.hpp"
 #include "agent/state/reschedule_rules.hpp"
+#include "base/limits.hpp"
 #include "bus/envelope.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 
@@ -35,7 +36,7 @@ void apply(ContainerDirectory& directory, const NodeId& node, const ContainersNo
   for (const std::string& id : notice.removed) directory.remove(node, id);
 }
 
-/// Beside another node that has the same, so that one is not taken for the other.
+/// Beside another host that has the same, so that one is not taken for the other.
 void check_directory(const ContainersNotice& notice) {
   std::mt19937_64 random(1);
   const NodeId node = NodeId::random(random);
@@ -109,7 +110,7 @@ void check(const std::string& text) {
     fuzz::require(id.size() == 64 && looks_like_container_id(id));
   }
   const auto grace = stop_timeout_of(docker_body_in(text));
-  fuzz::require(grace.count() >= 0 && grace <= longest_grace);
+  fuzz::require(grace.count() >= 0 && grace <= limits::longest_grace);
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Any text as a Compose file's JSON, and as a file of variables. What is taken survives its card.
+// Any text as a Compose file's JSON, and as a file of variables. What is taken survives its record.
 #include "agent/controllers/clusters/cluster_plan.hpp"
 #include "agent/controllers/clusters/cluster_request.hpp"
 #include "agent/controllers/jobs/task_container.hpp"
@@ -17,12 +17,12 @@ void run_input(const std::uint8_t* data, std::size_t size) {
   const auto request = read_compose(file ? *file : json(), cluster);
   if (!request) return;
   cluster.services = request->services;
-  fuzz::require(json(record_from<Cluster>(cluster, "cluster").value()) == json(cluster));
+  fuzz::require(json(struct_from<Cluster>(cluster, "cluster").value()) == json(cluster));
   fuzz::require(plan_cluster(cluster, {}).changes.size() == cluster.nodes().size());
   for (const auto& [name, service] : cluster.services)
     fuzz::require(cluster.body_of(name + "-1", name).contains("Image"));
   for (const auto& [name, job] : request->jobs) {
-    fuzz::require(record_from<Job>(job, name).value().progress.left() == job.tasks);
+    fuzz::require(struct_from<Job>(job, name).value().progress.left() == job.tasks);
     fuzz::require(!task_body(job, {})["HostConfig"].contains("RestartPolicy"));
   }
 }

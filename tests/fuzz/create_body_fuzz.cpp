@@ -168,28 +168,28 @@ void check_references(json body, const trust::References& references) {
   std::map<std::string, std::string> ids;
   for (const std::string& name : references.containers) ids[name] = std::string(64, 'a');
   trust::name_by_id(body, ids);
-  fuzz::require(trust::judge_create(body, with_data.allowance()).has_value());
+  fuzz::require(trust::check_create(body, with_data.allowance()).has_value());
 }
 
 /// True when an operator may send it.
 bool check_create(json& body) {
-  const auto judged = trust::judge_create(body, with_data.allowance());
-  const bool without = trust::judge_create(body, with_nothing.allowance()).has_value();
-  fuzz::require(judged || !without);
-  if (!judged) {
-    fuzz::require(!judged.error().message.empty() && judged.error().docker_status == 403);
+  const auto checked = trust::check_create(body, with_data.allowance());
+  const bool without = trust::check_create(body, with_nothing.allowance()).has_value();
+  fuzz::require(checked || !without);
+  if (!checked) {
+    fuzz::require(!checked.error().message.empty() && checked.error().docker_status == 403);
     return false;
   }
   fuzz::require(all(body, "HostConfig", is_harmless(with_data)));
   fuzz::require(!without || all(body, "HostConfig", is_harmless(with_nothing)));
-  check_references(body, *judged);
+  check_references(body, *checked);
   const trust::Principal ann("ann", trust::Role::operator_);
   if (!trust::claim_for(ann, body)) return false;
   const auto labels = members(body, "Labels");
   fuzz::require(labels.size() == 1 && labels.front()->is_object());
   fuzz::require(labels.front()->at(std::string(trust::owner_label)) == "ann");
-  const auto again = trust::judge_create(body, with_data.allowance());
-  fuzz::require(again && *again == *judged);
+  const auto again = trust::check_create(body, with_data.allowance());
+  fuzz::require(again && *again == *checked);
   return true;
 }
 
@@ -204,7 +204,7 @@ std::vector<HostFacts> some_hosts() {
     hosts[i].images = {"redis:7", "sha256:0123456789abcdef"};
     hosts[i].volumes = {{"data", {}}};
   }
-  hosts[2].in_pool = false;
+  hosts[2].schedulable = false;
   return hosts;
 }
 
@@ -247,19 +247,19 @@ void check_rules(json body, bool permitted) {
 }
 
 void check_calls(const json& body) {
-  if (trust::judge_exec(body)) fuzz::require(all(body, "Privileged", is_empty));
-  if (trust::judge_volume(body)) fuzz::require(all(body, "DriverOpts", is_empty));
-  if (trust::judge_network(body)) {
+  if (trust::check_exec(body)) fuzz::require(all(body, "Privileged", is_empty));
+  if (trust::check_volume(body)) fuzz::require(all(body, "DriverOpts", is_empty));
+  if (trust::check_network(body)) {
     fuzz::require(all(body, "Options", is_empty));
     fuzz::require(all(body, "Driver", [](const json& name) {
       return is_text_of(name, {"", "default", "bridge"});
     }));
   }
-  if (trust::judge_connection(body)) {
+  if (trust::check_connection(body)) {
     fuzz::require(all(body, "EndpointConfig",
                       [](const json& endpoint) { return all(endpoint, "Links", is_empty); }));
   }
-  if (!trust::judge_update(body)) return;
+  if (!trust::check_update(body)) return;
   for (const char* member : {"Devices", "Memory", "NanoCpus"}) {
     fuzz::require(all(body, member, is_empty));
   }

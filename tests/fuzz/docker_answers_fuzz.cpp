@@ -1,6 +1,6 @@
 // What daemons answer, as one answer of the herd. An input is a byte that says what is asked, and
 // the answers of several hosts between zero bytes, each after a byte that says its status. Of what
-// is valid only valid JSON is made.
+// is valid only valid JSON is created.
 #include <set>
 
 #include "base/json_reader.hpp"

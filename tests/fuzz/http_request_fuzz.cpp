@@ -236,8 +236,8 @@ void run_input(const std::uint8_t* data, std::size_t size) {
   if (!request.has_head) return;
   const auto origin = as_view(request.head[beast_http::field::origin]);
   const auto host = as_view(request.head[beast_http::field::host]);
-  const bool always = judge_origin(origin, host, Callers::anybody) == Origin::trusted;
-  const bool to_known = judge_origin(origin, host, Callers::known) == Origin::trusted;
+  const bool always = check_origin(origin, host, Callers::anybody) == Origin::trusted;
+  const bool to_known = check_origin(origin, host, Callers::known) == Origin::trusted;
   fuzz::require(to_known || !always);
   if (to_known) fuzz::require(origin.empty() || origin.ends_with(host));
   if (why_refused(request.head, Callers::known)) return;

@@ -10,7 +10,7 @@ namespace {
 using namespace dockherd;
 using namespace dockherd::agent;
 
-/// Beside another node that has the same, so that one is not taken for the other.
+/// Beside another host that has the same, so that one is not taken for the other.
 void check_directory(const NetworksNotice& notice) {
   const NodeId node({1}), other({2});
   const std::string nothing = NetworkDirectory().sum(node);

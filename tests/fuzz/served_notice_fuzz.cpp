@@ -29,7 +29,7 @@ void run_input(const std::uint8_t* data, std::size_t size) {
   ServedTable table;
   table.apply(other, *notice);
   const auto is_linked = [](const std::string& network) { return network.size() % 2 == 0; };
-  const EntryPlan plan = plan_entry(table, self, is_linked, 7483);
+  const IngressPlan plan = plan_ingress(table, self, is_linked, 7483);
   WebSlots slots;
   slots.change(plan.web, plan.own_web);
   check_lines(web_map(slots.web(), "web"), plan.web.size());

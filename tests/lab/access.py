@@ -33,7 +33,7 @@ class Asked:
             sent["Content-Type"] = "application/json"
         return self.agent.request(method, target, body, sent)
 
-    def verb(self, action, **fields):
+    def action(self, action, **fields):
         return self("POST", "/", {"action": action, **fields})
 
     def create(self, name="", **host_config):
@@ -69,7 +69,7 @@ class GuardedHerd:
             agent.begin()
         for agent in self.agents:
             agent.wait_until_up()
-        until(lambda: all([node["state"] for node in self.root(i).verb("list-nodes").json["nodes"]]
+        until(lambda: all([node["state"] for node in self.root(i).action("list-nodes").json["nodes"]]
                           == ["in the pool"] * len(hosts) for i in range(len(hosts))), 60, what="the guarded herd is whole")
 
     def token(self, *arguments):

@@ -42,7 +42,7 @@ class Herd:
         for host in self.hosts:
             agent = self.agents[0]
             if not agent.nodes()[host.name]["in_pool"]:
-                agent.verb("register", hostname=host.name)
+                agent.action("register", hostname=host.name)
         self.broken = False
 
     def stop(self):
@@ -73,7 +73,7 @@ class Herd:
 
     def list(self, agent, **fields):
         """All containers that an agent lists over the herd: full id -> entry."""
-        reply = agent.verb("list-containers", all=True, **fields)
+        reply = agent.action("list-containers", all=True, **fields)
         assert reply.status == 200, reply
         return {entry["Id"]: entry for entry in reply.json["Response"]["Body"]}
 
@@ -84,7 +84,7 @@ class Herd:
     def create(self, agent=None, **fields):
         """One container by the herd; returns (full id, its host's number from 0)."""
         fields = fields or {"body": SLEEP}
-        reply = (agent or self.agents[0]).verb("create-container", **fields)
+        reply = (agent or self.agents[0]).action("create-container", **fields)
         assert reply.status == 200, reply
         names = [host.name for host in self.hosts]
         return reply.json["Response"]["Body"]["Id"], names.index(reply.json["dockerInstance"])
@@ -125,7 +125,7 @@ def strip(docker_socket):
 
 
 def knows(agent, container):
-    return agent.verb("inspect-container", id=container).status == 200
+    return agent.action("inspect-container", id=container).status == 200
 
 
 def state_of(host, container):

@@ -108,7 +108,7 @@ def variables(hosts):
 
 class Terminal:
     """A shell that keeps what one command sets for the next. Its directory looks like the project's,
-    but what is made there is gone with it, as is everything that commands have left running.
+    but what is created there is gone with it, as is everything that commands have left running.
 
     With `network` (a namespace's path) it is on that host, so that no port of this machine is taken.
     """

@@ -61,25 +61,25 @@ class WorkingHerd:
     def ask(self, user: str = "bob", at: int = -1) -> Asked:
         return Asked(self.agents[at], TOKENS[user])
 
-    def verb(self, action: str, user: str = "bob", at: int = -1, **fields: object) -> Any:
-        reply = self.ask(user, at).verb(action, **fields)
+    def action(self, action: str, user: str = "bob", at: int = -1, **fields: object) -> Any:
+        reply = self.ask(user, at).action(action, **fields)
         assert reply.status == 200, reply
         return reply.json
 
     def run(self, name: str, script: str, user: str = "bob", **fields: Any) -> None:
-        self.verb("run-job", user, -1, name=name, cmd=script, **{"image": "busybox", **fields})
+        self.action("run-job", user, -1, name=name, cmd=script, **{"image": "busybox", **fields})
 
     def job(self, name: str, user: str = "bob", **wanted: object) -> Any:
         """Waits until it has these members; of a text, a part is enough."""
         def reached() -> Any:
-            job = self.verb("inspect-job", user, name=name)
+            job = self.action("inspect-job", user, name=name)
             assert all(value in job[key] if isinstance(value, str) else value == job[key] for key, value in wanted.items()), job
             return job
         return until(reached, 60, what=f"{name} has {wanted}", interval=0.2)
 
     def cluster(self, name: str, state: str, user: str = "bob") -> Any:
         def reached() -> Any:
-            cluster = self.verb("list-clusters", user, name=name)["clusters"][0]
+            cluster = self.action("list-clusters", user, name=name)["clusters"][0]
             assert cluster["state"] == state, (cluster["state"], cluster["missing"])
             return cluster
         return until(reached, 61, what=f"{name} is {state}", interval=0.3)
@@ -100,14 +100,14 @@ class WorkingHerd:
                 host.restart_dockerd()
             if not agent.alive:
                 agent.start()
-        until(lambda: all([node["state"] for node in self.verb("list-nodes", at=at)["nodes"]] == ["in the pool"] * len(self.hosts)
+        until(lambda: all([node["state"] for node in self.action("list-nodes", at=at)["nodes"]] == ["in the pool"] * len(self.hosts)
                           for at in range(len(self.hosts))), 60, what="the herd is whole", interval=0.1)
 
     def clear(self) -> None:
         self.repair()
         for kind in ("cluster", "job"):
-            while left := self.verb(f"list-{kind}s", "root")[f"{kind}s"]:
-                assert self.verb(f"delete-{kind}", "root", name=left[0]["name"]) == {"waits_for": []}
+            while left := self.action(f"list-{kind}s", "root")[f"{kind}s"]:
+                assert self.action(f"delete-{kind}", "root", name=left[0]["name"]) == {"waits_for": []}
         self.listener.heard.clear()
 
     @contextlib.contextmanager

@@ -15,7 +15,7 @@ LATER = "0 0 1 1 *"  # A schedule that no test lives to see.
 
 
 class ReleasedHerd:
-    """Three hosts. Key, users and contexts are made by the release's own command, and stay as they are.
+    """Three hosts. Key, users and contexts are created by the release's own command, and stay as they are.
     `stored_format` is a key of RELEASES: 1 has containers, networks and volumes, 2 all else as well."""
 
     def __init__(self, lab: Lab, stored_format: int) -> None:
@@ -51,7 +51,7 @@ class ReleasedHerd:
     def docker(self, user: str = "root", at: int = 0) -> Cli:
         return Cli(self.agents[at], self.home_of(user))
 
-    def verb(self, action: str, user: str = "root", at: int = 0, **fields: object) -> Any:
+    def action(self, action: str, user: str = "root", at: int = 0, **fields: object) -> Any:
         reply = self.agents[at].request("POST", "/", json.dumps({"action": action, **fields}),
                                         {"Authorization": f"Bearer {self.tokens[user]}"})
         assert reply.status == 200, reply
@@ -59,15 +59,15 @@ class ReleasedHerd:
 
     def wait_until_whole(self) -> None:
         def states(at: int) -> list[bool]:
-            return [node["state"].endswith("the pool") for node in self.verb("list-nodes", at=at)["nodes"]]
+            return [node["state"].endswith("the pool") for node in self.action("list-nodes", at=at)["nodes"]]
 
         until(lambda: all(states(at) == [True] * 3 for at in range(3)), 60, what="the herd is whole")
 
     def job_states(self, at: int = 0) -> dict[str, str]:
-        return {job["name"]: job["state"] for job in self.verb("list-jobs", "ann", at)["jobs"]}
+        return {job["name"]: job["state"] for job in self.action("list-jobs", "ann", at)["jobs"]}
 
     def cluster_state(self, at: int = 0) -> str:
-        return self.verb("list-clusters", "ann", at, name="lab")["clusters"][0]["state"]
+        return self.action("list-clusters", "ann", at, name="lab")["clusters"][0]["state"]
 
     def fill(self) -> None:
         docker = self.docker()
@@ -80,13 +80,13 @@ class ReleasedHerd:
         docker("run", "-d", "--name", "guarded", "-e", "reschedule:on-node-failure", "-e", "constraint:node==~host2",
                "busybox", "sleep", "3600")
         self.docker("ann")("run", "-d", "--name", "anns", "busybox", "sleep", "3600")
-        self.verb("create-container", template="test", instances=3)
+        self.action("create-container", template="test", instances=3)
         if self.format >= 2:
             self._fill_with_work()
 
     def _fill_with_work(self) -> None:
         def submit(name: str, script: str, **fields: object) -> None:
-            self.verb("run-job", "ann", 0, name=name, image="busybox", cmd=script, **fields)
+            self.action("run-job", "ann", 0, name=name, image="busybox", cmd=script, **fields)
 
         self.dockherd("ann")("cluster", "create", "lab", "--image", "busybox", "-n", 2, "--share", "/files", "--wait")
         self.dockherd("ann")("ssh", "lab/node-1", "echo shared > /files/note")
@@ -95,7 +95,7 @@ class ReleasedHerd:
         submit("waiter", "true", after=["broken"])
         submit("nightly", "true", schedule=LATER)
         until(lambda: {"sums": "done", "broken": "failed"}.items() <= self.job_states().items(), 90)
-        self.verb("switch-off", hostname="host3")
+        self.action("switch-off", hostname="host3")
 
     def interrupt_a_move(self) -> None:
         """The agent of host1 is killed while it copies a volume to host2, and stays down."""
@@ -103,8 +103,8 @@ class ReleasedHerd:
                       "-e", "constraint:node==~host1", "busybox", "sleep", "3600")
         self.docker()("exec", "db", "sh", "-c", "head -c 12000000 /dev/urandom > /rows/all; sync")
         self.hosts[0].limit(8)
-        self.verb("move-container", id="db", to="host2", precopy=False)
-        until(lambda: self.verb("list-moves", hostname="host1")["moves"][0]["bytes"] > 0, 60)
+        self.action("move-container", id="db", to="host2", precopy=False)
+        until(lambda: self.action("list-moves", hostname="host1")["moves"][0]["bytes"] > 0, 60)
         self.agents[0].kill()
         self.hosts[0].limit(None)
 

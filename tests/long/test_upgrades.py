@@ -31,16 +31,16 @@ def check_containers(herd: ReleasedHerd, at: int, before: dict[str, str]) -> Non
     assert "shop" in docker("network", "ls", "--format", "{{.Name}}").lines
     assert ann("exec", "anns", "echo", "mine").text == "mine" and ann("exec", "web", "true", check=False).code != 0
     assert docker("run", "--rm", "busybox", "echo", "new").text == "new"
-    herd.verb("create-container", at=at, template="test")
+    herd.action("create-container", at=at, template="test")
 
 
 def check_work(herd: ReleasedHerd, at: int, jobs: dict[str, str], job: str) -> None:
     until(lambda: jobs.items() <= herd.job_states(at).items(), 30, what="the jobs are as before")
     until(lambda: herd.cluster_state(at) == "ready", 60, what="the cluster is ready")
-    assert {node["hostname"]: node["in_pool"] for node in herd.verb("list-nodes", at=at)["nodes"]} == {
+    assert {node["hostname"]: node["in_pool"] for node in herd.action("list-nodes", at=at)["nodes"]} == {
         "host1": True, "host2": True, "host3": False}
     assert until(lambda: page_at(herd.hosts[at].address), 30) == b"shop\n"
-    herd.verb("run-job", "ann", at, name=job, cluster="lab", cmd="grep shared /files/note")
+    herd.action("run-job", "ann", at, name=job, cluster="lab", cmd="grep shared /files/note")
     until(lambda: herd.job_states(at)[job] == "done", 60, what=f"{job} is done")
 
 
@@ -69,7 +69,7 @@ def test_a_filled_herd_is_upgraded_host_by_host(stored_format: int, tmp_path: pa
             herd.interrupt_a_move()
         for index in range(3):
             herd.upgrade(index, find_binaries())
-            versions = {node["agent_version"] for node in herd.verb("list-nodes")["nodes"]}
+            versions = {node["agent_version"] for node in herd.action("list-nodes")["nodes"]}
             assert len(versions) == (2 if index < 2 else 1), versions
             for at in (0, 2):  # A new agent, and until the last step an old one.
                 check_containers(herd, at, before)

@@ -118,7 +118,7 @@ def test_with_a_key_other_agents_reach_it_and_clients_do_not(machine, with_key):
 def test_with_a_key_it_has_its_networks_connected(machine, with_key):
     """Its log tells of a change only. Besides changes it looks when a daemon comes back."""
     machine.run("systemctl stop dockherd-net.socket && systemctl restart dockherd")
-    until(lambda: "networks end at this host" in machine.journal(), 60, interval=0.2)
+    until(lambda: "networks are host-local" in machine.journal(), 60, interval=0.2)
     machine.run("systemctl start dockherd-net.socket && systemctl restart docker")
     until(lambda: "networks are connected" in machine.journal(), 60, interval=0.2)
     assert machine.run("systemctl is-active dockherd-net.service").stdout == "active\n"
@@ -160,7 +160,7 @@ def ask_net(machine, *requests, user="dockherd"):
 @pytest.fixture
 def connected(machine):
     """A network is connected with another host, by all that there is for it. Returns the answers."""
-    # udev does this on real hosts. The node is the container's own, unless it is mounted from outside.
+    # udev does this on real hosts. The agent is the container's own, unless it is mounted from outside.
     machine.run("mountpoint -q /dev/net/tun || chmod 666 /dev/net/tun")
     machine.run(f"ip link add {BRIDGE} type bridge && ip address add 192.0.2.129/25 dev {BRIDGE}")
     yield ask_net(machine, *REQUESTS)

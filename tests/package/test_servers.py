@@ -88,7 +88,7 @@ def test_a_new_token_opens_every_host_by_tls(herd: Site) -> None:
         ask = f"curl -so /dev/null -w '%{{http_code}}' --cacert /etc/dockherd/ca.pem https://{address}:8080/containers/json"
         assert [herd.servers["web1"].run(ask + more).stdout for more in ("", f" -H 'Authorization: Bearer {token}'")] == ["401", "200"]
     herd.follow("Users and settings", slice(1, 2))
-    until(lambda: all("starting anew" in server.journal() for server in herd.servers.values()), 30, interval=0.5)
+    until(lambda: all("restarting" in server.journal() for server in herd.servers.values()), 30, interval=0.5)
     until(lambda: "warning" not in herd.follow("Users and settings", slice(2, None)), 60, what="doctor finds nothing", interval=1)
 
 

@@ -15,27 +15,27 @@ namespace {
 constexpr Duration task_allowed = 2'500ms;     // NodeSettings::task_timeout.
 constexpr Duration create_allowed = 20'000ms;  // NodeSettings::new_container_timeout.
 
-/// A bulk of two rounds, after judges and daemons were asked what there is under its key.
+/// A bulk of two rounds, after decides and daemons were asked what there is under its key.
 constexpr Duration key_allowed = 2 * create_allowed + 10s;
 
 /// How long a container may take to stop is looked up first, with patience for a slow host.
 constexpr Duration look_allowed = 4 * task_allowed;
 
 /// Docker's own grace time, for the actions that have one.
-Duration grace_of(const std::string& action) {
-  const bool waits =
-      action == "stop-container" || action == "restart-container" || action == "shutdown-container";
+Duration grace_of(const std::string& operation) {
+  const bool waits = operation == "stop-container" || operation == "restart-container" ||
+                     operation == "shutdown-container";
   return waits ? 10s + look_allowed : 0s;
 }
 
 }  // namespace
 
-int VerbDriver::send(SimHost& host, const std::string& action, std::string request,
-                     Duration allowed, int asked) {
+int ActionDriver::send(SimHost& host, const std::string& operation, std::string request,
+                       Duration allowed, int asked) {
   const int number = next_number_++;
-  auto record = std::make_unique<VerbRecord>();
+  auto record = std::make_unique<ActionRecord>();
   record->number = number;
-  record->action = action;
+  record->action = operation;
   record->request = request;
   record->host = host.number();
   record->incarnation = host.incarnation();
@@ -48,7 +48,7 @@ int VerbDriver::send(SimHost& host, const std::string& action, std::string reque
     network_.tracer(std::to_string(time_.elapsed().count()) + " verb " + std::to_string(number) +
                     " at " + host.hostname() + " " + request);
   }
-  VerbRecord* kept = record.get();
+  ActionRecord* kept = record.get();
   records_[number] = std::move(record);
   asio::co_spawn(host.process().executor(),
                  execute(host.process().node(), std::move(request), *kept),
@@ -59,10 +59,10 @@ int VerbDriver::send(SimHost& host, const std::string& action, std::string reque
   return number;
 }
 
-asio::awaitable<void> VerbDriver::execute(agent::Node& node, std::string request,
-                                          VerbRecord& record) {
+asio::awaitable<void> ActionDriver::execute(agent::Node& node, std::string request,
+                                            ActionRecord& record) {
   try {
-    const http_api::VerbReply reply = co_await node.execute_verb(std::move(request));
+    const http_api::ActionReply reply = co_await node.execute_action(std::move(request));
     record.status = reply.status;
     record.body = reply.body;
   } catch (const std::exception& error) {
@@ -71,7 +71,7 @@ asio::awaitable<void> VerbDriver::execute(agent::Node& node, std::string request
   finish(record);
 }
 
-void VerbDriver::finish(VerbRecord& record) {
+void ActionDriver::finish(ActionRecord& record) {
   ++record.answers;
   record.answered = time_.now();
   const std::string text = std::to_string(time_.elapsed().count()) + " answer " +
@@ -81,7 +81,7 @@ void VerbDriver::finish(VerbRecord& record) {
   if (network_.tracer) network_.tracer(text);
 }
 
-int VerbDriver::send_create(SimHost& host, int instances, bool start, bool raw) {
+int ActionDriver::send_create(SimHost& host, int instances, bool start, bool raw) {
   json request;
   const json labels{{"sim.verb", std::to_string(next_number_)}};
   if (raw) {
@@ -98,8 +98,8 @@ int VerbDriver::send_create(SimHost& host, int instances, bool start, bool raw) 
   return send(host, request["action"], dump_json(request), create_allowed * rounds, asked);
 }
 
-void VerbDriver::send_under_key(RandomSource& random) {
-  std::vector<const VerbRecord*> firsts;
+void ActionDriver::send_under_key(RandomSource& random) {
+  std::vector<const ActionRecord*> firsts;
   for (const auto& [number, record] : records_) {
     if (record->repeats == number) firsts.push_back(record.get());
   }
@@ -123,13 +123,13 @@ void VerbDriver::send_under_key(RandomSource& random) {
   records_[number]->repeats = number;
 }
 
-int VerbDriver::repeat(SimHost& host, const VerbRecord& first) {
-  const int number = send(host, first.action, first.request, key_allowed, first.asked);
+int ActionDriver::repeat(SimHost& host, const ActionRecord& first) {
+  const int number = send(host, first.operation, first.request, key_allowed, first.asked);
   records_[number]->repeats = first.number;
   return number;
 }
 
-std::vector<int> VerbDriver::repeat_all(SimHost& host) {
+std::vector<int> ActionDriver::repeat_all(SimHost& host) {
   std::vector<int> firsts;
   for (const auto& [number, record] : records_) {
     if (record->repeats == number) firsts.push_back(number);
@@ -140,7 +140,7 @@ std::vector<int> VerbDriver::repeat_all(SimHost& host) {
   return sent;
 }
 
-SimHost* VerbDriver::random_alive(RandomSource& random) {
+SimHost* ActionDriver::random_alive(RandomSource& random) {
   std::vector<SimHost*> alive;
   for (const auto& host : hosts_) {
     if (host->alive() && !host->stopping()) alive.push_back(host.get());
@@ -148,7 +148,7 @@ SimHost* VerbDriver::random_alive(RandomSource& random) {
   return alive.empty() ? nullptr : random.pick(alive);
 }
 
-std::string VerbDriver::random_container(RandomSource& random) const {
+std::string ActionDriver::random_container(RandomSource& random) const {
   std::vector<std::string> known{"0123456789ab"};
   for (const auto& host : hosts_) {
     for (const auto& [id, container] : host->daemon().containers()) {
@@ -160,7 +160,7 @@ std::string VerbDriver::random_container(RandomSource& random) const {
   return random.pick(known);
 }
 
-void VerbDriver::send_random(RandomSource& random) {
+void ActionDriver::send_random(RandomSource& random) {
   SimHost* host = random_alive(random);
   if (host == nullptr) return;
   static const std::vector<std::string> about_containers{
@@ -175,8 +175,8 @@ void VerbDriver::send_random(RandomSource& random) {
   } else if (kind <= 7) {
     json request{{"action", random.pick(about_containers)}, {"id", random_container(random)}};
     if (request["action"] == "delete-container") request["force"] = true;
-    const std::string action = request["action"];
-    send(*host, action, dump_json(request), task_allowed + grace_of(action));
+    const std::string operation = request["action"];
+    send(*host, operation, dump_json(request), task_allowed + grace_of(operation));
   } else if (kind == 8) {
     json request{{"action", random.chance(0.8) ? "list-containers" : "list-images"}};
     if (random.chance(0.7)) request["all"] = true;
@@ -190,19 +190,19 @@ void VerbDriver::send_random(RandomSource& random) {
   }
 }
 
-std::vector<std::string> VerbDriver::host_names() const {
+std::vector<std::string> ActionDriver::host_names() const {
   std::vector<std::string> names;
   for (const auto& host : hosts_) names.push_back(host->hostname());
   return names;
 }
 
-bool VerbDriver::all_answered() const {
+bool ActionDriver::all_answered() const {
   return std::all_of(records_.begin(), records_.end(), [](const auto& entry) {
     return entry.second->answers > 0 || entry.second->node_ended;
   });
 }
 
-void VerbDriver::note_end(const SimHost& host) {
+void ActionDriver::note_end(const SimHost& host) {
   for (const auto& [number, record] : records_) {
     if (record->host == host.number() && record->incarnation == host.incarnation() &&
         record->answers == 0) {
@@ -211,7 +211,7 @@ void VerbDriver::note_end(const SimHost& host) {
   }
 }
 
-void VerbDriver::note_freeze(const SimHost& host, Duration duration) {
+void ActionDriver::note_freeze(const SimHost& host, Duration duration) {
   for (const auto& [number, record] : records_) {
     if (record->host == host.number() && record->answers == 0) record->due += duration;
   }

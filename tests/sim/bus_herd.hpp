@@ -1,4 +1,4 @@
-// Many event buses on one network in memory, without containers and verbs: for membership alone.
+// Many event buses on one network in memory, without containers and actions: for membership alone.
 #pragma once
 
 #include <memory>

@@ -10,8 +10,8 @@ using namespace std::chrono_literals;
 
 namespace {
 
-std::string title(const VerbRecord& record) {
-  return "verb " + std::to_string(record.number) + " (" + record.action + " at host" +
+std::string title(const ActionRecord& record) {
+  return "verb " + std::to_string(record.number) + " (" + record.operation + " at host" +
          std::to_string(record.host) + ", " +
          std::to_string(record.issued.time_since_epoch() / 1ms) + " ms)";
 }
@@ -79,7 +79,7 @@ int peak_of(const std::vector<MadeContainer>& made) {
   return peak;
 }
 
-void check_account(const VerbRecord& record, const Account& account,
+void check_account(const ActionRecord& record, const Account& account,
                    const std::vector<MadeContainer>& made, Complaints& complaints) {
   const auto complain = [&](const std::string& what) {
     complaints.push_back(title(record) + ": " + what + " in " + record.body.substr(0, 1500));
@@ -111,7 +111,7 @@ void check_account(const VerbRecord& record, const Account& account,
 
 Complaints check_answers(const Records& records) {
   Complaints complaints;
-  for (const VerbRecord& record : records) {
+  for (const ActionRecord& record : records) {
     if (!record.exception.empty())
       complaints.push_back(title(record) + " threw " + record.exception);
     if (record.answers > 1) complaints.push_back(title(record) + " was answered more than once");
@@ -127,10 +127,10 @@ Complaints check_answers(const Records& records) {
   return complaints;
 }
 
-Complaints check_accounts(const Records& records, const MadeByVerb& made) {
+Complaints check_accounts(const Records& records, const MadeByAction& made) {
   Complaints complaints;
   static const std::vector<MadeContainer> none;
-  for (const VerbRecord& record : records) {
+  for (const ActionRecord& record : records) {
     if (record.asked == 0 || record.repeats != 0) continue;
     const auto found = made.find(std::to_string(record.number));
     const auto& mine = found == made.end() ? none : found->second;
@@ -150,10 +150,10 @@ Complaints check_accounts(const Records& records, const MadeByVerb& made) {
   return complaints;
 }
 
-Complaints check_once(const Records& records, const MadeByVerb& made) {
+Complaints check_once(const Records& records, const MadeByAction& made) {
   Complaints complaints;
   static const std::vector<MadeContainer> none;
-  for (const VerbRecord& record : records) {
+  for (const ActionRecord& record : records) {
     if (record.repeats == 0) continue;
     const auto found = made.find(std::to_string(record.repeats));
     const auto& mine = found == made.end() ? none : found->second;
@@ -182,7 +182,7 @@ Complaints check_once(const Records& records, const MadeByVerb& made) {
 
 Complaints check_completed(const Records& records) {
   Complaints complaints;
-  for (const VerbRecord& record : records) {
+  for (const ActionRecord& record : records) {
     if (record.status != 200) {
       complaints.push_back(title(record) + " was repeated on a calm herd and answered with " +
                            std::to_string(record.status) + " " + record.body.substr(0, 300));
@@ -302,12 +302,12 @@ Complaints check_left_out(const std::string& hostname,
                           const std::map<std::string, std::size_t>& shares) {
   const auto found = shares.find(hostname);
   if (found == shares.end() || found->second == 0) return {};
-  return {hostname + " is out of the pool and got containers: " + dump_json(shares)};
+  return {hostname + " is cordoned and got containers: " + dump_json(shares)};
 }
 
 Complaints check_successes(const Records& records) {
   Complaints complaints;
-  for (const VerbRecord& record : records) {
+  for (const ActionRecord& record : records) {
     if (record.status == 200) continue;
     complaints.push_back(title(record) + " got " + std::to_string(record.status) +
                          " on a calm herd: " + record.request + " -> " +
@@ -316,7 +316,7 @@ Complaints check_successes(const Records& records) {
   return complaints;
 }
 
-Complaints check_inspection(const VerbRecord& record, const std::string& id) {
+Complaints check_inspection(const ActionRecord& record, const std::string& id) {
   Complaints complaints = check_successes({record});
   if (!complaints.empty()) return complaints;
   const auto reply = parse_json(record.body);
@@ -325,7 +325,8 @@ Complaints check_inspection(const VerbRecord& record, const std::string& id) {
           record.body.substr(0, 500)};
 }
 
-Complaints check_deletion(const VerbRecord& record, const std::string& id, const Directory& truth) {
+Complaints check_deletion(const ActionRecord& record, const std::string& id,
+                          const Directory& truth) {
   Complaints complaints = check_successes({record});
   if (truth.contains(id)) {
     complaints.push_back(title(record) + " left " + id.substr(0, 12) +
@@ -334,7 +335,7 @@ Complaints check_deletion(const VerbRecord& record, const std::string& id, const
   return complaints;
 }
 
-Complaints check_list(const VerbRecord& record, const Directory& truth) {
+Complaints check_list(const ActionRecord& record, const Directory& truth) {
   Complaints complaints = check_successes({record});
   if (!complaints.empty()) return complaints;
   const auto reply = parse_json(record.body);
@@ -368,12 +369,12 @@ Complaints check_balance(const std::map<std::string, std::size_t>& counts) {
   return {"counts differ by more than one: " + dump_json(counts)};
 }
 
-Complaints check_shares(int verb, int asked, const std::map<std::string, std::size_t>& shares) {
+Complaints check_shares(int action, int asked, const std::map<std::string, std::size_t>& shares) {
   const auto hosts = static_cast<int>(shares.size());
   for (const auto& [hostname, share] : shares) {
     const auto count = static_cast<int>(share);
     if (count == asked / hosts || count == (asked + hosts - 1) / hosts) continue;
-    return {"bulk " + std::to_string(verb) + " of " + std::to_string(asked) +
+    return {"bulk " + std::to_string(action) + " of " + std::to_string(asked) +
             " is spread unevenly: " + dump_json(shares)};
   }
   return {};

@@ -18,10 +18,10 @@ NodeId node(std::uint8_t number) {
   return NodeId(bytes);
 }
 
-VerbRecord answered_create(int number, int asked, std::string body) {
-  VerbRecord record;
+ActionRecord answered_create(int number, int asked, std::string body) {
+  ActionRecord record;
   record.number = number;
-  record.action = "create-container";
+  record.operation = "create-container";
   record.asked = asked;
   record.due = TimePoint{} + 10s;
   record.answers = 1;
@@ -34,7 +34,7 @@ VerbRecord answered_create(int number, int asked, std::string body) {
 MadeContainer container(std::string id, Duration made = 1s, TimePoint gone = TimePoint::max()) {
   MadeContainer result;
   result.id = std::move(id);
-  result.verb = "1";
+  result.action = "1";
   result.made = TimePoint{} + made;
   result.gone = gone;
   return result;
@@ -60,7 +60,7 @@ Complaints accounts(const std::string& body, int asked, std::vector<MadeContaine
 /// A create under a key and its repeat.
 Records repeated_create(const std::string& body, int asked) {
   Records records = {answered_create(1, asked, body), answered_create(2, asked, body)};
-  for (VerbRecord& record : records) record.repeats = 1;
+  for (ActionRecord& record : records) record.repeats = 1;
   return records;
 }
 
@@ -86,7 +86,7 @@ TEST(OnceChecker, a_container_of_another_key_is_seen) {
 }
 
 TEST(OnceChecker, a_repeat_that_fails_on_a_calm_herd_is_seen) {
-  VerbRecord failed = answered_create(1, 1, "{}");
+  ActionRecord failed = answered_create(1, 1, "{}");
   failed.status = 503;
   EXPECT_THAT(check_completed({failed}), ElementsAre(HasSubstr("503")));
 }
@@ -96,7 +96,7 @@ TEST(AnswerChecker, an_answer_in_time_is_fine) {
 }
 
 TEST(AnswerChecker, a_missing_answer_is_seen_unless_the_node_ended) {
-  VerbRecord record = answered_create(1, 1, "{}");
+  ActionRecord record = answered_create(1, 1, "{}");
   record.answers = 0;
   EXPECT_THAT(check_answers({record}), ElementsAre(HasSubstr("never answered")));
   record.node_ended = true;
@@ -104,13 +104,13 @@ TEST(AnswerChecker, a_missing_answer_is_seen_unless_the_node_ended) {
 }
 
 TEST(AnswerChecker, a_late_a_second_and_a_thrown_answer_are_seen) {
-  VerbRecord late = answered_create(1, 1, "{}");
+  ActionRecord late = answered_create(1, 1, "{}");
   late.answered = TimePoint{} + 11s;
   EXPECT_THAT(check_answers({late}), ElementsAre(HasSubstr("after its deadline")));
-  VerbRecord twice = answered_create(2, 1, "{}");
+  ActionRecord twice = answered_create(2, 1, "{}");
   twice.answers = 2;
   EXPECT_THAT(check_answers({twice}), ElementsAre(HasSubstr("more than once")));
-  VerbRecord thrown = answered_create(3, 1, "{}");
+  ActionRecord thrown = answered_create(3, 1, "{}");
   thrown.exception = "bad_alloc";
   EXPECT_THAT(check_answers({thrown}), ElementsAre(HasSubstr("threw bad_alloc")));
 }
@@ -229,16 +229,16 @@ TEST(PoolChecker, nodes_that_agree_on_what_is_wrong_are_seen) {
 TEST(PoolChecker, a_host_out_of_the_pool_that_got_containers_is_seen) {
   EXPECT_THAT(check_left_out("host1", {{"host1", 0}, {"host2", 4}}), IsEmpty());
   EXPECT_THAT(check_left_out("host1", {{"host1", 1}, {"host2", 3}}),
-              ElementsAre(HasSubstr("host1 is out of the pool and got containers")));
+              ElementsAre(HasSubstr("host1 is cordoned and got containers")));
 }
 
-VerbRecord answered(int status, std::string body) {
-  VerbRecord record = answered_create(1, 0, std::move(body));
+ActionRecord answered(int status, std::string body) {
+  ActionRecord record = answered_create(1, 0, std::move(body));
   record.status = status;
   return record;
 }
 
-TEST(CalmChecker, a_verb_that_fails_is_seen) {
+TEST(CalmChecker, an_action_that_fails_is_seen) {
   EXPECT_THAT(check_successes({answered(200, "{}")}), IsEmpty());
   EXPECT_THAT(check_successes({answered(200, "{}"), answered(207, "{}")}),
               ElementsAre(HasSubstr("got 207 on a calm herd")));

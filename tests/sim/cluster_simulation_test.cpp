@@ -13,7 +13,7 @@ namespace {
 using namespace std::chrono_literals;
 
 /// Clusters are created, scaled, stopped, started and deleted while agents, daemons and links fail.
-/// In the end each is as it was last asked to be, and the daemons have its nodes and nothing else.
+/// In the end each is as it was last asked to be, and the daemons have its hosts and nothing else.
 class ClusterSimulation {
  public:
   explicit ClusterSimulation(std::uint64_t seed) : world(seed) {
@@ -23,11 +23,11 @@ class ClusterSimulation {
   }
 
   /// Only the answer tells whether a request counts: without a yes, both outcomes are allowed.
-  void ask(SimHost& host, const std::string& action, const std::string& name, int nodes = 0) {
-    json verb{{"action", action + "-cluster"}, {"name", name}};
-    if (nodes != 0) verb["nodes"] = nodes;
-    if (action == "create") verb["image"] = "busybox";
-    const json answer = world.ask(host, verb);
+  void ask(SimHost& host, const std::string& operation, const std::string& name, int nodes = 0) {
+    json action{{"action", operation + "-cluster"}, {"name", name}};
+    if (nodes != 0) action["nodes"] = nodes;
+    if (operation == "create") action["image"] = "busybox";
+    const json answer = world.ask(host, action);
     const bool is_sure = answer.contains("clusters") || answer.contains("waits_for");
     accepted += is_sure;
     Allowed& allowed = allowed_[name];
@@ -36,9 +36,10 @@ class ClusterSimulation {
       values.insert(value);
     };
     if (nodes != 0) allow(allowed.nodes, static_cast<std::size_t>(nodes));
-    if (action == "create" || action == "delete") allow(allowed.exists, action == "create");
-    if (action == "create" || action == "start") allow(allowed.states, "ready");
-    if (action == "stop") allow(allowed.states, "stopped");
+    if (operation == "create" || operation == "delete")
+      allow(allowed.exists, operation == "create");
+    if (operation == "create" || operation == "start") allow(allowed.states, "ready");
+    if (operation == "stop") allow(allowed.states, "stopped");
   }
 
   void make_trouble(int steps) {
@@ -50,9 +51,9 @@ class ClusterSimulation {
         ask(host, "create", names.emplace_back("c" + std::to_string(step)),
             world.random.between(1, 4));
       } else if (host.alive()) {
-        const std::string action = world.random.pick(actions_);
-        ask(host, action, world.random.pick(names),
-            action == "scale" ? world.random.between(1, 5) : 0);
+        const std::string operation = world.random.pick(actions_);
+        ask(host, operation, world.random.pick(names),
+            operation == "scale" ? world.random.between(1, 5) : 0);
       }
       world.time.run_for(world.random.between(0s, 2s));
       if (world.random.chance(0.5)) world.break_something();
@@ -108,7 +109,7 @@ class ClusterSimulation {
     std::set<std::string> states;
   };
 
-  /// A node whose host was lost while it was created is created again elsewhere. The cluster must
+  /// An agent whose host was lost while it was created is recreated elsewhere. The cluster must
   /// then tell its owner to remove one of the two, which this does.
   void remove_twins() {
     const json answer = world.ask(*world.hosts.front(), {{"action", "list-clusters"}});
@@ -185,7 +186,7 @@ TEST(Clusters, a_stray_node_and_a_missing_one_are_found) {
   for (const auto& host : world.hosts) host->daemon().remove("node-1.lab", {});
   world.hosts.front()->daemon().create("node-9.lab", "busybox", {});
   world.time.touch_all();
-  world.time.run_for(50ms);  // The agents hear of it, but have not mended it yet.
+  world.time.run_for(50ms);  // The agents hear of it, but have not fixed it yet.
   EXPECT_THAT(simulation.complaints(),
               testing::ElementsAre(testing::StartsWith("lab is not as it was asked for"),
                                    "not wanted: node-9.lab on host1, stopped"));
@@ -195,17 +196,17 @@ TEST(Clusters, expire_by_the_time_that_most_clocks_have) {
   for (const auto offset : {24h, -24h}) {
     ClusterSimulation simulation(1);
     WiredHerd& world = simulation.world;
-    SimHost& keeper = *world.hosts.front();
-    keeper.clock_offset = offset;
-    keeper.end_agent(Ending::killed);
+    SimHost& leader = *world.hosts.front();
+    leader.clock_offset = offset;
+    leader.end_agent(Ending::killed);
     world.heal();
     world.time.run_for(5s);
-    // The wrong clock is the keeper's when it is ahead, and that of the asked host when it is
+    // The wrong clock is the leader's when it is ahead, and that of the asked host when it is
     // behind.
     world.ask(
-        offset > 0h ? *world.hosts.back() : keeper,
+        offset > 0h ? *world.hosts.back() : leader,
         {{"action", "create-cluster"}, {"name", "lab"}, {"image", "busybox"}, {"expire", "2m"}});
-    if (offset < 0h) keeper.stop_agent(nullptr);
+    if (offset < 0h) leader.stop_agent(nullptr);
     const auto listed = [&world] {
       return world.ask(*world.hosts.back(), {{"action", "list-clusters"}}).at("clusters");
     };

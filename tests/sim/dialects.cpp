@@ -30,7 +30,7 @@ std::string with_change(const std::string& sum, std::uint64_t change) {
   return digits;
 }
 
-/// In the body that a node's sum is made of: its own notice, or the verb that says the same.
+/// In the body that a host's sum is made of: its own notice, or the action that says the same.
 std::string status_text(const json& envelope) {
   if (const json* status = body_of_notice(envelope, "status")) return dump_json(*status);
   if (wire::kind_of_content(envelope) != "request-status") return {};

@@ -8,12 +8,12 @@ namespace dockherd::sim {
 using namespace std::chrono_literals;
 
 FaultDriver::FaultDriver(fakes::VirtualTime& time, fakes::MemoryNetwork& network, Hosts& hosts,
-                         VerbDriver& verbs, RandomSource random)
-    : time_(time), network_(network), hosts_(hosts), verbs_(verbs), random_(random) {}
+                         ActionDriver& actions, RandomSource random)
+    : time_(time), network_(network), hosts_(hosts), actions_(actions), random_(random) {}
 
-void FaultDriver::later(Duration delay, std::function<void()> action) {
-  time_.after(delay, [this, round = round_, action = std::move(action)] {
-    if (round == round_) action();
+void FaultDriver::later(Duration delay, std::function<void()> operation) {
+  time_.after(delay, [this, round = round_, operation = std::move(operation)] {
+    if (round == round_) operation();
   });
 }
 
@@ -50,7 +50,7 @@ void FaultDriver::end_agent(SimHost& host) {
   const Duration back = random_.between(50ms, 5s);
   if (!host.alive() || (without_splits && !all_are_well())) return;
   say(host.hostname() + (power ? " loses power" : " agent killed"));
-  verbs_.note_end(host);
+  actions_.note_end(host);
   host.end_agent(power ? Ending::power_off : Ending::killed);
   start_again(host, back);
 }
@@ -60,7 +60,7 @@ void FaultDriver::stop_agent(SimHost& host) {
   if (!host.alive() || host.stopping() || host.frozen()) return;
   if (without_splits && !all_are_well()) return;
   say(host.hostname() + " agent stops");
-  verbs_.note_end(host);  // It may answer still, but owes no success.
+  actions_.note_end(host);  // It may answer still, but owes no success.
   host.stop_agent([this, &host, back] { start_again(host, back); });
 }
 
@@ -88,7 +88,7 @@ void FaultDriver::freeze(SimHost& host) {
   if (!host.alive() || host.frozen()) return;
   say(host.hostname() + " freezes for " + std::to_string(duration / 1ms) + " ms");
   host.set_frozen(true);
-  verbs_.note_freeze(host, duration);
+  actions_.note_freeze(host, duration);
   later(duration, [this, &host, run = host.incarnation()] {
     if (run != host.incarnation()) return;
     say(host.hostname() + " thaws");

@@ -1,4 +1,4 @@
-// Makes faults in a simulated herd, and undoes them. Must not judge what the herd makes of them.
+// Makes faults in a simulated herd, and undoes them. Must not decide what the herd makes of them.
 #pragma once
 
 #include <functional>
@@ -18,12 +18,12 @@ class FaultDriver {
   using Hosts = std::vector<std::unique_ptr<SimHost>>;
 
   FaultDriver(fakes::VirtualTime& time, fakes::MemoryNetwork& network, Hosts& hosts,
-              VerbDriver& verbs, RandomSource random);
+              ActionDriver& actions, RandomSource random);
 
   /// Datagrams are lost, doubled and late from now until heal().
   void spoil_datagrams();
   void make_one();
-  /// The same link is reset twice, about a second apart: its ends begin anew while they still do.
+  /// The same link is reset twice, about a second apart: its ends begin again while they still do.
   void break_link_twice();
   /// Somebody uses the docker command on one of the hosts.
   void meddle_with_containers();
@@ -36,7 +36,7 @@ class FaultDriver {
 
  private:
   bool all_are_well();
-  void later(Duration delay, std::function<void()> action);
+  void later(Duration delay, std::function<void()> operation);
   void say(const std::string& what);
   WallTime wall_now() const;
   SimHost& any_host() { return *hosts_[random_.below(hosts_.size())]; }
@@ -57,7 +57,7 @@ class FaultDriver {
   fakes::VirtualTime& time_;
   fakes::MemoryNetwork& network_;
   Hosts& hosts_;
-  VerbDriver& verbs_;
+  ActionDriver& actions_;
   RandomSource random_;
   int meddled_ = 0;
   int round_ = 0;  // Undoing belongs to one; heal() begins the next.

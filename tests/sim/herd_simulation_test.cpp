@@ -2,7 +2,7 @@
 //   DOCKHERD_SIM_SEED, DOCKHERD_SIM_COUNT, DOCKHERD_SIM_FIRST   see seeds.hpp
 //   DOCKHERD_SIM_ONCE=1    each seed once: quicker, but says nothing of determinism
 //   DOCKHERD_SIM_STRICT=1  also creates at once must leave counts within one of each other
-//   DOCKHERD_SIM_TRACE=1   every message, verb and fault to standard error
+//   DOCKHERD_SIM_TRACE=1   every message, action and fault to standard error
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -89,7 +89,7 @@ void expect_good(std::uint64_t seed) {
   }
 }
 
-TEST(HerdSimulation, herds_of_many_seeds_keep_every_promise) {
+TEST(HerdSimulation, herds_of_many_seeds_keep_every_reservation) {
   for (const std::uint64_t seed : seeds_to_run(2, 1)) expect_good(seed);
 }
 
@@ -168,7 +168,7 @@ TEST(PlantedFault, a_cut_that_is_not_healed_is_seen) {
                                      "living node ")));
 }
 
-TEST(PlantedFault, a_verb_that_is_not_answered_is_seen) {
+TEST(PlantedFault, an_action_that_is_not_answered_is_seen) {
   EXPECT_THAT(run_seed(3, Plant::stand_still).complaints,
               Contains("after healing: verbs are unanswered"));
 }
@@ -181,7 +181,7 @@ TEST(PlantedFault, a_create_that_fails_on_a_calm_herd_is_seen) {
 
 TEST(PlantedFault, a_host_out_of_the_pool_that_gets_containers_is_seen) {
   const Complaints complaints = run_seed(3, Plant::comeback).complaints;
-  EXPECT_THAT(complaints, Contains(ContainsRegex("^pool: host. is out of the pool and got")));
+  EXPECT_THAT(complaints, Contains(ContainsRegex("^pool: host. is cordoned and got")));
   EXPECT_THAT(complaints, Contains(ContainsRegex("^pool: host. sees the pool as")));
 }
 

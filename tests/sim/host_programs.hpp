@@ -31,9 +31,9 @@ class KeptLinks final : public agent::LinkPort {
 };
 
 /// In place of HAProxy: accepts every plan.
-class WillingRelay final : public agent::EntryRelay {
+class WillingRelay final : public agent::IngressRelay {
  public:
-  asio::awaitable<Result<void>> serve(agent::EntryPlan) override { co_return Result<void>(); }
+  asio::awaitable<Result<void>> serve(agent::IngressPlan) override { co_return Result<void>(); }
   bool is_there() const override { return true; }
   std::uint16_t own_port() const override { return 7402; }
 };

@@ -130,7 +130,7 @@ TEST(WorkingHerd, a_second_run_and_a_forgotten_job_are_found) {
       testing::IsSupersetOf({"gone is forgotten", "twice 1 has run 2 times", "twin is left"}));
 }
 
-/// A member of a job's card, and a value that it cannot have.
+/// A member of a job's record, and a value that it cannot have.
 class DamagedJob : public testing::TestWithParam<std::pair<const char*, json>> {};
 INSTANTIATE_TEST_SUITE_P(Members, DamagedJob,
                          testing::Values(std::pair("/tasks", json("many")),
@@ -152,7 +152,7 @@ TEST_P(DamagedJob, is_named_and_can_be_deleted) {
   }
   world.heal();
   simulation.pass(5s);
-  const auto ask = [&world](json verb) { return world.ask(world.any_host(), verb).dump(); };
+  const auto ask = [&world](json action) { return world.ask(world.any_host(), action).dump(); };
   const auto names_it = testing::HasSubstr("job/odd is malformed");
   EXPECT_THAT(ask({{"action", "list-jobs"}}), names_it);
   EXPECT_THAT(ask({{"action", "inspect-job"}, {"name", "odd"}}), names_it);
@@ -162,12 +162,12 @@ TEST_P(DamagedJob, is_named_and_can_be_deleted) {
   EXPECT_THAT(ask({{"action", "list-jobs"}}), testing::Not(names_it));
 }
 
-TEST(WorkingHerd, deleting_a_card_without_an_id_leaves_other_jobs_alone) {
+TEST(WorkingHerd, deleting_a_record_without_an_id_leaves_other_jobs_alone) {
   JobSimulation simulation(5, 3);
   WiredHerd& world = simulation.world;
   SimHost& host = world.any_host();
   simulation.submit(host, "other", {{"schedule", "0 0 1 1 *"}});
-  const agent::CardEdit damage = [](json& body) {
+  const agent::RecordEdit damage = [](json& body) {
     body = {{"name", "odd"}};
     return Result<void>();
   };
@@ -208,7 +208,7 @@ TEST(WorkingHerd, a_schedule_makes_one_job_a_minute_through_kills_and_splits) {
   EXPECT_THAT(simulation.complaints(), testing::IsEmpty());
 }
 
-TEST(WorkingHerd, a_job_goes_on_when_two_hosts_of_its_card_are_forgotten) {
+TEST(WorkingHerd, a_job_goes_on_when_two_hosts_of_its_record_are_forgotten) {
   JobSimulation simulation(3, 3);
   auto& hosts = simulation.world.hosts;
   simulation.submit(*hosts[2], "long");

@@ -188,7 +188,7 @@ TEST_F(MemoryNetworkTest, a_message_can_be_changed_before_its_host_sees_it) {
 TEST_F(MemoryNetworkTest, a_reset_is_told_to_the_side_that_opened_the_link) {
   connect();
   b->transport->connect(id_of(1), a.transport->endpoint());
-  time.run_for(1100ms);  // A younger link is taken for one that was made after the reset.
+  time.run_for(1100ms);  // A younger link is taken for one that was created after the reset.
   send("in flight");
   network.break_link(1, 2);
   time.run_for(100ms);

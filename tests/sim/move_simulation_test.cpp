@@ -92,7 +92,7 @@ class MoveSimulation {
     const std::string service = world.random.pick(services_), host = world.any_host().hostname();
     const json move{{"action", "move-container"}, {"id", service}},
         back{{"action", "register"}, {"hostname", host}};
-    const std::vector<json> verbs{
+    const std::vector<json> actions{
         move,
         move,
         move,
@@ -104,7 +104,7 @@ class MoveSimulation {
         {{"action", "update-container"}, {"id", service}, {"image", "shop:2"}},
         {{"action", "update-container"}, {"id", service}, {"image", "busybox"}}};
     SimHost& asked = world.any_host();
-    if (asked.alive()) world.send(asked, world.random.pick(verbs));
+    if (asked.alive()) world.send(asked, world.random.pick(actions));
   }
 
   const std::vector<std::string> services_{"db-1", "db-2", "web-1", "web-2"};

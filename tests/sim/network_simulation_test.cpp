@@ -144,7 +144,7 @@ TEST(HerdWithNetworks, connects_a_hundred_of_them_on_fifty_hosts) {
   }
 }
 
-TEST(HerdWithNetworks, is_whole_again_after_a_split_in_which_agents_start_anew) {
+TEST(HerdWithNetworks, is_whole_again_after_a_split_in_which_agents_start_again) {
   NetworkedHerd herd(8, 5);
   ASSERT_TRUE(herd.wait_until_connected(7, seconds(60)));
   herd.split_in_halves();
@@ -157,7 +157,7 @@ TEST(HerdWithNetworks, is_whole_again_after_a_split_in_which_agents_start_anew) 
   EXPECT_TRUE(herd.wait_until_connected(7, minutes(5)));
 }
 
-TEST(HerdWithNetworks, has_one_judge_of_an_address_on_each_side_of_a_split) {
+TEST(HerdWithNetworks, has_one_arbiter_of_an_address_on_each_side_of_a_split) {
   NetworkedHerd herd(many_hosts, 2);
   ASSERT_TRUE(herd.wait_until_connected(many_hosts - 1, seconds(60)));
   EXPECT_EQ(herd.hosts_that_get("10.0.0.5"), 1u);

@@ -1,4 +1,4 @@
-// What a node does about notices that went astray, seen by a peer that the test plays.
+// What a host does about notices that went astray, seen by a peer that the test plays.
 #include "agent/state/peer_watcher.hpp"
 
 #include <gmock/gmock.h>
@@ -112,7 +112,7 @@ TEST_F(PeerWatcherTest, without_any_change_the_sum_alone_finds_what_is_missing) 
   EXPECT_EQ(heard(agent::topic_resend), 2);
 }
 
-TEST_F(PeerWatcherTest, who_is_asked_tells_status_and_containers_anew) {
+TEST_F(PeerWatcherTest, who_is_asked_tells_status_and_containers_again) {
   const auto before = heard(agent::topic_status);
   say(agent::topic_resend, "{}");
   EXPECT_EQ(heard(agent::topic_status), before + 1);

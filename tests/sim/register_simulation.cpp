@@ -22,18 +22,18 @@ RegisterSimulation::RegisterSimulation(std::uint64_t seed, int hosts, Duration r
 /// directly.
 void RegisterSimulation::note_stored(const SimHost& host, const json& volume) {
   const json copy = json::parse(find_text(volume.at("Labels"), "dockherd.card"));
-  const auto card = copy.at("card").get<agent::Card>();
+  const auto record = copy.at("card").get<agent::Record>();
   world.trace(host.hostname() + " stores " + copy.dump());
-  if (card.key.empty()) return;
-  const std::size_t body = std::hash<json>()(card.body);
-  const auto [known, is_new] = stored_.emplace(std::pair(card.key, card.stamp), body);
-  if (known->second != body) complain(card.key + ": two versions have one stamp");
-  host_changes += is_new && !card.former.empty();
+  if (record.key.empty()) return;
+  const std::size_t body = std::hash<json>()(record.body);
+  const auto [known, is_new] = stored_.emplace(std::pair(record.key, record.stamp), body);
+  if (known->second != body) complain(record.key + ": two versions have one stamp");
+  host_changes += is_new && !record.former.empty();
 }
 
 asio::awaitable<void> RegisterSimulation::operate(agent::Store& writer, std::string key, int number,
                                                   Change change) {
-  const agent::CardEdit edit = [&](json& body) -> Result<void> {
+  const agent::RecordEdit edit = [&](json& body) -> Result<void> {
     if (body.is_null() && change != Change::create) return Error(errc::not_found, "it is absent");
     auto list = body.is_null() ? std::vector<int>() : body.at("list").get<std::vector<int>>();
     histories_[key].operations[number].read = list;

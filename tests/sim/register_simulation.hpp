@@ -1,5 +1,5 @@
-// Clients that change cards (agent/store) through any agent of a simulated herd, and keep the
-// history of each card for the checker of linearizability.
+// Clients that change records (agent/store) through any agent of a simulated herd, and keep the
+// history of each record for the checker of linearizability.
 #pragma once
 
 #include "agent/store/record.hpp"
@@ -12,16 +12,16 @@ class RegisterSimulation {
  public:
   enum class Change { create, append, remove };
 
-  /// A host that is away for `replaced_after` is replaced in its cards.
+  /// A host that is away for `replaced_after` is replaced in its records.
   RegisterSimulation(std::uint64_t seed, int hosts, Duration replaced_after);
 
   /// Begins one try and does not wait for it. Returns the operation's number.
   int begin(SimHost& host, const std::string& key, Change change);
   /// Tries a few times, and waits. Returns whether a try was acknowledged.
   bool complete(SimHost& host, const std::string& key, Change change);
-  /// In a whole and quiet herd: every agent must append to the card, or find it absent.
+  /// In a whole and quiet herd: every agent must append to the record, or find it absent.
   void read_everywhere(const std::string& key);
-  /// Checks the card's history, and begins a new one.
+  /// Checks the record's history, and begins a new one.
   void create(SimHost& host, const std::string& key);
   bool is_absent(const std::string& key) const {
     return histories_.at(key).found_absent.has_value();
@@ -31,7 +31,7 @@ class RegisterSimulation {
   std::vector<std::string> complaints() const;
 
   int acknowledged = 0;  ///< Operations so far.
-  int host_changes = 0;  ///< Stored versions in which a card's hosts change.
+  int host_changes = 0;  ///< Stored versions in which a record's hosts change.
   WiredHerd world;
 
  private:

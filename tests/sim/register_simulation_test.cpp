@@ -1,4 +1,4 @@
-// The cards' register under faults. tests/long/test_planted_mistakes.py shows that these tests
+// The records' register under faults. tests/long/test_planted_mistakes.py shows that these tests
 // catch classic mistakes in it.
 #include "tests/sim/register_simulation.hpp"
 
@@ -14,7 +14,7 @@ namespace {
 using namespace std::chrono_literals;
 using Change = RegisterSimulation::Change;
 
-/// Clients change two cards at random while one fault follows the other.
+/// Clients change two records at random while one fault follows the other.
 class RegisterStorm {
  public:
   explicit RegisterStorm(std::uint64_t seed)
@@ -26,7 +26,7 @@ class RegisterStorm {
     }
   }
 
-  /// A card that was removed in one round is created again for the next.
+  /// A record that was removed in one round is recreated for the next.
   void run(int rounds) {
     for (int round = 0; round < rounds; ++round) {
       for (const std::string& key : keys_) {
@@ -124,24 +124,24 @@ TEST(Register, is_linearizable_for_many_seeds) {
   EXPECT_TRUE(seeds.size() < 5 || host_changes > 0);
 }
 
-/// The keeper wrote last, so it needs no new term. It is cut off from the card's other hosts
-/// together with hosts that could replace those. Random faults hardly ever leave a card alone for
+/// The leader wrote last, so it needs no new term. It is cut off from the record's other hosts
+/// together with hosts that could replace those. Random faults hardly ever leave a record alone for
 /// so long.
 TEST(Register, is_linearizable_when_a_minority_could_replace_the_other_hosts) {
   const std::string key = "test/a";
   RegisterSimulation simulation(1, 3, 3s);
   WiredHerd& world = simulation.world;
-  SimHost &keeper = *world.hosts[0], &with_majority = *world.hosts[1];
-  simulation.create(keeper, key);
+  SimHost &leader = *world.hosts[0], &with_majority = *world.hosts[1];
+  simulation.create(leader, key);
   world.add_host();
   world.add_host();
   world.time.run_for(5s);
-  ASSERT_TRUE(simulation.complete(keeper, key, Change::append));
+  ASSERT_TRUE(simulation.complete(leader, key, Change::append));
   world.time.run_for(1s);
   world.split({with_majority.hostname(), world.hosts[2]->hostname()});
   world.time.run_for(20s);
   EXPECT_GT(simulation.host_changes, 0);
-  EXPECT_FALSE(simulation.complete(keeper, key, Change::append));
+  EXPECT_FALSE(simulation.complete(leader, key, Change::append));
   EXPECT_TRUE(simulation.complete(with_majority, key, Change::append));
   world.heal();
   world.time.run_for(20s);
@@ -149,7 +149,7 @@ TEST(Register, is_linearizable_when_a_minority_could_replace_the_other_hosts) {
   EXPECT_THAT(simulation.complaints(), testing::IsEmpty());
 }
 
-TEST(Register, a_replaced_host_does_not_bring_back_a_card_that_was_removed_since) {
+TEST(Register, a_replaced_host_does_not_bring_back_a_record_that_was_removed_since) {
   const std::string key = "test/a";
   RegisterSimulation simulation(1, 3, 3s);
   WiredHerd& world = simulation.world;
@@ -170,10 +170,10 @@ TEST(Register, a_replaced_host_does_not_bring_back_a_card_that_was_removed_since
   EXPECT_THAT(simulation.complaints(), testing::IsEmpty());
 }
 
-/// Three hosts that all hold the card, and stay its hosts.
-class ThreeHostsOfACard : public testing::Test {
+/// Three hosts that all hold the record, and stay its hosts.
+class ThreeHostsOfARecord : public testing::Test {
  protected:
-  ThreeHostsOfACard() {
+  ThreeHostsOfARecord() {
     simulation.create(first, key);
     world.time.run_for(5s);
   }
@@ -184,7 +184,7 @@ class ThreeHostsOfACard : public testing::Test {
   SimHost &first = *world.hosts[0], &second = *world.hosts[1], &third = *world.hosts[2];
 };
 
-TEST_F(ThreeHostsOfACard, forgetting_one_does_not_let_a_host_that_missed_a_write_go_on_alone) {
+TEST_F(ThreeHostsOfARecord, forgetting_one_does_not_let_a_host_that_missed_a_write_go_on_alone) {
   world.split({first.hostname()});
   world.time.run_for(5s);
   ASSERT_TRUE(simulation.complete(second, key, Change::append));
@@ -198,7 +198,7 @@ TEST_F(ThreeHostsOfACard, forgetting_one_does_not_let_a_host_that_missed_a_write
   EXPECT_THAT(simulation.complaints(), testing::IsEmpty());
 }
 
-TEST_F(ThreeHostsOfACard, pruned_copies_are_written_again_and_outlast_a_restart_of_all) {
+TEST_F(ThreeHostsOfARecord, pruned_copies_are_written_again_and_outlast_a_restart_of_all) {
   for (const auto& host : world.hosts) world.volumes[host->hostname()].clear();
   world.time.run_for(5s);
   for (const auto& host : world.hosts) host->end_agent(Ending::power_off);
@@ -208,7 +208,7 @@ TEST_F(ThreeHostsOfACard, pruned_copies_are_written_again_and_outlast_a_restart_
   EXPECT_THAT(simulation.complaints(), testing::IsEmpty());
 }
 
-TEST_F(ThreeHostsOfACard, a_copy_that_cannot_be_read_is_no_vote_for_an_older_version) {
+TEST_F(ThreeHostsOfARecord, a_copy_that_cannot_be_read_is_no_vote_for_an_older_version) {
   third.end_agent(Ending::killed);
   ASSERT_TRUE(simulation.complete(first, key, Change::append));
   world.time.run_for(1s);
@@ -224,9 +224,9 @@ TEST_F(ThreeHostsOfACard, a_copy_that_cannot_be_read_is_no_vote_for_an_older_ver
   EXPECT_THAT(simulation.complaints(), testing::IsEmpty());
 }
 
-/// The third host wrote last, with a clock that is a day ahead. It is away while the card is
+/// The third host wrote last, with a clock that is a day ahead. It is away while the record is
 /// removed, and for longer than the others remember that.
-class HostThatMissedARemoval : public ThreeHostsOfACard {
+class HostThatMissedARemoval : public ThreeHostsOfARecord {
  protected:
   void SetUp() override {
     third.clock_offset = 24h;
@@ -235,7 +235,7 @@ class HostThatMissedARemoval : public ThreeHostsOfACard {
     world.time.run_for(1s);
     third.end_agent(Ending::power_off);
     ASSERT_TRUE(simulation.complete(first, key, Change::remove));
-    world.time.run_for(2 * agent::card_memory + 1min);
+    world.time.run_for(2 * agent::record_memory + 1min);
   }
 
   void returns() {
@@ -245,13 +245,13 @@ class HostThatMissedARemoval : public ThreeHostsOfACard {
   }
 };
 
-TEST_F(HostThatMissedARemoval, does_not_bring_the_card_back) {
+TEST_F(HostThatMissedARemoval, does_not_bring_the_record_back) {
   returns();
   EXPECT_TRUE(simulation.is_absent(key));
   EXPECT_THAT(simulation.complaints(), testing::IsEmpty());
 }
 
-TEST_F(HostThatMissedARemoval, does_not_replace_a_new_card_of_that_name) {
+TEST_F(HostThatMissedARemoval, does_not_replace_a_new_record_of_that_name) {
   first.end_agent(Ending::killed);
   first.start_agent();
   world.time.run_for(5s);

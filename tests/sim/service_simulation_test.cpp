@@ -67,7 +67,7 @@ TEST(HerdWithServices, seed_832_thawed_a_host_that_went_on_with_what_another_had
 
 // What is planted must be complained of.
 
-TEST(HerdWithServices, one_that_is_told_nothing_makes_nothing_anew_and_is_seen) {
+TEST(HerdWithServices, one_that_is_told_nothing_makes_nothing_again_and_is_seen) {
   EXPECT_THAT(run_services(1, ServicePlant::untold).complaints,
               Contains(ContainsRegex("service. runs 0 times")));
 }

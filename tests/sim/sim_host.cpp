@@ -80,7 +80,7 @@ void SimHost::note_event(const fakes::ModelEvent& event) {
   if (action == "create") {
     MadeContainer made;
     made.id = id;
-    made.verb = parsed->at("Actor").at("Attributes").value("sim.verb", "");
+    made.action = parsed->at("Actor").at("Attributes").value("sim.verb", "");
     made.made = time_.now();
     made_.push_back(std::move(made));
   } else if (action == "destroy") {

@@ -22,8 +22,8 @@ Simulation::Simulation(SimulationSettings settings)
     : settings_(std::move(settings)),
       random_(settings_.seed),
       network_(time_, network_settings(random_.draw())),
-      verbs_(time_, network_, hosts_),
-      faults_(time_, network_, hosts_, verbs_, RandomSource(random_.draw())) {
+      actions_(time_, network_, hosts_),
+      faults_(time_, network_, hosts_, actions_, RandomSource(random_.draw())) {
   network_.tracer = settings_.tracer;
   network_.on_departure = settings_.speak;
   faults_.without_splits = settings_.repeats;
@@ -46,7 +46,7 @@ SimulationResult Simulation::run() {
   complete_repeats();
   check_whole_history();
   result_.trace_hash = network_.trace_hash();
-  result_.verbs = verbs_.records().size();
+  result_.actions = actions_.records().size();
   for (const auto& host : hosts_) result_.containers_made += host->made().size();
   result_.virtual_time = time_.elapsed();
   return result_;
@@ -73,9 +73,9 @@ void Simulation::make_trouble() {
   TimePoint next_fault = time_.now() + random_.between(100ms, 1500ms);
   while (time_.now() < end) {
     time_.run_for(random_.between(20ms, 400ms));
-    if (random_.chance(0.7)) verbs_.send_random(random_);
+    if (random_.chance(0.7)) actions_.send_random(random_);
     if (settings_.twins && random_.chance(0.4)) faults_.make_twin();
-    if (settings_.repeats && random_.chance(0.5)) verbs_.send_under_key(random_);
+    if (settings_.repeats && random_.chance(0.5)) actions_.send_under_key(random_);
     if (random_.chance(0.3)) faults_.meddle_with_containers();
     if (time_.now() >= next_fault) {
       faults_.make_one();
@@ -106,18 +106,18 @@ void Simulation::heal_and_wait() {
   }
   if (settings_.plant == Plant::stand_still) {
     hosts_.front()->set_frozen(true);
-    verbs_.send(*hosts_.front(), "list-nodes", R"({"action":"list-nodes"})", 2500ms);
+    actions_.send(*hosts_.front(), "list-nodes", R"({"action":"list-nodes"})", 2500ms);
   }
   if (settings_.plant == Plant::silence) make_silent_twins();
   const TimePoint healed = time_.now();
-  // The slowest verb is a bulk of ten containers over its rounds.
+  // The slowest action is a bulk of ten containers over its rounds.
   if (!wait_for_answers(settings_.until_quiet)) keep("after healing", {"verbs are unanswered"});
   // An agent that was stopping when all was healed starts later, and then has to learn everything.
   const auto runs = [](const auto& host) { return host->alive() && !host->stopping(); };
   time_.run_until([&] { return std::all_of(hosts_.begin(), hosts_.end(), runs); },
                   time_.now() + settings_.until_quiet);
   wait_for_views("after healing", settings_.until_quiet);
-  // A create whose answer was lost counts at its node until its deadline, also when the node that
+  // A create whose answer was lost counts at its host until its deadline, also when the host that
   // asked for it is gone; before that the herd is not calm.
   const auto idle = [](const auto& host) {
     return !host->alive() || host->process().docker().calls_in_flight() == 0;
@@ -132,7 +132,7 @@ void Simulation::heal_and_wait() {
 }
 
 bool Simulation::wait_for_answers(Duration limit) {
-  return time_.run_until([this] { return verbs_.all_answered(); }, time_.now() + limit);
+  return time_.run_until([this] { return actions_.all_answered(); }, time_.now() + limit);
 }
 
 Directory Simulation::truth() const {
@@ -214,14 +214,14 @@ void Simulation::keep(const std::string& phase, const Complaints& complaints) {
 
 Records Simulation::records_of(const std::vector<int>& numbers) const {
   Records records;
-  for (const int number : numbers) records.push_back(verbs_.record(number));
+  for (const int number : numbers) records.push_back(actions_.record(number));
   return records;
 }
 
-/// What was cut off is made by repeating it, whichever node is asked.
+/// What was cut off is created by repeating it, whichever host is asked.
 void Simulation::complete_repeats() {
   if (!settings_.repeats) return;
-  const std::vector<int> sent = verbs_.repeat_all(any_host());
+  const std::vector<int> sent = actions_.repeat_all(any_host());
   if (!wait_for_answers(60s)) keep("repeating", {"verbs are unanswered"});
   keep("repeating", check_completed(records_of(sent)));
   wait_for_views("repeating", 10s);
@@ -229,11 +229,11 @@ void Simulation::complete_repeats() {
 
 void Simulation::check_whole_history() {
   Records records;
-  for (const auto& [number, record] : verbs_.records()) records.push_back(*record);
-  MadeByVerb made;
+  for (const auto& [number, record] : actions_.records()) records.push_back(*record);
+  MadeByAction made;
   for (const auto& host : hosts_) {
     for (const MadeContainer& container : host->made()) {
-      if (!container.verb.empty()) made[container.verb].push_back(container);
+      if (!container.action.empty()) made[container.action].push_back(container);
     }
   }
   keep("history", check_answers(records));

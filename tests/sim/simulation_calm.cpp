@@ -12,8 +12,8 @@ void Simulation::empty_the_herd() {
     std::vector<std::string> ids;
     for (const auto& [id, container] : host->daemon().containers()) ids.push_back(id);
     for (const std::string& id : ids) host->daemon().remove(id, now);
-    verbs_.send(any_host(), "register",
-                dump_json(json{{"action", "register"}, {"hostname", host->hostname()}}), 2500ms);
+    actions_.send(any_host(), "register",
+                  dump_json(json{{"action", "register"}, {"hostname", host->hostname()}}), 2500ms);
   }
   time_.touch_all();
   wait_for_answers(5s);
@@ -26,12 +26,12 @@ std::map<std::string, std::size_t> Simulation::counts() const {
   return counts;
 }
 
-std::map<std::string, std::size_t> Simulation::shares_of(int verb) const {
+std::map<std::string, std::size_t> Simulation::shares_of(int action) const {
   std::map<std::string, std::size_t> shares;
   for (const auto& host : hosts_) {
     std::size_t& share = shares[host->hostname()];
     for (const MadeContainer& made : host->made()) {
-      if (made.verb == std::to_string(verb)) ++share;
+      if (made.action == std::to_string(action)) ++share;
     }
   }
   return shares;
@@ -56,12 +56,12 @@ void Simulation::create_calmly(const std::string& phase, int at_once, bool check
   std::vector<int> sent;
   for (int i = 0; i < at_once; ++i) {
     const int instances = random_.chance(0.4) ? 0 : random_.between(1, 20);
-    sent.push_back(verbs_.send_create(any_host(), instances, random_.chance(0.3)));
+    sent.push_back(actions_.send_create(any_host(), instances, random_.chance(0.3)));
     if (random_.chance(0.3)) time_.run_for(random_.between(0ms, 30ms));
   }
   wait_for_answers(40s);
   for (const int number : sent) {
-    const VerbRecord& record = verbs_.record(number);
+    const ActionRecord& record = actions_.record(number);
     keep(phase, check_shares(number, record.asked, shares_of(number)));
   }
   keep(phase, check_successes(records_of(sent)));
@@ -69,9 +69,9 @@ void Simulation::create_calmly(const std::string& phase, int at_once, bool check
 }
 
 void Simulation::even_out(const std::string& phase) {
-  // Whatever creates at once have left uneven, a few single ones after each other mend.
+  // Whatever creates at once have left uneven, a few single ones after each other fix.
   for (std::size_t i = 0; i < 2 * hosts_.size(); ++i) {
-    verbs_.send_create(any_host(), 0, false);
+    actions_.send_create(any_host(), 0, false);
     wait_for_answers(20s);
   }
   keep(phase, check_balance(counts()));
@@ -79,21 +79,21 @@ void Simulation::even_out(const std::string& phase) {
 
 /// Several readers poll while containers come: what was there before is in every list.
 void Simulation::read_while_busy() {
-  verbs_.send_create(any_host(), 6, false);
+  actions_.send_create(any_host(), 6, false);
   wait_for_answers(40s);
   const Directory before = truth();
   std::vector<int> lists;
   for (int round = 0; round < 6; ++round) {
-    verbs_.send_create(any_host(), random_.between(1, 12), random_.chance(0.3));
+    actions_.send_create(any_host(), random_.between(1, 12), random_.chance(0.3));
     for (int reader = 0; reader < 3; ++reader) {
-      lists.push_back(verbs_.send(any_host(), "list-containers",
-                                  R"({"action":"list-containers","all":true})", 2500ms));
+      lists.push_back(actions_.send(any_host(), "list-containers",
+                                    R"({"action":"list-containers","all":true})", 2500ms));
     }
     time_.run_for(random_.between(1ms, 40ms));
   }
   wait_for_answers(60s);
   for (const int number : lists) {
-    const std::string& body = verbs_.record(number).body;
+    const std::string& body = actions_.record(number).body;
     for (const auto& [id, node] : before) {
       if (body.find(id) != std::string::npos) continue;
       keep("reading", {"list " + std::to_string(number) + " lacks " + id});
@@ -101,9 +101,9 @@ void Simulation::read_while_busy() {
   }
 }
 
-/// Verbs about containers that exist, by id, by name and by prefix, through any node.
+/// Actions about containers that exist, by id, by name and by prefix, through any host.
 void Simulation::use_containers() {
-  verbs_.send_create(any_host(), 6, true);
+  actions_.send_create(any_host(), 6, true);
   wait_for_answers(40s);
   for (const std::string by : {"id", "name", "prefix"}) {
     const std::string phase = "by " + by;
@@ -118,39 +118,40 @@ void Simulation::use_containers() {
     json request{{"action", "inspect-container"}, {"id", chosen.id}};
     if (by == "name") request["id"] = chosen.name;
     if (by == "prefix") request["id"] = chosen.id.substr(0, 12);
-    const int inspection = verbs_.send(any_host(), "inspect-container", dump_json(request), 2500ms);
+    const int inspection =
+        actions_.send(any_host(), "inspect-container", dump_json(request), 2500ms);
     wait_for_answers(5s);
-    keep(phase, check_inspection(verbs_.record(inspection), chosen.id));
+    keep(phase, check_inspection(actions_.record(inspection), chosen.id));
     list_containers(phase);
     request["action"] = "delete-container";
     request["force"] = true;
-    const int deletion = verbs_.send(any_host(), "delete-container", dump_json(request), 2500ms);
+    const int deletion = actions_.send(any_host(), "delete-container", dump_json(request), 2500ms);
     wait_for_answers(5s);
-    keep(phase, check_deletion(verbs_.record(deletion), chosen.id, truth()));
+    keep(phase, check_deletion(actions_.record(deletion), chosen.id, truth()));
     list_containers(phase + ", deleted");
     wait_for_views(phase + ", deleted", 1s);
   }
 }
 
 void Simulation::list_containers(const std::string& phase) {
-  const int list = verbs_.send(any_host(), "list-containers",
-                               R"({"action":"list-containers","all":true})", 2500ms);
+  const int list = actions_.send(any_host(), "list-containers",
+                                 R"({"action":"list-containers","all":true})", 2500ms);
   wait_for_answers(5s);
-  keep(phase, check_list(verbs_.record(list), truth()));
+  keep(phase, check_list(actions_.record(list), truth()));
 }
 
 void Simulation::check_pool() {
   const std::size_t chosen = random_.below(hosts_.size());
   SimHost& out = *hosts_[chosen];
-  const auto change = [&](const std::string& action) {
-    const json request{{"action", action}, {"hostname", out.hostname()}};
-    const int verb = verbs_.send(any_host(), action, dump_json(request), 2500ms);
+  const auto change = [&](const std::string& operation) {
+    const json request{{"action", operation}, {"hostname", out.hostname()}};
+    const int action = actions_.send(any_host(), operation, dump_json(request), 2500ms);
     wait_for_answers(5s);
-    return verb;
+    return action;
   };
   const int leaving = change("unregister");
   if (settings_.plant == Plant::comeback) change("register");
-  const int bulk = verbs_.send_create(any_host(), static_cast<int>(hosts_.size()) * 2, false);
+  const int bulk = actions_.send_create(any_host(), static_cast<int>(hosts_.size()) * 2, false);
   wait_for_answers(20s);
   keep("pool", check_successes(records_of({leaving, bulk})));
   keep("pool", check_left_out(out.hostname(), shares_of(bulk)));
@@ -162,23 +163,23 @@ void Simulation::check_pool() {
   wait_for_views("at the end", 2s);
 }
 
-/// Every node is to say that all hosts but `out` are in the pool.
+/// Every agent is to say that all hosts but `out` are schedulable.
 void Simulation::compare_pool(const std::string& phase, const SimHost* out) {
   std::map<std::string, std::string> states;
   std::map<std::string, int> asked;
   for (const auto& host : hosts_) {
     states[host->hostname()] = host.get() == out ? "out of the pool" : "in the pool";
     asked[host->hostname()] =
-        verbs_.send(*host, "list-nodes", R"({"action":"list-nodes"})", 2500ms);
+        actions_.send(*host, "list-nodes", R"({"action":"list-nodes"})", 2500ms);
   }
   wait_for_answers(5s);
   std::map<std::string, std::string> answers;
-  for (const auto& [hostname, number] : asked) answers[hostname] = verbs_.record(number).body;
+  for (const auto& [hostname, number] : asked) answers[hostname] = actions_.record(number).body;
   keep(phase, check_pool_views(states, answers));
 }
 
 void Simulation::restart(SimHost& host) {
-  verbs_.note_end(host);
+  actions_.note_end(host);
   host.end_agent(Ending::killed);
   time_.run_for(random_.between(50ms, 1s));
   host.start_agent();

@@ -69,10 +69,10 @@ class SimCaller final : public engine_api::NodeCaller {
   SimHost& own_;
 };
 
-asio::awaitable<void> execute_as_admin(agent::Node& node, std::string verb,
+asio::awaitable<void> execute_as_admin(agent::Node& node, std::string action,
                                        std::shared_ptr<json> answer) {
   const http_api::Caller admin;
-  const auto reply = co_await node.execute_verb(std::move(verb), admin);
+  const auto reply = co_await node.execute_action(std::move(action), admin);
   *answer = json::parse(reply.body);
 }
 
@@ -114,10 +114,10 @@ SimHost& WiredHerd::host(const std::string& name) {
                         [&name](const auto& each) { return each->hostname() == name; });
 }
 
-std::shared_ptr<const json> WiredHerd::send(SimHost& host, const json& verb) {
+std::shared_ptr<const json> WiredHerd::send(SimHost& host, const json& action) {
   auto answer = std::make_shared<json>();
   asio::co_spawn(host.process().executor(),
-                 execute_as_admin(host.process().node(), verb.dump(), answer),
+                 execute_as_admin(host.process().node(), action.dump(), answer),
                  [](const std::exception_ptr& failure) {
                    if (failure) std::rethrow_exception(failure);
                  });
@@ -125,8 +125,8 @@ std::shared_ptr<const json> WiredHerd::send(SimHost& host, const json& verb) {
   return answer;
 }
 
-json WiredHerd::ask(SimHost& host, const json& verb) {
-  const auto answer = send(host, verb);
+json WiredHerd::ask(SimHost& host, const json& action) {
+  const auto answer = send(host, action);
   time.run_until([&] { return !answer->is_null(); }, time.now() + std::chrono::seconds(200));
   return *answer;
 }

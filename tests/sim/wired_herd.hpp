@@ -35,10 +35,10 @@ struct WiredHerd {
   /// A line in the log of DOCKHERD_SIM_TRACE=1, with the virtual time.
   void trace(const std::string& text) const;
 
-  /// Sends a verb as an admin. The answer is null until it has come.
-  std::shared_ptr<const json> send(SimHost& host, const json& verb);
+  /// Sends an action as an admin. The answer is null until it has come.
+  std::shared_ptr<const json> send(SimHost& host, const json& action);
   /// The same, and waits for the answer.
-  json ask(SimHost& host, const json& verb);
+  json ask(SimHost& host, const json& action);
 
   /// An agent, a daemon or a link.
   void break_something();

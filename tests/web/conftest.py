@@ -34,7 +34,7 @@ def scene(shared_herd):
     if shared_herd.broken:
         shared_herd.repair()
     shared_herd.empty()
-    reply = shared_herd[0].verb("create-container", template="test", instances=4, name="web-{n}", start=True,
+    reply = shared_herd[0].action("create-container", template="test", instances=4, name="web-{n}", start=True,
                                 labels={"app": "shop"})
     assert reply.status == 200, reply
     first, second, third = shared_herd.hosts

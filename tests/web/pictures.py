@@ -83,7 +83,7 @@ def main():
     with Lab() as lab, Browser() as browser:
         agents = shop.start(lab)
         shop.fill(agents)
-        agents[0].verb("unregister", hostname=shop.HOSTS[3])
+        agents[0].action("unregister", hostname=shop.HOSTS[3])
         for name in sys.argv[1:] or PICTURES:
             take(browser, agents[0], name)
 

@@ -66,7 +66,7 @@ def fill(agents):
         for host in hosts[:2] if name.startswith("prom") else hosts[:3] if name.startswith("redis") else hosts:
             host.docker("tag", "busybox", name)
     for name, count in [("web", 10), ("api", 7), ("worker", 6)]:
-        reply = agents[0].verb("create-container", template=name, instances=count, name=name + "-{n}", start=True,
+        reply = agents[0].action("create-container", template=name, instances=count, name=name + "-{n}", start=True,
                                timeout_seconds=120)
         assert reply.status == 200, reply
     for number, host in enumerate(hosts[:2], start=1):
@@ -78,7 +78,7 @@ def fill(agents):
     hosts[3].docker("run", "--name", "nightly-report", "--label", "app=shop", IMAGES["worker"], "sh", "-c",
                     "echo 'ERROR no such table: returns'; exit 3", check=False)
     hosts[3].docker("create", "--name", "import", "--label", "app=shop", IMAGES["worker"], "sleep", "9")
-    agents[0].verb("stop-container", id="worker-6")
-    agents[0].verb("pause-container", id="worker-2")
+    agents[0].action("stop-container", id="worker-6")
+    agents[0].action("pause-container", id="worker-2")
     owner = next(host for host in hosts if "api-5" in host.docker("ps", "--format", "{{.Names}}").split())
     owner.docker("exec", "api-5", "touch", "/sick")

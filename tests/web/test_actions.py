@@ -115,7 +115,7 @@ def test_a_host_is_taken_out_of_the_pool_and_put_back(breakable_herd, visit):
     page.button("Take out host2").click()
     page.button("Put back host2").wait_for()
     assert herd[2].nodes()["host2"]["in_pool"] is False
-    reply = herd[2].verb("create-container", template="test", instances=4)
+    reply = herd[2].action("create-container", template="test", instances=4)
     assert reply.status == 200 and herd.counts() == [2, 0, 2]
     page.button("Put back host2").click()
     page.button("Take out host2").wait_for()

@@ -48,7 +48,7 @@ def test_a_job_is_run_fails_and_is_run_again(work: WorkingHerd, visit: Visit) ->
 
 def test_a_cell_runs_in_the_workspace_of_a_cluster(work: WorkingHerd, visit: Visit) -> None:
     work.hosts[0].daemon.load(package_image("python:latest", "jupyter-notebook"))
-    work.verb("create-cluster", name="lab", image="python", share="/files", workspace=True, host="host1", expire="8h")
+    work.action("create-cluster", name="lab", image="python", share="/files", workspace=True, host="host1", expire="8h")
     page = visit(work.agents[1], "clusters", token=TOKENS["bob"])
     page.forgive("40[13]")
     work.cluster("lab", "ready")
@@ -57,8 +57,8 @@ def test_a_cell_runs_in_the_workspace_of_a_cluster(work: WorkingHerd, visit: Vis
     page.button("Open workspace").click()
     page.sees("dockherd cluster open lab")
     assert page.breaches() == []
-    assert [work.ask(user).verb("open-cluster", name="lab.bob").status for user in ("ann", "vera")] == [404, 403]
-    assert "token" in work.ask("root").verb("save-node", name="lab.bob", node="workspace-1", image="saved").json["error"]
+    assert [work.ask(user).action("open-cluster", name="lab.bob").status for user in ("ann", "vera")] == [404, 403]
+    assert "token" in work.ask("root").action("save-node", name="lab.bob", node="workspace-1", image="saved").json["error"]
 
     work.hosts[0].docker("exec", "node-1.lab.bob", "sh", "-c", """echo 6 > /files/number
         echo '{"cells": [], "metadata": {}, "nbformat": 4, "nbformat_minor": 2}' > /files/a.ipynb""")

@@ -110,7 +110,7 @@ TEST_F(Curve, members_hear_each_other_under_the_id_that_their_key_stands_for) {
   EXPECT_EQ(one.transport->forged() + two.transport->forged(), 0u);
 }
 
-TEST_F(Curve, a_link_that_is_made_anew_is_heard_again) {
+TEST_F(Curve, a_link_that_is_made_again_is_heard_again) {
   Node one(loop, {herd_key()});
   Node two(loop, {herd_key()});
   ASSERT_TRUE(each_hears_the_other(one, two));

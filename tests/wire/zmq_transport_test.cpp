@@ -157,7 +157,7 @@ TEST_F(Transports, a_peer_that_drops_us_but_lives_is_reported) {
   one.transport->send(two.id, frames_of({"hello"}));
   two.transport->send(one.id, frames_of({"hello"}));
   ASSERT_TRUE(run_until(loop, [&] { return one.listener.count == 1 && two.listener.count == 1; }));
-  run_for(loop, std::chrono::milliseconds(1'100));  // A young link is not judged by it.
+  run_for(loop, std::chrono::milliseconds(1'100));  // A young link is not checked by it.
   two.transport->disconnect(one.id);
   ASSERT_TRUE(run_until(loop, [&] { return !one.listener.closed.empty(); }));
   EXPECT_EQ(one.listener.closed[0].first, two.id);

@@ -26,7 +26,7 @@ export function ofUser<T>(empty: T): Signal<T> {
   return held;
 }
 
-/** What the role lets somebody do. The node judges again; this is what the page offers. */
+/** What the role lets somebody do. The node checks again; this is what the page offers. */
 export const may = computed(() => {
   const role = caller.value?.role;
   return {

@@ -20,11 +20,11 @@ constexpr const char* token_file = "/tmp/workspace-token";
 constexpr std::uint64_t longest_token = 256;
 
 std::string state_of(const Cluster& cluster, const ClusterPlan& plan) {
-  const bool is_wished = cluster.fulfilled != cluster.wish;
+  const bool is_pending = cluster.observed_generation != cluster.generation;
   if (cluster.deleted != 0) return "deleting";
   if (cluster.is_refused) return "failed";
-  if (!cluster.stopped.empty()) return is_wished ? "stopping" : "stopped";
-  if (is_wished) return plan.has_failed ? "failed" : "starting";
+  if (!cluster.stopped.empty()) return is_pending ? "stopping" : "stopped";
+  if (is_pending) return plan.has_failed ? "failed" : "starting";
   return plan.missing.empty() ? "ready" : "degraded";
 }
 
@@ -71,17 +71,17 @@ json cluster_row(Herd& herd, const Store& store, const Cluster& cluster, const C
 
 asio::awaitable<Result<json>> list_clusters(Herd& herd, const Store& store, trust::Principal caller,
                                             std::optional<std::string> name) {
-  auto cards = store.all(clusters_prefix);
+  auto records = store.all(clusters_prefix);
   if (name) {
-    auto card = find_work(store, caller, clusters_prefix, *name);
-    if (!card) co_return card.error();
-    cards.assign(1, *card);
+    auto record = find_work(store, caller, clusters_prefix, *name);
+    if (!record) co_return record.error();
+    records.assign(1, *record);
   }
   std::vector<Cluster> clusters;
   json answer{{"clusters", json::array()}};
-  for (const auto& card : cards) {
-    if (!may_see(caller, *card)) continue;
-    auto cluster = body_of<Cluster>(*card);
+  for (const auto& record : records) {
+    if (!may_see(caller, *record)) continue;
+    auto cluster = body_of<Cluster>(*record);
     if (!cluster && name) co_return cluster.error();
     cluster ? clusters.push_back(std::move(*cluster))
             : answer["unreadable"].push_back(cluster.error().message);
@@ -113,7 +113,7 @@ asio::awaitable<Result<json>> open_workspace(Herd& herd, const Store& store, con
   if (!cluster.stopped.empty())
     co_return conflict(cluster.short_name() + " is stopped: start it first");
   if (!daemons.hosts().serves_all_ports())
-    co_return conflict(settings.hostname + " serves no names on the web: see \"dockherd doctor\"");
+    co_return conflict(settings.hostname + " serves no HTTP routes: see \"dockherd doctor\"");
   auto workspace =
       co_await find_node(herd, store, daemons, cluster, std::string(workspace_service) + "-1");
   if (!workspace) co_return workspace.error();
@@ -129,10 +129,10 @@ asio::awaitable<Result<json>> open_workspace(Herd& herd, const Store& store, con
   co_return json{{"url", (is_secure ? "https://" : "http://") + cluster.workspace_host() + path},
                  {"host", cluster.workspace_host()},
                  {"path", path},
-                 {"entry_port", settings.entry_port + 1}};
+                 {"entry_port", settings.ingress_port + 1}};
 }
 
-/// Their home makes the container; without one any host can.
+/// Their home creates the container; without one any host can.
 asio::awaitable<Result<json>> offer_shared_files(Herd& herd, Cluster cluster) {
   if (cluster.share.empty() || cluster.deleted != 0)
     co_return conflict(cluster.short_name() + " has no shared files");
@@ -182,7 +182,7 @@ asio::awaitable<Result<json>> save_node(Herd& herd, const Store& store, const Da
     left_out.push_back(find_text(mount, "Destination"));
   if (!caller.is_admin()) {
     const auto bytes = static_cast<std::int64_t>(amount_at(*container, {"SizeRootFs"}));
-    if (auto done = co_await engine_api::judge_own_image(daemons.api(), caller.name, image, bytes);
+    if (auto done = co_await engine_api::check_own_image(daemons.api(), caller.name, image, bytes);
         !done)
       co_return done.error();
     labels[engine_api::image_maker_label] = caller.name;
@@ -200,38 +200,39 @@ asio::awaitable<Result<json>> save_node(Herd& herd, const Store& store, const Da
 
 }  // namespace
 
-asio::awaitable<Result<json>> ClusterVerbs::serve(WorkVerb verb, trust::Principal caller) {
-  Fields fields(verb.fields);
-  const std::string& action = verb.action;
+asio::awaitable<Result<json>> ClusterActions::serve(WorkloadAction action,
+                                                    trust::Principal caller) {
+  Fields fields(action.fields);
+  const std::string& operation = action.operation;
   const auto name = fields.has("name") ? std::optional(fields.text("name")) : std::nullopt;
   Result<void> changed;
-  if (action == "create-cluster" || action == "up") {
-    changed = co_await setup_.set_up(verb, caller);
-  } else if (action != "list-clusters") {
-    auto card = find_work(store_, caller, clusters_prefix, name.value_or(""));
-    if (!card) co_return card.error();
-    if (action == "delete-cluster") {
-      std::string id = find_text((*card)->body, "id");
+  if (operation == "create-cluster" || operation == "up") {
+    changed = co_await setup_.set_up(action, caller);
+  } else if (operation != "list-clusters") {
+    auto record = find_work(store_, caller, clusters_prefix, name.value_or(""));
+    if (!record) co_return record.error();
+    if (operation == "delete-cluster") {
+      std::string id = find_text((*record)->body, "id");
       if (auto done = co_await jobs_.end_jobs_of(std::move(id), true); !done)
         co_return done.error();
-      co_return co_await delete_work(herd_, store_, *card);
+      co_return co_await delete_work(herd_, store_, *record);
     }
-    const auto read = body_of<Cluster>(**card);
+    const auto read = body_of<Cluster>(**record);
     if (!read) co_return read.error();
     const Cluster& cluster = *read;
-    if (action == "open-cluster")
+    if (operation == "open-cluster")
       co_return co_await open_workspace(herd_, store_, daemons_, cluster);
-    if (action == "cluster-files") co_return co_await offer_shared_files(herd_, cluster);
-    if (action == "save-node")
+    if (operation == "cluster-files") co_return co_await offer_shared_files(herd_, cluster);
+    if (operation == "save-node")
       co_return co_await save_node(herd_, store_, daemons_, cluster, fields, caller);
-    const CardEdit turn = editing(cluster, [&](Cluster& now) {
-      action == "start-cluster" ? now.start(wall_seconds(herd_)) : now.stop("on request");
+    const RecordEdit turn = editing(cluster, [&](Cluster& now) {
+      operation == "start-cluster" ? now.start(wall_seconds(herd_)) : now.stop("on request");
       return Result<void>();
     });
-    if (action == "scale-cluster") changed = co_await setup_.scale(cluster, fields);
-    if (action == "extend-cluster") changed = co_await setup_.extend(cluster, fields, caller);
-    if (action == "start-cluster" || action == "stop-cluster")
-      changed = co_await store_.change((*card)->key, turn);
+    if (operation == "scale-cluster") changed = co_await setup_.scale(cluster, fields);
+    if (operation == "extend-cluster") changed = co_await setup_.extend(cluster, fields, caller);
+    if (operation == "start-cluster" || operation == "stop-cluster")
+      changed = co_await store_.change((*record)->key, turn);
   }
   if (!changed) co_return changed.error();
   co_return co_await list_clusters(herd_, store_, caller, name);

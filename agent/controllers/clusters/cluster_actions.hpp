@@ -1,4 +1,4 @@
-// The verbs of docs/clusters.md. Any agent answers them by itself.
+// The actions of docs/clusters.md. Any agent answers them by itself.
 #pragma once
 
 #include "agent/controllers/clusters/cluster_setup.hpp"
@@ -7,22 +7,23 @@
 namespace dockherd::agent {
 
 /// One thread only.
-class ClusterVerbs {
+class ClusterActions {
  public:
-  ClusterVerbs(Herd& herd, Store& store, const Daemons& daemons, QuotaJudge& quotas, JobVerbs& jobs)
+  ClusterActions(Herd& herd, Store& store, const Daemons& daemons, QuotaArbiter& quotas,
+                 JobActions& jobs)
       : herd_(herd),
         store_(store),
         daemons_(daemons),
         jobs_(jobs),
         setup_(herd, store, daemons, quotas) {}
 
-  asio::awaitable<Result<json>> serve(WorkVerb verb, trust::Principal caller);
+  asio::awaitable<Result<json>> serve(WorkloadAction action, trust::Principal caller);
 
  private:
   Herd& herd_;
   Store& store_;
   const Daemons& daemons_;
-  JobVerbs& jobs_;
+  JobActions& jobs_;
   ClusterSetup setup_;
 };
 

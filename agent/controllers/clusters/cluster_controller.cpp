@@ -16,7 +16,7 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::size_t nodes_changed_at_once = 8, nodes_changed_in_a_pass = 32;
-/// Between two looks: a tenth of the time since the last wish, within these.
+/// Between two looks: a tenth of the time since the last change that was asked for, within these.
 constexpr std::chrono::milliseconds quickest_pace{200}, slowest_pace{30'000};
 constexpr std::int64_t longest_notice_seconds = 86'400;
 
@@ -24,10 +24,10 @@ std::string service_of(const std::string& node) {
   return node.substr(0, node.rfind('-'));
 }
 
-Verb verb_for(const Cluster& cluster, const NodeChange& change) {
+Action action_for(const Cluster& cluster, const NodeChange& change) {
   const std::string service = service_of(change.node);
-  if (change.action == "create-container") {
-    CreateVerb create;
+  if (change.operation == "create-container") {
+    CreateAction create;
     create.overrides.name = cluster.container_of(change.node);
     json& body = create.body.emplace(cluster.body_of(change.node, service));
     // So that it goes to the host that has their contents.
@@ -36,34 +36,34 @@ Verb verb_for(const Cluster& cluster, const NodeChange& change) {
     }
     return create;
   }
-  ContainerVerb act;
+  ContainerAction act;
   act.ids.push_back(change.id);
-  act.action = change.action == "start-container"  ? ContainerAction::start
-               : change.action == "stop-container" ? ContainerAction::stop
-                                                   : ContainerAction::shutdown;
-  // A node that is replaced may have a database in an anonymous volume.
-  act.volumes = act.action == ContainerAction::shutdown && cluster.services.contains(service) &&
-                !cluster.nodes().contains(change.node);
+  act.operation = change.operation == "start-container"  ? ContainerOperation::start
+                  : change.operation == "stop-container" ? ContainerOperation::stop
+                                                         : ContainerOperation::shutdown;
+  // A member that is replaced may have a database in an anonymous volume.
+  act.volumes = act.operation == ContainerOperation::shutdown &&
+                cluster.services.contains(service) && !cluster.nodes().contains(change.node);
   return act;
 }
 
-/// Any host may get a node and be lost before it has said so. A deletion must wait for it then.
+/// Any host may get a member and be lost before it has said so. A deletion must wait for it then.
 asio::awaitable<Result<void>> note_possible_hosts(Herd& herd, Store& store,
                                                   const Cluster& cluster) {
-  const CardEdit edit = editing(cluster, [&herd](Cluster& now) {
+  const RecordEdit edit = editing(cluster, [&herd](Cluster& now) {
     now.used.merge(working_hosts(herd));
     return Result<void>();
   });
   co_return co_await store.change(clusters_prefix + cluster.name, edit);
 }
 
-/// No node is removed for one whose image cannot be had.
+/// No member is removed for one whose image cannot be had.
 asio::awaitable<Result<void>> fetch_new_images(Herd& herd, const Cluster& cluster,
                                                const std::vector<NodeChange>& changes) {
   const auto wanted = cluster.nodes();
   std::set<std::string> services;
   for (const NodeChange& change : changes) {
-    if (change.action != "shutdown-container" || !wanted.contains(change.node)) continue;
+    if (change.operation != "shutdown-container" || !wanted.contains(change.node)) continue;
     const auto agents = herd.nodes.named(change.host);
     if (agents.empty() || !services.insert(wanted.at(change.node)).second) continue;
     const json& body = cluster.services.at(wanted.at(change.node)).container;
@@ -77,46 +77,47 @@ asio::awaitable<Result<void>> fetch_new_images(Herd& herd, const Cluster& cluste
 
 }  // namespace
 
-ClusterKeeper::ClusterKeeper(Herd& herd, Store& store, const Daemons& daemons, Creator& creator,
-                             ContainerService& containers, Keeper& keeper, ControlLoop& loop,
-                             Webhook& webhook, JobBook& book, JobVerbs& jobs)
+ClusterController::ClusterController(Herd& herd, Store& store, const Daemons& daemons,
+                                     Creator& creator, ContainerService& containers, Leader& leader,
+                                     ControlLoop& loop, Webhook& webhook, JobBook& book,
+                                     JobActions& jobs)
     : herd_(herd),
       store_(store),
       daemons_(daemons),
       creator_(creator),
       containers_(containers),
-      keeper_(keeper),
+      leader_(leader),
       loop_(loop),
       webhook_(webhook),
       book_(book),
       jobs_(jobs) {
-  keeper.watch_records("clusters", [this] { reconcile(); });
+  leader.watch_records("clusters", [this] { reconcile(); });
 }
 
-void ClusterKeeper::reconcile() {
-  if (!keeper_.is_here()) return;
+void ClusterController::reconcile() {
+  if (!leader_.is_here()) return;
   const TimePoint now = herd_.clock.now();
   std::map<std::string, Pace> paces;
-  for (const auto& card : store_.all(clusters_prefix)) {
-    const std::string id = find_text(card->body, "id");
+  for (const auto& record : store_.all(clusters_prefix)) {
+    const std::string id = find_text(record->body, "id");
     Pace& pace = paces[id] = paces_[id];
-    if (const auto wish = static_cast<std::int64_t>(amount_at(card->body, {"wish"}));
-        wish != pace.wish) {
-      pace = {wish, now, now};
-      loop_.reset_backoff(card->key);
+    if (const auto generation = static_cast<std::int64_t>(amount_at(record->body, {"wish"}));
+        generation != pace.generation) {
+      pace = {generation, now, now};
+      loop_.reset_backoff(record->key);
     }
-    if (amount_at(card->body, {"deleted"}) != 0 || !keeper_.is_sure_of(*card) || now < pace.next ||
-        !loop_.is_free(card->key))
+    if (amount_at(record->body, {"deleted"}) != 0 || !leader_.is_sure_of(*record) ||
+        now < pace.next || !loop_.is_free(record->key))
       continue;
-    pace.next = now + std::clamp<Duration>((now - pace.wished) / 10, quickest_pace, slowest_pace);
+    pace.next = now + std::clamp<Duration>((now - pace.changed) / 10, quickest_pace, slowest_pace);
     // Lists name one that cannot be read.
-    if (auto cluster = body_of<Cluster>(*card); cluster)
-      loop_.begin(card->key, tend(std::move(*cluster)), std::chrono::seconds(1));
+    if (auto cluster = body_of<Cluster>(*record); cluster)
+      loop_.begin(record->key, tend(std::move(*cluster)), std::chrono::seconds(1));
   }
   paces_ = std::move(paces);
 }
 
-asio::awaitable<Result<void>> ClusterKeeper::tend(Cluster cluster) {
+asio::awaitable<Result<void>> ClusterController::tend(Cluster cluster) {
   const std::vector asked(1, cluster);
   auto views = co_await survey_clusters(herd_, store_, asked);
   const ClusterPlan plan = plan_cluster(cluster, views[cluster.name]);
@@ -125,8 +126,8 @@ asio::awaitable<Result<void>> ClusterKeeper::tend(Cluster cluster) {
   for (const auto& [name, node] : plan.nodes) {
     if (node.state == "running") started.insert(name);
   }
-  const auto is_due = [&due](std::string_view action) {
-    return std::ranges::count(due, action, &NodeChange::action) > 0;
+  const auto is_due = [&due](std::string_view operation) {
+    return std::ranges::count(due, operation, &NodeChange::operation) > 0;
   };
   const bool creates = is_due("create-container");
   if (creates) {
@@ -140,23 +141,24 @@ asio::awaitable<Result<void>> ClusterKeeper::tend(Cluster cluster) {
     if (is_due("start-container")) co_await herd_.clock.sleep_for(std::chrono::seconds(1));
     if (applied) paces_[cluster.id].next = {};
   }
-  const CardEdit edit = editing(cluster, [&](Cluster& now) {
+  const RecordEdit edit = editing(cluster, [&](Cluster& now) {
     now.placed = plan.placed;
-    // A host that has not answered since the last create may have a node that nobody has seen.
+    // A host that has not answered since the last create may have a member that nobody has seen.
     std::erase_if(now.used, [&](const std::string& host) {
       return store_.is_forgotten(host) || (!creates && views[cluster.name].contains(host));
     });
     for (const auto& [node, host] : plan.placed) now.used.insert(host);
     if (!now.home.empty()) now.used.insert(now.home);
     now.is_home_forgotten = plan.is_home_forgotten;
-    // Another keeper may have finished meanwhile.
-    if (now.wish != cluster.wish || now.fulfilled == now.wish) return Result<void>();
+    // Another leader may have finished meanwhile.
+    if (now.generation != cluster.generation || now.observed_generation == now.generation)
+      return Result<void>();
     now.started.insert(started.begin(), started.end());
     now.problem = applied ? "" : shortened(applied.error().message, 1'000);
     now.is_refused = !applied && applied.error().code == errc::docker_refused &&
                      applied.error().docker_status != 409 && applied.error().docker_status != 503;
     now.is_refused |= plan.is_home_forgotten && now.stopped.empty();
-    if (plan.missing.empty() || now.is_refused) now.fulfilled = now.wish;
+    if (plan.missing.empty() || now.is_refused) now.observed_generation = now.generation;
     if (plan.missing.empty()) now.is_up = now.stopped.empty();
     return Result<void>();
   });
@@ -168,10 +170,11 @@ asio::awaitable<Result<void>> ClusterKeeper::tend(Cluster cluster) {
   co_return applied;
 }
 
-asio::awaitable<Result<void>> ClusterKeeper::apply(Cluster cluster, std::vector<NodeChange> changes,
-                                                   std::set<std::string>& started) {
+asio::awaitable<Result<void>> ClusterController::apply(Cluster cluster,
+                                                       std::vector<NodeChange> changes,
+                                                       std::set<std::string>& started) {
   if (cluster.stopped.empty()) {
-    // The network must be somewhere, and the files served, before a node is placed.
+    // The network must be somewhere, and the files served, before a member is placed.
     const auto home = herd_.nodes.named(cluster.home);
     Result<void> provided;
     if (home.empty()) {
@@ -185,39 +188,40 @@ asio::awaitable<Result<void>> ClusterKeeper::apply(Cluster cluster, std::vector<
   }
   changes.resize(std::min(changes.size(), nodes_changed_in_a_pass));
   if (auto done = co_await fetch_new_images(herd_, cluster, changes); !done) co_return done;
-  std::vector<Verb> verbs;
+  std::vector<Action> actions;
   std::size_t at_once = nodes_changed_at_once;
   for (const NodeChange& change : changes) {
     // The first container of a volume decides where the others go.
-    const auto* create = std::get_if<CreateVerb>(&verbs.emplace_back(verb_for(cluster, change)));
+    const auto* create =
+        std::get_if<CreateAction>(&actions.emplace_back(action_for(cluster, change)));
     if (create != nullptr && !create->overrides.run.volumes.empty()) at_once = 1;
   }
-  const auto answers = std::make_shared<std::vector<Result<json>>>(verbs.size());
-  IndexedTask each = [this, verbs, answers, owner = principal_of(herd_, cluster.owner)](
+  const auto answers = std::make_shared<std::vector<Result<json>>>(actions.size());
+  IndexedTask each = [this, actions, answers, owner = principal_of(herd_, cluster.owner)](
                          std::size_t index) -> asio::awaitable<void> {
-    (*answers)[index] = co_await carry_out(verbs[index], owner);
+    (*answers)[index] = co_await carry_out(actions[index], owner);
   };
-  co_await for_each_index(herd_.tasks, "nodes", verbs.size(), at_once, std::move(each));
+  co_await for_each_index(herd_.tasks, "nodes", actions.size(), at_once, std::move(each));
   Result<void> outcome;
   for (std::size_t i = 0; i < changes.size(); ++i) {
     const auto& answer = (*answers)[i];
-    if (answer && changes[i].action == "start-container") started.insert(changes[i].node);
+    if (answer && changes[i].operation == "start-container") started.insert(changes[i].node);
     if (!answer && outcome) outcome = of_host(changes[i].node, answer.error());
   }
   co_return outcome;
 }
 
-asio::awaitable<Result<json>> ClusterKeeper::carry_out(Verb verb, trust::Principal owner) {
-  auto* const act = std::get_if<ContainerVerb>(&verb);
-  // The nodes of a user who is gone can still be stopped.
-  if (act != nullptr && act->action == ContainerAction::stop) owner = trust::Principal();
-  if (auto may = may_ask(owner, verb); !may) {
-    const VerbReply refusal = http_api::error_reply(may.error());
+asio::awaitable<Result<json>> ClusterController::carry_out(Action action, trust::Principal owner) {
+  auto* const act = std::get_if<ContainerAction>(&action);
+  // The members of a user who is gone can still be stopped.
+  if (act != nullptr && act->operation == ContainerOperation::stop) owner = trust::Principal();
+  if (auto may = may_ask(owner, action); !may) {
+    const ActionReply refusal = http_api::error_reply(may.error());
     co_return answer_in(refusal.status, refusal.body);
   }
-  VerbReply reply(500, "{}");
+  ActionReply reply(500, "{}");
   if (act == nullptr) {
-    reply = co_await creator_.create(std::get<CreateVerb>(std::move(verb)), std::move(owner));
+    reply = co_await creator_.create(std::get<CreateAction>(std::move(action)), std::move(owner));
   } else {
     if (!owner.name.empty()) act->user = std::move(owner);
     reply = co_await containers_.act(std::move(*act));
@@ -225,10 +229,11 @@ asio::awaitable<Result<json>> ClusterKeeper::carry_out(Verb verb, trust::Princip
   co_return answer_in(reply.status, reply.body);
 }
 
-bool ClusterKeeper::is_idle(const Cluster& cluster, const ClusterPlan& plan) {
+bool ClusterController::is_idle(const Cluster& cluster, const ClusterPlan& plan) {
   if (cluster.idle == 0 || !cluster.stopped.empty() || plan.nodes.size() < plan.placed.size())
     return false;
-  if (cluster.fulfilled != cluster.wish && !plan.changes.empty()) return false;  // It is starting.
+  if (cluster.observed_generation != cluster.generation && !plan.changes.empty())
+    return false;  // It is starting.
   std::int64_t quiet = wall_seconds(herd_) - cluster.touched;
   for (const auto& [name, node] : plan.nodes) {
     if (node.state == "running") quiet = std::min(quiet, node.quiet);
@@ -241,8 +246,8 @@ bool ClusterKeeper::is_idle(const Cluster& cluster, const ClusterPlan& plan) {
   return quiet >= cluster.idle;
 }
 
-asio::awaitable<Result<void>> ClusterKeeper::follow_clock(Cluster cluster,
-                                                          const ClusterPlan& plan) {
+asio::awaitable<Result<void>> ClusterController::follow_clock(Cluster cluster,
+                                                              const ClusterPlan& plan) {
   const std::int64_t notice = std::min(cluster.lifetime / 4, longest_notice_seconds);
   std::int64_t left = cluster.expires - wall_seconds(herd_);
   if (cluster.expires != 0 && left <= (cluster.warned_of == cluster.expires ? 0 : notice)) {
@@ -253,7 +258,7 @@ asio::awaitable<Result<void>> ClusterKeeper::follow_clock(Cluster cluster,
   const bool warns = cluster.expires != cluster.warned_of && cluster.expires != 0 && left <= notice;
   if (!expires && !warns && !is_idle(cluster, plan)) co_return Result<void>();
   std::string event, text;
-  const CardEdit edit = editing(cluster, [&](Cluster& now) -> Result<void> {
+  const RecordEdit edit = editing(cluster, [&](Cluster& now) -> Result<void> {
     if (now.expires != cluster.expires || now.touched != cluster.touched)
       return conflict("its owner has been there");
     if (expires) {

@@ -1,5 +1,5 @@
-// The keeper's work on clusters: makes, starts, stops and removes nodes until the last wish is
-// fulfilled. After that it leaves them alone, until the cluster is idle or expires.
+// The leader's work on clusters: makes, starts, stops and removes members until the last generation
+// is observed. After that it leaves them alone, until the cluster is idle or expires.
 #pragma once
 
 #include <cstdint>
@@ -18,20 +18,20 @@
 namespace dockherd::agent {
 
 /// One thread only.
-class ClusterKeeper {
+class ClusterController {
  public:
-  ClusterKeeper(Herd& herd, Store& store, const Daemons& daemons, Creator& creator,
-                ContainerService& containers, Keeper& keeper, ControlLoop& loop, Webhook& webhook,
-                JobBook& book, JobVerbs& jobs);
+  ClusterController(Herd& herd, Store& store, const Daemons& daemons, Creator& creator,
+                    ContainerService& containers, Leader& leader, ControlLoop& loop,
+                    Webhook& webhook, JobBook& book, JobActions& jobs);
 
  private:
   struct Pace {
-    std::int64_t wish = 0;
-    TimePoint wished{}, next{};
+    std::int64_t generation = 0;
+    TimePoint changed{}, next{};
   };
 
   void reconcile();
-  asio::awaitable<Result<json>> carry_out(Verb verb, trust::Principal owner);
+  asio::awaitable<Result<json>> carry_out(Action action, trust::Principal owner);
   asio::awaitable<Result<void>> tend(Cluster cluster);
   asio::awaitable<Result<void>> apply(Cluster cluster, std::vector<NodeChange> changes,
                                       std::set<std::string>& started);
@@ -43,11 +43,11 @@ class ClusterKeeper {
   const Daemons& daemons_;
   Creator& creator_;
   ContainerService& containers_;
-  Keeper& keeper_;
+  Leader& leader_;
   ControlLoop& loop_;
   Webhook& webhook_;
   JobBook& book_;
-  JobVerbs& jobs_;
+  JobActions& jobs_;
   std::map<std::string, Pace> paces_;  // By the cluster's id.
 };
 

@@ -17,8 +17,8 @@ namespace {
 constexpr std::chrono::seconds files_look{3}, files_stay{60}, pull_look{1};
 constexpr std::chrono::milliseconds provision_look{10};
 
-/// Its name as a node; empty for a task.
-std::string node_name(const Cluster& cluster, const WorkContainer& container) {
+/// Its name as a member; empty for a task.
+std::string node_name(const Cluster& cluster, const WorkloadContainer& container) {
   const std::string node = container.name.substr(0, container.name.find('.'));
   return container.name == cluster.container_of(node) &&
                  !container.label(cluster_node_label).empty()
@@ -30,7 +30,7 @@ std::string node_name(const Cluster& cluster, const WorkContainer& container) {
 
 ClusterHost::ClusterHost(Herd& herd, const Store& store, const Daemons& daemons,
                          const OwnContainers& own_containers, const Tools& tools,
-                         const WorkContainers& containers, const NetworkService& networks,
+                         const WorkloadContainers& containers, const NetworkService& networks,
                          ImagePuller& puller, ControlLoop& loop)
     : herd_(herd),
       store_(store),
@@ -45,8 +45,8 @@ ClusterHost::ClusterHost(Herd& herd, const Store& store, const Daemons& daemons,
 }
 
 /// Images pass labels on, and users may set any.
-std::map<std::string, WorkContainer> ClusterHost::containers_of(const Cluster& cluster) const {
-  std::map<std::string, WorkContainer> own;
+std::map<std::string, WorkloadContainer> ClusterHost::containers_of(const Cluster& cluster) const {
+  std::map<std::string, WorkloadContainer> own;
   for (const auto& [id, each] : containers_.all()) {
     if (each.label(cluster_label) != cluster.name ||
         each.label(trust::owner_label) != cluster.owner)
@@ -124,8 +124,8 @@ asio::awaitable<void> ClusterHost::carry_out(Cluster cluster,
   provision->ended = herd_.clock.now();
 }
 
-/// Starts the nodes that Docker could not start without their files. A volume is mounted anew only
-/// when all its containers have stopped.
+/// Starts the members that Docker could not start without their files. A volume is mounted again
+/// only when all its containers have stopped.
 asio::awaitable<void> ClusterHost::revive(const Cluster& cluster, bool lost_files) {
   const HostDaemon own = daemons_.own();
   const auto containers = containers_of(cluster);
@@ -135,13 +135,14 @@ asio::awaitable<void> ClusterHost::revive(const Cluster& cluster, bool lost_file
     if (!inspection) continue;
     const json& state = member_at(*inspection, {"State"});
     const bool stops = lost_files && member_at(state, {"Running"}) == true;
-    if (stops) co_await own_containers_.act_on(id, ContainerAction::stop);
+    if (stops) co_await own_containers_.act_on(id, ContainerOperation::stop);
     if (!node_name(cluster, container).empty() &&
         (stops || find_text(state, "Error").find(cluster.id) != std::string::npos))
       nodes.push_back(id);
   }
   if (!cluster.stopped.empty()) co_return;
-  for (const std::string& id : nodes) co_await own_containers_.act_on(id, ContainerAction::start);
+  for (const std::string& id : nodes)
+    co_await own_containers_.act_on(id, ContainerOperation::start);
 }
 
 asio::awaitable<void> ClusterHost::withdraw(std::string id, std::shared_ptr<Provision> provision) {
@@ -156,18 +157,18 @@ void ClusterHost::reconcile() {
   std::set<std::string> here;
   for (const auto& [id, container] : containers_.all())
     here.insert(clusters_prefix + container.label(cluster_label));
-  for (const auto& card : store_.all(clusters_prefix)) {
-    const bool is_home = find_text(card->body, "home") == herd_.settings.hostname;
-    const auto provision = provisions_.find(find_text(card->body, "id"));
+  for (const auto& record : store_.all(clusters_prefix)) {
+    const bool is_home = find_text(record->body, "home") == herd_.settings.hostname;
+    const auto provision = provisions_.find(find_text(record->body, "id"));
     const bool is_known = provision != provisions_.end();
-    if (!card->is_sure || amount_at(card->body, {"deleted"}) != 0) continue;
-    if (!is_home && !here.contains(card->key)) {
+    if (!record->is_sure || amount_at(record->body, {"deleted"}) != 0) continue;
+    if (!is_home && !here.contains(record->key)) {
       if (is_known && now - provision->second->needed > files_stay &&
           !std::exchange(provision->second->is_under_way, true))
         herd_.tasks.spawn("cluster", withdraw(provision->first, provision->second));
       continue;
     }
-    const auto read = body_of<Cluster>(*card);
+    const auto read = body_of<Cluster>(*record);
     if (!read) continue;
     const Cluster& cluster = *read;
     if (!is_known || now - provision->second->ended > files_look) begin(cluster);
@@ -219,7 +220,8 @@ asio::awaitable<Result<json>> ClusterHost::survey(std::vector<std::string> names
     if (!cluster || cluster->id.empty()) continue;
     ClusterPart part = part_of(*cluster);
     for (SeenNode& node : part.nodes) {
-      const bool is_coming_up = node.state == "running" && cluster->fulfilled != cluster->wish;
+      const bool is_coming_up =
+          node.state == "running" && cluster->observed_generation != cluster->generation;
       if (!cluster->stopped.empty() ||
           (!is_coming_up && node.state != "exited" && node.state != "restarting"))
         continue;
@@ -233,13 +235,13 @@ asio::awaitable<Result<json>> ClusterHost::survey(std::vector<std::string> names
   co_return all;
 }
 
-asio::awaitable<Result<void>> ClusterHost::clear(Work work) {
+asio::awaitable<Result<void>> ClusterHost::clear(Workload work) {
   // Names are enough to find what it has, so that one that cannot be read can be deleted.
   Cluster cluster;
-  static_cast<Work&>(cluster) = std::move(work);
+  static_cast<Workload&>(cluster) = std::move(work);
   const HostDaemon own = daemons_.own();
   // A late request must not touch a new cluster of that name.
-  if (const auto now = store_.read<Work>(clusters_prefix + cluster.name);
+  if (const auto now = store_.read<Workload>(clusters_prefix + cluster.name);
       !now || now->id != cluster.id || now->deleted == 0)
     co_return Error(errc::declined, "it has not heard of the deletion");
   while (provisions_.contains(cluster.id) && provisions_[cluster.id]->is_under_way)
@@ -281,8 +283,8 @@ asio::awaitable<std::map<std::string, ClusterView>> survey_clusters(Herd& herd, 
   for (const auto& [host, answer] : answers) {
     if (!answer) continue;
     for (const auto& [name, value] : answer->items()) {
-      // A host with a malformed answer is one that does not answer, not one without nodes.
-      if (auto part = record_from<ClusterPart>(value, name); part)
+      // A host with a malformed answer is one that does not answer, not one without members.
+      if (auto part = struct_from<ClusterPart>(value, name); part)
         views[name][host] = std::move(*part);
     }
   }

@@ -21,8 +21,8 @@ class ClusterHost {
  public:
   ClusterHost(Herd& herd, const Store& store, const Daemons& daemons,
               const OwnContainers& own_containers, const Tools& tools,
-              const WorkContainers& containers, const NetworkService& networks, ImagePuller& puller,
-              ControlLoop& loop);
+              const WorkloadContainers& containers, const NetworkService& networks,
+              ImagePuller& puller, ControlLoop& loop);
 
   /// Before any create. Does nothing unless the container is in a cluster.
   asio::awaitable<Result<void>> provide_for(const json& body, TimePoint deadline);
@@ -31,7 +31,7 @@ class ClusterHost {
   asio::awaitable<Result<json>> fetch_image(std::string image);
   /// A ClusterPart by name, for those of these clusters that it knows.
   asio::awaitable<Result<json>> survey(std::vector<std::string> names);
-  asio::awaitable<Result<void>> clear(Work work);
+  asio::awaitable<Result<void>> clear(Workload work);
 
  private:
   struct Provision {
@@ -43,7 +43,7 @@ class ClusterHost {
 
   /// Mounts files again after a boot, unmounts unused ones, and measures who is idle.
   void reconcile();
-  std::map<std::string, WorkContainer> containers_of(const Cluster& cluster) const;
+  std::map<std::string, WorkloadContainer> containers_of(const Cluster& cluster) const;
   std::shared_ptr<Provision> begin(const Cluster& cluster);
   asio::awaitable<void> carry_out(Cluster cluster, std::shared_ptr<Provision> provision);
   asio::awaitable<void> revive(const Cluster& cluster, bool lost_files);
@@ -55,7 +55,7 @@ class ClusterHost {
   const Daemons& daemons_;
   const OwnContainers& own_containers_;
   const Tools& tools_;
-  const WorkContainers& containers_;
+  const WorkloadContainers& containers_;
   const NetworkService& networks_;
   ImagePuller& puller_;
   IdleMeter idle_;

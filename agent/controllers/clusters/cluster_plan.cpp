@@ -73,8 +73,8 @@ class ClusterPlanner {
     plan_.missing.push_back(what + ": " + why);
   }
 
-  void change(const char* action, const SeenNode& node, const char* why) {
-    plan_.changes.push_back({action, node.name, node.id, node.host});
+  void change(const char* operation, const SeenNode& node, const char* why) {
+    plan_.changes.push_back({operation, node.name, node.id, node.host});
     miss(node.name, why);
   }
 
@@ -94,7 +94,7 @@ class ClusterPlanner {
     return node.state == "exited" && cluster_.started.contains(node.name);
   }
 
-  /// The first node that is not far enough for this service.
+  /// The first member that is not far enough for this service.
   std::string awaited_by(const std::string& service) const {
     const auto& needs = cluster_.services.at(service).needs;
     if (needs.empty()) return "";
@@ -163,9 +163,9 @@ ClusterPlan plan_cluster(const Cluster& cluster, const ClusterView& view) {
 
 std::vector<NodeChange> changes_due(const Cluster& cluster, const ClusterPlan& plan) {
   std::vector<NodeChange> due = plan.changes;
-  if (cluster.fulfilled == cluster.wish)
+  if (cluster.observed_generation == cluster.generation)
     std::erase_if(due, [&cluster](const NodeChange& change) {
-      return cluster.is_refused || change.action != "shutdown-container";
+      return cluster.is_refused || change.operation != "shutdown-container";
     });
   return due;
 }

@@ -1,5 +1,5 @@
-// Compares a cluster's card with what the hosts have: what is to be done next, and what is missing.
-// Pure.
+// Compares a cluster's record with what the hosts have: what is to be done next, and what is
+// missing. Pure.
 #pragma once
 
 #include <cstdint>
@@ -20,31 +20,31 @@ struct SeenNode {
   std::int64_t quiet = 0;   ///< For so many seconds it has done next to nothing.
   std::string health = {};  ///< "none", or Docker's word. Agents of 0.2 send neither this nor
   std::int64_t exit_code =
-      -1;  ///< this, which is known of ended nodes of a cluster that is to run.
+      -1;  ///< this, which is known of ended members of a cluster that is to run.
 };
-DOCKHERD_RECORD(SeenNode, name, id, host, mark, state, status, quiet, health, exit_code)
+DOCKHERD_JSON_STRUCT(SeenNode, name, id, host, mark, state, status, quiet, health, exit_code)
 
 /// What one host has of a cluster.
 struct ClusterPart {
   std::vector<SeenNode> nodes;
-  std::set<std::string> unresolved;  ///< Nodes that its containers do not find by name.
+  std::set<std::string> unresolved;  ///< Members that its containers do not find by name.
   std::string files_problem;
   bool is_moving = false;     ///< One of its containers is.
   bool is_forgotten = false;  ///< The host has not answered, and is not waited for.
 };
-DOCKHERD_RECORD(ClusterPart, nodes, unresolved, files_problem, is_moving)
+DOCKHERD_JSON_STRUCT(ClusterPart, nodes, unresolved, files_problem, is_moving)
 
 using ClusterView = std::map<std::string, ClusterPart>;  ///< By the hosts that have answered.
 
 struct NodeChange {
-  std::string action;  ///< A verb.
+  std::string operation;  ///< An action.
   std::string node;
   std::string id = {}, host = {};  ///< Unless it is to be created.
 };
 
 struct ClusterPlan {
   std::vector<NodeChange> changes;   ///< They do not depend on each other.
-  std::vector<std::string> missing;  ///< Sentences. None: it is as its card says.
+  std::vector<std::string> missing;  ///< Sentences. None: it is as its record says.
   bool has_failed = false;           ///< Waiting will not help.
   bool is_home_forgotten = false;
   std::map<std::string, SeenNode> nodes;
@@ -53,13 +53,13 @@ struct ClusterPlan {
 
 ClusterPlan plan_cluster(const Cluster& cluster, const ClusterView& view);
 
-/// The changes that are made now. Once the owner's wish is fulfilled, nodes that end are left as
-/// they are. But a node that was created on a host that then went away may turn up at any time, and
-/// is still removed if it is not wanted.
+/// The changes to make now. Once the last generation is observed, members that end are left as
+/// they are. But a member that was created on a host that then went away may turn up at any time,
+/// and is still removed if it is not wanted.
 std::vector<NodeChange> changes_due(const Cluster& cluster, const ClusterPlan& plan);
 
 /// Adds what a list of containers does not tell. A program that ends again and again runs for a
-/// moment each time, so a node counts as restarting until it has run for some seconds.
+/// moment each time, so a member counts as restarting until it has run for some seconds.
 void take_inspection(SeenNode& node, const json& inspection, WallTime now);
 
 }  // namespace dockherd::agent

@@ -28,7 +28,7 @@ Error wrong_service(const std::string& name, const std::string& what) {
   return Error(errc::bad_request, "services." + name + what).at_field("services." + name);
 }
 
-std::map<std::string, std::string> volumes_of(const json& declared, const Work& cluster,
+std::map<std::string, std::string> volumes_of(const json& declared, const Workload& cluster,
                                               ClusterRequest& request,
                                               std::vector<std::string>& unsupported) {
   std::map<std::string, std::string> names;
@@ -96,8 +96,8 @@ Result<void> add_service(const std::string& name, const json& given,
 
 }  // namespace
 
-Result<ClusterRequest> read_cluster(const json& verb) {
-  Fields fields(verb);
+Result<ClusterRequest> read_cluster(const json& action) {
+  Fields fields(action);
   ClusterRequest request;
   read_settings(fields, request);
   // With a terminal, the shell or interpreter that most images start waits for ever. It ignores
@@ -111,7 +111,7 @@ Result<ClusterRequest> read_cluster(const json& verb) {
   return request;
 }
 
-Result<ClusterRequest> read_compose(const json& file, const Work& cluster) {
+Result<ClusterRequest> read_compose(const json& file, const Workload& cluster) {
   ClusterRequest request;
   std::vector<std::string> unsupported;
   Fields top(file), settings(top.any("x-dockherd"), "x-dockherd.");

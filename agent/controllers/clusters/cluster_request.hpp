@@ -22,8 +22,8 @@ struct ClusterRequest {
   std::optional<std::int64_t> idle, lifetime;  ///< Nothing: as the herd has it.
 };
 
-Result<ClusterRequest> read_cluster(const json& verb);
+Result<ClusterRequest> read_cluster(const json& action);
 /// Fails with all keys that are not supported.
-Result<ClusterRequest> read_compose(const json& file, const Work& cluster);
+Result<ClusterRequest> read_compose(const json& file, const Workload& cluster);
 
 }  // namespace dockherd::agent

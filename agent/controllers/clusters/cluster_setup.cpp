@@ -55,7 +55,7 @@ Result<void> add_workspace(const NodeSettings& settings, const ClusterRequest& r
 std::string home_for_files(Herd& herd, const Daemons& daemons) {
   std::string home;
   for (const engine_api::HerdNode& node : daemons.hosts().nodes()) {
-    if (node.in_pool && node.daemon_up && node.is_after_0_1 && (home.empty() || node.self))
+    if (node.schedulable && node.daemon_up && node.is_after_0_1 && (home.empty() || node.self))
       home = node.view.name;
   }
   return home.empty() ? herd.settings.hostname : home;
@@ -104,14 +104,14 @@ Resources taken_by(const Cluster& cluster) {
 }
 
 /// Refuses what would fail half way.
-asio::awaitable<Result<void>> judge_cluster(Herd& herd, QuotaJudge& quotas, const Cluster& before,
+asio::awaitable<Result<void>> check_cluster(Herd& herd, QuotaArbiter& quotas, const Cluster& before,
                                             const Cluster& after) {
   const Resources old = taken_by(before), all = taken_by(after);
   if (all.containers > most_nodes)
     co_return Error(errc::bad_request,
                     "a cluster has up to " + std::to_string(most_nodes) + " nodes");
   for (const auto& [name, service] : after.services) {
-    if (auto done = judge_container(herd, after.owner, after.body_of(name + "-1", name)); !done)
+    if (auto done = check_container(herd, after.owner, after.body_of(name + "-1", name)); !done)
       co_return done.error();
   }
   const Resources more =
@@ -160,8 +160,8 @@ Result<std::vector<Job>> jobs_of(Herd& herd, const Store& store, const ClusterRe
 
 }  // namespace
 
-asio::awaitable<Result<void>> ClusterSetup::set_up(WorkVerb verb, trust::Principal caller) {
-  Fields fields(verb.fields);
+asio::awaitable<Result<void>> ClusterSetup::set_up(WorkloadAction action, trust::Principal caller) {
+  Fields fields(action.fields);
   const std::string name = fields.name("name");
   const bool starts = !fields.has("start") || fields.flag("start");
   if (auto done = fields.verdict(); !done) co_return done.error();
@@ -169,8 +169,8 @@ asio::awaitable<Result<void>> ClusterSetup::set_up(WorkVerb verb, trust::Princip
       new_work(herd_, store_, caller, clusters_prefix, name,
                caller.is_admin() ? most_clusters_of_an_admin : most_clusters_of_an_operator);
   if (!work) co_return work.error();
-  const bool is_file = verb.action == "up";
-  auto request = is_file ? read_compose(fields.any("body"), *work) : read_cluster(verb.fields);
+  const bool is_file = action.operation == "up";
+  auto request = is_file ? read_compose(fields.any("body"), *work) : read_cluster(action.fields);
   if (!request) co_return request.error();
   request->starts = starts;
   const std::string key = clusters_prefix + work->name;
@@ -178,7 +178,7 @@ asio::awaitable<Result<void>> ClusterSetup::set_up(WorkVerb verb, trust::Princip
   if (!stored) co_return stored.error();
   const Cluster& before = *stored;
   Cluster cluster = before;
-  if (before.id.empty()) static_cast<Work&>(cluster) = *work;
+  if (before.id.empty()) static_cast<Workload&>(cluster) = *work;
   if (before.deleted != 0) co_return conflict("the cluster " + name + " is still being deleted");
   const SharedTime time = co_await ask_time(herd_, store_, key);
   if (auto done = take_request(herd_, daemons_, *request, caller, time.latest, cluster); !done)
@@ -194,12 +194,12 @@ asio::awaitable<Result<void>> ClusterSetup::set_up(WorkVerb verb, trust::Princip
     co_return done.error();
   auto jobs = jobs_of(herd_, store_, *request, caller, cluster);
   if (!jobs) co_return jobs.error();
-  if (auto done = co_await judge_cluster(herd_, quotas_, before, cluster); !done)
+  if (auto done = co_await check_cluster(herd_, quotas_, before, cluster); !done)
     co_return done.error();
-  const CardEdit update = editing(cluster, [&](Cluster& now) {
+  const RecordEdit update = editing(cluster, [&](Cluster& now) {
     return take_request(herd_, daemons_, *request, caller, time.latest, now);
   });
-  const CardEdit edit = [&](json& body) -> Result<void> {
+  const RecordEdit edit = [&](json& body) -> Result<void> {
     if (body.is_null() && before.id.empty()) body = cluster;
     if (find_text(body, "id") != cluster.id) return exists;
     return before.id.empty() ? Result<void>() : update(body);
@@ -226,14 +226,14 @@ asio::awaitable<Result<void>> ClusterSetup::scale(Cluster cluster, Fields& field
   const auto resize = [&](Cluster& now) {
     if (now.services.contains(service)) now.services[service].replicas = count;
     now.touched = wall_seconds(herd_);
-    now.renew_wish();
+    now.next_generation();
     return Result<void>();
   };
   Cluster after = cluster;
   resize(after);
-  if (auto done = co_await judge_cluster(herd_, quotas_, cluster, after); !done)
+  if (auto done = co_await check_cluster(herd_, quotas_, cluster, after); !done)
     co_return done.error();
-  const CardEdit edit = editing(cluster, resize);
+  const RecordEdit edit = editing(cluster, resize);
   co_return co_await store_.change(clusters_prefix + cluster.name, edit);
 }
 
@@ -244,7 +244,7 @@ asio::awaitable<Result<void>> ClusterSetup::extend(Cluster cluster, Fields& fiel
   if (!time) co_return time.error();
   if (auto done = fields.verdict(); !done) co_return done.error();
   const SharedTime shared = co_await ask_time(herd_, store_, clusters_prefix + cluster.name);
-  const CardEdit edit = editing(cluster, [&](Cluster& now) {
+  const RecordEdit edit = editing(cluster, [&](Cluster& now) {
     now.lifetime = *time;
     now.expires = *time == 0 ? 0 : shared.latest + *time;
     return Result<void>();

@@ -1,5 +1,5 @@
-// Makes a cluster's card of a request, or changes the one that is there: the verbs create-cluster,
-// up, scale-cluster and extend-cluster.
+// Makes a cluster's record of a request, or changes the one that is there: the actions
+// create-cluster, up, scale-cluster and extend-cluster.
 #pragma once
 
 #include "agent/claims/quota_arbiter.hpp"
@@ -13,10 +13,10 @@ namespace dockherd::agent {
 /// One thread only.
 class ClusterSetup {
  public:
-  ClusterSetup(Herd& herd, Store& store, const Daemons& daemons, QuotaJudge& quotas)
+  ClusterSetup(Herd& herd, Store& store, const Daemons& daemons, QuotaArbiter& quotas)
       : herd_(herd), store_(store), daemons_(daemons), quotas_(quotas) {}
 
-  asio::awaitable<Result<void>> set_up(WorkVerb verb, trust::Principal caller);
+  asio::awaitable<Result<void>> set_up(WorkloadAction action, trust::Principal caller);
   asio::awaitable<Result<void>> scale(Cluster cluster, Fields& fields);
   asio::awaitable<Result<void>> extend(Cluster cluster, Fields& fields, trust::Principal caller);
 
@@ -24,7 +24,7 @@ class ClusterSetup {
   Herd& herd_;
   Store& store_;
   const Daemons& daemons_;
-  QuotaJudge& quotas_;
+  QuotaArbiter& quotas_;
 };
 
 }  // namespace dockherd::agent

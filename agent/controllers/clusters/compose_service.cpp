@@ -204,7 +204,7 @@ class ServiceReader {
   const std::string where_;
   std::vector<std::string>& unsupported_;
   std::deque<Fields> parts_;
-  json body_, options_;  // Docker's, and the fields of a verb.
+  json body_, options_;  // Docker's, and the fields of an action.
   Service service_;
 };
 

@@ -1,4 +1,4 @@
-// For how long this host's nodes have done next to nothing: little CPU, nothing sent, no shell
+// For how long this host's members have done next to nothing: little CPU, nothing sent, no shell
 // open.
 #pragma once
 
@@ -14,7 +14,7 @@ namespace dockherd::agent {
 /// One thread only.
 class IdleMeter {
  public:
-  IdleMeter(Herd& herd, const Daemons& daemons, const WorkContainers& containers)
+  IdleMeter(Herd& herd, const Daemons& daemons, const WorkloadContainers& containers)
       : herd_(herd), daemons_(daemons), containers_(containers) {}
 
   /// Measures the container, unless that was done within `interval`.
@@ -35,7 +35,7 @@ class IdleMeter {
 
   Herd& herd_;
   const Daemons& daemons_;
-  const WorkContainers& containers_;
+  const WorkloadContainers& containers_;
   std::map<std::string, std::shared_ptr<Sample>> samples_;
 };
 

@@ -12,7 +12,7 @@ namespace dockherd::agent {
 /// The body of POST /volumes/create for a folder of the setting sharedFiles. Pure.
 json storage_volume(const std::string& name, const std::string& storage, const std::string& folder);
 
-/// Returns whether the files were mounted anew: then containers that ran before have lost them.
+/// Returns whether the files were mounted again: then containers that ran before have lost them.
 asio::awaitable<Result<bool>> provide_files(const Tools& tools, const Cluster& cluster);
 /// Unmounts them.
 asio::awaitable<Result<void>> withdraw_files(const Tools& tools, std::string cluster_id);

@@ -13,7 +13,7 @@ namespace {
 
 constexpr LocalKind stored_switch{move_label, "dockherd-off-", false};
 constexpr std::chrono::milliseconds switch_look{10}, off_look{500};
-constexpr std::size_t guests_at_once = 16;
+constexpr std::size_t acts_at_once = 16;
 
 }  // namespace
 
@@ -43,15 +43,15 @@ asio::awaitable<void> HostSwitch::read() {
   }
   if (wanted_ == Position::unread) wanted_ = saved_;
   if (wanted_ != Position::on) {
-    herd_.log->info("this host is drained or switched off, and stays out of the pool");
-    herd_.own_status().in_pool = false;
+    herd_.log->info("this host is drained or switched off, and stays cordoned");
+    herd_.own_status().schedulable = false;
     herd_.bus.notify_all(std::string(topic_status), encode_status(herd_.own_status()));
   }
   co_await keep();
 }
 
-asio::awaitable<void> HostSwitch::switch_off(bool stops_guests) {
-  return turn_to(stops_guests ? Position::stopped : Position::off);
+asio::awaitable<void> HostSwitch::switch_off(bool stops_containers) {
+  return turn_to(stops_containers ? Position::stopped : Position::off);
 }
 
 asio::awaitable<void> HostSwitch::switch_on() {
@@ -72,7 +72,7 @@ asio::awaitable<void> HostSwitch::keep() {
     if (position != Position::on) {
       co_await keep_off();
     } else if (herd_.own_status().daemon_up) {
-      co_await act_on_all(std::vector(stopped_.begin(), stopped_.end()), ContainerAction::start);
+      co_await act_on_all(std::vector(stopped_.begin(), stopped_.end()), ContainerOperation::start);
       if (herd_.own_status().daemon_up) stopped_.clear();
       if (stopped_.empty()) co_await remove_marks("");
       if (marks_.empty()) saved_ = position;
@@ -84,7 +84,8 @@ asio::awaitable<void> HostSwitch::keep() {
   is_kept_ = false;
 }
 
-/// Again and again: a prune removes the volume, and a daemon that starts anew starts guests.
+/// Again and again: a prune removes the volume, and a daemon that restarts starts managed
+/// containers.
 asio::awaitable<void> HostSwitch::keep_off() {
   std::vector<std::string> running;
   const std::size_t known = stopped_.size();
@@ -92,7 +93,7 @@ asio::awaitable<void> HostSwitch::keep_off() {
     const auto containers = co_await own_containers_.list();
     if (!containers) co_return;
     for (const OwnContainer& each : *containers) {
-      if (!each.is_guest || !each.runs) continue;
+      if (!each.is_managed || !each.runs) continue;
       running.push_back(each.id);
       if (!each.is_task) stopped_.insert(each.id);  // A task runs again elsewhere.
     }
@@ -102,9 +103,9 @@ asio::awaitable<void> HostSwitch::keep_off() {
     const bool is_missing = co_await local_.is_missing(*marks_.begin());
     is_saved = !is_missing;
   }
-  // A full disk must not keep an owner from stopping the guests.
+  // A full disk must not keep an owner from stopping the managed containers.
   if (!is_saved && herd_.own_status().daemon_up) co_await save();
-  co_await act_on_all(std::move(running), ContainerAction::stop);
+  co_await act_on_all(std::move(running), ContainerOperation::stop);
 }
 
 asio::awaitable<Result<void>> HostSwitch::save() {
@@ -130,15 +131,16 @@ asio::awaitable<Result<void>> HostSwitch::remove_marks(std::string but) {
   co_return Result<void>();
 }
 
-asio::awaitable<void> HostSwitch::act_on_all(std::vector<std::string> ids, ContainerAction action) {
-  IndexedTask each = [this, ids, action](std::size_t index) -> asio::awaitable<void> {
+asio::awaitable<void> HostSwitch::act_on_all(std::vector<std::string> ids,
+                                             ContainerOperation operation) {
+  IndexedTask each = [this, ids, operation](std::size_t index) -> asio::awaitable<void> {
     if (!herd_.directory.has(herd_.self(), ids[index])) co_return;
-    const auto done = co_await own_containers_.act_on(ids[index], action);
+    const auto done = co_await own_containers_.act_on(ids[index], operation);
     if (!done)
-      herd_.log->warn("{} of a guest has failed id={} error={}", action_name(action),
+      herd_.log->warn("{} of a managed container has failed id={} error={}", action_name(operation),
                       ids[index].substr(0, 12), loggable(done.error().message));
   };
-  co_await for_each_index(herd_.tasks, "guests", ids.size(), guests_at_once, std::move(each));
+  co_await for_each_index(herd_.tasks, "guests", ids.size(), acts_at_once, std::move(each));
 }
 
 }  // namespace dockherd::agent

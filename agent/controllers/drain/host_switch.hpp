@@ -1,4 +1,4 @@
-// Keeps a host that is drained or switched off out of the pool over restarts, and its guests
+// Keeps a host that is drained or switched off cordoned over restarts, and its managed containers
 // stopped where that was asked for. The state is in the local store.
 #pragma once
 
@@ -15,12 +15,12 @@ class HostSwitch {
  public:
   HostSwitch(Herd& herd, const Daemons& daemons, const OwnContainers& own_containers);
 
-  /// Reads the state, and takes the host out of the pool if it is off.
+  /// Reads the state, and takes the host cordoned if it is off.
   void start();
   /// Both return when the daemon has the new state, or after half a task's time. Then the work goes
   /// on.
-  asio::awaitable<void> switch_off(bool stops_guests);
-  /// Starts the guests that were stopped.
+  asio::awaitable<void> switch_off(bool stops_containers);
+  /// Starts the managed containers that were stopped.
   asio::awaitable<void> switch_on();
 
  private:
@@ -32,7 +32,7 @@ class HostSwitch {
   asio::awaitable<void> keep_off();
   asio::awaitable<Result<void>> save();
   asio::awaitable<Result<void>> remove_marks(std::string but);
-  asio::awaitable<void> act_on_all(std::vector<std::string> ids, ContainerAction action);
+  asio::awaitable<void> act_on_all(std::vector<std::string> ids, ContainerOperation operation);
 
   Herd& herd_;
   const OwnContainers& own_containers_;

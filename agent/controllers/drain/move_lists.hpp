@@ -7,11 +7,11 @@
 namespace dockherd::agent {
 
 /// The answer's member that has the rows.
-inline const char* rows_key(const MoveVerb& verb) {
-  return verb.action == MoveAction::warnings ? "warnings" : "moves";
+inline const char* rows_key(const MoveAction& action) {
+  return action.operation == MoveOperation::warnings ? "warnings" : "moves";
 }
 
 /// The rows of all hosts, and `missing`.
-asio::awaitable<json> list_of_all(Herd& herd, MoveVerb verb);
+asio::awaitable<json> list_of_all(Herd& herd, MoveAction action);
 
 }  // namespace dockherd::agent

@@ -7,7 +7,7 @@ namespace dockherd::agent {
 
 namespace {
 
-using MoveCost = std::pair<bool, std::uint64_t>;  // Whether it stands still, and its bytes.
+using MoveCost = std::pair<bool, std::uint64_t>;  // Whether it is stopped, and its bytes.
 
 /// Empty when none has fewer containers than `below`.
 std::string emptiest_of(const json& hosts, const std::map<std::string, std::int64_t>& counts,

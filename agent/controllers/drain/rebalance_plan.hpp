@@ -9,7 +9,7 @@
 
 namespace dockherd::agent {
 
-/// `counts`: containers of the hosts in the pool. `candidates`: rows of dry runs. Returns those
+/// `counts`: containers of the schedulable hosts. `candidates`: rows of dry runs. Returns those
 /// that are to move, each with its `to`: always from the fullest host that has one, and the
 /// cheapest first.
 json plan_rebalance(std::map<std::string, std::int64_t> counts, const json& candidates,

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t hosts_planned_at_once = 64;
 
-using MoveOrders = std::vector<std::pair<std::string, MoveVerb>>;  // Each with its host.
+using MoveOrders = std::vector<std::pair<std::string, MoveAction>>;  // Each with its host.
 
 /// For the fullest hosts.
 MoveOrders calls_for_candidates(const std::map<std::string, std::int64_t>& counts,
@@ -27,8 +27,8 @@ MoveOrders calls_for_candidates(const std::map<std::string, std::int64_t>& count
     if (orders.size() == hosts_planned_at_once ||
         count - by_count.rbegin()->first <= bounds.tolerance)
       break;
-    MoveVerb question;
-    question.action = MoveAction::rebalance;
+    MoveAction question;
+    question.operation = MoveOperation::rebalance;
     question.subject = host;
     question.bounds = bounds;
     question.dry_run = true;
@@ -44,7 +44,7 @@ asio::awaitable<json> ask_for_moves(Herd& herd, MoveOrders orders) {
     const HerdClient peers(herd);
     const auto node = peers.node_named(orders[index].first);
     if (!node) co_return;
-    const auto answer = co_await peers.ask(*node, encode_verb(orders[index].second),
+    const auto answer = co_await peers.ask(*node, encode_action(orders[index].second),
                                            herd.clock.now() + longest_preview);
     const auto told = parse_json(answer ? answer->body : "");
     if (!told) co_return;
@@ -61,7 +61,7 @@ asio::awaitable<json> ask_for_moves(Herd& herd, MoveOrders orders) {
 
 asio::awaitable<Result<json>> rebalance(Herd& herd, config::Rebalancing bounds, bool dry_run,
                                         bool retries) {
-  const MoveVerb question;
+  const MoveAction question;
   const json known = co_await list_of_all(herd, question);
   std::set<std::string> failed;
   for (const json& move : known.at("moves")) {
@@ -71,7 +71,7 @@ asio::awaitable<Result<json>> rebalance(Herd& herd, config::Rebalancing bounds, 
     if (state == "failed" && !retries) failed.insert(find_text(move, "id"));
   }
   std::map<std::string, std::int64_t> counts;
-  for (const auto& [node, count] : herd.loads_in_pool())
+  for (const auto& [node, count] : herd.schedulable_loads())
     counts[herd.hostname_of(node)] = static_cast<std::int64_t>(count);
   json candidates = co_await ask_for_moves(herd, calls_for_candidates(counts, bounds));
   for (json& row : candidates) {
@@ -81,8 +81,8 @@ asio::awaitable<Result<json>> rebalance(Herd& herd, config::Rebalancing bounds, 
   if (dry_run) co_return plan;
   MoveOrders orders;
   for (const json& row : plan) {
-    MoveVerb move;
-    move.action = MoveAction::move;
+    MoveAction move;
+    move.operation = MoveOperation::move;
     move.subject = find_text(row, "id");
     move.options.to = find_text(row, "to");
     move.options.interrupts = bounds.interrupts;

@@ -9,23 +9,25 @@ constexpr std::chrono::minutes rates_again_after{1};
 
 }  // namespace
 
-BandwidthKeeper::BandwidthKeeper(Herd& herd, Wards& wards, LinkPort* port, ControlLoop& loop)
-    : herd_(herd), wards_(wards), port_(port), loop_(loop) {
+BandwidthController::BandwidthController(Herd& herd, MonitoredContainers& monitored, LinkPort* port,
+                                         ControlLoop& loop)
+    : herd_(herd), monitored_(monitored), port_(port), loop_(loop) {
   loop.add_for_host("bandwidth", std::chrono::seconds(1), [this] { reconcile(); });
 }
 
-void BandwidthKeeper::reconcile() {
+void BandwidthController::reconcile() {
   net::LimitRates wanted;
-  for (const auto& [id, ward] : wards_.all()) {
-    if (ward.care.kilobits == 0) continue;
-    if (!ward.addresses.empty()) wanted.limits.push_back({ward.care.kilobits, ward.addresses});
-    wards_.warn(id, "bandwidth", ward.runs ? failure_ : "");
+  for (const auto& [id, container] : monitored_.all()) {
+    if (container.policy.kilobits == 0) continue;
+    if (!container.addresses.empty())
+      wanted.limits.push_back({container.policy.kilobits, container.addresses});
+    monitored_.warn(id, "bandwidth", container.runs ? failure_ : "");
   }
   if (wanted != asked_ || herd_.clock.now() >= again_)
     loop_.begin("bandwidth", apply(std::move(wanted)));
 }
 
-asio::awaitable<Result<void>> BandwidthKeeper::apply(net::LimitRates wanted) {
+asio::awaitable<Result<void>> BandwidthController::apply(net::LimitRates wanted) {
   asked_ = wanted;
   Result<LinkAnswer> done = Error(errc::not_sent, "this host has no dockherd-net");
   if (port_ != nullptr) done = co_await port_->ask(wanted);

@@ -8,17 +8,18 @@
 namespace dockherd::agent {
 
 /// One thread only.
-class BandwidthKeeper {
+class BandwidthController {
  public:
   /// `port` is null on a host without dockherd-net.
-  BandwidthKeeper(Herd& herd, Wards& wards, LinkPort* port, ControlLoop& loop);
+  BandwidthController(Herd& herd, MonitoredContainers& monitored, LinkPort* port,
+                      ControlLoop& loop);
 
  private:
   void reconcile();
   asio::awaitable<Result<void>> apply(net::LimitRates wanted);
 
   Herd& herd_;
-  Wards& wards_;
+  MonitoredContainers& monitored_;
   LinkPort* port_;
   ControlLoop& loop_;
   std::optional<net::LimitRates> asked_;  // Nothing at first: the last agent's limits still hold.

@@ -6,35 +6,35 @@
 
 namespace dockherd::agent {
 
-DiskKeeper::DiskKeeper(Herd& herd, const OwnContainers& own_containers, Wards& wards,
-                       ControlLoop& loop)
-    : herd_(herd), own_containers_(own_containers), wards_(wards), loop_(loop) {
+DiskController::DiskController(Herd& herd, const OwnContainers& own_containers,
+                               MonitoredContainers& monitored, ControlLoop& loop)
+    : herd_(herd), own_containers_(own_containers), monitored_(monitored), loop_(loop) {
   loop.add_for_host("disk", herd.settings.disk_interval,
                     [this] { loop_.begin("disk", measure()); });
 }
 
-asio::awaitable<Result<void>> DiskKeeper::measure() {
+asio::awaitable<Result<void>> DiskController::measure() {
   const TimePoint began = herd_.clock.now();
-  const std::map<std::string, Ward> wards = wards_.all();
+  const std::map<std::string, MonitoredContainer> monitored = monitored_.all();
   const std::set<std::string> warned = std::exchange(beyond_, {});
   std::optional<Result<VolumeSizes>> volumes;
-  for (const auto& [id, ward] : wards) {
-    const std::int64_t limit = ward.care.disk_bytes;
-    if (limit == 0 || !ward.runs || !loop_.is_free("disk/" + id)) continue;
+  for (const auto& [id, container] : monitored) {
+    const std::int64_t limit = container.policy.disk_bytes;
+    if (limit == 0 || !container.runs || !loop_.is_free("disk/" + id)) continue;
     const auto usage = co_await usage_of(id, volumes);
     if (!usage) {
       if (warned.contains(id)) beyond_.insert(id);
-      wards_.warn(id, "disk", "it cannot be measured: " + usage.error().message);
+      monitored_.warn(id, "disk", "it cannot be measured: " + usage.error().message);
       continue;
     }
     const auto used = static_cast<std::int64_t>(*usage);
     const std::string text =
         engine_api::size_text(used) + " of " + engine_api::size_text(limit) + " are used";
-    if (used <= limit || ward.care.only_warns) {
-      wards_.warn(id, "disk", used > limit / 10 * 9 ? text : "");
+    if (used <= limit || container.policy.only_warns) {
+      monitored_.warn(id, "disk", used > limit / 10 * 9 ? text : "");
     } else if (!warned.contains(id)) {
       beyond_.insert(id);
-      wards_.warn(id, "disk", text + ": it is stopped at the next look");
+      monitored_.warn(id, "disk", text + ": it is stopped at the next look");
     } else {
       loop_.begin("disk/" + id, stop(id, text));
     }
@@ -45,7 +45,7 @@ asio::awaitable<Result<void>> DiskKeeper::measure() {
 }
 
 /// `volumes` is read when it is first needed.
-asio::awaitable<Result<std::uint64_t>> DiskKeeper::usage_of(
+asio::awaitable<Result<std::uint64_t>> DiskController::usage_of(
     std::string id, std::optional<Result<VolumeSizes>>& volumes) {
   const HostDaemon own = own_containers_.daemon();
   const auto inspection = co_await own.find("/containers/" + id + "/json?size=1");
@@ -64,9 +64,9 @@ asio::awaitable<Result<std::uint64_t>> DiskKeeper::usage_of(
   co_return bytes;
 }
 
-asio::awaitable<Result<void>> DiskKeeper::stop(std::string id, std::string usage) {
-  const auto done = co_await own_containers_.act_on(id, ContainerAction::stop);
-  wards_.warn(
+asio::awaitable<Result<void>> DiskController::stop(std::string id, std::string usage) {
+  const auto done = co_await own_containers_.act_on(id, ContainerOperation::stop);
+  monitored_.warn(
       id, "disk",
       usage + (done ? ": it was stopped" : ", and its stop has failed: " + done.error().message));
   co_return done;

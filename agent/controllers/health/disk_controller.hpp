@@ -9,9 +9,10 @@
 namespace dockherd::agent {
 
 /// One thread only.
-class DiskKeeper {
+class DiskController {
  public:
-  DiskKeeper(Herd& herd, const OwnContainers& own_containers, Wards& wards, ControlLoop& loop);
+  DiskController(Herd& herd, const OwnContainers& own_containers, MonitoredContainers& monitored,
+                 ControlLoop& loop);
 
  private:
   asio::awaitable<Result<void>> measure();
@@ -21,7 +22,7 @@ class DiskKeeper {
 
   Herd& herd_;
   const OwnContainers& own_containers_;
-  Wards& wards_;
+  MonitoredContainers& monitored_;
   ControlLoop& loop_;
   std::set<std::string> beyond_;  // At the last look.
 };

@@ -9,11 +9,11 @@
 namespace dockherd::agent {
 
 /// What was tried for one container, and what comes next. Pure.
-class Treatment {
+class RemedyHistory {
  public:
   /// What is to be done now.
-  placement::Cure due(const Ward& ward, TimePoint now);
-  void done(placement::Cure cure);
+  placement::Remedy due(const MonitoredContainer& container, TimePoint now);
+  void done(placement::Remedy remedy);
   unsigned restarts() const { return restarts_; }
 
  private:
@@ -24,22 +24,22 @@ class Treatment {
 };
 
 /// One thread only.
-class HealthKeeper {
+class HealthController {
  public:
-  HealthKeeper(Herd& herd, const OwnContainers& own_containers, Wards& wards, Mover& mover,
-               ControlLoop& loop);
+  HealthController(Herd& herd, const OwnContainers& own_containers, MonitoredContainers& monitored,
+                   Mover& mover, ControlLoop& loop);
 
  private:
   void reconcile();
-  asio::awaitable<Result<void>> treat(std::string id, placement::Cure cure);
-  asio::awaitable<bool> is_to_be_treated(std::string id);
+  asio::awaitable<Result<void>> apply_remedy(std::string id, placement::Remedy remedy);
+  asio::awaitable<bool> still_needs_remedy(std::string id);
 
   Herd& herd_;
   const OwnContainers& own_containers_;
-  Wards& wards_;
+  MonitoredContainers& monitored_;
   Mover& mover_;
   ControlLoop& loop_;
-  std::map<std::string, Treatment> treatments_;
+  std::map<std::string, RemedyHistory> histories_;
   std::map<std::string, TimePoint> restarted_;
   std::size_t under_way_ = 0;
 };

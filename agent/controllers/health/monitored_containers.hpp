@@ -8,9 +8,9 @@
 
 namespace dockherd::agent {
 
-struct Ward {
+struct MonitoredContainer {
   std::string owner;
-  placement::CareLabels care;
+  placement::LimitLabels policy;
   bool runs = false;
   bool is_healthy = false;
   bool is_unhealthy = false;
@@ -20,11 +20,11 @@ struct Ward {
 };
 
 /// One thread only.
-class Wards {
+class MonitoredContainers {
  public:
-  explicit Wards(Herd& herd);
+  explicit MonitoredContainers(Herd& herd);
 
-  const std::map<std::string, Ward>& all() const { return wards_; }
+  const std::map<std::string, MonitoredContainer>& all() const { return monitored_; }
   /// For list-warnings and, when it is new, the log. An empty text ends the warning of that kind.
   void warn(const std::string& id, const std::string& kind, const std::string& text);
 
@@ -32,7 +32,7 @@ class Wards {
   void listed(const docker_client::ContainerSummary& summary);
 
   Herd& herd_;
-  std::map<std::string, Ward> wards_;
+  std::map<std::string, MonitoredContainer> monitored_;
 };
 
 }  // namespace dockherd::agent

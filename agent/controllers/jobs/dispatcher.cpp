@@ -17,13 +17,13 @@ TaskRoom room_in(const trust::Quota& quota) {
 
 }  // namespace
 
-Dispatcher::Dispatcher(Herd& herd, Store& store, Keeper& keeper, ControlLoop& loop, JobBook& book)
+Dispatcher::Dispatcher(Herd& herd, Store& store, Leader& leader, ControlLoop& loop, JobBook& book)
     : herd_(herd),
       store_(store),
-      keeper_(keeper),
+      leader_(leader),
       loop_(loop),
       book_(book),
-      controller_(keeper.watch_records("jobs", [this] { reconcile(); })) {
+      controller_(leader.watch_records("jobs", [this] { reconcile(); })) {
   // What the host's previous agent has said does not count any more.
   herd.events.peer_needs_state.connect(
       [this](const NodeId& peer) { hosts_.erase(herd_.hostname_of(peer)); });
@@ -35,7 +35,7 @@ Dispatcher::Dispatcher(Herd& herd, Store& store, Keeper& keeper, ControlLoop& lo
 
 void Dispatcher::reconcile() {
   const std::map<std::string, JobBook::Entry> none;
-  look(keeper_.is_here() ? book_.read() : none);
+  look(leader_.is_here() ? book_.read() : none);
 }
 
 void Dispatcher::task_ended(const std::string& host) {
@@ -68,18 +68,18 @@ std::string Dispatcher::hold_on(const Job& job, JobProgress& progress,
   if (progress.left() == 0) return "";
   for (const std::string& name : progress.is_released ? std::vector<std::string>() : job.after) {
     const std::string state = jobs.contains(name) ? jobs.at(name).job->state() : "deleted";
-    if (state != "done" || !jobs.at(name).card->is_sure)
+    if (state != "done" || !jobs.at(name).record->is_sure)
       return fmt::format("it comes after {} ({})", name.substr(0, name.find('.')), state);
   }
   progress.is_released = true;
   if (job.cluster.empty()) return "";
-  const auto card = store_.find(clusters_prefix + job.cluster);
-  if (!card || find_text(card->body, "id") != job.cluster_id ||
-      amount_at(card->body, {"deleted"}) != 0)
+  const auto record = store_.find(clusters_prefix + job.cluster);
+  if (!record || find_text(record->body, "id") != job.cluster_id ||
+      amount_at(record->body, {"deleted"}) != 0)
     return "its cluster is deleted";
-  if (!find_text(card->body, "stopped").empty()) return "its cluster is stopped";
-  if (member_at(card->body, {"is_up"}) != true) return "its cluster is not up yet";
-  const std::string home = find_text(card->body, "home");
+  if (!find_text(record->body, "stopped").empty()) return "its cluster is stopped";
+  if (member_at(record->body, {"is_up"}) != true) return "its cluster is not up yet";
+  const std::string home = find_text(record->body, "home");
   return home.empty() || hosts_.contains(home) ? ""
                                                : "its files are on " + home + ", which is away";
 }
@@ -90,7 +90,7 @@ void Dispatcher::look(const std::map<std::string, JobBook::Entry>& jobs) {
     const Job& job = *entry.job;
     if (job.progress.ended != 0 || job.deleted != 0 || !job.schedule.empty()) continue;
     open.push_back(entry.job);
-    if (keeper_.is_sure_of(*entry.card)) sure.push_back(entry.job);
+    if (leader_.is_sure_of(*entry.record)) sure.push_back(entry.job);
   }
   if (open.empty()) {
     hosts_.clear();
@@ -109,7 +109,7 @@ void Dispatcher::look(const std::map<std::string, JobBook::Entry>& jobs) {
   for (const auto& job : open) {
     queue.push_back({job, with_outcomes(*job)});
     JobProgress& progress = queue.back().progress;
-    progress.why = store_.why_stuck(*jobs.at(job->name).card, present);
+    progress.why = store_.why_stuck(*jobs.at(job->name).record, present);
     is_cut_off = is_cut_off && !progress.why.empty();
     if (progress.why.empty()) progress.why = hold_on(*job, progress, jobs);
     quotas.emplace(job->owner, room_in(quota_of(herd_, job->owner)));
@@ -125,7 +125,7 @@ void Dispatcher::look(const std::map<std::string, JobBook::Entry>& jobs) {
       progress.why.clear();
     }
     if (progress == next.job->progress || !loop_.is_free(key) ||
-        !store_.leads(*jobs.at(next.job->name).card))
+        !store_.leads(*jobs.at(next.job->name).record))
       continue;
     being_written_[next.job->id] = progress;
     loop_.begin(key, write(std::move(next)));
@@ -134,9 +134,9 @@ void Dispatcher::look(const std::map<std::string, JobBook::Entry>& jobs) {
 
 asio::awaitable<Result<void>> Dispatcher::write(QueuedJob next) {
   const Job& job = *next.job;
-  const CardEdit edit = [&](json& body) -> Result<void> {
+  const RecordEdit edit = [&](json& body) -> Result<void> {
     if (find_text(body, "id") != job.id) return conflict("it is gone");
-    auto now = record_from<Job>(body, job.name);
+    auto now = struct_from<Job>(body, job.name);
     if (!now) return now.error();
     if (now->deleted != 0 || now->progress != job.progress) return conflict("it has changed");
     for (const Attempt& attempt : next.progress.running) now->used.insert(attempt.host);
@@ -190,7 +190,7 @@ asio::awaitable<void> Dispatcher::round(NodeId node, std::string name, std::shar
   host->report.reset();
   if (answer) {
     heard_[name] = herd_.clock.now();
-    if (auto report = record_from<HostReport>(*answer, "its report"); report) {
+    if (auto report = struct_from<HostReport>(*answer, "its report"); report) {
       host->report = std::move(*report);
     } else {
       herd_.log->warn("a host gets no tasks host={} error={}", loggable(name),

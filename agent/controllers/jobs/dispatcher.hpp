@@ -1,4 +1,4 @@
-// The keeper's side of the rounds. An attempt is in the card before its host hears of it, and its
+// The leader's side of the rounds. An attempt is in the record before its host hears of it, and its
 // outcome before its container is removed: so none runs twice, and none is forgotten.
 #pragma once
 
@@ -17,7 +17,7 @@ namespace dockherd::agent {
 /// One thread only.
 class Dispatcher {
  public:
-  Dispatcher(Herd& herd, Store& store, Keeper& keeper, ControlLoop& loop, JobBook& book);
+  Dispatcher(Herd& herd, Store& store, Leader& leader, ControlLoop& loop, JobBook& book);
 
  private:
   struct Host {
@@ -39,7 +39,7 @@ class Dispatcher {
 
   Herd& herd_;
   Store& store_;
-  Keeper& keeper_;
+  Leader& leader_;
   ControlLoop& loop_;
   JobBook& book_;
   ControlLoop::Controller& controller_;

@@ -1,4 +1,4 @@
-// A job's card: what is to run, and how far it has come. Pure.
+// A job's record: what is to run, and how far it has come. Pure.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@
 
 namespace dockherd::agent {
 
-/// So many run at once at most: each is in the card.
+/// So many run at once at most: each is in the record.
 inline constexpr std::int64_t most_parallel = 2'000;
 
 /// One run of a task, in one container.
@@ -23,7 +23,7 @@ struct Attempt {
   std::int64_t number() const { return failures + losses + 1; }
   bool operator==(const Attempt&) const = default;
 };
-DOCKHERD_RECORD(Attempt, task, serial, host, failures, losses)
+DOCKHERD_JSON_STRUCT(Attempt, task, serial, host, failures, losses)
 
 enum class TaskEnd {
   failed,
@@ -48,7 +48,7 @@ struct Outcome {
 
   bool operator==(const Outcome&) const = default;
 };
-DOCKHERD_RECORD(Outcome, end, reason, code, lines, attempt, is_of_all_tasks)
+DOCKHERD_JSON_STRUCT(Outcome, end, reason, code, lines, attempt, is_of_all_tasks)
 
 /// Tasks that are nowhere in it are done.
 struct JobProgress {
@@ -73,13 +73,13 @@ struct JobProgress {
   void resume(const TaskSet& more, std::int64_t now);
   bool operator==(const JobProgress&) const = default;
 };
-DOCKHERD_RECORD(JobProgress, waiting, failed, running, again, failures, serial, repeats, moved,
-                ended, is_cancelled, is_released, is_told, why)
+DOCKHERD_JSON_STRUCT(JobProgress, waiting, failed, running, again, failures, serial, repeats, moved,
+                     ended, is_cancelled, is_released, is_told, why)
 
-struct Job : Work {
+struct Job : Workload {
   std::string request;    ///< A hash, by which a repeat is known.
   json container;         ///< Docker's create body.
-  std::size_t bytes = 0;  ///< Of this card when it was submitted.
+  std::size_t bytes = 0;  ///< Of this record when it was submitted.
   std::string array;      ///< As it was given; empty: one run, which is task 1.
   std::int64_t tasks = 1, parallel = most_parallel, retries = 0, priority = 0;
   std::int64_t time = 0;           ///< Seconds for an attempt; 0: no limit.
@@ -91,7 +91,7 @@ struct Job : Work {
   /// A job with a schedule does not run. It makes a job like itself at each of its times.
   std::string schedule;
   std::int64_t fired = 0;  ///< The last such time, or when it began.
-  std::string firing;      ///< The id of the job for that time, until it is made.
+  std::string firing;      ///< The id of the job for that time, until it is created.
   JobProgress progress;
 
   TaskSet all_tasks() const { return TaskSet::of(array.empty() ? "1" : array).value_or(TaskSet()); }
@@ -100,8 +100,8 @@ struct Job : Work {
   /// The counts of a row in a list.
   json summary() const;
 };
-DOCKHERD_RECORD(Job, id, name, owner, created, deleted, used, request, container, bytes, array,
-                tasks, parallel, retries, priority, time, after, results, holds_lost, cluster,
-                cluster_id, part_of, schedule, fired, firing, progress)
+DOCKHERD_JSON_STRUCT(Job, id, name, owner, created, deleted, used, request, container, bytes, array,
+                     tasks, parallel, retries, priority, time, after, results, holds_lost, cluster,
+                     cluster_id, part_of, schedule, fired, firing, progress)
 
 }  // namespace dockherd::agent

@@ -16,8 +16,8 @@ constexpr std::size_t most_jobs_before = 100;
 
 }  // namespace
 
-json JobVerbs::row(const Card& card, const Job& job, const trust::Principal& caller,
-                   const std::set<std::string>& present) const {
+json JobActions::row(const Record& record, const Job& job, const trust::Principal& caller,
+                     const std::set<std::string>& present) const {
   std::string why = job.progress.why;
   for (const Attempt& attempt : job.progress.running) {
     if (why.empty() && !present.contains(attempt.host))
@@ -28,7 +28,7 @@ json JobVerbs::row(const Card& card, const Job& job, const trust::Principal& cal
           job.deleted == 0 ? std::vector<std::string>() : hosts_away(herd_, store_, job);
       !away.empty())
     why = "it has files on " + away.front() + ", which is away";
-  if (std::string stuck = store_.why_stuck(card, present);
+  if (std::string stuck = store_.why_stuck(record, present);
       !stuck.empty() && job.progress.ended == 0)
     why = std::move(stuck);
   json shown = row_of(job, caller);
@@ -46,29 +46,29 @@ json JobVerbs::row(const Card& card, const Job& job, const trust::Principal& cal
   return shown;
 }
 
-json JobVerbs::list(const trust::Principal& caller) {
-  json answer{{"jobs", json::array()}, {"keeper", keeper_.host()}};
+json JobActions::list(const trust::Principal& caller) {
+  json answer{{"jobs", json::array()}, {"keeper", leader_.host()}};
   const std::set<std::string> present = working_hosts(herd_);
   const auto& readable = book_.read();
-  for (const auto& card : store_.all(jobs_prefix)) {
-    if (!may_see(caller, *card)) continue;
-    const auto entry = readable.find(card->key.substr(jobs_prefix.size()));
+  for (const auto& record : store_.all(jobs_prefix)) {
+    if (!may_see(caller, *record)) continue;
+    const auto entry = readable.find(record->key.substr(jobs_prefix.size()));
     if (entry != readable.end()) {
-      answer["jobs"].push_back(row(*card, *entry->second.job, caller, present));
+      answer["jobs"].push_back(row(*record, *entry->second.job, caller, present));
     } else {
-      answer["unreadable"].push_back(body_of<Job>(*card).error().message);
+      answer["unreadable"].push_back(body_of<Job>(*record).error().message);
     }
   }
   return answer;
 }
 
-Result<json> JobVerbs::inspect(const std::string& name, const trust::Principal& caller) const {
-  auto card = find_work(store_, caller, jobs_prefix, name);
-  if (!card) return card.error();
-  const auto read = body_of<Job>(**card);
+Result<json> JobActions::inspect(const std::string& name, const trust::Principal& caller) const {
+  auto record = find_work(store_, caller, jobs_prefix, name);
+  if (!record) return record.error();
+  const auto read = body_of<Job>(**record);
   if (!read) return read.error();
   const Job& job = *read;
-  json shown = row(**card, job, caller, working_hosts(herd_));
+  json shown = row(**record, job, caller, working_hosts(herd_));
   const auto described = [](const Attempt& each) {
     return json{{"task", each.task}, {"attempt", each.number()}, {"host", each.host}};
   };
@@ -79,7 +79,7 @@ Result<json> JobVerbs::inspect(const std::string& name, const trust::Principal& 
                 {"results", job.results},
                 {"after", job.after},
                 {"failed_tasks", job.progress.failed},
-                {"card_hosts", (*card)->hosts},
+                {"card_hosts", (*record)->hosts},
                 {"attempts", json::array()},
                 {"failures", json::array()}});
   for (const Attempt& attempt : job.progress.running)
@@ -91,13 +91,13 @@ Result<json> JobVerbs::inspect(const std::string& name, const trust::Principal& 
   return shown;
 }
 
-Result<Job> JobVerbs::read_request(Fields& fields, const trust::Principal& caller) const {
+Result<Job> JobActions::read_request(Fields& fields, const trust::Principal& caller) const {
   const std::string name = fields.name("name");
   Cluster cluster;
   if (fields.has("cluster")) {
-    auto card = find_work(store_, caller, clusters_prefix, fields.text("cluster"), "cluster");
-    if (!card) return card.error();
-    auto read = body_of<Cluster>(**card);
+    auto record = find_work(store_, caller, clusters_prefix, fields.text("cluster"), "cluster");
+    if (!record) return record.error();
+    auto read = body_of<Cluster>(**record);
     if (!read) return read.error();
     cluster = std::move(*read);
     fields.expect(cluster.owner == caller.name && cluster.deleted == 0, "cluster",
@@ -107,31 +107,32 @@ Result<Job> JobVerbs::read_request(Fields& fields, const trust::Principal& calle
   Job job = read_job(fields, fields.container(cluster.inheritance()));
   fields.expect(fields.any("after").size() <= most_jobs_before, "after", "up to 100 jobs");
   for (const std::string& before : fields.texts("after")) {
-    auto card = find_work(store_, caller, jobs_prefix, before, "after");
-    if (!card) return card.error();
-    fields.expect(find_text((*card)->body, "schedule").empty(), "after", "jobs without a schedule");
-    job.after.push_back(find_text((*card)->body, "name"));
+    auto record = find_work(store_, caller, jobs_prefix, before, "after");
+    if (!record) return record.error();
+    fields.expect(find_text((*record)->body, "schedule").empty(), "after",
+                  "jobs without a schedule");
+    job.after.push_back(find_text((*record)->body, "name"));
   }
   if (auto done = fields.verdict(); !done) return done.error();
   return prepare_job(herd_, store_, caller, name, std::move(job),
                      cluster.id.empty() ? nullptr : &cluster);
 }
 
-asio::awaitable<Result<void>> JobVerbs::cancel(const Job& job) {
+asio::awaitable<Result<void>> JobActions::cancel(const Job& job) {
   return store_.change(jobs_prefix + job.name, editing(job, [](Job& now) {
                          if (now.progress.ended == 0) now.progress.is_cancelled = true;
                          return Result<void>();
                        }));
 }
 
-asio::awaitable<Result<void>> JobVerbs::retry(const Job& job, bool all) {
+asio::awaitable<Result<void>> JobActions::retry(const Job& job, bool all) {
   const bool has_ended = job.progress.ended != 0 || !job.schedule.empty();
   if (all && !has_ended) co_return conflict(job.short_name() + " has not ended");
   if (!all && job.progress.failed.empty() && job.state() != "cancelled" &&
       !job.progress.is_cancelled)
     co_return conflict("no task of " + job.short_name() +
                        " has failed or was cancelled (--all runs every one again)");
-  const CardEdit edit = editing(job, [&](Job& now) {
+  const RecordEdit edit = editing(job, [&](Job& now) {
     if (has_ended && now.progress.ended != job.progress.ended) return Result<void>();
     now.progress.resume(all ? now.all_tasks() : TaskSet(), wall_seconds(herd_));
     if (!now.schedule.empty() && now.firing.empty()) now.fired = wall_seconds(herd_);
@@ -141,27 +142,28 @@ asio::awaitable<Result<void>> JobVerbs::retry(const Job& job, bool all) {
 }
 
 /// With the jobs of its schedule.
-asio::awaitable<Result<json>> JobVerbs::remove(CardTable::Version card) {
-  auto answer = co_await delete_work(herd_, store_, card);
+asio::awaitable<Result<json>> JobActions::remove(RecordTable::Version record) {
+  auto answer = co_await delete_work(herd_, store_, record);
   if (!answer) co_return answer.error();
-  const std::string id = find_text(card->body, "id");  // Empty when the card is damaged.
+  const std::string id = find_text(record->body, "id");  // Empty when the record is damaged.
   const auto all = book_.read();
   for (const auto& [name, entry] : all) {
     if (id.empty() || entry.job->part_of != id) continue;
-    if (auto done = co_await delete_work(herd_, store_, entry.card); !done) co_return done.error();
+    if (auto done = co_await delete_work(herd_, store_, entry.record); !done)
+      co_return done.error();
   }
   co_return answer;
 }
 
-asio::awaitable<Result<void>> JobVerbs::end_jobs_of(std::string cluster_id, bool deletes) {
-  // A damaged card has no id, and neither has the cluster of a job that is in none.
+asio::awaitable<Result<void>> JobActions::end_jobs_of(std::string cluster_id, bool deletes) {
+  // A damaged record has no id, and neither has the cluster of a job that is in none.
   if (cluster_id.empty()) co_return Result<void>();
   const auto all = book_.read();
   for (const auto& [name, entry] : all) {
     const Job& job = *entry.job;
     if (job.cluster_id != cluster_id || job.deleted != 0) continue;
     if (deletes && job.part_of == cluster_id) {
-      if (auto done = co_await remove(entry.card); !done) co_return done.error();
+      if (auto done = co_await remove(entry.record); !done) co_return done.error();
     } else if (job.progress.ended == 0) {
       if (auto ended = co_await cancel(job); !ended && ended.error().code != errc::not_found)
         co_return ended;
@@ -171,7 +173,7 @@ asio::awaitable<Result<void>> JobVerbs::end_jobs_of(std::string cluster_id, bool
 }
 
 /// {"hosts": {HOST: its answer}, "missing"}, of the hosts that have run its tasks.
-asio::awaitable<Result<json>> JobVerbs::gather(Job job, std::string step, json question) {
+asio::awaitable<Result<json>> JobActions::gather(Job job, std::string step, json question) {
   question["job"] = job;
   const auto answers =
       co_await ask_hosts(herd_, job.used, std::move(step), std::move(question), longest_gathering);
@@ -189,7 +191,7 @@ asio::awaitable<Result<json>> JobVerbs::gather(Job job, std::string step, json q
   co_return all;
 }
 
-asio::awaitable<Result<json>> JobVerbs::logs(Job job, Fields& fields) {
+asio::awaitable<Result<json>> JobActions::logs(Job job, Fields& fields) {
   const auto& failures = job.progress.failures;
   const std::int64_t task = fields.number(
       "task", 0, highest_task,
@@ -217,31 +219,31 @@ asio::awaitable<Result<json>> JobVerbs::logs(Job job, Fields& fields) {
   co_return newest;
 }
 
-asio::awaitable<Result<json>> JobVerbs::serve(WorkVerb verb, trust::Principal caller) {
-  Fields fields(verb.fields);
-  const std::string& action = verb.action;
-  if (action == "list-jobs") co_return list(caller);
+asio::awaitable<Result<json>> JobActions::serve(WorkloadAction action, trust::Principal caller) {
+  Fields fields(action.fields);
+  const std::string& operation = action.operation;
+  if (operation == "list-jobs") co_return list(caller);
   const std::string name = fields.text("name");
-  if (action == "run-job") {
+  if (operation == "run-job") {
     auto job = read_request(fields, caller);
     if (!job) co_return job.error();
     if (auto done = co_await submit(store_, *job, false); !done) co_return done.error();
     co_return inspect(name, caller);
   }
-  auto card = find_work(store_, caller, jobs_prefix, name);
-  if (!card) co_return card.error();
-  if (action == "delete-job") co_return co_await remove(*card);
-  const auto read = body_of<Job>(**card);
+  auto record = find_work(store_, caller, jobs_prefix, name);
+  if (!record) co_return record.error();
+  if (operation == "delete-job") co_return co_await remove(*record);
+  const auto read = body_of<Job>(**record);
   if (!read) co_return read.error();
   const Job& job = *read;
-  if (!job.schedule.empty() && action.starts_with("job-"))
+  if (!job.schedule.empty() && operation.starts_with("job-"))
     co_return conflict(job.short_name() + " is a schedule: \"dockherd job ls\" has its jobs");
-  if (action == "job-logs") co_return co_await logs(job, fields);
-  if (action == "job-files") co_return co_await gather(job, "files", json());
+  if (operation == "job-logs") co_return co_await logs(job, fields);
+  if (operation == "job-files") co_return co_await gather(job, "files", json());
   const bool all = fields.flag("all");
   Result<void> changed = fields.verdict();
-  if (changed && action == "cancel-job") changed = co_await cancel(job);
-  if (changed && action == "retry-job") changed = co_await retry(job, all);
+  if (changed && operation == "cancel-job") changed = co_await cancel(job);
+  if (changed && operation == "retry-job") changed = co_await retry(job, all);
   if (!changed) co_return changed.error();
   co_return inspect(name, caller);
 }

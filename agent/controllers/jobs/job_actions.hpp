@@ -1,4 +1,4 @@
-// The verbs of docs/jobs.md. Any agent answers them by itself.
+// The actions of docs/jobs.md. Any agent answers them by itself.
 #pragma once
 
 #include <set>
@@ -12,31 +12,31 @@
 namespace dockherd::agent {
 
 /// One thread only.
-class JobVerbs {
+class JobActions {
  public:
-  JobVerbs(Herd& herd, Store& store, const Keeper& keeper, JobBook& book)
-      : herd_(herd), store_(store), keeper_(keeper), book_(book) {}
+  JobActions(Herd& herd, Store& store, const Leader& leader, JobBook& book)
+      : herd_(herd), store_(store), leader_(leader), book_(book) {}
 
-  asio::awaitable<Result<json>> serve(WorkVerb verb, trust::Principal caller);
+  asio::awaitable<Result<json>> serve(WorkloadAction action, trust::Principal caller);
 
   /// Cancels the jobs of a cluster. `deletes`: those that its file has made are deleted instead.
   asio::awaitable<Result<void>> end_jobs_of(std::string cluster_id, bool deletes);
 
  private:
-  json row(const Card& card, const Job& job, const trust::Principal& caller,
+  json row(const Record& record, const Job& job, const trust::Principal& caller,
            const std::set<std::string>& present) const;
   json list(const trust::Principal& caller);
   Result<json> inspect(const std::string& name, const trust::Principal& caller) const;
   Result<Job> read_request(Fields& fields, const trust::Principal& caller) const;
   asio::awaitable<Result<void>> cancel(const Job& job);
   asio::awaitable<Result<void>> retry(const Job& job, bool all);
-  asio::awaitable<Result<json>> remove(CardTable::Version card);
+  asio::awaitable<Result<json>> remove(RecordTable::Version record);
   asio::awaitable<Result<json>> logs(Job job, Fields& fields);
   asio::awaitable<Result<json>> gather(Job job, std::string step, json question);
 
   Herd& herd_;
   Store& store_;
-  const Keeper& keeper_;
+  const Leader& leader_;
   JobBook& book_;
 };
 

@@ -1,4 +1,4 @@
-// The jobs of the herd's cards, each version read once.
+// The jobs of the herd's records, each version read once.
 #pragma once
 
 #include <map>
@@ -14,7 +14,7 @@ namespace dockherd::agent {
 class JobBook {
  public:
   struct Entry {
-    CardTable::Version card;
+    RecordTable::Version record;
     std::shared_ptr<const Job> job;
   };
 
@@ -23,12 +23,12 @@ class JobBook {
   /// By full name, without those that cannot be read. Valid until the next call.
   const std::map<std::string, Entry>& read() {
     std::map<std::string, Entry> now;
-    for (const auto& card : store_.all(jobs_prefix)) {
-      const std::string name = card->key.substr(jobs_prefix.size());
-      if (Entry& known = entries_[name]; known.card == card) {
+    for (const auto& record : store_.all(jobs_prefix)) {
+      const std::string name = record->key.substr(jobs_prefix.size());
+      if (Entry& known = entries_[name]; known.record == record) {
         now[name] = std::move(known);
-      } else if (auto job = body_of<Job>(*card); job) {
-        now[name] = {card, std::make_shared<const Job>(std::move(*job))};
+      } else if (auto job = body_of<Job>(*record); job) {
+        now[name] = {record, std::make_shared<const Job>(std::move(*job))};
       }
     }
     return entries_ = std::move(now);

@@ -1,4 +1,4 @@
-// What the keeper does by the clock: fires schedules, tells of jobs that have ended, and deletes
+// What the leader does by the clock: fires schedules, tells of jobs that have ended, and deletes
 // old ones.
 #pragma once
 
@@ -20,7 +20,7 @@ inline constexpr std::size_t firings_kept = 20;
 /// One thread only.
 class JobCalendar {
  public:
-  JobCalendar(Herd& herd, Store& store, Keeper& keeper, ControlLoop& loop, Webhook& webhook,
+  JobCalendar(Herd& herd, Store& store, Leader& leader, ControlLoop& loop, Webhook& webhook,
               JobBook& book);
 
  private:
@@ -28,7 +28,7 @@ class JobCalendar {
 
   Herd& herd_;
   Store& store_;
-  Keeper& keeper_;
+  Leader& leader_;
   ControlLoop& loop_;
   Webhook& webhook_;
   JobBook& book_;

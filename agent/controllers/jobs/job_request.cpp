@@ -10,7 +10,7 @@ namespace dockherd::agent {
 
 namespace {
 
-/// Every agent has all cards in its memory.
+/// Every agent has all records in its memory.
 struct JobLimits {
   std::size_t jobs, bytes;
 };
@@ -24,12 +24,12 @@ Result<void> has_room_for(const Store& store, const Job& job, const JobLimits& m
     used = {used.jobs + times, used.bytes + times * bytes};
   };
   count(!job.schedule.empty(), job.bytes);
-  for (const auto& card : store.all(jobs_prefix)) {
-    if (card->key == jobs_prefix + job.name) return {};
-    const bool is_schedule = !find_text(card->body, "schedule").empty();
-    if (find_text(card->body, "owner") == job.owner &&
-        (is_schedule || amount_at(card->body, {"fired"}) == 0))
-      count(is_schedule, amount_at(card->body, {"bytes"}));
+  for (const auto& record : store.all(jobs_prefix)) {
+    if (record->key == jobs_prefix + job.name) return {};
+    const bool is_schedule = !find_text(record->body, "schedule").empty();
+    if (find_text(record->body, "owner") == job.owner &&
+        (is_schedule || amount_at(record->body, {"fired"}) == 0))
+      count(is_schedule, amount_at(record->body, {"bytes"}));
   }
   if (used.jobs <= most.jobs && used.bytes <= most.bytes) return {};
   return conflict(fmt::format(
@@ -50,7 +50,7 @@ Result<Job> prepare_job(Herd& herd, const Store& store, const trust::Principal& 
   const JobLimits& most = caller.is_admin() ? limits_of_admins : limits_of_operators;
   auto work = new_work(herd, store, caller, jobs_prefix, name, most.jobs);
   if (!work) return work.error();
-  static_cast<Work&>(job) = *work;
+  static_cast<Workload&>(job) = *work;
   job.progress.moved = job.created;
   if (!job.schedule.empty()) job.fired = job.created;
   if (cluster != nullptr) {
@@ -65,7 +65,7 @@ Result<Job> prepare_job(Herd& herd, const Store& store, const trust::Principal& 
   // So that signals reach the program.
   job.container["HostConfig"].emplace("Init", true);
   if (!job.owner.empty()) trust::set_owner(job.container, job.owner);
-  if (auto done = judge_container(herd, job.owner, job.container); !done) return done.error();
+  if (auto done = check_container(herd, job.owner, job.container); !done) return done.error();
   job.bytes = dump_json(job).size();
   if (auto done = has_room_for(store, job, most); !done) return done.error();
   return job;
@@ -73,7 +73,7 @@ Result<Job> prepare_job(Herd& herd, const Store& store, const trust::Principal& 
 
 Result<void> may_submit(const Job& job, const json& body, bool ever) {
   if (body.is_null()) return {};
-  const auto read = record_from<Job>(body, jobs_prefix + job.name);
+  const auto read = struct_from<Job>(body, jobs_prefix + job.name);
   if (!read) return read.error();
   const Job& other = *read;
   if (other.id == job.id ||
@@ -86,9 +86,9 @@ Result<void> may_submit(const Job& job, const json& body, bool ever) {
 
 asio::awaitable<Result<void>> submit(Store& store, Job job, bool ever) {
   const std::string key = jobs_prefix + job.name;
-  if (const auto card = store.find(key); card && card->is_sure)
-    co_return may_submit(job, card->body, ever);
-  const CardEdit edit = [&](json& body) {
+  if (const auto record = store.find(key); record && record->is_sure)
+    co_return may_submit(job, record->body, ever);
+  const RecordEdit edit = [&](json& body) {
     if (body.is_null()) body = job;
     return may_submit(job, body, ever);
   };

@@ -9,14 +9,14 @@
 
 namespace dockherd::agent {
 
-/// Gives it a name and an owner, puts it into the cluster if there is one, and judges it.
+/// Gives it a name and an owner, puts it into the cluster if there is one, and checks it.
 Result<Job> prepare_job(Herd& herd, const Store& store, const trust::Principal& caller,
                         const std::string& name, Job job, const Cluster* cluster);
 
-/// Writes its card. A repeat of the same request does nothing; `ever`: also when that job has
+/// Writes its record. A repeat of the same request does nothing; `ever`: also when that job has
 /// ended.
 asio::awaitable<Result<void>> submit(Store& store, Job job, bool ever);
-/// What submit() says to the body of a card of that name.
+/// What submit() says to the body of a record of that name.
 Result<void> may_submit(const Job& job, const json& body, bool ever);
 
 }  // namespace dockherd::agent

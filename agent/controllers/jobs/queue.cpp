@@ -15,7 +15,7 @@ constexpr const char* not_answered = "it is being asked";
 
 using Refusals = std::map<std::string, std::vector<std::string>>;  // The hosts, by their reason.
 
-/// "host1, host2: not enough memory; host3: it is out of the pool".
+/// "host1, host2: not enough memory; host3: it is cordoned".
 std::string refusals_text(const Refusals& refusals) {
   std::string text;
   for (auto [why, hosts] : refusals) {

@@ -45,7 +45,7 @@ json task_body(const Job& job, const Attempt& attempt) {
     body["Env"].push_back(variable);
   body["Labels"][job_label] = job.name;
   body["Labels"][task_label] = task_mark(job, attempt);
-  // Nothing but the keeper runs a task again.
+  // Nothing but the leader runs a task again.
   body["Healthcheck"] = {{"Test", json::array({"NONE"})}};
   host_config.erase("RestartPolicy");
   body["Tty"] = false;

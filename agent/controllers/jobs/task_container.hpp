@@ -1,4 +1,4 @@
-// An attempt as a container: how it is made, and what its end means. Pure.
+// An attempt as a container: how it is created, and what its end means. Pure.
 #pragma once
 
 #include <cstdint>

@@ -46,7 +46,7 @@ asio::awaitable<Result<void>> TaskCreator::check_volumes(const Job& job,
   if (plan.not_eligible.contains(self)) co_return Error(errc::declined, plan.not_eligible[self]);
 
   if (all->has_own_rules()) co_return Result<void>();
-  // Tasks that begin at the same moment must not make a new volume on several hosts.
+  // Tasks that begin at the same moment must not create a new volume on several hosts.
   const HostDaemon own = daemons_.own();
   const auto here = co_await own.find("/volumes/" + first);
   if (!here) co_return here.error();
@@ -61,9 +61,9 @@ asio::awaitable<Result<void>> TaskCreator::check_volumes(const Job& job,
   co_return Error(errc::declined, "the new volume " + first + " is made on " + home);
 }
 
-asio::awaitable<Result<std::string>> TaskCreator::create(CreateOneVerb verb) const {
-  const VerbReply reply = co_await executor_.create_one(
-      std::move(verb), herd_.clock.now() + herd_.settings.new_container_timeout);
+asio::awaitable<Result<std::string>> TaskCreator::create(CreateOneAction action) const {
+  const ActionReply reply = co_await executor_.create_one(
+      std::move(action), herd_.clock.now() + herd_.settings.new_container_timeout);
   const auto made = answer_in(reply.status, reply.body);
   if (!made) co_return made.error();
   co_return find_text(member_at(*made, {"Response", "Body"}), "Id");

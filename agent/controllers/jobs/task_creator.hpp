@@ -12,8 +12,8 @@ namespace dockherd::agent {
 /// One thread only.
 class TaskCreator {
  public:
-  TaskCreator(Herd& herd, const Daemons& daemons, VerbExecutor& executor, HostChooser& chooser,
-              QuotaJudge& quotas)
+  TaskCreator(Herd& herd, const Daemons& daemons, ActionExecutor& executor, HostChooser& chooser,
+              QuotaArbiter& quotas)
       : herd_(herd), daemons_(daemons), executor_(executor), chooser_(chooser), quotas_(quotas) {}
 
   /// Fails when the attempt would get an empty volume here in place of one on another host. Only a
@@ -21,12 +21,12 @@ class TaskCreator {
   asio::awaitable<Result<void>> check_volumes(const Job& job, const Attempt& attempt) const;
 
   /// Counts the container against its owner's quota while the grant lives.
-  asio::awaitable<Result<std::shared_ptr<QuotaJudge::Grant>>> claim_quota(
+  asio::awaitable<Result<std::shared_ptr<QuotaArbiter::Grant>>> claim_quota(
       const trust::Principal& owner, const json& body) const {
     return quotas_.claim(owner, body, 1);
   }
   /// Returns the container's id.
-  asio::awaitable<Result<std::string>> create(CreateOneVerb verb) const;
+  asio::awaitable<Result<std::string>> create(CreateOneAction action) const;
 
   /// See ImagePuller::failure_of().
   std::optional<Error> pull_failure(const std::string& image) const {
@@ -36,9 +36,9 @@ class TaskCreator {
  private:
   Herd& herd_;
   const Daemons& daemons_;
-  VerbExecutor& executor_;
+  ActionExecutor& executor_;
   HostChooser& chooser_;
-  QuotaJudge& quotas_;
+  QuotaArbiter& quotas_;
 };
 
 }  // namespace dockherd::agent

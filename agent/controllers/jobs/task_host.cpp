@@ -13,11 +13,11 @@ namespace {
 
 constexpr std::int64_t tools_stay_seconds = 3'600;
 
-/// Reads no more of the card than it needs to.
-bool is_over(const Card& card, std::string_view id, std::int64_t serial) {
-  if (!card.is_sure || find_text(card.body, "id") != id) return false;
-  const json& running = member_at(card.body, {"progress", "running"});
-  return member_at(card.body, {"progress", "serial"}) >= serial &&
+/// Reads no more of the record than it needs to.
+bool is_over(const Record& record, std::string_view id, std::int64_t serial) {
+  if (!record.is_sure || find_text(record.body, "id") != id) return false;
+  const json& running = member_at(record.body, {"progress", "running"});
+  return member_at(record.body, {"progress", "serial"}) >= serial &&
          std::none_of(running.begin(), running.end(),
                       [serial](const json& each) { return member_at(each, {"serial"}) == serial; });
 }
@@ -26,8 +26,8 @@ bool is_over(const Card& card, std::string_view id, std::int64_t serial) {
 
 TaskHost::TaskHost(Herd& herd, const Store& store, const TaskCreator& creator,
                    const OwnContainers& own_containers, const Tools& tools,
-                   const WorkContainers& containers, const Reservations& reservations,
-                   Keeper& keeper, ControlLoop& loop)
+                   const WorkloadContainers& containers, const Reservations& reservations,
+                   Leader& leader, ControlLoop& loop)
     : herd_(herd),
       store_(store),
       creator_(creator),
@@ -38,7 +38,7 @@ TaskHost::TaskHost(Herd& herd, const Store& store, const TaskCreator& creator,
   herd.events.container_event.connect([this](const docker_client::DockerEvent& event) {
     if (const auto run = runs_.find(event.name); run != runs_.end()) run->second->note(event);
   });
-  keeper.watch_records("tasks", [this] { follow_cards(); });
+  leader.watch_records("tasks", [this] { follow_records(); });
   loop.add_for_host("leftovers", std::chrono::seconds(1), [this, &loop] {
     if (auto names = left_over(); !names.empty())
       loop.begin("leftovers", remove_all(std::move(names)));
@@ -54,9 +54,9 @@ TaskHost::KnownJob* TaskHost::known(const std::string& id, const std::string& na
   return &jobs_[id];
 }
 
-Result<json> TaskHost::round(const JobOrders& orders, const std::string& keeper) {
+Result<json> TaskHost::round(const JobOrders& orders, const std::string& leader) {
   if (!herd_.own_status().daemon_up) return Error(errc::daemon_down, "its daemon does not answer");
-  keeper_ = keeper;
+  leader_ = leader;
   HostReport report;
   report.room = room();
   for (const auto& [id, order] : orders) {
@@ -113,11 +113,11 @@ asio::awaitable<void> TaskHost::carry_out(std::string name, std::shared_ptr<Task
       job.refuses_until = herd_.clock.now() + job.backoff.next();
     }
     const std::string notice = quote_json(herd_.settings.hostname);
-    for (const NodeId& keeper : herd_.nodes.named(keeper_)) {
-      if (keeper == herd_.self()) {
-        herd_.events.notice_handlers.at(topic_task_ended)(keeper, notice);
+    for (const NodeId& leader : herd_.nodes.named(leader_)) {
+      if (leader == herd_.self()) {
+        herd_.events.notice_handlers.at(topic_task_ended)(leader, notice);
       } else {
-        herd_.bus.notify(keeper, topic_task_ended, notice);
+        herd_.bus.notify(leader, topic_task_ended, notice);
       }
     }
   }
@@ -127,7 +127,7 @@ asio::awaitable<void> TaskHost::carry_out(std::string name, std::shared_ptr<Task
 
 std::string TaskHost::refusal_of(const KnownJob& known) const {
   const Job& job = *known.job;
-  if (!herd_.own_status().in_pool) return "it is out of the pool";
+  if (!herd_.own_status().schedulable) return "it is cordoned";
   if (auto closed = reservations_.why_closed()) return *closed;
   if (const std::int64_t left = herd_.settings.hours.seconds_left(herd_.clock.wall_now());
       left > 0 && left < job.time)
@@ -147,44 +147,45 @@ std::string TaskHost::refusal_of(const KnownJob& known) const {
 TaskRoom TaskHost::room() const {
   const NodeSettings& settings = herd_.settings;
   const NodeStatus& own = herd_.own_status();
-  const Resources& promised = reservations_.totals();
-  const placement::Offer guests = reservations_.shares().taken();
+  const Resources& reserved = reservations_.totals();
+  const placement::Offer managed = reservations_.shares().taken();
   const auto left = [&settings](std::int64_t all, std::int64_t taken, std::int64_t offered,
-                                std::int64_t by_guests) {
+                                std::int64_t by_managed) {
     return std::min(
         static_cast<std::int64_t>(static_cast<double>(all) * (1 + settings.overcommit)) - taken,
-        offered == 0 ? no_limit : offered - by_guests);
+        offered == 0 ? no_limit : offered - by_managed);
   };
   return {
       settings.task_slots.value_or(own.cpus) * task_slot,
-      left(own.cpus * task_slot, promised.nano_cpus, settings.offer.nano_cpus, guests.nano_cpus),
-      left(own.memory_bytes, promised.memory_bytes, settings.offer.memory_bytes,
-           guests.memory_bytes),
+      left(own.cpus * task_slot, reserved.nano_cpus, settings.offer.nano_cpus, managed.nano_cpus),
+      left(own.memory_bytes, reserved.memory_bytes, settings.offer.memory_bytes,
+           managed.memory_bytes),
       std::ssize(reservations_.shares().free_gpus()), no_limit};
 }
 
-void TaskHost::follow_cards() {
-  const auto card_of = [this](const Job& job) {
-    auto card = store_.find(jobs_prefix + job.name);
-    return card && (!card->is_sure || find_text(card->body, "id") == job.id) ? card : nullptr;
+void TaskHost::follow_records() {
+  const auto record_of = [this](const Job& job) {
+    auto record = store_.find(jobs_prefix + job.name);
+    return record && (!record->is_sure || find_text(record->body, "id") == job.id) ? record
+                                                                                   : nullptr;
   };
   for (const auto& [name, run] : runs_) {
-    const auto card = card_of(run->job());
-    if (!card || is_over(*card, run->job().id, run->attempt().serial)) run->drop();
+    const auto record = record_of(run->job());
+    if (!record || is_over(*record, run->job().id, run->attempt().serial)) run->drop();
   }
-  std::erase_if(jobs_, [&](const auto& each) { return !card_of(*each.second.job); });
+  std::erase_if(jobs_, [&](const auto& each) { return !record_of(*each.second.job); });
 }
 
-bool TaskHost::is_left_over(const WorkContainer& container) const {
-  const auto card = store_.find(jobs_prefix + container.label(job_label));
-  if (!card || runs_.contains(container.name)) return false;
-  if (container.name.starts_with("dockherd-job-" + find_text(card->body, "id"))) {
+bool TaskHost::is_left_over(const WorkloadContainer& container) const {
+  const auto record = store_.find(jobs_prefix + container.label(job_label));
+  if (!record || runs_.contains(container.name)) return false;
+  if (container.name.starts_with("dockherd-job-" + find_text(record->body, "id"))) {
     const std::chrono::seconds age(wall_seconds(herd_) - container.created);
     return age.count() > tools_stay_seconds || age > herd_.clock.now() - herd_.started;
   }
   const std::string mark = container.label(task_label);
   const auto [id, serial] = halves_of(halves_of(mark, '-').second, '.');
-  return is_task(container.name, mark) && is_over(*card, id, digits_of(serial));
+  return is_task(container.name, mark) && is_over(*record, id, digits_of(serial));
 }
 
 std::vector<std::string> TaskHost::left_over() const {
@@ -204,7 +205,7 @@ asio::awaitable<Result<void>> TaskHost::remove_all(std::vector<std::string> name
   co_return Result<void>();
 }
 
-asio::awaitable<Result<void>> TaskHost::clear(Work job) {
+asio::awaitable<Result<void>> TaskHost::clear(Workload job) {
   if (jobs_.contains(job.id)) jobs_[job.id].serial = no_limit;
   const auto is_its = [&job](const auto& run) { return run.second->job().id == job.id; };
   for (const auto& run : runs_) {

@@ -19,12 +19,12 @@ class TaskHost {
  public:
   TaskHost(Herd& herd, const Store& store, const TaskCreator& creator,
            const OwnContainers& own_containers, const Tools& tools,
-           const WorkContainers& containers, const Reservations& reservations, Keeper& keeper,
+           const WorkloadContainers& containers, const Reservations& reservations, Leader& leader,
            ControlLoop& loop);
 
-  /// `keeper`: who is told of outcomes.
-  Result<json> round(const JobOrders& orders, const std::string& keeper);
-  asio::awaitable<Result<void>> clear(Work job);
+  /// `leader`: who is told of outcomes.
+  Result<json> round(const JobOrders& orders, const std::string& leader);
+  asio::awaitable<Result<void>> clear(Workload job);
 
  private:
   struct KnownJob {
@@ -37,8 +37,8 @@ class TaskHost {
     std::optional<TimePoint> lacks_image_since;
   };
 
-  /// Drops the attempts that cards do not have any more.
-  void follow_cards();
+  /// Drops the attempts that records do not have any more.
+  void follow_records();
   /// Containers that an agent before this one, or a client, has left.
   std::vector<std::string> left_over() const;
   asio::awaitable<Result<void>> remove_all(std::vector<std::string> names);
@@ -47,18 +47,18 @@ class TaskHost {
   asio::awaitable<void> carry_out(std::string name, std::shared_ptr<TaskRun> run);
   std::string refusal_of(const KnownJob& known) const;
   TaskRoom room() const;
-  bool is_left_over(const WorkContainer& container) const;
+  bool is_left_over(const WorkloadContainer& container) const;
 
   Herd& herd_;
   const Store& store_;
   const TaskCreator& creator_;
   const OwnContainers& own_containers_;
   const Tools& tools_;
-  const WorkContainers& containers_;
+  const WorkloadContainers& containers_;
   const Reservations& reservations_;
   std::map<std::string, KnownJob> jobs_;                  // By id.
   std::map<std::string, std::shared_ptr<TaskRun>> runs_;  // By the container's name.
-  std::string keeper_;
+  std::string leader_;
 };
 
 }  // namespace dockherd::agent

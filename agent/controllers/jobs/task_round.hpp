@@ -1,4 +1,4 @@
-// A round: the keeper tells a host what it is to run, and the host answers what has ended and how
+// A round: the leader tells a host what it is to run, and the host answers what has ended and how
 // much room it has. Both say all each time, so a lost round costs nothing. Pure.
 #pragma once
 
@@ -23,7 +23,7 @@ struct TaskRoom {
   /// What there is too little of: "memory"; empty when it fits.
   std::string lack_for(const TaskRoom& need) const;
 };
-DOCKHERD_RECORD(TaskRoom, slots, nano_cpus, memory, gpus, containers)
+DOCKHERD_JSON_STRUCT(TaskRoom, slots, nano_cpus, memory, gpus, containers)
 
 /// Of each of its tasks.
 TaskRoom need_of(const Job& job);
@@ -39,7 +39,7 @@ struct JobOrder {
     return attempts == other.attempts && stops == other.stops;
   }
 };
-DOCKHERD_RECORD(JobOrder, name, serial, attempts, stops)
+DOCKHERD_JSON_STRUCT(JobOrder, name, serial, attempts, stops)
 
 using JobOrders = std::map<std::string, JobOrder>;  ///< By the job's id.
 
@@ -49,9 +49,9 @@ struct HostReport {
   std::map<std::string, std::string> refusals;  ///< By the job's id; empty: it takes its tasks.
   std::map<std::string, std::vector<Outcome>> outcomes;  ///< By the job's id.
 };
-DOCKHERD_RECORD(HostReport, room, taken, refusals, outcomes)
+DOCKHERD_JSON_STRUCT(HostReport, room, taken, refusals, outcomes)
 
-/// Notice to the keeper: the sender has an outcome. The body is its hostname.
+/// Notice to the leader: the sender has an outcome. The body is its hostname.
 inline constexpr const char* topic_task_ended = "task-ended";
 
 }  // namespace dockherd::agent

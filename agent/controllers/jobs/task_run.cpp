@@ -133,7 +133,7 @@ TaskRun::Step TaskRun::without_image(const Error& error) {
 asio::awaitable<std::optional<Outcome>> TaskRun::without_network() {
   json body = task_body(*job_, attempt_);
   const auto rules = placement::read_create_rules(body);
-  // A cluster's network comes with its nodes.
+  // A cluster's network comes with its hosts.
   if (!rules || !job_->cluster.empty() || !own_.api().herd.lost_hosts().empty()) co_return goes_on;
   for (const std::string& network : rules->networks) {
     const bool is_unknown = co_await is_unknown_network(own_.api(), network);
@@ -149,17 +149,17 @@ asio::awaitable<TaskRun::Step> TaskRun::create() {
   if (exit_.was_cancelled) co_return Outcome{TaskEnd::returned};
   id_.clear();
   const trust::Principal owner = principal_of(herd_, job_->owner);
-  CreateOneVerb verb;
-  verb.name = name_;
-  verb.body = task_body(*job_, attempt_);
-  if (!owner.name.empty()) verb.user = owner;
-  if (const auto rules = placement::read_create_rules(verb.body); !rules)
+  CreateOneAction action;
+  action.name = name_;
+  action.body = task_body(*job_, attempt_);
+  if (!owner.name.empty()) action.user = owner;
+  if (const auto rules = placement::read_create_rules(action.body); !rules)
     co_return refused(rules.error());
   if (auto fits = co_await creator_.check_volumes(*job_, attempt_); !fits)
     co_return Outcome{TaskEnd::returned, fits.error().message};
-  const auto grant = co_await creator_.claim_quota(owner, verb.body);
+  const auto grant = co_await creator_.claim_quota(owner, action.body);
   if (!grant) co_return refused(grant.error());
-  const auto made = co_await creator_.create(std::move(verb));
+  const auto made = co_await creator_.create(std::move(action));
   if (!made && made.error().docker_status == 400)
     co_return Outcome{TaskEnd::hopeless, made.error().message};
   if (!made && made.error().docker_status == 404) {
@@ -193,7 +193,7 @@ asio::awaitable<TaskRun::Step> TaskRun::watch(json state) {
            std::chrono::seconds(job_->time) - herd_.clock.wall_now();
   exit_.ran_out_of_time = left <= Duration();
   if (exit_.ran_out_of_time || exit_.was_cancelled) {
-    if (auto done = co_await own_containers_.act_on(id_, ContainerAction::stop); !done)
+    if (auto done = co_await own_containers_.act_on(id_, ContainerOperation::stop); !done)
       co_return done.error();
   } else {
     const Duration pause = std::min<Duration>(left, exit_.was_seen ? task_pause : task_look);

@@ -29,7 +29,7 @@ class TaskRun {
 
   void note(const docker_client::DockerEvent& event);
   void cancel();
-  /// The card does not have it any more.
+  /// The record does not have it any more.
   void drop();
 
   const Job& job() const { return *job_; }

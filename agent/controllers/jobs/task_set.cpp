@@ -61,7 +61,7 @@ void to_json(json& value, const TaskSet& tasks) {
 void from_json(const json& value, TaskSet& tasks) {
   const auto& text = value.get_ref<const std::string&>();
   const auto read = TaskSet::of(text);
-  // The library's own kind of error, which record_from() turns into a result.
+  // The library's own kind of error, which struct_from() turns into a result.
   if (!read && !text.empty())
     throw json::other_error::create(501, "not a set of tasks: " + quote_json(text), nullptr);
   tasks = read.value_or(TaskSet());

@@ -16,12 +16,12 @@ constexpr std::chrono::milliseconds look_period{200};
 constexpr std::chrono::seconds try_again_after{5};
 /// After a create with an unknown outcome: by then the new host has probably told of the container.
 constexpr std::chrono::minutes look_again_after{2};
-constexpr std::chrono::seconds keepers_turn{10};
+constexpr std::chrono::seconds holders_turn{10};
 /// NodeTable remembers at most this many lost hosts. With so many it is not known which side of a
 /// split is larger.
 constexpr std::size_t most_lost = 256;
 
-/// Whether the inspected container was made in place of `superseded`.
+/// Whether the inspected container was created in place of `superseded`.
 bool replaces(const json& inspection, const std::string& superseded) {
   const json* config = find_member(inspection, "Config");
   const json* labels = config == nullptr ? nullptr : find_member(*config, "Labels");
@@ -39,11 +39,11 @@ bool was_never_begun(const json& inspection) {
 
 }  // namespace
 
-Rescheduler::Rescheduler(Herd& herd, NameClaims& claims, SpecificationKeeper& keeper,
+Rescheduler::Rescheduler(Herd& herd, NameClaims& claims, SpecificationBackups& backups,
                          HostChooser& hosts, ControlLoop& loop)
     : herd_(herd),
       claims_(claims),
-      keeper_(keeper),
+      backups_(backups),
       hosts_(hosts),
       loop_(loop),
       controller_(loop.add("reschedule", [this] { return reconcile(); })) {
@@ -54,7 +54,7 @@ Rescheduler::Rescheduler(Herd& herd, NameClaims& claims, SpecificationKeeper& ke
 
 void Rescheduler::on_lost(const NodeId& node, const std::string& hostname) {
   const TimePoint due = herd_.clock.now() + herd_.settings.reschedule_after;
-  for (Specification& specification : keeper_.take_all_of(node)) {
+  for (Specification& specification : backups_.take_all_of(node)) {
     if (!specification.runs) continue;
     Orphan orphan;
     orphan.specification = std::move(specification);
@@ -126,12 +126,12 @@ Rescheduler::Step Rescheduler::step_for(const Orphan& orphan, TimePoint now) con
   if (made_by_another && orphan.in_doubt) return now < orphan.begin_due ? Step::wait : Step::begin;
   if (made_by_another) return Step::forget;
   if (!acts_from_ || now < *acts_from_) return Step::wait;
-  // The first keeper may not have the specification, because it had no room or missed the notice.
+  // The first holder may not have the specification, because it had no room or missed the notice.
   // Then the next one acts.
   Duration turn{};
-  for (const NodeId& keeper : orphan.specification.keepers) {
-    if (keeper == herd_.self()) return now < orphan.due + turn ? Step::wait : Step::act;
-    if (herd_.nodes.find(keeper) != nullptr) turn += keepers_turn;
+  for (const NodeId& holder : orphan.specification.holders) {
+    if (holder == herd_.self()) return now < orphan.due + turn ? Step::wait : Step::act;
+    if (herd_.nodes.find(holder) != nullptr) turn += holders_turn;
   }
   return Step::forget;
 }
@@ -185,20 +185,20 @@ asio::awaitable<void> Rescheduler::begin(std::size_t index) {
 /// False when that container does not replace `superseded`: somebody else has the name.
 asio::awaitable<Result<bool>> Rescheduler::begin_at(NodeId node, std::string id,
                                                     std::string superseded) {
-  ContainerVerb verb;
-  verb.action = ContainerAction::inspect;
-  verb.ids = {std::move(id)};
+  ContainerAction action;
+  action.operation = ContainerOperation::inspect;
+  action.ids = {std::move(id)};
   const TimePoint looked_by = herd_.clock.now() + herd_.settings.task_timeout;
-  const auto looked = co_await herd_.bus.request(node, encode_verb(verb), looked_by);
+  const auto looked = co_await herd_.bus.request(node, encode_action(action), looked_by);
   if (!looked) co_return looked.error();
   if (looked->status == 404) co_return false;
   if (looked->status != 200) co_return Error(errc::timeout, "it cannot be looked at");
   const json inspection = docker_body_in(looked->body);
   if (!replaces(inspection, superseded)) co_return false;
   if (!was_never_begun(inspection)) co_return true;
-  verb.action = ContainerAction::start;
+  action.operation = ContainerOperation::start;
   const TimePoint begun_by = herd_.clock.now() + herd_.settings.new_container_timeout;
-  const auto begun = co_await herd_.bus.request(node, encode_verb(verb), begun_by);
+  const auto begun = co_await herd_.bus.request(node, encode_action(action), begun_by);
   if (!begun) co_return begun.error();
   if (begun->status != 200) co_return Error(errc::timeout, "it does not start");
   co_return true;

@@ -16,23 +16,23 @@
 namespace dockherd::agent {
 
 /// Purpose: acts once a host has been gone for settings.reschedule_after, as the first of a
-/// container's keepers that is still there, if this side of a split may act.
+/// container's holders that is still there, if this side of a split may act.
 /// Owned by Node. One thread only.
 class Rescheduler {
  public:
-  Rescheduler(Herd& herd, NameClaims& claims, SpecificationKeeper& keeper, HostChooser& hosts,
+  Rescheduler(Herd& herd, NameClaims& claims, SpecificationBackups& backups, HostChooser& hosts,
               ControlLoop& loop);
 
  private:
   struct Orphan {
     Specification specification;
     std::string hostname;   ///< Where it was.
-    TimePoint due;          ///< It is not made again before this.
+    TimePoint due;          ///< It is not recreated before this.
     bool over = false;      ///< It runs again, or another agent has to make it.
     bool told = false;      ///< The failure has been logged.
     bool in_doubt = false;  ///< This agent's create may have made it without starting it.
     TimePoint begin_due{};  ///< If in doubt: it is not started before this.
-    /// If in doubt: the claim on its name, which keeps other keepers from making it, too, as long
+    /// If in doubt: the claim on its name, which keeps other holders from making it, too, as long
     /// as the claim lasts.
     std::shared_ptr<NameClaims::Ticket> ticket;
   };
@@ -53,7 +53,7 @@ class Rescheduler {
 
   Herd& herd_;
   NameClaims& claims_;
-  SpecificationKeeper& keeper_;
+  SpecificationBackups& backups_;
   HostChooser& hosts_;
   ControlLoop& loop_;
   ControlLoop::Controller& controller_;

@@ -14,7 +14,7 @@ namespace dockherd::agent {
 
 namespace {
 
-/// Many agents join at once; keepers are chosen when that is over.
+/// Many agents join at once; holders are chosen when that is over.
 constexpr std::chrono::milliseconds settle_time{100};
 
 std::string listed_as(const docker_client::ContainerSummary& summary) {
@@ -27,7 +27,7 @@ std::string listed_as(const docker_client::ContainerSummary& summary) {
   return text;
 }
 
-/// Made anew under such a name, it would stay beside the container that has the real one.
+/// Made again under such a name, it would stay beside the container that has the real one.
 bool has_passing_name(const docker_client::ContainerSummary& summary) {
   if (summary.names.empty()) return false;
   const auto token = summary.labels.find(move_label);
@@ -50,14 +50,14 @@ std::size_t size_of(const Specification& specification) {
 
 }  // namespace
 
-SpecificationKeeper::SpecificationKeeper(Herd& herd, docker_client::Docker& docker,
-                                         std::size_t most_bytes)
+SpecificationBackups::SpecificationBackups(Herd& herd, docker_client::Docker& docker,
+                                           std::size_t most_bytes)
     : herd_(herd), docker_(docker), most_bytes_(most_bytes), wake_(herd.tasks.executor(), 1) {
   HerdEvents& events = herd.events;
-  events.container_listed.connect(std::bind_front(&SpecificationKeeper::listed, this));
-  events.container_updated.connect(std::bind_front(&SpecificationKeeper::changed, this));
-  events.container_removed.connect(std::bind_front(&SpecificationKeeper::removed, this));
-  events.session_renewed.connect(std::bind_front(&SpecificationKeeper::tell_again, this));
+  events.container_listed.connect(std::bind_front(&SpecificationBackups::listed, this));
+  events.container_updated.connect(std::bind_front(&SpecificationBackups::changed, this));
+  events.container_removed.connect(std::bind_front(&SpecificationBackups::removed, this));
+  events.session_renewed.connect(std::bind_front(&SpecificationBackups::tell_again, this));
   events.peer_joined.connect([this](const NodeId& peer) {
     tell_again(peer);
     agents_changed();
@@ -66,24 +66,24 @@ SpecificationKeeper::SpecificationKeeper(Herd& herd, docker_client::Docker& dock
     if (peer.said_goodbye) take_all_of(peer.id);  // Otherwise the rescheduler takes them.
     agents_changed();
   });
-  events.on_notice(topic_specification, std::bind_front(&SpecificationKeeper::take, this));
+  events.on_notice(topic_specification, std::bind_front(&SpecificationBackups::take, this));
   events.on_notice(topic_specification_gone, [this](const NodeId& from, const std::string& body) {
     forget(from, body);
     return Result<void>();
   });
 }
 
-void SpecificationKeeper::start() {
+void SpecificationBackups::start() {
   herd_.tasks.spawn("specifications", tell_changes());
 }
 
-void SpecificationKeeper::wake() {
+void SpecificationBackups::wake() {
   wake_.try_send(boost::system::error_code());
 }
 
 // --- as the owner --------------------------------------------------------------------------------
 
-void SpecificationKeeper::listed(const docker_client::ContainerSummary& summary) {
+void SpecificationBackups::listed(const docker_client::ContainerSummary& summary) {
   if (!asks_for_rescheduling(summary.labels) || has_passing_name(summary)) {
     if (own_.contains(summary.id)) removed(summary.id);
     return;
@@ -97,13 +97,13 @@ void SpecificationKeeper::listed(const docker_client::ContainerSummary& summary)
   wake();
 }
 
-void SpecificationKeeper::changed(const std::string& id) {
+void SpecificationBackups::changed(const std::string& id) {
   if (!own_.contains(id)) return;
   to_inspect_.insert(id);
   wake();
 }
 
-void SpecificationKeeper::removed(const std::string& id) {
+void SpecificationBackups::removed(const std::string& id) {
   const auto own = own_.find(id);
   if (own == own_.end()) return;
   tell_gone(own->second, {});
@@ -111,20 +111,20 @@ void SpecificationKeeper::removed(const std::string& id) {
   to_inspect_.erase(id);
 }
 
-void SpecificationKeeper::agents_changed() {
+void SpecificationBackups::agents_changed() {
   agents_changed_ = true;
   if (!own_.empty()) wake();
 }
 
-void SpecificationKeeper::tell_again(const NodeId& keeper) {
+void SpecificationBackups::tell_again(const NodeId& holder) {
   for (const auto& [id, own] : own_) {
-    const auto& keepers = own.told.keepers;
-    if (std::find(keepers.begin(), keepers.end(), keeper) == keepers.end()) continue;
-    herd_.bus.notify(keeper, std::string(topic_specification), encode_specification(own.told));
+    const auto& holders = own.told.holders;
+    if (std::find(holders.begin(), holders.end(), holder) == holders.end()) continue;
+    herd_.bus.notify(holder, std::string(topic_specification), encode_specification(own.told));
   }
 }
 
-std::vector<NodeId> SpecificationKeeper::other_agents() const {
+std::vector<NodeId> SpecificationBackups::other_agents() const {
   std::vector<NodeId> agents;
   for (const auto& [node, status] : herd_.nodes.nodes()) {
     if (node != herd_.self()) agents.push_back(node);
@@ -132,12 +132,12 @@ std::vector<NodeId> SpecificationKeeper::other_agents() const {
   return agents;
 }
 
-asio::awaitable<void> SpecificationKeeper::tell_changes() {
+asio::awaitable<void> SpecificationBackups::tell_changes() {
   std::string last;
   for (;;) {
     co_await wake_.async_receive(asio::use_awaitable);
     while (!to_inspect_.empty() || agents_changed_) {
-      if (agents_changed_) co_await choose_keepers_anew();
+      if (agents_changed_) co_await choose_holders_again();
       if (to_inspect_.empty()) continue;
       // In turn, so that one that cannot be inspected does not block the others.
       auto next = to_inspect_.upper_bound(last);
@@ -149,7 +149,7 @@ asio::awaitable<void> SpecificationKeeper::tell_changes() {
   }
 }
 
-asio::awaitable<void> SpecificationKeeper::choose_keepers_anew() {
+asio::awaitable<void> SpecificationBackups::choose_holders_again() {
   co_await herd_.clock.sleep_for(settle_time);
   agents_changed_ = false;
   for (auto& [id, own] : own_) {
@@ -157,7 +157,7 @@ asio::awaitable<void> SpecificationKeeper::choose_keepers_anew() {
   }
 }
 
-asio::awaitable<void> SpecificationKeeper::look_at(std::string id) {
+asio::awaitable<void> SpecificationBackups::look_at(std::string id) {
   auto request =
       docker_client::inspect_request(id, herd_.clock.now() + limits::docker_inspect_timeout);
   const auto response = co_await docker_.call(std::move(request));
@@ -180,35 +180,35 @@ asio::awaitable<void> SpecificationKeeper::look_at(std::string id) {
   // Without a specification nobody reschedules it. A container's mounts never change.
   if (own == own_.end() || (!data.empty() && own->second.waits_for_data)) co_return;
   mark_data(*specification, data.empty() ? "" : herd_.settings.hostname);
-  specification->keepers = own->second.told.keepers;
+  specification->holders = own->second.told.holders;
   if (*specification == own->second.told) co_return;
   own->second.told = std::move(*specification);
-  own->second.told.keepers.clear();  // So that tell() sends it to all keepers.
+  own->second.told.holders.clear();  // So that tell() sends it to all holders.
   tell(own->second);
 }
 
-/// Sends the specification to its keepers, if it or they have changed.
-void SpecificationKeeper::tell(Own& own) {
-  std::vector<NodeId> keepers = keepers_of(own.told.id, other_agents());
-  if (keepers == own.told.keepers) return;
-  tell_gone(own, keepers);
-  own.told.keepers = std::move(keepers);
+/// Sends the specification to its holders, if it or they have changed.
+void SpecificationBackups::tell(Own& own) {
+  std::vector<NodeId> holders = holders_of(own.told.id, other_agents());
+  if (holders == own.told.holders) return;
+  tell_gone(own, holders);
+  own.told.holders = std::move(holders);
   const std::string text = encode_specification(own.told);
-  for (const NodeId& keeper : own.told.keepers) {
-    herd_.bus.notify(keeper, std::string(topic_specification), text);
+  for (const NodeId& holder : own.told.holders) {
+    herd_.bus.notify(holder, std::string(topic_specification), text);
   }
 }
 
-void SpecificationKeeper::tell_gone(const Own& own, const std::vector<NodeId>& except) {
-  for (const NodeId& keeper : own.told.keepers) {
-    if (std::find(except.begin(), except.end(), keeper) != except.end()) continue;
-    herd_.bus.notify(keeper, std::string(topic_specification_gone), quote_json(own.told.id));
+void SpecificationBackups::tell_gone(const Own& own, const std::vector<NodeId>& except) {
+  for (const NodeId& holder : own.told.holders) {
+    if (std::find(except.begin(), except.end(), holder) != except.end()) continue;
+    herd_.bus.notify(holder, std::string(topic_specification_gone), quote_json(own.told.id));
   }
 }
 
-// --- as a keeper ---------------------------------------------------------------------------------
+// --- as a holder ---------------------------------------------------------------------------------
 
-Result<void> SpecificationKeeper::take(const NodeId& owner, const std::string& text) {
+Result<void> SpecificationBackups::take(const NodeId& owner, const std::string& text) {
   if (herd_.nodes.find(owner) == nullptr) {
     return Error(errc::bad_request, "a specification from a node that is not a peer");
   }
@@ -229,7 +229,7 @@ Result<void> SpecificationKeeper::take(const NodeId& owner, const std::string& t
   return {};
 }
 
-void SpecificationKeeper::forget(const NodeId& owner, const std::string& text) {
+void SpecificationBackups::forget(const NodeId& owner, const std::string& text) {
   const auto id = parse_json(text);
   const auto of_owner = kept_.find(owner);
   if (of_owner == kept_.end() || !id || !id->is_string()) return;
@@ -240,7 +240,7 @@ void SpecificationKeeper::forget(const NodeId& owner, const std::string& text) {
   if (of_owner->second.empty()) kept_.erase(of_owner);
 }
 
-std::vector<Specification> SpecificationKeeper::take_all_of(const NodeId& owner) {
+std::vector<Specification> SpecificationBackups::take_all_of(const NodeId& owner) {
   std::vector<Specification> all;
   const auto of_owner = kept_.find(owner);
   if (of_owner == kept_.end()) return all;
@@ -252,7 +252,7 @@ std::vector<Specification> SpecificationKeeper::take_all_of(const NodeId& owner)
   return all;
 }
 
-std::size_t SpecificationKeeper::kept() const {
+std::size_t SpecificationBackups::kept() const {
   std::size_t count = 0;
   for (const auto& [owner, specifications] : kept_) count += specifications.size();
   return count;

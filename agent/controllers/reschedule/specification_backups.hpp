@@ -19,17 +19,17 @@
 
 namespace dockherd::agent {
 
-/// Notice to a keeper: encode_specification() of a container of the sender.
+/// Notice to a holder: encode_specification() of a container of the sender.
 inline constexpr std::string_view topic_specification = "specification";
-/// Notice to a keeper: the id of a container whose specification is not needed any more.
+/// Notice to a holder: the id of a container whose specification is not needed any more.
 inline constexpr std::string_view topic_specification_gone = "specification-gone";
 
 /// Owned by Node. Lifecycle: start() spawns its loop into herd.tasks. One thread only.
-class SpecificationKeeper {
+class SpecificationBackups {
  public:
   /// `most_bytes`: the limit for all that is kept for others.
-  SpecificationKeeper(Herd& herd, docker_client::Docker& docker,
-                      std::size_t most_bytes = limits::specification_bytes);
+  SpecificationBackups(Herd& herd, docker_client::Docker& docker,
+                       std::size_t most_bytes = limits::specification_bytes);
 
   void start();
 
@@ -38,12 +38,12 @@ class SpecificationKeeper {
   /// The container's limits or restart policy were updated.
   void changed(const std::string& id);
   void removed(const std::string& id);
-  /// Agents have joined or are gone: other ones may have to keep this node's specifications.
+  /// Agents have joined or are gone: other ones may have to keep this host's specifications.
   void agents_changed();
-  /// Sends a keeper its specifications again, because it may have lost them.
-  void tell_again(const NodeId& keeper);
+  /// Sends a holder its specifications again, because it may have lost them.
+  void tell_again(const NodeId& holder);
 
-  // As a keeper: handle notices. Specifications beyond the limit are not kept, and that is logged.
+  // As a holder: handle notices. Specifications beyond the limit are not kept, and that is logged.
   Result<void> take(const NodeId& owner, const std::string& text);
   void forget(const NodeId& owner, const std::string& text);
   /// Removes all that is kept for that owner, and returns it.
@@ -55,11 +55,11 @@ class SpecificationKeeper {
   struct Own {
     std::string listed_as;  // State and names: when they change it is inspected again.
     bool waits_for_data = false;
-    Specification told;  // As sent to the keepers; without keepers: not sent yet.
+    Specification told;  // As sent to the holders; without holders: not sent yet.
   };
 
   asio::awaitable<void> tell_changes();
-  asio::awaitable<void> choose_keepers_anew();
+  asio::awaitable<void> choose_holders_again();
   asio::awaitable<void> look_at(std::string id);
   void tell(Own& own);
   void tell_gone(const Own& own, const std::vector<NodeId>& except);

@@ -124,7 +124,7 @@ Result<void> SupersededWatcher::take(const NodeId& from, const std::string& text
   replacing.name = std::move(notice->name);
   replacing.owner = std::move(notice->owner);
   replacing.ids = std::move(notice->ids);
-  // A host that was frozen may go on to make a container that another host has made again
+  // A host that was frozen may go on to create a container that another host has recreated
   // meanwhile, so there are two. The one that replaces more containers stays; among equals the one
   // with the smaller id. A container always has more ids than those that it replaces, so there can
   // be no circle.
@@ -133,7 +133,7 @@ Result<void> SupersededWatcher::take(const NodeId& from, const std::string& text
     if (stays_before(replacing, replacing_.at(id))) {
       beaten.push_back(id);
     } else {
-      tell(from, replacing_.at(id));  // That node may not know of ours.
+      tell(from, replacing_.at(id));  // That host may not know of ours.
     }
   }
   replacing.ids.insert(replacing.ids.end(), beaten.begin(), beaten.end());
@@ -146,7 +146,7 @@ bool SupersededWatcher::stays_before(const Replacing& one, const Replacing& othe
   return one.id < other.id;
 }
 
-/// This node's containers that replace one of the same containers as `other`, and where neither
+/// This host's containers that replace one of the same containers as `other`, and where neither
 /// replaces the other.
 std::vector<std::string> SupersededWatcher::made_beside(const Replacing& other) const {
   const auto replaces = [](const Replacing& one, const std::string& id) {

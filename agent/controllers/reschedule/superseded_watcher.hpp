@@ -1,6 +1,6 @@
 // When a lost host returns and one of its containers runs elsewhere, the old container is stopped
 // and renamed, or removed (setting `superseded`) unless it has volumes. A new container that was
-// made and never started is started.
+// created and never started is started.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -23,8 +23,8 @@ namespace dockherd::agent {
 /// {"ids":[…],"by":ID,"name":NAME,"owner":NAME}.
 inline constexpr std::string_view topic_superseded = "superseded";
 
-/// Purpose: tells other nodes which containers this node's containers replace, and retires this
-/// node's own containers that are replaced. A label of the new container names those that it
+/// Purpose: tells other hosts which containers this host's containers replace, and retires this
+/// host's own containers that are replaced. A label of the new container names those that it
 /// replaces, so no agent has to remember them. Anybody can write a label, so a container is retired
 /// only when it asks for rescheduling, has the new one's name and owner, and the new one is there.
 /// Owned by Node. One thread only.
@@ -36,7 +36,7 @@ class SupersededWatcher {
   Result<void> take(const NodeId& from, const std::string& text);
 
  private:
-  /// A container of this node that replaces others, or one of any node that replaces one of ours.
+  /// A container of this host that replaces others, or one of any host that replaces one of ours.
   struct Replacing {
     std::string id;
     std::string name;
@@ -67,7 +67,7 @@ class SupersededWatcher {
   std::map<std::string, Replacing> replacing_;  // By the new id.
   std::map<std::string, Replacing> replaced_;   // By the old id.
   std::set<std::string> retiring_;
-  std::set<std::string> starting_;  // New containers of this node.
+  std::set<std::string> starting_;  // New containers of this host.
 };
 
 }  // namespace dockherd::agent

@@ -68,23 +68,37 @@ json Cluster::inheritance() const {
   return body;
 }
 
-void Cluster::renew_wish() {
-  ++wish;
+void Cluster::next_generation() {
+  ++generation;
   problem.clear();
   is_refused = false;
 }
 
 void Cluster::start(std::int64_t now) {
-  renew_wish();
+  next_generation();
   touched = now;
   stopped.clear();
   started.clear();
 }
 
 void Cluster::stop(std::string why) {
-  renew_wish();
+  next_generation();
   is_up = false;
   stopped = std::move(why);
+}
+
+void to_json(json& value, const Cluster& cluster) {
+  value = static_cast<const ClusterSpec&>(cluster);
+  value.update(static_cast<const ClusterStatus&>(cluster));
+  value["wish"] = cluster.generation;
+  value["fulfilled"] = cluster.observed_generation;
+}
+
+void from_json(const json& value, Cluster& cluster) {
+  value.get_to(static_cast<ClusterSpec&>(cluster));
+  value.get_to(static_cast<ClusterStatus&>(cluster));
+  read_member(value, "wish", cluster.generation);
+  read_member(value, "fulfilled", cluster.observed_generation);
 }
 
 }  // namespace dockherd::agent

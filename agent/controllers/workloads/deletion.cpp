@@ -12,7 +12,7 @@ constexpr std::chrono::days longest_deletion{7};
 /// Gives the damaged members of Work values with which the hosts can be cleared. As it is not known
 /// which hosts were used, all are.
 void repair_for_deletion(json& body, const std::string& key, std::set<std::string> hosts) {
-  Work work;
+  Workload work;
   work.id = find_text(body, "id");
   work.name = key.substr(key.find('/') + 1);
   work.owner = find_text(body, "owner");
@@ -23,51 +23,51 @@ void repair_for_deletion(json& body, const std::string& key, std::set<std::strin
 
 }  // namespace
 
-DeletionController::DeletionController(Herd& herd, Store& store, Keeper& keeper, ControlLoop& loop)
+DeletionController::DeletionController(Herd& herd, Store& store, Leader& leader, ControlLoop& loop)
     : herd_(herd), store_(store) {
-  keeper.watch_records("deletion", [this, &keeper, &loop] {
-    if (!keeper.is_here()) return;
-    for (const auto& card : store_.all()) {
-      if (amount_at(card->body, {"deleted"}) != 0 && keeper.is_sure_of(*card))
-        loop.begin(card->key, clear(card), clearing_pause);
+  leader.watch_records("deletion", [this, &leader, &loop] {
+    if (!leader.is_here()) return;
+    for (const auto& record : store_.all()) {
+      if (amount_at(record->body, {"deleted"}) != 0 && leader.is_sure_of(*record))
+        loop.begin(record->key, clear(record), clearing_pause);
     }
   });
 }
 
-asio::awaitable<Result<void>> DeletionController::clear(CardTable::Version card) {
-  const auto read = body_of<Work>(*card);
+asio::awaitable<Result<void>> DeletionController::clear(RecordTable::Version record) {
+  const auto read = body_of<Workload>(*record);
   if (!read) co_return read.error();
-  const Work& work = *read;
-  const bool is_job = card->key.starts_with(jobs_prefix);
+  const Workload& work = *read;
+  const bool is_job = record->key.starts_with(jobs_prefix);
   const std::string step = is_job ? "clear-job" : "clear-cluster";
   // All hosts have a cluster's network.
   std::set<std::string> hosts =
-      is_job || card->body.contains("was_cleared") ? work.used : working_hosts(herd_);
+      is_job || record->body.contains("was_cleared") ? work.used : working_hosts(herd_);
   std::set<std::string> left = work.used;
-  if (work.id.empty()) hosts = left = {};  // A damaged card: without the id, hosts find nothing.
-  const auto answers = co_await ask_hosts(herd_, hosts, step, card->body, longest_clearing);
+  if (work.id.empty()) hosts = left = {};  // A damaged record: without the id, hosts find nothing.
+  const auto answers = co_await ask_hosts(herd_, hosts, step, record->body, longest_clearing);
   for (const auto& [name, answer] : answers) {
     left.insert(name);
     if (answer) left.erase(name);
     if (!answer)
-      herd_.log->warn("a host is not cleared key={} error={}", card->key,
+      herd_.log->warn("a host is not cleared key={} error={}", record->key,
                       loggable(answer.error().message, 256));
   }
   std::erase_if(left, [&](const std::string& name) {
     return store_.is_forgotten(name) ||
            std::chrono::seconds(wall_seconds(herd_) - work.deleted) > longest_deletion;
   });
-  const CardEdit edit = [&](json& body) -> Result<void> {
+  const RecordEdit edit = [&](json& body) -> Result<void> {
     if (find_text(body, "id") != work.id) return Error(errc::not_found, "it is gone");
     body.update({{"used", left}, {"was_cleared", true}});
     if (left.empty()) body = json();
-    if (body == card->body) return Error(errc::not_sent, "hosts are not cleared");
+    if (body == record->body) return Error(errc::not_sent, "hosts are not cleared");
     return {};
   };
-  co_return co_await store_.try_change(card->key, edit, true);
+  co_return co_await store_.try_change(record->key, edit, true);
 }
 
-std::vector<std::string> hosts_away(Herd& herd, const Store& store, const Work& work) {
+std::vector<std::string> hosts_away(Herd& herd, const Store& store, const Workload& work) {
   const std::set<std::string> present = working_hosts(herd);
   std::vector<std::string> away;
   for (const std::string& host : work.used) {
@@ -76,24 +76,25 @@ std::vector<std::string> hosts_away(Herd& herd, const Store& store, const Work& 
   return away;
 }
 
-asio::awaitable<Result<void>> begin_deletion(Herd& herd, Store& store, CardTable::Version card) {
-  return store.change(card->key, [&herd, card, now = wall_seconds(herd)](json& body) {
-    if (body.is_null() || find_text(body, "id") != find_text(card->body, "id"))
+asio::awaitable<Result<void>> begin_deletion(Herd& herd, Store& store,
+                                             RecordTable::Version record) {
+  return store.change(record->key, [&herd, record, now = wall_seconds(herd)](json& body) {
+    if (body.is_null() || find_text(body, "id") != find_text(record->body, "id"))
       return Result<void>();
-    if (!record_from<Work>(body, card->key))
-      repair_for_deletion(body, card->key, working_hosts(herd));
+    if (!struct_from<Workload>(body, record->key))
+      repair_for_deletion(body, record->key, working_hosts(herd));
     body["deleted"] = now;
     return Result<void>();
   });
 }
 
-asio::awaitable<Result<json>> delete_work(Herd& herd, Store& store, CardTable::Version card) {
-  if (auto done = co_await begin_deletion(herd, store, card); !done) co_return done.error();
+asio::awaitable<Result<json>> delete_work(Herd& herd, Store& store, RecordTable::Version record) {
+  if (auto done = co_await begin_deletion(herd, store, record); !done) co_return done.error();
   const TimePoint deadline = herd.clock.now() + longest_clearing;
   for (;;) {
-    const auto read = store.read<Work>(card->key);
+    const auto read = store.read<Workload>(record->key);
     if (!read) co_return read.error();
-    const Work work = read->id == find_text(card->body, "id") ? *read : Work();
+    const Workload work = read->id == find_text(record->body, "id") ? *read : Workload();
     const bool is_over =
         work.id.empty() ||
         (!work.used.empty() && hosts_away(herd, store, work).size() == work.used.size());

@@ -14,20 +14,20 @@ namespace dockherd::agent {
 /// Has the hosts cleared of what is marked as deleted. One thread only.
 class DeletionController {
  public:
-  DeletionController(Herd& herd, Store& store, Keeper& keeper, ControlLoop& loop);
+  DeletionController(Herd& herd, Store& store, Leader& leader, ControlLoop& loop);
 
  private:
-  asio::awaitable<Result<void>> clear(CardTable::Version card);
+  asio::awaitable<Result<void>> clear(RecordTable::Version record);
 
   Herd& herd_;
   Store& store_;
 };
 
 /// Marks a job or a cluster as deleted.
-asio::awaitable<Result<void>> begin_deletion(Herd& herd, Store& store, CardTable::Version card);
+asio::awaitable<Result<void>> begin_deletion(Herd& herd, Store& store, RecordTable::Version record);
 /// The same, and waits until the hosts that are there are cleared. Answers {"waits_for": [HOST]}.
-asio::awaitable<Result<json>> delete_work(Herd& herd, Store& store, CardTable::Version card);
+asio::awaitable<Result<json>> delete_work(Herd& herd, Store& store, RecordTable::Version record);
 /// The hosts that may have something of it and are away.
-std::vector<std::string> hosts_away(Herd& herd, const Store& store, const Work& work);
+std::vector<std::string> hosts_away(Herd& herd, const Store& store, const Workload& work);
 
 }  // namespace dockherd::agent

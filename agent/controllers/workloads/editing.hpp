@@ -8,13 +8,13 @@
 namespace dockherd::agent {
 
 /// Changes a job or a cluster, unless it is gone.
-template <typename Record>
-CardEdit editing(const Record& record,
-                 std::type_identity_t<std::function<Result<void>(Record&)>> edit) {
+template <typename Body>
+RecordEdit editing(const Body& record,
+                   std::type_identity_t<std::function<Result<void>(Body&)>> edit) {
   return [id = record.id, name = record.short_name(), edit](json& body) -> Result<void> {
     if (find_text(body, "id") != id || amount_at(body, {"deleted"}) != 0)
       return Error(errc::not_found, name + " has been deleted");
-    auto now = record_from<Record>(body, name);
+    auto now = struct_from<Body>(body, name);
     if (!now) return now.error();
     if (auto done = edit(*now); !done) return done.error();
     body.update(*now);  // Members of later versions stay.

@@ -1,4 +1,4 @@
-// Reads the fields of a verb about jobs or clusters. Numbers and flags may be text, as in YAML.
+// Reads the fields of an action about jobs or clusters. Numbers and flags may be text, as in YAML.
 // Pure.
 #pragma once
 

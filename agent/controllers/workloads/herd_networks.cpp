@@ -45,8 +45,8 @@ asio::awaitable<Result<void>> provide_network(engine_api::ApiContext& api, std::
   if (!owner.empty()) trust::set_owner(body, owner);
   engine_api::MakeOrder order(engine_api::NodeCall("POST", "/networks/create"));
   order.call.body = dump_json(body);
-  order.hosts = engine_api::pool_of(api);
-  if (!here.front().in_pool || !here.front().daemon_up) order.hosts.push_back(here.front());
+  order.hosts = engine_api::schedulable_hosts(api);
+  if (!here.front().schedulable || !here.front().daemon_up) order.hosts.push_back(here.front());
   order.undo = [name](const engine_api::HerdNode&, const engine_api::HostAnswer&) {
     return engine_api::NodeCall("DELETE", "/networks/" + name);
   };

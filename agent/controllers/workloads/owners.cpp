@@ -15,7 +15,7 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr std::size_t most_cards = 10'000, most_container_bytes = 128u << 10;
+constexpr std::size_t most_records = 10'000, most_container_bytes = 128u << 10;
 constexpr std::int64_t default_nano_cpus = 500'000'000, default_memory = 512 << 20;
 /// Docker's.
 constexpr std::int64_t fewest_nano_cpus = 10'000'000, least_memory = 6 << 20;
@@ -37,26 +37,26 @@ trust::Quota quota_of(const Herd& herd, const std::string& owner) {
   return user == nullptr ? trust::Quota() : user->quota;
 }
 
-bool may_see(const trust::Principal& caller, const Card& card) {
-  return caller.role != trust::Role::operator_ || find_text(card.body, "owner") == caller.name;
+bool may_see(const trust::Principal& caller, const Record& record) {
+  return caller.role != trust::Role::operator_ || find_text(record.body, "owner") == caller.name;
 }
 
-Result<CardTable::Version> find_work(const Store& store, const trust::Principal& caller,
-                                     const std::string& prefix, const std::string& name,
-                                     const std::string& field) {
+Result<RecordTable::Version> find_work(const Store& store, const trust::Principal& caller,
+                                       const std::string& prefix, const std::string& name,
+                                       const std::string& field) {
   if (name.empty())
     return Error(errc::bad_request, field + " must be the name of a " + kind_of(prefix))
         .at_field(field);
-  auto card =
+  auto record =
       name.find('.') == name.npos ? store.find(prefix + full_name(name, caller.name)) : nullptr;
-  if (!card) card = store.find(prefix + name);
-  if (card && may_see(caller, *card)) return card;
+  if (!record) record = store.find(prefix + name);
+  if (record && may_see(caller, *record)) return record;
   return Error(errc::not_found,
                "there is no " + kind_of(prefix) + " " + quote_json(shortened(name, 120)))
       .at_field(field);
 }
 
-json row_of(const Work& work, const trust::Principal& caller) {
+json row_of(const Workload& work, const trust::Principal& caller) {
   return {{"id", work.id},
           {"name", work.owner == caller.name ? work.short_name() : work.name},
           {"full_name", work.name},
@@ -70,20 +70,20 @@ Error conflict(std::string message) {
   return error;
 }
 
-Result<Work> new_work(Herd& herd, const Store& store, const trust::Principal& caller,
-                      const std::string& prefix, const std::string& name, std::size_t most) {
-  Work work;
+Result<Workload> new_work(Herd& herd, const Store& store, const trust::Principal& caller,
+                          const std::string& prefix, const std::string& name, std::size_t most) {
+  Workload work;
   work.id = hex_of(herd.random()).substr(0, 12);
   work.name = full_name(name, caller.name);
   work.owner = caller.name;
   work.created = wall_seconds(herd);
   if (store.find(prefix + work.name)) return work;
-  const auto cards = store.all(prefix);
+  const auto records = store.all(prefix);
   std::size_t own = 0;
-  for (const auto& card : cards) own += find_text(card->body, "owner") == caller.name;
-  if (own >= most || cards.size() >= most_cards) {
+  for (const auto& record : records) own += find_text(record->body, "owner") == caller.name;
+  if (own >= most || records.size() >= most_records) {
     return conflict((own >= most ? "you have " + std::to_string(own)
-                                 : "the herd has " + std::to_string(cards.size())) +
+                                 : "the herd has " + std::to_string(records.size())) +
                     " " + kind_of(prefix) + "s, which is the limit: delete some first");
   }
   std::vector<std::string> here, lost;
@@ -105,12 +105,12 @@ json default_limits(const trust::Quota& quota, std::int64_t count) {
   return limits;
 }
 
-Result<void> judge_container(const Herd& herd, const std::string& owner, json body) {
+Result<void> check_container(const Herd& herd, const std::string& owner, json body) {
   if (dump_json(body).size() > most_container_bytes)
     return Error(errc::too_large,
                  "a container's command, variables and labels must have less than 128 KiB");
-  if (auto done = check_entry_labels(body); !done) return done.error();
-  if (auto done = placement::check_care_labels(body); !done) return done.error();
+  if (auto done = check_ingress_labels(body); !done) return done.error();
+  if (auto done = placement::check_limit_labels(body); !done) return done.error();
   auto rules = placement::read_create_rules(body);
   if (!rules) return rules.error();
   if (!rules->reschedule_policy.empty() && rules->reschedule_policy != "off")
@@ -120,7 +120,7 @@ Result<void> judge_container(const Herd& herd, const std::string& owner, json bo
   if (user == nullptr) return {};
   if (auto done = states_what_is_counted(body, user->quota); !done) return done.error();
   if (user->role == trust::Role::admin) return {};
-  if (auto done = trust::judge_create(body, user->allow); !done) return done.error();
+  if (auto done = trust::check_create(body, user->allow); !done) return done.error();
   return {};
 }
 

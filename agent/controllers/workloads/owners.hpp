@@ -13,17 +13,17 @@ namespace dockherd::agent {
 trust::Principal principal_of(const Herd& herd, const std::string& owner);
 trust::Quota quota_of(const Herd& herd, const std::string& owner);
 
-bool may_see(const trust::Principal& caller, const Card& card);
+bool may_see(const trust::Principal& caller, const Record& record);
 /// By "sim" for one's own, or "sim.ann". `field` is for the error.
-Result<CardTable::Version> find_work(const Store& store, const trust::Principal& caller,
-                                     const std::string& prefix, const std::string& name,
-                                     const std::string& field = "name");
+Result<RecordTable::Version> find_work(const Store& store, const trust::Principal& caller,
+                                       const std::string& prefix, const std::string& name,
+                                       const std::string& field = "name");
 /// The beginning of a row in a list. Its "name" is what the caller types.
-json row_of(const Work& work, const trust::Principal& caller);
+json row_of(const Workload& work, const trust::Principal& caller);
 
 /// Fails when the caller has `most` already, and on the smaller side of a split.
-Result<Work> new_work(Herd& herd, const Store& store, const trust::Principal& caller,
-                      const std::string& prefix, const std::string& name, std::size_t most);
+Result<Workload> new_work(Herd& herd, const Store& store, const trust::Principal& caller,
+                          const std::string& prefix, const std::string& name, std::size_t most);
 /// A 409.
 Error conflict(std::string message);
 
@@ -31,6 +31,6 @@ Error conflict(std::string message);
 /// of them fit.
 json default_limits(const trust::Quota& quota, std::int64_t count);
 /// Refuses at once a create body that every host would refuse.
-Result<void> judge_container(const Herd& herd, const std::string& owner, json body);
+Result<void> check_container(const Herd& herd, const std::string& owner, json body);
 
 }  // namespace dockherd::agent

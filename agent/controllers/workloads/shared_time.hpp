@@ -19,7 +19,7 @@ struct SharedTime {
 /// `others`: the readings of the other hosts' clocks. Pure.
 SharedTime shared_time_of(std::int64_t own, std::vector<std::int64_t> others);
 
-/// Asks the hosts of the card, and some others. When the card has other hosts and no other host
+/// Asks the hosts of the record, and some others. When the record has other hosts and no other host
 /// answers, `earliest` is 0.
 asio::awaitable<SharedTime> ask_time(Herd& herd, const Store& store, std::string key);
 

@@ -42,7 +42,7 @@ asio::awaitable<Result<void>> Tools::create(std::string name, json body) const {
   body["Image"] = tag;
   body["Entrypoint"] =
       json::array({body.contains("Cmd") ? "/dockherd-files" : "/never/dockherd-files"});
-  body["Labels"][placement::resident_label] = "";
+  body["Labels"][placement::pinned_label] = "";
   json& host_config = body["HostConfig"];
   host_config.emplace("NetworkMode", "none");
   host_config["LogConfig"] = {{"Type", "json-file"}, {"Config", {{"max-size", "1m"}}}};

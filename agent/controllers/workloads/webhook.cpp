@@ -24,12 +24,12 @@ std::size_t ignore_body(char*, std::size_t size, std::size_t count, void*) {
 
 }  // namespace
 
-Webhook::Webhook(Herd& herd, const Keeper& keeper, ControlLoop& loop)
-    : herd_(herd), curl_(herd.tasks.executor(), 1) {
+Webhook::Webhook(Herd& herd, const Leader& leader, ControlLoop& loop) : herd_(herd) {
   if (!is_set()) return;
+  curl_.emplace(herd.tasks.executor(), 1);
   herd.events.container_event.connect(std::bind_front(&Webhook::note, this));
-  loop.add("lost hosts", [this, &keeper] {
-    note_losses(keeper.is_here());
+  loop.add("lost hosts", [this, &leader] {
+    note_losses(leader.is_here());
     return std::chrono::seconds(1);
   });
 }
@@ -44,10 +44,10 @@ asio::awaitable<Result<void>> Webhook::post(std::string url, std::string json_te
   const std::shared_ptr<curl_slist> headers(
       curl_slist_append(nullptr, "Content-Type: application/json"), curl_slist_free_all);
   const std::shared_ptr<CURL> easy(curl_easy_init(), [this](CURL* handle) {
-    curl_.stop(handle);
+    curl_->stop(handle);
     curl_easy_cleanup(handle);
   });
-  curl_.prepare(easy.get());
+  curl_->prepare(easy.get());
   curl_easy_setopt(easy.get(), CURLOPT_URL, url.c_str());
   curl_easy_setopt(easy.get(), CURLOPT_HTTPHEADER, headers.get());
   curl_easy_setopt(easy.get(), CURLOPT_POSTFIELDS, json_text.c_str());
@@ -57,7 +57,7 @@ asio::awaitable<Result<void>> Webhook::post(std::string url, std::string json_te
   curl_easy_setopt(easy.get(), CURLOPT_NOSIGNAL, 1L);
   curl_easy_setopt(easy.get(), CURLOPT_QUICK_EXIT,
                    1L);  // Else a timeout waits for the name server.
-  curl_.start(easy.get(), &on_end);
+  curl_->start(easy.get(), &on_end);
   co_await ended.wait();
   long status = 0;
   curl_easy_getinfo(easy.get(), CURLINFO_RESPONSE_CODE, &status);
@@ -123,13 +123,13 @@ void Webhook::note(const docker_client::DockerEvent& event) {
         {"owner", find_text(attributes, trust::owner_label)}});
 }
 
-void Webhook::note_losses(bool is_keeper) {
+void Webhook::note_losses(bool is_leader) {
   const TimePoint now = herd_.clock.now();
   const std::set<std::string> before = std::exchange(lost_, {});
   for (const LostNode& host : herd_.nodes.lost(now)) {
     if (now - host.since < loss_told_after) continue;
     lost_.insert(host.hostname);
-    if (is_keeper && !before.contains(host.hostname))
+    if (is_leader && !before.contains(host.hostname))
       tell("host-lost", host.hostname + " is lost: " + host.reason, {{"host", host.hostname}});
   }
 }

@@ -14,7 +14,7 @@ namespace dockherd::agent {
 /// One thread only.
 class Webhook {
  public:
-  Webhook(Herd& herd, const Keeper& keeper, ControlLoop& loop);
+  Webhook(Herd& herd, const Leader& leader, ControlLoop& loop);
 
   bool is_set() const { return !herd_.settings.webhook.empty(); }
   /// One try. `text` is a sentence, as chat servers take it.
@@ -26,13 +26,13 @@ class Webhook {
   /// Tells of this host's containers that end with an error by themselves.
   void note(const docker_client::DockerEvent& event);
   /// Tells of hosts that have been lost for some seconds.
-  void note_losses(bool is_keeper);
+  void note_losses(bool is_leader);
   /// Fails unless the answer is a 2xx.
   asio::awaitable<Result<void>> post(std::string url, std::string json_text);
   asio::awaitable<void> insist(std::string event, std::string text, json details);
 
   Herd& herd_;
-  docker_client::CurlLoop curl_;
+  std::optional<docker_client::CurlLoop> curl_;  // Only where a webhook is set.
   std::size_t under_way_ = 0;
   std::map<std::string, TimePoint> silenced_;  // Containers that were signalled or told of.
   std::set<std::string> lost_;

@@ -5,12 +5,12 @@
 
 namespace dockherd::agent {
 
-WorkContainers::WorkContainers(Herd& herd) {
-  herd.events.container_listed.connect(std::bind_front(&WorkContainers::listed, this));
+WorkloadContainers::WorkloadContainers(Herd& herd) {
+  herd.events.container_listed.connect(std::bind_front(&WorkloadContainers::listed, this));
   herd.events.container_removed.connect([this](const std::string& id) { containers_.erase(id); });
 }
 
-void WorkContainers::listed(const docker_client::ContainerSummary& container) {
+void WorkloadContainers::listed(const docker_client::ContainerSummary& container) {
   if (container.names.empty() ||
       (!container.labels.contains(job_label) && !container.labels.contains(cluster_label)))
     return;

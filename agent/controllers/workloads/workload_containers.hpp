@@ -8,7 +8,7 @@
 
 namespace dockherd::agent {
 
-struct WorkContainer {
+struct WorkloadContainer {
   std::string name, state;
   std::string status;  ///< "Up 2 minutes (healthy)".
   std::int64_t created = 0;
@@ -22,17 +22,17 @@ struct WorkContainer {
 };
 
 /// One thread only.
-class WorkContainers {
+class WorkloadContainers {
  public:
-  explicit WorkContainers(Herd& herd);
+  explicit WorkloadContainers(Herd& herd);
 
   /// By id.
-  const std::map<std::string, WorkContainer>& all() const { return containers_; }
+  const std::map<std::string, WorkloadContainer>& all() const { return containers_; }
 
  private:
   void listed(const docker_client::ContainerSummary& container);
 
-  std::map<std::string, WorkContainer> containers_;
+  std::map<std::string, WorkloadContainer> containers_;
 };
 
 }  // namespace dockherd::agent

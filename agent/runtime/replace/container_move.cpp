@@ -82,15 +82,15 @@ asio::awaitable<Result<void>> ContainerMove::check_unchanged() {
   if (!today || *today != *then || seen.runs != plan_.runs)
     co_return Error(errc::declined, "it was stopped, started, changed or removed meanwhile");
   const NodeStatus* target = herd_.nodes.find(id_of(to_.node()));
-  if (!plan_.stays && (target == nullptr || !target->in_pool))
-    co_return Error(errc::declined, to_.name() + " has left the pool");
+  if (!plan_.stays && (target == nullptr || !target->schedulable))
+    co_return Error(errc::declined, to_.name() + " has been cordoned");
   if (record_.volumes.empty()) co_return Result<void>();
   const json filters{{"volume", record_.volumes}};
   const auto users = co_await from_.find("/containers/json?all=1&filters=" +
                                          docker_client::url_encode(dump_json(filters)));
   if (!users) co_return users.error();
-  const std::size_t itself_and_carrier = 2;
-  if (users->size() > itself_and_carrier + record_.companions.size())
+  const std::size_t itself_and_volume_sync = 2;
+  if (users->size() > itself_and_volume_sync + record_.companions.size())
     co_return Error(errc::declined, "another container has its volume now");
   co_return Result<void>();
 }
@@ -203,7 +203,7 @@ json ContainerMove::successors_body() const {
 }
 
 asio::awaitable<Result<void>> ContainerMove::create_beside() {
-  progress_.step = "creating it anew";
+  progress_.step = "recreating it";
   const auto created =
       co_await executor_.create_in_place(record_.arriving_name(), successors_body());
   if (!created) co_return created.error();
@@ -234,7 +234,7 @@ asio::awaitable<Result<void>> ContainerMove::create_successor(bool with_volumes)
 
 asio::awaitable<Result<void>> ContainerMove::stop() {
   progress_.step = "stopping it";
-  // A daemon that starts anew must not start it beside its successor.
+  // A daemon that restarts must not start it beside its successor.
   auto done = co_await from_.tell(plan_.id, "update", never_restarting());
   stopped_ = herd_.clock.now();
   if (done && plan_.runs) done = co_await from_.tell(plan_.id, "stop");
@@ -299,7 +299,7 @@ asio::awaitable<Result<void>> ContainerMove::start_successor() {
   auto done = co_await to_.tell(successor_, "start");
   if (done) AddressGuard::used(*addresses);
   started_ = herd_.clock.now();
-  if (done && stopped_) progress_.standstill = started_ - *stopped_;
+  if (done && stopped_) progress_.downtime = started_ - *stopped_;
   co_return done;
 }
 

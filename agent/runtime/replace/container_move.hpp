@@ -1,4 +1,4 @@
-// Makes a container's successor on another host or beside it, until it runs. move_ending does the
+// Creates a container's successor on another host or beside it, until it runs. move_ending does the
 // rest, also after a failure.
 #pragma once
 
@@ -15,7 +15,7 @@ inline constexpr std::chrono::seconds runs_for{2};
 /// Lifecycle: the calls in their order here. The arguments outlive it. One thread only.
 class ContainerMove {
  public:
-  ContainerMove(Herd& herd, VerbExecutor& executor, const HostDaemon& from, const HostDaemon& to,
+  ContainerMove(Herd& herd, ActionExecutor& executor, const HostDaemon& from, const HostDaemon& to,
                 const MovePlan& plan, const MoveRecord& record, MoveProgress& progress)
       : herd_(herd),
         executor_(executor),
@@ -53,7 +53,7 @@ class ContainerMove {
   asio::awaitable<Result<void>> wait_until_ready();
 
   Herd& herd_;
-  VerbExecutor& executor_;
+  ActionExecutor& executor_;
   const HostDaemon& from_;
   const HostDaemon& to_;
   const MovePlan& plan_;

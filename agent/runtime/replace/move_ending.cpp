@@ -15,7 +15,7 @@ namespace dockherd::agent {
 
 namespace {
 
-/// By then all hosts' entries and name servers lead to the new container.
+/// By then all hosts' ingresses and name servers lead to the new container.
 constexpr std::chrono::milliseconds clients_follow_in{1500};
 
 asio::awaitable<Result<void>> stop_for_good(const HostDaemon& host, std::string id) {
@@ -93,7 +93,7 @@ asio::awaitable<MoveOutcome> EndOfMove::run() {
       outcome_.remark += "; starting " + members_.front().old.name + " takes the move back";
     co_return outcome_;
   }
-  const auto freed = co_await remove_carrier(from_, record_);
+  const auto freed = co_await remove_volume_sync(from_, record_);
   Result<void> done = freed;
   if (*ending == MoveEnding::take_back) done = co_await take_back();
   if (done) done = freed;
@@ -197,18 +197,18 @@ asio::awaitable<void> EndOfMove::find_successor(Member& member) {
   member.successor = SeenContainer();
 }
 
-/// Creates that mount the volumes are refused while a carrier is there. Without a container, that
-/// on the new host therefore stays until the old volume is gone.
+/// Creates that mount the volumes are refused while a volume sync container is there. Without a
+/// container, that on the new host therefore stays until the old volume is gone.
 asio::awaitable<Result<void>> EndOfMove::finish() {
   Result<void> done;
-  if (!members_.empty()) done = co_await remove_carrier(*to_, record_);
+  if (!members_.empty()) done = co_await remove_volume_sync(*to_, record_);
   for (const Member& member : members_) {
     if (done && !member.old.id.empty()) done = co_await remove_old(member);
   }
   for (const std::string& volume : record_.volumes) {
     if (done) done = co_await empty_old_volume(volume);
   }
-  if (done && members_.empty()) done = co_await remove_carrier(*to_, record_);
+  if (done && members_.empty()) done = co_await remove_volume_sync(*to_, record_);
   co_return done;
 }
 
@@ -326,7 +326,7 @@ asio::awaitable<Result<void>> EndOfMove::restore_old(const Member& member) {
 
 asio::awaitable<Result<void>> EndOfMove::clear_new_host(bool discards) {
   if (!to_) co_return Result<void>();  // It is forgotten.
-  auto done = co_await remove_carrier(*to_, record_);
+  auto done = co_await remove_volume_sync(*to_, record_);
   for (const Member& member : members_) {
     if (!done || member.successor->id.empty()) continue;
     if (discards) done = co_await to_->discard(member.successor->id);

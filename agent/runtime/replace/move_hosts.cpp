@@ -14,12 +14,12 @@ asio::awaitable<void> keep_those_with_room(Herd& herd, const MovePlan& plan,
                                            placement::FilterOutcome& full) {
   json needs = plan.body.at("HostConfig");
   needs["Labels"] = plan.body.at("Labels");
-  RoomForVerb question;
+  RoomForAction question;
   question.host_config = dump_json(needs);
   std::vector<NodeId> nodes;
   nodes.reserve(hosts.size());
   for (const FittingHost& host : hosts) nodes.push_back(id_of(host.node));
-  const auto answers = co_await herd.bus.gather(std::move(nodes), encode_verb(question),
+  const auto answers = co_await herd.bus.gather(std::move(nodes), encode_action(question),
                                                 herd.clock.now() + herd.settings.task_timeout, true,
                                                 bus::Lane::work);
   for (const auto& answer : answers) {
@@ -114,7 +114,7 @@ asio::awaitable<Result<std::vector<FittingHost>>> MoveHosts::for_group(
 std::vector<FittingHost> MoveHosts::for_volume(const std::string& named) const {
   std::vector<FittingHost> hosts;
   for (engine_api::HerdNode& node : daemons_.hosts().nodes()) {
-    if (!node.self && node.in_pool && node.daemon_up && node.is_after_0_1 &&
+    if (!node.self && node.schedulable && node.daemon_up && node.is_after_0_1 &&
         (named.empty() || node.view.name == named))
       hosts.push_back({std::move(node), true});
   }

@@ -9,7 +9,7 @@ namespace dockherd::agent {
 
 struct FittingHost {
   engine_api::HerdNode node;
-  bool is_preferred = false;  ///< None of the container's wishes speaks against it.
+  bool is_preferred = false;  ///< None of the container's preferences speaks against it.
 };
 
 /// Containers on their way, by hostname.

@@ -82,7 +82,7 @@ std::string tie_with(const json& other, MovePlan& plan, const std::set<std::stri
                    [&joined](const auto& network) { return joined.contains(network); });
   if (shared == own_networks.end()) return "";
   return "it would not reach " + name + ": the network " + *shared +
-         " ends at each host (force moves it)";
+         " is host-local (force moves it)";
 }
 
 /// What the container has of its host; empty: nothing.
@@ -119,8 +119,8 @@ std::string why_it_stays(MovePlan& plan, const MoveFacts& facts, const MoveOptio
     return "it is removed when it stops (--rm)";
   if (placement::is_herds_program(find_text(plan.inspection, "Path")))
     return "it is a part of the herd's agent";
-  if (!plan.stays && placement::read_care_labels(labels).is_resident)
-    return "it is a resident of its host";
+  if (!plan.stays && placement::read_limit_labels(labels).is_pinned)
+    return "it is pinned to its host";
   json body = plan.body;
   const auto rules = placement::read_create_rules(body);
   if (!rules) return rules.error().message;
@@ -221,7 +221,7 @@ std::string why_it_stops(const MovePlan& plan, const FileChanges& changes, MoveO
 }
 
 /// The new container mounts the copies of anonymous volumes by their names, as it does after
-/// Compose has made it anew.
+/// Compose has made it again.
 void name_anonymous_volumes(json& host_config, const json& inspection) {
   for (const json& mount : member_at(inspection, {"Mounts"})) {
     if (find_text(mount, "Type") != "volume") continue;
@@ -320,7 +320,7 @@ Result<MovePlan> plan_move(MoveFacts facts, const MoveOptions& options) {
   plan.may_lose_files = plan.updates || order == MoveOrder::start_first;
   if (plan.runs) plan.stops_because = why_it_stops(plan, facts.changes, order);
   if (!plan.stops_because.empty() && !options.interrupts)
-    return Error(errc::declined, "it would stand still: " + plan.stops_because);
+    return Error(errc::declined, "it would have downtime: " + plan.stops_because);
   json& host_config = plan.body["HostConfig"];
   name_anonymous_volumes(host_config, plan.inspection);
   // Some programs file their data under the host name, even one that Docker has made up.

@@ -1,4 +1,4 @@
-// Whether a container can move, what goes with it, and whether it has to stand still. Pure.
+// Whether a container can move, what goes with it, and whether it has to stop first. Pure.
 #pragma once
 
 #include <set>
@@ -38,7 +38,7 @@ struct MovePlan {
   std::string id;
   std::string name;
   json inspection;
-  json body;  ///< To create it anew.
+  json body;  ///< To recreate it.
   json origin;
   std::string image_id;     ///< Of the new container, on this host.
   bool updates = false;     ///< Changed files are not copied.

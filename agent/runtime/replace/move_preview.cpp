@@ -42,7 +42,7 @@ class MovePreview {
  private:
   Result<void> plan_volume(MoveStatus& move) const {
     const std::vector<FittingHost> hosts = hosts_.for_volume(move.options.to);
-    if (hosts.empty()) return Error(errc::declined, "no other host is in the pool");
+    if (hosts.empty()) return Error(errc::declined, "no other host is schedulable");
     move.state = MoveState::planned;
     move.to = hosts.front().node.view.name;
     return {};
@@ -61,8 +61,8 @@ class MovePreview {
     }
     move.progress.total_bytes = volumes + files;
     if (!found.stops_because.empty())
-      move.progress.standstill =
-          estimate_standstill(volumes + image, files + (move.options.precopies ? 0 : volumes));
+      move.progress.downtime =
+          estimate_downtime(volumes + image, files + (move.options.precopies ? 0 : volumes));
   }
 
   HostDaemon own_;

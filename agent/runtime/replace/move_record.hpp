@@ -45,9 +45,9 @@ struct MoveRecord {
     return "dockherd-move-" + token + (is_taken_back ? "-back" : "");
   }
   std::string arriving_name() const { return name + "-arriving-" + token; }
-  std::string carrier_image() const { return carrier_prefix + token; }
-  std::string carrier_name(bool sends) const {
-    return carrier_prefix + std::string(sends ? "from-" : "to-") + token;
+  std::string volume_sync_image() const { return volume_sync_prefix + token; }
+  std::string volume_sync_name(bool sends) const {
+    return volume_sync_prefix + std::string(sends ? "from-" : "to-") + token;
   }
   std::string committed_image() const { return moved_image_prefix + token; }
 

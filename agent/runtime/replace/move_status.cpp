@@ -33,13 +33,13 @@ json MoveStatus::row(TimePoint now) const {
           {"bytes", progress.bytes},
           {"total_bytes", std::max(progress.bytes, progress.total_bytes)},
           {"seconds_left", left},
-          {"standstill_seconds", std::round(Seconds(progress.standstill).count() * 10) / 10},
+          {"standstill_seconds", std::round(Seconds(progress.downtime).count() * 10) / 10},
           {"stops_because", stops_because},
           {"error", error},
           {"remark", remark}};
 }
 
-Duration estimate_standstill(std::uint64_t reread, std::uint64_t sent) {
+Duration estimate_downtime(std::uint64_t reread, std::uint64_t sent) {
   return std::chrono::seconds(1) +
          std::chrono::milliseconds(reread / read_a_millisecond + sent / sent_a_millisecond);
 }

@@ -13,7 +13,7 @@ struct MoveProgress {
   std::uint64_t bytes = 0;        ///< Files and volumes, so far.
   std::uint64_t total_bytes = 0;  ///< As far as it is known.
   TimePoint copying_since{};
-  Duration standstill{};  ///< From the old one's stop to the new one's start.
+  Duration downtime{};  ///< From the old one's stop to the new one's start.
 };
 
 enum class MoveState { planned, waiting, moving, undecided, moved, updated, current, failed };
@@ -37,6 +37,6 @@ struct MoveStatus {
 
 /// For a dry run. `reread`: bytes that are compared after the stop; `sent`: those that are copied
 /// then.
-Duration estimate_standstill(std::uint64_t reread, std::uint64_t sent);
+Duration estimate_downtime(std::uint64_t reread, std::uint64_t sent);
 
 }  // namespace dockherd::agent

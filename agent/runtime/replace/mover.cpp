@@ -39,8 +39,9 @@ asio::awaitable<void> Mover::recover() {
     auto record = record_in(entry);
     if (!record) continue;
     const bool is_volume = record->id.empty();
-    const auto move = std::make_shared<Move>(is_volume ? volume_wish(herd_, record->volumes.front())
-                                                       : wish(record->id, record->owner));
+    const auto move =
+        std::make_shared<Move>(is_volume ? new_volume_move(herd_, record->volumes.front())
+                                         : new_move(record->id, record->owner));
     if (record->stays) move->options.image.emplace();
     if (!is_volume) move->name = record->name;
     move->to = record->to;
@@ -50,7 +51,7 @@ asio::awaitable<void> Mover::recover() {
       std::erase_if(moves_, [&move](const auto& asked) { return asked->id == move->id; });
       moves_.push_back(move);
       for (const MoveRecord& each : record->companions) {
-        MoveStatus companion = wish(each.id, each.owner);
+        MoveStatus companion = new_move(each.id, each.owner);
         companion.name = each.name;
         add_companion(*move, std::move(companion));
       }
@@ -61,7 +62,7 @@ asio::awaitable<void> Mover::recover() {
   begin_next();
 }
 
-MoveStatus Mover::wish(const std::string& id, std::string owner) const {
+MoveStatus Mover::new_move(const std::string& id, std::string owner) const {
   MoveStatus move;
   move.id = id;
   move.owner = std::move(owner);
@@ -86,9 +87,9 @@ bool Mover::is_busy(std::string_view id) const {
   });
 }
 
-json Mover::begin(std::vector<MoveStatus> wishes) {
+json Mover::begin(std::vector<MoveStatus> requests) {
   std::set<std::string> asked;
-  for (const MoveStatus& wished : wishes) asked.insert(wished.id);
+  for (const MoveStatus& request : requests) asked.insert(request.id);
   std::map<std::string, std::shared_ptr<Move>> under_way;
   for (auto move = moves_.begin(); move != moves_.end();) {
     if (!(*move)->has_ended()) under_way.emplace((*move)->id, *move);
@@ -97,31 +98,31 @@ json Mover::begin(std::vector<MoveStatus> wishes) {
     move = goes ? moves_.erase(move) : std::next(move);
   }
   json rows = json::array();
-  for (MoveStatus& wished : wishes) {
-    auto& move = under_way[wished.id];
-    if (move && (move->options.image != wished.options.image ||
-                 (!wished.to.empty() && wished.to != move->to))) {
-      wished.state = MoveState::failed;
-      wished.error = "another move or update of it is under way";
-      rows.push_back(wished.row(herd_.clock.now()));
+  for (MoveStatus& request : requests) {
+    auto& move = under_way[request.id];
+    if (move && (move->options.image != request.options.image ||
+                 (!request.to.empty() && request.to != move->to))) {
+      request.state = MoveState::failed;
+      request.error = "another move or update of it is under way";
+      rows.push_back(request.row(herd_.clock.now()));
       continue;
     }
-    if (!move) move = moves_.emplace_back(std::make_shared<Move>(std::move(wished)));
+    if (!move) move = moves_.emplace_back(std::make_shared<Move>(std::move(request)));
     rows.push_back(move->row(herd_.clock.now()));
   }
   begin_next();
   return rows;
 }
 
-asio::awaitable<json> Mover::preview(std::vector<MoveStatus> wishes, std::int64_t enough) const {
-  return preview_moves(daemons_, plans_, hosts_, std::move(wishes), enough);
+asio::awaitable<json> Mover::preview(std::vector<MoveStatus> requests, std::int64_t enough) const {
+  return preview_moves(daemons_, plans_, hosts_, std::move(requests), enough);
 }
 
 void Mover::cancel_waiting() {
   for (const auto& move : moves_) {
     if (move->state != MoveState::waiting) continue;
     move->state = MoveState::failed;
-    move->error = "its host was put back into the pool";
+    move->error = "its host was uncordoned";
   }
 }
 
@@ -199,8 +200,8 @@ Result<void> Mover::gather(Move& move, const std::vector<MovePlan>& plans) {
                    other->name + " shares a volume with it, and is part of another move");
   }
   for (std::size_t i = 1; i < plans.size(); ++i) {
-    add_companion(move, wish(plans[i].id,
-                             find_text(member_at(plans[i].body, {"Labels"}), trust::owner_label)));
+    add_companion(move, new_move(plans[i].id, find_text(member_at(plans[i].body, {"Labels"}),
+                                                        trust::owner_label)));
     move.companions.back()->stops_because = plans[i].stops_because;
   }
   if (plans.size() > 1) move.remark = together_with(plans, move.id);
@@ -261,8 +262,8 @@ asio::awaitable<Result<void>> Mover::fetch_image(Move& move) {
   co_return co_await executor_.puller().pull(image, docker_client::Headers(), deadline);
 }
 
-/// The new container is made even when the quota is used up. So a user has one move at a time, and
-/// none while the last has left too much.
+/// The new container is created even when the quota is used up. So a user has one move at a time,
+/// and none while the last has left too much.
 asio::awaitable<Result<std::shared_ptr<void>>> Mover::wait_for_quota(Move& move) {
   std::shared_ptr<void> turn;
   const trust::User* user = users_of(herd_).find(move.user.name);
@@ -356,7 +357,7 @@ asio::awaitable<Result<void>> Mover::carry_volume(std::shared_ptr<Move> move) {
   }
   const std::vector plans(1, *plan);
   const std::vector<FittingHost> hosts = hosts_.for_volume(move->options.to);
-  if (hosts.empty()) co_return Error(errc::declined, "no other host is in the pool");
+  if (hosts.empty()) co_return Error(errc::declined, "no other host is schedulable");
   bool tries_next = true;
   for (std::size_t i = 0; tries_next && i < std::min(hosts.size(), most_hosts_tried); ++i) {
     const HostDaemon from = daemons_.own(), to = daemons_.of(hosts[i].node);

@@ -16,8 +16,8 @@ namespace dockherd::agent {
 /// Lifecycle: its work runs in herd.tasks. One thread only.
 class Mover {
  public:
-  Mover(Herd& herd, const Daemons& daemons, VerbExecutor& executor, HostChooser& chooser,
-        QuotaJudge& quotas, const ImageMemory& images)
+  Mover(Herd& herd, const Daemons& daemons, ActionExecutor& executor, HostChooser& chooser,
+        QuotaArbiter& quotas, const ImageMemory& images)
       : herd_(herd),
         daemons_(daemons),
         executor_(executor),
@@ -30,11 +30,11 @@ class Mover {
   void start();
 
   /// A move of one of this host's containers, to be filled in and begun.
-  MoveStatus wish(const std::string& id, std::string owner) const;
+  MoveStatus new_move(const std::string& id, std::string owner) const;
   /// Returns their rows. A container that moves already goes on with that.
-  json begin(std::vector<MoveStatus> wishes);
+  json begin(std::vector<MoveStatus> requests);
   /// The same as a dry run; see preview_moves().
-  asio::awaitable<json> preview(std::vector<MoveStatus> wishes, std::int64_t enough) const;
+  asio::awaitable<json> preview(std::vector<MoveStatus> requests, std::int64_t enough) const;
   const MoveHosts& hosts() const { return hosts_; }
   /// The latest of each container, oldest first.
   std::vector<MoveStatus> list() const;
@@ -78,8 +78,8 @@ class Mover {
 
   Herd& herd_;
   const Daemons& daemons_;
-  VerbExecutor& executor_;
-  QuotaJudge& quotas_;
+  ActionExecutor& executor_;
+  QuotaArbiter& quotas_;
   PlanReader plans_;
   MoveHosts hosts_;
   LocalStore records_;

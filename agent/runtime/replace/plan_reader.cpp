@@ -16,12 +16,12 @@ constexpr std::size_t most_in_a_group = 64;
 
 /// An admin may have given the container rights that its owner must not take to another host or
 /// image.
-Result<void> judge_for(const trust::Principal& user, const Herd& herd, const json& body) {
+Result<void> check_for(const trust::Principal& user, const Herd& herd, const json& body) {
   if (user.is_admin()) return {};
   const trust::User* rules = users_of(herd).find(user.name);
-  const auto judged =
-      trust::judge_create(body, rules == nullptr ? trust::Allowance() : rules->allow);
-  if (!judged) return judged.error();
+  const auto checked =
+      trust::check_create(body, rules == nullptr ? trust::Allowance() : rules->allow);
+  if (!checked) return checked.error();
   return {};
 }
 
@@ -79,7 +79,7 @@ asio::awaitable<Result<MovePlan>> PlanReader::read_plan(const MoveStatus& move,
       co_return Error(
           errc::declined,
           "no host has its image any more, so it is not known which of its settings are its own: "
-          "create it anew, as \"docker compose up\" does");
+          "recreate it, as \"docker compose up\" does");
     }
     const std::string wanted = image_wanted(facts.origin, move.options);
     image = json();
@@ -95,7 +95,7 @@ asio::awaitable<Result<MovePlan>> PlanReader::read_plan(const MoveStatus& move,
   }
   auto plan = plan_move(std::move(facts), move.options);
   if (!plan || plan->is_current) co_return plan;
-  if (auto may = judge_for(move.user, herd_, plan->body); !may) co_return may.error();
+  if (auto may = check_for(move.user, herd_, plan->body); !may) co_return may.error();
   co_return plan;
 }
 

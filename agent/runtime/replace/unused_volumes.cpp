@@ -47,7 +47,7 @@ asio::awaitable<void> find_sizes(Herd& herd, const Daemons& daemons,
 
 }  // namespace
 
-MoveStatus volume_wish(const Herd& herd, const std::string& volume) {
+MoveStatus new_volume_move(const Herd& herd, const std::string& volume) {
   MoveStatus move;
   move.id = "volume:" + volume;
   move.name = volume;
@@ -57,7 +57,7 @@ MoveStatus volume_wish(const Herd& herd, const std::string& volume) {
 }
 
 asio::awaitable<Result<std::vector<MoveStatus>>> data_without_containers(
-    Herd& herd, const Daemons& daemons, std::vector<WorkData> immovable) {
+    Herd& herd, const Daemons& daemons, std::vector<WorkloadData> immovable) {
   const HostDaemon own = daemons.own();
   const auto list = co_await own.volumes_where("dangling", "true");
   if (!list) co_return list.error();
@@ -75,14 +75,14 @@ asio::awaitable<Result<std::vector<MoveStatus>>> data_without_containers(
     }
     const placement::VolumeHome home = co_await home_on(own, volume);
     if (sizing->is_empty(name) && home.host != own.name()) continue;
-    MoveStatus& move = moves.emplace_back(volume_wish(herd, name));
+    MoveStatus& move = moves.emplace_back(new_volume_move(herd, name));
     move.sizing = sizing;
     if (sizing->sizes) move.progress.total_bytes = (*sizing->sizes)[name];
   }
-  for (const WorkData& data : immovable) {
+  for (const WorkloadData& data : immovable) {
     const auto volume = co_await own.find("/volumes/" + data.volume);
     if (volume && volume->is_null()) continue;
-    MoveStatus& move = moves.emplace_back(volume_wish(herd, data.volume));
+    MoveStatus& move = moves.emplace_back(new_volume_move(herd, data.volume));
     move.name = data.what;
     move.state = MoveState::failed;
     move.error = "they stay on " + own.name() + ": " + data.advice + " (--force leaves them)";
@@ -151,7 +151,8 @@ asio::awaitable<Result<void>> copy_unused_volume(const HostDaemon& from, const H
   const auto users = co_await containers_with(from, record.volumes.front());
   if (!users) co_return users.error();
   if (users->size() > 1)
-    co_return Error(errc::declined, "a container mounts it now");  // Beside the carrier.
+    co_return Error(errc::declined,
+                    "a container mounts it now");  // Beside the volume sync container.
   co_return done;
 }
 

@@ -23,10 +23,10 @@ struct VolumeSizing {
   Result<VolumeSizes> sizes = Error();
 };
 
-MoveStatus volume_wish(const Herd& herd, const std::string& volume);
+MoveStatus new_volume_move(const Herd& herd, const std::string& volume);
 
 /// Data of a job or a cluster that is on this host alone.
-struct WorkData {
+struct WorkloadData {
   std::string volume;
   std::string what;    ///< "the results of the job sim".
   std::string advice;  ///< How to save it.
@@ -35,7 +35,7 @@ struct WorkData {
 /// A move for each named volume that has data or its home here, and a failed one for each of
 /// `immovable` that exists. Changes nothing.
 asio::awaitable<Result<std::vector<MoveStatus>>> data_without_containers(
-    Herd& herd, const Daemons& daemons, std::vector<WorkData> immovable);
+    Herd& herd, const Daemons& daemons, std::vector<WorkloadData> immovable);
 
 /// The plan `is_current` when there is nothing to move. Fails when the volume has data, and the
 /// contents that count are another host's. Hosts that do not know the volume get an empty one that

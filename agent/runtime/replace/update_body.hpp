@@ -1,4 +1,4 @@
-// The body that creates a container anew on another image. Pure.
+// The body that recreates a container on another image. Pure.
 #pragma once
 
 #include <string>

@@ -35,7 +35,7 @@ json volume_like(const json& volume, const std::string& home) {
   return body;
 }
 
-/// The herd makes a volume on all hosts, and the labels of one that exists cannot be changed.
+/// The herd creates a volume on all hosts, and the labels of one that exists cannot be changed.
 asio::awaitable<Result<void>> VolumeCopy::remove_if_empty(const json& volume,
                                                           const json& host_config) {
   const std::string name = find_text(volume, "Name");
@@ -47,14 +47,14 @@ asio::awaitable<Result<void>> VolumeCopy::remove_if_empty(const json& volume,
   };
   if (owner(*there) != owner(volume))
     co_return Error(errc::declined, to_.name() + " has another user's volume " + name);
-  Carrier counter(to_);
+  VolumeSync counter(to_);
   auto done = co_await counter.start(record_, "count", std::vector(1, name), host_config);
   if (!done) co_return done;
   const auto entries = co_await counter.answer();
   if (!entries) co_return entries.error();
   if (*entries > 0)
     co_return Error(errc::declined, to_.name() + " has other files in its volume " + name);
-  done = co_await to_.discard(record_.carrier_name(false));
+  done = co_await to_.discard(record_.volume_sync_name(false));
   if (done) done = co_await to_.remove("/volumes/" + name);
   co_return done;
 }
@@ -67,14 +67,14 @@ asio::awaitable<Result<void>> VolumeCopy::prepare(const MovePlan& plan) {
   if (!done || record_.volumes.empty()) co_return done;
   json host_config = member_at(plan.body, {"HostConfig"});
   if (plan.copies_all_attributes) host_config["Privileged"] = true;
-  done = co_await import_carrier(to_, record_);
+  done = co_await import_volume_sync(to_, record_);
   for (const json& volume : plan.copied_volumes) {
     if (done) done = co_await remove_if_empty(volume, host_config);
     if (done) done = co_await make_volume(to_, volume_like(volume, record_.home));
   }
   if (done) done = co_await receiver_.start(record_, "receive", record_.volumes, host_config);
   if (done) done = co_await check_copies(to_, record_);
-  if (done) done = co_await import_carrier(from_, record_);
+  if (done) done = co_await import_volume_sync(from_, record_);
   if (done) done = co_await sender_.start(record_, "send", record_.volumes, host_config);
   if (done) done = co_await sender_.write("m");
   if (!done) co_return done;

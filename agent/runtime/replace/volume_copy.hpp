@@ -1,4 +1,5 @@
-// Copies a moving container's volumes, from a carrier on the old host to one on the new.
+// Copies a moving container's volumes, from a volume sync container on the old host to one on the
+// new.
 #pragma once
 
 #include "agent/runtime/replace/move_plan.hpp"
@@ -7,7 +8,8 @@
 
 namespace dockherd::agent {
 
-/// The body that makes a volume like this one. `home` replaces its home label, unless it is empty.
+/// The body that creates a volume like this one. `home` replaces its home label, unless it is
+/// empty.
 json volume_like(const json& volume, const std::string& home);
 /// The home label in a volume's inspection.
 std::string home_of_volume(const json& volume);
@@ -19,7 +21,7 @@ class VolumeCopy {
              MoveProgress& progress)
       : from_(from), to_(to), record_(record), progress_(progress), sender_(from), receiver_(to) {}
 
-  /// Makes the volumes on the new host. An empty volume of the same name there is replaced; any
+  /// Creates the volumes on the new host. An empty volume of the same name there is replaced; any
   /// other is an error.
   asio::awaitable<Result<void>> prepare(const MovePlan& plan);
   /// While the container runs: round after round, as long as they become shorter. May be left out.
@@ -37,7 +39,7 @@ class VolumeCopy {
   const HostDaemon& to_;
   const MoveRecord& record_;
   MoveProgress& progress_;
-  Carrier sender_, receiver_;
+  VolumeSync sender_, receiver_;
 };
 
 /// Fails when somebody has removed a copy, and Docker has made an empty volume in its place.

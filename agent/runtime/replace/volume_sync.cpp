@@ -11,12 +11,13 @@ namespace {
 
 constexpr const char* seconds_until_settled = "30";
 /// A sender says nothing while it reads blocks that have not changed.
-constexpr std::chrono::hours longest_carrier_silence{1};
+constexpr std::chrono::hours longest_sync_silence{1};
 
 }  // namespace
 
-asio::awaitable<Result<void>> import_carrier(const HostDaemon& host, const MoveRecord& record) {
-  engine_api::NodeCall request("POST", "/images/create?fromSrc=-&repo=" + record.carrier_image());
+asio::awaitable<Result<void>> import_volume_sync(const HostDaemon& host, const MoveRecord& record) {
+  engine_api::NodeCall request("POST",
+                               "/images/create?fromSrc=-&repo=" + record.volume_sync_image());
   request.content_type = "application/x-tar";
   request.body = engine_api::archive_of(
       {{"carrier", std::string(dockherd_volume_sync_begin, dockherd_volume_sync_end)}});
@@ -26,34 +27,34 @@ asio::awaitable<Result<void>> import_carrier(const HostDaemon& host, const MoveR
   co_return of_host(host.name(), Error(errc::declined, *answer));
 }
 
-asio::awaitable<Result<void>> remove_carrier(const HostDaemon& host, const MoveRecord& record) {
+asio::awaitable<Result<void>> remove_volume_sync(const HostDaemon& host, const MoveRecord& record) {
   if (record.volumes.empty()) co_return Result<void>();
-  auto done = co_await host.discard(record.carrier_name(host.node().self));
-  if (done) co_await host.remove("/images/" + record.carrier_image());
+  auto done = co_await host.discard(record.volume_sync_name(host.node().self));
+  if (done) co_await host.remove("/images/" + record.volume_sync_image());
   co_return done;
 }
 
 asio::awaitable<Result<void>> sync_files(const HostDaemon& host, const MoveRecord& record) {
-  const std::string name = record.carrier_name(host.node().self);
+  const std::string name = record.volume_sync_name(host.node().self);
   auto done = co_await host.discard(name);  // Of an earlier try.
-  if (done) done = co_await import_carrier(host, record);
+  if (done) done = co_await import_volume_sync(host, record);
   if (done) {
-    Carrier carrier(host);
+    VolumeSync volume_sync(host);
     const json host_config = json::object();
-    done = co_await carrier.start(record, "sync", std::vector<std::string>(), host_config);
+    done = co_await volume_sync.start(record, "sync", std::vector<std::string>(), host_config);
     if (done) {
-      if (const auto synced = co_await carrier.answer(); !synced) done = synced.error();
+      if (const auto synced = co_await volume_sync.answer(); !synced) done = synced.error();
     }
   }
   const auto removed = co_await host.discard(name);
-  co_await host.remove("/images/" + record.carrier_image());
+  co_await host.remove("/images/" + record.volume_sync_image());
   if (done) done = removed;
   co_return done;
 }
 
-asio::awaitable<Result<void>> Carrier::start(const MoveRecord& record, std::string job,
-                                             std::vector<std::string> volumes,
-                                             const json& host_config) {
+asio::awaitable<Result<void>> VolumeSync::start(const MoveRecord& record, std::string job,
+                                                std::vector<std::string> volumes,
+                                                const json& host_config) {
   json mounts = json::array();
   for (const std::string& volume : volumes) {
     mounts.push_back({{"Type", "volume"},
@@ -62,8 +63,8 @@ asio::awaitable<Result<void>> Carrier::start(const MoveRecord& record, std::stri
                       {"ReadOnly", job != "receive"},
                       {"VolumeOptions", {{"NoCopy", true}}}});
   }
-  const std::string name = record.carrier_name(host_.node().self);
-  json body{{"Image", record.carrier_image()},
+  const std::string name = record.volume_sync_name(host_.node().self);
+  json body{{"Image", record.volume_sync_image()},
             {"Entrypoint", json::array({"/carrier", job, "/volumes", seconds_until_settled})},
             {"OpenStdin", true},
             {"StdinOnce", true},
@@ -86,22 +87,22 @@ asio::awaitable<Result<void>> Carrier::start(const MoveRecord& record, std::stri
   co_return co_await host_.tell(name, "start");
 }
 
-Error Carrier::broken() const {
+Error VolumeSync::broken() const {
   return of_host(host_.name(), Error(errc::daemon_lost, "the copy of its volumes broke off"));
 }
 
-void Carrier::expect_answer(bool expects) {
-  if (expects) return streams_->connection()->arm(longest_carrier_silence);
+void VolumeSync::expect_answer(bool expects) {
+  if (expects) return streams_->connection()->arm(longest_sync_silence);
   streams_->connection()->disarm();
 }
 
-asio::awaitable<Result<void>> Carrier::write(std::string_view bytes) {
+asio::awaitable<Result<void>> VolumeSync::write(std::string_view bytes) {
   const bool is_taken = co_await streams_->connection()->write("", bytes, engine_api::longest_walk);
   if (!is_taken) co_return broken();
   co_return Result<void>();
 }
 
-asio::awaitable<Result<void>> Carrier::read_some() {
+asio::awaitable<Result<void>> VolumeSync::read_some() {
   auto& buffer = streams_->connection()->buffer();
   if (buffer.size() == 0) co_await streams_->connection()->read_some(limits::stream_piece_bytes);
   if (buffer.size() == 0) co_return broken();
@@ -118,7 +119,7 @@ asio::awaitable<Result<void>> Carrier::read_some() {
   co_return Result<void>();
 }
 
-asio::awaitable<Result<std::uint64_t>> Carrier::answer() {
+asio::awaitable<Result<std::uint64_t>> VolumeSync::answer() {
   while (!number_) {
     if (auto read = co_await read_some(); !read) co_return read.error();
   }
@@ -126,7 +127,8 @@ asio::awaitable<Result<std::uint64_t>> Carrier::answer() {
 }
 
 /// The line with the round's length may overtake its last bytes.
-asio::awaitable<Result<void>> Carrier::pass_round_to(Carrier& receiver, std::uint64_t& bytes) {
+asio::awaitable<Result<void>> VolumeSync::pass_round_to(VolumeSync& receiver,
+                                                        std::uint64_t& bytes) {
   Result<void> done;
   for (std::uint64_t passed = 0; done && number_ != passed; output_.clear()) {
     expect_answer(true);

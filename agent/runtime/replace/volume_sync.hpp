@@ -8,19 +8,20 @@
 
 namespace dockherd::agent {
 
-/// Gives the host the image of the move's carriers.
-asio::awaitable<Result<void>> import_carrier(const HostDaemon& host, const MoveRecord& record);
+/// Gives the host the image of the move's volume sync containers.
+asio::awaitable<Result<void>> import_volume_sync(const HostDaemon& host, const MoveRecord& record);
 /// Container and image, if they are there.
-asio::awaitable<Result<void>> remove_carrier(const HostDaemon& host, const MoveRecord& record);
+asio::awaitable<Result<void>> remove_volume_sync(const HostDaemon& host, const MoveRecord& record);
 
-/// Has the host write its containers' own files to its disk, by a carrier that is removed again.
+/// Has the host write its containers' own files to its disk, by a volume sync container that is
+/// removed again.
 asio::awaitable<Result<void>> sync_files(const HostDaemon& host, const MoveRecord& record);
 
 /// Lifecycle: start() once. Its program ends with this object; the container stays. One thread
 /// only.
-class Carrier {
+class VolumeSync {
  public:
-  explicit Carrier(const HostDaemon& host) : host_(host) {}
+  explicit VolumeSync(const HostDaemon& host) : host_(host) {}
 
   /// `job`: send, receive, count or sync. `host_config`: the moving container's.
   asio::awaitable<Result<void>> start(const MoveRecord& record, std::string job,
@@ -30,7 +31,7 @@ class Carrier {
   /// Waits until a step has ended, and returns its number.
   asio::awaitable<Result<std::uint64_t>> answer();
   /// Writes the output of one round to the other, and counts it in `bytes`.
-  asio::awaitable<Result<void>> pass_round_to(Carrier& receiver, std::uint64_t& bytes);
+  asio::awaitable<Result<void>> pass_round_to(VolumeSync& receiver, std::uint64_t& bytes);
   /// From now on a read fails after a long silence, or never.
   void expect_answer(bool expects);
   /// Ends the calls under way.

@@ -161,7 +161,7 @@ class Agent:
     def get(self, target="/", timeout=30):
         return self.request("GET", target, timeout=timeout)
 
-    def verb(self, action, timeout_seconds=30, **fields):
+    def action(self, action, timeout_seconds=30, **fields):
         """POST / with {"action": action, ...}."""
         body = json.dumps({"action": action, **fields})
         return self.request("POST", "/", body, {"Content-Type": "application/json"},
@@ -169,4 +169,4 @@ class Agent:
 
     def nodes(self):
         """What list-nodes says: hostname -> entry."""
-        return {entry["hostname"]: entry for entry in self.verb("list-nodes").json["nodes"]}
+        return {entry["hostname"]: entry for entry in self.action("list-nodes").json["nodes"]}

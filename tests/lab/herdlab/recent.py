@@ -1,5 +1,5 @@
 """Debian 13's Docker beside this machine's older one: a system of its own, which daemons of hosts and
-clients enter. It is made by debootstrap when it is first needed, and kept in the cache."""
+clients enter. It is created by debootstrap when it is first needed, and kept in the cache."""
 
 import functools
 import hashlib

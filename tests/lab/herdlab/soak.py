@@ -154,7 +154,7 @@ class Soak:
 
 def listed(agent):
     """Ids of all containers, as an agent lists the herd; all hosts have to have answered."""
-    reply = agent.verb("list-containers", all=True, shape="flat").json
+    reply = agent.action("list-containers", all=True, shape="flat").json
     assert not reply["missing"], reply["missing"]
     return {entry["Id"] for entry in reply["Response"]["Body"]}
 
@@ -168,7 +168,7 @@ def on_daemon(host):
 def create(agent, by_docker, name, start):
     """(id or None, status)"""
     if not by_docker:
-        reply = agent.verb("create-container", body=BODY, start=start)
+        reply = agent.action("create-container", body=BODY, start=start)
         return (reply.json["Response"]["Body"]["Id"] if reply.status == 200 else None), reply.status
     reply = agent.request("POST", f"/containers/create?name={name}", json.dumps(BODY),
                           {"Content-Type": "application/json"})
@@ -183,4 +183,4 @@ def create(agent, by_docker, name, start):
 def remove(agent, by_docker, identifier):
     if by_docker:
         return agent.request("DELETE", f"/containers/{identifier}?force=1&v=1").status
-    return agent.verb("delete-container", id=identifier, force=True).status
+    return agent.action("delete-container", id=identifier, force=True).status

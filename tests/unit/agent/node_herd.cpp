@@ -20,7 +20,7 @@ fakes::DaemonSettings daemon_settings(const std::string& hostname, int number) {
 }
 
 asio::awaitable<void> execute(Node& node, std::string request, AnswerPointer answer) {
-  const http_api::VerbReply reply = co_await node.execute_verb(std::move(request));
+  const http_api::ActionReply reply = co_await node.execute_action(std::move(request));
   answer->status = reply.status;
   answer->body = json::parse(reply.body);
   answer->ended = true;
@@ -72,9 +72,9 @@ std::shared_ptr<bool> TestHost::stop(Duration drain) {
   return ended;
 }
 
-AnswerPointer TestHost::send(const json& verb) {
+AnswerPointer TestHost::send(const json& action) {
   auto answer = std::make_shared<Answer>();
-  asio::co_spawn(process_->executor(), execute(node(), dump_json(verb), answer), rethrow);
+  asio::co_spawn(process_->executor(), execute(node(), dump_json(action), answer), rethrow);
   time_.touch(process_->context());
   return answer;
 }
@@ -156,8 +156,8 @@ void NodeHerd::wait_for(const AnswerPointer& answer) {
   ASSERT_TRUE(time.run_until([&] { return answer->ended; }, time.now() + 2h));
 }
 
-Answer NodeHerd::ask(int number, const json& verb) {
-  const AnswerPointer answer = host(number).send(verb);
+Answer NodeHerd::ask(int number, const json& action) {
+  const AnswerPointer answer = host(number).send(action);
   wait_for(answer);
   return *answer;
 }

@@ -19,7 +19,7 @@
 
 namespace dockherd::agent {
 
-/// What became of a verb.
+/// What became of an action.
 struct Answer {
   bool ended = false;
   int status = 0;
@@ -43,8 +43,8 @@ class TestHost {
   /// As SIGTERM with that drain time; the flag is set at its end.
   std::shared_ptr<bool> stop(Duration drain);
 
-  /// Sends a verb as a client would.
-  AnswerPointer send(const json& verb);
+  /// Sends an action as a client would.
+  AnswerPointer send(const json& action);
 
   const std::string& hostname() const { return hostname_; }
   Node& node();
@@ -101,8 +101,8 @@ class NodeHerd : public testing::Test {
   TestHost& add();
   TestHost& host(int number) { return *hosts_.at(static_cast<std::size_t>(number - 1)); }
 
-  /// Sends a verb and waits for its end.
-  Answer ask(int number, const json& verb);
+  /// Sends an action and waits for its end.
+  Answer ask(int number, const json& action);
   void wait_for(const AnswerPointer& answer);
   /// One request of a guest at that host; its reply.
   json ask_by_bus(int number, const json& envelope, const std::string& group = "");

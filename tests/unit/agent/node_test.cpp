@@ -1,4 +1,4 @@
-// Verbs over a small herd.
+// Actions over a small herd.
 #include <gmock/gmock.h>
 #include <stdlib.h>
 
@@ -15,8 +15,8 @@ using namespace std::chrono_literals;
 using testing::AllOf;
 using testing::HasSubstr;
 
-json about(const std::string& action, const std::string& id) {
-  return json{{"action", action}, {"id", id}};
+json about(const std::string& operation, const std::string& id) {
+  return json{{"action", operation}, {"id", id}};
 }
 
 json made_with_stop_timeout(int seconds) {

@@ -89,19 +89,19 @@ void SmallHerd::rejoin() {
 }
 
 asio::awaitable<void> SmallHerd::execute(Node& node, std::string request, http_api::Caller caller,
-                                         std::shared_ptr<VerbAnswer> answer) {
-  http_api::VerbReply reply = co_await node.execute_verb(std::move(request), std::move(caller));
+                                         std::shared_ptr<ActionAnswer> answer) {
+  http_api::ActionReply reply = co_await node.execute_action(std::move(request), std::move(caller));
   answer->body = parse_json(reply.body).value();
   answer->record = std::move(reply.record);
   answer->status = reply.status;
 }
 
-std::shared_ptr<const VerbAnswer> SmallHerd::send(int through, const json& verb,
-                                                  http_api::Caller caller) {
-  const auto answer = std::make_shared<VerbAnswer>();
+std::shared_ptr<const ActionAnswer> SmallHerd::send(int through, const json& action,
+                                                    http_api::Caller caller) {
+  const auto answer = std::make_shared<ActionAnswer>();
   sim::SimProcess& process = host(through).process();
   asio::co_spawn(process.executor(),
-                 execute(process.node(), dump_json(verb), std::move(caller), answer),
+                 execute(process.node(), dump_json(action), std::move(caller), answer),
                  [](const std::exception_ptr& failure) {
                    if (failure) std::rethrow_exception(failure);
                  });
@@ -109,10 +109,10 @@ std::shared_ptr<const VerbAnswer> SmallHerd::send(int through, const json& verb,
   return answer;
 }
 
-VerbAnswer SmallHerd::ask(int through, const json& verb, http_api::Caller caller) {
-  const auto answer = send(through, verb, std::move(caller));
+ActionAnswer SmallHerd::ask(int through, const json& action, http_api::Caller caller) {
+  const auto answer = send(through, action, std::move(caller));
   EXPECT_TRUE(time_.run_until([&] { return answer->status != 0; }, time_.now() + patience))
-      << "no answer to " << verb;
+      << "no answer to " << action;
   return *answer;
 }
 

@@ -1,4 +1,4 @@
-// A few complete agents on fakes and on virtual time, for tests of what takes a whole node:
+// A few complete agents on fakes and on virtual time, for tests of what takes a whole host:
 // placing, creating, pulling. Without faults but those that a test plants.
 #pragma once
 
@@ -17,8 +17,8 @@ namespace dockherd::agent {
 using docker_client::DockerRequest;
 using docker_client::DockerResponse;
 
-/// A verb's answer; status 0 until it is there.
-struct VerbAnswer {
+/// An action's answer; status 0 until it is there.
+struct ActionAnswer {
   int status = 0;
   json body;
   http_api::AuditEntry record;
@@ -48,7 +48,7 @@ class SmallHerd {
   void power_off(const std::vector<int>& numbers);
   /// A new agent beside the daemon that was there before.
   void start_agent(int number);
-  /// The agent is killed and starts anew; the others know it when this returns.
+  /// The agent is killed and restarts; the others know it when this returns.
   void restart_agent(int number);
   /// Says goodbye and ends.
   void stop_agent(int number);
@@ -56,11 +56,11 @@ class SmallHerd {
   void split(const std::vector<int>& side, const std::vector<int>& other_side);
   void rejoin();
 
-  /// Begins a verb through a host.
-  std::shared_ptr<const VerbAnswer> send(int through, const json& verb,
-                                         http_api::Caller caller = {});
+  /// Begins an action through a host.
+  std::shared_ptr<const ActionAnswer> send(int through, const json& action,
+                                           http_api::Caller caller = {});
   /// Until it is answered; fails the test when it is not after a long (virtual) time.
-  VerbAnswer ask(int through, const json& verb, http_api::Caller caller = {});
+  ActionAnswer ask(int through, const json& action, http_api::Caller caller = {});
   /// Docker's create through a host, allowed on these.
   engine_api::CreateAnswer create(int through, const std::vector<int>& allowed,
                                   std::vector<std::string> reasons = {},
@@ -81,7 +81,7 @@ class SmallHerd {
  private:
   void watch_calls(int number);
   static asio::awaitable<void> execute(Node& node, std::string request, http_api::Caller caller,
-                                       std::shared_ptr<VerbAnswer> answer);
+                                       std::shared_ptr<ActionAnswer> answer);
   static asio::awaitable<void> execute(Node& node, engine_api::CreateOrder order,
                                        std::shared_ptr<engine_api::CreateAnswer> answer);
 

@@ -1,4 +1,4 @@
-// A node that stops: what is under way ends well, what is new goes elsewhere.
+// A host that stops: what is under way ends well, what is new goes elsewhere.
 #include <gmock/gmock.h>
 
 #include "tests/unit/agent/node_herd.hpp"

@@ -50,11 +50,9 @@ WatchingAgent::WatchingAgent(fakes::VirtualTime& world, fakes::MemoryNetwork& ne
       docker(clock, context.get_executor(), daemon, daemon_times),
       herd(NodePorts{context.get_executor(), clock, transport, {&discovery}, docker},
            settings_of(host), bus_of(host)),
-      promises(herd, docker),
-      claims(herd),
-      quotas(herd, promises),
-      keys(herd, docker),
-      docker_watcher(herd, docker, promises),
+      reservations(herd, docker),
+
+      docker_watcher(herd, docker, reservations),
       peer_watcher(herd, docker_watcher) {
   time.add(context);
   NodeStatus status;

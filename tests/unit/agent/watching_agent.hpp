@@ -1,5 +1,5 @@
 // The part of an agent that watches: its daemon and its peers, on fakes and open to a test. Whole
-// nodes are in node_herd.hpp.
+// hosts are in node_herd.hpp.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -9,6 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "agent/claims/create_keys.hpp"
+#include "agent/claims/quota_arbiter.hpp"
 #include "agent/state/docker_watcher.hpp"
 #include "agent/state/herd.hpp"
 #include "agent/state/peer_watcher.hpp"
@@ -36,7 +38,7 @@ struct WatchingAgent {
 
   const NodeId& id() const { return herd.self(); }
   bool knows(const std::string& container) const { return herd.directory.has(id(), container); }
-  /// Whether the container's endpoint is this node's.
+  /// Whether the container's endpoint is this host's.
   bool serves(const std::string& container) const { return herd.bus.is_member(container, id()); }
 
   fakes::VirtualTime& time;
@@ -47,10 +49,9 @@ struct WatchingAgent {
   fakes::DaemonModel daemon;
   fakes::FakeDocker docker;
   Herd herd;
-  Reservations promises;
-  NameClaims claims;
-  QuotaJudge quotas;
-  CreateKeys keys;
+  Reservations reservations;
+  QuotaArbiter quotas{herd, reservations};
+  CreateKeys keys{herd, docker};
   DockerWatcher docker_watcher;
   PeerWatcher peer_watcher;
 };

@@ -247,7 +247,7 @@ TEST(SliceJsonObject, deep_values_take_no_stack) {
   EXPECT_EQ(2'000'000u, slice_json_object(text).value()[0].value.size());
 }
 
-/// Two parsers judge what others write: they are to agree.
+/// Two parsers check what others write: they are to agree.
 TEST(IsJson, agrees_with_the_parser) {
   std::istringstream lines(R"({}
  {"a" : [1, 2.5e3, -0, true, false, null, "x"]}

@@ -70,14 +70,14 @@ TEST(Envelope, a_local_request_is_for_all_members_unless_it_says_one) {
   }
 }
 
-TEST(Envelope, a_bare_verb_is_a_request_whose_own_id_is_no_correlation) {
+TEST(Envelope, a_bare_action_is_a_request_whose_own_id_is_no_correlation) {
   const std::string text = R"({"action":"inspect-container","id":"abc"})";
   const auto decoded = decode_as<RequestEnvelope>(text);
   EXPECT_EQ(decoded.id, std::nullopt);
   EXPECT_EQ(decoded.body, text);
 }
 
-TEST(Envelope, what_stands_around_a_bare_verb_is_not_of_it) {
+TEST(Envelope, what_stands_around_a_bare_action_is_not_of_it) {
   const auto decoded = decode_as<RequestEnvelope>("\n {\"action\":\"x\"}\t\r\n");
   EXPECT_EQ(decoded.body, R"({"action":"x"})");
 }

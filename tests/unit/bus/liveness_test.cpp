@@ -181,13 +181,13 @@ TEST(Liveness, an_accusation_that_was_refuted_before_is_looked_into_for_the_accu
   EXPECT_EQ(std::get<Tell>(told[0]).control, (LivenessControl{Kind::alive, accused, 5}));
 }
 
-TEST(Liveness, after_a_standstill_of_our_own_nobody_is_accused) {
+TEST(Liveness, after_a_stall_of_our_own_nobody_is_accused) {
   for (const bool tick_first : {true, false}) {
     for (const auto pause : {150ms, 250ms, 400ms, 700ms, 1500ms, 60'000ms}) {
       PureHerd herd(3);
       herd.introduce_all();
       herd.run_for(5s);
-      // Both others stand still with it, so that only its own clock speaks against them.
+      // Both others are stopped with it, so that only its own clock speaks against them.
       for (int i = 0; i < 3; ++i) herd.freeze(i);
       herd.run_for(pause);
       for (int i = 0; i < 3; ++i) herd.thaw(i, tick_first);
@@ -268,7 +268,7 @@ TEST(Liveness, a_late_tick_extends_a_running_probe) {
   EXPECT_TRUE(liveness.suspects(peer));
 }
 
-TEST(Liveness, a_slightly_late_machine_still_judges) {
+TEST(Liveness, a_slightly_late_machine_still_checks) {
   const LivenessSettings settings;
   Liveness liveness(settings, NodeId(), 1);
   NodeId::Bytes raw{1};

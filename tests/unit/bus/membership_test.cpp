@@ -102,7 +102,7 @@ TEST_F(MembershipTest, frames_that_are_no_message_are_dropped_uncounted) {
   EXPECT_THAT(receive(node(2), ZreKind::ping, 2), ElementsAre("PING-OK 2"));
 }
 
-TEST_F(MembershipTest, a_gap_or_a_repeated_number_drops_the_peer_and_greets_it_anew) {
+TEST_F(MembershipTest, a_gap_or_a_repeated_number_drops_the_peer_and_greets_it_again) {
   for (const std::uint16_t wrong : {std::uint16_t{4}, std::uint16_t{1}, std::uint16_t{2}}) {
     Membership fresh(settings(), 1);
     fresh.message(node(2), {encode_zre(hello(2))}, now);

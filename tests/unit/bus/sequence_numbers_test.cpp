@@ -142,7 +142,7 @@ INSTANTIATE_TEST_SUITE_P(Peers, SequenceNumbers,
                                          Library{"zyre_js", 65'535, false, false, 4}),
                          [](const auto& info) { return std::string(info.param.name); });
 
-TEST_F(MembershipTest, a_silence_is_used_to_count_anew) {
+TEST_F(MembershipTest, a_silence_is_used_to_count_again) {
   have_peer();
   for (int i = 2; i < 60'000; ++i) membership.whisper(node(2), "x");
   taken();

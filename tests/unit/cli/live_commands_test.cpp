@@ -77,21 +77,21 @@ TEST(Exec, that_was_cut_off_has_no_exit_code) {
   const HerdReply runs{200, R"({"Running":true,"ExitCode":null})"};
   const auto begin = ExecEnd::Clock::now();
   ExecEnd refused(begin);
-  EXPECT_FALSE(refused.judge(runs, begin));
-  EXPECT_EQ(refused.judge(cut, begin)->value(), 126);
+  EXPECT_FALSE(refused.check(runs, begin));
+  EXPECT_EQ(refused.check(cut, begin)->value(), 126);
   ExecEnd broken(begin);
-  EXPECT_FALSE(broken.judge(HerdReply{503, "{}"}, begin));
-  EXPECT_EQ(broken.judge(cut, begin)->error().code, errc::peer_lost);
+  EXPECT_FALSE(broken.check(HerdReply{503, "{}"}, begin));
+  EXPECT_EQ(broken.check(cut, begin)->error().code, errc::peer_lost);
   // With newer daemons the program runs on, and has an exit code of its own.
   const HerdReply succeeded{200, R"({"Running":false,"ExitCode":0})"};
-  EXPECT_TRUE(broken.judge(succeeded, begin)->has_error());
+  EXPECT_TRUE(broken.check(succeeded, begin)->has_error());
   ExecEnd throttled(begin);
-  EXPECT_FALSE(throttled.judge(HerdReply{429, "{}"}, begin));
-  EXPECT_EQ(throttled.judge(succeeded, begin)->value(), 0);
+  EXPECT_FALSE(throttled.check(HerdReply{429, "{}"}, begin));
+  EXPECT_EQ(throttled.check(succeeded, begin)->value(), 0);
   ExecEnd silent(begin);
-  EXPECT_FALSE(silent.judge(runs, begin + std::chrono::seconds(2)));
-  EXPECT_TRUE(silent.judge(cut, begin + std::chrono::seconds(3))->has_error());
-  EXPECT_TRUE(ExecEnd(begin).judge(runs, begin + std::chrono::minutes(1))->has_error());
+  EXPECT_FALSE(silent.check(runs, begin + std::chrono::seconds(2)));
+  EXPECT_TRUE(silent.check(cut, begin + std::chrono::seconds(3))->has_error());
+  EXPECT_TRUE(ExecEnd(begin).check(runs, begin + std::chrono::minutes(1))->has_error());
 }
 
 TEST(Exec, takes_its_connection_behind_the_answer_s_head) {

@@ -1,4 +1,4 @@
-// A daemon that makes the socket anew while the one before it goes on: the agent goes over as a
+// A daemon that makes the socket again while the one before it goes on: the agent goes over as a
 // whole.
 #include "docker_client/socket_watch.hpp"
 

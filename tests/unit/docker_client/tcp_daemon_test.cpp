@@ -1,5 +1,6 @@
-// A daemon behind TCP: names that must be looked up, connections that are never made. Curl closes
-// what it used for these without a word, and the number is another socket's in the next moment.
+// A daemon behind TCP: names that must be looked up, connections that are never created. Curl
+// closes what it used for these without a word, and the number is another socket's in the next
+// moment.
 #include <arpa/inet.h>
 #include <netinet/in.h>
 #include <sys/socket.h>

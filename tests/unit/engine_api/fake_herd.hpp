@@ -12,7 +12,7 @@
 
 namespace dockherd::engine_api {
 
-/// A node in the pool with its daemon up.
+/// A schedulable host with its daemon up.
 HerdNode fake_node(const std::string& name, const std::string& address, bool self = false);
 
 /// One thread only.
@@ -36,7 +36,7 @@ class FakeHerd final : public HerdPort {
   asio::awaitable<Result<FoundContainer>> find(std::string reference) override;
   asio::awaitable<Result<OwnList>> own_list(bool running_or_not, TimePoint deadline) override;
   std::int64_t created_nano(const std::string& /*id*/) const override { return 0; }
-  Resources promised() const override { return {}; }
+  Resources reserved() const override { return {}; }
   bool is_linked(const std::string& network) const override { return linked.contains(network); }
   bool serves_all_ports() const override { return false; }
   asio::awaitable<void> wait_for_ports(std::string) override { co_return; }
@@ -67,7 +67,7 @@ class FakeHerd final : public HerdPort {
   NodeListener node_listener;
   std::string newest_of_all = "1.41";  ///< API version.
   std::vector<LostContainer> lost_with;
-  std::optional<std::string> former = "";  ///< Host of what is made again.
+  std::optional<std::string> former = "";  ///< Host of what is recreated.
   std::set<std::string> taken_names;
   std::set<std::string> linked;           ///< Networks.
   std::set<std::string> taken_addresses;  ///< "10.0.0.5", in any network.

@@ -1,6 +1,6 @@
-// A herd whose daemons do as told, in a thread of its own: the Docker Engine API of one node, and a
-// server for each host's daemon. The test is a client that blocks: for uploads and for streams that
-// it reads slowly or leaves.
+// A herd whose daemons do as told, in a thread of its own: the Docker Engine API of one agent, and
+// a server for each host's daemon. The test is a client that blocks: for uploads and for streams
+// that it reads slowly or leaves.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -18,7 +18,7 @@
 
 namespace dockherd::engine_api {
 
-/// An answer read until the node has closed the connection.
+/// An answer read until the host has closed the connection.
 struct Answer {
   int status = 0;
   std::string head;
@@ -31,7 +31,7 @@ class HerdInThread : public ::testing::Test {
  protected:
   using Daemon = std::function<asio::awaitable<void>(http_api::Exchange&)>;
 
-  /// Hosts h1, h2, …; the first is the node that is asked. To be called before start().
+  /// Hosts h1, h2, …; the first is the agent that is asked. To be called before start().
   void add_host(Daemon daemon);
   void start();
   void TearDown() override;
@@ -47,7 +47,7 @@ class HerdInThread : public ::testing::Test {
 
   SystemClock clock;
   FakeHerd herd;
-  http_api::ServerSettings settings;  ///< For the node that is asked and for the hosts.
+  http_api::ServerSettings settings;  ///< For the agent that is asked and for the hosts.
   asio::io_context context{1};
 
  private:

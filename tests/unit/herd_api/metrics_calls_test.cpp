@@ -72,8 +72,8 @@ TEST_F(Metrics, tell_of_this_node_and_of_its_containers) {
 TEST_F(Metrics, a_histogram_counts_what_is_below_its_ends) {
   start();
   run([this] {
-    requests.note(http_api::RequestKind::verb, 200, 2ms);
-    requests.note(http_api::RequestKind::verb, 500, 3s);
+    requests.note(http_api::RequestKind::action, 200, 2ms);
+    requests.note(http_api::RequestKind::action, 500, 3s);
   });
   const std::string answer = scrape();
   const std::string bucket = "\ndockherd_http_request_duration_seconds_bucket{kind=\"verb\",le=\"";

@@ -77,7 +77,7 @@ TEST(WebFiles, that_are_not_there_are_answered_for_people) {
 TEST(WebFiles, an_agent_without_the_page_says_how_to_get_it) {
   const WebAnswer answer = find_web_file({}, WebRequest{"/ui/", "", ""});
   EXPECT_EQ(answer.status, 200);
-  EXPECT_NE(answer.body.find("without its web page"), answer.body.npos);
+  EXPECT_NE(answer.body.find("without its web UI"), answer.body.npos);
   EXPECT_EQ(header_of(answer, "Cache-Control"), "no-store");
 }
 

@@ -28,7 +28,7 @@ struct Judgement {
 };
 
 /// In two pieces, the second from `at` on.
-Judgement judged(std::string_view body, std::size_t at) {
+Judgement checked(std::string_view body, std::size_t at) {
   ChunkFraming framing;
   Judgement found;
   found.taken = framing.take(body.substr(0, at));
@@ -102,7 +102,7 @@ TEST(ChunkFraming, sizes_alone_are_taken_up_to_the_end_in_any_pieces) {
   for (const std::string_view body : well_framed) {
     const std::string bytes = std::string(body) + "GET /";
     for (std::size_t at = 0; at <= bytes.size(); ++at) {
-      const Judgement found = judged(bytes, at);
+      const Judgement found = checked(bytes, at);
       EXPECT_FALSE(found.fault) << body << at;
       EXPECT_TRUE(found.done) << body << at;
       EXPECT_EQ(found.taken, body.size()) << body << at;
@@ -115,7 +115,7 @@ TEST(ChunkFraming, what_follows_a_size_is_an_extension) {
     for (const char* size : {"5", "0", "00"}) {
       const std::string body = size + std::string(after) + "\r\nhello\r\n0\r\n\r\n";
       for (std::size_t at = 0; at <= body.size(); ++at) {
-        const Judgement found = judged(body, at);
+        const Judgement found = checked(body, at);
         EXPECT_EQ(found.fault, beast_http::error::bad_chunk_extension) << body << at;
         EXPECT_EQ(found.taken, std::string_view(size).size()) << body << at;
       }
@@ -153,7 +153,7 @@ TEST(ChunkFraming, whatever_else_is_no_chunk) {
   };
   for (const std::string_view body : broken) {
     for (std::size_t at = 0; at <= body.size(); ++at) {
-      const Judgement found = judged(body, at);
+      const Judgement found = checked(body, at);
       EXPECT_EQ(found.fault, beast_http::error::bad_chunk) << body << at;
       EXPECT_FALSE(found.done) << body << at;
     }

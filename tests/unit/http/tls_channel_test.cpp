@@ -280,7 +280,7 @@ TEST_F(CertificateTls, a_client_without_one_or_of_another_authority_is_refused_a
   for (const auto* by : {static_cast<const fakes::TestAuthority*>(nullptr),
                          static_cast<const fakes::TestAuthority*>(&stranger)}) {
     connect(caller(by), listener(true));
-    shake_hands();  // The client of TLS 1.3 is done before the server has judged.
+    shake_hands();  // The client of TLS 1.3 is done before the server has checked.
     EXPECT_TRUE(server->failed());
     EXPECT_EQ(server->peer_name(), "");
     read_all(*client);

@@ -47,7 +47,7 @@ TEST_F(LocalUpstream, has_its_connections_used_again) {
   EXPECT_NE(pool.idle(address), nullptr);
 }
 
-TEST_F(LocalUpstream, that_was_started_anew_gets_new_ones_though_the_old_one_lives) {
+TEST_F(LocalUpstream, that_was_started_again_gets_new_ones_though_the_old_one_lives) {
   call();
   std::filesystem::remove(path);
   const Local::acceptor next(context, Local::endpoint(path));

@@ -208,8 +208,8 @@ TEST_F(BrokenRequests, a_request_that_ends_early_gets_400) {
 
 TEST_F(BrokenRequests, a_client_that_never_reads_is_dropped) {
   settings.write_timeout = std::chrono::milliseconds(50);
-  cluster.handler = [](std::string) -> asio::awaitable<VerbReply> {
-    co_return VerbReply(200, std::string(30u << 20, 'x'));
+  cluster.handler = [](std::string) -> asio::awaitable<ActionReply> {
+    co_return ActionReply(200, std::string(30u << 20, 'x'));
   };
   start();
   Client client = connect();

@@ -31,33 +31,33 @@ TEST(ListenAddress, names_what_it_cannot_read) {
 
 TEST(BrowserGuard, a_program_sends_no_origin) {
   for (const Callers callers : {Callers::known, Callers::anybody}) {
-    EXPECT_EQ(Origin::trusted, judge_origin("", "anything", callers));
+    EXPECT_EQ(Origin::trusted, check_origin("", "anything", callers));
   }
 }
 
 TEST(BrowserGuard, a_page_of_this_agent_may) {
   for (const Callers callers : {Callers::known, Callers::anybody}) {
-    EXPECT_EQ(Origin::trusted, judge_origin("http://127.0.0.1:8080", "127.0.0.1:8080", callers));
-    EXPECT_EQ(Origin::trusted, judge_origin("http://localhost:8080", "localhost:8080", callers));
-    EXPECT_EQ(Origin::trusted, judge_origin("http://[::1]:8080", "[::1]:8080", callers));
+    EXPECT_EQ(Origin::trusted, check_origin("http://127.0.0.1:8080", "127.0.0.1:8080", callers));
+    EXPECT_EQ(Origin::trusted, check_origin("http://localhost:8080", "localhost:8080", callers));
+    EXPECT_EQ(Origin::trusted, check_origin("http://[::1]:8080", "[::1]:8080", callers));
   }
 }
 
 TEST(BrowserGuard, a_page_of_another_origin_may_not) {
   for (const Callers callers : {Callers::known, Callers::anybody}) {
-    EXPECT_EQ(Origin::another, judge_origin("https://evil.example", "127.0.0.1:8080", callers));
-    EXPECT_EQ(Origin::another, judge_origin("http://127.0.0.1:9090", "127.0.0.1:8080", callers));
-    EXPECT_EQ(Origin::another, judge_origin("http://evil.example", "herd.example", callers));
-    EXPECT_EQ(Origin::another, judge_origin("null", "127.0.0.1:8080", callers));
-    EXPECT_EQ(Origin::another, judge_origin("http://", "", callers));
+    EXPECT_EQ(Origin::another, check_origin("https://evil.example", "127.0.0.1:8080", callers));
+    EXPECT_EQ(Origin::another, check_origin("http://127.0.0.1:9090", "127.0.0.1:8080", callers));
+    EXPECT_EQ(Origin::another, check_origin("http://evil.example", "herd.example", callers));
+    EXPECT_EQ(Origin::another, check_origin("null", "127.0.0.1:8080", callers));
+    EXPECT_EQ(Origin::another, check_origin("http://", "", callers));
   }
 }
 
 TEST(BrowserGuard, a_name_may_have_been_made_to_resolve_to_loopback_unless_callers_are_known) {
   constexpr std::string_view page = "http://herd.example:8080";
-  EXPECT_EQ(Origin::by_any_name, judge_origin(page, "herd.example:8080", Callers::anybody));
-  EXPECT_EQ(Origin::by_any_name, judge_origin("http://[", "[", Callers::anybody));
-  EXPECT_EQ(Origin::trusted, judge_origin(page, "herd.example:8080", Callers::known));
+  EXPECT_EQ(Origin::by_any_name, check_origin(page, "herd.example:8080", Callers::anybody));
+  EXPECT_EQ(Origin::by_any_name, check_origin("http://[", "[", Callers::anybody));
+  EXPECT_EQ(Origin::trusted, check_origin(page, "herd.example:8080", Callers::known));
 }
 
 }  // namespace dockherd::http_api

@@ -17,10 +17,10 @@
 
 namespace dockherd::http_api {
 
-asio::awaitable<VerbReply> FakeCluster::execute_verb(std::string request, Caller sender) {
+asio::awaitable<ActionReply> FakeCluster::execute_action(std::string request, Caller sender) {
   caller = std::move(sender);
   ++begun;
-  VerbReply reply(200, "{\"echo\":" + std::to_string(request.size()) + "}");
+  ActionReply reply(200, "{\"echo\":" + std::to_string(request.size()) + "}");
   if (handler) reply = co_await handler(std::move(request));
   ++ended;
   co_return reply;

@@ -18,13 +18,13 @@
 namespace dockherd::http_api {
 
 /// Answers {"echo":LENGTH}, or what `handler` does. Handlers run on the server's thread.
-class FakeCluster final : public ClusterApi {
+class FakeCluster final : public ActionApi {
  public:
-  asio::awaitable<VerbReply> execute_verb(std::string request, Caller caller) override;
+  asio::awaitable<ActionReply> execute_action(std::string request, Caller caller) override;
   std::string greeting() const override { return "dockherd test\n"; }
 
-  std::function<asio::awaitable<VerbReply>(std::string)> handler;
-  Caller caller;  ///< Who asked for the last verb.
+  std::function<asio::awaitable<ActionReply>(std::string)> handler;
+  Caller caller;  ///< Who asked for the last action.
   std::atomic<int> begun = 0;
   std::atomic<int> ended = 0;  ///< Returned, not cancelled.
 };

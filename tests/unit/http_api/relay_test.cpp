@@ -31,7 +31,7 @@ TEST_F(Relay, an_answer_passes_as_it_is_and_the_connection_stays) {
   EXPECT_EQ(client.response(), "HTTP/1.1 204 No Content\r\n\r\n");
 }
 
-TEST_F(Relay, a_daemon_that_made_its_socket_anew_is_called_by_that) {
+TEST_F(Relay, a_daemon_that_made_its_socket_again_is_called_by_that) {
   const std::string path = "/tmp/dockherd-relay-" + std::to_string(getpid());
   ScriptedUpstream old(path);
   run([&] { address = old.address(); });
@@ -345,7 +345,7 @@ TEST_F(Relay, what_is_reworded_has_its_own_length) {
   EXPECT_EQ(client.response(), "HTTP/1.1 200 OK\r\nX-A: b\r\nContent-Length: 7\r\n\r\n200:ab!");
 }
 
-TEST_F(Relay, a_used_connection_that_proves_closed_is_made_anew_for_what_changes_nothing) {
+TEST_F(Relay, a_used_connection_that_proves_closed_is_made_again_for_what_changes_nothing) {
   Client client = connect();
   client.send(get);
   auto peer = upstream.accept();

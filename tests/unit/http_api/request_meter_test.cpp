@@ -20,14 +20,14 @@ std::uint64_t sum(const auto& counts) {
 
 TEST(RequestMeter, a_request_is_in_one_class_of_status_and_one_of_duration) {
   RequestMeter meter;
-  meter.note(RequestKind::verb, 204, 1ms);       // Just within the first.
-  meter.note(RequestKind::verb, 503, 2ms);       // The second.
-  meter.note(RequestKind::verb, 0, 61s);         // Above all.
-  meter.note(RequestKind::verb, 999, 100'000s);  // No status that there is, but none may be lost.
-  const RequestMeter::OfKind& verbs = meter.of(RequestKind::verb);
-  EXPECT_EQ(verbs.by_class, (std::array<std::uint64_t, 6>{1, 0, 1, 0, 0, 2}));
-  EXPECT_EQ(verbs.by_duration, (std::array<std::uint64_t, 9>{1, 1, 0, 0, 0, 0, 0, 0, 2}));
-  EXPECT_NEAR(verbs.seconds, 100'061.003, 1e-6);
+  meter.note(RequestKind::action, 204, 1ms);       // Just within the first.
+  meter.note(RequestKind::action, 503, 2ms);       // The second.
+  meter.note(RequestKind::action, 0, 61s);         // Above all.
+  meter.note(RequestKind::action, 999, 100'000s);  // No status that there is, but none may be lost.
+  const RequestMeter::OfKind& actions = meter.of(RequestKind::action);
+  EXPECT_EQ(actions.by_class, (std::array<std::uint64_t, 6>{1, 0, 1, 0, 0, 2}));
+  EXPECT_EQ(actions.by_duration, (std::array<std::uint64_t, 9>{1, 1, 0, 0, 0, 0, 0, 0, 2}));
+  EXPECT_NEAR(actions.seconds, 100'061.003, 1e-6);
   EXPECT_EQ(sum(meter.of(RequestKind::docker).by_class), 0u);
 }
 
@@ -53,14 +53,14 @@ TEST_F(MeteredRequests, each_answer_is_counted_once_as_what_it_was) {
   client.ask("GET /own HTTP/1.1\r\nHost: a\r\n\r\n");
   client.ask("GET /x HTTP/1.1\r\nHost: a\r\nX-Dockherd-Node: ab\r\n\r\n");
   client.ask("GET /x HTTP/7\r\n\r\n");
-  EXPECT_EQ(of(RequestKind::verb).by_class[2], 1u);
+  EXPECT_EQ(of(RequestKind::action).by_class[2], 1u);
   EXPECT_EQ(of(RequestKind::own).by_class[2], 1u);
   EXPECT_EQ(of(RequestKind::own).by_class[4], 1u);
   EXPECT_EQ(of(RequestKind::docker).by_class[4], 1u);
   EXPECT_EQ(of(RequestKind::agent).by_class[4], 1u);
   EXPECT_EQ(of(RequestKind::unread).by_class[4], 1u);
   std::uint64_t all = 0;
-  for (const auto kind : {RequestKind::verb, RequestKind::docker, RequestKind::agent,
+  for (const auto kind : {RequestKind::action, RequestKind::docker, RequestKind::agent,
                           RequestKind::own, RequestKind::unread}) {
     all += sum(of(kind).by_duration);
   }

@@ -4,9 +4,9 @@
 
 namespace dockherd::http_api {
 
-TEST(Routes, post_to_the_root_runs_a_verb) {
-  EXPECT_EQ(Route::run_verb, find_route(beast_http::verb::post, "/"));
-  EXPECT_EQ(Route::run_verb, find_route(beast_http::verb::post, "/?pretty=1"));
+TEST(Routes, post_to_the_root_runs_an_action) {
+  EXPECT_EQ(Route::run_action, find_route(beast_http::verb::post, "/"));
+  EXPECT_EQ(Route::run_action, find_route(beast_http::verb::post, "/?pretty=1"));
 }
 
 TEST(Routes, get_and_head_of_the_root_greet) {

@@ -28,24 +28,24 @@ std::size_t open_descriptors() {
   return static_cast<std::size_t>(std::distance(begin(all), end(all)));
 }
 
-asio::awaitable<VerbReply> answer_when(Clock& clock, const std::atomic<bool>& ready) {
+asio::awaitable<ActionReply> answer_when(Clock& clock, const std::atomic<bool>& ready) {
   while (!ready) co_await clock.sleep_until(clock.now() + std::chrono::milliseconds(1));
-  co_return VerbReply(200, "{\"late\":true}");
+  co_return ActionReply(200, "{\"late\":true}");
 }
 
-asio::awaitable<VerbReply> answer_in(Clock& clock, Duration time) {
+asio::awaitable<ActionReply> answer_in(Clock& clock, Duration time) {
   co_await clock.sleep_until(clock.now() + time);
-  co_return VerbReply(200, "{\"late\":true}");
+  co_return ActionReply(200, "{\"late\":true}");
 }
 
-asio::awaitable<VerbReply> wait_on_channel() {
+asio::awaitable<ActionReply> wait_on_channel() {
   const auto executor = co_await asio::this_coro::executor;
   asio::experimental::channel<void(boost::system::error_code)> nobody_sends(executor);
   co_await nobody_sends.async_receive(asio::use_awaitable);
-  co_return VerbReply(200, "{}");
+  co_return ActionReply(200, "{}");
 }
 
-asio::awaitable<VerbReply> canceled_as_a_value(Clock& clock) {
+asio::awaitable<ActionReply> canceled_as_a_value(Clock& clock) {
   try {
     co_await clock.sleep_until(clock.now() + std::chrono::hours(1));
   } catch (const boost::system::system_error&) {  // As the bus turns it into a value.
@@ -147,7 +147,7 @@ TEST_F(ServerTest, stopping_waits_no_longer_than_told) {
   EXPECT_EQ("", slow.rest());
 }
 
-TEST_F(ServerTest, stopping_tells_every_client_whatever_its_verb_waits_for) {
+TEST_F(ServerTest, stopping_tells_every_client_whatever_its_action_waits_for) {
   // A wait on a peer ends with a value when it is cancelled, one on a channel throws a word of its
   // own.
   cluster.handler = [this](std::string request) {

@@ -28,9 +28,9 @@ TEST_F(SessionAccess, a_call_without_a_token_is_refused_in_the_form_of_its_kind)
   EXPECT_NE(engine.find("WWW-Authenticate: Bearer"), std::string::npos) << engine;
   EXPECT_NE(engine.find("{\"message\":"), std::string::npos) << engine;
   Client other = connect();
-  const std::string verb = other.ask(post("{}", "Authorization: Bearer bad\r\n"));
-  EXPECT_NE(verb.find("HTTP/1.1 401"), std::string::npos) << verb;
-  EXPECT_NE(verb.find("{\"error\":"), std::string::npos) << verb;
+  const std::string action = other.ask(post("{}", "Authorization: Bearer bad\r\n"));
+  EXPECT_NE(action.find("HTTP/1.1 401"), std::string::npos) << action;
+  EXPECT_NE(action.find("{\"error\":"), std::string::npos) << action;
   EXPECT_EQ(cluster.begun, 0);
 }
 

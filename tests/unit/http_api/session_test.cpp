@@ -14,7 +14,7 @@ using ::testing::StartsWith;
 
 class ServedRequests : public Loopback {};
 
-TEST_F(ServedRequests, a_verb_is_answered_as_json) {
+TEST_F(ServedRequests, an_action_is_answered_as_json) {
   start();
   const auto response = connect().ask(post("{\"a\":1}"));
   EXPECT_THAT(response, StartsWith("HTTP/1.1 200 OK\r\n"));
@@ -25,8 +25,8 @@ TEST_F(ServedRequests, a_verb_is_answered_as_json) {
 }
 
 TEST_F(ServedRequests, the_status_of_a_reply_is_the_status_of_the_response) {
-  cluster.handler = [](std::string) -> asio::awaitable<VerbReply> {
-    co_return VerbReply(207, "{}");
+  cluster.handler = [](std::string) -> asio::awaitable<ActionReply> {
+    co_return ActionReply(207, "{}");
   };
   start();
   EXPECT_THAT(connect().ask(post("x")), StartsWith("HTTP/1.1 207 Multi-Status\r\n"));
@@ -114,9 +114,9 @@ TEST_F(ServedRequests, there_is_no_go_ahead_when_the_body_came_along_or_the_clie
 }
 
 TEST_F(ServedRequests, a_client_that_ends_its_side_still_gets_the_answer) {
-  cluster.handler = [this](std::string) -> asio::awaitable<VerbReply> {
+  cluster.handler = [this](std::string) -> asio::awaitable<ActionReply> {
     co_await clock.sleep_until(clock.now() + std::chrono::milliseconds(30));
-    co_return VerbReply(200, "{\"late\":true}");
+    co_return ActionReply(200, "{\"late\":true}");
   };
   start();
   Client client = connect();
@@ -125,10 +125,10 @@ TEST_F(ServedRequests, a_client_that_ends_its_side_still_gets_the_answer) {
   EXPECT_THAT(client.rest(), EndsWith("{\"late\":true}"));
 }
 
-TEST_F(ServedRequests, a_client_that_goes_away_does_not_undo_its_verb) {
-  cluster.handler = [this](std::string) -> asio::awaitable<VerbReply> {
+TEST_F(ServedRequests, a_client_that_goes_away_does_not_undo_its_action) {
+  cluster.handler = [this](std::string) -> asio::awaitable<ActionReply> {
     co_await clock.sleep_until(clock.now() + std::chrono::milliseconds(30));
-    co_return VerbReply(200, std::string(100'000, ' ') + "{}");
+    co_return ActionReply(200, std::string(100'000, ' ') + "{}");
   };
   start();
   {
@@ -141,8 +141,8 @@ TEST_F(ServedRequests, a_client_that_goes_away_does_not_undo_its_verb) {
 }
 
 TEST_F(ServedRequests, a_response_larger_than_the_sockets_buffers_arrives_whole) {
-  cluster.handler = [](std::string) -> asio::awaitable<VerbReply> {
-    co_return VerbReply(200, std::string(20u << 20, 'x'));
+  cluster.handler = [](std::string) -> asio::awaitable<ActionReply> {
+    co_return ActionReply(200, std::string(20u << 20, 'x'));
   };
   start();
   Client client = connect();
@@ -152,7 +152,7 @@ TEST_F(ServedRequests, a_response_larger_than_the_sockets_buffers_arrives_whole)
   EXPECT_EQ(20u << 20, response.size() - response.find("\r\n\r\n") - 4);
 }
 
-TEST_F(ServedRequests, a_verb_without_a_body_says_what_is_expected) {
+TEST_F(ServedRequests, an_action_without_a_body_says_what_is_expected) {
   start();
   Client client = connect();
   for (const char* body : {"", " \r\n"}) {
@@ -163,10 +163,10 @@ TEST_F(ServedRequests, a_verb_without_a_body_says_what_is_expected) {
   EXPECT_EQ(0, cluster.begun);
 }
 
-TEST_F(ServedRequests, a_verb_that_throws_is_answered_with_500) {
-  cluster.handler = [](std::string) -> asio::awaitable<VerbReply> {
+TEST_F(ServedRequests, an_action_that_throws_is_answered_with_500) {
+  cluster.handler = [](std::string) -> asio::awaitable<ActionReply> {
     throw std::runtime_error("broken invariant");
-    co_return VerbReply(200, "");
+    co_return ActionReply(200, "");
   };
   start();
   Client client = connect();

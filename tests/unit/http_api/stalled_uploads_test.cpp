@@ -12,7 +12,7 @@ using ::testing::StartsWith;
 
 constexpr std::size_t sent_bytes = 300u << 10;
 
-std::string large_verb() {
+std::string large_action() {
   return "{" + std::string(sent_bytes, ' ') + "}";
 }
 
@@ -52,19 +52,19 @@ TEST_F(StalledUploads, hold_no_more_than_their_common_bound) {
   EXPECT_THAT(connect().ask(post("{}")), EndsWith("{\"echo\":2}"));
   stalled.clear();
   ASSERT_TRUE(eventually([&] { return body_bytes() == 0; }));
-  EXPECT_THAT(connect().ask(post(large_verb())),
-              EndsWith("{\"echo\":" + std::to_string(large_verb().size()) + "}"));
+  EXPECT_THAT(connect().ask(post(large_action())),
+              EndsWith("{\"echo\":" + std::to_string(large_action().size()) + "}"));
 }
 
 TEST_F(StalledUploads, hold_their_room_until_they_are_answered) {
   std::atomic<bool> go_on = false;
-  cluster.handler = [&](std::string) -> asio::awaitable<VerbReply> {
+  cluster.handler = [&](std::string) -> asio::awaitable<ActionReply> {
     while (!go_on) co_await clock.sleep_until(clock.now() + std::chrono::milliseconds(1));
-    co_return VerbReply(200, "{}");
+    co_return ActionReply(200, "{}");
   };
   start();
   Client client = connect();
-  client.send(post(large_verb()));
+  client.send(post(large_action()));
   ASSERT_TRUE(eventually([&] { return cluster.begun == 1; }));
   EXPECT_GE(body_bytes(), sent_bytes);
   go_on = true;

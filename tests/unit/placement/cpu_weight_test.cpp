@@ -29,7 +29,7 @@ TEST(CpuWeight, of_what_is_one_already_stays) {
   }
 }
 
-TEST(CpuWeight, leaves_the_promise_as_it_was) {
+TEST(CpuWeight, leaves_the_reservation_as_it_was) {
   const json made = json::parse(weighed(R"({"HostConfig":{"CpuShares":3}})", 4));
   const json inspection{{"HostConfig", made["HostConfig"]},
                         {"Config", {{"Labels", made["Labels"]}}}};

@@ -139,7 +139,7 @@ TEST(LinkedNetworks, nobody_is_out_of_reach_in_them) {
   rules.networks.push_back("local");
   hosts[1].containers[0].networks.insert("local");
   EXPECT_THAT(out_of_reach(rules, hosts, "h1"),
-              ElementsAre("network local: web1 is on h2, and a network ends at each host: out of "
+              ElementsAre("network local: web1 is on h2, and a network is host-local: out of "
                           "reach from h1"));
 }
 

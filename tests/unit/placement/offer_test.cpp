@@ -55,16 +55,16 @@ TEST(Offers, count_only_what_limits_a_container) {
 }
 
 TEST(LabelsOfCare, name_what_is_expected) {
-  EXPECT_EQ(read_care_labels({{bandwidth_label, "2.5 Gbit/s"}}).kilobits, 2'500'000u);
+  EXPECT_EQ(read_limit_labels({{bandwidth_label, "2.5 Gbit/s"}}).kilobits, 2'500'000u);
   for (const char* rate : {"10", "10mb", "1kbit", "nanmbit", "-5mbit"})
-    EXPECT_TRUE(read_care_labels({{bandwidth_label, rate}}).error) << rate;
-  for (const char* label : {unhealthy_label, disk_label, disk_action_label, cpuset_label,
-                            order_label, resident_label}) {
-    EXPECT_EQ(check_care_labels({{"Labels", {{label, "yes"}}}}).error().field,
+    EXPECT_TRUE(read_limit_labels({{bandwidth_label, rate}}).error) << rate;
+  for (const char* label :
+       {unhealthy_label, disk_label, disk_action_label, cpuset_label, order_label, pinned_label}) {
+    EXPECT_EQ(check_limit_labels({{"Labels", {{label, "yes"}}}}).error().field,
               std::string("Labels.") + label);
   }
-  EXPECT_FALSE(check_care_labels({{"Labels", {{cpuset_label, "own"}}}}));
-  EXPECT_FALSE(read_care_labels({{resident_label, ""}, {"dockherd.owner", "ann"}}).is_resident);
+  EXPECT_FALSE(check_limit_labels({{"Labels", {{cpuset_label, "own"}}}}));
+  EXPECT_FALSE(read_limit_labels({{pinned_label, ""}, {"dockherd.owner", "ann"}}).is_pinned);
 }
 
 }  // namespace

@@ -80,13 +80,13 @@ void check(const std::vector<RuleCase>& cases) {
 TEST(PlacementFilter, without_rules_every_host_in_the_pool_with_a_daemon_fits) {
   auto hosts = three_hosts();
   EXPECT_THAT(names(filter_hosts({}, hosts), hosts), ElementsAre("h1", "h2", "h3"));
-  hosts[0].in_pool = false;
+  hosts[0].schedulable = false;
   hosts[1].daemon_up = false;
   hosts[2].refusal = "port 80/tcp is taken";
   const FilterOutcome outcome = filter_hosts({}, hosts);
   EXPECT_THAT(outcome.fitting, IsEmpty());
   EXPECT_EQ(no_host_text(outcome),
-            "no host fits: h1: out of the pool; h2: daemon down; h3: port 80/tcp is taken");
+            "no host fits: h1: cordoned; h2: daemon down; h3: port 80/tcp is taken");
   EXPECT_EQ(no_host_text(filter_hosts({}, {})), "no host fits: none is known");
 }
 
@@ -245,7 +245,7 @@ TEST(PlacementFilter, soft_rules_are_no_reason_against_a_host) {
 
 TEST(PlacementFilter, soft_rules_are_dropped_when_the_host_that_they_lead_to_refuses) {
   auto hosts = three_hosts();
-  hosts[1].refusal = "memory: 1 GiB of 1 GiB are promised, 1 GiB more asked, overcommit 5 %";
+  hosts[1].refusal = "memory: 1 GiB of 1 GiB are reserved, 1 GiB more asked, overcommit 5 %";
   const FilterOutcome outcome = filter_hosts(with_env({"constraint:storage==~ssd"}), hosts);
   EXPECT_TRUE(outcome.soft_dropped);
   EXPECT_THAT(names(outcome, hosts), ElementsAre("h1", "h3"));
@@ -293,10 +293,10 @@ TEST(PlacementFilter, dependencies_on_two_hosts_leave_none) {
 
 TEST(PlacementFilter, a_dependency_on_a_host_that_takes_nothing_leaves_none) {
   auto hosts = three_hosts();
-  hosts[0].in_pool = false;
+  hosts[0].schedulable = false;
   const auto rules = rules_of(R"({"HostConfig":{"VolumesFrom":["web"]}})");
   EXPECT_EQ(no_host_text(filter_hosts(rules, hosts)),
-            "no host fits: h1: out of the pool; h2: container web is on h1; "
+            "no host fits: h1: cordoned; h2: container web is on h1; "
             "h3: container web is on h1");
 }
 

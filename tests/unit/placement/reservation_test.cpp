@@ -83,7 +83,7 @@ TEST(Reservation, small_shares_are_cpus_as_in_classic_swarm_and_large_ones_docke
   EXPECT_EQ(cpus_of(R"({"CpuShares":2,"NanoCpus":500000000})"), cpu / 2);
 }
 
-TEST(Reservation, a_promise_beyond_reason_does_not_overflow_sums) {
+TEST(Reservation, a_reservation_beyond_reason_does_not_overflow_sums) {
   const Reservation huge = reservation_of(
       body_from(R"({"Memory":18446744073709551615,"NanoCpus":9223372036854775807})"));
   EXPECT_GT(huge.memory_bytes, mib * 1024 * 1024);
@@ -212,7 +212,7 @@ TEST(Reservation, slots_are_a_label_of_the_engine_and_ignored_when_they_are_no_n
 
 // The ledger.
 
-TEST(ReservationLedger, sums_what_its_containers_were_promised) {
+TEST(ReservationLedger, sums_what_its_containers_were_reserved) {
   ReservationLedger ledger;
   ledger.put("a", amounts(100, 10), true);
   ledger.put("b", amounts(200, 20), false);
@@ -243,11 +243,11 @@ TEST(ReservationLedger, memory_goes_up_to_the_hosts_and_the_overcommit) {
   EXPECT_EQ(ledger.why_not(memory(150 * mib), host, five_percent, {}), std::nullopt);
   EXPECT_THAT(
       ledger.why_not(memory(150 * mib + 1), host, five_percent, {}),
-      Optional(Eq("memory: 900 MiB of 1000 MiB are promised, 150 MiB more asked, overcommit 5 %")));
+      Optional(Eq("memory: 900 MiB of 1000 MiB are reserved, 150 MiB more asked, overcommit 5 %")));
   EXPECT_THAT(
       ledger.why_not(memory(1536 * mib), host, 0.125, {}),
       Optional(
-          Eq("memory: 900 MiB of 1000 MiB are promised, 1.5 GiB more asked, overcommit 12.5 %")));
+          Eq("memory: 900 MiB of 1000 MiB are reserved, 1.5 GiB more asked, overcommit 12.5 %")));
   EXPECT_NE(ledger.why_not(memory(1), {900 * mib, 0}, 0, {}), std::nullopt);
   EXPECT_NE(ledger.why_not(memory(101 * mib), {2000 * mib, 0}, -0.5, {}), std::nullopt);
 }
@@ -269,7 +269,7 @@ TEST(ReservationLedger, cpus_go_up_to_the_hosts_and_the_overcommit) {
   EXPECT_EQ(ledger.why_not(cpus(cpu / 2), host, 0, {}), std::nullopt);
   EXPECT_EQ(ledger.why_not(cpus(cpu / 2 + cpu / 5), host, five_percent, {}), std::nullopt);
   EXPECT_THAT(ledger.why_not(cpus(cpu), host, five_percent, {}),
-              Optional(Eq("CPUs: 3.5 of 4 are promised, 1 more asked, overcommit 5 %")));
+              Optional(Eq("CPUs: 3.5 of 4 are reserved, 1 more asked, overcommit 5 %")));
 }
 
 TEST(ReservationLedger, slots_count_every_container) {

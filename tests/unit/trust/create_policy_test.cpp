@@ -15,8 +15,8 @@ json with_host(const std::string& member) {
   return json::parse(R"({"Image":"busybox","HostConfig":{)" + member + "}}");
 }
 
-Result<References> judged(const std::string& member, const Allowance& allow = {}) {
-  return judge_create(with_host(member), allow);
+Result<References> checked(const std::string& member, const Allowance& allow = {}) {
+  return check_create(with_host(member), allow);
 }
 
 /// Each of these gives its sender the host, or something of others.
@@ -112,7 +112,7 @@ const char* const plain[] = {
 
 TEST(CreatePolicy, what_would_give_an_operator_the_host_is_refused_by_name) {
   for (const char* member : escapes) {
-    const auto answer = judged(member);
+    const auto answer = checked(member);
     ASSERT_FALSE(answer) << member;
     EXPECT_EQ(answer.error().docker_status, 403) << member;
     EXPECT_FALSE(answer.error().field.empty()) << member;
@@ -121,18 +121,18 @@ TEST(CreatePolicy, what_would_give_an_operator_the_host_is_refused_by_name) {
 
 TEST(CreatePolicy, plain_containers_are_permitted) {
   for (const char* member : plain) {
-    const auto answer = judged(member);
+    const auto answer = checked(member);
     EXPECT_TRUE(answer) << member << ": " << (answer ? "" : answer.error().message);
   }
 }
 
 TEST(CreatePolicy, a_member_of_the_outermost_object_that_is_not_known_is_refused) {
   // As old clients write HostConfig's members; dockerd reads them.
-  EXPECT_FALSE(judge_create(json::parse(R"({"Image":"x","Privileged":true})"), {}));
-  EXPECT_FALSE(judge_create(json::parse(R"({"Image":"x","Binds":["/:/x"]})"), {}));
-  EXPECT_FALSE(judge_create(json::parse(R"({"HostConfig":{},"hostconfig":{}})"), {}));
-  EXPECT_FALSE(judge_create(json::parse("[]"), {}));
-  EXPECT_FALSE(judge_create(json::parse(R"({"HostConfig":7})"), {}));
+  EXPECT_FALSE(check_create(json::parse(R"({"Image":"x","Privileged":true})"), {}));
+  EXPECT_FALSE(check_create(json::parse(R"({"Image":"x","Binds":["/:/x"]})"), {}));
+  EXPECT_FALSE(check_create(json::parse(R"({"HostConfig":{},"hostconfig":{}})"), {}));
+  EXPECT_FALSE(check_create(json::parse("[]"), {}));
+  EXPECT_FALSE(check_create(json::parse(R"({"HostConfig":7})"), {}));
 }
 
 TEST(CreatePolicy, what_the_user_is_allowed_is_permitted) {
@@ -155,7 +155,7 @@ TEST(CreatePolicy, what_the_user_is_allowed_is_permitted) {
         R"("NetworkMode":"host","PidMode":"host")", R"("SecurityOpt":["seccomp=unconfined"])",
         R"("Sysctls":{"net.ipv4.ip_forward":"1"})", R"("Runtime":"runsc")",
         R"("LogConfig":{"Type":"syslog","Config":{"syslog-address":"udp://x"}})"}) {
-    const auto answer = judged(member, allow);
+    const auto answer = checked(member, allow);
     EXPECT_TRUE(answer) << member << ": " << (answer ? "" : answer.error().message);
   }
 }
@@ -163,18 +163,18 @@ TEST(CreatePolicy, what_the_user_is_allowed_is_permitted) {
 TEST(CreatePolicy, an_allowed_directory_ends_at_its_name) {
   Allowance allow;
   allow.mounts = {"/srv/data", "/run"};
-  EXPECT_FALSE(judged(R"("Binds":["/srv/database:/x"])", allow));
-  EXPECT_FALSE(judged(R"("Binds":["/srv:/x"])", allow));
-  EXPECT_FALSE(judged(R"("Binds":["/srv/data/../secret:/x"])", allow));
-  EXPECT_FALSE(judged(R"("Binds":["/run/docker.sock:/x"])", allow));
-  EXPECT_FALSE(judged(R"("Binds":["/run:/x"])", allow));
-  EXPECT_TRUE(judged(R"("Binds":["/run/mine:/x"])", allow));
+  EXPECT_FALSE(checked(R"("Binds":["/srv/database:/x"])", allow));
+  EXPECT_FALSE(checked(R"("Binds":["/srv:/x"])", allow));
+  EXPECT_FALSE(checked(R"("Binds":["/srv/data/../secret:/x"])", allow));
+  EXPECT_FALSE(checked(R"("Binds":["/run/docker.sock:/x"])", allow));
+  EXPECT_FALSE(checked(R"("Binds":["/run:/x"])", allow));
+  EXPECT_TRUE(checked(R"("Binds":["/run/mine:/x"])", allow));
   allow.docker_socket = true;
-  EXPECT_TRUE(judged(R"("Binds":["/run/docker.sock:/x"])", allow));
+  EXPECT_TRUE(checked(R"("Binds":["/run/docker.sock:/x"])", allow));
 }
 
 TEST(CreatePolicy, what_may_be_somebody_elses_is_named) {
-  const auto answer = judge_create(json::parse(R"({"HostConfig":{
+  const auto answer = check_create(json::parse(R"({"HostConfig":{
     "NetworkMode":"front","PidMode":"container:a","VolumesFrom":["b:ro"],"Links":["c:db"],
     "Binds":["data:/d"],"Mounts":[{"Type":"volume","Source":"more","Target":"/m"}]},
     "NetworkingConfig":{"EndpointsConfig":{"back":{"Links":["d:x"],"NetworkID":"n1"},
@@ -201,10 +201,10 @@ TEST(CreatePolicy, a_tag_of_the_log_is_no_program) {
   Allowance allow;
   allow.log_drivers = {"syslog"};
   const std::string begin = R"("LogConfig":{"Type":"syslog","Config":{"syslog-address":"udp://x",)";
-  EXPECT_TRUE(judged(begin + R"("tag":"{{.ID}}","max-buffer-size":"1m"}})", allow));
-  EXPECT_FALSE(judged(begin + R"("tag":"{{pad .ID 9 0}}"}})", allow));
-  EXPECT_FALSE(judged(begin + R"("tag":["x"]}})", allow));
-  EXPECT_FALSE(judged(begin + R"("max-buffer-size":"1g"}})", allow));
+  EXPECT_TRUE(checked(begin + R"("tag":"{{.ID}}","max-buffer-size":"1m"}})", allow));
+  EXPECT_FALSE(checked(begin + R"("tag":"{{pad .ID 9 0}}"}})", allow));
+  EXPECT_FALSE(checked(begin + R"("tag":["x"]}})", allow));
+  EXPECT_FALSE(checked(begin + R"("max-buffer-size":"1g"}})", allow));
 }
 
 TEST(CreatePolicy, the_buffer_of_a_log_is_bounded) {
@@ -223,19 +223,19 @@ TEST(CreatePolicy, labels_are_bounded_in_all_together) {
                       {"b", std::string(bytes - bytes / 2 - 1, 'y')}};
     return json{{"labels", labels}};
   };
-  for (const auto judge : {judge_network, judge_volume}) {
-    EXPECT_TRUE(judge(labelled(most_label_bytes)));
-    EXPECT_EQ(judge(labelled(most_label_bytes + 1)).error().field, "Labels");
-    EXPECT_FALSE(judge(json::parse(R"({"Labels":["a=b"]})")));
-    EXPECT_TRUE(judge(json::parse(R"({"Labels":null})")));
+  for (const auto check : {check_network, check_volume}) {
+    EXPECT_TRUE(check(labelled(most_label_bytes)));
+    EXPECT_EQ(check(labelled(most_label_bytes + 1)).error().field, "Labels");
+    EXPECT_FALSE(check(json::parse(R"({"Labels":["a=b"]})")));
+    EXPECT_TRUE(check(json::parse(R"({"Labels":null})")));
   }
-  EXPECT_TRUE(judge_create(labelled(most_label_bytes), {}));
-  EXPECT_EQ(judge_create(labelled(most_label_bytes + 1), {}).error().field, "Labels");
+  EXPECT_TRUE(check_create(labelled(most_label_bytes), {}));
+  EXPECT_EQ(check_create(labelled(most_label_bytes + 1), {}).error().field, "Labels");
   json mount{{"Type", "volume"}, {"Target", "/t"}};
   mount["VolumeOptions"] = labelled(most_label_bytes + 1);
   json body;
   body["HostConfig"]["Mounts"] = json::array({mount});
-  EXPECT_FALSE(judge_create(body, {}));
+  EXPECT_FALSE(check_create(body, {}));
 }
 
 TEST(CreatePolicy, named_volumes_are_a_hundred_at_most) {
@@ -244,9 +244,9 @@ TEST(CreatePolicy, named_volumes_are_a_hundred_at_most) {
   json body;
   body["HostConfig"]["Binds"] = binds;
   body["HostConfig"]["Mounts"] = json::parse(R"([{"Type":"volume","Source":"v7","Target":"/m"}])");
-  EXPECT_TRUE(judge_create(body, {}));
+  EXPECT_TRUE(check_create(body, {}));
   body["HostConfig"]["Mounts"][0]["Source"] = "more";
-  const auto answer = judge_create(body, {});
+  const auto answer = check_create(body, {});
   ASSERT_FALSE(answer);
   EXPECT_EQ(answer.error().docker_status, 403);
   EXPECT_NE(answer.error().message.find("101 volumes"), std::string::npos);
@@ -276,20 +276,20 @@ TEST(CreatePolicy, an_operator_owns_what_he_makes) {
 }
 
 TEST(CreatePolicy, a_network_is_joined_without_options) {
-  EXPECT_TRUE(judge_connection(
+  EXPECT_TRUE(check_connection(
       json::parse(R"({"Container":"c","EndpointConfig":{"Aliases":["db"],"Links":null}})")));
   EXPECT_FALSE(
-      judge_connection(json::parse(R"({"Container":"c","EndpointConfig":{"Links":["x:y"]}})")));
+      check_connection(json::parse(R"({"Container":"c","EndpointConfig":{"Links":["x:y"]}})")));
 }
 
 TEST(CreatePolicy, execs_updates_networks_and_volumes_have_theirs) {
-  EXPECT_TRUE(judge_exec(json::parse(R"({"Cmd":["sh"],"User":"root","Privileged":false})")));
-  EXPECT_FALSE(judge_exec(json::parse(R"({"Cmd":["sh"],"privileged":true})")));
-  EXPECT_FALSE(judge_exec(json::parse(R"({"Cmd":["sh"],"New":1})")));
-  EXPECT_TRUE(judge_update(json::parse(R"({"Memory":0,"RestartPolicy":{"Name":"no"}})")));
-  EXPECT_FALSE(judge_update(json::parse(R"({"Devices":[{}]})")));
-  EXPECT_FALSE(judge_update(json::parse(R"({"Memory":1125899906842624,"MemorySwap":-1})")));
-  EXPECT_TRUE(judge_network(json::parse(R"({"Name":"n","Driver":"bridge","Options":{},
+  EXPECT_TRUE(check_exec(json::parse(R"({"Cmd":["sh"],"User":"root","Privileged":false})")));
+  EXPECT_FALSE(check_exec(json::parse(R"({"Cmd":["sh"],"privileged":true})")));
+  EXPECT_FALSE(check_exec(json::parse(R"({"Cmd":["sh"],"New":1})")));
+  EXPECT_TRUE(check_update(json::parse(R"({"Memory":0,"RestartPolicy":{"Name":"no"}})")));
+  EXPECT_FALSE(check_update(json::parse(R"({"Devices":[{}]})")));
+  EXPECT_FALSE(check_update(json::parse(R"({"Memory":1125899906842624,"MemorySwap":-1})")));
+  EXPECT_TRUE(check_network(json::parse(R"({"Name":"n","Driver":"bridge","Options":{},
                                            "IPAM":{"Driver":"default","Options":null,"Config":[]}})")));
   for (const char* body :
        {R"({"Name":"n","Driver":"macvlan"})", R"({"Name":"n","Driver":"host"})",
@@ -297,11 +297,11 @@ TEST(CreatePolicy, execs_updates_networks_and_volumes_have_theirs) {
         R"({"Name":"n","ConfigFrom":{"Network":"x"}})", R"({"Name":"n","Scope":"swarm"})",
         R"({"Name":"n","IPAM":{"Config":[{"Subnet":"10.0.0.0/8"}]}})",
         R"({"Name":"n","IPAM":{"Driver":"other"}})"}) {
-    EXPECT_FALSE(judge_network(json::parse(body))) << body;
+    EXPECT_FALSE(check_network(json::parse(body))) << body;
   }
-  EXPECT_TRUE(judge_volume(json::parse(R"({"Name":"v","Driver":"local","DriverOpts":{}})")));
-  EXPECT_FALSE(judge_volume(json::parse(R"({"Name":"v","DriverOpts":{"device":"/"}})")));
-  EXPECT_FALSE(judge_volume(json::parse(R"({"Name":"v","Driver":"nfs"})")));
+  EXPECT_TRUE(check_volume(json::parse(R"({"Name":"v","Driver":"local","DriverOpts":{}})")));
+  EXPECT_FALSE(check_volume(json::parse(R"({"Name":"v","DriverOpts":{"device":"/"}})")));
+  EXPECT_FALSE(check_volume(json::parse(R"({"Name":"v","Driver":"nfs"})")));
 }
 
 }  // namespace

@@ -18,7 +18,7 @@ trust::UserBook users_with_a_quota() {
 }
 
 asio::awaitable<void> execute(agent::Node& node, std::string request, http_api::Caller caller) {
-  co_await node.execute_verb(std::move(request), std::move(caller));
+  co_await node.execute_action(std::move(request), std::move(caller));
 }
 
 }  // namespace
@@ -49,12 +49,12 @@ WallTime TalkingHerd::wall_now() const {
   return WallTime{} + std::chrono::seconds(1'767'225'600) + time_.elapsed();
 }
 
-void TalkingHerd::say(int through, const json& verb, const std::string& user, Duration then) {
+void TalkingHerd::say(int through, const json& action, const std::string& user, Duration then) {
   sim::SimProcess& process = host(through).process();
   http_api::Caller caller;
   caller.by_agent = false;
   if (!user.empty()) caller.principal = trust::Principal(user, trust::Role::operator_);
-  asio::co_spawn(process.executor(), execute(process.node(), dump_json(verb), std::move(caller)),
+  asio::co_spawn(process.executor(), execute(process.node(), dump_json(action), std::move(caller)),
                  [](const std::exception_ptr& failure) {
                    if (failure) std::rethrow_exception(failure);
                  });
@@ -84,7 +84,7 @@ void TalkingHerd::create() {
   bulk["headers"] = {{"X-Registry-Auth", "e30="}};
   bulk["key"] = "deploy-7";
   say(1, bulk);
-  say(2, bulk);  // Again: what there is has its places told to the judges.
+  say(2, bulk);  // Again: what there is has its places told to the checks.
   json preview = create;
   preview["instances"] = 3;
   preview["dry_run"] = true;

@@ -11,8 +11,8 @@
 
 namespace dockherd::wire {
 
-/// Purpose: play() goes through the herd's life once: creates, verbs, a quota, a host that is lost
-/// and returns. What is said passes network().on_arrival.
+/// Purpose: play() goes through the herd's life once: creates, actions, a quota, a host that is
+/// lost and returns. What is said passes network().on_arrival.
 class TalkingHerd {
  public:
   TalkingHerd();
@@ -26,8 +26,8 @@ class TalkingHerd {
   void use();
   void reschedule();
   void doubt();
-  /// Sends a verb through a host, and waits that long.
-  void say(int through, const json& verb, const std::string& user = "",
+  /// Sends an action through a host, and waits that long.
+  void say(int through, const json& action, const std::string& user = "",
            Duration then = std::chrono::seconds(3));
   std::string run_on(int host, const std::string& name, const json& labels);
   WallTime wall_now() const;

@@ -1,8 +1,8 @@
 #include "tests/wire/samples/written_today.hpp"
 
+#include "agent/actions/actions.hpp"
 #include "agent/state/node_table.hpp"
 #include "agent/state/reschedule_rules.hpp"
-#include "agent/verbs/verbs.hpp"
 #include "bus/beacon_codec.hpp"
 #include "bus/envelope.hpp"
 #include "bus/gossip_codec.hpp"
@@ -56,17 +56,17 @@ void add_frames(MessageBook& book) {
   book.add_bytes("gossip-publish-curve", bus::encode_gossip(bus::to_publish(tuple)));
 }
 
-void ask(MessageBook& book, const std::string& verb) {
+void ask(MessageBook& book, const std::string& action) {
   bus::RequestEnvelope request;
   request.id = "00c0ffee00c0ffee";
   request.timeout = std::chrono::milliseconds(2500);
   request.local = true;
-  request.body = verb;
+  request.body = action;
   book.add_content(bus::encode_request(request));
 }
 
-agent::CreateOneVerb whole_create() {
-  agent::CreateOneVerb create;
+agent::CreateOneAction whole_create() {
+  agent::CreateOneAction create;
   create.body = json{{"Image", "busybox:latest"}, {"Labels", {{"app", "web"}}}};
   create.name = "web-1";
   create.start = true;
@@ -81,9 +81,9 @@ agent::CreateOneVerb whole_create() {
   return create;
 }
 
-agent::ContainerVerb whole_shutdown() {
-  agent::ContainerVerb shutdown;
-  shutdown.action = agent::ContainerAction::shutdown;
+agent::ContainerAction whole_shutdown() {
+  agent::ContainerAction shutdown;
+  shutdown.operation = agent::ContainerOperation::shutdown;
   shutdown.ids = {"0123456789ab"};
   shutdown.timeout = 30;
   shutdown.signal = "SIGINT";
@@ -93,24 +93,24 @@ agent::ContainerVerb whole_shutdown() {
   return shutdown;
 }
 
-void add_verbs(MessageBook& book) {
-  ask(book, agent::encode_verb(whole_create()));
-  agent::CreateOneVerb least;
+void add_actions(MessageBook& book) {
+  ask(book, agent::encode_action(whole_create()));
+  agent::CreateOneAction least;
   least.body = json{{"Image", "busybox:latest"}};
-  ask(book, agent::encode_verb(least));
-  ask(book, agent::encode_verb(whole_shutdown()));
-  agent::ListVerb list;
+  ask(book, agent::encode_action(least));
+  ask(book, agent::encode_action(whole_shutdown()));
+  agent::ListAction list;
   list.filters = R"({"label":["app=web"]})";
   list.user = trust::Principal("ann", trust::Role::viewer);
-  ask(book, agent::encode_verb(list));
-  ask(book, agent::encode_verb(agent::ListVerb()));
+  ask(book, agent::encode_action(list));
+  ask(book, agent::encode_action(agent::ListAction()));
 
   bus::RequestEnvelope shouted;
   shouted.id = "shout-1";
   shouted.local = true;
   shouted.one_of = {numbered_node(1), numbered_node(2)};
   shouted.deliver_one = true;
-  shouted.body = agent::encode_verb(agent::NodeInfoVerb());
+  shouted.body = agent::encode_action(agent::NodeInfoAction());
   book.add_content(bus::encode_request(shouted));
 }
 
@@ -120,7 +120,7 @@ void add_notices(MessageBook& book) {
   status.address = "10.0.0.9:8080";
   status.agents_address = "10.0.0.9:8443";
   status.version = "0.1.0";
-  status.in_pool = true;
+  status.schedulable = true;
   status.daemon_up = true;
   status.docker_version = "20.10.24";
   status.docker_api_version = "1.41";
@@ -140,7 +140,7 @@ void add_notices(MessageBook& book) {
   specification.name = "db";
   specification.body = R"({"Image":"busybox:latest"})";
   specification.runs = true;
-  specification.keepers = {numbered_node(1), numbered_node(2)};
+  specification.holders = {numbered_node(1), numbered_node(2)};
   book.add_content(bus::encode_notice("specification", agent::encode_specification(specification)));
 
   bus::LivenessControl control;
@@ -158,13 +158,13 @@ void add_notices(MessageBook& book) {
 Samples written_today() {
   MessageBook book;
   add_frames(book);
-  add_verbs(book);
+  add_actions(book);
   add_notices(book);
   TalkingHerd herd;
   bool spoilt = false;
   herd.network().on_arrival = [&](fakes::Host, bus::Frames& frames) {
     book.add_message(frames);
-    // A sum that does not fit is what makes an agent ask for everything anew.
+    // A sum that does not fit is what makes an agent ask for everything again.
     constexpr std::string_view sum = R"("topic":"sum")";
     if (spoilt || frames.size() < 2 || frames[1].find(sum) == std::string::npos) return;
     spoilt = true;

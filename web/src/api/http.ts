@@ -99,7 +99,7 @@ export async function getJson<T>(path: string, call: Call = {}): Promise<T> {
   return (await (await request(path, call)).json()) as T;
 }
 
-/** POST / with a verb. What several items became is an answer, also when all of them failed. */
+/** POST / with an action. What several items became is an answer, also when all of them failed. */
 export async function verb<T>(action: string, fields: object = {}, call: Call = {}): Promise<T> {
   const response = await send("", { ...call, method: "POST", body: { action, ...fields } });
   const text = await response.text();

@@ -49,7 +49,7 @@ export function readStats(message: StatsMessage): Sample {
   };
 }
 
-/** Bytes a second between two samples; null where the counter began anew. */
+/** Bytes a second between two samples; null where the counter began again. */
 export function rate(before: number, now: number, seconds: number): number | null {
   return seconds > 0 && now >= before ? (now - before) / seconds : null;
 }

@@ -1,4 +1,4 @@
-// What can be done to containers: the verb for it, its words, and which containers it fits. Pure.
+// What can be done to containers: the action for it, its words, and which containers it fits. Pure.
 import type { Container } from "./types";
 
 export type ActionName = "start" | "stop" | "restart" | "pause" | "unpause" | "kill" | "remove";

@@ -1,4 +1,4 @@
-// What somebody has filled in, as the verb create-container wants it. Pure.
+// What somebody has filled in, as the action create-container wants it. Pure.
 import { cpusMistake, memoryMistake, portMistake, volumeMistake } from "./run_options";
 
 /** Empty: as the template or Docker has it. */
@@ -76,7 +76,7 @@ function findMistakeInMore(form: CreateForm): Mistake | null {
   return null;
 }
 
-/** The field of the form that the node means by a field of the verb, as "ports[0]"; null: none of them. */
+/** The field of the form that the node means by a field of the action, as "ports[0]"; null: none of them. */
 export function formField(field: string | undefined): FormField | null {
   const name = /^\w+/.exec(field ?? "")?.[0] ?? "";
   if (name === "cmd") return "command";

@@ -15,7 +15,7 @@ export interface PlannedHost {
 export interface Plan {
   plan: PlannedHost[];
   refused: { dockerInstance: string; reason: string }[];
-  /** Names that others have; the rest would be made. */
+  /** Names that others have; the rest would be created. */
   names_taken?: string[];
   summary: { asked: number; placed: number };
 }
@@ -82,7 +82,7 @@ export function create(form: CreateForm, plan: readonly PlannedHost[]): void {
   void run(creation.value);
 }
 
-/** By the same key: what is there already is not made again. */
+/** By the same key: what is there already is not recreated. */
 export function askAgain(): void {
   if (!creation.value) return;
   creation.value = { ...creation.value, state: "under way", why: "" };

@@ -234,7 +234,7 @@ export function isGap(event: HerdEvent): boolean {
   return event.Type === "herd" && event.Action === "gap";
 }
 
-/** What must be asked anew after an event: a host's containers, the list of hosts, or nothing. */
+/** What must be asked again after an event: a host's containers, the list of hosts, or nothing. */
 export function touchedBy(event: HerdEvent): { containersOf?: string; hosts?: true } {
   const gapOn = isGap(event) && event.Actor.Attributes["node.name"];
   if (gapOn) return { containersOf: gapOn, hosts: true };

@@ -28,7 +28,7 @@ export interface Progress {
   unknown: number;
 }
 
-/** An item as bulk verbs answer it. */
+/** An item as bulk actions answer it. */
 export interface ItemAnswer {
   statusCode?: number;
   code?: string;

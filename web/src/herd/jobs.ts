@@ -65,7 +65,7 @@ async function doBatch(number: number, action: Action, fields: object, batch: re
   changeJob(number, batch.map((item, index) => ({ id: item.id, ...outcomeOf(answers[index]) })));
 }
 
-/** `fields` are the verb's, besides those that the action always has. */
+/** `fields` are the action's, besides those that the action always has. */
 export async function act(action: Action, containers: readonly Container[], fields: object = {}): Promise<void> {
   const items = containers.map(({ id, name, host }): JobItem => ({ id, name, host, outcome: "waiting", why: "" }));
   const what = items.length === 1 ? (items[0]?.name ?? "") : count(items.length, "container");

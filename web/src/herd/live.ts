@@ -86,7 +86,7 @@ async function listHost(hostname: string): Promise<void> {
   herd.value = takeContainers(herd.value, entries, missing, [hostname]);
 }
 
-/** Lists the hosts anew: after one was taken out of the pool, say. */
+/** Lists the hosts again: after one was taken cordoned, say. */
 export async function refreshHosts(): Promise<void> {
   lastHosts = Date.now();
   const answer = await ask<{ nodes: ListedNode[] }>("list-nodes", {}, 15_000);
@@ -97,7 +97,7 @@ export async function refreshHosts(): Promise<void> {
   planNext();
 }
 
-/** Lists everything anew, and soon once more when that fails; a node that is gone is told otherwise. */
+/** Lists everything again, and soon once more when that fails; a node that is gone is told otherwise. */
 async function refreshAll(): Promise<void> {
   lastWhole = Date.now();
   if (removed.size > 10_000) removed.clear(); // No list takes as long as most of them are gone.
@@ -209,7 +209,7 @@ async function run(signal: AbortSignal): Promise<void> {
   }
 }
 
-/** Begins, or begins anew with another token. */
+/** Begins, or begins again with another token. */
 export function connect(): void {
   running?.abort();
   running = new AbortController();

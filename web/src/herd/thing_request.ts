@@ -1,4 +1,4 @@
-// A volume or a network to be made, as somebody has filled it in, and as Docker wants it. Pure.
+// A volume or a network to be created, as somebody has filled it in, and as Docker wants it. Pure.
 
 export interface ThingForm {
   name: string;

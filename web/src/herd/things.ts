@@ -65,7 +65,7 @@ export function readVolumes(answer: { Volumes: readonly ListedVolume[] | null })
   }));
 }
 
-/** `linked`: those of them that the herd has made one network over all hosts. */
+/** `linked`: those of them that the herd has made one herd-wide network. */
 export function readNetworks(answer: readonly ListedNetwork[], linked: readonly ListedNetwork[] = []): Thing[] {
   const linkedIds = new Set(linked.map(({ Id }) => Id));
   return answer.map((network) => {

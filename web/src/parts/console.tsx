@@ -75,7 +75,7 @@ export function ConsolePart({ container }: { container: Container }) {
           />
         </label>
         <button ref={again} type="submit" class={hasEnded ? "button primary" : "button"}>
-          {hasEnded ? "Open again" : "Begin anew"}
+          {hasEnded ? "Open again" : "Start again"}
         </button>
         <p class={hasEnded ? "part-words ended" : "part-words"} role="status">
           {state === "open" ? <>Ctrl + . leaves the console</> : state === "opening" ? "Opening…" : state}

@@ -1,4 +1,4 @@
-// Makes a volume or a network on all hosts of the pool.
+// Creates a volume or a network on all schedulable hosts.
 import { useEffect, useRef, useState } from "preact/hooks";
 import { isAway } from "../herd/herd_state";
 import { herd } from "../herd/live";
@@ -56,7 +56,7 @@ export function CreateThing({ kind, onClose }: { kind: ThingKind; onClose: () =>
           void submit();
         }}
       >
-        {text("name", "Name", "Made on every host of the pool.")}
+        {text("name", "Name", "Created on every schedulable host.")}
         {isVolume ? (
           <Field name="home" label="Contents on" hint="Each host has contents of its own: containers with this volume go to this one." mistake={mistake} input={(props) => (
             <select {...props} value={form.home} onChange={(event) => change({ home: event.currentTarget.value })}>

@@ -21,7 +21,7 @@ function sentenceOf(move: Move): string {
   if (move.state === "failed") return `stays: ${move.error}`;
   if (move.state === "current") return `has the current ${move.image}`;
   const what = move.image ? `gets ${move.image}` : `goes to ${move.to}`;
-  const how = move.stops_because ? `, and stands still for about ${Math.round(move.standstill_seconds)} s: ${move.stops_because}` : " without interruption";
+  const how = move.stops_because ? `, and is stopped for about ${Math.round(move.standstill_seconds)} s: ${move.stops_because}` : " without interruption";
   return [what + how, move.total_bytes > 0 && `${formatBytes(move.total_bytes)} to copy`, move.remark].filter(Boolean).join("; ");
 }
 
@@ -32,7 +32,7 @@ function Choice({ wish }: { wish: MoveWish }) {
     return <label>Image <input type="text" value={fields.image ?? ""} placeholder="what its tag means now" onInput={(event) => set({ image: event.currentTarget.value.trim() })} /></label>;
   }
   if (wish.kind === "Rebalance") {
-    return <label><input type="checkbox" checked={fields.interrupt ?? false} onChange={(event) => set({ interrupt: event.currentTarget.checked })} /> Also containers that stand still meanwhile</label>;
+    return <label><input type="checkbox" checked={fields.interrupt ?? false} onChange={(event) => set({ interrupt: event.currentTarget.checked })} /> Also containers that have downtime meanwhile</label>;
   }
   const others = [...herd.value.hosts.values()].filter((host) => host.state === "in the pool" && host.name !== wish.host);
   return (

@@ -22,7 +22,7 @@ interface Inspected {
   EnableIPv6?: boolean;
   IPAM?: { Config?: { Subnet?: string; Gateway?: string }[] | null } | null;
   Options?: Record<string, string> | null;
-  /** Of a network over all hosts: from which each host gives addresses. */
+  /** Of a herd-wide network: from which each host gives addresses. */
   Ranges?: Record<string, string>;
 }
 

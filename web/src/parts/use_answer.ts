@@ -1,4 +1,4 @@
-// The answer to a verb, asked again and again while the page is seen.
+// The answer to an action, asked again and again while the page is seen.
 import { signal } from "@preact/signals";
 import { useEffect, useState } from "preact/hooks";
 import { verb } from "../api/http";

@@ -4,7 +4,7 @@ import { connection } from "../herd/live";
 
 const againMs = 2000;
 
-/** `goesOn`: whether more may come after an end without an error. Begins anew when one of `inputs` changes. */
+/** `goesOn`: whether more may come after an end without an error. Begins again when one of `inputs` changes. */
 export function useStream(read: (signal: AbortSignal) => Promise<void>, goesOn: boolean, inputs: readonly unknown[]): void {
   const isLive = connection.value.state === "live";
   useEffect(() => {

@@ -1,4 +1,4 @@
-// A button that sends one verb: at once, or after a dialog with a warning or its fields. The herd checks them.
+// A button that sends one action: at once, or after a dialog with a warning or its fields. The herd checks them.
 import { useState } from "preact/hooks";
 import { verb, type HerdError } from "../api/http";
 import { may } from "../session";

@@ -61,7 +61,7 @@ function Share({ what, host, used, promised, all, format }: ShareProps) {
       <span><small class="share-what">{what} </small>{used === null ? "–" : format(used)} <small>of {format(all)}</small></span>
       {line("used", used ?? 0)}
       {line("promised", promised)}
-      <small>{format(promised)} promised</small>
+      <small>{format(promised)} reserved</small>
     </div>
   );
 }
@@ -154,7 +154,7 @@ export function HostsScreen() {
     <Screen
       title="Hosts"
       tools={may.value.manageHosts && <button type="button" class="button" onClick={() => requestMove({ kind: "Rebalance", name: "the herd", host: "", fields: {} })}>Rebalance</button>}
-      facts={loaded.value && `${count(all.length, "host")}, ${inPool} in the pool${there.length < all.length ? `, ${all.length - there.length} not answering` : ""}`}
+      facts={loaded.value && `${count(all.length, "host")}, ${inPool} schedulable${there.length < all.length ? `, ${all.length - there.length} not answering` : ""}`}
     >
       {problem.value && <p class="problem" role="alert">{problem.value}</p>}
       <div class="card hosts-card">

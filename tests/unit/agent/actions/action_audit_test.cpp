@@ -1,4 +1,4 @@
-// What the log says of verbs: from the verb alone, and with what a small herd has made of it.
+// What the log says of actions: from the action alone, and with what a small herd has made of it.
 #include "agent/actions/action_audit.hpp"
 
 #include <gmock/gmock.h>
@@ -12,12 +12,12 @@ using testing::AnyOf;
 using testing::StartsWith;
 
 http_api::AuditEntry record_for(std::string_view text) {
-  const auto verb = decode_verb(text, VerbOrigin::client);
-  EXPECT_TRUE(verb.has_value()) << text;
-  return verb ? record_of(*verb) : http_api::AuditEntry();
+  const auto action = decode_action(text, ActionOrigin::client);
+  EXPECT_TRUE(action.has_value()) << text;
+  return action ? record_of(*action) : http_api::AuditEntry();
 }
 
-TEST(VerbRecord, says_what_is_asked_and_not_what_it_carries) {
+TEST(ActionAudit, says_what_is_asked_and_not_what_it_carries) {
   const auto create =
       record_for(R"({"action":"create-container","template":"web","name":"w","env":["SECRET=x"]})");
   EXPECT_TRUE(create.changes);
@@ -30,7 +30,7 @@ TEST(VerbRecord, says_what_is_asked_and_not_what_it_carries) {
   EXPECT_TRUE(record_for(R"({"action":"forget","hostname":"h2"})").changes);
 }
 
-TEST(VerbRecord, what_reads_or_only_tries_is_no_change) {
+TEST(ActionAudit, what_reads_or_only_tries_is_no_change) {
   for (const char* text :
        {R"({"action":"list-nodes"})", R"({"action":"whoami"})", R"({"action":"list-images"})",
         R"({"action":"inspect-container","id":"x"})",
@@ -40,26 +40,26 @@ TEST(VerbRecord, what_reads_or_only_tries_is_no_change) {
   }
   http_api::AuditEntry asked;
   asked.changes = true;
-  EXPECT_FALSE(completed(asked, http_api::VerbReply(400, "{}")).changes);
-  EXPECT_TRUE(completed(asked, http_api::VerbReply(207, "{}")).changes);
+  EXPECT_FALSE(completed(asked, http_api::ActionReply(400, "{}")).changes);
+  EXPECT_TRUE(completed(asked, http_api::ActionReply(207, "{}")).changes);
 }
 
-TEST(VerbRecord, names_what_was_changed_and_where) {
+TEST(ActionAudit, names_what_was_changed_and_where) {
   SmallHerd herd(2);
-  const VerbAnswer one = herd.ask(1, {{"action", "create-container"}, {"image", "busybox"}});
+  const ActionAnswer one = herd.ask(1, {{"action", "create-container"}, {"image", "busybox"}});
   EXPECT_EQ(one.record.container, one.body["Response"]["Body"]["Id"].get<std::string>());
   EXPECT_EQ(one.record.node, one.body["dockerInstance"].get<std::string>());
-  const VerbAnswer bulk = herd.ask(
+  const ActionAnswer bulk = herd.ask(
       1,
       {{"action", "create-container"}, {"image", "busybox"}, {"name", "w-{n}"}, {"instances", 4}});
   EXPECT_EQ(bulk.record.container, "bulk:" + bulk.body["bulk"].get<std::string>());
   EXPECT_EQ(bulk.record.node, "host1,host2");
   EXPECT_EQ(bulk.record.status, 200);
-  const VerbAnswer stopped =
+  const ActionAnswer stopped =
       herd.ask(1, {{"action", "stop-container"}, {"select", {{"name", "w-*"}}}, {"timeout", 0}});
   EXPECT_THAT(stopped.record.container, StartsWith("w-"));
   EXPECT_EQ(stopped.record.node, "host1,host2");
-  const VerbAnswer removed =
+  const ActionAnswer removed =
       herd.ask(2, {{"action", "delete-container"}, {"id", "w-1"}, {"force", true}});
   EXPECT_EQ(removed.record.container, "w-1");
   EXPECT_THAT(removed.record.node, AnyOf("host1", "host2"));

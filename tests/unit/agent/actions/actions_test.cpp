@@ -6,33 +6,34 @@
 
 #include <map>
 #include <set>
+#include "base/limits.hpp"
 
 namespace dockherd::agent {
 namespace {
 
 using testing::HasSubstr;
 
-Error refused(std::string_view text, VerbOrigin origin = VerbOrigin::client) {
-  const auto verb = decode_verb(text, origin);
-  EXPECT_FALSE(verb) << text;
-  return verb ? Error(errc::internal, "was accepted") : verb.error();
+Error refused(std::string_view text, ActionOrigin origin = ActionOrigin::client) {
+  const auto action = decode_action(text, origin);
+  EXPECT_FALSE(action) << text;
+  return action ? Error(errc::internal, "was accepted") : action.error();
 }
 
-TEST(Verbs, fields_that_a_newer_agent_adds_are_ignored) {
+TEST(Actions, fields_that_a_newer_agent_adds_are_ignored) {
   const std::string text = R"({"action":"stop-container","id":"x","timeout":3,"reason":"drain"})";
-  EXPECT_EQ(refused(text, VerbOrigin::agent).field, "reason");
-  const auto verb = decode_verb(text, VerbOrigin::agent, UnknownKeys::ignored);
-  ASSERT_TRUE(verb);
-  EXPECT_EQ(std::get<ContainerVerb>(*verb).timeout, 3u);
+  EXPECT_EQ(refused(text, ActionOrigin::agent).field, "reason");
+  const auto action = decode_action(text, ActionOrigin::agent, UnknownKeys::ignored);
+  ASSERT_TRUE(action);
+  EXPECT_EQ(std::get<ContainerAction>(*action).timeout, 3u);
 }
 
-TEST(Verbs, a_bulk_create_is_read_whole) {
-  const auto verb = decode_verb(
+TEST(Actions, a_bulk_create_is_read_whole) {
+  const auto action = decode_action(
       R"({"action":"create-container","template":"web","instances":4,"name":"web-{n}","start":true,
           "headers":{"X-Registry-Auth":"abc"},"env":["A=b"]})",
-      VerbOrigin::client);
-  ASSERT_TRUE(verb);
-  const auto& create = std::get<CreateVerb>(*verb);
+      ActionOrigin::client);
+  ASSERT_TRUE(action);
+  const auto& create = std::get<CreateAction>(*action);
   EXPECT_EQ(create.template_name, "web");
   EXPECT_EQ(create.instances, 4u);
   EXPECT_EQ(create.overrides.name, "web-{n}");
@@ -40,19 +41,19 @@ TEST(Verbs, a_bulk_create_is_read_whole) {
   EXPECT_EQ(create.headers.at(0).second, "abc");
 }
 
-TEST(Verbs, each_container_action_is_read_and_written_back) {
-  for (const std::string_view action :
+TEST(Actions, each_container_action_is_read_and_written_back) {
+  for (const std::string_view operation :
        {"start-container", "stop-container", "restart-container", "kill-container",
         "pause-container", "unpause-container", "inspect-container", "delete-container",
         "shutdown-container"}) {
-    const std::string text = R"({"action":")" + std::string(action) + R"(","id":"abc"})";
-    const auto verb = decode_verb(text, VerbOrigin::client);
-    ASSERT_TRUE(verb) << action;
-    EXPECT_EQ(encode_verb(std::get<ContainerVerb>(*verb)), text);
+    const std::string text = R"({"action":")" + std::string(operation) + R"(","id":"abc"})";
+    const auto action = decode_action(text, ActionOrigin::client);
+    ASSERT_TRUE(action) << operation;
+    EXPECT_EQ(encode_action(std::get<ContainerAction>(*action)), text);
   }
 }
 
-TEST(Verbs, a_field_given_twice_is_named) {
+TEST(Actions, a_field_given_twice_is_named) {
   const Error twice = refused(R"({"action":"inspect-container","id":"a","id":"b"})");
   EXPECT_EQ(twice.code, errc::bad_request);
   EXPECT_EQ(twice.field, "id");
@@ -61,22 +62,23 @@ TEST(Verbs, a_field_given_twice_is_named) {
       "labels.x");
 }
 
-TEST(Verbs, dockers_own_body_may_give_a_field_twice) {
-  const auto verb = decode_verb(
-      R"({"action":"create-raw-container","body":{"Image":"a","Image":"b"}})", VerbOrigin::client);
-  ASSERT_TRUE(verb) << verb.error().message;
-  EXPECT_EQ(std::get<CreateVerb>(*verb).body->at("Image"), "b");
+TEST(Actions, dockers_own_body_may_give_a_field_twice) {
+  const auto action =
+      decode_action(R"({"action":"create-raw-container","body":{"Image":"a","Image":"b"}})",
+                    ActionOrigin::client);
+  ASSERT_TRUE(action) << action.error().message;
+  EXPECT_EQ(std::get<CreateAction>(*action).body->at("Image"), "b");
 }
 
-TEST(Verbs, options_survive_the_way_to_the_owner) {
+TEST(Actions, options_survive_the_way_to_the_owner) {
   const std::string text =
       R"({"action":"delete-container","force":true,"id":"abc","volumes":true})";
-  const auto verb = decode_verb(text, VerbOrigin::client);
-  ASSERT_TRUE(verb);
-  EXPECT_EQ(encode_verb(std::get<ContainerVerb>(*verb)), text);
+  const auto action = decode_action(text, ActionOrigin::client);
+  ASSERT_TRUE(action);
+  EXPECT_EQ(encode_action(std::get<ContainerAction>(*action)), text);
 }
 
-TEST(Verbs, each_container_action_takes_its_own_options_and_refuses_the_others) {
+TEST(Actions, each_container_action_takes_its_own_options_and_refuses_the_others) {
   const std::map<std::string, std::string> values{
       {"timeout", "3"}, {"signal", "\"INT\""}, {"force", "true"}, {"volumes", "true"}};
   const std::map<std::string, std::set<std::string>> taken{
@@ -89,30 +91,30 @@ TEST(Verbs, each_container_action_takes_its_own_options_and_refuses_the_others) 
       {"inspect-container", {}},
       {"delete-container", {"force", "volumes"}},
       {"shutdown-container", {"timeout", "signal", "volumes"}}};
-  for (const auto& [action, options] : taken) {
+  for (const auto& [operation, options] : taken) {
     for (const auto& [option, value] : values) {
       const std::string text =
-          fmt::format(R"({{"action":"{}","id":"a","{}":{}}})", action, option, value);
-      const auto verb = decode_verb(text, VerbOrigin::client);
-      EXPECT_EQ(verb.has_value(), options.contains(option)) << text;
-      EXPECT_EQ(verb ? option : verb.error().field, option);
+          fmt::format(R"({{"action":"{}","id":"a","{}":{}}})", operation, option, value);
+      const auto action = decode_action(text, ActionOrigin::client);
+      EXPECT_EQ(action.has_value(), options.contains(option)) << text;
+      EXPECT_EQ(action ? option : action.error().field, option);
     }
   }
 }
 
-TEST(Verbs, containers_are_selected_by_what_they_are) {
-  const auto verb = decode_verb(
+TEST(Actions, containers_are_selected_by_what_they_are) {
+  const auto action = decode_action(
       R"({"action":"delete-container","force":true,"expect":3,"dry_run":true,"select":
           {"label":["app=web","tier"],"template":"web","hostname":"h1","name":"web-*","state":"exited"}})",
-      VerbOrigin::client);
-  ASSERT_TRUE(verb) << verb.error().message;
-  const auto& act = std::get<ContainerVerb>(*verb);
+      ActionOrigin::client);
+  ASSERT_TRUE(action) << action.error().message;
+  const auto& act = std::get<ContainerAction>(*action);
   EXPECT_TRUE(act.several && act.ids.empty() && act.force && act.dry_run);
   EXPECT_EQ(act.expect, 3u);
   EXPECT_EQ(act.select, (ContainerSelection{{"app=web", "tier"}, "web", "h1", "web-*", "exited"}));
-  const auto one = decode_verb(R"({"action":"stop-container","select":{"label":"app=web"}})",
-                               VerbOrigin::client);
-  EXPECT_EQ(std::get<ContainerVerb>(*one).select->labels, std::vector<std::string>{"app=web"});
+  const auto one = decode_action(R"({"action":"stop-container","select":{"label":"app=web"}})",
+                                 ActionOrigin::client);
+  EXPECT_EQ(std::get<ContainerAction>(*one).select->labels, std::vector<std::string>{"app=web"});
 }
 
 struct Refusal {
@@ -121,9 +123,9 @@ struct Refusal {
   std::string_view part_of_message;
 };
 
-class RefusedVerb : public testing::TestWithParam<Refusal> {};
+class RefusedAction : public testing::TestWithParam<Refusal> {};
 
-TEST_P(RefusedVerb, names_the_field_and_what_was_expected) {
+TEST_P(RefusedAction, names_the_field_and_what_was_expected) {
   const Error error = refused(GetParam().request);
   EXPECT_EQ(error.code, errc::bad_request);
   EXPECT_EQ(error.field, GetParam().field);
@@ -131,7 +133,7 @@ TEST_P(RefusedVerb, names_the_field_and_what_was_expected) {
 }
 
 INSTANTIATE_TEST_SUITE_P(
-    All, RefusedVerb,
+    All, RefusedAction,
     testing::Values(
         Refusal{R"({})", "action", "action is missing"},
         Refusal{R"({"action":7})", "action", "must be a string, got the number 7"},
@@ -188,45 +190,45 @@ INSTANTIATE_TEST_SUITE_P(
         Refusal{R"({"action":"list-containers","filters":"{"})", "filters", "filters"},
         Refusal{R"({"action":"register","hostname":1})", "hostname", "must be a string"}));
 
-TEST(Verbs, actions_between_agents_are_known_to_agents_only) {
-  EXPECT_TRUE(decode_verb(R"({"action":"node-info"})", VerbOrigin::agent));
+TEST(Actions, actions_between_agents_are_known_to_agents_only) {
+  EXPECT_TRUE(decode_action(R"({"action":"node-info"})", ActionOrigin::agent));
   EXPECT_EQ(refused(R"({"action":"node-info"})").field, "action");
 }
 
-TEST(Verbs, create_one_carries_its_body_as_it_is) {
-  CreateOneVerb one;
+TEST(Actions, create_one_carries_its_body_as_it_is) {
+  CreateOneAction one;
   one.body = json{{"Image", "busybox"}};
   one.name = "web-1";
   one.start = true;
   one.max_load = 3;
   one.api_version = "1.40";
-  const auto verb = decode_verb(encode_verb(one), VerbOrigin::agent);
-  ASSERT_TRUE(verb);
-  const auto& back = std::get<CreateOneVerb>(*verb);
+  const auto action = decode_action(encode_action(one), ActionOrigin::agent);
+  ASSERT_TRUE(action);
+  const auto& back = std::get<CreateOneAction>(*action);
   EXPECT_EQ(back.body, one.body);
   EXPECT_EQ(back.name, "web-1");
   EXPECT_TRUE(back.start);
   EXPECT_EQ(back.max_load, 3u);
   EXPECT_EQ(back.api_version, "1.40");
-  const auto garbled =
-      decode_verb(R"({"action":"create-one","body":{},"api_version":"x/y"})", VerbOrigin::agent);
+  const auto garbled = decode_action(R"({"action":"create-one","body":{},"api_version":"x/y"})",
+                                     ActionOrigin::agent);
   ASSERT_FALSE(garbled);
   EXPECT_EQ(garbled.error().field, "api_version");
 }
 
-TEST(Verbs, a_stop_is_given_its_grace_time) {
-  ContainerVerb stop;
-  stop.action = ContainerAction::stop;
+TEST(Actions, a_stop_is_given_its_grace_time) {
+  ContainerAction stop;
+  stop.operation = ContainerOperation::stop;
   EXPECT_EQ(extra_time(stop), std::chrono::seconds(10));
   stop.timeout = 60;
   EXPECT_EQ(extra_time(stop), std::chrono::seconds(60));
-  stop.action = ContainerAction::inspect;
+  stop.operation = ContainerOperation::inspect;
   EXPECT_EQ(extra_time(stop), std::chrono::seconds(0));
 }
 
-TEST(Verbs, without_a_timeout_the_grace_time_is_the_containers_own) {
-  ContainerVerb stop;
-  stop.action = ContainerAction::shutdown;
+TEST(Actions, without_a_timeout_the_grace_time_is_the_containers_own) {
+  ContainerAction stop;
+  stop.operation = ContainerOperation::shutdown;
   const auto grace = [&](const std::string& config) {
     return extra_time(stop, stop_timeout_of(parse_json("{\"Config\":" + config + "}").value()));
   };
@@ -238,19 +240,19 @@ TEST(Verbs, without_a_timeout_the_grace_time_is_the_containers_own) {
   }
   for (const std::string endless :
        {R"({"StopTimeout":-1})", R"({"StopTimeout":18446744073709551615})"}) {
-    EXPECT_EQ(grace(endless), longest_grace) << endless;
+    EXPECT_EQ(grace(endless), limits::longest_grace) << endless;
   }
   stop.timeout = 3;
   EXPECT_EQ(grace(R"({"StopTimeout":60})"), std::chrono::seconds(3));
 }
 
-TEST(Verbs, filters_are_taken_as_object_or_as_docker_writes_them) {
+TEST(Actions, filters_are_taken_as_object_or_as_docker_writes_them) {
   for (const std::string_view text :
        {R"({"action":"list-containers","filters":{"label":["a=b"]}})",
         R"({"action":"list-containers","filters":"{\"label\":[\"a=b\"]}"})"}) {
-    const auto verb = decode_verb(text, VerbOrigin::client);
-    ASSERT_TRUE(verb);
-    EXPECT_EQ(std::get<ListVerb>(*verb).filters, R"({"label":["a=b"]})");
+    const auto action = decode_action(text, ActionOrigin::client);
+    ASSERT_TRUE(action);
+    EXPECT_EQ(std::get<ListAction>(*action).filters, R"({"label":["a=b"]})");
   }
 }
 

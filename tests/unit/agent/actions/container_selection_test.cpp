@@ -94,7 +94,7 @@ class SelectingHerd : public testing::Test {
   }
 
   /// Names in the answer, each with its status.
-  static std::map<std::string, int> done(const VerbAnswer& answer) {
+  static std::map<std::string, int> done(const ActionAnswer& answer) {
     std::map<std::string, int> containers;
     for (const json& each : answer.body.value("containers", json::array())) {
       containers[each.value("name", "")] = each.value("statusCode", 0);
@@ -119,22 +119,22 @@ class SelectingHerd : public testing::Test {
 };
 
 TEST_F(SelectingHerd, is_asked_once_and_then_acts_on_what_was_found) {
-  json verb = stop({{"label", "app=web"}});
-  verb["dry_run"] = true;
-  const VerbAnswer tried = herd.ask(3, verb);
+  json action = stop({{"label", "app=web"}});
+  action["dry_run"] = true;
+  const ActionAnswer tried = herd.ask(3, action);
   EXPECT_EQ(tried.status, 200);
   EXPECT_EQ(tried.body["summary"]["asked"], 2) << tried.body;
   EXPECT_TRUE(runs(1, web_1));
 
-  verb["dry_run"] = false;
-  verb["expect"] = 3;
-  const VerbAnswer other = herd.ask(3, verb);
+  action["dry_run"] = false;
+  action["expect"] = 3;
+  const ActionAnswer other = herd.ask(3, action);
   EXPECT_EQ(other.status, 409);
   EXPECT_THAT(other.body["error"].get<std::string>(), HasSubstr("expected 3 containers, 2 are"));
   EXPECT_TRUE(runs(1, web_1));
 
-  verb["expect"] = 2;
-  const VerbAnswer stopped = herd.ask(3, verb);
+  action["expect"] = 2;
+  const ActionAnswer stopped = herd.ask(3, action);
   EXPECT_EQ(stopped.status, 200) << stopped.body;
   EXPECT_THAT(done(stopped),
               UnorderedElementsAre(testing::Pair("web-1", 204), testing::Pair("web-2", 204)));
@@ -145,10 +145,10 @@ TEST_F(SelectingHerd, is_asked_once_and_then_acts_on_what_was_found) {
 }
 
 TEST_F(SelectingHerd, says_so_when_nothing_is_selected) {
-  const VerbAnswer none = herd.ask(1, stop({{"name", "web-*"}, {"state", "paused"}}));
+  const ActionAnswer none = herd.ask(1, stop({{"name", "web-*"}, {"state", "paused"}}));
   EXPECT_EQ(none.status, 404);
   EXPECT_EQ(none.body["error"], "no container is selected by name web-*, state paused");
-  const VerbAnswer nowhere = herd.ask(1, stop({{"hostname", "nohost"}}));
+  const ActionAnswer nowhere = herd.ask(1, stop({{"hostname", "nohost"}}));
   EXPECT_EQ(nowhere.status, 404);
   EXPECT_EQ(nowhere.body["field"], "select.hostname");
 }
@@ -156,12 +156,12 @@ TEST_F(SelectingHerd, says_so_when_nothing_is_selected) {
 TEST_F(SelectingHerd, acts_on_what_is_known_and_names_the_hosts_that_are_not_there) {
   herd.power_off({2});
   herd.time().run_for(5s);
-  const VerbAnswer stopped = herd.ask(1, stop({{"label", "app=web"}}));
+  const ActionAnswer stopped = herd.ask(1, stop({{"label", "app=web"}}));
   EXPECT_EQ(stopped.status, 207);
   EXPECT_THAT(done(stopped), ElementsAre(testing::Pair("web-1", 204)));
   ASSERT_EQ(stopped.body["missing"].size(), 1u) << stopped.body;
   EXPECT_EQ(stopped.body["missing"][0]["dockerInstance"], herd.host(2).hostname());
-  const VerbAnswer none = herd.ask(1, stop({{"name", "web-2"}}));
+  const ActionAnswer none = herd.ask(1, stop({{"name", "web-2"}}));
   EXPECT_EQ(none.status, 404);
   EXPECT_THAT(none.body["error"].get<std::string>(), HasSubstr("1 host did not say"));
   EXPECT_EQ(none.body["missing"].size(), 1u);
@@ -176,17 +176,17 @@ TEST(SelectingUsers, select_their_own) {
   herd.run(1, "hers", {{"Labels", {{"app", "web"}, {"dockherd.owner", "ann"}}}});
   herd.run(2, "others", {{"Labels", {{"app", "web"}}}});
   herd.time().run_for(200ms);
-  json verb{{"action", "stop-container"}, {"select", {{"label", "app=web"}}}, {"dry_run", true}};
+  json action{{"action", "stop-container"}, {"select", {{"label", "app=web"}}}, {"dry_run", true}};
   const auto as = [](const std::string& name, trust::Role role) {
     return http_api::Caller(trust::Principal(name, role), "10.0.0.9", false);
   };
-  const VerbAnswer tried = herd.ask(2, verb, as("ann", trust::Role::operator_));
+  const ActionAnswer tried = herd.ask(2, action, as("ann", trust::Role::operator_));
   ASSERT_EQ(tried.body["selected"].size(), 1u) << tried.body;
   EXPECT_EQ(tried.body["selected"][0]["name"], "hers");
-  // A dry run says what would become of the verb: here, that it is refused.
-  EXPECT_EQ(herd.ask(2, verb, as("vera", trust::Role::viewer)).status, 403);
-  verb["action"] = "inspect-container";
-  EXPECT_EQ(herd.ask(2, verb, as("vera", trust::Role::viewer)).body["selected"].size(), 2u);
+  // A dry run says what would become of the action: here, that it is refused.
+  EXPECT_EQ(herd.ask(2, action, as("vera", trust::Role::viewer)).status, 403);
+  action["action"] = "inspect-container";
+  EXPECT_EQ(herd.ask(2, action, as("vera", trust::Role::viewer)).body["selected"].size(), 2u);
 }
 
 // ---- what came of each is known in the end
@@ -243,7 +243,7 @@ TEST_F(ActingOnMany, slow_daemons_are_waited_for_few_at_a_time) {
       return is_removal(request) ? 40s : lists && !selects ? 60s : 1ms;
     });
   }
-  const VerbAnswer answer = herd.ask(1, remove_all());
+  const ActionAnswer answer = herd.ask(1, remove_all());
   EXPECT_EQ(answer.status, 200) << answer.body["summary"];
   EXPECT_EQ(answer.body["summary"]["succeeded"], 3 * on_each) << answer.body["summary"];
   EXPECT_EQ(herd.total(), 0u);
@@ -270,7 +270,7 @@ TEST_F(ActingOnMany, a_daemon_that_hangs_is_not_waited_for_once_for_each) {
     return request.target.find("app") != std::string::npos ? Duration(1ms) : 1h;
   });
   const TimePoint begun = herd.time().now();
-  const VerbAnswer answer = herd.ask(1, remove_all());
+  const ActionAnswer answer = herd.ask(1, remove_all());
   EXPECT_LT(herd.time().now() - begun, 5min);
   EXPECT_EQ(answer.status, 207);
   EXPECT_EQ(answer.body["summary"]["succeeded"], 2 * on_each) << answer.body["summary"];
@@ -279,18 +279,18 @@ TEST_F(ActingOnMany, a_daemon_that_hangs_is_not_waited_for_once_for_each) {
 }
 
 /// What inspect-container answers of a container in that state.
-VerbReply inspected(const json& state) {
+ActionReply inspected(const json& state) {
   docker_client::DockerResponse response(200, dump_json(json{{"State", state}}));
   response.headers.emplace_back("Content-Type", "application/json");
   return docker_reply("h", response);
 }
 
 TEST(ActOutcome, is_read_from_the_state_of_the_container) {
-  using enum ContainerAction;
-  const auto outcome = [](ContainerAction action, const json& state) {
-    ContainerVerb verb;
-    verb.action = action;
-    return outcome_of(verb, inspected(state));
+  using enum ContainerOperation;
+  const auto outcome = [](ContainerOperation operation, const json& state) {
+    ContainerAction action;
+    action.operation = operation;
+    return outcome_of(action, inspected(state));
   };
   const json runs{{"Status", "running"}, {"Running", true}, {"Paused", false}};
   const json paused{{"Status", "paused"}, {"Running", true}, {"Paused", true}};
@@ -310,12 +310,12 @@ TEST(ActOutcome, is_read_from_the_state_of_the_container) {
 }
 
 TEST(ActOutcome, a_container_that_is_gone_was_removed) {
-  ContainerVerb verb;
-  verb.action = ContainerAction::remove;
-  EXPECT_EQ(outcome_of(verb, VerbReply(404, "{}")), ActOutcome::done);
-  EXPECT_EQ(outcome_of(verb, VerbReply(504, "{}")), ActOutcome::under_way);
-  verb.action = ContainerAction::stop;
-  EXPECT_EQ(outcome_of(verb, VerbReply(404, "{}")), ActOutcome::gone);
+  ContainerAction action;
+  action.operation = ContainerOperation::remove;
+  EXPECT_EQ(outcome_of(action, ActionReply(404, "{}")), ActOutcome::done);
+  EXPECT_EQ(outcome_of(action, ActionReply(504, "{}")), ActOutcome::under_way);
+  action.operation = ContainerOperation::stop;
+  EXPECT_EQ(outcome_of(action, ActionReply(404, "{}")), ActOutcome::gone);
 }
 
 }  // namespace

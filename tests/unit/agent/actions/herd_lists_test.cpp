@@ -11,7 +11,7 @@ namespace {
 
 const TimePoint now = TimePoint() + std::chrono::hours(1);
 
-json parsed_body(const VerbReply& reply) {
+json parsed_body(const ActionReply& reply) {
   auto document = parse_json(reply.body);
   EXPECT_TRUE(document) << reply.body;
   return document ? *document : json();
@@ -35,7 +35,7 @@ std::vector<LostNode> one_lost() {
 }
 
 TEST(HerdLists, both_shapes_hold_every_entry_and_name_who_is_missing) {
-  const json list = parsed_body(merge_lists(three_answers(), one_lost(), ListVerb(), "h1", now));
+  const json list = parsed_body(merge_lists(three_answers(), one_lost(), ListAction(), "h1", now));
   EXPECT_EQ(list["statusCode"], 200);
   ASSERT_EQ(list["Response"]["Body"].size(), 2u);
   EXPECT_EQ(list["Response"]["Body"][1]["Id"], "b");
@@ -54,32 +54,32 @@ TEST(HerdLists, what_a_lost_host_had_is_named_to_those_who_see_all) {
   had->put(NodeId({4}), std::string(64, 'c'), {"web"});
   std::vector<LostNode> lost = one_lost();
   lost.front().containers = had;
-  const auto missing = [&lost](const ListVerb& verb) {
-    return parsed_body(merge_lists(three_answers(), lost, verb, "h1", now))["missing"][1];
+  const auto missing = [&lost](const ListAction& action) {
+    return parsed_body(merge_lists(three_answers(), lost, action, "h1", now))["missing"][1];
   };
-  ListVerb verb;
-  const json down = missing(verb)["containers"][0];
+  ListAction action;
+  const json down = missing(action)["containers"][0];
   EXPECT_EQ(down["Id"], std::string(64, 'c'));
   EXPECT_EQ(down["Names"], json({"/web"}));
   EXPECT_EQ(down["Status"], "Host Down");
   EXPECT_EQ(down["dockerInstance"], "h4");
-  verb.user = trust::Principal("eve", trust::Role::operator_);
-  EXPECT_FALSE(missing(verb).contains("containers"));
-  verb.user->role = trust::Role::viewer;
-  EXPECT_TRUE(missing(verb).contains("containers"));
-  verb.filters = R"({"status":["running"]})";
-  EXPECT_FALSE(missing(verb).contains("containers"));
+  action.user = trust::Principal("eve", trust::Role::operator_);
+  EXPECT_FALSE(missing(action).contains("containers"));
+  action.user->role = trust::Role::viewer;
+  EXPECT_TRUE(missing(action).contains("containers"));
+  action.filters = R"({"status":["running"]})";
+  EXPECT_FALSE(missing(action).contains("containers"));
 }
 
 TEST(HerdLists, one_shape_can_be_asked_for) {
-  ListVerb verb;
-  verb.shape = ListShape::flat;
-  const json flat = parsed_body(merge_lists(three_answers(), {}, verb, "h1", now));
+  ListAction action;
+  action.shape = ListShape::flat;
+  const json flat = parsed_body(merge_lists(three_answers(), {}, action, "h1", now));
   EXPECT_TRUE(flat.contains("Response"));
   EXPECT_FALSE(flat.contains("containers"));
-  verb.shape = ListShape::nodes;
-  verb.images = true;
-  const json nodes = parsed_body(merge_lists(three_answers(), {}, verb, "h1", now));
+  action.shape = ListShape::nodes;
+  action.images = true;
+  const json nodes = parsed_body(merge_lists(three_answers(), {}, action, "h1", now));
   EXPECT_FALSE(nodes.contains("Response"));
   EXPECT_TRUE(nodes.contains("images"));
 }
@@ -87,7 +87,7 @@ TEST(HerdLists, one_shape_can_be_asked_for) {
 TEST(HerdLists, a_host_whose_daemon_is_down_is_missing_with_its_own_words) {
   std::vector<NodeAnswer> answers;
   answers.emplace_back(NodeId({1}), "h1", bus::Reply(502, R"({"error":"daemon gone"})"));
-  const json list = parsed_body(merge_lists(answers, {}, ListVerb(), "h1", now));
+  const json list = parsed_body(merge_lists(answers, {}, ListAction(), "h1", now));
   EXPECT_EQ(list["missing"][0]["error"], "daemon gone");
   EXPECT_TRUE(list["Response"]["Body"].empty());
 }
@@ -97,7 +97,7 @@ TEST(HerdLists, a_list_that_nobody_has_fails_as_the_first_host_does) {
   answers.emplace_back(NodeId({1}), "h1",
                        bus::Reply(400, R"({"error":"invalid filter","code":"docker_refused"})"));
   answers.emplace_back(NodeId({2}), "h2", Error(errc::timeout, "no answer in time"));
-  const VerbReply reply = merge_lists(answers, {}, ListVerb(), "h2", now);
+  const ActionReply reply = merge_lists(answers, {}, ListAction(), "h2", now);
   EXPECT_EQ(reply.status, 400);
   const json list = parsed_body(reply);
   EXPECT_EQ(list["statusCode"], 400);

@@ -57,17 +57,17 @@ TEST(ListMemoryTest, an_agent_without_tags_is_asked_for_all_each_time) {
 
 TEST(ListMemoryTest, a_whole_answer_follows_its_lists_and_its_shape) {
   ListMemory lists;
-  ListVerb verb;
-  verb.shape = ListShape::flat;
+  ListAction action;
+  action.shape = ListShape::flat;
   const auto merged = [&](const std::string& list, std::string_view tag) {
     std::vector<NodeAnswer> answers;
     answers.push_back(answer(200, tagged(list, tag)));
     lists.complete(answers.front(), lists.of(h1));
-    return parse_json(lists.merge(answers, {}, verb, "h1", TimePoint()).body).value();
+    return parse_json(lists.merge(answers, {}, action, "h1", TimePoint()).body).value();
   };
   EXPECT_EQ(merged("[1]", "a")["Response"]["Body"], json::array({1}));
   EXPECT_EQ(merged("[2]", "b")["Response"]["Body"], json::array({2}));
-  verb.shape = ListShape::nodes;
+  action.shape = ListShape::nodes;
   EXPECT_TRUE(merged("[2]", "b").contains("containers"));
 }
 

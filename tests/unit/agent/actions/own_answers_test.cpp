@@ -1,4 +1,4 @@
-// What a node answers by itself alone.
+// What a host answers by itself alone.
 #include "agent/actions/own_answers.hpp"
 
 #include <gmock/gmock.h>

@@ -27,7 +27,7 @@ json parsed(const std::string& text) {
 
 TEST(Replies, success_is_200_and_keeps_dockers_own_status_inside) {
   for (const int status : {200, 201, 204, 304}) {
-    const VerbReply reply = docker_reply("h1", DockerResponse(status, ""));
+    const ActionReply reply = docker_reply("h1", DockerResponse(status, ""));
     EXPECT_EQ(reply.status, 200);
     EXPECT_EQ(parsed(reply.body)["statusCode"], status);
   }
@@ -71,11 +71,11 @@ TEST(Replies, members_are_put_before_an_objects_own) {
 }
 
 TEST(Replies, a_failure_is_given_what_an_envelope_has) {
-  const VerbReply bare(504, R"({"error":"late"})");
+  const ActionReply bare(504, R"({"error":"late"})");
   EXPECT_EQ(parsed(with_envelope(bare, "h1")),
             (json{{"statusCode", 504}, {"dockerInstance", "h1"}, {"error", "late"}}));
   EXPECT_EQ(with_envelope(bare, ""), R"({"statusCode":504,"error":"late"})");
-  const VerbReply whole(404, R"({"statusCode":404,"dockerInstance":"h2","error":"gone"})");
+  const ActionReply whole(404, R"({"statusCode":404,"dockerInstance":"h2","error":"gone"})");
   EXPECT_EQ(with_envelope(whole, "h1"), whole.body);
 }
 
@@ -93,11 +93,11 @@ TEST(Replies, every_entry_of_a_list_names_its_host) {
 
 TEST(Replies, what_may_have_happened_is_counted_as_unknown) {
   Summary summary;
-  count(VerbReply(200, "{}"), summary);
-  count(VerbReply(502, "{}", errc::peer_lost), summary);
-  count(VerbReply(504, "{}", errc::timeout), summary);
-  count(VerbReply(502, "{}", errc::daemon_down), summary);
-  count(VerbReply(409, "{}"), summary);
+  count(ActionReply(200, "{}"), summary);
+  count(ActionReply(502, "{}", errc::peer_lost), summary);
+  count(ActionReply(504, "{}", errc::timeout), summary);
+  count(ActionReply(502, "{}", errc::daemon_down), summary);
+  count(ActionReply(409, "{}"), summary);
   EXPECT_EQ(summary.created, 1u);
   EXPECT_EQ(summary.unknown, 2u);
   EXPECT_EQ(summary.failed, 2u);
@@ -119,11 +119,11 @@ TEST(Replies, a_bulk_is_200_when_all_207_in_part_and_its_first_failure_when_none
 TEST(Replies, an_answer_without_host_and_status_becomes_an_envelope_and_an_envelope_stays_one) {
   const std::string busy = R"({"error":"too busy","code":"busy"})";
   EXPECT_EQ(
-      parsed(with_envelope(VerbReply(503, busy), "h1")),
+      parsed(with_envelope(ActionReply(503, busy), "h1")),
       (json{
           {"statusCode", 503}, {"dockerInstance", "h1"}, {"error", "too busy"}, {"code", "busy"}}));
   const std::string envelope = R"({"statusCode":409,"dockerInstance":"h2"})";
-  EXPECT_EQ(with_envelope(VerbReply(503, envelope), "h1"), envelope);
+  EXPECT_EQ(with_envelope(ActionReply(503, envelope), "h1"), envelope);
 }
 
 }  // namespace

@@ -16,7 +16,7 @@ json request(const json& body, const std::string& scope = "herd") {
   return json{{"dockherd", "request"}, {"id", "q"}, {"scope", scope}, {"body", body}};
 }
 
-TEST_F(BusHandlersTest, without_a_timeout_a_verb_has_the_time_that_it_has_by_http) {
+TEST_F(BusHandlersTest, without_a_timeout_an_action_has_the_time_that_it_has_by_http) {
   start(1);
   for (const std::string scope : {"herd", "local"}) {
     host(1).run("patient", json{{"Image", "busybox"}, {"StopTimeout", 60}});
@@ -59,11 +59,13 @@ TEST_F(BusHandlersTest, a_peer_that_is_no_agent_is_told_of_a_field_that_nobody_k
 
 TEST_F(BusHandlersTest, a_local_request_for_another_node_is_refused) {
   start(2);
-  for (const std::string action : {"list-containers", "list-images", "unregister"}) {
-    const json other = ask_by_bus(1, request({{"action", action}, {"hostname", "host2"}}, "local"));
+  for (const std::string operation : {"list-containers", "list-images", "unregister"}) {
+    const json other =
+        ask_by_bus(1, request({{"action", operation}, {"hostname", "host2"}}, "local"));
     EXPECT_EQ(other["status"], 400) << other;
     EXPECT_EQ(other["body"]["field"], "hostname");
-    const json own = ask_by_bus(1, request({{"action", action}, {"hostname", "host1"}}, "local"));
+    const json own =
+        ask_by_bus(1, request({{"action", operation}, {"hostname", "host1"}}, "local"));
     EXPECT_EQ(own["status"], 200) << own;
   }
   const json all = ask_by_bus(1, request({{"action", "list-containers"}, {"all", true}}, "local"));
@@ -71,7 +73,7 @@ TEST_F(BusHandlersTest, a_local_request_for_another_node_is_refused) {
   EXPECT_EQ(all["body"]["field"], "all");
 }
 
-TEST_F(BusHandlersTest, a_verb_at_a_containers_endpoint_is_about_it_if_it_is_about_containers) {
+TEST_F(BusHandlersTest, an_action_at_a_containers_endpoint_is_about_it_if_it_is_about_containers) {
   start(1);
   const std::string id = host(1).run("web");
   time.run_for(100ms);
@@ -82,7 +84,7 @@ TEST_F(BusHandlersTest, a_verb_at_a_containers_endpoint_is_about_it_if_it_is_abo
   EXPECT_EQ(nodes["status"], 200) << nodes;
 }
 
-TEST_F(BusHandlersTest, a_verb_at_a_containers_endpoint_that_names_another_is_about_that_one) {
+TEST_F(BusHandlersTest, an_action_at_a_containers_endpoint_that_names_another_is_about_that_one) {
   start(1);
   const std::string web = host(1).run("web");
   const std::string db = host(1).run("db");
@@ -102,7 +104,7 @@ TEST_F(BusHandlersTest, what_agents_ask_of_each_other_is_unknown_to_clients) {
   EXPECT_EQ(reply["body"]["field"], "action");
 }
 
-TEST_F(BusHandlersTest, a_verb_that_is_shouted_to_all_is_done_by_one) {
+TEST_F(BusHandlersTest, an_action_that_is_shouted_to_all_is_done_by_one) {
   start(3);
   // One guest at each agent: what a peer does that sends a SHOUT to all members.
   std::vector<std::unique_ptr<Guest>> guests;

@@ -1,4 +1,4 @@
-// Docker's creates through whole nodes: what is said when no host takes the container.
+// Docker's creates through whole agents: what is said when no host takes the container.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -111,9 +111,10 @@ TEST_F(DockerCreate, names_the_host_that_finds_something_wrong_when_others_could
             "no host took the container: host1: unknown runtime: kata; host2: out of the pool");
 }
 
-TEST_F(DockerCreate, by_a_verb_ends_where_the_body_is_refused) {
+TEST_F(DockerCreate, by_an_action_ends_where_the_body_is_refused) {
   for (const int number : {1, 2, 3, 4}) refuse(number, 400, "invalid CPU period");
-  const VerbAnswer answer = herd.ask(1, json{{"action", "create-container"}, {"image", "busybox"}});
+  const ActionAnswer answer =
+      herd.ask(1, json{{"action", "create-container"}, {"image", "busybox"}});
   EXPECT_EQ(answer.status, 400);
   EXPECT_EQ(asked(1) + asked(2) + asked(3) + asked(4), 1u);
 }

@@ -12,7 +12,7 @@ json forget(const std::string& hostname) {
 
 TEST(Forget, of_a_host_that_nobody_can_have_lost_is_refused) {
   SmallHerd herd(1);
-  const VerbAnswer refused = herd.ask(1, forget("host9"));
+  const ActionAnswer refused = herd.ask(1, forget("host9"));
   EXPECT_EQ(refused.status, 404);
   EXPECT_EQ(refused.body["field"], "hostname");
 }
@@ -23,10 +23,10 @@ TEST(Forget, says_whether_the_node_that_was_asked_knew_of_the_loss) {
   const json list{{"action", "list-nodes"}};
   ASSERT_TRUE(herd.run_until([&] { return !herd.ask(1, list).body["missing"].empty(); },
                              std::chrono::minutes(1)));
-  const VerbAnswer known = herd.ask(1, forget("host3"));
+  const ActionAnswer known = herd.ask(1, forget("host3"));
   EXPECT_EQ(known.status, 200);
   EXPECT_EQ(known.body["Response"]["Body"]["known_here"], true);
-  const VerbAnswer unknown = herd.ask(1, forget("host9"));
+  const ActionAnswer unknown = herd.ask(1, forget("host9"));
   EXPECT_EQ(unknown.status, 200);
   EXPECT_EQ(unknown.body["Response"]["Body"]["known_here"], false);
 }

@@ -87,7 +87,7 @@ TEST(Gatekeeper, certificates_are_users_or_admins_where_there_is_no_file) {
   client.certificate_name = "a name with blanks";
   EXPECT_EQ(without_users.authenticate(client)->principal, trust::Principal());
   EXPECT_FALSE(with_users.authenticate(client));
-  // A wrong token is not made good.
+  // A wrong token is not created good.
   client.certificate_name = "vera";
   client.authorization = "Bearer x";
   EXPECT_FALSE(with_users.authenticate(client));
@@ -99,35 +99,37 @@ TEST(Gatekeeper, a_herd_that_asks_nobody_takes_everybody_for_an_admin) {
   EXPECT_TRUE(gatekeeper.authenticate(with_token("Bearer whatever"))->principal.is_admin());
 }
 
-// --- users and verbs -----------------------------------------------------------------------------
+// --- users and actions
+// -----------------------------------------------------------------------------
 
-TEST(VerbUsers, a_client_cannot_name_a_user) {
+TEST(ActionUsers, a_client_cannot_name_a_user) {
   for (const char* text : {R"({"action":"stop-container","id":"x","user":"root","role":"admin"})",
                            R"({"action":"list-containers","user":"root","role":"admin"})"}) {
-    EXPECT_FALSE(decode_verb(text, VerbOrigin::client)) << text;
-    EXPECT_TRUE(decode_verb(text, VerbOrigin::agent)) << text;
+    EXPECT_FALSE(decode_action(text, ActionOrigin::client)) << text;
+    EXPECT_TRUE(decode_action(text, ActionOrigin::agent)) << text;
   }
 }
 
-TEST(VerbUsers, for_whom_an_agent_asks_goes_with_the_verb) {
-  ContainerVerb stop;
-  stop.action = ContainerAction::stop;
+TEST(ActionUsers, for_whom_an_agent_asks_goes_with_the_action) {
+  ContainerAction stop;
+  stop.operation = ContainerOperation::stop;
   stop.ids = {"x"};
   stop.user = trust::Principal{"ann", Role::operator_};
-  const auto again = decode_verb(encode_verb(stop), VerbOrigin::agent);
+  const auto again = decode_action(encode_action(stop), ActionOrigin::agent);
   ASSERT_TRUE(again) << again.error().message;
-  EXPECT_EQ(std::get<ContainerVerb>(*again).user, stop.user);
-  CreateOneVerb create;
+  EXPECT_EQ(std::get<ContainerAction>(*again).user, stop.user);
+  CreateOneAction create;
   create.user = stop.user;
-  EXPECT_EQ(std::get<CreateOneVerb>(*decode_verb(encode_verb(create), VerbOrigin::agent)).user,
-            stop.user);
+  EXPECT_EQ(
+      std::get<CreateOneAction>(*decode_action(encode_action(create), ActionOrigin::agent)).user,
+      stop.user);
   EXPECT_FALSE(
-      decode_verb(R"({"action":"stop-container","id":"x","user":"ann"})", VerbOrigin::agent));
+      decode_action(R"({"action":"stop-container","id":"x","user":"ann"})", ActionOrigin::agent));
   EXPECT_FALSE(
-      decode_verb(R"({"action":"node-info","user":"ann","role":"admin"})", VerbOrigin::agent));
+      decode_action(R"({"action":"node-info","user":"ann","role":"admin"})", ActionOrigin::agent));
 }
 
-TEST(VerbUsers, each_role_has_its_verbs) {
+TEST(ActionUsers, each_role_has_its_actions) {
   const trust::Principal viewer{"vera", Role::viewer};
   const trust::Principal operator_{"ann", Role::operator_};
   const struct {
@@ -149,11 +151,11 @@ TEST(VerbUsers, each_role_has_its_verbs) {
       {R"({"action":"unregister","hostname":"h1"})", false, false},
   };
   for (const auto& [text, for_viewers, for_operators] : cases) {
-    const auto verb = decode_verb(text, VerbOrigin::client);
-    ASSERT_TRUE(verb) << text;
-    EXPECT_EQ(may_ask(viewer, *verb).has_value(), for_viewers) << text;
-    EXPECT_EQ(may_ask(operator_, *verb).has_value(), for_operators) << text;
-    EXPECT_TRUE(may_ask({}, *verb)) << text;
+    const auto action = decode_action(text, ActionOrigin::client);
+    ASSERT_TRUE(action) << text;
+    EXPECT_EQ(may_ask(viewer, *action).has_value(), for_viewers) << text;
+    EXPECT_EQ(may_ask(operator_, *action).has_value(), for_operators) << text;
+    EXPECT_TRUE(may_ask({}, *action)) << text;
   }
 }
 

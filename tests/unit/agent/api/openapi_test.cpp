@@ -1,4 +1,4 @@
-// The description of the API says what the program takes: its verbs, their fields, its paths.
+// The description of the API says what the program takes: its actions, their fields, its paths.
 #include "herd_api/openapi.hpp"
 
 #include <gtest/gtest.h>
@@ -54,33 +54,33 @@ Words described_actions() {
 }  // namespace
 
 TEST(OpenApi, has_every_action_and_no_other) {
-  const auto refused = decode_verb(R"({"action":"?"})", VerbOrigin::client);
+  const auto refused = decode_action(R"({"action":"?"})", ActionOrigin::client);
   ASSERT_FALSE(refused.has_value());
   EXPECT_EQ(described_actions(), expected_words(refused.error()))
       << "herd_api/openapi_actions.json and the table in agent/actions/actions.cpp must have the "
          "same "
-         "verbs";
+         "actions";
 }
 
-TEST(OpenApi, has_every_field_of_a_verb_and_no_other) {
-  for (const std::string& action : described_actions()) {
-    const json request{{"action", action}, {"no such field", 1}};
-    const auto refused = decode_verb(dump_json(request), VerbOrigin::client);
-    ASSERT_FALSE(refused.has_value()) << action;
-    EXPECT_EQ(keys_of(schema_of(action).at("properties")), expected_words(refused.error()))
-        << action << ": herd_api/openapi_actions.json and its decoder must have the same fields";
+TEST(OpenApi, has_every_field_of_an_action_and_no_other) {
+  for (const std::string& operation : described_actions()) {
+    const json request{{"action", operation}, {"no such field", 1}};
+    const auto refused = decode_action(dump_json(request), ActionOrigin::client);
+    ASSERT_FALSE(refused.has_value()) << operation;
+    EXPECT_EQ(keys_of(schema_of(operation).at("properties")), expected_words(refused.error()))
+        << operation << ": herd_api/openapi_actions.json and its decoder must have the same fields";
   }
 }
 
 TEST(OpenApi, has_examples_that_the_decoder_takes_with_each_field_in_one) {
-  for (const std::string& action : described_actions()) {
+  for (const std::string& operation : described_actions()) {
     Words shown;
-    for (const json& example : schema_of(action).at("examples")) {
-      const auto verb = decode_verb(dump_json(example), VerbOrigin::client);
-      EXPECT_TRUE(verb.has_value()) << dump_json(example) << ": " << verb.error().message;
+    for (const json& example : schema_of(operation).at("examples")) {
+      const auto action = decode_action(dump_json(example), ActionOrigin::client);
+      EXPECT_TRUE(action.has_value()) << dump_json(example) << ": " << action.error().message;
       shown.merge(keys_of(example));
     }
-    EXPECT_EQ(shown, keys_of(schema_of(action).at("properties"))) << action;
+    EXPECT_EQ(shown, keys_of(schema_of(operation).at("properties"))) << operation;
   }
 }
 

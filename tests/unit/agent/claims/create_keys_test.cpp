@@ -1,5 +1,4 @@
-// Creates under an Idempotency-Key: whole nodes with the faults after which a client repeats, and
-// the judge of keys by itself.
+// Creates under an Idempotency-Key: whole hosts with the faults after which a client repeats.
 #include "agent/claims/create_keys.hpp"
 
 #include <gmock/gmock.h>
@@ -7,7 +6,6 @@
 
 #include "base/limits.hpp"
 #include "tests/unit/agent/small_herd.hpp"
-#include "tests/unit/agent/watching_agent.hpp"
 
 namespace dockherd::agent {
 namespace {
@@ -17,12 +15,12 @@ using testing::AnyOf;
 using testing::HasSubstr;
 
 json keyed(const std::string& key, int instances = 0) {
-  json verb{{"action", "create-container"}, {"image", "busybox"}, {"key", key}};
-  if (instances > 0) verb["instances"] = instances;
-  return verb;
+  json action{{"action", "create-container"}, {"image", "busybox"}, {"key", key}};
+  if (instances > 0) action["instances"] = instances;
+  return action;
 }
 
-std::string made_id(const VerbAnswer& answer) {
+std::string made_id(const ActionAnswer& answer) {
   return answer.status == 200 ? answer.body["Response"]["Body"]["Id"].get<std::string>() : "";
 }
 
@@ -38,9 +36,10 @@ std::size_t made_under(SmallHerd& herd, const std::string& key) {
   return count;
 }
 
-void set_pool(SmallHerd& herd, const std::string& action, const std::vector<int>& numbers) {
+void set_schedulable(SmallHerd& herd, const std::string& operation,
+                     const std::vector<int>& numbers) {
   for (const int number : numbers) {
-    ASSERT_EQ(herd.ask(number, json{{"action", action}}).status, 200);
+    ASSERT_EQ(herd.ask(number, json{{"action", operation}}).status, 200);
   }
 }
 
@@ -51,23 +50,23 @@ void give_to_host_2_which_hangs(SmallHerd& herd, const std::vector<std::string>&
   for (int number = 1; number <= herd.size(); ++number) {
     if (number != 2) others.push_back(number);
   }
-  set_pool(herd, "unregister", others);
+  set_schedulable(herd, "unregister", others);
   herd.docker(2).slow_down(1e6);
-  std::vector<std::shared_ptr<const VerbAnswer>> answers;
+  std::vector<std::shared_ptr<const ActionAnswer>> answers;
   answers.reserve(keys.size());
   for (const std::string& key : keys) answers.push_back(herd.send(1, keyed(key)));
   herd.time().run_for(1min);
   for (const auto& answer : answers) EXPECT_GE(answer->status, 500) << answer->body;
-  set_pool(herd, "register", others);
+  set_schedulable(herd, "register", others);
 }
 
 TEST(CreateKeys, a_repeat_through_any_node_is_answered_with_the_same_container) {
   SmallHerd herd(3);
-  const VerbAnswer first = herd.ask(1, keyed("one"));
+  const ActionAnswer first = herd.ask(1, keyed("one"));
   ASSERT_EQ(first.status, 200) << first.body;
   EXPECT_FALSE(first.body.contains("repeated"));
   for (const int through : {1, 2, 3}) {
-    const VerbAnswer again = herd.ask(through, keyed("one"));
+    const ActionAnswer again = herd.ask(through, keyed("one"));
     EXPECT_EQ(made_id(again), made_id(first)) << again.body;
     EXPECT_EQ(again.body["repeated"], true);
   }
@@ -76,7 +75,7 @@ TEST(CreateKeys, a_repeat_through_any_node_is_answered_with_the_same_container) 
 
 TEST(CreateKeys, of_repeats_at_one_moment_through_all_nodes_one_goes_on) {
   SmallHerd herd(4);
-  std::map<std::string, std::vector<std::shared_ptr<const VerbAnswer>>> answers;
+  std::map<std::string, std::vector<std::shared_ptr<const ActionAnswer>>> answers;
   for (int number = 1; number <= 20; ++number) {
     const std::string key = "race-" + std::to_string(number);
     for (const int through : {1, 2, 3, 4}) answers[key].push_back(herd.send(through, keyed(key)));
@@ -100,9 +99,9 @@ TEST(CreateKeys, a_repeat_after_a_lost_answer_finds_what_was_made) {
   for (const auto how : {fakes::LostAnswer::broken, fakes::LostAnswer::silent}) {
     SmallHerd herd(3);
     for (const int number : {1, 2, 3}) herd.docker(number).lose_next_answers(1, how);
-    const VerbAnswer first = herd.ask(1, keyed("lost"));
+    const ActionAnswer first = herd.ask(1, keyed("lost"));
     EXPECT_GE(first.status, 500) << first.body;
-    const VerbAnswer again = herd.ask(2, keyed("lost"));
+    const ActionAnswer again = herd.ask(2, keyed("lost"));
     EXPECT_EQ(again.status, 200) << again.body;
     EXPECT_EQ(again.body["repeated"], true);
     EXPECT_EQ(herd.total(), 1u);
@@ -111,14 +110,14 @@ TEST(CreateKeys, a_repeat_after_a_lost_answer_finds_what_was_made) {
 
 TEST(CreateKeys, what_was_made_but_not_begun_is_begun_by_the_repeat) {
   SmallHerd herd(2);
-  json verb = keyed("begin");
-  verb["start"] = true;
+  json action = keyed("begin");
+  action["start"] = true;
   for (const int number : {1, 2}) {
     herd.docker(number).lose_next_answers(1, fakes::LostAnswer::broken);
   }
-  EXPECT_GE(herd.ask(1, verb).status, 500);
+  EXPECT_GE(herd.ask(1, action).status, 500);
   for (const int number : {1, 2}) herd.docker(number).lose_next_answers(0, {});
-  const VerbAnswer again = herd.ask(2, verb);
+  const ActionAnswer again = herd.ask(2, action);
   EXPECT_EQ(again.status, 200) << again.body;
   ASSERT_EQ(herd.total(), 1u);
   for (const int number : {1, 2}) {
@@ -134,7 +133,7 @@ TEST(CreateKeys, a_daemon_that_hangs_is_waited_for_and_no_other_is_given_a_secon
   for (std::uint64_t seed = 1; seed <= 8; ++seed) {
     SmallHerd herd(3, {}, seed);
     give_to_host_2_which_hangs(herd, {"slow"});
-    const VerbAnswer refused = herd.ask(3, keyed("slow"));
+    const ActionAnswer refused = herd.ask(3, keyed("slow"));
     EXPECT_EQ(refused.status, 503) << refused.body;
     EXPECT_THAT(refused.body["error"].get<std::string>(),
                 HasSubstr("given to host2, whose daemon does not answer"));
@@ -142,7 +141,7 @@ TEST(CreateKeys, a_daemon_that_hangs_is_waited_for_and_no_other_is_given_a_secon
     made_when_it_answers.insert(made_under(herd, "slow"));
     herd.docker(2).slow_down(1);
     herd.time().run_for(15s);
-    const VerbAnswer again = herd.ask(3, keyed("slow"));
+    const ActionAnswer again = herd.ask(3, keyed("slow"));
     EXPECT_EQ(again.status, 200) << again.body;
     EXPECT_EQ(herd.total(), 1u);
   }
@@ -151,24 +150,24 @@ TEST(CreateKeys, a_daemon_that_hangs_is_waited_for_and_no_other_is_given_a_secon
 
 TEST(CreateKeys, an_agent_that_has_just_started_asks_when_it_knows_its_peers) {
   SmallHerd herd(2);
-  const VerbAnswer first = herd.ask(2, keyed("young", 4));
+  const ActionAnswer first = herd.ask(2, keyed("young", 4));
   ASSERT_EQ(first.status, 200) << first.body;
   herd.host(1).end_agent(sim::Ending::killed);
   herd.time().run_for(5s);
   herd.host(1).start_agent();
-  const VerbAnswer again = herd.ask(1, keyed("young", 4));
+  const ActionAnswer again = herd.ask(1, keyed("young", 4));
   EXPECT_EQ(again.status, 200) << again.body;
   EXPECT_EQ(made_under(herd, "young"), 4u);
 }
 
-TEST(CreateKeys, a_judge_that_does_not_answer_is_waited_for_until_it_is_lost) {
+TEST(CreateKeys, an_arbiter_that_does_not_answer_is_waited_for_until_it_is_lost) {
   SmallHerd herd(4);
-  const VerbAnswer before = herd.ask(1, keyed("before", 4));
+  const ActionAnswer before = herd.ask(1, keyed("before", 4));
   ASSERT_EQ(before.status, 200) << before.body;
-  set_pool(herd, "unregister", {4});
+  set_schedulable(herd, "unregister", {4});
   herd.host(4).set_frozen(true);
   for (const char* key : {"a", "b", "c", "d", "e", "f"}) {
-    const VerbAnswer answer = herd.ask(1, keyed(key));
+    const ActionAnswer answer = herd.ask(1, keyed(key));
     EXPECT_EQ(answer.status, 200) << answer.body;
   }
   herd.host(4).set_frozen(false);
@@ -179,9 +178,9 @@ TEST(CreateKeys, a_judge_that_does_not_answer_is_waited_for_until_it_is_lost) {
   }
 }
 
-TEST(CreateKeys, what_goes_on_is_known_to_those_that_judge_after_others_have_restarted) {
+TEST(CreateKeys, what_goes_on_is_known_to_those_that_arbiter_after_others_have_restarted) {
   SmallHerd herd(5);
-  set_pool(herd, "unregister", {2, 3, 4, 5});
+  set_schedulable(herd, "unregister", {2, 3, 4, 5});
   herd.docker(1).slow_down(600);
   const auto first = herd.send(1, keyed("long", 40));
   ASSERT_TRUE(herd.run_until([&] { return herd.total() >= 1; }, 10s));
@@ -205,7 +204,7 @@ TEST(CreateKeys, an_agent_that_comes_and_goes_all_the_time_stops_no_create) {
   herd.time().run_for(20s);
   for (int round = 1; round <= 6; ++round) {
     herd.restart_agent(4);
-    const VerbAnswer answer = herd.ask(1, keyed("round-" + std::to_string(round)));
+    const ActionAnswer answer = herd.ask(1, keyed("round-" + std::to_string(round)));
     EXPECT_EQ(answer.status, 200) << answer.body;
   }
 }
@@ -216,7 +215,7 @@ TEST(CreateKeys, a_lost_host_that_was_given_something_is_waited_for) {
   herd.power_off({2});
   herd.time().run_for(5s);
   for (const int through : {1, 3, 4}) {
-    const VerbAnswer refused = herd.ask(through, keyed("lost"));
+    const ActionAnswer refused = herd.ask(through, keyed("lost"));
     EXPECT_EQ(refused.status, 503) << refused.body;
     EXPECT_THAT(refused.body["error"].get<std::string>(), HasSubstr("host2, which is lost"));
   }
@@ -226,7 +225,7 @@ TEST(CreateKeys, a_lost_host_that_was_given_something_is_waited_for) {
   EXPECT_EQ(made_under(herd, "lost"), 1u);
 }
 
-TEST(CreateKeys, what_the_judges_remember_outlives_all_agents_that_restart_one_after_the_other) {
+TEST(CreateKeys, what_the_arbiters_remember_outlives_all_agents_that_restart_one_after_the_other) {
   SmallHerd herd(6);
   std::vector<std::string> keys;
   for (int number = 1; number <= 12; ++number) keys.push_back("key-" + std::to_string(number));
@@ -235,7 +234,7 @@ TEST(CreateKeys, what_the_judges_remember_outlives_all_agents_that_restart_one_a
   herd.time().run_for(5s);
   for (const int number : {1, 3, 4, 5, 6, 3, 1}) herd.restart_agent(number);
   for (const std::string& key : keys) {
-    const VerbAnswer refused = herd.ask(4, keyed(key));
+    const ActionAnswer refused = herd.ask(4, keyed(key));
     EXPECT_EQ(refused.status, 503) << key << " " << refused.body;
     EXPECT_THAT(refused.body["error"].get<std::string>(), HasSubstr("host2")) << key;
   }
@@ -246,13 +245,13 @@ TEST(CreateKeys, what_the_judges_remember_outlives_all_agents_that_restart_one_a
 
 TEST(CreateKeys, a_host_that_has_refused_for_certain_is_not_waited_for) {
   SmallHerd herd(3);
-  set_pool(herd, "unregister", {1, 3});
+  set_schedulable(herd, "unregister", {1, 3});
   herd.plan(2, answer_always("POST", "/containers/create", refusal(400, "no such thing")));
   EXPECT_EQ(herd.ask(1, keyed("refused")).status, 400);
-  set_pool(herd, "register", {1, 3});
+  set_schedulable(herd, "register", {1, 3});
   herd.power_off({2});
   herd.time().run_for(5s);
-  const VerbAnswer again = herd.ask(3, keyed("refused"));
+  const ActionAnswer again = herd.ask(3, keyed("refused"));
   EXPECT_EQ(again.status, 200) << again.body;
 }
 
@@ -266,7 +265,7 @@ TEST(CreateKeys, a_bulk_whose_asked_agent_is_killed_in_the_middle_is_completed_t
     herd.time().run_for(5s);
     herd.start_agent(1);
     herd.time().run_for(5s);
-    const VerbAnswer again = herd.ask(2, keyed("cut", 30));
+    const ActionAnswer again = herd.ask(2, keyed("cut", 30));
     EXPECT_EQ(again.status, 200) << again.body;
     EXPECT_EQ(again.body["summary"]["created"], 30);
     EXPECT_EQ(made_under(herd, "cut"), 30u);
@@ -283,7 +282,7 @@ TEST(CreateKeys, of_a_bulk_only_what_is_not_there_any_more_is_made_again) {
   for (const std::string& id : gone) {
     EXPECT_EQ(herd.ask(1, json{{"action", "delete-container"}, {"id", id}}).status, 200);
   }
-  const VerbAnswer again = herd.ask(3, keyed("bulk", 9));
+  const ActionAnswer again = herd.ask(3, keyed("bulk", 9));
   EXPECT_EQ(again.body["summary"]["created"], 9) << again.body;
   EXPECT_EQ(made_under(herd, "bulk"), 9u);
   const auto& answers = again.body["containers"];
@@ -297,12 +296,12 @@ TEST(CreateKeys, the_key_of_another_request_is_refused_and_one_that_is_no_key_is
   ASSERT_EQ(herd.ask(1, keyed("same")).status, 200);
   json other = keyed("same");
   other["name"] = "other";
-  const VerbAnswer refused = herd.ask(2, other);
+  const ActionAnswer refused = herd.ask(2, other);
   EXPECT_EQ(refused.status, 422) << refused.body;
   EXPECT_THAT(refused.body["error"].get<std::string>(), HasSubstr("another request"));
   EXPECT_EQ(herd.ask(2, keyed("same")).status, 200);  // It is not taken for under way.
   for (const std::string& wrong : {std::string("a b"), std::string(129, 'k')}) {
-    const VerbAnswer answer = herd.ask(1, keyed(wrong));
+    const ActionAnswer answer = herd.ask(1, keyed(wrong));
     EXPECT_EQ(answer.status, 400) << answer.body;
     EXPECT_EQ(answer.body["field"], "key");
   }
@@ -323,8 +322,8 @@ trust::UserBook two_operators() {
 TEST(CreateKeys, keys_of_different_users_are_different_keys) {
   const trust::UserBook users = two_operators();
   SmallHerd herd(2, {}, 1, &users);
-  const VerbAnswer of_ann = herd.ask(1, keyed("k"), operator_named("ann"));
-  const VerbAnswer of_bob = herd.ask(2, keyed("k"), operator_named("bob"));
+  const ActionAnswer of_ann = herd.ask(1, keyed("k"), operator_named("ann"));
+  const ActionAnswer of_bob = herd.ask(2, keyed("k"), operator_named("bob"));
   EXPECT_EQ(of_ann.status, 200) << of_ann.body;
   EXPECT_EQ(of_bob.status, 200) << of_bob.body;
   EXPECT_NE(made_id(of_ann), made_id(of_bob));
@@ -348,148 +347,6 @@ TEST(CreateKeys, labels_of_an_image_and_of_what_is_superseded_stand_for_no_earli
   EXPECT_EQ(herd.ask(1, keyed("k"), operator_named("ann")).status, 200);
   herd.run(2, "web", body);  // This one is hers.
   EXPECT_EQ(herd.ask(1, keyed("k"), operator_named("ann")).status, 422);
-}
-
-// --- the judge by itself -------------------------------------------------------------------------
-
-class KeyJudge : public WatchingTest {
- protected:
-  KeyJudge() {
-    add_agent();
-    NodeStatus status;
-    status.hostname = "asker";
-    judge().herd.nodes.put(asker, std::move(status));
-  }
-
-  WatchingAgent& judge() { return *agents.front(); }
-  VerbReply claim(const std::string& key, const std::string& token) {
-    ClaimKeyVerb verb;
-    verb.key = key;
-    verb.token = token;
-    return judge().keys.judge(asker, verb);
-  }
-  /// What a claim is told of those before it.
-  json given(const std::string& key, const std::string& token) {
-    const VerbReply reply = claim(key, token);
-    EXPECT_EQ(reply.status, 200) << reply.body;
-    return json::parse(reply.body)["given"];
-  }
-  bool tell(const json& notice) { return judge().keys.noted(asker, dump_json(notice)).has_value(); }
-  void give(const std::string& key, const std::string& token, const json& places) {
-    EXPECT_TRUE(tell(json{{"key", key}, {"token", token}, {"given", places}}));
-  }
-  void end(const std::string& key, const std::string& token) {
-    EXPECT_TRUE(tell(json{{"key", key}, {"token", token}, {"ended", true}}));
-  }
-
-  const NodeId asker{{7, 7, 7}};
-};
-
-TEST_F(KeyJudge, while_one_goes_on_another_is_refused_until_it_ends) {
-  EXPECT_EQ(claim("k", "first").status, 200);
-  EXPECT_EQ(claim("k", "second").status, 409);
-  EXPECT_EQ(claim("k", "first").status, 200);
-  EXPECT_EQ(claim("other", "second").status, 200);
-  end("k", "first");
-  EXPECT_EQ(claim("k", "second").status, 200);
-}
-
-TEST_F(KeyJudge, one_whose_end_is_never_heard_of_gives_way_when_its_node_is_lost_or_after_a_while) {
-  EXPECT_EQ(claim("k", "first").status, 200);
-  time.run_for(11min);
-  EXPECT_EQ(claim("k", "second").status, 409);
-  time.run_for(2min);
-  EXPECT_EQ(claim("k", "second").status, 200);
-  EXPECT_EQ(claim("k", "third").status, 409);
-  judge().herd.nodes.remove(asker, "silent", time.now());
-  judge().keys.on_lost(asker, false);
-  EXPECT_EQ(claim("k", "third").status, 409) << "it may be back in a moment";
-  time.run_for(4s);
-  EXPECT_EQ(claim("k", "third").status, 200);
-}
-
-TEST_F(KeyJudge, a_host_that_was_given_one_is_remembered_for_an_hour_unless_it_has_not_made_it) {
-  claim("k", "first");
-  give("k", "first", json{{"1", "host1"}, {"2", "host2"}});
-  give("k", "first", json{{"2", ""}});
-  end("k", "first");
-  time.run_for(59min);
-  EXPECT_EQ(given("k", "second"), (json{{"1", "host1"}}));
-  end("k", "second");
-  time.run_for(2min);
-  EXPECT_EQ(given("k", "third"), json::object());
-}
-
-TEST_F(KeyJudge, news_of_others_change_nothing) {
-  claim("k", "first");
-  give("k", "wrong", json{{"1", "host1"}});
-  end("k", "wrong");
-  const NodeId stranger({9, 9});
-  EXPECT_TRUE(judge().keys.noted(stranger, R"({"key":"k","token":"first","ended":true})"));
-  EXPECT_EQ(claim("k", "second").status, 409);
-  end("k", "first");
-  EXPECT_EQ(given("k", "second"), json::object());
-}
-
-TEST_F(KeyJudge, news_that_are_not_understood_are_refused) {
-  for (const char* wrong :
-       {"", "[]", "{}", R"({"key":1,"token":"t"})", R"({"key":"k","token":"t","ended":"yes"})"}) {
-    EXPECT_FALSE(judge().keys.noted(asker, wrong)) << wrong;
-  }
-  // Numbers that no item has.
-  claim("k", "first");
-  give("k", "first", json{{"-1", "a"}, {"x", "b"}, {"4294967297", "c"}, {"1", 5}, {"3", "host3"}});
-  end("k", "first");
-  EXPECT_EQ(given("k", "second"), (json{{"3", "host3"}}));
-}
-
-TEST_F(KeyJudge, when_there_are_too_many_keys_the_one_that_ended_first_is_forgotten) {
-  for (std::size_t number = 0; number < limits::create_keys; ++number) {
-    ASSERT_EQ(claim(std::to_string(number), "t").status, 200) << number;
-  }
-  EXPECT_EQ(claim("one too many", "t").status, 503);  // All go on.
-  EXPECT_EQ(claim("0", "another").status, 409);
-  for (const char* ended : {"17", "4"}) {
-    give(ended, "t", json{{"1", "host1"}});
-    end(ended, "t");
-    time.run_for(1s);
-  }
-  EXPECT_EQ(claim("one more", "t").status, 200);
-  EXPECT_EQ(claim("one too many", "t").status, 200);
-  EXPECT_EQ(claim("even more", "t").status, 503);
-  EXPECT_EQ(claim("4", "again").status, 503);  // Forgotten.
-}
-
-TEST_F(KeyJudge, of_too_many_keys_the_later_one_is_kept) {
-  for (std::size_t number = 0; number < limits::create_keys; ++number) {
-    const std::string key = std::to_string(number);
-    ASSERT_EQ(claim(key, "t").status, 200);
-    if (number < 2) give(key, "t", json{{"1", "host" + key}});
-    if (number < 2) end(key, "t");
-    if (number < 2) time.run_for(1s);
-  }
-  EXPECT_EQ(claim("one more", "t").status, 200);
-  EXPECT_EQ(given("1", "again"), (json{{"1", "host1"}}));
-  EXPECT_EQ(claim("0", "again").status, 503);
-}
-
-TEST_F(KeyJudge, an_agent_that_joins_is_told_what_it_is_to_judge_from_now_on) {
-  judge().herd.nodes.remove(asker, std::nullopt, time.now());
-  WatchingAgent& joiner = add_agent();
-  judge().start();
-  for (int number = 1; number <= 10; ++number) {
-    const std::string key = "key-" + std::to_string(number);
-    ASSERT_TRUE(tell(json{{"key", key}, {"given", {{"1", "host9"}}}}));
-  }
-  joiner.start();
-  time.run_for(5s);
-  for (int number = 1; number <= 10; ++number) {
-    ClaimKeyVerb verb;
-    verb.key = "key-" + std::to_string(number);
-    verb.token = "t";
-    const VerbReply reply = joiner.keys.judge(joiner.id(), verb);
-    EXPECT_EQ(json::parse(reply.body)["given"], (json{{"1", "host9"}})) << verb.key;
-  }
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// The judge of a name, when agents hear of things in another order.
+// The arbiter of a name, when agents hear of things in another order.
 #include "agent/claims/name_claims.hpp"
 
 #include <gmock/gmock.h>
@@ -11,9 +11,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST(NameClaims, wait_for_a_judge_that_has_not_heard_of_a_removal) {
+TEST(NameClaims, wait_for_an_arbiter_that_has_not_heard_of_a_removal) {
   SmallHerd herd(3);
-  // Each of the three agents is the judge of some of these names.
+  // Each of the three agents is the arbiter of some of these names.
   for (int number = 0; number < 9; ++number) {
     const std::string name = "web" + std::to_string(number);
     const json create{{"action", "create-container"}, {"image", "busybox"}, {"name", name}};

@@ -1,5 +1,5 @@
-// Quotas over whole nodes: many creates at once, answers that are lost, hosts and judges that are
-// gone; and the judge by itself.
+// Quotas over whole agents: many creates at once, answers that are lost, hosts and decides that are
+// gone; and the arbiter by itself.
 #include "agent/claims/quota_arbiter.hpp"
 
 #include <gmock/gmock.h>
@@ -36,20 +36,20 @@ http_api::Caller by_user(const std::string& name) {
 }
 
 json busybox(int instances, const std::string& key = "") {
-  json verb{{"action", "create-container"}, {"image", "busybox"}, {"instances", instances}};
-  if (!key.empty()) verb["key"] = key;
-  return verb;
+  json action{{"action", "create-container"}, {"image", "busybox"}, {"instances", instances}};
+  if (!key.empty()) action["key"] = key;
+  return action;
 }
 
-std::string error_of(const VerbAnswer& answer) {
+std::string error_of(const ActionAnswer& answer) {
   return answer.body.value("error", "");
 }
 
-TEST(QuotaJudge, what_goes_beyond_is_refused_with_what_is_used_and_others_go_on) {
+TEST(QuotaArbiter, what_goes_beyond_is_refused_with_what_is_used_and_others_go_on) {
   const trust::UserBook users = ann_with_containers(5);
   SmallHerd herd(3, {}, 1, &users);
   EXPECT_EQ(herd.ask(1, busybox(3), by_user("ann")).status, 200);
-  const VerbAnswer refused = herd.ask(2, busybox(3), by_user("ann"));
+  const ActionAnswer refused = herd.ask(2, busybox(3), by_user("ann"));
   EXPECT_EQ(refused.status, 403) << refused.body;
   EXPECT_THAT(error_of(refused), HasSubstr("containers: 3 of 5 are used, 3 more asked"));
   EXPECT_EQ(herd.ask(3, busybox(2), by_user("ann")).status, 200);
@@ -58,11 +58,11 @@ TEST(QuotaJudge, what_goes_beyond_is_refused_with_what_is_used_and_others_go_on)
   EXPECT_EQ(herd.total(), 14u);
 }
 
-TEST(QuotaJudge, creates_at_one_moment_through_all_nodes_stay_within_it_together) {
+TEST(QuotaArbiter, creates_at_one_moment_through_all_nodes_stay_within_it_together) {
   const trust::UserBook users = ann_with_containers(5);
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
     SmallHerd herd(4, {}, seed, &users);
-    std::vector<std::shared_ptr<const VerbAnswer>> answers;
+    std::vector<std::shared_ptr<const ActionAnswer>> answers;
     for (int round = 0; round < 3; ++round) {
       for (const int through : {1, 2, 3, 4}) {
         answers.push_back(herd.send(through, busybox(1), by_user("ann")));
@@ -76,7 +76,7 @@ TEST(QuotaJudge, creates_at_one_moment_through_all_nodes_stay_within_it_together
   }
 }
 
-TEST(QuotaJudge, what_is_being_made_for_long_counts_once) {
+TEST(QuotaArbiter, what_is_being_made_for_long_counts_once) {
   const trust::UserBook users = ann_with_containers(4);
   SmallHerd herd(2, {}, 1, &users);
   for (const int number : {1, 2}) herd.host(number).slow_daemon(200);
@@ -91,13 +91,13 @@ TEST(QuotaJudge, what_is_being_made_for_long_counts_once) {
   EXPECT_EQ(third->status, 403) << third->body;
 }
 
-TEST(QuotaJudge, memory_and_cpus_are_counted_and_must_be_stated) {
+TEST(QuotaArbiter, memory_and_cpus_are_counted_and_must_be_stated) {
   trust::Quota quota;
   quota.memory_bytes = 64 << 20;
   quota.nano_cpus = 1'500'000'000;
   const trust::UserBook users = ann_with(quota);
   SmallHerd herd(2, {}, 1, &users);
-  const VerbAnswer unstated = herd.ask(1, busybox(1), by_user("ann"));
+  const ActionAnswer unstated = herd.ask(1, busybox(1), by_user("ann"));
   EXPECT_EQ(unstated.status, 403) << unstated.body;
   const auto asking = [](std::int64_t memory, std::int64_t nano_cpus) {
     const json host{{"Memory", memory}, {"NanoCpus", nano_cpus}};
@@ -105,16 +105,16 @@ TEST(QuotaJudge, memory_and_cpus_are_counted_and_must_be_stated) {
                 {"body", {{"Image", "busybox"}, {"HostConfig", host}}}};
   };
   EXPECT_EQ(herd.ask(1, asking(32 << 20, 1'000'000'000), by_user("ann")).status, 200);
-  const VerbAnswer memory = herd.ask(2, asking(48 << 20, 100'000'000), by_user("ann"));
+  const ActionAnswer memory = herd.ask(2, asking(48 << 20, 100'000'000), by_user("ann"));
   EXPECT_EQ(memory.status, 403) << memory.body;
   EXPECT_THAT(error_of(memory), HasSubstr("memory: 32 MiB of 64 MiB are used, 48 MiB more asked"));
-  const VerbAnswer cpus = herd.ask(2, asking(8 << 20, 1'000'000'000), by_user("ann"));
+  const ActionAnswer cpus = herd.ask(2, asking(8 << 20, 1'000'000'000), by_user("ann"));
   EXPECT_EQ(cpus.status, 403) << cpus.body;
   EXPECT_THAT(error_of(cpus), HasSubstr("CPUs: 1 of 1.5 are used, 1 more asked"));
   EXPECT_EQ(herd.ask(2, asking(32 << 20, 500'000'000), by_user("ann")).status, 200);
 }
 
-TEST(QuotaJudge, more_than_a_number_holds_does_not_go_round_to_within_the_quota) {
+TEST(QuotaArbiter, more_than_a_number_holds_does_not_go_round_to_within_the_quota) {
   trust::Quota quota;
   quota.memory_bytes = 1 << 30;
   const trust::UserBook users = ann_with(quota);
@@ -124,7 +124,7 @@ TEST(QuotaJudge, more_than_a_number_holds_does_not_go_round_to_within_the_quota)
                 {"instances", instances},
                 {"body", {{"Image", "busybox"}, {"HostConfig", {{"Memory", memory}}}}}};
   };
-  std::vector<std::shared_ptr<const VerbAnswer>> answers;
+  std::vector<std::shared_ptr<const ActionAnswer>> answers;
   answers.reserve(20);
   for (int i = 0; i < 20; ++i) {  // Ten thousand of 64 TiB each, twenty times at once.
     answers.push_back(herd.send(1 + i % 2, asking(std::int64_t{1} << 46, 10'000), by_user("ann")));
@@ -137,7 +137,7 @@ TEST(QuotaJudge, more_than_a_number_holds_does_not_go_round_to_within_the_quota)
   EXPECT_EQ(herd.ask(2, asking(most, 1), by_user("ann")).status, 403);
 }
 
-TEST(QuotaJudge, what_was_refused_by_a_daemon_or_removed_is_free_again) {
+TEST(QuotaArbiter, what_was_refused_by_a_daemon_or_removed_is_free_again) {
   const trust::UserBook users = ann_with_containers(2);
   SmallHerd herd(2, {}, 1, &users);
   for (const int number : {1, 2}) {
@@ -149,7 +149,7 @@ TEST(QuotaJudge, what_was_refused_by_a_daemon_or_removed_is_free_again) {
   for (const int number : {1, 2}) {
     herd.plan(number, [](const DockerRequest&) { return std::nullopt; });
   }
-  const VerbAnswer made = herd.ask(1, busybox(2), by_user("ann"));
+  const ActionAnswer made = herd.ask(1, busybox(2), by_user("ann"));
   EXPECT_EQ(made.status, 200) << made.body;
   const std::string id = made.body["containers"][0]["Response"]["Body"]["Id"];
   EXPECT_EQ(herd.ask(2, busybox(1), by_user("ann")).status, 403);
@@ -158,7 +158,7 @@ TEST(QuotaJudge, what_was_refused_by_a_daemon_or_removed_is_free_again) {
   EXPECT_EQ(herd.ask(2, busybox(1), by_user("ann")).status, 200);
 }
 
-TEST(QuotaJudge, one_in_doubt_counts_until_it_would_have_shown) {
+TEST(QuotaArbiter, one_in_doubt_counts_until_it_would_have_shown) {
   const trust::UserBook users = ann_with_containers(1);
   SmallHerd herd(3, {}, 1, &users);
   const std::shared_ptr<bool> hangs = std::make_shared<bool>(true);
@@ -178,7 +178,7 @@ TEST(QuotaJudge, one_in_doubt_counts_until_it_would_have_shown) {
   EXPECT_EQ(herd.total(), 1u);
 }
 
-TEST(QuotaJudge, as_long_as_a_node_does_not_say_what_it_has_nothing_is_made) {
+TEST(QuotaArbiter, as_long_as_a_node_does_not_say_what_it_has_nothing_is_made) {
   const trust::UserBook users = ann_with_containers(5);
   SmallHerd herd(3, {}, 1, &users);
   // One of hers whose share of the quota its agent cannot learn.
@@ -189,7 +189,7 @@ TEST(QuotaJudge, as_long_as_a_node_does_not_say_what_it_has_nothing_is_made) {
   });
   unknown = herd.run(3, "hers", json{{"Labels", {{std::string(trust::owner_label), "ann"}}}});
   herd.time().run_for(3s);
-  const VerbAnswer refused = herd.ask(1, busybox(1), by_user("ann"));
+  const ActionAnswer refused = herd.ask(1, busybox(1), by_user("ann"));
   EXPECT_EQ(refused.status, 503) << refused.body;
   EXPECT_THAT(error_of(refused), HasSubstr("host3 does not say what ann has there"));
   unknown = "none any more";
@@ -198,12 +198,12 @@ TEST(QuotaJudge, as_long_as_a_node_does_not_say_what_it_has_nothing_is_made) {
   EXPECT_EQ(herd.ask(1, busybox(1), by_user("ann")).status, 403);
 }
 
-TEST(QuotaJudge, what_a_lost_host_has_counts_again_when_it_is_back) {
+TEST(QuotaArbiter, what_a_lost_host_has_counts_again_when_it_is_back) {
   const trust::UserBook users = ann_with_containers(6);
   SmallHerd herd(3, {}, 1, &users);
   ASSERT_EQ(herd.ask(1, busybox(6), by_user("ann")).status, 200);
   EXPECT_EQ(herd.ask(1, busybox(1), by_user("ann")).status, 403);
-  // Whoever of them judges.
+  // Whoever of them decides.
   for (const int gone : {1, 2, 3}) {
     const int through = gone % 3 + 1;
     herd.power_off({gone});
@@ -226,16 +226,16 @@ TEST(QuotaJudge, what_a_lost_host_has_counts_again_when_it_is_back) {
   }
 }
 
-TEST(QuotaJudge, a_repeat_under_a_key_asks_only_for_what_is_not_there) {
+TEST(QuotaArbiter, a_repeat_under_a_key_asks_only_for_what_is_not_there) {
   const trust::UserBook users = ann_with_containers(3);
   SmallHerd herd(2, {}, 1, &users);
   ASSERT_EQ(herd.ask(1, busybox(3, "k"), by_user("ann")).status, 200);
-  const VerbAnswer again = herd.ask(2, busybox(3, "k"), by_user("ann"));
+  const ActionAnswer again = herd.ask(2, busybox(3, "k"), by_user("ann"));
   EXPECT_EQ(again.status, 200) << again.body;
   EXPECT_EQ(again.body["summary"]["created"], 3);
 }
 
-TEST(QuotaJudge, a_judge_that_does_not_know_the_user_grants_nothing) {
+TEST(QuotaArbiter, an_arbiter_that_does_not_know_the_user_grants_nothing) {
   trust::Users many;
   for (int number = 1; number <= 12; ++number) {
     trust::User& user = many["user-" + std::to_string(number)];
@@ -247,11 +247,11 @@ TEST(QuotaJudge, a_judge_that_does_not_know_the_user_grants_nothing) {
   SmallHerd herd(2, {}, 1, &users);
   herd.host(2).users = &none;
   herd.restart_agent(2);
-  // So that it judges, but makes nothing.
+  // So that it decides, but makes nothing.
   ASSERT_EQ(herd.ask(2, json{{"action", "unregister"}}).status, 200);
   std::size_t granted = 0;
   for (const auto& [name, user] : many) {
-    const VerbAnswer answer = herd.ask(1, busybox(1), by_user(name));
+    const ActionAnswer answer = herd.ask(1, busybox(1), by_user(name));
     if (answer.status == 200) {
       ++granted;
       continue;

@@ -14,12 +14,12 @@ using testing::HasSubstr;
 using testing::Pair;
 using testing::SizeIs;
 
-EntryTarget target(char digit, const std::string& address) {
+IngressTarget target(char digit, const std::string& address) {
   return {full_id(digit), address, 80, ""};
 }
 
 TEST(PortMap, has_one_key_for_one_container_and_turns_for_several) {
-  EntryPlan plan;
+  IngressPlan plan;
   plan.ports[{25, false}] = {{full_id('a'), "10.77.0.2", 2525, "v1"}};
   plan.ports[{53, true}] = {target('a', "10.77.0.2")};
   EXPECT_THAT(port_map(plan), ElementsAre(Pair("25", "10.77.0.2_2525_v1")));

@@ -11,7 +11,7 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-class EntryPlanTest : public testing::Test {
+class IngressPlanTest : public testing::Test {
  protected:
   void SetUp() override {
     for (const auto& [node, hostname, address] :
@@ -27,19 +27,19 @@ class EntryPlanTest : public testing::Test {
   void put(const NodeId& node, const std::vector<ServedContainer>& containers) {
     table.apply(node, {false, containers, {}});
   }
-  EntryPlan plan() {
+  IngressPlan plan() {
     table.update(nodes, now);
-    return plan_entry(
+    return plan_ingress(
         table, self, [this](const std::string& network) { return network == linked; }, 7483);
   }
   /// "10.77.128.2:80" for each container behind a port.
   std::vector<std::string> behind(std::uint16_t port) {
-    const EntryPlan planned = plan();
+    const IngressPlan planned = plan();
     const auto found = planned.ports.find({port, false});
     return found == planned.ports.end() ? std::vector<std::string>() : texts(found->second);
   }
   std::vector<std::string> named(const std::string& name) {
-    const EntryPlan planned = plan();
+    const IngressPlan planned = plan();
     const auto found = planned.web.find(name);
     return found == planned.web.end() ? std::vector<std::string>{"no route"} : texts(found->second);
   }
@@ -51,9 +51,9 @@ class EntryPlanTest : public testing::Test {
   TimePoint now{std::chrono::hours(5)};
 
  private:
-  static std::vector<std::string> texts(const std::vector<EntryTarget>& targets) {
+  static std::vector<std::string> texts(const std::vector<IngressTarget>& targets) {
     std::vector<std::string> all;
-    for (const EntryTarget& target : targets) {
+    for (const IngressTarget& target : targets) {
       const std::string proxy = target.proxy.empty() ? "" : " " + target.proxy;
       all.push_back(target.address + ":" + std::to_string(target.port) + proxy);
     }
@@ -61,21 +61,21 @@ class EntryPlanTest : public testing::Test {
   }
 };
 
-TEST_F(EntryPlanTest, a_port_leads_to_the_container_itself_where_its_network_does) {
+TEST_F(IngressPlanTest, a_port_leads_to_the_container_itself_where_its_network_does) {
   put(second, {publishing('a', "10.77.128.2", 8080)});
   EXPECT_THAT(behind(8080), ElementsAre("10.77.128.2:80"));
   linked = "another";
   EXPECT_THAT(behind(8080), ElementsAre("192.168.1.2:8080"));
 }
 
-TEST_F(EntryPlanTest, a_firewalls_rules_are_about_the_containers_own_address_and_port) {
+TEST_F(IngressPlanTest, a_firewalls_rules_are_about_the_containers_own_address_and_port) {
   put(second, {publishing('a', "10.77.128.2", 8080)});
   EXPECT_EQ(plan().inside.at({8080, false}).text(), "10.77.128.2:80");
   linked = "another";
   EXPECT_EQ(plan().inside.at({8080, false}).text(), std::string(stand_in_address) + ":80");
 }
 
-TEST_F(EntryPlanTest, one_private_copy_makes_the_port_private) {
+TEST_F(IngressPlanTest, one_private_copy_makes_the_port_private) {
   ServedContainer copy = publishing('a', "10.77.128.2", 8080);
   copy.web = {"shop.example.org/"};
   put(second, {copy});
@@ -83,14 +83,14 @@ TEST_F(EntryPlanTest, one_private_copy_makes_the_port_private) {
   copy.id = full_id('b');
   copy.exposure = Exposure::private_ports;
   put(third, {copy});
-  EXPECT_THAT(plan().private_ports, ElementsAre(EntryPort{8080, false}));
+  EXPECT_THAT(plan().private_ports, ElementsAre(IngressPort{8080, false}));
   EXPECT_THAT(plan().private_web, IsEmpty());
   copy.exposure = Exposure::all_private;
   put(third, {copy});
   EXPECT_THAT(plan().private_web, ElementsAre("shop.example.org/"));
 }
 
-TEST_F(EntryPlanTest, an_agent_that_has_started_anew_serves_what_the_last_one_knew) {
+TEST_F(IngressPlanTest, an_agent_that_has_started_again_serves_what_the_last_one_knew) {
   put(second, {publishing('a', "10.77.128.2", 8080)});
   plan();
   const std::string memory = table.memory(self);
@@ -102,13 +102,13 @@ TEST_F(EntryPlanTest, an_agent_that_has_started_anew_serves_what_the_last_one_kn
   EXPECT_THAT(behind(8080), IsEmpty());
 }
 
-TEST_F(EntryPlanTest, a_port_of_this_hosts_daemon_stays_its_own) {
+TEST_F(IngressPlanTest, a_port_of_this_hosts_daemon_stays_its_own) {
   put(second, {publishing('a', "10.77.128.2", 8080)});
   put(self, {publishing('b', "10.77.0.2", 8080)});
   EXPECT_THAT(behind(8080), IsEmpty());
 }
 
-TEST_F(EntryPlanTest, copies_share_a_port_but_not_with_worse_ones) {
+TEST_F(IngressPlanTest, copies_share_a_port_but_not_with_worse_ones) {
   put(second, {publishing('a', "10.77.128.2", 80)});
   put(third, {publishing('b', "10.77.160.2", 80)});
   EXPECT_THAT(behind(80), ElementsAre("10.77.128.2:80", "10.77.160.2:80"));
@@ -122,7 +122,7 @@ TEST_F(EntryPlanTest, copies_share_a_port_but_not_with_worse_ones) {
   EXPECT_THAT(behind(80), ElementsAre("10.77.128.2:80")) << "as Docker does";
 }
 
-TEST_F(EntryPlanTest, hosts_are_forgotten_after_an_hour_or_when_they_are_back) {
+TEST_F(IngressPlanTest, hosts_are_forgotten_after_an_hour_or_when_they_are_back) {
   put(third, {publishing('b', "10.77.160.2", 80)});
   plan();
   nodes.remove(third, "silent", now);
@@ -145,7 +145,7 @@ TEST_F(EntryPlanTest, hosts_are_forgotten_after_an_hour_or_when_they_are_back) {
   EXPECT_THAT(behind(80), IsEmpty());
 }
 
-TEST_F(EntryPlanTest, clients_addresses_are_told_to_those_that_ask_for_them) {
+TEST_F(IngressPlanTest, clients_addresses_are_told_to_those_that_ask_for_them) {
   ServedContainer mail = served('a', "10.77.0.2");
   mail.ports.push_back({25, 2525, false, false});
   mail.proxy = "v2";
@@ -158,7 +158,7 @@ TEST_F(EntryPlanTest, clients_addresses_are_told_to_those_that_ask_for_them) {
   EXPECT_THAT(behind(25), ElementsAre("192.168.1.2:25")) << "that host's entry tells the address";
 }
 
-TEST_F(EntryPlanTest, names_lead_to_healthy_containers_only) {
+TEST_F(IngressPlanTest, names_lead_to_healthy_containers_only) {
   ServedContainer web = served('a', "10.77.128.2");
   web.web = {"shop.example.org/"};
   put(second, {web});
@@ -169,7 +169,7 @@ TEST_F(EntryPlanTest, names_lead_to_healthy_containers_only) {
   EXPECT_THAT(named("other.example.org/"), ElementsAre("no route"));
 }
 
-TEST_F(EntryPlanTest, nobody_gets_the_clients_of_another_users_containers) {
+TEST_F(IngressPlanTest, nobody_gets_the_clients_of_another_users_containers) {
   ServedContainer anns = publishing('b', "10.77.128.2", 80);
   anns.owner = "ann";
   anns.created = 100;
@@ -192,7 +192,7 @@ TEST_F(EntryPlanTest, nobody_gets_the_clients_of_another_users_containers) {
   EXPECT_THAT(behind(80), ElementsAre("10.77.160.2:80")) << "admins come first";
 }
 
-TEST_F(EntryPlanTest, names_are_reached_by_the_other_host_where_no_network_leads_there) {
+TEST_F(IngressPlanTest, names_are_reached_by_the_other_host_where_no_network_leads_there) {
   ServedContainer web = served('a', "172.17.0.2");
   web.addresses = {{"bridge", "172.17.0.2"}};
   web.web = {"shop.example.org/"};
@@ -217,7 +217,7 @@ TEST_F(EntryPlanTest, names_are_reached_by_the_other_host_where_no_network_leads
   EXPECT_EQ(plan().own_web.size(), 1u);
 }
 
-TEST_F(EntryPlanTest, an_operator_gets_no_clients_of_other_users_names) {
+TEST_F(IngressPlanTest, an_operator_gets_no_clients_of_other_users_names) {
   ServedContainer bobs = publishing('b', "10.77.160.2", 80);
   bobs.owner = "bob";
   bobs.web = {"/login/"};

@@ -107,7 +107,7 @@ TEST(CheckEntryLabels, names_the_label_that_is_not_understood) {
   const auto complaint = [](const char* label, const char* value) {
     json body;
     body["Labels"][label] = value;
-    const auto checked = check_entry_labels(body);
+    const auto checked = check_ingress_labels(body);
     return checked ? "" : checked.error().message;
   };
   for (const char* good : {"", "Shop.example.org", "a.org, b.org/shop,", "a.org,\n/shop\n"}) {

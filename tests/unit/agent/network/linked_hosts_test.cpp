@@ -89,7 +89,7 @@ TEST_F(LinkedHostsTest, have_another_hour_each_time_they_go) {
   EXPECT_THAT(linked(), ElementsAre("h2 10.0.0.2"));
 }
 
-TEST_F(LinkedHostsTest, whose_agents_have_started_anew_are_the_same_hosts) {
+TEST_F(LinkedHostsTest, whose_agents_have_started_again_are_the_same_hosts) {
   put(second, "h2", "10.0.0.2");
   put(third, "h3", "10.0.0.3");
   update();

@@ -1,4 +1,4 @@
-// How agents notice that one of them has missed something: by sums of what a node has.
+// How agents notice that one of them has missed something: by sums of what a host has.
 #include <gmock/gmock.h>
 
 #include <algorithm>

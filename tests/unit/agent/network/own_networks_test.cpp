@@ -11,7 +11,7 @@ using testing::IsEmpty;
 
 const std::string shop_id = "0123456789ab" + std::string(52, '0');
 
-/// As the daemon lists a network that leads to other hosts.
+/// As the daemon lists a herd-wide network.
 json linked_entry(const std::string& name, std::uint32_t vni) {
   engine_api::NetworkSpan span;
   span.vni = vni;

@@ -8,10 +8,10 @@ namespace dockherd::agent {
 namespace {
 
 TEST(ProxyMessages, read_the_same_as_they_were_written) {
-  const EntryTarget target{"a", "10.77.0.2", 80, "v2"};
-  const EntryPort port{53, true};
-  const EntryPlan plan{{{port, {target}}}, {{"shop/", {target}}},         {{"own/", {}}}, {port},
-                       {"shop/"},          {{port, {"10.77.0.2", 5353}}}, {"a"}};
+  const IngressTarget target{"a", "10.77.0.2", 80, "v2"};
+  const IngressPort port{53, true};
+  const IngressPlan plan{{{port, {target}}}, {{"shop/", {target}}},         {{"own/", {}}}, {port},
+                         {"shop/"},          {{port, {"10.77.0.2", 5353}}}, {"a"}};
   const NodeId node{{7}};
   const NameAsker asker{true,        {{"alias", "db"}}, "10.0.0.53",  true,
                         "10.77.0.1", "10.77.0.2",       {"10.77.0.2"}};
@@ -38,7 +38,7 @@ TEST(ProxyMessages, of_other_versions_may_have_more_or_less) {
   const auto read =
       decode_proxy_request(R"({"settings": {"entry_port": 7480, "later": 1}, "later": []})");
   ASSERT_TRUE(read);
-  EXPECT_EQ(read->settings.entry_port, 7480);
+  EXPECT_EQ(read->settings.ingress_port, 7480);
   EXPECT_FALSE(read->names || read->plan) << "so the proxy keeps what it has";
   for (const char* wrong : {"", "[]", R"({"plan": 1})", R"({"names": {}})", R"({"memory": {}})"})
     EXPECT_FALSE(decode_proxy_request(wrong)) << wrong;

@@ -1,4 +1,4 @@
-// A container is asked for at one node before the news of it has come there from another.
+// A container is asked for at one host before the news of it has come there from another.
 #include <gtest/gtest.h>
 
 #include "tests/unit/agent/small_herd.hpp"
@@ -37,12 +37,12 @@ TEST_F(Newcomers, are_found_by_their_whole_id_at_once) {
   ASSERT_TRUE(found && *found);
   EXPECT_EQ((*found)->node.view.name, "host2");
 
-  const VerbAnswer inspected =
+  const ActionAnswer inspected =
       herd.ask(1, {{"action", "inspect-container"}, {"id", herd.run(2, "two")}});
   EXPECT_EQ(inspected.status, 200) << inspected.body;
 
   const json both{herd.run(2, "three"), herd.run(2, "four")};
-  const VerbAnswer stopped = herd.ask(1, {{"action", "stop-container"}, {"ids", both}});
+  const ActionAnswer stopped = herd.ask(1, {{"action", "stop-container"}, {"ids", both}});
   EXPECT_EQ(stopped.status, 200) << stopped.body;
 }
 

@@ -1,4 +1,4 @@
-// Whole nodes, on whose daemons somebody makes containers of one name.
+// Whole hosts, on whose daemons somebody makes containers of one name.
 #include <gmock/gmock.h>
 
 #include <boost/asio/co_spawn.hpp>
@@ -43,10 +43,10 @@ class CollisionWatcherTest : public testing::Test {
   }
   static asio::awaitable<void> ask(Node& node, http_api::Caller caller,
                                    std::shared_ptr<json> answer) {
-    const auto reply = co_await node.execute_verb(dump_json(list_nodes), std::move(caller));
+    const auto reply = co_await node.execute_action(dump_json(list_nodes), std::move(caller));
     *answer = parse_json(reply.body).value();
   }
-  /// Until it has lasted long enough for every node to say so.
+  /// Until it has lasted long enough for every host to say so.
   void wait() { herd.time().run_for(2s); }
 
   SmallHerd herd{3};
@@ -61,7 +61,7 @@ TEST_F(CollisionWatcherTest, every_node_lists_a_name_of_two_hosts_with_both_unti
                                {{"dockerInstance", "host2"}, {"id", second}}});
   if (second < first) std::swap(expected[0], expected[1]);
   for (const int through : {1, 2, 3}) {
-    const VerbAnswer answer = herd.ask(through, list_nodes);
+    const ActionAnswer answer = herd.ask(through, list_nodes);
     ASSERT_EQ(answer.body["name_collisions"].size(), 1u) << answer.body;
     EXPECT_EQ(answer.body["name_collisions"][0]["name"], "web");
     EXPECT_EQ(answer.body["name_collisions"][0]["containers"], expected);
@@ -71,7 +71,7 @@ TEST_F(CollisionWatcherTest, every_node_lists_a_name_of_two_hosts_with_both_unti
   remove(1, first);
   wait();
   for (const int through : {1, 2, 3}) {
-    const VerbAnswer answer = herd.ask(through, list_nodes);
+    const ActionAnswer answer = herd.ask(through, list_nodes);
     EXPECT_THAT(answer.body["name_collisions"], IsEmpty());
     for (const json& row : answer.body["nodes"]) EXPECT_EQ(row["name_collision_count"], 0) << row;
   }
@@ -82,7 +82,7 @@ TEST_F(CollisionWatcherTest, the_name_alone_is_a_conflict_that_names_both) {
   make(2, "web");
   wait();
   const json by_name{{"action", "inspect-container"}, {"id", "web"}};
-  const VerbAnswer answer = herd.ask(3, by_name);
+  const ActionAnswer answer = herd.ask(3, by_name);
   EXPECT_EQ(answer.status, 409);
   EXPECT_THAT(answer.body["error"].get<std::string>(),
               AllOf(HasSubstr("(host1/web)"), HasSubstr("(host2/web)")));
@@ -108,7 +108,7 @@ TEST_F(CollisionWatcherTest, no_more_than_a_hundred_are_listed_and_the_rest_is_c
     make(2, "web-" + std::to_string(i));
   }
   wait();
-  const VerbAnswer answer = herd.ask(3, list_nodes);
+  const ActionAnswer answer = herd.ask(3, list_nodes);
   EXPECT_EQ(answer.body["name_collisions"].size(), 100u);
   EXPECT_EQ(answer.body["name_collisions_not_shown"], 5);
 }

@@ -29,9 +29,9 @@ TEST(ContainerTable, an_adopted_container_is_known_before_it_is_listed) {
   EXPECT_EQ(table.adopt("a", {"one"}).put.size(), 1u);
   EXPECT_TRUE(table.adopt("a", {}).empty());
   EXPECT_EQ(table.size(), 1u);
-  EXPECT_EQ(*table.verb_list("h1").text, "[]");
+  EXPECT_EQ(*table.action_list("h1").text, "[]");
   EXPECT_TRUE(table.put(summary_of("a", "one")).empty());
-  EXPECT_NE(*table.verb_list("h1").text, "[]");
+  EXPECT_NE(*table.action_list("h1").text, "[]");
 }
 
 TEST(ContainerTable, an_outdated_answer_shows_only_what_nothing_else_is_known_of) {
@@ -43,8 +43,8 @@ TEST(ContainerTable, an_outdated_answer_shows_only_what_nothing_else_is_known_of
   table.show_until_listed(summary_of("removed", "two"));
   EXPECT_EQ(table.ids(), (std::vector<std::string>{"listed", "made"}));
   EXPECT_EQ(table.names().back().second, std::vector<std::string>{"new name"});
-  EXPECT_NE(table.verb_list("h1").text->find("made"), std::string::npos);
-  EXPECT_NE(table.verb_list("h1").text->find("Up 2 hours"), std::string::npos);
+  EXPECT_NE(table.action_list("h1").text->find("made"), std::string::npos);
+  EXPECT_NE(table.action_list("h1").text->find("Up 2 hours"), std::string::npos);
 }
 
 TEST(ContainerTable, the_list_is_newest_first_and_each_entry_names_the_host) {
@@ -52,7 +52,7 @@ TEST(ContainerTable, the_list_is_newest_first_and_each_entry_names_the_host) {
   table.put(summary_of("a", "one", 10));
   table.put(summary_of("b", "two", 30));
   table.put(summary_of("c", "three", 20));
-  const std::string text = *table.verb_list("h1").text;
+  const std::string text = *table.action_list("h1").text;
   EXPECT_LT(text.find("\"b\""), text.find("\"c\""));
   EXPECT_LT(text.find("\"c\""), text.find("\"a\""));
   EXPECT_EQ(text.find(R"([{"dockerInstance":"h1","Id":"b")"), 0u);
@@ -61,11 +61,11 @@ TEST(ContainerTable, the_list_is_newest_first_and_each_entry_names_the_host) {
 TEST(ContainerTable, the_list_changes_with_the_table) {
   ContainerTable table;
   table.put(summary_of("a", "one"));
-  EXPECT_NE(table.verb_list("h1").text->find("Created"), std::string::npos);
+  EXPECT_NE(table.action_list("h1").text->find("Created"), std::string::npos);
   table.put(summary_of("a", "one", 0, "Up 2 hours"));
-  EXPECT_NE(table.verb_list("h1").text->find("Up 2 hours"), std::string::npos);
+  EXPECT_NE(table.action_list("h1").text->find("Up 2 hours"), std::string::npos);
   table.remove("a");
-  EXPECT_EQ(*table.verb_list("h1").text, "[]");
+  EXPECT_EQ(*table.action_list("h1").text, "[]");
 }
 
 TEST(ContainerTable, a_status_in_seconds_is_noticed_while_it_is_there) {

@@ -15,14 +15,14 @@ using testing::Not;
 
 class DockerWatcherTest : public WatchingTest {
  protected:
-  /// Every list takes 100 ms and is made after 75 ms of them; events take 1 ms.
+  /// Every list takes 100 ms and is created after 75 ms of them; events take 1 ms.
   static fakes::FakeDockerSettings slow_lists() {
     fakes::FakeDockerSettings settings;
     settings.call = {100ms, 100ms};
     settings.event = {1ms, 1ms};
     return settings;
   }
-  /// Runs until a list by the clock (`trackingServiceInterval`) has been made, but is not there
+  /// Runs until a list by the clock (`trackingServiceInterval`) has been created, but is not there
   /// yet.
   void run_into_a_list(WatchingAgent& agent) {
     ASSERT_EQ(agent.docker.calls_in_flight(), 0u);
@@ -178,7 +178,7 @@ TEST_F(DockerWatcherTest, a_list_waits_for_what_was_changed_before_it) {
 }
 
 /// Lists of 200 ms, a burst of changes, and then readers that poll: each of them made the others
-/// begin anew, and all lists stayed empty for as long as they read.
+/// begin again, and all lists stayed empty for as long as they read.
 TEST_F(DockerWatcherTest, lists_are_complete_soon_after_a_burst_whoever_reads) {
   fakes::FakeDockerSettings slow;
   slow.call = {200ms, 200ms};

@@ -100,7 +100,7 @@ TEST_F(NameCollisionsTest,
   EXPECT_THAT(look(5s), IsEmpty());
 }
 
-TEST_F(NameCollisionsTest, one_that_comes_back_begins_to_last_anew) {
+TEST_F(NameCollisionsTest, one_that_comes_back_begins_to_last_again) {
   directory.put(node_a, padded_id("a"), {"web"});
   directory.put(node_b, padded_id("b"), {"web"});
   look(0s);

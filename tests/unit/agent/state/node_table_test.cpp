@@ -24,7 +24,7 @@ TEST(NodeStatus, survives_the_wire) {
   NodeStatus status = status_of("h1");
   status.address = "10.0.0.1:8080";
   status.agents_address = "10.0.0.1:7400";
-  status.in_pool = false;
+  status.schedulable = false;
   status.docker_version = "20.10.24";
   status.daemon_error = "no \"socket\"";
   const auto decoded = decode_status(encode_status(status));
@@ -42,7 +42,7 @@ TEST(NodeStatus, of_wrong_shape_is_refused) {
 TEST(NodeStatus, tells_one_state) {
   NodeStatus status = status_of("h1");
   EXPECT_EQ(status.state(), "in the pool");
-  status.in_pool = false;
+  status.schedulable = false;
   EXPECT_EQ(status.state(), "out of the pool");
   status.daemon_up = false;
   EXPECT_EQ(status.state(), "daemon down");

@@ -79,7 +79,7 @@ TEST(KeyNews, of_the_one_who_creates_have_a_token) {
   EXPECT_EQ(*decode_key_news(encode_key_news(news)), news);
 }
 
-TEST(KeyNews, of_another_judge_have_none) {
+TEST(KeyNews, of_another_arbiter_have_none) {
   const auto news = decode_key_news(R"({"key":"k","given":{"3":"h1"}})");
   ASSERT_TRUE(news);
   EXPECT_FALSE(news->token);

@@ -1,4 +1,4 @@
-// What other nodes say, taken into the node table and the directory.
+// What other hosts say, taken into the host table and the directory.
 #include "agent/state/peer_watcher.hpp"
 
 #include <gmock/gmock.h>
@@ -30,10 +30,10 @@ class PeerWatcherTest : public WatchingTest {
   void containers_text(const std::string& text) {
     agent.peer_watcher.on_notice(peer.id, std::string(topic_containers), text);
   }
-  void status(bool in_pool, bool daemon_up) {
+  void status(bool schedulable, bool daemon_up) {
     NodeStatus status;
     status.hostname = peer.name;
-    status.in_pool = in_pool;
+    status.schedulable = schedulable;
     status.daemon_up = daemon_up;
     agent.peer_watcher.on_notice(peer.id, std::string(topic_status), encode_status(status));
   }
@@ -50,9 +50,9 @@ TEST_F(PeerWatcherTest, a_newcomer_is_known_by_name_and_gets_no_containers_until
   agent.peer_watcher.on_peer_joined(peer);
   ASSERT_THAT(agent.herd.nodes.named("other"), ElementsAre(peer.id));
   EXPECT_EQ(agent.herd.nodes.find(peer.id)->address, "10.0.0.7:8080");
-  EXPECT_FALSE(agent.herd.loads_in_pool().contains(peer.id));
+  EXPECT_FALSE(agent.herd.schedulable_loads().contains(peer.id));
   status(true, true);
-  EXPECT_TRUE(agent.herd.loads_in_pool().contains(peer.id));
+  EXPECT_TRUE(agent.herd.schedulable_loads().contains(peer.id));
 }
 
 TEST_F(PeerWatcherTest, a_newcomer_is_called_where_it_says_agents_go_and_else_where_clients_go) {
@@ -72,9 +72,9 @@ TEST_F(PeerWatcherTest, a_newcomer_is_called_where_it_says_agents_go_and_else_wh
 TEST_F(PeerWatcherTest, a_node_out_of_the_pool_or_without_its_daemon_gets_no_containers) {
   agent.peer_watcher.on_peer_joined(peer);
   status(false, true);
-  EXPECT_FALSE(agent.herd.loads_in_pool().contains(peer.id));
+  EXPECT_FALSE(agent.herd.schedulable_loads().contains(peer.id));
   status(true, false);
-  EXPECT_FALSE(agent.herd.loads_in_pool().contains(peer.id));
+  EXPECT_FALSE(agent.herd.schedulable_loads().contains(peer.id));
 }
 
 TEST_F(PeerWatcherTest, containers_come_and_go_by_notice) {

@@ -41,7 +41,7 @@ TEST(RescheduleRules, a_policy_is_found_in_the_label_that_dockherd_stores_and_in
   EXPECT_FALSE(asks_for_rescheduling({}));
 }
 
-TEST(RescheduleRules, a_specification_has_what_the_user_wished_and_not_what_the_daemon_made_up) {
+TEST(RescheduleRules, a_specification_has_what_the_user_request_and_not_what_the_daemon_made_up) {
   const auto made = specification_of(inspection());
   ASSERT_TRUE(made) << made.error().message;
   EXPECT_EQ(made->id, id_a);
@@ -56,7 +56,7 @@ TEST(RescheduleRules, a_specification_has_what_the_user_wished_and_not_what_the_
   EXPECT_EQ(body["Labels"][supersedes_label], id_a);
 }
 
-TEST(RescheduleRules, what_a_daemon_writes_where_nothing_was_asked_for_is_no_operators_wish) {
+TEST(RescheduleRules, what_a_daemon_writes_where_nothing_was_asked_for_is_no_operators_request) {
   json told = inspection();
   told["HostConfig"]["CgroupnsMode"] = "host";
   EXPECT_EQ(json::parse(specification_of(told)->body)["HostConfig"]["CgroupnsMode"], "host");
@@ -105,7 +105,7 @@ TEST(RescheduleRules, what_is_no_container_has_no_specification) {
 
 TEST(RescheduleRules, a_specification_goes_over_the_wire_whole) {
   auto made = specification_of(inspection()).value();
-  made.keepers = {node_of(1), node_of(2)};
+  made.holders = {node_of(1), node_of(2)};
   const auto back = decode_specification(encode_specification(made));
   ASSERT_TRUE(back) << back.error().message;
   EXPECT_EQ(*back, made);
@@ -126,16 +126,16 @@ TEST(RescheduleRules, three_keep_it_the_same_for_all_and_others_than_its_owner_s
   std::map<NodeId, int> first;
   for (int i = 0; i < 300; ++i) {
     const std::string id = "container " + std::to_string(i);
-    const auto keepers =
-        keepers_of(id, {node_of(1), node_of(2), node_of(3), node_of(4), node_of(5)});
-    ASSERT_THAT(keepers, SizeIs(3));
-    EXPECT_EQ(keepers,
-              keepers_of(id, {node_of(5), node_of(3), node_of(1), node_of(2), node_of(4)}));
-    ++first[keepers.front()];
+    const auto holders =
+        holders_of(id, {node_of(1), node_of(2), node_of(3), node_of(4), node_of(5)});
+    ASSERT_THAT(holders, SizeIs(3));
+    EXPECT_EQ(holders,
+              holders_of(id, {node_of(5), node_of(3), node_of(1), node_of(2), node_of(4)}));
+    ++first[holders.front()];
   }
   for (std::uint8_t i = 1; i <= 5; ++i) EXPECT_GT(first[node_of(i)], 20);
-  EXPECT_THAT(keepers_of("x", {node_of(1)}), ElementsAre(node_of(1)));
-  EXPECT_THAT(keepers_of("x", {}), IsEmpty());
+  EXPECT_THAT(holders_of("x", {node_of(1)}), ElementsAre(node_of(1)));
+  EXPECT_THAT(holders_of("x", {}), IsEmpty());
 }
 
 TEST(RescheduleRules, the_greater_side_of_a_split_acts_and_never_both) {

@@ -72,7 +72,9 @@ TEST(Refusal, says_whether_something_may_have_been_done) {
 }
 
 TEST(HerdRequest, only_what_changes_nothing_or_has_a_key_is_repeatable) {
-  const auto repeatable = [](const char* verb) { return request_of(json::parse(verb)).repeatable; };
+  const auto repeatable = [](const char* action) {
+    return request_of(json::parse(action)).repeatable;
+  };
   EXPECT_TRUE(repeatable(R"({"action":"list-nodes"})"));
   EXPECT_TRUE(repeatable(R"({"action":"create-container","key":"k"})"));
   EXPECT_TRUE(repeatable(R"({"action":"stop-container","dry_run":true})"));

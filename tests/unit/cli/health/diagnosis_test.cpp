@@ -8,7 +8,7 @@ namespace {
 /// What doctor has against the networks of these rows of list-nodes.
 std::vector<std::string> faults_of_networks(const char* nodes) {
   std::vector<std::string> texts;
-  for (const Finding& each : judge_herd({{"nodes", json::parse(nodes)}}, {}, "h1")) {
+  for (const Finding& each : check_herd({{"nodes", json::parse(nodes)}}, {}, "h1")) {
     if (each.check == "networks" && each.verdict != Verdict::ok) texts.push_back(each.text);
   }
   return texts;
@@ -26,7 +26,7 @@ TEST(Diagnosis, many_lost_hosts_fit_one_screen) {
   json nodes = json::array();
   for (int i = 0; i < 150; ++i)
     nodes.push_back({{"hostname", "h" + std::to_string(i)}, {"state", "lost"}});
-  Findings found = judge_herd({{"nodes", nodes}}, {}, "h0");
+  Findings found = check_herd({{"nodes", nodes}}, {}, "h0");
   std::erase_if(found, [](const Finding& each) { return each.check != "hosts"; });
   ASSERT_EQ(found.size(), 6u);
   EXPECT_EQ(found.back().text, "also away: h5, h6, h7, h8, h9 and 140 more");

@@ -19,7 +19,7 @@ class ExposureTest : public testing::Test {
     const json database{{"Id", std::string(64, 'a')}, {"Names", {"/db"}},
                         {"State", "running"},         {"Labels", labels},
                         {"dockerInstance", "home"},   {"Ports", json::array({port})}};
-    const Findings found = judge_exposure(nodes, json::array({database}));
+    const Findings found = check_exposure(nodes, json::array({database}));
     return found.empty() ? "" : found[0].text;
   }
   void drop(const std::string& kind) {
@@ -50,9 +50,9 @@ TEST_F(ExposureTest, the_label_helps_neither_on_a_public_host_nor_with_an_older_
 
 TEST_F(ExposureTest, what_a_firewall_drops_between_hosts_counts_only_when_hosts_miss_each_other) {
   drop("tunnel");
-  EXPECT_THAT(judge_firewalls(nodes), IsEmpty());
+  EXPECT_THAT(check_firewalls(nodes), IsEmpty());
   nodes[0]["networks_do_not_reach"] = {"web1"};
-  const Findings found = judge_firewalls(nodes);
+  const Findings found = check_firewalls(nodes);
   ASSERT_EQ(found.size(), 1u);
   EXPECT_EQ(found[0].verdict, Verdict::problem);
   EXPECT_THAT(found[0].commands, ElementsAre("ufw allow 7411/udp"));
@@ -60,15 +60,15 @@ TEST_F(ExposureTest, what_a_firewall_drops_between_hosts_counts_only_when_hosts_
 
 TEST_F(ExposureTest, ufw_needs_ipv6_where_the_tunnel_has_that_inside) {
   drop("inside");
-  EXPECT_EQ(judge_firewalls(nodes).at(0).advice,
+  EXPECT_EQ(check_firewalls(nodes).at(0).advice,
             "Let it in there, with IPV6=yes in /etc/default/ufw:");
   nodes[1]["tunnel"] = true;
-  EXPECT_EQ(judge_firewalls(nodes).at(0).advice, "Let it in there:");
+  EXPECT_EQ(check_firewalls(nodes).at(0).advice, "Let it in there:");
 }
 
 TEST_F(ExposureTest, closed_published_ports_may_be_meant) {
   drop("ports");
-  EXPECT_EQ(judge_firewalls(nodes).at(0).verdict, Verdict::warning);
+  EXPECT_EQ(check_firewalls(nodes).at(0).verdict, Verdict::warning);
 }
 
 TEST(FirewallCommands, are_those_of_the_hosts_program) {

@@ -93,7 +93,7 @@ TEST(Diagnosis, finds_nothing_wrong_with_a_herd_that_is_well) {
   const json answer{
       {"nodes", {node_row_of("h1", "in the pool"), node_row_of("h2", "in the pool")}}};
   const Findings findings =
-      judge_herd(answer, {{"h1", view_of({"h1", "h2"})}, {"h2", view_of({"h1", "h2"}, 0.4)}}, "h1");
+      check_herd(answer, {{"h1", view_of({"h1", "h2"})}, {"h2", view_of({"h1", "h2"}, 0.4)}}, "h1");
   EXPECT_EQ(findings.size(), 7u);
   for (const Finding& each : findings) {
     EXPECT_EQ(each.verdict, Verdict::ok) << each.text;
@@ -114,7 +114,7 @@ TEST(Diagnosis, says_what_is_wrong_and_what_to_do) {
   const json answer{
       {"nodes", {node_row_of("h1", "in the pool"), old_one, down, node_row_of("h4", "lost")}},
       {"name_collisions", {shared}}};
-  const Findings findings = judge_herd(answer,
+  const Findings findings = check_herd(answer,
                                        {{"h1", view_of({"h1", "h2", "h3"})},
                                         {"h2", view_of({"h1", "h2"}, 3)},
                                         {"h3", Error(errc::timeout, "no answer in time")}},
@@ -138,7 +138,7 @@ TEST(Diagnosis, names_hosts_that_do_not_answer_for_others) {
   const json answer = json::parse(
       R"({"nodes":[{"hostname":"h1"},
           {"hostname":"h2","ports_do_not_answer":"haproxy is not installed"}]})");
-  const Findings found = judge_herd(answer, {}, "h1");
+  const Findings found = check_herd(answer, {}, "h1");
   EXPECT_THAT(
       found,
       Contains(AllOf(Field(&Finding::check, "ports"),
@@ -153,16 +153,16 @@ TEST(Diagnosis, finds_hosts_whose_files_are_not_those_of_the_others) {
   first.key = "1a2b3c4d";
   first.users = "00000001";
   HostView second = first;
-  const auto judged = [&] { return judge_herd(answer, {{"h1", first}, {"h2", second}}, "h1"); };
-  EXPECT_THAT(judged(), AllOf(Contains(finding(Verdict::ok, "key", "1a2b3c4d")),
-                              Contains(finding(Verdict::ok, "users", "the same"))));
+  const auto checked = [&] { return check_herd(answer, {{"h1", first}, {"h2", second}}, "h1"); };
+  EXPECT_THAT(checked(), AllOf(Contains(finding(Verdict::ok, "key", "1a2b3c4d")),
+                               Contains(finding(Verdict::ok, "users", "the same"))));
   second.key = "5e6f7a8b";
   second.users = "";
-  EXPECT_THAT(judged(), AllOf(Contains(finding(Verdict::warning, "key", "5e6f7a8b (h2)")),
-                              Contains(finding(Verdict::problem, "users", "none (h2)"))));
+  EXPECT_THAT(checked(), AllOf(Contains(finding(Verdict::warning, "key", "5e6f7a8b (h2)")),
+                               Contains(finding(Verdict::problem, "users", "none (h2)"))));
   Error refused(errc::docker_refused, "the user ann is not in the users file of this host");
   refused.docker_status = 403;
-  const Findings findings = judge_herd(answer, {{"h1", first}, {"h2", refused}}, "h1");
+  const Findings findings = check_herd(answer, {{"h1", first}, {"h2", refused}}, "h1");
   EXPECT_THAT(findings,
               Contains(finding(Verdict::problem, "users", "h2 refuses you: the user ann")));
   EXPECT_THAT(findings, Contains(finding(Verdict::ok, "one herd", "")));
@@ -172,10 +172,10 @@ TEST(Diagnosis, says_that_a_host_without_a_key_is_alone) {
   HostView view = view_of({"h1"});
   view.key = "";
   json node = node_row_of("h1", "in the pool");
-  EXPECT_THAT(judge_herd({{"nodes", {node}}}, {{"h1", view}}, "h1"),
+  EXPECT_THAT(check_herd({{"nodes", {node}}}, {{"h1", view}}, "h1"),
               Contains(finding(Verdict::warning, "key", "h1 has none")));
   node["warning"] = "insecure";
-  EXPECT_THAT(judge_herd({{"nodes", {node}}}, {{"h1", view}}, "h1"),
+  EXPECT_THAT(check_herd({{"nodes", {node}}}, {{"h1", view}}, "h1"),
               Not(Contains(finding(Verdict::warning, "key", ""))));
 }
 
@@ -189,7 +189,7 @@ TEST(Diagnosis, reads_what_an_agent_says_of_its_files) {
 
 TEST(Diagnosis, takes_our_clock_for_wrong_when_all_hosts_agree) {
   const HostViews views{{"h1", view_of({"h1"}, 5.2)}, {"h2", view_of({"h2"}, 5)}};
-  EXPECT_THAT(judge_herd(json::object(), views, "h1"),
+  EXPECT_THAT(check_herd(json::object(), views, "h1"),
               Contains(finding(Verdict::warning, "clocks", "this machine's is 5.1 s behind")));
 }
 

@@ -52,23 +52,23 @@ TEST(Strangers, are_agents_with_a_key_that_the_herd_does_not_list) {
   EXPECT_THAT(found.with_our_key, ElementsAre("10.0.0.3"));
   EXPECT_THAT(found.with_another, ElementsAre("10.0.0.4"));
 
-  const Findings beside_a_herd = judge_strangers(found, keys, nodes_of(2));
+  const Findings beside_a_herd = check_strangers(found, keys, nodes_of(2));
   EXPECT_THAT(beside_a_herd,
               Contains(AllOf(Field(&Finding::verdict, Verdict::warning),
                              Field(&Finding::text, HasSubstr("10.0.0.4")),
                              Field(&Finding::commands, Contains("systemctl restart dockherd")))));
-  EXPECT_THAT(judge_strangers(found, keys, nodes_of(1)),
+  EXPECT_THAT(check_strangers(found, keys, nodes_of(1)),
               Contains(Field(&Finding::verdict, Verdict::problem)));
-  EXPECT_THAT(judge_strangers({}, keys, nodes_of(1)), IsEmpty());
+  EXPECT_THAT(check_strangers({}, keys, nodes_of(1)), IsEmpty());
 }
 
 TEST(Strangers, what_is_said_of_them_depends_on_our_own_key) {
   const Beacons heard{{beacon_of(trust::HerdKey::generate(), 7401), "10.0.0.2"}};
   const OwnKeys none{trust::HerdKeys()};
-  EXPECT_THAT(judge_strangers(find_strangers(heard, {}, none), none, nodes_of(1)),
+  EXPECT_THAT(check_strangers(find_strangers(heard, {}, none), none, nodes_of(1)),
               ElementsAre(Field(&Finding::text, HasSubstr("this host has no herd.key"))));
   const OwnKeys unreadable;
-  EXPECT_THAT(judge_strangers(find_strangers(heard, {}, unreadable), unreadable, nodes_of(1)),
+  EXPECT_THAT(check_strangers(find_strangers(heard, {}, unreadable), unreadable, nodes_of(1)),
               ElementsAre(Field(&Finding::advice, HasSubstr("as root"))));
 }
 
@@ -99,7 +99,7 @@ class OwnFiles : public testing::Test {
     ASSERT_NE(user, nullptr);
     ASSERT_EQ(::chown((folder / name).c_str(), user->pw_uid, user->pw_gid), 0);
   }
-  Findings judged() const { return judge_own_files(folder / "conf.json", "nobody"); }
+  Findings checked() const { return check_own_files(folder / "conf.json", "nobody"); }
 
   static auto problem(const std::string& text, const std::string& command) {
     return Contains(AllOf(Field(&Finding::verdict, Verdict::problem),
@@ -113,7 +113,7 @@ class OwnFiles : public testing::Test {
 };
 
 TEST_F(OwnFiles, are_well_when_the_agent_can_read_them_and_others_cannot) {
-  EXPECT_THAT(judged(), ElementsAre(Field(&Finding::verdict, Verdict::ok)));
+  EXPECT_THAT(checked(), ElementsAre(Field(&Finding::verdict, Verdict::ok)));
   EXPECT_EQ(::geteuid(), 0u);
   EXPECT_EQ(::getuid(), 0u);
 }
@@ -121,7 +121,7 @@ TEST_F(OwnFiles, are_well_when_the_agent_can_read_them_and_others_cannot) {
 TEST_F(OwnFiles, that_root_has_copied_are_the_agents_to_be) {
   for (const std::string name : {"herd.key", "users.json"}) {
     ASSERT_EQ(::chown((folder / name).c_str(), 0, 0), 0);
-    EXPECT_THAT(judged(), problem("cannot read", "chown nobody " + (folder / name).string()));
+    EXPECT_THAT(checked(), problem("cannot read", "chown nobody " + (folder / name).string()));
     give_away(name);
   }
 }
@@ -129,26 +129,26 @@ TEST_F(OwnFiles, that_root_has_copied_are_the_agents_to_be) {
 TEST_F(OwnFiles, that_others_may_use_are_closed_to_them) {
   ::chmod((folder / "herd.key").c_str(), 0644);
   ::chmod((folder / "users.json").c_str(), 0664);
-  EXPECT_THAT(judged(), AllOf(problem("others may read the herd's key", "chmod 600"),
-                              problem("others may write the users file", "chmod 600")));
+  EXPECT_THAT(checked(), AllOf(problem("others may read the herd's key", "chmod 600"),
+                               problem("others may write the users file", "chmod 600")));
   // Closed alone it would be root's only.
   ASSERT_EQ(::chown((folder / "herd.key").c_str(), 0, 0), 0);
-  EXPECT_THAT(judged(), problem("others may read the herd's key", "chown nobody"));
+  EXPECT_THAT(checked(), problem("others may read the herd's key", "chown nobody"));
 }
 
 TEST_F(OwnFiles, that_are_missing_or_wrong_are_named) {
   write("conf.json", R"({"key": "other.key", "users": "users.json"})");
-  EXPECT_THAT(judged(), problem("the herd's key is missing", "dockherd keygen"));
+  EXPECT_THAT(checked(), problem("the herd's key is missing", "dockherd keygen"));
   write("conf.json", R"({"http": "0.0.0.0:8080", "users": "users.json"})");
-  EXPECT_THAT(judged(), problem("http must be loopback", "systemctl restart dockherd"));
+  EXPECT_THAT(checked(), problem("http must be loopback", "systemctl restart dockherd"));
   write("host.pem", "no certificate");
   write("host.key", "no key");
   write("conf.json", R"({"users": "users.json", "tls": {"cert": "host.pem", "key": "host.key"}})");
-  EXPECT_THAT(judged(), problem("host.pem is not a certificate", "systemctl restart"));
+  EXPECT_THAT(checked(), problem("host.pem is not a certificate", "systemctl restart"));
   ::chmod((folder / "host.key").c_str(), 0600);
-  EXPECT_THAT(judged(), problem("cannot read the certificate's key", "chown nobody"));
+  EXPECT_THAT(checked(), problem("cannot read the certificate's key", "chown nobody"));
   write("conf.json", R"({"htpp": 1})");
-  EXPECT_THAT(judged(), problem("htpp", "systemctl restart dockherd"));
+  EXPECT_THAT(checked(), problem("htpp", "systemctl restart dockherd"));
 }
 
 TEST_F(OwnFiles, that_the_running_agent_has_not_read_are_said) {
@@ -156,7 +156,7 @@ TEST_F(OwnFiles, that_the_running_agent_has_not_read_are_said) {
   HostView view;
   view.key = key.id();
   view.users = trust::id_of(users);
-  const auto said = [&] { return judge_running_agent(folder / "conf.json", {{"h1", view}}); };
+  const auto said = [&] { return check_running_agent(folder / "conf.json", {{"h1", view}}); };
   EXPECT_THAT(said(), IsEmpty());
   view.users_file = std::exchange(view.users, "12345678").value_or("");
   EXPECT_THAT(said(), IsEmpty()) << "the herd has more users than the file";
@@ -164,11 +164,11 @@ TEST_F(OwnFiles, that_the_running_agent_has_not_read_are_said) {
   EXPECT_THAT(said(), problem("users file", "systemctl reload dockherd"));
   view.key = "";
   EXPECT_THAT(said(), problem("herd's key", "systemctl restart dockherd"));
-  EXPECT_THAT(judge_running_agent(folder / "conf.json", {{"h2", view}}), IsEmpty());
+  EXPECT_THAT(check_running_agent(folder / "conf.json", {{"h2", view}}), IsEmpty());
   view.key = key.id();
-  EXPECT_THAT(judge_running_agent(folder / "conf.json", {{"h2", view}}), IsEmpty());
+  EXPECT_THAT(check_running_agent(folder / "conf.json", {{"h2", view}}), IsEmpty());
   view.key = "12345678";
-  const Findings elsewhere = judge_running_agent(folder / "conf.json", {{"h2", view}});
+  const Findings elsewhere = check_running_agent(folder / "conf.json", {{"h2", view}});
   ASSERT_EQ(elsewhere.size(), 1u);
   EXPECT_THAT(elsewhere[0].text, AllOf(HasSubstr(key.id()), HasSubstr("12345678")));
 }

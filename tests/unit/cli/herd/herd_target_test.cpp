@@ -114,7 +114,7 @@ TEST(ContextFile, is_read_as_it_was_written_and_is_its_owners_alone) {
   std::filesystem::remove_all(folder);
 }
 
-TEST(ContextFile, comments_are_kept_when_it_is_written_anew) {
+TEST(ContextFile, comments_are_kept_when_it_is_written_again) {
   const auto file = std::filesystem::temp_directory_path() /
                     ("dockherd-comments-test-" + std::to_string(::getpid()) + ".json");
   const std::string commented = "{\"current\": None} // none yet";

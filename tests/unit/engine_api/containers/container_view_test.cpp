@@ -43,7 +43,7 @@ TEST(HerdListEntry, of_a_real_daemon_changes_names_ports_and_labels_and_nothing_
   EXPECT_EQ(parsed(shown(entry_of_dockerd)), expected);
 }
 
-// Compose makes containers anew whose network is another than the one that it has looked up.
+// Compose makes containers again whose network is another than the one that it has looked up.
 constexpr std::string_view networks_of_dockerd =
     R"({"bridge":{"IPAMConfig":null,"NetworkID":"a38f","MacAddress":"02:42"},"new":{"NetworkID":""}})";
 

@@ -26,7 +26,7 @@ TEST_F(OwnerInspectionTest, is_what_the_other_host_says) {
   });
 }
 
-TEST_F(OwnerInspectionTest, leaves_all_else_to_the_verbs_own_way) {
+TEST_F(OwnerInspectionTest, leaves_all_else_to_the_actions_own_way) {
   with_hosts({"h1", "h2"}, [&]() -> asio::awaitable<void> {
     const auto unknown = co_await ask(clock.now() + std::chrono::seconds(30));
     EXPECT_FALSE(unknown.has_value());

@@ -28,7 +28,7 @@ std::string mark_at(std::int64_t time_nano) {
   return R"({"Type":"herd","Action":"mark","timeNano":)" + std::to_string(time_nano) + "}";
 }
 
-/// h1 is the node that is asked, the others are agents.
+/// h1 is the host that is asked, the others are agents.
 class KeptEvents : public HerdOnLoopback {
  protected:
   std::unique_ptr<EventListener> listen(const std::string& from = "", std::size_t past = 200) {
@@ -49,7 +49,7 @@ class KeptEvents : public HerdOnLoopback {
     while (events.size() < count && clock.now() < end) {
       for (const HerdEvent& event : listener.take()) {
         const json object = parsed(event.line);
-        // This node has just been started: what happened to the herd before it cannot say.
+        // This host has just been started: what happened to the herd before it cannot say.
         if (object["Action"] == "gap" && !object.contains("node")) continue;
         events.push_back(object["Action"].get<std::string>() + " " +
                          std::to_string(object["timeNano"].get<std::int64_t>()));
@@ -60,7 +60,7 @@ class KeptEvents : public HerdOnLoopback {
     co_return events;
   }
 
-  /// The node has heard what its daemon remembers.
+  /// The host has heard what its daemon remembers.
   asio::awaitable<void> keeping() {
     service->start();
     // First for what is past, then for what comes.

@@ -53,7 +53,7 @@ TEST_F(BuildCalls, build_elsewhere_when_this_host_is_out_of_the_pool) {
   daemons[1].on("POST /build", 200, built);
   daemons[1].on("GET /images/get", 200, "from h2");
   for (DaemonScript& daemon : daemons) add_host(daemon.handler());
-  herd.all[0].in_pool = false;
+  herd.all[0].schedulable = false;
   start();
   const Answer answer = ask("POST", "/build?t=a:1");
   EXPECT_THAT(answer.body, EndsWith("[h3] image loaded\\n\"}\r\n"));
@@ -143,7 +143,7 @@ TEST_F(BuildCalls, of_an_image_that_breaks_off_load_it_nowhere) {
 
 TEST_F(BuildCalls, to_a_pool_of_one_pass_what_it_says) {
   for (DaemonScript& daemon : daemons) add_host(daemon.handler());
-  herd.all[1].in_pool = herd.all[2].daemon_up = false;
+  herd.all[1].schedulable = herd.all[2].daemon_up = false;
   start();
   EXPECT_EQ(ask("POST", "/build?t=a:1").body, built);
   EXPECT_FALSE(daemons[0].was_asked("GET /images/get?names=a%3A1"));

@@ -141,7 +141,7 @@ TEST_F(Spreading, goes_to_hosts_of_the_pool_only) {
       co_await answer_as_daemon(exchange, 200, "{\"status\":\"fine\"}\r\n");
     });
   }
-  herd.all[0].in_pool = false;
+  herd.all[0].schedulable = false;
   herd.all[2].daemon_up = false;
   start();
   const Answer answer = ask("POST", "/images/create?fromImage=a");
@@ -154,7 +154,7 @@ TEST_F(Spreading, to_a_pool_of_one_passes_what_it_says_as_it_is) {
   const std::string lines = "{\"status\": \"fine\"}\r\nno JSON\n{\"error\":\"e\"}";
   add_host(saying("{}"));
   add_host(saying(lines));
-  herd.all[0].in_pool = false;
+  herd.all[0].schedulable = false;
   start();
   const Answer answer = ask("POST", "/images/load", "", "body");
   EXPECT_EQ(answer.status, 200);
@@ -163,11 +163,11 @@ TEST_F(Spreading, to_a_pool_of_one_passes_what_it_says_as_it_is) {
 
 TEST_F(Spreading, to_no_host_at_all_says_so) {
   add_host(saying("{}"));
-  herd.all[0].in_pool = false;
+  herd.all[0].schedulable = false;
   start();
   const Answer answer = ask("POST", "/images/load", "", "body");
   EXPECT_EQ(answer.status, 503);
-  EXPECT_THAT(answer.body, HasSubstr("none is in the pool"));
+  EXPECT_THAT(answer.body, HasSubstr("none is schedulable"));
 }
 
 TEST_F(Spreading, tells_a_client_that_waits_for_it_to_send_the_body) {

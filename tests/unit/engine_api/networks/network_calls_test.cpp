@@ -175,7 +175,7 @@ TEST_F(NetworksOfTheHerd, one_that_a_silent_host_may_have_is_a_404_that_names_it
 
 TEST_F(NetworksOfTheHerd, a_new_one_is_made_on_every_host_of_the_pool) {
   with_hosts({"h1", "h2", "h3"}, [this]() -> asio::awaitable<void> {
-    herd.node("h3").in_pool = false;
+    herd.node("h3").schedulable = false;
     const std::string body = R"({"Name":"app","CheckDuplicate":true,"Labels":{"x":"y"}})";
     const auto answer = co_await ask("POST", "/v1.41/networks/create", body);
     EXPECT_EQ(answer.status, 201);

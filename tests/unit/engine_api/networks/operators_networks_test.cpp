@@ -1,4 +1,4 @@
-// Networks for one who is no admin: what is sent to daemons is what has been judged.
+// Networks for one who is no admin: what is sent to daemons is what has been checked.
 #include <gmock/gmock.h>
 
 #include "tests/unit/engine_api/herd_on_loopback.hpp"
@@ -54,7 +54,7 @@ TEST_F(NetworksOfAnOperator, what_a_daemon_may_read_otherwise_is_not_sent) {
   });
 }
 
-TEST_F(NetworksOfAnOperator, what_was_judged_is_what_is_sent) {
+TEST_F(NetworksOfAnOperator, what_was_checked_is_what_is_sent) {
   with_hosts({"h1", "h2"}, [this]() -> asio::awaitable<void> {
     for (const char* name : {"h1", "h2"}) host(name).networks = {{"bridge", "b-of-all"}};
     host("h2").answer("GET /containers/json", 200,

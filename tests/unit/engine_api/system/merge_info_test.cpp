@@ -181,8 +181,8 @@ TEST(MergeInfo, survives_members_of_other_types) {
 TEST(NodeRows, describe_each_node_as_classic_swarm_did) {
   NodeInfo first = node_with_info("h1", info());
   first.node.labels = {{"disk", "ssd"}};
-  first.promised.nano_cpus = 500'000'000;
-  first.promised.memory_bytes = 1610612736;
+  first.reserved.nano_cpus = 500'000'000;
+  first.reserved.memory_bytes = 1610612736;
   NodeInfo second;
   second.node = {.id = "ID-h2",
                  .name = "h2",

@@ -117,7 +117,7 @@ TEST_F(VolumesOfTheHerd, each_copy_says_which_hosts_contents_count) {
 
 TEST_F(VolumesOfTheHerd, its_home_is_told_beside_the_labels_that_it_was_given) {
   with_hosts({"h1", "h2"}, [this]() -> asio::awaitable<void> {
-    // Host 1 was away when the volume was made anew.
+    // Host 1 was away when the volume was recreated.
     const auto copy_at = [](const std::string& name, const std::string& when) {
       return R"({"Name":"data","Mountpoint":"/on/)" + name + R"(","Labels":{"dockherd.home":")" +
              name + "@" + when + R"(","kind":"test"}})";

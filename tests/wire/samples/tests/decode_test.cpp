@@ -3,9 +3,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "agent/actions/actions.hpp"
 #include "agent/state/node_table.hpp"
 #include "agent/state/reschedule_rules.hpp"
-#include "agent/verbs/verbs.hpp"
 #include "bus/beacon_codec.hpp"
 #include "bus/envelope.hpp"
 #include "bus/gossip_codec.hpp"
@@ -41,9 +41,9 @@ bus::RequestEnvelope request_in(const std::string& text) {
 }
 
 template <typename T>
-T verb_in(const std::string& text) {
+T action_in(const std::string& text) {
   return std::get<T>(
-      agent::decode_verb(request_in(text).body, agent::VerbOrigin::agent, UnknownKeys::ignored)
+      agent::decode_action(request_in(text).body, agent::ActionOrigin::agent, UnknownKeys::ignored)
           .value());
 }
 
@@ -133,7 +133,7 @@ TEST(OldestRelease, envelopes) {
 
 TEST(OldestRelease, creates) {
   for (const std::string& text : forms_of("request-create-one.1.json")) {
-    const auto create = verb_in<agent::CreateOneVerb>(text);
+    const auto create = action_in<agent::CreateOneAction>(text);
     EXPECT_EQ(create.body, (json{{"Image", "busybox:latest"}, {"Labels", {{"app", "web"}}}}));
     EXPECT_EQ(create.name, "web-1");
     EXPECT_TRUE(create.start && create.once && create.again);
@@ -145,16 +145,16 @@ TEST(OldestRelease, creates) {
     EXPECT_EQ(create.user, trust::Principal("ann", trust::Role::operator_));
   }
   for (const std::string& text : forms_of("request-create-one.2.json")) {
-    const auto create = verb_in<agent::CreateOneVerb>(text);
+    const auto create = action_in<agent::CreateOneAction>(text);
     EXPECT_TRUE(create.pull);
     EXPECT_FALSE(create.start || create.once || create.again || create.max_load || create.user);
   }
 }
 
-TEST(OldestRelease, verbs_about_containers_and_lists) {
+TEST(OldestRelease, actions_about_containers_and_lists) {
   for (const std::string& text : forms_of("request-shutdown-container.1.json")) {
-    const auto shutdown = verb_in<agent::ContainerVerb>(text);
-    EXPECT_EQ(shutdown.action, agent::ContainerAction::shutdown);
+    const auto shutdown = action_in<agent::ContainerAction>(text);
+    EXPECT_EQ(shutdown.operation, agent::ContainerOperation::shutdown);
     EXPECT_THAT(shutdown.ids, ElementsAre("0123456789ab"));
     EXPECT_EQ(shutdown.timeout, 30U);
     EXPECT_EQ(shutdown.signal, "SIGINT");
@@ -162,7 +162,7 @@ TEST(OldestRelease, verbs_about_containers_and_lists) {
     EXPECT_EQ(shutdown.user, trust::Principal("ann", trust::Role::viewer));
   }
   for (const std::string& text : forms_of("request-list-containers.1.json")) {
-    const auto list = verb_in<agent::ListVerb>(text);
+    const auto list = action_in<agent::ListAction>(text);
     EXPECT_EQ(list.filters, R"({"label":["app=web"]})");
     EXPECT_EQ(list.user, trust::Principal("ann", trust::Role::viewer));
   }
@@ -177,7 +177,7 @@ TEST(OldestRelease, a_status) {
     EXPECT_EQ(status.address, "10.0.0.9:8080");
     EXPECT_EQ(status.agents_address, "10.0.0.9:8443");
     EXPECT_EQ(status.version, "0.1.0");
-    EXPECT_TRUE(status.in_pool && status.daemon_up && status.insecure);
+    EXPECT_TRUE(status.schedulable && status.daemon_up && status.insecure);
     EXPECT_EQ(status.docker_version, "20.10.24");
     EXPECT_EQ(status.docker_api_version, "1.41");
     EXPECT_EQ(status.cpus, 8);
@@ -199,12 +199,12 @@ TEST(OldestRelease, a_specification) {
     EXPECT_EQ(read.name, "db");
     EXPECT_EQ(read.body, R"({"Image":"busybox:latest"})");
     EXPECT_TRUE(read.runs);
-    EXPECT_THAT(read.keepers, ElementsAre(first_node, second_node));
+    EXPECT_THAT(read.holders, ElementsAre(first_node, second_node));
   }
 }
 
 /// Whatever else there is: it is understood as what its name says.
-TEST(OldestRelease, every_request_is_a_verb_and_every_notice_a_notice) {
+TEST(OldestRelease, every_request_is_an_action_and_every_notice_a_notice) {
   for (const auto& [name, unused] : read_samples(oldest_release)) {
     if (!is_json(name)) continue;
     for (const std::string& text : forms_of(name)) {
@@ -212,9 +212,9 @@ TEST(OldestRelease, every_request_is_a_verb_and_every_notice_a_notice) {
       if (name.starts_with("request-")) {
         const auto* request = std::get_if<bus::RequestEnvelope>(&envelope);
         ASSERT_NE(request, nullptr) << text;
-        const auto verb =
-            agent::decode_verb(request->body, agent::VerbOrigin::agent, UnknownKeys::ignored);
-        EXPECT_TRUE(verb) << name << ": " << (verb ? "" : verb.error().message);
+        const auto action =
+            agent::decode_action(request->body, agent::ActionOrigin::agent, UnknownKeys::ignored);
+        EXPECT_TRUE(action) << name << ": " << (action ? "" : action.error().message);
       } else if (name.starts_with("notice-")) {
         const auto* notice = std::get_if<bus::NoticeEnvelope>(&envelope);
         ASSERT_NE(notice, nullptr) << text;

@@ -52,8 +52,8 @@ OldAgent::~OldAgent() {
 
 /// The reply of its release to the action, or none: then it has never heard of it.
 asio::awaitable<bus::Reply> OldAgent::answer(bus::IncomingRequest incoming) {
-  const auto verb = parse_json(incoming.body);
-  const std::string action = verb && verb->is_object() ? verb->value("action", "") : "";
+  const auto request = parse_json(incoming.body);
+  const std::string action = request && request->is_object() ? request->value("action", "") : "";
   ++asked_[action];
   const auto known = samples_.find("reply-" + action + ".1.json");
   bus::Reply reply(400, R"({"error":"unknown action","code":"bad_request"})");

@@ -24,9 +24,9 @@ struct Release {
   OldAgent::Change change;
 };
 
-asio::awaitable<void> execute_into(agent::Node& node, std::string verb,
+asio::awaitable<void> execute_into(agent::Node& node, std::string action,
                                    std::shared_ptr<json> answer) {
-  const http_api::VerbReply reply = co_await node.execute_verb(std::move(verb));
+  const http_api::ActionReply reply = co_await node.execute_action(std::move(action));
   *answer = parse_json(reply.body).value();
 }
 
@@ -49,10 +49,10 @@ class BesideRelease : public testing::TestWithParam<Release> {
   const NodeId& self() { return host.process().id(); }
   const bus::EventBus& own_bus() { return host.process().node().event_bus(); }
 
-  json ask(const json& verb) {
+  json ask(const json& action) {
     const auto answer = std::make_shared<json>();
     sim::SimProcess& process = host.process();
-    asio::co_spawn(process.executor(), execute_into(process.node(), dump_json(verb), answer),
+    asio::co_spawn(process.executor(), execute_into(process.node(), dump_json(action), answer),
                    [](const std::exception_ptr& failure) {
                      if (failure) std::rethrow_exception(failure);
                    });

@@ -1,5 +1,5 @@
 // write_wire_samples FOLDER: the messages of this source tree's agents, for the samples of a
-// release that is about to be made: write_wire_samples tests/wire/samples/0.2
+// release that is about to be created: write_wire_samples tests/wire/samples/0.2
 #include <cstdio>
 #include <exception>
 

@@ -38,7 +38,7 @@ TEST(ClusterPlan, makes_no_second_node_for_one_whose_host_is_silent) {
   cluster.services = read_cluster({{"image", "i"}}).value().services;
   cluster.placed["node-1"] = "b";
   EXPECT_TRUE(plan_cluster(cluster, {{"a", {}}}).changes.empty());
-  EXPECT_EQ(plan_cluster(cluster, {{"b", {}}}).changes.at(0).action, "create-container");
+  EXPECT_EQ(plan_cluster(cluster, {{"b", {}}}).changes.at(0).operation, "create-container");
   ClusterView view;
   view["b"].nodes.push_back({"node-1", "id", "b", cluster.mark_of("node"), "running", "Up"});
   EXPECT_THAT(plan_cluster(cluster, view).missing, testing::IsEmpty());
@@ -54,17 +54,17 @@ TEST(SharedFiles, an_export_becomes_the_options_of_dockers_local_driver) {
   EXPECT_THAT(options["o"].get<std::string>(), testing::StartsWith("addr=nas,"));
 }
 
-TEST(ClusterPlan, removes_a_node_that_turns_up_after_the_wish_was_fulfilled) {
+TEST(ClusterPlan, removes_a_node_that_turns_up_after_the_generation_was_fulfilled) {
   Cluster cluster;
   cluster.services = read_cluster({{"image", "i"}}).value().services;
-  cluster.fulfilled = cluster.wish;
+  cluster.observed_generation = cluster.generation;
   ClusterView view;
   view["b"].nodes.push_back({"node-4", "id", "b", cluster.mark_of("node"), "created", "Created"});
   const ClusterPlan plan = plan_cluster(cluster, view);
   ASSERT_EQ(plan.changes.size(), 2u);  // node-1 is missing, too.
   const auto due = changes_due(cluster, plan);
   ASSERT_EQ(due.size(), 1u);
-  EXPECT_EQ(due[0].action + " " + due[0].node, "shutdown-container node-4");
+  EXPECT_EQ(due[0].operation + " " + due[0].node, "shutdown-container node-4");
   cluster.is_refused = true;
   EXPECT_TRUE(changes_due(cluster, plan).empty());
 }

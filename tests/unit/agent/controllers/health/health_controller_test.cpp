@@ -8,32 +8,32 @@ namespace dockherd::agent {
 namespace {
 
 /// The seconds until something is done; 0: nothing within the limit.
-int seconds_to_cure(Treatment& treatment, const Ward& ward, TimePoint& now, std::string& done,
-                    int limit = 1'000) {
+int seconds_to_remedy(RemedyHistory& history, const MonitoredContainer& container, TimePoint& now,
+                      std::string& done, int limit = 1'000) {
   for (int seconds = 0; seconds < limit; ++seconds, now += std::chrono::seconds(1)) {
-    const placement::Cure cure = treatment.due(ward, now);
-    if (cure == placement::Cure::ignore) continue;
-    treatment.done(cure);
-    done += cure == placement::Cure::move ? 'M' : 'r';
+    const placement::Remedy remedy = history.due(container, now);
+    if (remedy == placement::Remedy::ignore) continue;
+    history.done(remedy);
+    done += remedy == placement::Remedy::move ? 'M' : 'r';
     return seconds;
   }
   return 0;
 }
 
 TEST(Treatments, pauses_grow_and_moves_become_rare_until_it_is_well_for_long) {
-  Treatment treatment;
-  Ward ill, well;
+  RemedyHistory history;
+  MonitoredContainer ill, well;
   ill.is_unhealthy = well.is_healthy = true;
-  ill.care.cure = well.care.cure = placement::Cure::move;
+  ill.policy.remedy = well.policy.remedy = placement::Remedy::move;
   TimePoint now;
   std::string done;
   for (const int pause : {2, 4, 8, 8, 16, 32, 64, 128, 256, 300, 300})
-    EXPECT_EQ(seconds_to_cure(treatment, ill, now, done), pause);
+    EXPECT_EQ(seconds_to_remedy(history, ill, now, done), pause);
   EXPECT_EQ(done, "rrMrrrrrrMr");
-  EXPECT_EQ(seconds_to_cure(treatment, well, now, done, 60), 0);
-  EXPECT_EQ(seconds_to_cure(treatment, ill, now, done), 300);
-  EXPECT_EQ(seconds_to_cure(treatment, well, now, done), 0);
-  EXPECT_EQ(seconds_to_cure(treatment, ill, now, done), 2);
+  EXPECT_EQ(seconds_to_remedy(history, well, now, done, 60), 0);
+  EXPECT_EQ(seconds_to_remedy(history, ill, now, done), 300);
+  EXPECT_EQ(seconds_to_remedy(history, well, now, done), 0);
+  EXPECT_EQ(seconds_to_remedy(history, ill, now, done), 2);
 }
 
 }  // namespace

@@ -35,8 +35,8 @@ TEST(Schedule, finds_the_next_time_as_cron_does) {
     EXPECT_FALSE(Schedule::of(wrong)) << wrong;
 }
 
-QueuedJob queued(const std::string& owner, const json& verb) {
-  Fields fields(verb);
+QueuedJob queued(const std::string& owner, const json& action) {
+  Fields fields(action);
   Job job = read_job(fields, fields.container({{"Image", "i"}}));
   EXPECT_TRUE(fields.verdict());
   job.owner = owner;
@@ -94,8 +94,8 @@ TEST(TaskBody, has_its_number_only_in_arrays_and_leaves_the_shells_variable) {
   EXPECT_EQ(task_body(*queued("", {{"cmd", command}}).job, seventh)["Cmd"], command);
 }
 
-TEST(CardReading, does_not_bring_back_what_was_removed_long_ago) {
-  const Card old{"job/a", {1, "w", 1}, {"a", "b", "c"}, {}, 0, json::object()};
+TEST(RecordReading, does_not_bring_back_what_was_removed_long_ago) {
+  const Record old{"job/a", {1, "w", 1}, {"a", "b", "c"}, {}, 0, json::object()};
   EXPECT_TRUE(read_copies(old, {{"a", old}, {"b", {}}}, {}, 5).is_complete);
   EXPECT_FALSE(read_copies(old, {{"a", old}, {"b", {}}}, {}, 5'000).is_complete);
   EXPECT_TRUE(read_copies(old, {{"a", old}, {"b", {}}, {"c", {}}}, {}, 5'000).newest.is_void);

@@ -1,4 +1,4 @@
-// Containers of lost hosts on whole nodes: who makes them anew, when, and when nobody does.
+// Containers of lost hosts on whole agents: who recreates them, when, and when nobody does.
 #include "agent/controllers/reschedule/rescheduler.hpp"
 
 #include <gmock/gmock.h>
@@ -63,12 +63,12 @@ TEST(Rescheduler, what_does_not_ask_for_it_or_does_not_run_stays_where_it_is) {
 TEST(Rescheduler, any_two_hosts_may_die_at_once) {
   ReschedulingHerd herd(5);
   const auto names = web_names(12);
-  std::size_t first_keeper_dies = 0;
+  std::size_t first_holder_dies = 0;
   for (const std::string& name : names) {
     const std::string id = herd.run_asking(3, name);
-    if (herd.keepers(id, 3).front() == 4) ++first_keeper_dies;
+    if (herd.holders(id, 3).front() == 4) ++first_holder_dies;
   }
-  ASSERT_GE(first_keeper_dies, 1u);
+  ASSERT_GE(first_holder_dies, 1u);
   herd.settle();
   herd.power_off({3, 4});
   herd.time().run_for(1min);
@@ -88,7 +88,7 @@ TEST(Rescheduler, hosts_may_die_one_after_the_other_as_long_as_more_than_half_ar
   }
 }
 
-TEST(Rescheduler, when_the_first_keeper_has_not_heard_of_it_the_next_one_acts_later) {
+TEST(Rescheduler, when_the_first_holder_has_not_heard_of_it_the_next_one_acts_later) {
   ReschedulingHerd herd(4);
   // Told to all, but those of this host make nothing of it.
   std::set<int> deaf;
@@ -99,8 +99,8 @@ TEST(Rescheduler, when_the_first_keeper_has_not_heard_of_it_the_next_one_acts_la
   };
   for (const int number : {2, 3, 4}) deaf.insert(number);
   const std::string id = herd.run_asking(1, "web");
-  const std::vector<int> keepers = herd.keepers(id, 1);
-  deaf = {keepers[0]};
+  const std::vector<int> holders = herd.holders(id, 1);
+  deaf = {holders[0]};
   herd.settle();
   herd.power_off({1});
   herd.time().run_for(10s);  // It is lost after two seconds or so, and due two later.
@@ -261,12 +261,12 @@ TEST(Rescheduler, a_daemon_that_hangs_is_given_time_and_then_it_is_tried_again) 
 TEST(Rescheduler, what_was_made_under_a_key_is_found_by_a_repeat_where_it_is_now) {
   ReschedulingHerd herd(4);
   const json labels{{"com.docker.swarm.reschedule-policies", R"(["on-node-failure"])"}};
-  const json verb{{"action", "create-container"},
-                  {"body", {{"Image", "busybox"}, {"Labels", labels}}},
-                  {"name", "web"},
-                  {"key", "k"},
-                  {"start", true}};
-  const VerbAnswer first = herd.ask(1, verb);
+  const json action{{"action", "create-container"},
+                    {"body", {{"Image", "busybox"}, {"Labels", labels}}},
+                    {"name", "web"},
+                    {"key", "k"},
+                    {"start", true}};
+  const ActionAnswer first = herd.ask(1, action);
   ASSERT_EQ(first.status, 200) << first.body;
   const auto before = herd.places("web");
   ASSERT_THAT(before, SizeIs(1));
@@ -276,7 +276,7 @@ TEST(Rescheduler, what_was_made_under_a_key_is_found_by_a_repeat_where_it_is_now
   herd.time().run_for(30s);
   const auto after = herd.places("web");
   ASSERT_THAT(after, SizeIs(1));
-  const VerbAnswer again = herd.ask(through, verb);
+  const ActionAnswer again = herd.ask(through, action);
   EXPECT_EQ(again.status, 200) << again.body;
   EXPECT_EQ(again.body["repeated"], true);
   EXPECT_EQ(again.body["Response"]["Body"]["Id"], herd.container(after.front(), "web")->id);

@@ -23,7 +23,7 @@ class ReschedulingHerd : public SmallHerd {
     return run(number, name, std::move(body));
   }
 
-  /// Long enough for its owner to have told the keepers.
+  /// Long enough for its owner to have told the holders.
   void settle() { time().run_for(std::chrono::seconds(3)); }
 
   /// Hosts whose agents are there and that run a container of this name, one entry for each.
@@ -55,7 +55,7 @@ class ReschedulingHerd : public SmallHerd {
   }
 
   /// The hosts of the agents that keep a container's specification, in the order in which they act.
-  std::vector<int> keepers(const std::string& id, int owner) {
+  std::vector<int> holders(const std::string& id, int owner) {
     std::map<NodeId, int> numbers;
     std::vector<NodeId> agents;
     for (int number = 1; number <= size(); ++number) {
@@ -63,9 +63,9 @@ class ReschedulingHerd : public SmallHerd {
       agents.push_back(host(number).process().id());
       numbers[agents.back()] = number;
     }
-    std::vector<int> keepers;
-    for (const NodeId& keeper : keepers_of(id, agents)) keepers.push_back(numbers.at(keeper));
-    return keepers;
+    std::vector<int> holders;
+    for (const NodeId& holder : holders_of(id, agents)) holders.push_back(numbers.at(holder));
+    return holders;
   }
 };
 

@@ -1,4 +1,4 @@
-// Who keeps what of others' containers: the owner's side by what whole nodes are told, the keeper's
+// Who keeps what of others' containers: the owner's side by what whole hosts are told, the holder's
 // side by itself.
 #include "agent/controllers/reschedule/specification_backups.hpp"
 
@@ -27,11 +27,11 @@ class ToldHerd : public ReschedulingHerd {
 
   /// Hosts that keep the container's specification.
   std::set<int> who_keeps(const std::string& id) {
-    std::set<int> keepers;
+    std::set<int> holders;
     for (const auto& [number, told] : told_) {
-      if (host(number).alive() && told.contains(id)) keepers.insert(number);
+      if (host(number).alive() && told.contains(id)) holders.insert(number);
     }
-    return keepers;
+    return holders;
   }
   /// As that host was told it last.
   json told(int number, const std::string& id) { return told_.at(number).at(id); }
@@ -57,19 +57,19 @@ std::set<int> set_of(const std::vector<int>& numbers) {
   return {numbers.begin(), numbers.end()};
 }
 
-TEST(SpecificationKeeper, three_others_keep_it_and_all_agree_on_which) {
+TEST(SpecificationBackups, three_others_keep_it_and_all_agree_on_which) {
   ToldHerd herd(6);
   for (int number = 1; number <= 6; ++number) {
     const std::string id = herd.run_asking(number, "web-" + std::to_string(number));
     const std::string plain = herd.run(number, "plain-" + std::to_string(number));
     herd.settle();
-    EXPECT_EQ(herd.who_keeps(id), set_of(herd.keepers(id, number)));
+    EXPECT_EQ(herd.who_keeps(id), set_of(herd.holders(id, number)));
     EXPECT_THAT(herd.who_keeps(id), SizeIs(3));
     EXPECT_THAT(herd.who_keeps(plain), IsEmpty());
   }
 }
 
-TEST(SpecificationKeeper, in_a_small_herd_all_others_keep_it_and_a_lone_agent_waits_for_others) {
+TEST(SpecificationBackups, in_a_small_herd_all_others_keep_it_and_a_lone_agent_waits_for_others) {
   ToldHerd herd(3);
   const std::string id = herd.run_asking(1, "web");
   herd.settle();
@@ -80,14 +80,14 @@ TEST(SpecificationKeeper, in_a_small_herd_all_others_keep_it_and_a_lone_agent_wa
   EXPECT_EQ(lone.notices, 0u);
 }
 
-TEST(SpecificationKeeper, in_place_of_two_that_died_others_are_told) {
+TEST(SpecificationBackups, in_place_of_two_that_died_others_are_told) {
   ToldHerd herd(6);
   const std::string id = herd.run_asking(1, "web");
   herd.settle();
-  const std::vector<int> before = herd.keepers(id, 1);
+  const std::vector<int> before = herd.holders(id, 1);
   herd.power_off({before[0], before[1]});
   herd.time().run_for(10s);
-  EXPECT_EQ(herd.who_keeps(id), set_of(herd.keepers(id, 1)));
+  EXPECT_EQ(herd.who_keeps(id), set_of(herd.holders(id, 1)));
   EXPECT_THAT(herd.who_keeps(id), SizeIs(3));
   // They come back with empty hands.
   for (const int number : {before[0], before[1]}) {
@@ -95,11 +95,11 @@ TEST(SpecificationKeeper, in_place_of_two_that_died_others_are_told) {
     herd.start_agent(number);
   }
   herd.time().run_for(10s);
-  EXPECT_EQ(herd.who_keeps(id), set_of(herd.keepers(id, 1)));
+  EXPECT_EQ(herd.who_keeps(id), set_of(herd.holders(id, 1)));
   EXPECT_THAT(herd.who_keeps(id), SizeIs(3));
 }
 
-TEST(SpecificationKeeper, a_restarted_owner_tells_anew_what_its_daemon_has) {
+TEST(SpecificationBackups, a_restarted_owner_tells_again_what_its_daemon_has) {
   ToldHerd herd(4);
   const std::string id = herd.run_asking(1, "web");
   herd.settle();
@@ -108,7 +108,7 @@ TEST(SpecificationKeeper, a_restarted_owner_tells_anew_what_its_daemon_has) {
   EXPECT_EQ(herd.who_keeps(id), (std::set<int>{2, 3, 4}));
 }
 
-TEST(SpecificationKeeper, its_keepers_hear_of_every_change_and_of_its_end) {
+TEST(SpecificationBackups, its_holders_hear_of_every_change_and_of_its_end) {
   ToldHerd herd(2);
   const std::string id = herd.run_asking(1, "web");
   herd.settle();
@@ -136,7 +136,7 @@ TEST(SpecificationKeeper, its_keepers_hear_of_every_change_and_of_its_end) {
   EXPECT_THAT(herd.who_keeps(id), IsEmpty());
 }
 
-TEST(SpecificationKeeper, one_that_cannot_be_inspected_keeps_no_other_from_it_and_is_tried_again) {
+TEST(SpecificationBackups, one_that_cannot_be_inspected_keeps_no_other_from_it_and_is_tried_again) {
   ToldHerd herd(2);
   std::string broken = "none yet";
   herd.plan(1, [&](const DockerRequest& request) -> std::optional<Result<DockerResponse>> {
@@ -158,7 +158,7 @@ TEST(SpecificationKeeper, one_that_cannot_be_inspected_keeps_no_other_from_it_an
   EXPECT_THAT(herd.who_keeps(first), SizeIs(1));
 }
 
-// --- the keeper by itself ------------------------------------------------------------------------
+// --- the holder by itself ------------------------------------------------------------------------
 
 class Keeping : public WatchingTest {
  protected:
@@ -180,34 +180,34 @@ class Keeping : public WatchingTest {
     specification.name = "web";
     specification.body = body;
     specification.runs = true;
-    return keeper.take(from, encode_specification(specification));
+    return holder.take(from, encode_specification(specification));
   }
 
   const NodeId owner{{1, 1, 1}};
   const NodeId other_owner{{2, 2, 2}};
   WatchingAgent& agent = add_agent();
   static constexpr std::size_t most_bytes = 1u << 20;
-  SpecificationKeeper keeper{agent.herd, agent.docker, most_bytes};
+  SpecificationBackups holder{agent.herd, agent.docker, most_bytes};
 };
 
 TEST_F(Keeping, each_owner_has_his_own_and_takes_nothing_from_another) {
   ASSERT_TRUE(tell(owner, 1));
   ASSERT_TRUE(tell(owner, 2));
   ASSERT_TRUE(tell(other_owner, 1));
-  EXPECT_EQ(keeper.kept(), 3u);
-  keeper.forget(other_owner, quote_json(id_of(2)));
-  EXPECT_EQ(keeper.kept(), 3u);
-  keeper.forget(other_owner, quote_json(id_of(1)));
-  EXPECT_EQ(keeper.kept(), 2u);
-  EXPECT_THAT(keeper.take_all_of(owner), SizeIs(2));
-  EXPECT_THAT(keeper.take_all_of(owner), IsEmpty());
-  EXPECT_EQ(keeper.kept(), 0u);
+  EXPECT_EQ(holder.kept(), 3u);
+  holder.forget(other_owner, quote_json(id_of(2)));
+  EXPECT_EQ(holder.kept(), 3u);
+  holder.forget(other_owner, quote_json(id_of(1)));
+  EXPECT_EQ(holder.kept(), 2u);
+  EXPECT_THAT(holder.take_all_of(owner), SizeIs(2));
+  EXPECT_THAT(holder.take_all_of(owner), IsEmpty());
+  EXPECT_EQ(holder.kept(), 0u);
 }
 
 TEST_F(Keeping, what_is_told_again_replaces_what_was_told_before) {
   ASSERT_TRUE(tell(owner, 1, "old"));
   ASSERT_TRUE(tell(owner, 1, "new"));
-  const auto kept = keeper.take_all_of(owner);
+  const auto kept = holder.take_all_of(owner);
   ASSERT_THAT(kept, SizeIs(1));
   EXPECT_EQ(kept.front().body, "new");
 }
@@ -215,11 +215,11 @@ TEST_F(Keeping, what_is_told_again_replaces_what_was_told_before) {
 TEST_F(Keeping, what_is_not_understood_or_comes_from_nobodys_agent_is_refused) {
   EXPECT_FALSE(tell(NodeId({9}), 1));
   for (const char* wrong : {"", "[]", "{}", R"({"id":"short","name":"a","body":"","runs":true})"}) {
-    EXPECT_FALSE(keeper.take(owner, wrong)) << wrong;
+    EXPECT_FALSE(holder.take(owner, wrong)) << wrong;
   }
   ASSERT_TRUE(tell(owner, 1));
-  for (const char* wrong : {"", "[", "5", R"(["a"])"}) keeper.forget(owner, wrong);
-  EXPECT_EQ(keeper.kept(), 1u);
+  for (const char* wrong : {"", "[", "5", R"(["a"])"}) holder.forget(owner, wrong);
+  EXPECT_EQ(holder.kept(), 1u);
 }
 
 TEST_F(Keeping, no_more_than_the_bound_is_kept_and_what_goes_makes_room) {
@@ -227,19 +227,19 @@ TEST_F(Keeping, no_more_than_the_bound_is_kept_and_what_goes_makes_room) {
   const std::size_t fit = 7;  // With what else is in them.
   int number = 0;
   while (static_cast<std::size_t>(number) < fit) ASSERT_TRUE(tell(owner, ++number, large));
-  EXPECT_EQ(keeper.kept(), fit);
+  EXPECT_EQ(holder.kept(), fit);
   EXPECT_TRUE(tell(owner, ++number, large));  // No fault of who tells it.
-  EXPECT_EQ(keeper.kept(), fit);
+  EXPECT_EQ(holder.kept(), fit);
   EXPECT_TRUE(tell(owner, 1, large));  // In place of the same.
-  EXPECT_EQ(keeper.kept(), fit);
+  EXPECT_EQ(holder.kept(), fit);
   EXPECT_TRUE(tell(other_owner, 1, "small"));
-  EXPECT_EQ(keeper.kept(), fit + 1);
-  keeper.forget(owner, quote_json(id_of(2)));
+  EXPECT_EQ(holder.kept(), fit + 1);
+  holder.forget(owner, quote_json(id_of(2)));
   EXPECT_TRUE(tell(other_owner, 2, large));
-  EXPECT_EQ(keeper.kept(), fit + 1);
-  keeper.take_all_of(owner);
+  EXPECT_EQ(holder.kept(), fit + 1);
+  holder.take_all_of(owner);
   for (std::size_t again = 0; again < fit - 1; ++again) tell(owner, ++number, large).value();
-  EXPECT_EQ(keeper.kept(), fit + 1);
+  EXPECT_EQ(holder.kept(), fit + 1);
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Hosts that come back to find their containers running elsewhere, on whole nodes.
+// Hosts that come back to find their containers running elsewhere, on whole agents.
 #include "agent/controllers/reschedule/superseded_watcher.hpp"
 
 #include <gmock/gmock.h>
@@ -168,7 +168,7 @@ TEST(SupersededWatcher, a_label_stops_only_one_of_its_own_name_and_owner_that_as
 }
 
 /// As when a host was frozen while it acted, and went on after another had acted in its place.
-TEST(SupersededWatcher, of_two_that_were_made_anew_for_the_same_one_of_the_lesser_id_stays) {
+TEST(SupersededWatcher, of_two_that_were_made_again_for_the_same_one_of_the_lesser_id_stays) {
   ReschedulingHerd herd(3);
   const std::string lost(64, 'a');
   const std::string first = herd.run_asking(1, "web", superseding(lost));
@@ -192,8 +192,8 @@ TEST(SupersededWatcher, nobody_can_write_the_label_through_the_herd) {
   herd.time().run_for(1s);
   json body = superseding(victim);
   body["Image"] = "busybox";
-  const json verb{{"action", "create-container"}, {"body", body}, {"name", "thief"}};
-  ASSERT_EQ(herd.ask(1, verb).status, 200);
+  const json action{{"action", "create-container"}, {"body", body}, {"name", "thief"}};
+  ASSERT_EQ(herd.ask(1, action).status, 200);
   const auto answer = herd.create(1, {1, 2}, {}, dump_json(body));
   ASSERT_EQ(answer.status, 201) << answer.body;
   for (const int number : {1, 2}) {

@@ -1,4 +1,4 @@
-// `dockherd register`, `unregister` and `forget`: which hosts take new containers, and which do not
+// `dockherd cordon`, `uncordon` and `forget`: which hosts take new containers, and which do not
 // come back.
 #include <CLI/CLI.hpp>
 
@@ -14,9 +14,9 @@ namespace dockherd::cli {
 
 namespace {
 
-class PoolCommand final : public HerdCommand {
+class CordonCommand final : public HerdCommand {
  public:
-  explicit PoolCommand(const char* action) : action_(action) {}
+  explicit CordonCommand(const char* action) : action_(action) {}
 
  protected:
   void declare_own(CLI::App& app) override {
@@ -26,7 +26,7 @@ class PoolCommand final : public HerdCommand {
   int ask(HerdClient& herd) override {
     int code = exit_code::done;
     for (const std::string& host : hosts_) {
-      const auto answer = herd.verb(json{{"action", action_}, {"hostname", host}});
+      const auto answer = herd.action(json{{"action", action_}, {"hostname", host}});
       if (!answer) {
         Error error = answer.error();
         error.field.clear();  // Here the host is an argument, not a flag.
@@ -37,11 +37,11 @@ class PoolCommand final : public HerdCommand {
       const json& body = member(member(*answer, "Response"), "Body");
       print(host + ": " + text_member(body, "state") + "\n");
       if (member(body, "known_here") == false) {
-        remark("the node that was asked does not know " + host +
+        remark("the host that was asked does not know " + host +
                " as lost; it has told the others to forget it");
       }
       if (const json& silent = list_member(body, "not_confirmed_by"); !silent.empty()) {
-        remark("these nodes have not confirmed it: " + value_text(silent));
+        remark("these hosts have not confirmed it: " + value_text(silent));
       }
     }
     return code;
@@ -54,16 +54,17 @@ class PoolCommand final : public HerdCommand {
 
 }  // namespace
 
-std::unique_ptr<Command> make_register_command() {
-  return std::make_unique<PoolCommand>("register");
+// Both send the older names of the actions, which agents of all versions know.
+std::unique_ptr<Command> make_uncordon_command() {
+  return std::make_unique<CordonCommand>("register");
 }
 
-std::unique_ptr<Command> make_unregister_command() {
-  return std::make_unique<PoolCommand>("unregister");
+std::unique_ptr<Command> make_cordon_command() {
+  return std::make_unique<CordonCommand>("unregister");
 }
 
 std::unique_ptr<Command> make_forget_command() {
-  return std::make_unique<PoolCommand>("forget");
+  return std::make_unique<CordonCommand>("forget");
 }
 
 }  // namespace dockherd::cli
