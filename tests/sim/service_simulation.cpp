@@ -18,7 +18,7 @@ constexpr Duration until_known = 3s;  // Specifications are told, and leaders ch
 /// A loss is noticed and borne (4 s), three leaders have their turns (20 s), and what a daemon
 /// refused is tried again every 5 s.
 constexpr Duration until_moved = 60s;
-/// Where it is in doubt whether a copy was created, for two minutes more.
+/// Where it is in doubt whether a copy was made, for two minutes more.
 constexpr Duration until_moved_in_doubt = 300s;
 constexpr Duration until_retired = 60s;
 

@@ -29,7 +29,7 @@ enum class Plant {
 
 struct SimulationSettings {
   std::uint64_t seed = 1;
-  Duration faults = std::chrono::seconds(12);       ///< How long faults are created.
+  Duration faults = std::chrono::seconds(12);       ///< How long faults are injected.
   Duration until_quiet = std::chrono::seconds(45);  ///< After healing; more is a complaint.
   int calm_rounds = 5;                              ///< With bulks and single creates.
   /// Also creates sent at once through several hosts must leave the herd even; otherwise it is
