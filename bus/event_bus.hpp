@@ -67,7 +67,7 @@ class BusListener {
   virtual void on_notice(const NodeId& from, const std::string& topic, const std::string& body) = 0;
 };
 
-/// On whose behalf a request is created.
+/// On whose behalf a request is made.
 enum class Lane {
   work,     ///< For a caller. Refused at once while too much is waiting for the peer.
   control,  ///< For the herd itself: who is there, who may have a name. Small, and always sent.

@@ -45,7 +45,7 @@ class PeerLink {
   /// What libzmq has taken gets `linger_ms` milliseconds to leave.
   void close(int linger_ms);
 
-  /// When this link was created.
+  /// When this link was made.
   std::chrono::steady_clock::time_point since() const { return since_; }
 
   /// Bytes that wait here or inside libzmq. There only frames of more than a few kilobytes count.

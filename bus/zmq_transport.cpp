@@ -17,7 +17,7 @@ namespace {
 // or answers a HELLO of ours with a new session). Most have done so after this time, and need not
 // be asked. A killed process is noticed sooner, by our own link to it.
 constexpr std::chrono::milliseconds departure_grace{200};
-// The closed connection may be from before our link was created. If our link is younger than this,
+// The closed connection may be from before our link was made. If our link is younger than this,
 // the peer may not have had the time to connect again.
 constexpr std::chrono::milliseconds young_link{1'000};
 

@@ -57,7 +57,7 @@ class UpstreamPool {
     UpstreamPool& pool_;
     std::string address_;
     std::shared_ptr<Connection> connection_;
-    std::optional<SocketFile> socket_;  // A local upstream's, when the connection was created.
+    std::optional<SocketFile> socket_;  // A local upstream's, when the connection was made.
     std::list<Lease*>::iterator at_;
     bool reused_;
     bool keep_ = false;

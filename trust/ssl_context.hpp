@@ -1,4 +1,4 @@
-// The OpenSSL context from which TLS connections are created. Must not know who listens or dials.
+// The OpenSSL context from which TLS connections are made. Must not know who listens or dials.
 #pragma once
 
 #include <openssl/types.h>

@@ -12,7 +12,7 @@ def cpu_seconds(pid):
 
 
 def memory(pid):
-    """Bytes: (pinned container, private). Pinned container counts pages of libraries that the page cache holds for
+    """Bytes: (resident, private). Resident counts pages of libraries that the page cache holds for
     all; private are those that only this process has and no file holds."""
     sizes = {}
     for line in pathlib.Path(f"/proc/{pid}/smaps_rollup").read_text(

@@ -19,15 +19,15 @@ class KeyArbiter : public WatchingTest {
     add_agent();
     NodeStatus status;
     status.hostname = "asker";
-    decide().herd.nodes.put(asker, std::move(status));
+    arbiter().herd.nodes.put(asker, std::move(status));
   }
 
-  WatchingAgent& decide() { return *agents.front(); }
+  WatchingAgent& arbiter() { return *agents.front(); }
   ActionReply claim(const std::string& key, const std::string& token) {
     ClaimKeyAction action;
     action.key = key;
     action.token = token;
-    return decide().keys.decide(asker, action);
+    return arbiter().keys.decide(asker, action);
   }
   /// What a claim is told of those before it.
   json given(const std::string& key, const std::string& token) {
@@ -36,7 +36,7 @@ class KeyArbiter : public WatchingTest {
     return json::parse(reply.body)["given"];
   }
   bool tell(const json& notice) {
-    return decide().keys.noted(asker, dump_json(notice)).has_value();
+    return arbiter().keys.noted(asker, dump_json(notice)).has_value();
   }
   void give(const std::string& key, const std::string& token, const json& places) {
     EXPECT_TRUE(tell(json{{"key", key}, {"token", token}, {"given", places}}));
@@ -65,8 +65,8 @@ TEST_F(KeyArbiter,
   time.run_for(2min);
   EXPECT_EQ(claim("k", "second").status, 200);
   EXPECT_EQ(claim("k", "third").status, 409);
-  decide().herd.nodes.remove(asker, "silent", time.now());
-  decide().keys.on_lost(asker, false);
+  arbiter().herd.nodes.remove(asker, "silent", time.now());
+  arbiter().keys.on_lost(asker, false);
   EXPECT_EQ(claim("k", "third").status, 409) << "it may be back in a moment";
   time.run_for(4s);
   EXPECT_EQ(claim("k", "third").status, 200);
@@ -89,7 +89,7 @@ TEST_F(KeyArbiter, news_of_others_change_nothing) {
   give("k", "wrong", json{{"1", "host1"}});
   end("k", "wrong");
   const NodeId stranger({9, 9});
-  EXPECT_TRUE(decide().keys.noted(stranger, R"({"key":"k","token":"first","ended":true})"));
+  EXPECT_TRUE(arbiter().keys.noted(stranger, R"({"key":"k","token":"first","ended":true})"));
   EXPECT_EQ(claim("k", "second").status, 409);
   end("k", "first");
   EXPECT_EQ(given("k", "second"), json::object());
@@ -98,7 +98,7 @@ TEST_F(KeyArbiter, news_of_others_change_nothing) {
 TEST_F(KeyArbiter, news_that_are_not_understood_are_refused) {
   for (const char* wrong :
        {"", "[]", "{}", R"({"key":1,"token":"t"})", R"({"key":"k","token":"t","ended":"yes"})"}) {
-    EXPECT_FALSE(decide().keys.noted(asker, wrong)) << wrong;
+    EXPECT_FALSE(arbiter().keys.noted(asker, wrong)) << wrong;
   }
   // Numbers that no item has.
   claim("k", "first");
@@ -138,9 +138,9 @@ TEST_F(KeyArbiter, of_too_many_keys_the_later_one_is_kept) {
 }
 
 TEST_F(KeyArbiter, an_agent_that_joins_is_told_what_it_is_to_arbiter_from_now_on) {
-  decide().herd.nodes.remove(asker, std::nullopt, time.now());
+  arbiter().herd.nodes.remove(asker, std::nullopt, time.now());
   WatchingAgent& joiner = add_agent();
-  decide().start();
+  arbiter().start();
   for (int number = 1; number <= 10; ++number) {
     const std::string key = "key-" + std::to_string(number);
     ASSERT_TRUE(tell(json{{"key", key}, {"given", {{"1", "host9"}}}}));
