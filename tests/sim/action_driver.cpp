@@ -35,7 +35,7 @@ int ActionDriver::send(SimHost& host, const std::string& operation, std::string 
   const int number = next_number_++;
   auto record = std::make_unique<ActionRecord>();
   record->number = number;
-  record->action = operation;
+  record->operation = operation;
   record->request = request;
   record->host = host.number();
   record->incarnation = host.incarnation();
