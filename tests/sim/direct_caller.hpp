@@ -18,6 +18,9 @@ class DirectCaller final : public engine_api::NodeCaller {
   asio::awaitable<Result<http::WholeResponse>> call(engine_api::HerdNode node,
                                                     engine_api::NodeCall request,
                                                     TimePoint) override {
+    // Headers are for the other agent itself, whose HTTP server is not simulated. The bus is used
+    // then.
+    if (!request.headers.empty()) co_return Error(errc::not_sent, "no connection");
     const auto found = network_.daemons.find(node.view.name);
     if (found == network_.daemons.end() || !node.daemon_up ||
         (!node.self && network_.is_cut(own_, found->second.first)))

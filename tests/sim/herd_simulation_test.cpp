@@ -89,7 +89,7 @@ void expect_good(std::uint64_t seed) {
   }
 }
 
-TEST(HerdSimulation, herds_of_many_seeds_keep_every_reservation) {
+TEST(HerdSimulation, herds_of_many_seeds_keep_every_promise) {
   for (const std::uint64_t seed : seeds_to_run(2, 1)) expect_good(seed);
 }
 

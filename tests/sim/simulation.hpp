@@ -22,7 +22,7 @@ enum class Plant {
   cut,          ///< Healing leaves one host cut off.
   stand_still,  ///< An agent with an action to answer freezes for ever.
   refusals,     ///< All daemons refuse all that would change something, once the herd is calm.
-  comeback,     ///< A host that was taken cordoned enters it again on the sly.
+  comeback,     ///< A host that was cordoned is secretly uncordoned.
   silence,      ///< Two daemons get a container of the same name and tell nobody.
   late_start,   ///< Agents start a millisecond late: another history.
 };

@@ -38,7 +38,7 @@ SimulationResult run(std::uint64_t seed, Dialects& dialects) {
   return Simulation(std::move(settings)).run();
 }
 
-TEST(HerdOfTwoReleases, keeps_every_reservation_in_many_seeds) {
+TEST(HerdOfTwoReleases, keeps_every_promise_in_many_seeds) {
   std::size_t changed = 0;
   const std::vector<std::uint64_t> seeds = seeds_to_run(one_in, 0);
   for (const std::uint64_t seed : seeds) {

@@ -15,7 +15,7 @@ class HostSwitch {
  public:
   HostSwitch(Herd& herd, const Daemons& daemons, const OwnContainers& own_containers);
 
-  /// Reads the state, and takes the host cordoned if it is off.
+  /// Reads the state, and cordons the host if it is off.
   void start();
   /// Both return when the daemon has the new state, or after half a task's time. Then the work goes
   /// on.

@@ -86,7 +86,7 @@ async function listHost(hostname: string): Promise<void> {
   herd.value = takeContainers(herd.value, entries, missing, [hostname]);
 }
 
-/** Lists the hosts again: after one was taken cordoned, say. */
+/** Lists the hosts again: after one was cordoned, say. */
 export async function refreshHosts(): Promise<void> {
   lastHosts = Date.now();
   const answer = await ask<{ nodes: ListedNode[] }>("list-nodes", {}, 15_000);
