@@ -149,6 +149,9 @@ class HerdClient {
 
 /// Makes `easy` connect to that host; both outlive the transfer.
 void point_to(CURL* easy, const HerdAddress& address);
+/// Limits the whole exchange; 0: no limit. A login by ssh may take long or ask for a password, so
+/// there it limits the silence after the login.
+void limit_time(CURL* easy, const HerdAddress& address, std::chrono::seconds limit);
 /// Sets what is the same for every host of the target: TLS, timeouts, and the token, which is added
 /// to `headers`.
 curl_slist* introduce(CURL* easy, const HerdTarget& target, curl_slist* headers);

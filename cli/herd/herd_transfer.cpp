@@ -48,6 +48,13 @@ void point_to(CURL* easy, const HerdAddress& address) {
   curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, address.ssh ? ssh_limit_ms : connect_limit_ms);
 }
 
+void limit_time(CURL* easy, const HerdAddress& address, std::chrono::seconds limit) {
+  const auto seconds = static_cast<long>(limit.count());
+  curl_easy_setopt(easy, CURLOPT_TIMEOUT, address.ssh ? 0L : seconds);
+  curl_easy_setopt(easy, CURLOPT_LOW_SPEED_LIMIT, 1L);
+  curl_easy_setopt(easy, CURLOPT_LOW_SPEED_TIME, address.ssh ? seconds : 0L);
+}
+
 curl_slist* introduce(CURL* easy, const HerdTarget& target, curl_slist* headers) {
   const auto set_file = [easy](CURLoption option, const std::string& path) {
     if (!path.empty()) curl_easy_setopt(easy, option, path.c_str());
@@ -95,7 +102,6 @@ void HerdTransfer::set_up() {
   curl_easy_setopt(easy_, CURLOPT_XFERINFODATA, this);
   curl_easy_setopt(easy_, CURLOPT_XFERINFOFUNCTION, &HerdTransfer::on_progress);
   set(CURLOPT_NOPROGRESS, 0L);
-  set(CURLOPT_TIMEOUT_MS, static_cast<long>(request_.time_limit.count()) * 1000);
   if (request_.method != "GET") {
     curl_easy_setopt(easy_, CURLOPT_CUSTOMREQUEST, request_.method.c_str());
   }
@@ -123,9 +129,12 @@ void HerdTransfer::begin_at(std::size_t address) {
   begun_ = std::chrono::steady_clock::now();
   const bool asks = request_.time_limit.count() > 0 && may_be_repeated();
   const bool last = tried_ >= client_.target_.addresses.size();
-  curl_easy_setopt(easy_, CURLOPT_LOW_SPEED_LIMIT, silence_bytes_per_second);
   waits_long_ = last || !asks;
-  curl_easy_setopt(easy_, CURLOPT_LOW_SPEED_TIME, waits_long_ ? 0L : silence_limit_seconds);
+  limit_time(easy_, client_.target_.addresses[address], request_.time_limit);
+  if (!waits_long_) {
+    curl_easy_setopt(easy_, CURLOPT_LOW_SPEED_LIMIT, silence_bytes_per_second);
+    curl_easy_setopt(easy_, CURLOPT_LOW_SPEED_TIME, silence_limit_seconds);
+  }
   point_to(easy_, client_.target_.addresses[address]);
   curl_multi_add_handle(client_.multi_, easy_);
 }

@@ -36,12 +36,12 @@ bool answers(const HerdTarget& target, const HerdAddress& address) {
   curl_easy_setopt(easy.get(), CURLOPT_HTTPHEADER, headers.get());
   curl_easy_setopt(easy.get(), CURLOPT_REQUEST_TARGET, "/livez");
   curl_easy_setopt(easy.get(), CURLOPT_NOBODY, 1L);
-  curl_easy_setopt(easy.get(), CURLOPT_TIMEOUT, static_cast<long>(silence_limit.count()));
+  limit_time(easy.get(), address, silence_limit);
   curl_easy_setopt(easy.get(), CURLOPT_XFERINFOFUNCTION, &on_progress);
   curl_easy_setopt(easy.get(), CURLOPT_NOPROGRESS, 0L);
   point_to(easy.get(), address);
   const CURLcode result = curl_easy_perform(easy.get());
-  if (result == CURLE_COULDNT_CONNECT) return !is_unreachable(easy.get());
+  if (result == CURLE_COULDNT_CONNECT) return !address.ssh && !is_unreachable(easy.get());
   return result != CURLE_OPERATION_TIMEDOUT;
 }
 

@@ -10,7 +10,8 @@ from herdlab import Lab
 from herdlab.host import Host
 
 SSH = """#!/bin/bash
-[ "${@: -2:1}" = server ] || { echo "ssh: no route to ${@: -2:1}" >&2; exit 255; }
+[ "${@: -2:1}" != slow ] || sleep 8
+[[ "${@: -2:1}" =~ server|slow ]] || { echo "ssh: no route to ${@: -2:1}" >&2; exit 255; }
 echo "Welcome to the server"
 exec sh -c "${@: -1}"
 """
@@ -39,6 +40,11 @@ def test_a_host_that_ssh_does_not_reach_is_passed_over(server: Host) -> None:
     assert b"no route to away" in first.stderr and second.stderr == b""
     failed = dockherd(server, ["away"], "nodes")
     assert failed.returncode != 0 and b"no route to away" in failed.stderr and b"ssh has not reached the agent" in failed.stderr
+
+
+def test_a_slow_login_does_not_count_against_the_time_for_an_answer(server: Host) -> None:
+    said = dockherd(server, ["slow"], "doctor").stdout.decode()
+    assert "timed out" not in said and "1 host" in said, said
 
 
 def test_a_long_stream_passes_both_ways(server: Host) -> None:
