@@ -61,7 +61,7 @@ def test_nothing_is_left_when_the_owner_is_killed():
     until(lambda: is_gone(directory, uplink), 60)
 
 
-def test_the_next_lab_sweeps_up_when_the_leader_was_killed_too():
+def test_the_next_lab_sweeps_up_when_the_keeper_was_killed_too():
     owner, directory, uplink, keeper_pid, holder = start_owner()
     processes.send_signal(keeper_pid, signal.SIGKILL)
     owner.kill()

@@ -324,7 +324,7 @@ TEST(CreateRules, networks_that_not_every_daemon_has_are_noted) {
   }
 }
 
-TEST(CreateRules, hold_what_the_container_is_reserved) {
+TEST(CreateRules, hold_what_the_container_reserves) {
   const CreateRules rules = read(R"({"HostConfig":{"Memory":1000,"NanoCpus":2000,
       "PortBindings":{"80/tcp":[{"HostPort":"8080"}]}}})");
   EXPECT_EQ(rules.reservation.memory_bytes, 1000);

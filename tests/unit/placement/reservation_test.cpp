@@ -212,7 +212,7 @@ TEST(Reservation, slots_are_a_label_of_the_engine_and_ignored_when_they_are_no_n
 
 // The ledger.
 
-TEST(ReservationLedger, sums_what_its_containers_were_reserved) {
+TEST(ReservationLedger, sums_what_its_containers_reserve) {
   ReservationLedger ledger;
   ledger.put("a", amounts(100, 10), true);
   ledger.put("b", amounts(200, 20), false);

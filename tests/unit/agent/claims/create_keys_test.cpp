@@ -178,7 +178,7 @@ TEST(CreateKeys, an_arbiter_that_does_not_answer_is_waited_for_until_it_is_lost)
   }
 }
 
-TEST(CreateKeys, what_goes_on_is_known_to_those_that_arbiter_after_others_have_restarted) {
+TEST(CreateKeys, what_goes_on_is_known_to_those_that_decide_after_others_have_restarted) {
   SmallHerd herd(5);
   set_schedulable(herd, "unregister", {2, 3, 4, 5});
   herd.docker(1).slow_down(600);

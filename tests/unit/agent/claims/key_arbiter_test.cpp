@@ -137,7 +137,7 @@ TEST_F(KeyArbiter, of_too_many_keys_the_later_one_is_kept) {
   EXPECT_EQ(claim("0", "again").status, 503);
 }
 
-TEST_F(KeyArbiter, an_agent_that_joins_is_told_what_it_is_to_arbiter_from_now_on) {
+TEST_F(KeyArbiter, an_agent_that_joins_is_told_what_it_is_to_decide_from_now_on) {
   arbiter().herd.nodes.remove(asker, std::nullopt, time.now());
   WatchingAgent& joiner = add_agent();
   arbiter().start();

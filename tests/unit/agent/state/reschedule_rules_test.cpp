@@ -41,7 +41,7 @@ TEST(RescheduleRules, a_policy_is_found_in_the_label_that_dockherd_stores_and_in
   EXPECT_FALSE(asks_for_rescheduling({}));
 }
 
-TEST(RescheduleRules, a_specification_has_what_the_user_request_and_not_what_the_daemon_made_up) {
+TEST(RescheduleRules, a_specification_has_what_the_user_asked_for_and_not_what_the_daemon_made_up) {
   const auto made = specification_of(inspection());
   ASSERT_TRUE(made) << made.error().message;
   EXPECT_EQ(made->id, id_a);
