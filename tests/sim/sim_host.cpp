@@ -38,7 +38,8 @@ SimProcess::SimProcess(fakes::VirtualTime& time, fakes::MemoryNetwork& network,
   ports.caller = &caller_;
   if (change_ports) change_ports(ports);
   network.daemons[hostname_] = {number, &daemon};
-  settings.daemon_address = settings.agents_address = nowhere;
+  settings.daemon_address = nowhere;
+  if (settings.agents_address.empty()) settings.agents_address = nowhere;
   node_ = std::make_unique<agent::Node>(std::move(ports), std::move(settings));
 }
 
