@@ -42,7 +42,7 @@ struct NodeOptions {
   bool remove_superseded = false;          ///< `superseded` is "remove", not "stop".
   engine_api::NameStyle name_style = engine_api::NameStyle::node_prefixed;  ///< `plainNames`
 
-  placement::Offer offer;  ///< `offer`
+  Resources offer;         ///< `offer`
   std::string host_owner;  ///< `offer.owner`: a user who may switch this host off and on.
   placement::Hours hours;  ///< `offer.hours`
   Rebalancing rebalance;   ///< `rebalance`

@@ -11,16 +11,16 @@ namespace dockherd::placement {
 namespace {
 
 struct OfferedKind {
-  std::int64_t Offer::*amount;
+  std::int64_t Resources::*amount;
   double unit;
   const char* name;
   const char* option;
 };
 
 constexpr OfferedKind offered_kinds[] = {
-    {&Offer::nano_cpus, 1e9, "CPUs", "--cpus"},
-    {&Offer::memory_bytes, 1 << 20, "MiB of memory", "--memory"},
-    {&Offer::disk_bytes, 1 << 20, "MiB of disk", "a label dockherd.disk that stops them"},
+    {&Resources::nano_cpus, 1e9, "CPUs", "--cpus"},
+    {&Resources::memory_bytes, 1 << 20, "MiB of memory", "--memory"},
+    {&Resources::disk_bytes, 1 << 20, "MiB of disk", "a label dockherd.disk that stops them"},
 };
 
 bool stays(const std::string& id, std::string_view replaced) {
@@ -35,8 +35,9 @@ Share share_of(const json& labels, const json& host_config) {
   Share share;
   // Moby takes less than a hundredth of a CPU for no limit.
   const bool limits_cpus = !reserved.by_shares && reserved.nano_cpus >= 10'000'000;
-  share.limits = {limits_cpus ? reserved.nano_cpus : 0, reserved.memory_bytes,
-                  policy.only_warns ? 0 : policy.disk_bytes};
+  share.limits = {.memory_bytes = reserved.memory_bytes,
+                  .nano_cpus = limits_cpus ? reserved.nano_cpus : 0,
+                  .disk_bytes = policy.only_warns ? 0 : policy.disk_bytes};
   share.cpuset = find_text(host_config, "CpusetCpus");
   share.has_own_cpus = policy.has_own_cpus && share.limits.nano_cpus >= 1'000'000'000;
   share.is_pinned = policy.is_pinned;
@@ -105,12 +106,10 @@ std::map<std::string, std::string> ShareLedger::cpusets_due() const {
   return due;
 }
 
-Offer ShareLedger::taken(std::string_view replaced) const {
-  Offer all;
+Resources ShareLedger::taken(std::string_view replaced) const {
+  Resources all;
   for (const auto& [id, share] : shares_) {
-    if (!stays(id, replaced) || share.is_pinned) continue;
-    for (const OfferedKind& kind : offered_kinds)
-      all.*kind.amount = saturated_sum(all.*kind.amount, share.limits.*kind.amount);
+    if (stays(id, replaced) && !share.is_pinned) all = sum(all, share.limits);
   }
   return all;
 }

@@ -5,21 +5,15 @@
 #include <optional>
 #include <string>
 
+#include "base/resources.hpp"
 #include "placement/cpu_set.hpp"
 #include "placement/limit_labels.hpp"
 
 namespace dockherd::placement {
 
-/// 0: no limit.
-struct Offer {
-  std::int64_t nano_cpus = 0;
-  std::int64_t memory_bytes = 0;
-  std::int64_t disk_bytes = 0;
-};
-
 /// What one container has.
 struct Share {
-  Offer limits;  ///< Those that it cannot go beyond.
+  Resources limits;  ///< Those that it cannot go beyond.
   std::string cpuset;
   bool has_own_cpus = false;
   bool is_pinned = false;
@@ -34,7 +28,8 @@ json device_requests(const std::vector<std::string>& gpus);
 
 class ShareLedger {
  public:
-  ShareLedger(Offer offer, std::vector<Core> cores) : offer_(offer), cores_(std::move(cores)) {}
+  /// An amount of 0 in `offer` is no limit.
+  ShareLedger(Resources offer, std::vector<Core> cores) : offer_(offer), cores_(std::move(cores)) {}
 
   void put(const std::string& id, Share share) { shares_[id] = std::move(share); }
   bool has(const std::string& id) const { return shares_.contains(id); }
@@ -48,7 +43,7 @@ class ShareLedger {
   /// Those that no container names. `replaced` as above.
   std::vector<std::string> free_gpus(std::string_view replaced = {}) const;
   /// The limits of all managed containers together.
-  Offer taken(std::string_view replaced = {}) const;
+  Resources taken(std::string_view replaced = {}) const;
 
   /// The cpusets to be set, by id, so that no container runs on another one's own CPUs.
   std::map<std::string, std::string> cpusets_due() const;
@@ -56,7 +51,7 @@ class ShareLedger {
  private:
   CpuSet all_but(const CpuSet& cpus) const;
 
-  Offer offer_;
+  Resources offer_;
   std::vector<Core> cores_;
   std::vector<std::string> gpus_;
   std::map<std::string, Share> shares_;

@@ -143,8 +143,7 @@ std::string plain_cpus_text(std::int64_t nano_cpus) {
 bool goes_beyond(std::int64_t reserved, std::int64_t asked, std::int64_t capacity,
                  double overcommit) {
   if (asked == 0 || capacity == 0) return false;
-  const double all = std::round(static_cast<double>(capacity) * (1 + overcommit));
-  return static_cast<double>(reserved) + static_cast<double>(asked) > all;
+  return asked > with_overcommit(capacity, overcommit) - reserved;
 }
 
 std::string refusal(const char* what, const std::string& reserved, const std::string& capacity,
@@ -348,6 +347,11 @@ std::optional<std::string> ReservationLedger::why_not(const Reservation& asked,
     return text;
   }
   return port_refusal_for(asked);
+}
+
+std::int64_t with_overcommit(std::int64_t capacity, double overcommit) {
+  constexpr double largest = 9e18;
+  return std::llround(std::min(static_cast<double>(capacity) * (1 + overcommit), largest));
 }
 
 }  // namespace dockherd::placement

@@ -46,6 +46,9 @@ struct Reservation : Resources {
   bool operator==(const Reservation&) const = default;
 };
 
+/// How much of `capacity` may be reserved. `overcommit` is a fraction, as 0.05.
+std::int64_t with_overcommit(std::int64_t capacity, double overcommit);
+
 /// CpuShares from here on are Docker's weights; below, a number of CPUs.
 inline constexpr std::int64_t shares_that_are_weights = 128;
 

@@ -155,7 +155,7 @@ std::optional<std::string> Reservations::why_closed() const {
 }
 
 bool Reservations::lacks_shares_for(const json& body) const {
-  const placement::Offer& offer = herd_.settings.offer;
+  const Resources& offer = herd_.settings.offer;
   const placement::Share asked = share_in(body);
   if (offer.nano_cpus + offer.memory_bytes + offer.disk_bytes == 0 && !asked.has_own_cpus &&
       asked.own_gpus == 0)

@@ -10,9 +10,12 @@ namespace {
 
 constexpr std::chrono::seconds round_interval{1};
 
-TaskRoom room_in(const trust::Quota& quota) {
-  return {no_limit, quota.nano_cpus.value_or(no_limit), quota.memory_bytes.value_or(no_limit),
-          no_limit, quota.containers.value_or(no_limit)};
+Resources room_in(const trust::Quota& quota) {
+  return {.memory_bytes = quota.memory_bytes.value_or(no_limit),
+          .nano_cpus = quota.nano_cpus.value_or(no_limit),
+          .containers = quota.containers.value_or(no_limit),
+          .gpus = no_limit,
+          .task_slots = no_limit};
 }
 
 }  // namespace
@@ -103,7 +106,7 @@ void Dispatcher::look(const std::map<std::string, JobBook::Entry>& jobs) {
     if (host->report) reports[name] = &*host->report;
   }
   std::vector<QueuedJob> queue;
-  std::map<std::string, TaskRoom> quotas;
+  std::map<std::string, Resources> quotas;
   const std::set<std::string> present = working_hosts(herd_);
   bool is_cut_off = true;
   for (const auto& job : open) {

@@ -31,7 +31,7 @@ std::string refusals_text(const Refusals& refusals) {
 
 struct HostInQueue {
   const HostReport* report = nullptr;
-  TaskRoom left;
+  Resources left;
   bool is_reserved = false;
 
   std::string refusal(const Job& job) const {
@@ -48,18 +48,18 @@ struct UserInQueue {
 class Queue {
  public:
   Queue(const std::map<std::string, const HostReport*>& reports,
-        std::map<std::string, TaskRoom> quotas, std::int64_t now)
+        std::map<std::string, Resources> quotas, std::int64_t now)
       : quotas_(std::move(quotas)), now_(now) {
     for (const auto& [name, report] : reports) {
       hosts_[name] = {report, report->room};
       for (const auto& [user, taken] : report->taken) {
-        if (quotas_.contains(user)) quotas_[user].add(taken, -1);
+        if (quotas_.contains(user)) quotas_[user] = difference(quotas_[user], taken);
       }
     }
   }
 
   void add(QueuedJob& queued) {
-    const TaskRoom need = need_of(*queued.job);
+    const Resources need = need_of(*queued.job);
     for (const Attempt& attempt : queued.progress.running) count(*queued.job, need, attempt.host);
     if (queued.progress.left() > 0 && queued.progress.why.empty())
       users_[queued.job->owner].jobs.push_back(&queued);
@@ -83,29 +83,29 @@ class Queue {
   }
 
  private:
-  void count(const Job& job, const TaskRoom& need, const std::string& host) {
-    users_[job.owner].running += std::max({need.slots, need.nano_cpus, need.gpus * task_slot});
-    if (quotas_.contains(job.owner)) quotas_[job.owner].add(need, -1);
-    if (hosts_.contains(host)) hosts_[host].left.add(need, -1);
+  void count(const Job& job, const Resources& need, const std::string& host) {
+    users_[job.owner].running += std::max({need.task_slots, need.nano_cpus, need.gpus * task_slot});
+    if (quotas_.contains(job.owner)) quotas_[job.owner] = difference(quotas_[job.owner], need);
+    if (hosts_.contains(host)) hosts_[host].left = difference(hosts_[host].left, need);
   }
 
   /// Returns why not.
   std::string begin_one(const Job& job, JobProgress& progress) {
-    const TaskRoom need = need_of(job);
+    const Resources need = need_of(job);
     if (std::ssize(progress.running) >= job.parallel)
       return "it runs " + std::to_string(job.parallel) + " at a time";
-    if (const std::string lack =
-            quotas_.contains(job.owner) ? quotas_[job.owner].lack_for(need) : "";
+    if (const std::string lack(quotas_.contains(job.owner) ? lacking(quotas_[job.owner], need)
+                                                           : "");
         !lack.empty())
       return "the quota of " + job.owner + " has not enough " + lack + " left";
     // A retry tries another host first.
     const std::string last = progress.again.empty() ? "" : progress.again.front().host;
     const auto rank = [&](const std::string& name) {
-      return std::pair(name != last, hosts_[name].left.slots);
+      return std::pair(name != last, hosts_[name].left.task_slots);
     };
     std::string best;
     for (const auto& [name, host] : hosts_) {
-      if (!host.is_reserved && host.left.lack_for(need).empty() && host.refusal(job).empty() &&
+      if (!host.is_reserved && lacking(host.left, need).empty() && host.refusal(job).empty() &&
           (best.empty() || rank(name) > rank(best)))
         best = name;
     }
@@ -115,13 +115,13 @@ class Queue {
     return "";
   }
 
-  std::string wait_for_host(const Job& job, const TaskRoom& need, bool reserves) {
+  std::string wait_for_host(const Job& job, const Resources& need, bool reserves) {
     Refusals refusals;
     bool would_fit = false, is_asked = false;
     for (auto& [name, host] : hosts_) {
       std::string why = host.refusal(job);
       is_asked = is_asked || why == not_answered;
-      if (const std::string lack = host.report->room.lack_for(need); why.empty() && !lack.empty())
+      if (const std::string lack(lacking(host.report->room, need)); why.empty() && !lack.empty())
         why = "not enough " + lack;
       if (why.empty() && reserves && !std::exchange(host.is_reserved, true))
         return "the hosts are full; it is next on " + name;
@@ -136,14 +136,14 @@ class Queue {
 
   std::map<std::string, HostInQueue> hosts_;
   std::map<std::string, UserInQueue> users_;
-  std::map<std::string, TaskRoom> quotas_;  // What is left of them.
+  std::map<std::string, Resources> quotas_;  // What is left of them.
   std::int64_t now_;
 };
 
 }  // namespace
 
 void hand_out(std::vector<QueuedJob>& jobs, const std::map<std::string, const HostReport*>& hosts,
-              std::map<std::string, TaskRoom> quotas, std::int64_t now) {
+              std::map<std::string, Resources> quotas, std::int64_t now) {
   std::multimap<std::pair<std::int64_t, std::int64_t>, QueuedJob*> in_order;
   for (QueuedJob& each : jobs)
     in_order.emplace(std::pair(-each.job->priority, each.job->created), &each);

@@ -23,6 +23,6 @@ struct QueuedJob {
 /// Begins tasks in each `progress`, and says why the others wait. `quotas`: of the users who have
 /// one.
 void hand_out(std::vector<QueuedJob>& jobs, const std::map<std::string, const HostReport*>& hosts,
-              std::map<std::string, TaskRoom> quotas, std::int64_t now);
+              std::map<std::string, Resources> quotas, std::int64_t now);
 
 }  // namespace dockherd::agent

@@ -65,17 +65,17 @@ Result<json> TaskHost::round(const JobOrders& orders, const std::string& leader)
     obey(*job, order);
     report.refusals[id] = refusal_of(*job);
     if (report.taken.contains(job->job->owner)) continue;
-    const Resources taken = reservations_.usage_of(job->job->owner).value_or(Resources());
-    report.taken[job->job->owner] = {0, taken.nano_cpus, taken.memory_bytes, 0, taken.containers};
+    report.taken[job->job->owner] = reservations_.usage_of(job->job->owner).value_or(Resources());
   }
   for (const auto& [name, run] : runs_) {
     if (run->outcome() && !run->is_dropped())
       report.outcomes[run->job().id].push_back(*run->outcome());
     if (!reservations_.shares().has(run->container())) continue;
-    TaskRoom need = need_of(run->job());
-    need.slots = 0;
-    report.room.add(need, 1);
-    if (TaskRoom& taken = report.taken[run->job().owner]; taken.containers > 0) taken.add(need, -1);
+    Resources need = need_of(run->job());
+    need.task_slots = 0;
+    report.room = sum(report.room, need);
+    if (Resources& taken = report.taken[run->job().owner]; taken.containers > 0)
+      taken = difference(taken, need);
   }
   return json(report);
 }
@@ -144,23 +144,23 @@ std::string TaskHost::refusal_of(const KnownJob& known) const {
 }
 
 /// With the tasks that it has.
-TaskRoom TaskHost::room() const {
+Resources TaskHost::room() const {
   const NodeSettings& settings = herd_.settings;
   const NodeStatus& own = herd_.own_status();
   const Resources& reserved = reservations_.totals();
-  const placement::Offer managed = reservations_.shares().taken();
+  const Resources managed = reservations_.shares().taken();
   const auto left = [&settings](std::int64_t all, std::int64_t taken, std::int64_t offered,
                                 std::int64_t by_managed) {
-    return std::min(
-        static_cast<std::int64_t>(static_cast<double>(all) * (1 + settings.overcommit)) - taken,
-        offered == 0 ? no_limit : offered - by_managed);
+    return std::min(placement::with_overcommit(all, settings.overcommit) - taken,
+                    offered == 0 ? no_limit : offered - by_managed);
   };
-  return {
-      settings.task_slots.value_or(own.cpus) * task_slot,
-      left(own.cpus * task_slot, reserved.nano_cpus, settings.offer.nano_cpus, managed.nano_cpus),
-      left(own.memory_bytes, reserved.memory_bytes, settings.offer.memory_bytes,
-           managed.memory_bytes),
-      std::ssize(reservations_.shares().free_gpus()), no_limit};
+  return {.memory_bytes = left(own.memory_bytes, reserved.memory_bytes, settings.offer.memory_bytes,
+                               managed.memory_bytes),
+          .nano_cpus = left(own.cpus * task_slot, reserved.nano_cpus, settings.offer.nano_cpus,
+                            managed.nano_cpus),
+          .containers = no_limit,
+          .gpus = std::ssize(reservations_.shares().free_gpus()),
+          .task_slots = settings.task_slots.value_or(own.cpus) * task_slot};
 }
 
 void TaskHost::follow_records() {

@@ -46,7 +46,7 @@ class TaskHost {
   void obey(KnownJob& job, const JobOrder& order);
   asio::awaitable<void> carry_out(std::string name, std::shared_ptr<TaskRun> run);
   std::string refusal_of(const KnownJob& known) const;
-  TaskRoom room() const;
+  Resources room() const;
   bool is_left_over(const WorkloadContainer& container) const;
 
   Herd& herd_;

@@ -6,32 +6,47 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr std::pair<std::int64_t TaskRoom::*, const char*> room_kinds[] = {
-    {&TaskRoom::gpus, "GPUs"},
-    {&TaskRoom::memory, "memory"},
-    {&TaskRoom::nano_cpus, "CPUs"},
-    {&TaskRoom::containers, "containers"},
-    {&TaskRoom::slots, "task slots"}};
+/// Resources by the names that they have between agents.
+struct SentResources {
+  std::int64_t slots = 0, nano_cpus = 0, memory = 0, gpus = 0, containers = 0;
+
+  static SentResources of(const Resources& all) {
+    return {all.task_slots, all.nano_cpus, all.memory_bytes, all.gpus, all.containers};
+  }
+  Resources read() const { return {memory, nano_cpus, containers, 0, gpus, slots}; }
+};
+DOCKHERD_JSON_STRUCT(SentResources, slots, nano_cpus, memory, gpus, containers)
 
 }  // namespace
 
-void TaskRoom::add(const TaskRoom& other, std::int64_t times) {
-  for (const auto& [amount, name] : room_kinds) this->*amount += other.*amount * times;
+void to_json(json& value, const HostReport& report) {
+  value = {{"room", SentResources::of(report.room)},
+           {"taken", json::object()},
+           {"refusals", report.refusals},
+           {"outcomes", report.outcomes}};
+  for (const auto& [user, taken] : report.taken) value["taken"][user] = SentResources::of(taken);
 }
 
-std::string TaskRoom::lack_for(const TaskRoom& need) const {
-  for (const auto& [amount, name] : room_kinds) {
-    if (need.*amount > 0 && need.*amount > this->*amount) return name;
-  }
-  return "";
+void from_json(const json& value, HostReport& report) {
+  SentResources room;
+  std::map<std::string, SentResources> taken;
+  read_member(value, "room", room);
+  read_member(value, "taken", taken);
+  read_member(value, "refusals", report.refusals);
+  read_member(value, "outcomes", report.outcomes);
+  report.room = room.read();
+  for (const auto& [user, sent] : taken) report.taken[user] = sent.read();
 }
 
-TaskRoom need_of(const Job& job) {
+Resources need_of(const Job& job) {
   const placement::Share share = placement::share_of(member_at(job.container, {"Labels"}),
                                                      member_at(job.container, {"HostConfig"}));
   const std::int64_t cpus = share.limits.nano_cpus;
-  return {cpus == 0 ? task_slot : std::min(cpus, task_slot), cpus, share.limits.memory_bytes,
-          static_cast<std::int64_t>(share.own_gpus), 1};
+  return {.memory_bytes = share.limits.memory_bytes,
+          .nano_cpus = cpus,
+          .containers = 1,
+          .gpus = static_cast<std::int64_t>(share.own_gpus),
+          .task_slots = cpus == 0 ? task_slot : std::min(cpus, task_slot)};
 }
 
 }  // namespace dockherd::agent

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "agent/controllers/jobs/job.hpp"
+#include "base/resources.hpp"
 
 namespace dockherd::agent {
 
@@ -15,18 +16,8 @@ inline constexpr std::int64_t no_limit = std::int64_t{1} << 60;
 /// A task takes one, or its share of a CPU if that is less.
 inline constexpr std::int64_t task_slot = 1'000'000'000;
 
-/// What tasks take.
-struct TaskRoom {
-  std::int64_t slots = 0, nano_cpus = 0, memory = 0, gpus = 0, containers = 0;
-
-  void add(const TaskRoom& other, std::int64_t times);
-  /// What there is too little of: "memory"; empty when it fits.
-  std::string lack_for(const TaskRoom& need) const;
-};
-DOCKHERD_JSON_STRUCT(TaskRoom, slots, nano_cpus, memory, gpus, containers)
-
 /// Of each of its tasks.
-TaskRoom need_of(const Job& job);
+Resources need_of(const Job& job);
 
 struct JobOrder {
   std::string name;
@@ -44,12 +35,13 @@ DOCKHERD_JSON_STRUCT(JobOrder, name, serial, attempts, stops)
 using JobOrders = std::map<std::string, JobOrder>;  ///< By the job's id.
 
 struct HostReport {
-  TaskRoom room;                                ///< If it ran no tasks.
-  std::map<std::string, TaskRoom> taken;        ///< By user: by their other containers.
+  Resources room;                               ///< If it ran no tasks.
+  std::map<std::string, Resources> taken;       ///< By user: by their other containers.
   std::map<std::string, std::string> refusals;  ///< By the job's id; empty: it takes its tasks.
   std::map<std::string, std::vector<Outcome>> outcomes;  ///< By the job's id.
 };
-DOCKHERD_JSON_STRUCT(HostReport, room, taken, refusals, outcomes)
+void to_json(json& value, const HostReport& report);
+void from_json(const json& value, HostReport& report);
 
 /// Notice to the leader: the sender has an outcome. The body is its hostname.
 inline constexpr const char* topic_task_ended = "task-ended";

@@ -48,8 +48,8 @@ TEST(OwnCpus, do_not_grow_by_an_update) {
 }
 
 TEST(Offers, count_only_what_limits_a_container) {
-  EXPECT_FALSE(ShareLedger({4 * one_cpu, 0, 0}, {}).admit(share_of({}, {{"CpuShares", 1}})));
-  const ShareLedger disk({0, 0, 1 << 30}, {});
+  EXPECT_FALSE(ShareLedger({.nano_cpus = 4 * one_cpu}, {}).admit(share_of({}, {{"CpuShares", 1}})));
+  const ShareLedger disk({.disk_bytes = 1 << 30}, {});
   EXPECT_TRUE(disk.admit(share_of({{disk_label, "1g"}}, {})));
   EXPECT_FALSE(disk.admit(share_of({{disk_label, "1g"}, {disk_action_label, "warn"}}, {})));
 }

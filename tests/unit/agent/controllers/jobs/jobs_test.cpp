@@ -43,8 +43,22 @@ QueuedJob queued(const std::string& owner, const json& action) {
   return {std::make_shared<Job>(job), job.progress};
 }
 
+TEST(HostReport, has_the_names_of_release_0_2_between_agents) {
+  const json amounts{{"slots", 1}, {"nano_cpus", 2}, {"memory", 3}, {"gpus", 4}, {"containers", 5}};
+  const json sent{{"room", amounts},
+                  {"taken", {{"ann", amounts}}},
+                  {"refusals", {{"job", "why"}}},
+                  {"outcomes", json::object()}};
+  const auto report = sent.get<HostReport>();
+  EXPECT_EQ(
+      report.room,
+      (Resources{.memory_bytes = 3, .nano_cpus = 2, .containers = 5, .gpus = 4, .task_slots = 1}));
+  EXPECT_EQ(json(report), sent);
+}
+
 void hand_out_on_four_cpus(std::vector<QueuedJob>& jobs, std::int64_t now) {
-  const HostReport host{{4 * task_slot, 4 * task_slot, no_limit, 0, no_limit}, {}, {{"", ""}}, {}};
+  const HostReport host{
+      {no_limit, 4 * task_slot, no_limit, 0, 0, 4 * task_slot}, {}, {{"", ""}}, {}};
   for (QueuedJob& each : jobs) each.progress.why.clear();
   hand_out(jobs, {{"h", &host}}, {}, now);
 }
