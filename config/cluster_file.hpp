@@ -12,7 +12,7 @@
 #include "base/error.hpp"
 #include "bus/event_bus.hpp"
 #include "config/tunnel_hosts.hpp"
-#include "placement/strategy.hpp"
+#include "placement/scheduler.hpp"
 
 namespace dockherd::config {
 

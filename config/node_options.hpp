@@ -11,7 +11,7 @@
 #include "engine_api/herd/node_view.hpp"
 #include "placement/hours.hpp"
 #include "placement/offer.hpp"
-#include "placement/strategy.hpp"
+#include "placement/scheduler.hpp"
 
 namespace dockherd::config {
 

@@ -2,22 +2,13 @@
 
 #include <algorithm>
 #include <limits>
+#include "placement/scheduler.hpp"
 
 namespace dockherd::agent {
 
 namespace {
 
-struct Candidate {
-  Candidate(std::size_t of_remainder, std::size_t containers, std::uint64_t drawn, const NodeId& id)
-      : extras(of_remainder), load(containers), lot(drawn), node(id) {}
-
-  std::size_t extras;
-  std::size_t load;
-  std::uint64_t lot;  // Breaks ties.
-  NodeId node;
-
-  auto operator<=>(const Candidate&) const = default;
-};
+using placement::HostRank;
 
 /// Hosts that can take more containers of a bulk.
 struct OpenNodes {
@@ -61,40 +52,38 @@ Shares spread(std::uint32_t instances, const Loads& loads, std::mt19937_64& rand
   Shares shares;
   if (loads.empty()) return shares;
   const auto nodes = static_cast<std::uint32_t>(loads.size());
-  std::vector<Candidate> candidates;
+  std::vector<std::pair<HostRank, NodeId>> candidates;
   candidates.reserve(loads.size());
   shares.reserve(loads.size());
   for (const auto& [node, load] : loads) {
     shares.emplace_hint(shares.end(), node, Share{instances / nodes, 0});  // Both are in order.
-    candidates.emplace_back(0, load, random(), node);
+    candidates.emplace_back(HostRank{false, 0, static_cast<std::int64_t>(load), random()}, node);
   }
   const auto remainder = static_cast<std::ptrdiff_t>(instances % nodes);
   std::partial_sort(candidates.begin(), candidates.begin() + remainder, candidates.end());
   for (std::ptrdiff_t i = 0; i < remainder; ++i) {
-    shares[candidates[static_cast<std::size_t>(i)].node].extra = 1;
+    shares[candidates[static_cast<std::size_t>(i)].second].extra = 1;
   }
   return shares;
 }
 
 std::optional<NodeId> next_of_remainder(const Loads& loads, const Loads& extras,
                                         const std::set<NodeId>& excluded, std::mt19937_64& random) {
-  std::optional<Candidate> best;
-  for (const auto& [node, load] : loads) {
-    if (excluded.contains(node)) continue;
-    const auto has = extras.find(node);
-    const Candidate candidate(has == extras.end() ? 0 : has->second, load, random(), node);
-    if (!best || candidate < *best) best = candidate;
-  }
-  if (!best) return std::nullopt;
-  return best->node;
+  const auto best = placement::best_host(loads, [&](const auto& host) -> std::optional<HostRank> {
+    if (excluded.contains(host.first)) return std::nullopt;
+    const auto has = extras.find(host.first);
+    return HostRank{false, has == extras.end() ? 0 : has->second,
+                    static_cast<std::int64_t>(host.second), random()};
+  });
+  return best == loads.end() ? std::nullopt : std::optional(best->first);
 }
 
 std::optional<NodeId> fullest(const Loads& loads, const std::set<NodeId>& excluded) {
-  std::optional<NodeId> best;
-  for (const auto& [node, load] : loads) {  // By id.
-    if (!excluded.contains(node) && (!best || load > loads.at(*best))) best = node;
-  }
-  return best;
+  const auto best = placement::best_host(loads, [&](const auto& host) -> std::optional<HostRank> {
+    if (excluded.contains(host.first)) return std::nullopt;
+    return HostRank{.load = -static_cast<std::int64_t>(host.second)};
+  });
+  return best == loads.end() ? std::nullopt : std::optional(best->first);
 }
 
 Placed place_within(std::uint32_t instances, const Loads& loads, const Loads& room,

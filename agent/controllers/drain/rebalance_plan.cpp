@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include "placement/scheduler.hpp"
 
 namespace dockherd::agent {
 
@@ -12,12 +13,13 @@ using MoveCost = std::pair<bool, std::uint64_t>;  // Whether it is stopped, and 
 /// Empty when none has fewer containers than `below`.
 std::string emptiest_of(const json& hosts, const std::map<std::string, std::int64_t>& counts,
                         std::int64_t below) {
-  std::string emptiest;
-  for (const json& host : hosts) {
-    const auto count = host.is_string() ? counts.find(host.get<std::string>()) : counts.end();
-    if (count != counts.end() && count->second < below) std::tie(emptiest, below) = *count;
-  }
-  return emptiest;
+  const auto best =
+      placement::best_host(hosts, [&](const json& host) -> std::optional<placement::HostRank> {
+        const auto count = host.is_string() ? counts.find(host.get<std::string>()) : counts.end();
+        if (count == counts.end() || count->second >= below) return std::nullopt;
+        return placement::HostRank{.load = count->second};
+      });
+  return best == hosts.end() ? "" : best->get<std::string>();
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "placement/scheduler.hpp"
 
 namespace dockherd::agent {
 
@@ -100,18 +101,17 @@ class Queue {
       return "the quota of " + job.owner + " has not enough " + lack + " left";
     // A retry tries another host first.
     const std::string last = progress.again.empty() ? "" : progress.again.front().host;
-    const auto rank = [&](const std::string& name) {
-      return std::pair(name != last, hosts_[name].left.task_slots);
-    };
-    std::string best;
-    for (const auto& [name, host] : hosts_) {
-      if (!host.is_reserved && lacking(host.left, need).empty() && host.refusal(job).empty() &&
-          (best.empty() || rank(name) > rank(best)))
-        best = name;
-    }
-    if (best.empty()) return wait_for_host(job, need, now_ - progress.moved >= reserves_after);
-    progress.begin_next(best, now_);
-    count(job, need, best);
+    const auto best =
+        placement::best_host(hosts_, [&](const auto& each) -> std::optional<placement::HostRank> {
+          const auto& [name, host] = each;
+          if (host.is_reserved || !lacking(host.left, need).empty() || !host.refusal(job).empty())
+            return std::nullopt;
+          return placement::HostRank{name == last, 0, -host.left.task_slots};
+        });
+    if (best == hosts_.cend())
+      return wait_for_host(job, need, now_ - progress.moved >= reserves_after);
+    progress.begin_next(best->first, now_);
+    count(job, need, best->first);
     return "";
   }
 

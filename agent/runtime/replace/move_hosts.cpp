@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include "engine_api/herd/owned_view.hpp"
+#include "placement/scheduler.hpp"
 
 namespace dockherd::agent {
 
@@ -129,7 +130,8 @@ void rank_hosts(std::vector<FittingHost>& hosts, const Herd& herd, const Arrival
         herd.directory.count(id_of(host.node)) + (coming == arrivals.end() ? 0 : coming->second);
   }
   const auto rank = [](const FittingHost& host) {
-    return std::pair(!host.is_preferred, host.node.containers);
+    return placement::HostRank{!host.is_preferred, 0,
+                               static_cast<std::int64_t>(host.node.containers)};
   };
   std::stable_sort(hosts.begin(), hosts.end(),
                    [&rank](const auto& a, const auto& b) { return rank(a) < rank(b); });
