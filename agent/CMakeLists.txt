@@ -13,12 +13,13 @@ dockherd_folder(agent/runtime/replace WITH agent/runtime LINKS dockherd_agent_ru
 dockherd_folder(agent/controllers LINKS dockherd_agent_runtime_replace)
 dockherd_folder(agent/controllers/health WITH agent/controllers LINKS dockherd_agent_controllers)
 dockherd_folder(agent/controllers/drain WITH agent/controllers LINKS dockherd_agent_controllers)
+dockherd_folder(agent/controllers/updates WITH agent/controllers LINKS dockherd_agent_controllers)
 dockherd_folder(agent/controllers/reschedule WITH agent/controllers LINKS dockherd_agent_controllers)
 
 dockherd_folder(agent/controllers/workloads LINKS dockherd_agent_controllers dockherd_shared_fs_program)
 dockherd_folder(agent/controllers/jobs WITH agent/controllers/workloads LINKS dockherd_agent_controllers_workloads)
 dockherd_folder(agent/controllers/clusters WITH agent/controllers/workloads LINKS dockherd_agent_controllers_jobs)
 
-dockherd_folder(agent/api LINKS dockherd_agent_controllers_clusters dockherd_agent_controllers_drain)
+dockherd_folder(agent/api LINKS dockherd_agent_controllers_clusters dockherd_agent_controllers_drain dockherd_agent_controllers_updates)
 dockherd_folder(agent WITH agent/api LINKS dockherd_agent_api dockherd_agent_controllers_health dockherd_agent_controllers_reschedule
                 dockherd_agent_proxy dockherd_herd_api)

@@ -91,6 +91,7 @@ struct NodeAssembly {
   HealthController health{herd, own_containers, monitored, mover, loop};
   DiskController disks{herd, own_containers, monitored, loop};
   BandwidthController bandwidths{herd, monitored, ports.links, loop};
+  UpdateController updates{herd, daemons, loop};
   HostSwitch host_switch{herd, daemons, own_containers};
   Rebalancer rebalancer{herd, docker_herd, loop};
 
@@ -116,7 +117,7 @@ struct NodeAssembly {
 
   // The JSON actions, by HTTP and by the bus.
   WorkloadService workloads{herd, store, tools, book, jobs, task_host, clusters, cluster_host};
-  MoveService moves{herd, daemons, own_containers, mover, host_switch, workloads};
+  MoveService moves{herd, daemons, own_containers, mover, updates, host_switch, workloads};
   ActionService actions{herd, executor, creator, containers, moves, workloads, herd_settings};
   BusHandlers handlers{herd, actions, executor, peer_watcher, claims, quotas, keys};
 };

@@ -34,6 +34,7 @@ struct RecordOf {
   http_api::AuditEntry operator()(const MoveAction& action) const {
     http_api::AuditEntry record = question(action_name(action.operation));
     (action.is_about_a_container() ? record.container : record.node) = action.subject;
+    if (!action.ids.empty()) record.container = names_for_record(action.ids);
     record.changes = !action.lists() && !action.dry_run;
     return record;
   }

@@ -125,12 +125,26 @@ struct MoveOptions {
 /// What becomes of the containers of a host that is switched off.
 enum class Eviction { keep, stop, move };
 
-enum class MoveOperation { list, move, drain, update, rebalance, switch_off, switch_on, warnings };
+enum class MoveOperation {
+  list,
+  move,
+  drain,
+  update,
+  rebalance,
+  switch_off,
+  switch_on,
+  warnings,
+  roll,
+  list_updates,
+  cancel_updates
+};
 
 /// The actions of docs/moving.md and docs/resources.md.
 struct MoveAction {
   MoveOperation operation = MoveOperation::list;
-  std::string subject;  ///< A container or a hostname; empty: all hosts.
+  std::string subject;           ///< A container or a hostname; empty: all hosts.
+  std::vector<std::string> ids;  ///< The containers of a rolling update.
+  std::string update;            ///< The id of a rolling update; empty: all.
   MoveOptions options;
   config::Rebalancing bounds;
   Eviction eviction = Eviction::keep;
@@ -141,8 +155,10 @@ struct MoveAction {
     return operation == MoveOperation::move || operation == MoveOperation::update;
   }
   bool lists() const {
-    return operation == MoveOperation::list || operation == MoveOperation::warnings;
+    return operation == MoveOperation::list || operation == MoveOperation::warnings ||
+           operation == MoveOperation::list_updates;
   }
+  bool is_about_rolling_updates() const { return operation >= MoveOperation::roll; }
 };
 
 /// The actions of docs/jobs.md and docs/clusters.md, those about settings, and "work" between

@@ -3,6 +3,7 @@
 
 #include "agent/actions/action_decoders.hpp"
 #include "agent/actions/action_user.hpp"
+#include "base/limits.hpp"
 
 namespace dockherd::agent {
 
@@ -10,9 +11,10 @@ namespace {
 
 constexpr std::int64_t most_parallel_moves = 32;
 constexpr std::int64_t moves_by_hand = 100;
-constexpr std::string_view move_actions[] = {"list-moves",       "move-container", "drain",
-                                             "update-container", "rebalance",      "switch-off",
-                                             "switch-on",        "list-warnings"};
+constexpr std::string_view move_actions[] = {
+    "list-moves",        "move-container", "drain",         "update-container",
+    "rebalance",         "switch-off",     "switch-on",     "list-warnings",
+    "update-containers", "list-updates",   "cancel-updates"};
 constexpr std::string_view order_words[] = {"", "start-first", "stop-first"};
 constexpr std::string_view eviction_words[] = {"keep", "stop", "move"};
 
@@ -27,6 +29,9 @@ std::vector<std::string_view> move_fields(const MoveAction& action) {
   using enum MoveOperation;
   if (action.operation == rebalance)
     return {"action", "hostname", "moves", "tolerance", "interrupt", "dry_run"};
+  if (action.operation == roll)
+    return {"action", "ids", "image", "to", "order", "force", "interrupt", "precopy"};
+  if (action.is_about_rolling_updates()) return {"action", "hostname", "update"};
   std::vector<std::string_view> fields{"action", action.is_about_a_container() ? "id" : "hostname"};
   if (action.operation == switch_off) fields.emplace_back("guests");
   if (action.operation == move) fields.emplace_back("together");
@@ -71,8 +76,15 @@ Result<Action> decode_move(const JsonReader& request, std::string_view operation
   DOCKHERD_READ(image, request.string("image"));
   DOCKHERD_READ(eviction, request.string("guests"));
   DOCKHERD_READ(dry_run, request.boolean("dry_run"));
+  DOCKHERD_READ(ids, request.strings("ids", limits::ids_per_request));
+  DOCKHERD_READ(update, request.string("update"));
   action.subject = subject.value_or("");
-  if (action.subject.empty() && !action.lists() && action.operation != MoveOperation::rebalance) {
+  action.ids = ids.value_or(std::vector<std::string>());
+  action.update = update.value_or("");
+  if (action.operation == MoveOperation::roll && action.ids.empty())
+    return missing_field("ids", "the names or ids of containers");
+  if (action.subject.empty() && !action.lists() && !action.is_about_rolling_updates() &&
+      action.operation != MoveOperation::rebalance) {
     return missing_field(
         field, action.is_about_a_container() ? "a container's name or id" : "a host's name");
   }
@@ -82,7 +94,8 @@ Result<Action> decode_move(const JsonReader& request, std::string_view operation
   if (!read_choice(eviction_words, eviction.value_or("keep"), action.eviction))
     return request.wrong("guests", R"("keep", "stop" or "move")");
   if (action.operation == MoveOperation::drain) action.eviction = Eviction::move;
-  if (action.operation == MoveOperation::update) action.options.image = image.value_or("");
+  if (action.operation == MoveOperation::update || action.operation == MoveOperation::roll)
+    action.options.image = image.value_or("");
   action.dry_run = dry_run.value_or(false);
   if (action.operation == MoveOperation::rebalance && !action.subject.empty() && !action.dry_run)
     return request.wrong("hostname", "left out, unless it is a dry run");
@@ -97,6 +110,8 @@ std::string encode_action(const MoveAction& action) {
       {"action", action_name(action.operation)},
       {"id", action.subject},
       {"hostname", action.subject},
+      {"ids", action.ids},
+      {"update", action.update},
       {"to", options.to},
       {"order", order_words[static_cast<std::size_t>(options.order)]},
       {"force", options.force},

@@ -88,7 +88,8 @@ asio::awaitable<Result<NodeId>> MoveService::host_concerned(MoveAction& action) 
 }
 
 asio::awaitable<ActionReply> MoveService::pass_on(MoveAction action) {
-  if (action.operation == MoveOperation::rebalance && action.subject.empty())
+  if (action.operation == MoveOperation::roll ||
+      (action.operation == MoveOperation::rebalance && action.subject.empty()))
     co_return co_await serve_here(std::move(action));
   if (action.subject.empty()) {
     const json all = co_await list_of_all(herd_, action);
@@ -121,6 +122,7 @@ asio::awaitable<Result<json>> MoveService::rows_for(MoveAction action) {
   if (auto may = may_ask(*user, action); !may) co_return may.error();
   if (action.operation == MoveOperation::rebalance && action.subject.empty())
     co_return co_await rebalance(herd_, action.bounds, action.dry_run, true);
+  if (action.is_about_rolling_updates()) co_return updates_.serve(action, *user);
   if (action.lists()) co_return own_rows(herd_, mover_, action.operation, *user);
   if (action.is_about_a_container()) co_return co_await begin(action, *user);
   if (action.subject != herd_.settings.hostname)

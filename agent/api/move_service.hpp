@@ -9,6 +9,7 @@
 #include "agent/actions/herd_client.hpp"
 #include "agent/api/workload_service.hpp"
 #include "agent/controllers/drain/host_switch.hpp"
+#include "agent/controllers/updates/update_controller.hpp"
 #include "agent/runtime/replace/mover.hpp"
 #include "agent/state/herd.hpp"
 
@@ -21,11 +22,12 @@ inline constexpr std::chrono::minutes longest_wind_down{10};
 class MoveService {
  public:
   MoveService(Herd& herd, const Daemons& daemons, const OwnContainers& own_containers, Mover& mover,
-              HostSwitch& host_switch, WorkloadService& workloads)
+              UpdateController& updates, HostSwitch& host_switch, WorkloadService& workloads)
       : herd_(herd),
         daemons_(daemons),
         own_containers_(own_containers),
         mover_(mover),
+        updates_(updates),
         host_switch_(host_switch),
         workloads_(workloads),
         peers_(herd) {}
@@ -51,6 +53,7 @@ class MoveService {
   const Daemons& daemons_;
   const OwnContainers& own_containers_;
   Mover& mover_;
+  UpdateController& updates_;
   HostSwitch& host_switch_;
   WorkloadService& workloads_;
   HerdClient peers_;

@@ -108,9 +108,12 @@ class UpdateCommand final : public HerdCommand {
     app.add_flag("-a,--all", all_, "all that run an image whose tag has moved; not with --image");
     flags_.declare(app, "each stays where it is");
     app.add_flag("-y,--yes", yes_, "do not ask first when containers are selected");
+    app.add_flag("--cancel", cancels_,
+                 "stop the rolling updates under way, after the container whose turn it is");
   }
 
   int ask(HerdClient& herd) override {
+    if (cancels_) return cancel(herd);
     if (all_ && !image_.empty())
       return complain("--image excludes --all: name or select the containers", exit_code::usage);
     if (all_ && !selection_.state) selection_.state = "running";
@@ -135,7 +138,7 @@ class UpdateCommand final : public HerdCommand {
       show_plan(plan);
       if (!confirm("Update them?")) return exit_code::failed;
     }
-    return std::max(code, flags_.dry_run ? show_plan(plan) : update_in_turn(herd, plan));
+    return std::max(code, flags_.dry_run ? show_plan(plan) : update(herd, plan));
   }
 
  private:
@@ -145,7 +148,31 @@ class UpdateCommand final : public HerdCommand {
     return request;
   }
 
-  /// An image that has failed once is given to no further container.
+  int cancel(HerdClient& herd) const {
+    if (all_ || selection_.selects() || !selection_.references.empty() || flags_.dry_run)
+      return complain("--cancel stops all rolling updates, and stands alone", exit_code::usage);
+    const auto answer = herd.action(json{{"action", "cancel-updates"}});
+    if (!answer) return complain(answer.error());
+    const json& rows = list_member(*answer, "moves");
+    if (rows.empty()) remark("no container waits for an update");
+    for (const json& row : rows) {
+      if (member(row, "state") == "waiting" || member(row, "state") == "planned")
+        print(printable(text_member(row, "name")) + ": left as it is\n");
+    }
+    return remark_missing(*answer) ? exit_code::failed : exit_code::done;
+  }
+
+  int update(HerdClient& herd, const json& plan) const {
+    json request = request_for("");
+    request.erase("id");
+    request["action"] = "update-containers";
+    for (const json& row : plan) request["ids"].push_back(member(row, "id"));
+    const auto begun = herd.action(request);
+    if (begun) return follow_moves(herd, list_member(*begun, "moves"));
+    return begun.error().field == "action" ? update_in_turn(herd, plan) : complain(begun.error());
+  }
+
+  /// For agents of release 0.2, which have no rolling updates.
   int update_in_turn(HerdClient& herd, const json& plan) const {
     std::set<std::string> failed;
     int worst = exit_code::done;
@@ -172,7 +199,7 @@ class UpdateCommand final : public HerdCommand {
   SelectionFlags selection_;
   MoveFlags flags_;
   std::string image_;
-  bool all_ = false, yes_ = false;
+  bool all_ = false, yes_ = false, cancels_ = false;
 };
 
 class DrainCommand final : public HerdCommand {
@@ -266,7 +293,14 @@ class MovesCommand final : public HerdCommand {
   int ask(HerdClient& herd) override {
     const auto answer = herd.action(json{{"action", "list-moves"}});
     if (!answer) return complain(answer.error());
-    const int code = show_moves(list_member(*answer, "moves"), flags_);
+    json rows = list_member(*answer, "moves");
+    // Their hosts do not know of containers that wait for their turn.
+    if (const auto updates = herd.action(json{{"action", "list-updates"}})) {
+      for (const json& row : list_member(*updates, "moves")) {
+        if (member(row, "state") == "planned") rows.push_back(row);
+      }
+    }
+    const int code = show_moves(rows, flags_);
     remark_missing(*answer);
     return code;
   }

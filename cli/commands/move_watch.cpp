@@ -49,7 +49,7 @@ std::string move_note(const json& move) {
     if (number_member(move, "total_bytes") > 0)
       notes.push_back(member_as_bytes(move, "total_bytes") + " to copy");
   } else if (!has_failed(move) && number_member(move, "standstill_seconds") > 0) {
-    notes.push_back("it stood still for " + dump_json(member(move, "standstill_seconds")) + " s");
+    notes.push_back("it was down for " + dump_json(member(move, "standstill_seconds")) + " s");
   }
   notes.insert(notes.end(), {text_member(move, "error"), text_member(move, "remark")});
   std::erase(notes, "");
@@ -60,7 +60,10 @@ class MoveWatch {
  public:
   explicit MoveWatch(const json& moves) {
     for (const json& move : moves) {
-      if (!tell_end(move)) open_[text_member(move, "from")].try_emplace(text_member(move, "id"));
+      update_ = text_member(move, "update");
+      if (!tell_end(move))
+        open_[text_member(move, update_.empty() ? "from" : "coordinator")].try_emplace(
+            text_member(move, "id"));
     }
   }
 
@@ -69,9 +72,10 @@ class MoveWatch {
     while (!open_.empty()) {
       herd.pause(moves_look);
       for (auto& [host, told] : open_) {
-        const auto answer = herd.action(json{{"action", "list-moves"}, {"hostname", host}});
-        if (interrupted())
-          return complain("the moves go on: see dockherd moves", exit_code::interrupted);
+        json question{{"action", "list-moves"}, {"hostname", host}};
+        if (!update_.empty()) question.update({{"action", "list-updates"}, {"update", update_}});
+        const auto answer = herd.action(question);
+        if (interrupted()) return give_up(herd, question);
         if (!answer)
           return complain(answer.error().message + "; see dockherd moves later", exit_code::failed);
         take(host, list_member(*answer, "moves"), told);
@@ -85,16 +89,31 @@ class MoveWatch {
   using Told =
       std::map<std::string, std::pair<std::string, int>>;  // By id: the step, and how far it was.
 
+  /// Ctrl-C cancels the rest of a rolling update. Moves go on.
+  int give_up(HerdClient& herd, json question) const {
+    if (update_.empty())
+      return complain("the moves go on: see dockherd moves", exit_code::interrupted);
+    const InterruptWatch next;  // Forgets the signal, which would end the call.
+    question["action"] = "cancel-updates";
+    const auto cancelled = herd.action(question);
+    return complain(cancelled ? "no further container is updated: see dockherd moves"
+                              : "the update goes on: " + cancelled.error().message,
+                    exit_code::interrupted);
+  }
+
   /// False when it has not ended.
   bool tell_end(const json& move) {
     const std::string state = text_member(move, "state"), name = text_member(move, "name") + ": ";
-    if (state == "waiting" || state == "moving") return false;
+    if (state == "waiting" || state == "planned" || state == "moving") return false;
     const std::string note = printable(move_note(move)),
                       image = printable(text_member(move, "image"));
     if (state == "failed" || state == "undecided") {
       const char* failure = image.empty() ? "not moved" : "not updated";
       code_ =
           complain(name + (state == "failed" ? failure : state) + ": " + note, exit_code::failed);
+    } else if (state == "skipped") {
+      remark(name + "left as it is");
+      code_ = exit_code::failed;
     } else if (state == "current") {
       print(name + (image.empty() ? "is empty on this host" : "has the current " + image) + "\n");
     } else {
@@ -121,6 +140,7 @@ class MoveWatch {
   }
 
   std::map<std::string, Told> open_;  // By host.
+  std::string update_;                // The id of the rolling update, if it is one.
   int code_ = exit_code::done;
 };
 

@@ -11,7 +11,7 @@ int show_moves(const json& moves, const ListingFlags& flags);
 /// Shows moves that are planned or have just begun. Fails when one of them cannot be created.
 int show_plan(const json& moves);
 
-/// Tells each step, until all have ended. Returns the exit code.
+/// Tells each step of moves or of a rolling update, until all have ended. Returns the exit code.
 int follow_moves(HerdClient& herd, const json& moves);
 
 }  // namespace dockherd::cli

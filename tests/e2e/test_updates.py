@@ -1,6 +1,7 @@
 """Containers get newer images, one after the other, and keep the old one when the new one fails."""
 
 import pathlib
+import signal
 import time
 
 import pytest
@@ -80,6 +81,24 @@ def test_an_image_that_fails_is_taken_back_and_goes_no_further(moving: Moving, o
     assert ended.code == 1 and "one: not updated: it did not become healthy" in ended.err and "two: left as it is" in ended.err
     moving.comes_to(["one running", "two running"], [], [])
     assert moving.shell("one", "echo $RELEASE $(cat /data/note)") == "1 kept"
+
+
+@pytest.mark.parametrize("ending, last_release", [(signal.SIGKILL, "2"), (signal.SIGINT, "1")])
+def test_a_rolling_update_outlives_its_client_but_not_ctrl_c(moving: Moving, ending: int, last_release: str) -> None:
+    release(moving, "shop:1", 1)
+    release(moving, "shop:2", 2)
+    for name in ("one", "two"):
+        shop(moving, name)
+
+    def states() -> set[str]:
+        return {row["state"] for row in moving.herd[1].action("list-updates").json["moves"]}
+
+    client = moving.dockherd.start("update", "one", "two", "--image", "shop:2")
+    until(lambda: "moving" in states(), 60)
+    client.send_signal(ending)
+    client.wait(30)
+    until(lambda: not states() & {"moving", "planned"}, 60)
+    assert [moving.shell(name, "echo $RELEASE") for name in ("one", "two")] == ["2", last_release]
 
 
 def test_a_failing_update_is_taken_back_by_the_next_agent(moving: Moving) -> None:

@@ -129,6 +129,31 @@ TEST(MovingHerd, one_runs_after_a_power_cut_during_a_take_back) {
   EXPECT_THAT(simulation.run(), testing::IsEmpty());
 }
 
+/// The states of the containers of all rolling updates, as another host than the first lists them.
+std::vector<std::string> states_of_updates(WiredHerd& world) {
+  const json answer = world.ask(*world.hosts.back(), {{"action", "list-updates"}});
+  std::vector<std::string> states;
+  for (const json& row : answer.at("moves")) states.push_back(row.at("state"));
+  return states;
+}
+
+TEST(MovingHerd, a_rolling_update_takes_one_after_the_other_until_it_is_cancelled) {
+  using testing::ElementsAre;
+  MoveSimulation simulation(1);
+  WiredHerd& world = simulation.world;
+  world.ask(*world.hosts.front(), {{"action", "update-containers"},
+                                   {"ids", {"web-1", "nobody", "web-2", "db-1"}},
+                                   {"image", "shop:2"}});
+  world.time.run_for(1s);
+  EXPECT_THAT(states_of_updates(world), ElementsAre("moving", "failed", "planned", "planned"));
+  for (int i = 0; i < 100 && states_of_updates(world)[2] != "moving"; ++i)
+    world.time.run_for(200ms);
+  EXPECT_THAT(states_of_updates(world), ElementsAre("updated", "failed", "moving", "planned"));
+  world.ask(*world.hosts.back(), {{"action", "cancel-updates"}});
+  world.time.run_for(30s);
+  EXPECT_THAT(states_of_updates(world), ElementsAre("updated", "failed", "updated", "skipped"));
+}
+
 TEST(MovingHerd, a_second_one_and_a_missing_one_are_found) {
   MoveSimulation simulation(1);
   for (const auto& host : simulation.world.hosts) host->daemon().remove("web-1", {});
