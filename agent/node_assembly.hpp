@@ -113,10 +113,12 @@ struct NodeAssembly {
       loop};
   ClusterController cluster_controller{herd,   store, daemons, creator, containers,
                                        leader, loop,  webhook, book,    jobs};
+  MemberReplacer member_replacer{herd, daemons, reservations, mover};
   ClusterActions clusters{herd, store, daemons, quotas, jobs};
 
   // The JSON actions, by HTTP and by the bus.
-  WorkloadService workloads{herd, store, tools, book, jobs, task_host, clusters, cluster_host};
+  WorkloadService workloads{herd,      store,    tools,        book,           jobs,
+                            task_host, clusters, cluster_host, member_replacer};
   MoveService moves{herd, daemons, own_containers, mover, updates, host_switch, workloads};
   ActionService actions{herd, executor, creator, containers, moves, workloads, herd_settings};
   BusHandlers handlers{herd, actions, executor, peer_watcher, claims, quotas, keys};

@@ -10,6 +10,12 @@ namespace dockherd {
 /// On a volume: a move's record, or that its host is off. On the new container: its token.
 inline constexpr const char* move_label = "dockherd.move";
 
+/// On a new container of another specification: the id of the one whose room on the host it gets.
+inline constexpr const char* replaces_label = "dockherd.replaces";
+
+/// In the name of a new container, before the token, until it gets the old one's name.
+inline constexpr const char* arriving_mark = "-arriving-";
+
 /// Before the token, in the name of a container that holds volumes while they are copied.
 inline constexpr const char* volume_sync_prefix = "dockherd-carrier-";
 

@@ -10,7 +10,9 @@
 #include <string_view>
 
 #include "base/hex.hpp"
+#include "base/json_path.hpp"
 #include "base/limits.hpp"
+#include "base/move_names.hpp"
 #include "placement/volume_home.hpp"
 
 namespace dockherd::placement {
@@ -437,6 +439,9 @@ Result<CreateRules> read_create_rules(json& body) {
 std::string replaced_container(const json& body, std::string_view name) {
   constexpr std::string_view label = "com.docker.compose.replace";
   constexpr std::size_t id_digits = 12;
+  const std::string named = find_text(member_at(body, {"Labels"}), replaces_label);
+  if (name.find(arriving_mark) != name.npos && named.size() >= id_digits && is_hex(named))
+    return named.substr(0, id_digits);
   const json* labels = find_member(body, "Labels");
   const std::string_view digits = name.substr(0, id_digits);
   const bool says_so = labels != nullptr && labels->is_object() && labels->contains(label);

@@ -91,7 +91,8 @@ Result<CreateRules> read_volume_rules(json& body);
 
 /// The first digits of the id of the container that the new one is to replace; empty when there is
 /// none. Compose v2 creates the new one, as "ID_NAME" and with a label of its own, before it
-/// removes the old one, whose volumes are on its host and whose ports and memory will be free.
+/// removes the old one, whose volumes are on its host and whose ports and memory will be free. So
+/// does the herd, by replaces_label.
 std::string replaced_container(const json& body, std::string_view name);
 
 }  // namespace dockherd::placement

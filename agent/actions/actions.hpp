@@ -119,6 +119,10 @@ struct MoveOptions {
   /// is set.
   std::optional<std::string> image;
 
+  /// With `image`: the new container's whole create body. Null: it has the old one's settings. Only
+  /// controllers set it.
+  json specification;
+
   bool stays() const { return image && to.empty(); }
 };
 

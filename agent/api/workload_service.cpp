@@ -18,7 +18,7 @@ Error bad_step(Error malformed) {
 
 WorkloadService::WorkloadService(Herd& herd, Store& store, const Tools& tools, JobBook& book,
                                  JobActions& jobs, TaskHost& task_host, ClusterActions& clusters,
-                                 ClusterHost& cluster_host)
+                                 ClusterHost& cluster_host, MemberReplacer& replacer)
     : herd_(herd),
       store_(store),
       tools_(tools),
@@ -26,7 +26,8 @@ WorkloadService::WorkloadService(Herd& herd, Store& store, const Tools& tools, J
       jobs_(jobs),
       task_host_(task_host),
       clusters_(clusters),
-      cluster_host_(cluster_host) {
+      cluster_host_(cluster_host),
+      replacer_(replacer) {
   herd.events.host_forgotten.connect([this](const std::string& host, bool& was_awaited) {
     was_awaited = forget(host) || was_awaited;
   });
@@ -48,6 +49,7 @@ asio::awaitable<Result<json>> WorkloadService::take_step(std::string step, json 
   if (step == "time") co_return json(wall_seconds(herd_));
   if (step == "survey") co_return co_await cluster_host_.survey(fields.texts("names"));
   if (step == "image") co_return co_await cluster_host_.fetch_image(fields.text("image"));
+  if (step == "replace") co_return co_await replacer_.begin(body);
   if (step == "log" || step == "files") {
     const auto job = struct_from<Job>(fields.any("job"), "job");
     if (!job) co_return bad_step(job.error());

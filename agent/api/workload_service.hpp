@@ -3,6 +3,7 @@
 
 #include "agent/controllers/clusters/cluster_actions.hpp"
 #include "agent/controllers/clusters/cluster_host.hpp"
+#include "agent/controllers/clusters/member_replacer.hpp"
 #include "agent/controllers/jobs/job_actions.hpp"
 #include "agent/controllers/jobs/task_host.hpp"
 #include "agent/runtime/replace/unused_volumes.hpp"
@@ -13,7 +14,8 @@ namespace dockherd::agent {
 class WorkloadService {
  public:
   WorkloadService(Herd& herd, Store& store, const Tools& tools, JobBook& book, JobActions& jobs,
-                  TaskHost& task_host, ClusterActions& clusters, ClusterHost& cluster_host);
+                  TaskHost& task_host, ClusterActions& clusters, ClusterHost& cluster_host,
+                  MemberReplacer& replacer);
 
   asio::awaitable<Result<json>> serve(WorkloadAction action, trust::Principal caller);
 
@@ -34,6 +36,7 @@ class WorkloadService {
   TaskHost& task_host_;
   ClusterActions& clusters_;
   ClusterHost& cluster_host_;
+  MemberReplacer& replacer_;
 };
 
 }  // namespace dockherd::agent

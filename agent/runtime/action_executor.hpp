@@ -53,6 +53,9 @@ class ActionExecutor {
   /// this host has more than `max_load` containers. `image_missing` names an image that could not
   /// be pulled, or, with code image_pulling, one that is still being pulled: ask again.
   asio::awaitable<ActionReply> create_one(CreateOneAction action, TimePoint deadline);
+  /// The same for controllers. Returns the container's id.
+  asio::awaitable<Result<std::string>> create_here(CreateOneAction action);
+
   /// Creates a container that takes the place of one on this host, so the host need not have room
   /// and may be cordoned. Returns its id.
   asio::awaitable<Result<std::string>> create_in_place(std::string name, json body);

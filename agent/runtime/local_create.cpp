@@ -9,6 +9,7 @@
 #include "agent/runtime/later_networks.hpp"
 #include "agent/runtime/local_data.hpp"
 #include "agent/state/reschedule_rules.hpp"
+#include "agent/store/agent_steps.hpp"
 #include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "base/run_both.hpp"
@@ -318,6 +319,14 @@ asio::awaitable<Result<std::string>> ActionExecutor::create_in_place(std::string
   auto id = docker_client::created_id(answer->body);
   if (!id) co_return docker_client::refusal_of(*answer);
   co_return *std::move(id);
+}
+
+asio::awaitable<Result<std::string>> ActionExecutor::create_here(CreateOneAction action) {
+  const ActionReply reply = co_await create_one(
+      std::move(action), herd_.clock.now() + herd_.settings.new_container_timeout);
+  const auto created = answer_in(reply.status, reply.body);
+  if (!created) co_return created.error();
+  co_return find_text(member_at(*created, {"Response", "Body"}), "Id");
 }
 
 }  // namespace dockherd::agent

@@ -158,6 +158,20 @@ def test_one_file_brings_up_an_experiment_once(work: WorkingHerd, bob: Cli, tmp_
         assert failed.code == 1 and missing in failed.out
 
 
+def test_a_member_whose_new_settings_fail_is_rolled_back(work: WorkingHerd, tmp_path: pathlib.Path) -> None:
+    ann, file = command_of("ann", work, tmp_path), tmp_path / "shop.yaml"
+    service = "services: {web: {image: busybox, init: true, restart: always, ports: ['9400:80'], command: %s, environment: {RELEASE: '%d'}}}"
+    for number in (1, 2):
+        file.write_text(service % ("sleep 600", number))
+        ann("up", file, "--wait")
+    assert ann("exec", "shop/web-1", "printenv", "RELEASE").text == "2"
+    ids = work.everywhere("ps", "-aq")
+    file.write_text(service % ("sh -c 'exit 3'", 3))
+    failed = ann("up", file, "--wait", check=False)
+    assert failed.code == 1 and "web-1: it was rolled back to its old settings: it ended" in failed.out
+    assert ann("exec", "shop/web-1", "printenv", "RELEASE").text == "2" and work.everywhere("ps", "-aq") == ids
+
+
 def test_operators_have_images_below_their_name_within_a_quota(work: WorkingHerd, tmp_path: pathlib.Path) -> None:
     (tmp_path / "config.json").write_text(json.dumps({"HttpHeaders": {"Authorization": f"Bearer {TOKENS['ann']}"}}))
     docker, recipe = Cli(work.agents[2], tmp_path), "FROM busybox\nRUN head -c {} /dev/urandom > /data\n"

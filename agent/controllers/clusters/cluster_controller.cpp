@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agent/claims/user_rules.hpp"
+#include "agent/controllers/clusters/member_replacer.hpp"
 #include "agent/controllers/workloads/herd_networks.hpp"
 #include "agent/controllers/workloads/owners.hpp"
 #include "agent/controllers/workloads/shared_time.hpp"
@@ -63,7 +64,9 @@ asio::awaitable<Result<void>> fetch_new_images(Herd& herd, const Cluster& cluste
   const auto wanted = cluster.nodes();
   std::set<std::string> services;
   for (const NodeChange& change : changes) {
-    if (change.operation != "shutdown-container" || !wanted.contains(change.node)) continue;
+    if ((change.operation != "shutdown-container" && change.operation != "replace") ||
+        !wanted.contains(change.node))
+      continue;
     const auto agents = herd.nodes.named(change.host);
     if (agents.empty() || !services.insert(wanted.at(change.node)).second) continue;
     const json& body = cluster.services.at(wanted.at(change.node)).container;
@@ -137,7 +140,7 @@ asio::awaitable<Result<void>> ClusterController::tend(Cluster cluster) {
   Result<void> applied;
   if (!due.empty()) {
     applied = co_await apply(cluster, due, started);
-    // A program that ends at once is not to be seen running.
+    // Wait a second, so that a container that exits at once is not reported as running.
     if (is_due("start-container")) co_await herd_.clock.sleep_for(std::chrono::seconds(1));
     if (applied) paces_[cluster.id].next = {};
   }
@@ -188,20 +191,22 @@ asio::awaitable<Result<void>> ClusterController::apply(Cluster cluster,
   }
   changes.resize(std::min(changes.size(), nodes_changed_in_a_pass));
   if (auto done = co_await fetch_new_images(herd_, cluster, changes); !done) co_return done;
-  std::vector<Action> actions;
   std::size_t at_once = nodes_changed_at_once;
   for (const NodeChange& change : changes) {
     // The first container of a volume decides where the others go.
-    const auto* create =
-        std::get_if<CreateAction>(&actions.emplace_back(action_for(cluster, change)));
+    const Action action = action_for(cluster, change);
+    const auto* create = std::get_if<CreateAction>(&action);
     if (create != nullptr && !create->overrides.run.volumes.empty()) at_once = 1;
   }
-  const auto answers = std::make_shared<std::vector<Result<json>>>(actions.size());
-  IndexedTask each = [this, actions, answers, owner = principal_of(herd_, cluster.owner)](
-                         std::size_t index) -> asio::awaitable<void> {
-    (*answers)[index] = co_await carry_out(actions[index], owner);
+  const auto answers = std::make_shared<std::vector<Result<void>>>(changes.size());
+  IndexedTask each = [this, cluster, changes, answers](std::size_t index) -> asio::awaitable<void> {
+    // Settings that have failed are given to no further member.
+    const bool has_failed =
+        std::ranges::any_of(*answers, [](const auto& answer) { return !answer; });
+    if (has_failed && changes[index].operation == "replace") co_return;
+    (*answers)[index] = co_await carry_out(cluster, changes[index]);
   };
-  co_await for_each_index(herd_.tasks, "nodes", actions.size(), at_once, std::move(each));
+  co_await for_each_index(herd_.tasks, "members", changes.size(), at_once, std::move(each));
   Result<void> outcome;
   for (std::size_t i = 0; i < changes.size(); ++i) {
     const auto& answer = (*answers)[i];
@@ -211,22 +216,38 @@ asio::awaitable<Result<void>> ClusterController::apply(Cluster cluster,
   co_return outcome;
 }
 
-asio::awaitable<Result<json>> ClusterController::carry_out(Action action, trust::Principal owner) {
+asio::awaitable<Result<void>> ClusterController::carry_out(const Cluster& cluster,
+                                                           NodeChange change) {
+  Action action = action_for(cluster, change);
   auto* const act = std::get_if<ContainerAction>(&action);
   // The members of a user who is gone can still be stopped.
-  if (act != nullptr && act->operation == ContainerOperation::stop) owner = trust::Principal();
-  if (auto may = may_ask(owner, action); !may) {
-    const ActionReply refusal = http_api::error_reply(may.error());
-    co_return answer_in(refusal.status, refusal.body);
+  const bool stops = act != nullptr && act->operation == ContainerOperation::stop;
+  trust::Principal owner = stops ? trust::Principal() : principal_of(herd_, cluster.owner);
+  const auto may = may_ask(owner, action);
+  if (may && change.operation == "replace") {
+    const std::function<bool()> is_wanted = [this, &cluster] {
+      const auto now = store_.read<Cluster>(clusters_prefix + cluster.name);
+      return now && now->deleted == 0 && now->generation == cluster.generation;
+    };
+    const auto replaced =
+        co_await replace_member(herd_, change.host, change.id,
+                                cluster.body_of(change.node, service_of(change.node)), is_wanted);
+    if (!replaced) co_return replaced.error();
+    if (*replaced) co_return Result<void>();
+    // Otherwise it is removed now, and created on a host that fits in the next pass.
   }
   ActionReply reply(500, "{}");
-  if (act == nullptr) {
+  if (!may) {
+    reply = http_api::error_reply(may.error());
+  } else if (act == nullptr) {
     reply = co_await creator_.create(std::get<CreateAction>(std::move(action)), std::move(owner));
   } else {
     if (!owner.name.empty()) act->user = std::move(owner);
     reply = co_await containers_.act(std::move(*act));
   }
-  co_return answer_in(reply.status, reply.body);
+  const auto answer = answer_in(reply.status, reply.body);
+  if (!answer) co_return answer.error();
+  co_return Result<void>();
 }
 
 bool ClusterController::is_idle(const Cluster& cluster, const ClusterPlan& plan) {

@@ -1,5 +1,6 @@
-// The leader's work on clusters: makes, starts, stops and removes members until the last generation
-// is observed. After that it leaves them alone, until the cluster is idle or expires.
+// The leader's work on clusters: creates, starts, replaces, stops and removes members until the
+// last generation is observed. After that it leaves them alone, until the cluster is idle or
+// expires.
 #pragma once
 
 #include <cstdint>
@@ -31,7 +32,7 @@ class ClusterController {
   };
 
   void reconcile();
-  asio::awaitable<Result<json>> carry_out(Action action, trust::Principal owner);
+  asio::awaitable<Result<void>> carry_out(const Cluster& cluster, NodeChange change);
   asio::awaitable<Result<void>> tend(Cluster cluster);
   asio::awaitable<Result<void>> apply(Cluster cluster, std::vector<NodeChange> changes,
                                       std::set<std::string>& started);

@@ -82,8 +82,12 @@ class ClusterPlanner {
     plan_.placed[node.name] = node.host;
     const auto service = wanted_.find(node.name);
     if (service == wanted_.end()) return change("shutdown-container", node, "it is to be removed");
-    if (node.mark != cluster_.mark_of(service->second))
-      return change("shutdown-container", node, "it has the settings of before");
+    if (node.mark != cluster_.mark_of(service->second)) {
+      if (node.state != "running" || !cluster_.stopped.empty() ||
+          !plan_.outdated.emplace(node.name, node).second)
+        change("shutdown-container", node, "it has the settings of before");
+      return;
+    }
     if (!plan_.nodes.emplace(node.name, node).second)
       miss(node.name, "it is on two hosts: remove one");
     if (!cluster_.stopped.empty() && is_active(node)) change("stop-container", node, "it runs");
@@ -111,11 +115,20 @@ class ClusterPlanner {
     return "";
   }
 
+  void replace(const SeenNode& old, const std::string& service) {
+    if (plan_.nodes.contains(old.name))
+      return change("shutdown-container", old, "it has the settings of before");
+    const std::string other = awaited_by(service);
+    if (!other.empty()) return miss(old.name, "it waits for " + other);
+    change("replace", old, "it has the settings of before");
+  }
+
   void bring_up(const std::string& name, const std::string& service) {
     if (!plan_.placed.contains(name)) {
       plan_.changes.push_back({"create-container", name});
       miss(name, "it is not there");
     }
+    if (plan_.outdated.contains(name)) replace(plan_.outdated.at(name), service);
     if (!plan_.nodes.contains(name)) return;
     const SeenNode& node = plan_.nodes.at(name);
     if (!is_active(node) && !has_ended(node)) {
@@ -137,7 +150,7 @@ class ClusterPlanner {
     if (part.is_moving) {
       plan_.changes.clear();
       plan_.has_failed = false;
-      miss(host, "a node is being moved");
+      miss(host, "a member is being moved or replaced");
     }
     if (!cluster_.stopped.empty()) return;
     if (!part.files_problem.empty()) miss(host, part.files_problem);
@@ -165,7 +178,8 @@ std::vector<NodeChange> changes_due(const Cluster& cluster, const ClusterPlan& p
   std::vector<NodeChange> due = plan.changes;
   if (cluster.observed_generation == cluster.generation)
     std::erase_if(due, [&cluster](const NodeChange& change) {
-      return cluster.is_refused || change.operation != "shutdown-container";
+      return cluster.is_refused ||
+             (change.operation != "shutdown-container" && change.operation != "replace");
     });
   return due;
 }

@@ -37,7 +37,7 @@ DOCKHERD_JSON_STRUCT(ClusterPart, nodes, unresolved, files_problem, is_moving)
 using ClusterView = std::map<std::string, ClusterPart>;  ///< By the hosts that have answered.
 
 struct NodeChange {
-  std::string operation;  ///< An action.
+  std::string operation;  ///< An action, or "replace".
   std::string node;
   std::string id = {}, host = {};  ///< Unless it is to be created.
 };
@@ -48,6 +48,7 @@ struct ClusterPlan {
   bool has_failed = false;           ///< Waiting will not help.
   bool is_home_forgotten = false;
   std::map<std::string, SeenNode> nodes;
+  std::map<std::string, SeenNode> outdated;  ///< They run with the settings of before.
   std::map<std::string, std::string> placed;
 };
 

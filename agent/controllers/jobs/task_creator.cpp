@@ -61,12 +61,4 @@ asio::awaitable<Result<void>> TaskCreator::check_volumes(const Job& job,
   co_return Error(errc::declined, "the new volume " + first + " is made on " + home);
 }
 
-asio::awaitable<Result<std::string>> TaskCreator::create(CreateOneAction action) const {
-  const ActionReply reply = co_await executor_.create_one(
-      std::move(action), herd_.clock.now() + herd_.settings.new_container_timeout);
-  const auto made = answer_in(reply.status, reply.body);
-  if (!made) co_return made.error();
-  co_return find_text(member_at(*made, {"Response", "Body"}), "Id");
-}
-
 }  // namespace dockherd::agent

@@ -26,7 +26,9 @@ class TaskCreator {
     return quotas_.claim(owner, body, 1);
   }
   /// Returns the container's id.
-  asio::awaitable<Result<std::string>> create(CreateOneAction action) const;
+  asio::awaitable<Result<std::string>> create(CreateOneAction action) const {
+    return executor_.create_here(std::move(action));
+  }
 
   /// See ImagePuller::failure_of().
   std::optional<Error> pull_failure(const std::string& image) const {

@@ -204,8 +204,16 @@ json ContainerMove::successors_body() const {
 
 asio::awaitable<Result<void>> ContainerMove::create_beside() {
   progress_.step = "recreating it";
-  const auto created =
-      co_await executor_.create_in_place(record_.arriving_name(), successors_body());
+  CreateOneAction create;
+  create.name = record_.arriving_name();
+  create.body = successors_body();
+  Result<std::string> created = Error();
+  if (plan_.specified_by) {
+    if (!plan_.specified_by->name.empty()) create.user = plan_.specified_by;
+    created = co_await executor_.create_here(std::move(create));
+  } else {
+    created = co_await executor_.create_in_place(create.name, std::move(create.body));
+  }
   if (!created) co_return created.error();
   successor_ = *created;
   co_return Result<void>();

@@ -220,6 +220,19 @@ std::string why_it_stops(const MovePlan& plan, const FileChanges& changes, MoveO
   return changes.data.empty() || plan.updates ? "" : "it has written " + changes.data;
 }
 
+/// The new container gets nothing of the old one but its name and its host.
+Result<MovePlan> with_specification(MovePlan plan, const MoveFacts& facts,
+                                    const MoveOptions& options) {
+  plan.body = options.specification;
+  plan.updates = plan.may_lose_files = true;
+  if (std::string why = why_it_stays(plan, facts, options); !why.empty())
+    return Error(errc::declined, std::move(why));
+  if (plan.runs)
+    plan.stops_because =
+        why_it_stops(plan, facts.changes, order_of(plan.body["Labels"], options.order));
+  return plan;
+}
+
 /// The new container mounts the copies of anonymous volumes by their names, as it does after
 /// Compose has made it again.
 void name_anonymous_volumes(json& host_config, const json& inspection) {
@@ -304,6 +317,7 @@ Result<MovePlan> plan_move(MoveFacts facts, const MoveOptions& options) {
   plan.origin = facts.origin;
   plan.image_id = find_text(facts.inspection, "Image");
   plan.stays = options.stays();
+  if (!options.specification.is_null()) return with_specification(std::move(plan), facts, options);
   drop_supersedes(plan.body);
   if (options.image) plan_update(plan, facts, options);
   if (plan.is_current) return plan;

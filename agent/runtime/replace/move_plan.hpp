@@ -45,6 +45,8 @@ struct MovePlan {
   bool stays = false;       ///< On its host.
   bool is_current = false;  ///< An update has nothing to do.
   std::string dropped;      ///< A file with data that an update leaves behind.
+  /// Set when the body is a new specification, which is checked for this user like any create.
+  std::optional<trust::Principal> specified_by;
   bool may_lose_files = false;
   bool runs = false;
   std::string

@@ -44,7 +44,7 @@ struct MoveRecord {
   std::string volume_name() const {
     return "dockherd-move-" + token + (is_taken_back ? "-back" : "");
   }
-  std::string arriving_name() const { return name + "-arriving-" + token; }
+  std::string arriving_name() const { return name + arriving_mark + token; }
   std::string volume_sync_image() const { return volume_sync_prefix + token; }
   std::string volume_sync_name(bool sends) const {
     return volume_sync_prefix + std::string(sends ? "from-" : "to-") + token;

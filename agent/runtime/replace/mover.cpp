@@ -267,7 +267,10 @@ asio::awaitable<Result<void>> Mover::fetch_image(Move& move) {
 asio::awaitable<Result<std::shared_ptr<void>>> Mover::wait_for_quota(Move& move) {
   std::shared_ptr<void> turn;
   const trust::User* user = users_of(herd_).find(move.user.name);
-  if (move.user.is_admin() || user == nullptr || user->quota.empty()) co_return turn;
+  // A controller has counted its specification against the quota.
+  if (move.user.is_admin() || user == nullptr || user->quota.empty() ||
+      !move.options.specification.is_null())
+    co_return turn;
   const trust::Quota quota = user->quota;
   for (;;) {
     turn = co_await engine_api::try_turn(daemons_.hosts(), herd_.clock, herd_.tasks,
@@ -282,7 +285,8 @@ asio::awaitable<Result<std::shared_ptr<void>>> Mover::wait_for_quota(Move& move)
   co_return turn;
 }
 
-/// Containers count as copies of one service when they have the same owner and image.
+/// Stops one copy of a service at a time: containers count as copies when they have the same owner
+/// and image. A controller that gives a specification decides that itself.
 asio::awaitable<Result<std::vector<MovePlan>>> Mover::plan_when_its_turn(Move& move) {
   const HostDaemon own = daemons_.own();
   for (;;) {
@@ -290,7 +294,7 @@ asio::awaitable<Result<std::vector<MovePlan>>> Mover::plan_when_its_turn(Move& m
     if (!containers) co_return containers.error();
     auto plans = co_await plans_.read_group(move, *containers);
     if (!plans || plans->front().stops_because.empty() || !move.stopped_image.empty() ||
-        move.is_companion)
+        move.is_companion || plans->front().specified_by)
       co_return plans;
     const std::string image = move.owner + "/" + find_text(plans->front().inspection, "Image");
     const auto is_stopped = [&image, &move](const auto& other) {

@@ -28,7 +28,7 @@ MoveRecord record_for(const MovePlan& plan, const std::string& to, std::string t
     home.chosen_when = std::max(home.chosen_when, last.chosen_when + "1");
   }
   record.home = home.label();
-  record.restart_policy = member_at(plan.body, {"HostConfig", "RestartPolicy"});
+  record.restart_policy = member_at(plan.inspection, {"HostConfig", "RestartPolicy"});
   record.ran = plan.runs;
   record.stays = plan.stays;
   record.may_lose_files = plan.may_lose_files;

@@ -74,7 +74,8 @@ asio::awaitable<Result<MovePlan>> PlanReader::read_plan(const MoveStatus& move,
   if (image->is_null()) image = co_await lost_image(find_text(*inspection, "Image"));
   facts.origin = origin_of(*inspection, *image);
   facts.cpus = from.node().view.cpus;
-  if (move.options.image) {
+  const bool is_specified = !move.options.specification.is_null();
+  if (move.options.image && !is_specified) {
     if (find_text(facts.origin, "Id").empty()) {
       co_return Error(
           errc::declined,
@@ -95,6 +96,7 @@ asio::awaitable<Result<MovePlan>> PlanReader::read_plan(const MoveStatus& move,
   }
   auto plan = plan_move(std::move(facts), move.options);
   if (!plan || plan->is_current) co_return plan;
+  if (is_specified) plan->specified_by = move.user;
   if (auto may = check_for(move.user, herd_, plan->body); !may) co_return may.error();
   co_return plan;
 }

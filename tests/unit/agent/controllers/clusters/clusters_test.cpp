@@ -4,6 +4,7 @@
 #include "agent/controllers/clusters/cluster_plan.hpp"
 #include "agent/controllers/clusters/cluster_request.hpp"
 #include "agent/controllers/clusters/compose_service.hpp"
+#include "agent/controllers/clusters/member_replacer.hpp"
 #include "agent/controllers/clusters/shared_files.hpp"
 
 namespace dockherd::agent {
@@ -67,6 +68,37 @@ TEST(ClusterPlan, removes_a_node_that_turns_up_after_the_generation_was_fulfille
   EXPECT_EQ(due[0].operation + " " + due[0].node, "shutdown-container node-4");
   cluster.is_refused = true;
   EXPECT_TRUE(changes_due(cluster, plan).empty());
+}
+
+TEST(ClusterPlan, replaces_running_members_in_the_order_of_their_dependencies) {
+  Cluster cluster;
+  for (const char* service : {"db", "once", "web"})
+    cluster.services[service].container = {{"Image", "i"}};
+  cluster.services["web"].needs["db"] = "service_started";
+  ClusterView view;
+  view["a"].nodes = {{"db-1", "1", "a", "old", "running", "Up"},
+                     {"once-1", "2", "a", "old", "exited", "Exited (0)"},
+                     {"web-1", "3", "a", "old", "running", "Up"}};
+  const auto changes = [&] {
+    std::vector<std::string> all;
+    for (const NodeChange& each : plan_cluster(cluster, view).changes)
+      all.push_back(each.operation + " " + each.node);
+    return all;
+  };
+  EXPECT_THAT(changes(), testing::ElementsAre("shutdown-container once-1", "replace db-1"));
+  view["a"].nodes.front().mark = cluster.mark_of("db");
+  EXPECT_THAT(changes(), testing::ElementsAre("shutdown-container once-1", "replace web-1"));
+}
+
+TEST(MemberReplacer, leaves_new_rules_and_new_volumes_to_the_scheduler) {
+  const auto body = [](const char* variable, const char* bind) {
+    return json{{"Image", "i"},
+                {"Env", json::array({variable})},
+                {"HostConfig", {{"Binds", json::array({bind})}}}};
+  };
+  EXPECT_TRUE(keeps_its_host(body("A=1", "data:/data"), body("A=2", "data:/other")));
+  EXPECT_FALSE(keeps_its_host(body("A=1", "data:/data"), body("A=1", "more:/data")));
+  EXPECT_FALSE(keeps_its_host(body("A=1", "data:/data"), body("constraint:node==b", "data:/data")));
 }
 
 TEST(ClusterPlan, does_not_wait_for_a_forgotten_home) {
