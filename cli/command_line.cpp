@@ -12,6 +12,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/herd/herd_target.hpp"
 #include "cli/output/text_table.hpp"
+#include "cli/parser_messages.hpp"
 
 namespace dockherd::cli {
 
@@ -159,15 +160,12 @@ struct DockerCommand {
 };
 
 constexpr DockerCommand docker_commands[] = {
-    {"attach", "logs -f"}, {"build", ""},     {"commit", ""},
-    {"compose", ""},       {"container", ""}, {"cp", ""},
-    {"diff", ""},          {"export", ""},    {"history", ""},
-    {"image", "images"},   {"import", ""},    {"info", "nodes"},
-    {"inspect", ""},       {"load", ""},      {"network", ""},
-    {"port", "ps"},        {"pull", ""},      {"push", ""},
-    {"rename", ""},        {"rmi", ""},       {"run", "create --start"},
-    {"save", ""},          {"stats", "top"},  {"system", ""},
-    {"tag", ""},           {"update", ""},    {"volume", ""},
+    {"attach", "logs -f"}, {"build", ""},       {"commit", ""}, {"compose", ""},
+    {"container", ""},     {"cp", ""},          {"diff", ""},   {"export", ""},
+    {"history", ""},       {"image", "images"}, {"import", ""}, {"info", "nodes"},
+    {"inspect", ""},       {"load", ""},        {"port", "ps"}, {"pull", ""},
+    {"push", ""},          {"rename", ""},      {"rmi", ""},    {"run", "create --start"},
+    {"save", ""},          {"stats", "top"},    {"system", ""}, {"tag", ""},
 };
 
 PrintAndExit unknown_command(const std::string& name) {
@@ -191,16 +189,6 @@ std::string overview(const CLI::App& app) {
   std::string text = app.help();
   text.insert(text.find("Options:"), command_list());
   return text + "\"dockherd COMMAND --help\" shows options and examples.\n";
-}
-
-/// Rewords CLI11's "Could not convert: --time = 5s". All options that are converted are numbers.
-std::string in_words(const CLI::ParseError& error) {
-  std::string text = error.what();
-  constexpr std::string_view begin = "Could not convert: ";
-  const auto value = text.find(" = ");
-  if (!text.starts_with(begin) || value == text.npos) return text;
-  return text.substr(begin.size(), value - begin.size()) + " must be a number, got " +
-         quote_json(text.substr(value + 3));
 }
 
 /// Makes "--signal=9" of the "-9" in "kill -9 web", which people know from processes.
@@ -252,7 +240,7 @@ CommandLine parse_command(const CommandEntry& entry, std::vector<std::string> ar
   } catch (const CLI::ParseError& error) {
     if (app.get_require_subcommand_min() == 0 || !app.get_subcommands().empty()) {
       const auto parsed = app.get_subcommands();
-      return usage_error(in_words(error),
+      return usage_error(in_words(error.what()),
                          parsed.empty() ? name : name + " " + parsed.front()->get_name());
     }
     return no_subcommand(app, name);
@@ -295,7 +283,7 @@ CommandLine parse_all(std::vector<std::string> arguments) {
   } catch (const CLI::CallForVersion&) {
     return PrintAndExit{version_text(), exit_code::done};
   } catch (const CLI::ParseError& error) {
-    return usage_error(in_words(error), "");
+    return usage_error(in_words(error.what()), "");
   }
   const std::vector<std::string> rest = app.remaining();
   if (rest.empty()) return PrintAndExit{overview(app), exit_code::done};

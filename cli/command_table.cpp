@@ -23,7 +23,7 @@ constexpr CommandEntry commands[] = {
      "dockherd ps -a --filter label=app=web\n"
      "dockherd ps --format 'table {{.Name}}\\t{{.Host}}\\t{{.Status}}'\n",
      &make_ps_command},
-    {"logs", containers_group, "Shows what containers have said, and say.",
+    {"logs", containers_group, "Prints the output of containers.",
      "dockherd logs -f --tail 20 web-1\n"
      "dockherd logs -l app=web --since 10m\n",
      &make_logs_command},
@@ -36,7 +36,7 @@ constexpr CommandEntry commands[] = {
      "dockherd create -n 100 --template web --name 'web-{n}' -e STAGE=test --start\n"
      "dockherd create -n 100 --template web --dry-run\n",
      &make_create_command},
-    {"wait", containers_group, "Waits until containers run, are healthy or have ended.",
+    {"wait", containers_group, "Waits until containers run, are healthy or have exited.",
      "dockherd wait --for healthy --timeout 60 -l app=web\n"
      "dockherd wait --for exited backup\n",
      &make_wait_command},
@@ -55,10 +55,10 @@ constexpr CommandEntry commands[] = {
      "dockherd kill web-1\n"
      "dockherd kill -s HUP -l app=proxy\n",
      &make_kill_command},
-    {"pause", containers_group, "Freezes containers.", "dockherd pause -l app=batch\n",
+    {"pause", containers_group, "Pauses containers.", "dockherd pause -l app=batch\n",
      &make_pause_command},
-    {"unpause", containers_group, "Lets frozen containers go on.",
-     "dockherd unpause -l app=batch\n", &make_unpause_command},
+    {"unpause", containers_group, "Resumes paused containers.", "dockherd unpause -l app=batch\n",
+     &make_unpause_command},
     {"rm", containers_group, "Removes containers.",
      "dockherd rm web-1 web-2\n"
      "dockherd rm --state exited\n"
@@ -78,25 +78,24 @@ constexpr CommandEntry commands[] = {
     {"warnings", containers_group, "Lists containers that were unhealthy, or are at their limits.",
      "dockherd warnings\n", &make_warnings_command},
 
-    {"cluster", work_group,
-     "Makes and drives clusters: nodes with a network and files of their own.",
+    {"cluster", work_group, "Manages clusters: containers with a network and files of their own.",
      "dockherd cluster create lab -n 4 --image python --share /files --workspace --wait\n"
      "dockherd cluster open lab\n",
      &make_cluster_command},
     {"up", work_group, "Brings up the services and jobs of a Compose file, as a cluster.",
      "dockherd up flood.yaml --wait\n", &make_up_command},
-    {"ssh", work_group, "Logs into a cluster's node, without a port.",
+    {"ssh", work_group, "Logs into a cluster's member, without a port.",
      "dockherd ssh lab/node-2\n"
      "dockherd ssh --config >> ~/.ssh/config && ssh node-2.lab.dockherd\n",
      &make_ssh_command},
-    {"scp", work_group, "Copies files and folders to and from a cluster's node.",
+    {"scp", work_group, "Copies files and folders to and from a cluster's member.",
      "dockherd scp sim.py lab/node-1:/files\n", &make_scp_command},
     {"job", work_group, "Runs a program once, a thousand times or by a schedule, until it is done.",
      "dockherd job run sim --cluster lab --array 1-1000 --retries 2 -- python /files/sim.py {n}\n"
      "dockherd job watch sim\n",
      &make_job_command},
 
-    {"nodes", herd_group, "Lists the hosts and how they are.",
+    {"nodes", herd_group, "Lists the hosts and their state.",
      "dockherd nodes\n"
      "dockherd nodes --format '{{.Host}} {{.State}}'\n",
      &make_nodes_command},
@@ -117,9 +116,9 @@ constexpr CommandEntry commands[] = {
      "dockherd ports\n"
      "dockherd ports --public\n",
      &make_ports_command},
-    {"cordon", herd_group, "Has hosts take no new containers; what runs there keeps running.",
+    {"cordon", herd_group, "Keeps new containers off hosts; what runs there keeps running.",
      "dockherd cordon host3\n", &make_cordon_command},
-    {"uncordon", herd_group, "Has hosts take new containers again.", "dockherd uncordon host3\n",
+    {"uncordon", herd_group, "Lets hosts take new containers again.", "dockherd uncordon host3\n",
      &make_uncordon_command},
     {"register", herd_group, "The same as uncordon.", "dockherd register host3\n",
      &make_uncordon_command},
@@ -144,16 +143,16 @@ constexpr CommandEntry commands[] = {
      "dockherd images --missing\n"
      "dockherd images --missing --copy --filter 'reference=shop*'\n",
      &make_images_command},
-    {"network", herd_group, "Lists, creates and removes networks over all hosts.",
+    {"network", herd_group, "Manages herd-wide networks.",
      "dockherd network ls\n"
      "dockherd network create shop\n"
      "dockherd network rm shop\n",
      &make_network_command},
     {"volume", herd_group, "Chooses which host's contents of a volume stay.",
      "dockherd volume keep host1/rows\n", &make_volume_command},
-    {"templates", herd_group, "Lists the templates that containers can be made from.",
+    {"templates", herd_group, "Lists the templates that containers can be created from.",
      "dockherd templates\n", &make_templates_command},
-    {"events", herd_group, "Tells what happens on all hosts.",
+    {"events", herd_group, "Prints the events of all hosts.",
      "dockherd events\n"
      "dockherd events --since 1h --until 0m --filter event=die\n"
      "dockherd events --filter type=container --format '{{.Host}} {{.Action}} {{.Name}}'\n",
@@ -166,7 +165,9 @@ constexpr CommandEntry commands[] = {
      "dockherd doctor\n"
      "dockherd doctor --format json\n",
      &make_doctor_command},
-    {"version", herd_group, "Says the versions of this program, the agents and the daemons.",
+    {"whoami", herd_group, "Shows as which user the herd knows you, and your role.",
+     "dockherd whoami\n", &make_whoami_command},
+    {"version", herd_group, "Shows the versions of this program, the agents and the daemons.",
      "dockherd version\n", &make_version_command},
 
     {"context", program_group, "Gives herds names, and says which is in use.",
@@ -186,9 +187,9 @@ constexpr CommandEntry commands[] = {
      "dockherd proxy\n", &make_proxy_command},
     {"dial-stdio", host_group, "Connects its input and output to the agent, for ssh:// addresses.",
      "dockherd dial-stdio\n", &make_dial_command},
-    {"keygen", host_group, "Makes the key of a herd: whoever has the file is in it.",
+    {"keygen", host_group, "Generates the key of a herd: whoever has the file is in it.",
      "dockherd keygen herd.key\n", &make_keygen_command},
-    {"token", host_group, "Tokens by which users are known to the herd.",
+    {"token", host_group, "Manages users' tokens in this host's users file.",
      "dockherd token add ann --role operator --users users.json\n"
      "dockherd token list\n"
      "dockherd token remove ann t1\n",

@@ -22,6 +22,7 @@ CommandMaker make_context_command;
 CommandMaker make_completion_command;
 CommandMaker make_complete_command;  ///< Not in the table: for the scripts of `completion`.
 CommandMaker make_version_command;
+CommandMaker make_whoami_command;
 
 CommandMaker make_nodes_command;
 CommandMaker make_uncordon_command;

@@ -5,6 +5,7 @@
 
 #include "base/text.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/containers/cluster_members.hpp"
 #include "cli/containers/selection.hpp"
 #include "cli/herd/bulk_answer.hpp"
 #include "cli/herd/herd_command.hpp"
@@ -83,6 +84,7 @@ json ContainerCommand::request_with(const json& selection) const {
 }
 
 int ContainerCommand::ask(HerdClient& herd) {
+  selection_.references = with_members_resolved(herd, selection_.references);
   const auto selection = selection_of(selection_);
   if (!selection) return complain(selection.error());
   json request = request_with(*selection);

@@ -1,4 +1,4 @@
-// `dockherd network`: lists, makes and removes networks, and says which lead to all hosts.
+// `dockherd network`: lists, creates, inspects and removes networks, and says which are herd-wide.
 #include <CLI/CLI.hpp>
 #include <set>
 
@@ -6,6 +6,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/herd/herd_command.hpp"
 #include "cli/output/complaint.hpp"
+#include "cli/output/inspection.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/listing.hpp"
 #include "cli/output/terminal.hpp"
@@ -31,13 +32,14 @@ json network_row(const json& network, bool is_linked) {
 class NetworkCommand final : public HerdCommand {
  protected:
   void declare_own(CLI::App& app) override {
-    app.add_option("ACTION", action_, "ls, create or rm; ls when nothing is said")
-        ->check(CLI::IsMember({"ls", "list", "create", "rm", "remove"}).description(""));
-    app.add_option("NAME", names_, "the networks to create or remove");
+    app.add_option("ACTION", action_, "ls, create, inspect or rm; ls without it")
+        ->check(CLI::IsMember({"ls", "list", "create", "inspect", "rm", "remove"}).description(""));
+    app.add_option("NAME", names_, "the networks");
     app.add_option("--subnet", subnet_, "create: its addresses, as 10.5.0.0/16")->type_name("CIDR");
     app.add_flag("--internal", internal_, "create: without a way outside");
     app.add_flag("--ipv6", ipv6_, "create: with IPv6, too");
     add_listing_options(app, flags_, "names");
+    app.add_option("-f", flags_.format, "inspect: the same as --format")->type_name("FORMAT");
   }
 
   int ask(HerdClient& herd) override {
@@ -47,6 +49,7 @@ class NetworkCommand final : public HerdCommand {
                       exit_code::usage);
     }
     if (lists) return list(herd);
+    if (action_ == "inspect") return inspect(herd);
     int code = exit_code::done;
     for (const std::string& name : names_) {
       const auto reply = herd.call(action_ == "create" ? creation(name) : removal(name));
@@ -73,6 +76,17 @@ class NetworkCommand final : public HerdCommand {
 
   static HerdRequest removal(const std::string& name) {
     return {"DELETE", "/networks/" + docker_client::url_encode(name), "", {}};
+  }
+
+  int inspect(HerdClient& herd) const {
+    json networks = json::array();
+    int code = exit_code::done;
+    for (const std::string& name : names_) {
+      const auto network = herd.get("/networks/" + docker_client::url_encode(name));
+      if (network) networks.push_back(*network);
+      if (!network) code = complain(network.error());
+    }
+    return std::max(code, show_inspections(networks, flags_.format));
   }
 
   int list(HerdClient& herd) const {

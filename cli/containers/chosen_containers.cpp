@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/text.hpp"
+#include "cli/containers/cluster_members.hpp"
 #include "cli/herd/herd_command.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
@@ -32,7 +33,8 @@ std::vector<ChosenContainer> read_chosen(const json& answer) {
   return found;
 }
 
-Result<ChosenContainers> find_chosen(HerdClient& herd, const SelectionFlags& selection) {
+Result<ChosenContainers> find_chosen(HerdClient& herd, SelectionFlags selection) {
+  selection.references = with_members_resolved(herd, selection.references);
   const auto request = selection_of(selection);
   if (!request) return request.error();
   json question = *request;

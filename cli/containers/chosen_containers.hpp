@@ -22,7 +22,7 @@ struct ChosenContainers {
 };
 
 /// Asks the herd. Fails when the herd refuses the request, or when no container is found.
-Result<ChosenContainers> find_chosen(HerdClient& herd, const SelectionFlags& selection);
+Result<ChosenContainers> find_chosen(HerdClient& herd, SelectionFlags selection);
 
 /// The same from an answer of inspect-container. Pure.
 std::vector<ChosenContainer> read_chosen(const json& answer);

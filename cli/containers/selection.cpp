@@ -6,7 +6,7 @@ namespace dockherd::cli {
 
 void add_selection_options(CLI::App& app, SelectionFlags& flags) {
   app.add_option("CONTAINER", flags.references,
-                 "names or ids, of any host; HOST/NAME where several have the name")
+                 "names or ids, of any host; also HOST/NAME or CLUSTER/MEMBER")
       ->type_name("");
   add_selectors(app, flags);
 }

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cctype>
 
+#include "base/split.hpp"
 #include "base/text.hpp"
+#include "cli/output/json_access.hpp"
 #include "cli/output/terminal.hpp"
 
 namespace dockherd::cli {
@@ -35,6 +37,13 @@ std::string in_case(std::string text, int (*convert)(int)) {
     return static_cast<char>(convert(static_cast<unsigned char>(c)));
   });
   return text;
+}
+
+/// By a path such as "IPAM.Driver"; null when it is not there.
+const json& field_at(const json& row, std::string_view path) {
+  const json* found = &row;
+  for (const std::string_view key : split_at(path, ".")) found = &member(*found, key);
+  return *found;
 }
 
 Error wrong_format(const std::string& what) {
@@ -88,9 +97,10 @@ Result<RowFormat::Piece> RowFormat::parse_action(std::string_view action,
   }
   piece.field = std::string(action);
   if (piece.field.empty() && piece.function == Function::text) piece.function = Function::json;
-  if (!action.empty() && std::find(fields.begin(), fields.end(), action) == fields.end()) {
-    return wrong_format("there is no field ." + piece.field + ", expected " +
-                        suggest(action, {fields.begin(), fields.end()}));
+  const std::string_view outer = halves_of(action, '.').first;
+  if (!action.empty() && std::find(fields.begin(), fields.end(), outer) == fields.end()) {
+    return wrong_format("there is no field ." + std::string(outer) + ", expected " +
+                        suggest(outer, {fields.begin(), fields.end()}));
   }
   return piece;
 }
@@ -126,7 +136,7 @@ std::string RowFormat::of(const json& row) const {
   for (const Piece& piece : pieces_) {
     text += piece.literal;
     if (piece.ends) break;
-    const json& value = piece.field.empty() ? row : row.at(piece.field);
+    const json& value = field_at(row, piece.field);
     switch (piece.function) {
       case Function::text:
         text += printable(value_text(value));

@@ -7,6 +7,7 @@
 #include "base/split.hpp"
 #include "cli/containers/variables.hpp"
 #include "cli/output/complaint.hpp"
+#include "cli/output/inspection.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/row_format.hpp"
 #include "cli/output/terminal.hpp"
@@ -25,7 +26,12 @@ CLI::App& ActionCommands::add_action(CLI::App& app, const char* word, const char
                                      const char* action, const char* subject, Show show) {
   app.require_subcommand(1);
   CLI::App& command = *app.add_subcommand(word, help);
-  if (subject != nullptr) {
+  if (const std::string name = subject == nullptr ? "" : subject; name.ends_with("...")) {
+    command
+        .add_option(name.substr(0, name.find('.')), names_,
+                    "their names; NAME.USER for another user's")
+        ->required();
+  } else if (subject != nullptr) {
     add_field(command, subject, "name", "", "its name; NAME.USER for another user's");
     command.get_option(subject)->required();
   }
@@ -35,6 +41,18 @@ CLI::App& ActionCommands::add_action(CLI::App& app, const char* word, const char
     show_ = show;
   });
   return command;
+}
+
+void ActionCommands::add_inspect(CLI::App& app, const char* action, const char* subject,
+                                 std::function<json(const json& answer)> object_in) {
+  const Show collect = [this, object_in = std::move(object_in)](HerdClient&, const json& answer) {
+    inspections_.push_back(object_in(answer));
+    return exit_code::done;
+  };
+  add_action(app, "inspect", "Prints all that is known of them, as JSON.", action, subject, collect)
+      .preparse_callback([this](std::size_t) { inspects_ = true; })
+      ->add_option("-f,--format", format_, "json, or a template such as '{{.state}}'")
+      ->type_name("FORMAT");
 }
 
 void ActionCommands::add_field(CLI::App& command, const char* option, const char* field,
@@ -56,7 +74,7 @@ void ActionCommands::add_list(CLI::App& command, const char* option, const char*
 }
 
 void ActionCommands::add_container_fields(CLI::App& command) {
-  add_field(command, "--image", "image", "IMAGE", "what they are made from");
+  add_field(command, "--image", "image", "IMAGE", "what they are created from");
   add_list(command, "-e,--env", "env", "KEY[=VALUE]", "a variable; given once for each");
   add_list(command, "-l,--label", "labels", "KEY[=VALUE]", "a label; given once for each");
   add_list(command, "-v,--volume", "volumes", "NAME:PATH[:ro]",
@@ -74,6 +92,17 @@ int ActionCommands::ask(HerdClient& herd) {
          std::exchange(request_["labels"], json()).get<std::vector<std::string>>())
       request_["labels"][label.substr(0, label.find('='))] = halves_of(label, '=').second;
   }
+  if (names_.empty()) return send(herd);
+  int code = exit_code::done;
+  for (const std::string& name : names_) {
+    request_["name"] = name;
+    code = std::max(code, send(herd));
+    if (code >= exit_code::no_herd) return code;
+  }
+  return inspects_ ? std::max(code, show_inspections(inspections_, format_)) : code;
+}
+
+int ActionCommands::send(HerdClient& herd) {
   const auto answer = herd.action(request_);
   return answer ? show_(herd, *answer) : complain_of_work(answer.error());
 }

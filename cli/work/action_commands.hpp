@@ -21,9 +21,13 @@ class ActionCommands : public HerdCommand {
  protected:
   using Show = std::function<int(HerdClient& herd, const json& answer)>;
 
-  /// `subject`: what its argument is called, which is the field "name"; null: it has none.
+  /// `subject`: what its argument is called, which is the field "name"; null: it has none. If it
+  /// ends in "...", several may be given, and the action is sent for each.
   CLI::App& add_action(CLI::App& app, const char* word, const char* help, const char* action,
                        const char* subject, Show show);
+  /// The subcommand `inspect`. `object_in` finds what is to be shown in the action's answer.
+  void add_inspect(CLI::App& app, const char* action, const char* subject,
+                   std::function<json(const json& answer)> object_in);
   void add_field(CLI::App& command, const char* option, const char* field, const char* type,
                  const char* help);
   void add_list(CLI::App& command, const char* option, const char* field, const char* type,
@@ -38,7 +42,13 @@ class ActionCommands : public HerdCommand {
   json request_;
 
  private:
+  int send(HerdClient& herd);
+
   Show show_;
+  std::vector<std::string> names_;
+  json inspections_ = json::array();
+  std::optional<std::string> format_;
+  bool inspects_ = false;
 };
 
 /// Prints a refusal. Arguments and the keys of files keep their names.

@@ -7,6 +7,7 @@
 #include "cli/output/listing.hpp"
 #include "cli/output/row_format.hpp"
 #include "cli/output/terminal.hpp"
+#include "cli/streams/log_reader.hpp"
 #include "cli/work/action_commands.hpp"
 #include "cli/work/cluster_wait.hpp"
 #include "cli/work/work_commands.hpp"
@@ -40,36 +41,43 @@ class ClusterCommand final : public ActionCommands {
       return wait_.tell(herd, answer);
     };
     declare_create(add_action(app, "create",
-                              "Makes a cluster. A command for its nodes stands after --.",
+                              "Creates a cluster. A command for its members follows --.",
                               "create-cluster", "NAME", changed));
     add_listing_options(
         *add_action(app, "ls", "Lists clusters, and when they expire.", "list-clusters", nullptr,
                     [this](HerdClient&, const json& answer) { return list(answer); })
              .alias("list"),
         flags_, "names");
-    add_action(app, "show", "Shows its nodes, and what is missing.", "list-clusters", "CLUSTER",
-               show_cluster);
+    add_action(app, "show", "Shows their members, and what is missing.", "list-clusters",
+               "CLUSTER...", show_cluster);
+    add_inspect(app, "list-clusters", "CLUSTER...", cluster_in);
+    add_log_options(
+        add_action(app, "logs", "Prints the output of all members.", "list-clusters", "CLUSTER",
+                   [this](HerdClient& herd, const json& answer) { return logs(herd, answer); }),
+        log_flags_);
     add_action(app, "open", "Opens its workspace in the browser.", "open-cluster", "CLUSTER",
                open_workspace);
-    CLI::App& scale = add_action(app, "scale", "Adds nodes, or removes the last ones.",
+    CLI::App& scale = add_action(app, "scale", "Adds members, or removes the last ones.",
                                  "scale-cluster", "CLUSTER", changed);
     add_field(scale, "NODES", "nodes", "", "how many there are to be");
     add_field(scale, "--service", "service", "SERVICE", "which service of its file");
     wait_.declare(scale);
-    wait_.declare(add_action(app, "stop", "Stops all nodes. Their files stay.", "stop-cluster",
-                             "CLUSTER", changed));
-    wait_.declare(add_action(app, "start", "Starts all nodes, and recreates missing ones.",
-                             "start-cluster", "CLUSTER", changed));
+    wait_.declare(add_action(app, "stop", "Stops all members. Their files stay.", "stop-cluster",
+                             "CLUSTER...", changed));
+    wait_.declare(add_action(app, "start", "Starts all members, and recreates missing ones.",
+                             "start-cluster", "CLUSTER...", changed));
     add_field(add_action(app, "extend", "Sets when it is deleted.", "extend-cluster", "CLUSTER",
                          show_cluster),
               "TIME", "expire", "", "from now: 8h, or never; else as the last time");
-    add_field(add_action(app, "save", "Saves a node as an image, without its volumes.", "save-node",
-                         "NODE", show_saved),
+    add_field(add_action(app, "save", "Saves a member as an image, without its volumes.",
+                         "save-node", "NODE", show_saved),
               "IMAGE", "image", "", "an operator's is USER/NAME");
     app.get_subcommand("save")->get_option("NODE")->description("as lab/node-2");
-    add_action(app, "rm", "Deletes it with its shared files, and ends its jobs.", "delete-cluster",
-               "CLUSTER", [this](HerdClient&, const json& answer) { return show_deleted(answer); })
-        .alias("delete");
+    add_action(app, "rm", "Deletes them with their shared files, and ends their jobs.",
+               "delete-cluster", "CLUSTER...",
+               [this](HerdClient&, const json& answer) { return show_deleted(answer); })
+        .alias("delete")
+        ->alias("remove");
   }
 
   int ask(HerdClient& herd) override {
@@ -90,10 +98,19 @@ class ClusterCommand final : public ActionCommands {
         "with Jupyter in the browser");
     add_field(create, "--workspace-template", "workspace", "TEMPLATE", "with another workspace");
     add_field(create, "--workspace-image", "workspace_image", "IMAGE",
-              "for the workspace, instead of the nodes'");
+              "for the workspace, instead of the members'");
     add_field(create, "--idle", "idle", "TIME", "stop it when it has been idle so long: 2h");
     add_field(create, "--expire", "expire", "TIME", "delete it after so long: 7d");
     wait_.declare(create);
+  }
+
+  int logs(HerdClient& herd, const json& answer) const {
+    SelectionFlags members;
+    for (const json& each : list_member(cluster_in(answer), "nodes")) {
+      if (member(each, "state") != "missing") members.references.push_back(text_member(each, "id"));
+    }
+    if (members.references.empty()) return complain("it has no members now", exit_code::failed);
+    return show_logs(herd, members, log_flags_);
   }
 
   int list(const json& answer) const {
@@ -117,6 +134,7 @@ class ClusterCommand final : public ActionCommands {
   }
 
   ListingFlags flags_;
+  LogFlags log_flags_;
   ClusterWait wait_;
 };
 

@@ -126,10 +126,11 @@ class JobCommand final : public ActionCommands {
                     [this](HerdClient&, const json& answer) { return list(answer); })
              .alias("list"),
         flags_, "names");
-    add_action(app, "show", "Shows what runs, and what has failed.", "inspect-job", "JOB",
+    add_action(app, "show", "Shows what runs, and what has failed.", "inspect-job", "JOB...",
                show_job);
-    add_action(app, "watch", "Follows a job to its end; fails if it does.", "inspect-job", "JOB",
-               watch_job)
+    add_inspect(app, "inspect-job", "JOB...", [](const json& job) { return job; });
+    add_action(app, "watch", "Follows jobs to their end; fails if one does.", "inspect-job",
+               "JOB...", watch_job)
         .alias("wait");
     CLI::App& logs = add_action(app, "logs", "Prints a task's output.", "job-logs", "JOB",
                                 [this](HerdClient&, const json& answer) {
@@ -143,15 +144,17 @@ class JobCommand final : public ActionCommands {
                                   folder_.empty() ? text_member(request_, "name") : folder_);
                })
         .add_option("DIRECTORY", folder_, "where to; else the job's name");
-    add_action(app, "cancel", "Stops a job, or pauses a schedule.", "cancel-job", "JOB", begun);
+    add_action(app, "cancel", "Stops jobs, or pauses schedules.", "cancel-job", "JOB...", begun)
+        .alias("stop");
     CLI::App& retry = add_action(app, "retry", "Runs again what has failed or was cancelled.",
-                                 "retry-job", "JOB", begun);
+                                 "retry-job", "JOB...", begun);
     retry.add_flag_callback(
         "--all", [this] { request_["all"] = true; }, "also what is done");
     retry.add_flag("--wait", waits_, "follow it to its end");
-    add_action(app, "rm", "Deletes a job with its results and logs.", "delete-job", "JOB",
+    add_action(app, "rm", "Deletes jobs with their results and logs.", "delete-job", "JOB...",
                [this](HerdClient&, const json& answer) { return show_deleted(answer); })
-        .alias("delete");
+        .alias("delete")
+        ->alias("remove");
   }
 
  private:

@@ -27,7 +27,7 @@ constexpr std::string_view ssh_domain = ".dockherd";
 /// Runs as root in the member. Its files are in memory, so no saved image has them. An exec's umask
 /// can be 0, and sshd refuses a folder that others may write to.
 constexpr const char* sshd_script = R"(
-[ -x /usr/sbin/sshd ] || { echo "dockherd: this node has no /usr/sbin/sshd: install openssh-server there" >&2; exit 1; }
+[ -x /usr/sbin/sshd ] || { echo "dockherd: this member has no /usr/sbin/sshd: install openssh-server there" >&2; exit 1; }
 umask 022
 mkdir -p /run/sshd /dev/.ssh; chmod 755 /run/sshd /dev/.ssh 2> /dev/null || true
 own=$(mktemp -d /dev/.ssh/XXXXXX); trap 'rm -r $own' EXIT; chmod 755 $own; cd $own
@@ -71,6 +71,10 @@ Result<std::string> container_at(HerdClient& herd, std::string_view host) {
   if (host.ends_with(ssh_domain)) host.remove_suffix(ssh_domain.size());
   const auto [wanted, cluster] = halves_of(host, '.');
   auto answer = herd.action({{"action", "list-clusters"}, {"name", cluster}});
+  if (!answer && wanted == "first" && cluster.find('.') != cluster.npos) {
+    // It may be a container's name, as "node-2.lab".
+    if (auto container = container_at(herd, cluster)) return container;
+  }
   if (!answer) return answer.error();
   std::vector<std::string> names;
   for (const json& node : list_member(cluster_in(*answer), "nodes")) {
@@ -80,7 +84,7 @@ Result<std::string> container_at(HerdClient& herd, std::string_view host) {
     return Error(errc::declined, name + " does not run: see \"dockherd cluster show " +
                                      std::string(cluster) + "\"");
   }
-  return Error(errc::not_found, "there is no node " + std::string(wanted) + ", expected " +
+  return Error(errc::not_found, "there is no member " + std::string(wanted) + ", expected " +
                                     shortened(join(names), 200));
 }
 
@@ -169,7 +173,7 @@ class SshCommand final : public OpenSshCommand {
   }
 
   Result<int> log_in(HerdClient& herd) {
-    if (node_.empty()) return Error(errc::bad_request, "which node? Name it as lab/node-2");
+    if (node_.empty()) return Error(errc::bad_request, "which member? Name it as lab/node-2");
     auto container = container_at(herd, is_proxy_ ? node_ : ssh_host(node_));
     if (!container) return container.error();
     ExecOrder order;
@@ -193,7 +197,7 @@ class SshCommand final : public OpenSshCommand {
         "umask 022; " + (rest_.empty() ? "exec $(command -v bash || echo sh)" : join(rest_, " "))};
     order.input = true;
     order.terminal = rest_.empty() && input_is_terminal();
-    if (order.terminal) remark("this node has no sshd, so this is a plain shell");
+    if (order.terminal) remark("this member has no sshd, so this is a plain shell");
     return Console(herd, order).run(*container);
   }
 
@@ -205,7 +209,7 @@ class SshCommand final : public OpenSshCommand {
 class ScpCommand final : public OpenSshCommand {
  protected:
   void declare_own(CLI::App& app) override {
-    app.add_option("FILE", files_, "the sources and the target; a node's as lab/node-2:/files")
+    app.add_option("FILE", files_, "the sources and the target; a member's as lab/node-2:/files")
         ->required()
         ->expected(2, -1);
     app.add_flag("-r")->description("folders are copied without it, too");
@@ -221,7 +225,7 @@ class ScpCommand final : public OpenSshCommand {
   Result<int> copy(HerdClient& herd) {
     const auto remote = std::find_if(files_.begin(), files_.end(), is_remote);
     if (remote == files_.end())
-      return Error(errc::bad_request, "one end must be a node's, as lab/node-2:/files");
+      return Error(errc::bad_request, "one end must be a member's, as lab/node-2:/files");
     for (std::size_t i = 0; i + 1 < files_.size(); ++i) {
       if (std::error_code failure;
           !is_remote(files_[i]) && !std::filesystem::exists(files_[i], failure))

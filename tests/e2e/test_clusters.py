@@ -2,6 +2,7 @@
 
 import json
 import os
+import json
 import pathlib
 from typing import Any
 
@@ -72,6 +73,25 @@ def test_a_cluster_from_its_creation_to_its_deletion(work: WorkingHerd, bob: Cli
     work.clear()
     assert work.everywhere("ps", "-aq") + work.everywhere("network", "ls", "-qf", "type=custom") == []
     assert [name for name in work.everywhere("volume", "ls", "-q") if "card" not in name] == []
+
+
+def test_the_command_line_has_dockers_habits(work: WorkingHerd, bob: Cli) -> None:
+    assert bob("whoami").text.startswith("bob (operator) at host") and json.loads(bob("whoami", "--format", "json").out)["name"] == "bob"
+    bob("cluster", "create", "one", "--image", "busybox", "-n", 2, "--wait", "--", "sh", "-c", "trap exit TERM; echo I am $DOCKHERD_NODE; sleep 600 & wait")
+    bob("cluster", "create", "two", "--image", "busybox", "--wait")
+    assert [each["name"] for each in json.loads(bob("cluster", "inspect", "one", "two").out)] == ["one", "two"]
+    partly = bob("cluster", "inspect", "-f", "{{.name}} {{.services.node.replicas}}", "none", "one", check=False)
+    assert (partly.code, partly.lines) == (1, ["one 2"]) and "none" in partly.err
+    assert sorted(line.split()[-1] for line in bob("cluster", "logs", "one").lines) == ["1", "2"]
+    for name in ("one/node-2", "node-2.one.bob"):
+        assert bob("logs", name).text == "I am 2"
+        assert bob("exec", name, "hostname").text == bob("ssh", name, "hostname").text == "node-2"
+    assert bob("network", "inspect", "-f", "{{.IPAM.Driver}}", "cluster-one.bob", "cluster-two.bob").lines == ["default"] * 2
+    for name in ("a", "b"):
+        bob("job", "run", name, "--cluster", "two", "--", "true")
+    bob("job", "wait", "a", "b")
+    assert bob("job", "inspect", "--format", "{{.state}}", "a", "b").lines == ["done"] * 2
+    assert bob("job", "rm", "a", "b").lines == ["a", "b"] and bob("cluster", "rm", "one", "two").lines == ["one", "two"]
 
 
 def test_shared_files_outlast_a_home_that_hangs_and_boots(work: WorkingHerd, bob: Cli) -> None:

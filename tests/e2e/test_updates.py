@@ -62,7 +62,7 @@ def test_all_whose_tag_has_moved_are_updated_with_their_volumes_and_ports(moving
     assert "its host's port 9400" in moving.dockherd("update", "--all", "--dry-run").out
     moving.shell("db", "touch /loose")
     ended = moving.dockherd("update", "--all")
-    assert "db: it stood still for" in ended.err and "are dropped, as /loose" in ended.err
+    assert "db: it was down for" in ended.err and "are dropped, as /loose" in ended.err
     assert sorted(ended.lines) == ["db: updated to shop:1", "moved: updated to shop:1"]
     assert moving.shell("db", "echo $RELEASE $(cat /data/note)") == "2 kept"
     assert moving.shell("moved", "echo $RELEASE $STAGE") == "2 test"
@@ -93,10 +93,10 @@ def test_a_rolling_update_outlives_its_client_but_not_ctrl_c(moving: Moving, end
     def states() -> set[str]:
         return {row["state"] for row in moving.herd[1].action("list-updates").json["moves"]}
 
-    client = moving.dockherd.start("update", "one", "two", "--image", "shop:2")
-    until(lambda: "moving" in states(), 60)
-    client.send_signal(ending)
-    client.wait(30)
+    with moving.dockherd.begin("update", "one", "two", "--image", "shop:2") as client:
+        until(lambda: "moving" in states(), 60)
+        client.signal(ending)
+        client.wait()
     until(lambda: not states() & {"moving", "planned"}, 60)
     assert [moving.shell(name, "echo $RELEASE") for name in ("one", "two")] == ["2", last_release]
 

@@ -6,6 +6,7 @@
 #include "agent/store/agent_steps.hpp"
 #include "base/fnv1a.hpp"
 #include "base/json_path.hpp"
+#include "engine_api/herd/owned_view.hpp"
 
 namespace dockherd::agent {
 

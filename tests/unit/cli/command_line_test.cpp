@@ -63,6 +63,24 @@ TEST(CommandLine, an_unknown_command_or_option_is_named_with_the_nearest) {
   }
 }
 
+TEST(CommandLine, no_message_is_the_parsers_own) {
+  const std::pair<std::vector<std::string>, std::string> cases[] = {
+      {{"drain"}, "HOST is missing"},
+      {{"job", "rm"}, "JOB is missing"},
+      {{"create", "-n"}, "--instances needs a value"},
+      {{"logs", "--tail", "1", "--tail", "2", "web"}, "--tail may be given only once"},
+      {{"scp", "file"}, "FILE must be given at least 2 times"},
+      {{"stop", "--time", "5s", "web"}, "--time must be a number, got \"5s\""},
+      {{"ps", "--last", "0"}, "--last must be a number from 1 to 10000, got \"0\""},
+      {{"wait", "--for", "helthy", "web"},
+       "--for is \"helthy\", expected one of running, healthy, exited (did you mean \"healthy\"?)"},
+      {{"host", "upgrade", "--package", "/nonexistent"},
+       "--package: there is no file /nonexistent"}};
+  for (const auto& [arguments, expected] : cases) {
+    EXPECT_THAT(printed(arguments).text, testing::StartsWith("dockherd: " + expected + "\n"));
+  }
+}
+
 TEST(CommandLine, who_types_as_with_docker_is_helped) {
   EXPECT_EQ(printed({"help"}).text, printed({}).text);
   EXPECT_EQ(printed({"help", "token", "add"}).text, printed({"token", "add", "--help"}).text);

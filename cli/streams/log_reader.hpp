@@ -1,0 +1,21 @@
+// Prints the logs of containers of any hosts, merged by time.
+#pragma once
+
+#include "cli/containers/selection.hpp"
+#include "cli/herd/herd_client.hpp"
+
+namespace dockherd::cli {
+
+struct LogFlags {
+  bool follow = false;
+  bool timestamps = false;
+  std::string tail = "all";
+  std::optional<std::string> since;
+};
+
+void add_log_options(CLI::App& app, LogFlags& flags);
+
+/// Returns the exit code.
+int show_logs(HerdClient& herd, const SelectionFlags& selection, const LogFlags& flags);
+
+}  // namespace dockherd::cli
