@@ -49,7 +49,7 @@ class Node final : public http_api::ActionApi, public herd_api::FiguresPort {
   std::string greeting() const override;
   ServiceState service_state() const;
   bool is_schedulable() const;
-  /// For an agent that goes on where another has ended. Call it right after start().
+  /// For an agent that continues where another has stopped. Call it right after start().
   void stay_cordoned();
   herd_api::NodeFigures figures() const override;
 

@@ -99,25 +99,28 @@ struct NodeAssembly {
   Leader leader{herd, store, loop};
   DeletionController deletion{herd, store, leader, loop};
   Webhook webhook{herd, leader, loop};
-  Tools tools{herd, daemons, networks};
+  HelperContainers helpers{herd, daemons, networks};
   WorkloadContainers workload_containers{herd};
   JobBook book{store};
   TaskCreator task_creator{herd, daemons, executor, chooser, quotas};
-  TaskHost task_host{herd,         store,  task_creator, own_containers, tools, workload_containers,
-                     reservations, leader, loop};
+  TaskHost task_host{herd,           store,   task_creator,
+                     own_containers, helpers, workload_containers,
+                     reservations,   leader,  loop};
   JobCalendar calendar{herd, store, leader, loop, webhook, book};
   Dispatcher dispatcher{herd, store, leader, loop, book};
   JobActions jobs{herd, store, leader, book};
-  ClusterHost cluster_host{
-      herd, store, daemons, own_containers, tools, workload_containers, networks, executor.puller(),
-      loop};
+  ClusterHost cluster_host{herd,     store,
+                           daemons,  own_containers,
+                           helpers,  workload_containers,
+                           networks, executor.puller(),
+                           loop};
   ClusterController cluster_controller{herd,   store, daemons, creator, containers,
                                        leader, loop,  webhook, book,    jobs};
   MemberReplacer member_replacer{herd, daemons, reservations, mover};
   ClusterActions clusters{herd, store, daemons, quotas, jobs};
 
   // The JSON actions, by HTTP and by the bus.
-  WorkloadService workloads{herd,      store,    tools,        book,           jobs,
+  WorkloadService workloads{herd,      store,    helpers,      book,           jobs,
                             task_host, clusters, cluster_host, member_replacer};
   MoveService moves{herd, daemons, own_containers, mover, updates, host_switch, workloads};
   ActionService actions{herd, executor, creator, containers, moves, workloads, herd_settings};

@@ -115,7 +115,7 @@ Result<void> resolve_names(const AgentFlags& flags, const ConfFile& conf,
   } else {
     return Error(errc::bad_config, "the machine's name must be " + std::string(group_word_rule) +
                                        ", got " + quote_json(environment.hostname) +
-                                       "; name this node by --hostname or \"hostname\" in "
+                                       "; name this host by --hostname or \"hostname\" in "
                                        "conf.json")
         .at_field("hostname");
   }

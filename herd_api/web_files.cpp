@@ -51,7 +51,7 @@ constexpr std::string_view no_page =
     "<h1>This agent was built without its web UI</h1>"
     "<p>The agent itself works. To have the web UI, install npm where the agent is built, run "
     "<code>./scripts/build</code> again, and start the agent that it makes; or open "
-    "<code>/ui/</code> of another node that has it.</p>"
+    "<code>/ui/</code> of another host that has it.</p>"
     "<p>Everything that the web UI does can be done without it: by the commands "
     "<code>dockherd</code> "
     "and <code>docker</code>, and by HTTP.</p></html>\n";

@@ -77,7 +77,8 @@ Result<void> check_limit_labels(const json& body) {
   const LimitLabels policy = read_limit_labels(labels);
   if (policy.error) return *policy.error;
   if (labels.contains(pinned_label))
-    return label_error(pinned_label, "is for containers that are made at their host's own daemon");
+    return label_error(pinned_label,
+                       "is for containers that are created at their host's own daemon");
   const json& cpus = member_at(body, {"HostConfig", "NanoCpus"});
   if (policy.has_own_cpus && (!cpus.is_number_integer() || cpus < 1'000'000'000))
     return label_error(cpuset_label, "needs --cpus of at least 1");

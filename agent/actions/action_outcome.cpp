@@ -53,7 +53,7 @@ ActOutcome outcome_of(const ContainerAction& action, const ActionReply& inspecti
                        action.operation == ContainerOperation::shutdown;
   if (inspection.status == 404) return removes ? ActOutcome::done : ActOutcome::gone;
   const json state = inspection.status == 200 ? state_in(docker_body_in(inspection.body)) : json();
-  if (!state.is_object()) return ActOutcome::under_way;  // The owner cannot say yet.
+  if (!state.is_object()) return ActOutcome::under_way;  // The container's host cannot tell yet.
   switch (action.operation) {
     case ContainerOperation::remove:
     case ContainerOperation::shutdown:

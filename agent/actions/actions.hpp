@@ -1,5 +1,5 @@
-// The JSON actions: ONE table of action names and decoders, and one of those between agents. Pure:
-// text in, typed value out. Must not know how an action is carried out.
+// The JSON actions: one table of names and decoders for clients, and one for actions between
+// agents. Pure: text in, typed value out. Must not know how an action is carried out.
 #pragma once
 
 #include <chrono>
@@ -47,7 +47,7 @@ enum class ContainerOperation {
 /// Selects containers by their properties. A container has to match all that are given.
 struct ContainerSelection {
   std::vector<std::string> labels;  ///< "app=web", or "app": whatever its value is.
-  std::string template_name;        ///< What they were made from.
+  std::string template_name;        ///< The template that they were created from.
   std::string hostname;
   std::string name;   ///< * stands for any letters, ? for one.
   std::string state;  ///< Docker's: "running", "exited"…
@@ -110,8 +110,8 @@ enum class MoveOrder { unsaid, start_first, stop_first };
 struct MoveOptions {
   std::string to;  ///< A hostname; empty: the herd chooses.
   MoveOrder order = MoveOrder::unsaid;
-  bool force = false;         ///< Also without what it has of its host.
-  std::int64_t parallel = 2;  ///< It begins when fewer containers are leaving its host.
+  bool force = false;         ///< Move it even if it loses folders or devices of its host.
+  std::int64_t parallel = 2;  ///< It starts when fewer than this are leaving its host.
   bool interrupts = true;     ///< It may have downtime.
   bool together = false;      ///< Containers that share a volume with it go along.
   bool precopies = true;      ///< Volumes are copied while it runs, too.
@@ -170,7 +170,7 @@ struct MoveAction {
 struct WorkloadAction {
   std::string operation;
   json fields = json::object();
-  bool changes = false;  ///< Or gives access that viewers do not have.
+  bool changes = false;  ///< Also set when it gives access that viewers do not have.
 };
 
 /// Between agents only: creates one container on the host that gets it.
@@ -182,8 +182,9 @@ struct CreateOneAction {
   std::optional<std::uint64_t> max_load;  ///< Decline when this host has, or will have, more.
   std::string platform;                   ///< Docker's, as "linux/arm64"; empty: none.
   bool pull = true;                       ///< A missing image is pulled; else it is an error.
-  std::string api_version;  ///< In which the body is written, "1.40"; empty: the newest.
-  std::optional<trust::Principal> user;  ///< For whom. Nothing: for an agent itself.
+  /// The version that the body is written for, as "1.40"; empty: the newest.
+  std::string api_version;
+  std::optional<trust::Principal> user;  ///< For whom it is created. Nothing: for an agent itself.
   bool once = false;   ///< The body has a KeyMark: an existing container with it is the answer.
   bool again = false;  ///< This host was asked before, with an unknown result.
 };

@@ -60,15 +60,15 @@ asio::awaitable<ActionReply> ActionService::carry_out(Action action, std::string
     co_return co_await moves_.pass_on(std::move(*move));
   }
   if (auto* work = std::get_if<WorkloadAction>(&action))
-    co_return co_await serve_work(std::move(*work), std::move(caller));
+    co_return co_await serve_workload(std::move(*work), std::move(caller));
   if (const auto* lost = std::get_if<ForgetAction>(&action)) co_return forget(*lost);
   if (std::holds_alternative<WhoamiAction>(action)) co_return whoami(caller);
   if (std::holds_alternative<ListTemplatesAction>(action)) co_return list_templates();
   co_return co_await list_nodes(std::move(caller));
 }
 
-asio::awaitable<ActionReply> ActionService::serve_work(WorkloadAction action,
-                                                       trust::Principal caller) {
+asio::awaitable<ActionReply> ActionService::serve_workload(WorkloadAction action,
+                                                           trust::Principal caller) {
   Result<json> answer = json();
   if (action.operation.ends_with("-settings")) {
     answer = settings_.serve(action.operation, action.fields, caller);

@@ -50,7 +50,7 @@ class ActionService {
   MoveService& moves() { return moves_; }
 
   /// Jobs, clusters, and the herd-wide settings.
-  asio::awaitable<ActionReply> serve_work(WorkloadAction action, trust::Principal caller);
+  asio::awaitable<ActionReply> serve_workload(WorkloadAction action, trust::Principal caller);
 
   /// Answers that this host gives without asking others.
   ActionReply whoami(const trust::Principal& caller) const;

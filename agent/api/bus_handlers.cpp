@@ -75,7 +75,7 @@ asio::awaitable<bus::Reply> BusHandlers::handle(bus::IncomingRequest request) {
     reply = co_await handle_local(std::move(request));
   } else {
     trust::Principal member;  // Whoever can reach the herd's bus is an admin.
-    reply = co_await cluster_.execute(std::move(request.body), std::move(member));
+    reply = co_await actions_.execute(std::move(request.body), std::move(member));
   }
   if (!by_agent) {
     audit_.note({trust::Principal(), "bus:" + from.short_hex(), false}, reply.record);
@@ -105,7 +105,7 @@ asio::awaitable<ActionReply> BusHandlers::handle_local(bus::IncomingRequest requ
 asio::awaitable<ActionReply> BusHandlers::answer(Action action, NodeId from, TimePoint deadline,
                                                  bool deadline_given) {
   if (auto* act = std::get_if<ContainerAction>(&action); act != nullptr && !act->several) {
-    if (!deadline_given) co_return co_await cluster_.act_here(std::move(*act));
+    if (!deadline_given) co_return co_await actions_.act_here(std::move(*act));
     co_return co_await executor_.act(std::move(*act), deadline);
   }
   if (auto* create = std::get_if<CreateOneAction>(&action)) {
@@ -120,13 +120,13 @@ asio::awaitable<ActionReply> BusHandlers::answer(Action action, NodeId from, Tim
   }
   if (const auto* room = std::get_if<RoomForAction>(&action)) co_return executor_.room_for(*room);
   if (auto* pool = std::get_if<CordonAction>(&action)) {
-    co_return co_await cluster_.set_own_schedulable(pool->schedulable, deadline);
+    co_return co_await actions_.set_own_schedulable(pool->schedulable, deadline);
   }
   if (auto* move = std::get_if<MoveAction>(&action)) {
-    co_return co_await cluster_.moves().serve_here(std::move(*move));
+    co_return co_await actions_.moves().serve_here(std::move(*move));
   }
   if (auto* work = std::get_if<WorkloadAction>(&action))
-    co_return co_await cluster_.serve_work(std::move(*work), trust::Principal());
+    co_return co_await actions_.serve_workload(std::move(*work), trust::Principal());
   if (const auto* claim = std::get_if<ClaimNameAction>(&action)) co_return claims_.decide(*claim);
   if (auto* claim = std::get_if<ClaimQuotaAction>(&action)) {
     co_return co_await quotas_.decide(std::move(*claim), deadline);
@@ -140,8 +140,8 @@ asio::awaitable<ActionReply> BusHandlers::answer(Action action, NodeId from, Tim
   if (auto* find = std::get_if<FindKeyAction>(&action)) {
     co_return co_await keys_.find(std::move(*find), deadline);
   }
-  if (std::holds_alternative<WhoamiAction>(action)) co_return cluster_.whoami(trust::Principal());
-  if (std::holds_alternative<ListTemplatesAction>(action)) co_return cluster_.list_templates();
+  if (std::holds_alternative<WhoamiAction>(action)) co_return actions_.whoami(trust::Principal());
+  if (std::holds_alternative<ListTemplatesAction>(action)) co_return actions_.list_templates();
   if (std::holds_alternative<NodeInfoAction>(action)) {
     co_return ActionReply(200, executor_.node_info());
   }
@@ -153,7 +153,7 @@ asio::awaitable<ActionReply> BusHandlers::answer(Action action, NodeId from, Tim
     co_return ActionReply(200, "{}");
   }
   co_return http_api::error_reply(
-      Error(errc::bad_request, "this action concerns the herd, not one node").at_field("action"));
+      Error(errc::bad_request, "this action concerns the herd, not one host").at_field("action"));
 }
 
 }  // namespace dockherd::agent

@@ -15,10 +15,10 @@ namespace dockherd::agent {
 
 class BusHandlers {
  public:
-  BusHandlers(Herd& herd, ActionService& cluster, ActionExecutor& executor, PeerWatcher& peers,
+  BusHandlers(Herd& herd, ActionService& actions, ActionExecutor& executor, PeerWatcher& peers,
               NameClaims& claims, QuotaArbiter& quotas, CreateKeys& keys)
       : herd_(herd),
-        cluster_(cluster),
+        actions_(actions),
         executor_(executor),
         peers_(peers),
         claims_(claims),
@@ -38,7 +38,7 @@ class BusHandlers {
   TimePoint deadline_of(const bus::IncomingRequest& request, const Action& action) const;
 
   Herd& herd_;
-  ActionService& cluster_;
+  ActionService& actions_;
   ActionExecutor& executor_;
   PeerWatcher& peers_;
   NameClaims& claims_;

@@ -62,7 +62,7 @@ asio::awaitable<void> MoveService::uncordoned(bool was_out) {
 asio::awaitable<void> MoveService::drain_before_stop(TimePoint deadline) {
   MoveAction drain;
   drain.operation =
-      MoveOperation::drain;  // Without a subject: containers only, as the host comes back.
+      MoveOperation::drain;  // Without a subject only containers move, because the host comes back.
   drain.eviction = Eviction::move;
   co_await set_schedulable(false);
   co_await begin(drain, trust::Principal());
@@ -155,7 +155,8 @@ asio::awaitable<Result<void>> MoveService::set_schedulable(bool schedulable) {
   co_return Result<void>();
 }
 
-/// What the host has besides its containers. What cannot be looked at or shared is a failed move.
+/// Adds moves for what the host has besides containers. Volumes that cannot be listed, and networks
+/// that cannot be shared, are reported as failed moves.
 asio::awaitable<void> MoveService::add_the_rest(const MoveAction& action,
                                                 std::vector<MoveStatus>& requests) {
   const auto fail = [&](const char* what, const Error& error) {
@@ -209,7 +210,7 @@ asio::awaitable<Result<json>> MoveService::begin(const MoveAction& action,
       request.options.parallel = std::min(action.options.parallel, MoveOptions().parallel);
   }
   if (!action.dry_run) co_return mover_.begin(std::move(requests));
-  // Some more, to choose the cheapest from.
+  // Ten more than needed, to choose the cheapest from.
   const std::int64_t enough = is_rebalance ? action.bounds.moves + 10 : std::ssize(requests);
   co_return co_await mover_.preview(std::move(requests), enough);
 }

@@ -15,7 +15,7 @@
 
 namespace dockherd::agent {
 
-/// After drainOnStop, for containers that are stopped.
+/// How long a stopping agent waits after drainOnStop for moves whose containers are down.
 inline constexpr std::chrono::minutes longest_wind_down{10};
 
 /// Owned by Node. One thread only.

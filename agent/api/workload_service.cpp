@@ -16,12 +16,13 @@ Error bad_step(Error malformed) {
 
 }  // namespace
 
-WorkloadService::WorkloadService(Herd& herd, Store& store, const Tools& tools, JobBook& book,
-                                 JobActions& jobs, TaskHost& task_host, ClusterActions& clusters,
-                                 ClusterHost& cluster_host, MemberReplacer& replacer)
+WorkloadService::WorkloadService(Herd& herd, Store& store, const HelperContainers& helpers,
+                                 JobBook& book, JobActions& jobs, TaskHost& task_host,
+                                 ClusterActions& clusters, ClusterHost& cluster_host,
+                                 MemberReplacer& replacer)
     : herd_(herd),
       store_(store),
-      tools_(tools),
+      helpers_(helpers),
       book_(book),
       jobs_(jobs),
       task_host_(task_host),
@@ -36,7 +37,7 @@ WorkloadService::WorkloadService(Herd& herd, Store& store, const Tools& tools, J
 asio::awaitable<Result<json>> WorkloadService::take_step(std::string step, json body) {
   Fields fields(body);
   if (step == "promise" || step == "take") {
-    // A promise is asked for by key and stamp alone.
+    // A Paxos promise needs only the record's key and stamp.
     auto record = step == "take" ? record_from(body, "body") : struct_from<Record>(body, "body");
     if (!record) co_return bad_step(record.error());
     co_return co_await store_.vote(step == "take", std::move(*record));
@@ -53,8 +54,8 @@ asio::awaitable<Result<json>> WorkloadService::take_step(std::string step, json 
   if (step == "log" || step == "files") {
     const auto job = struct_from<Job>(fields.any("job"), "job");
     if (!job) co_return bad_step(job.error());
-    if (step == "files") co_return co_await offer_files(tools_, *job);
-    co_return co_await read_log(tools_, *job, fields.number("task", 0, no_limit, 0),
+    if (step == "files") co_return co_await offer_files(helpers_, *job);
+    co_return co_await read_log(helpers_, *job, fields.number("task", 0, no_limit, 0),
                                 fields.number("lines", 0, no_limit, 0));
   }
   if (step == "clear-job" || step == "clear-cluster" || step == "provide" || step == "offer")
@@ -75,8 +76,9 @@ asio::awaitable<Result<json>> WorkloadService::take_step_on_body(std::string ste
     if (!cluster) co_return bad_step(cluster.error());
     outcome = co_await cluster_host_.provide(*cluster, TimePoint::max());
     if (outcome && step == "offer")
-      co_return co_await tools_.offer_volume(tools_.name_for("copy", cluster->id), cluster->owner,
-                                             cluster->files_volume() + ":/files:nocopy");
+      co_return co_await helpers_.offer_volume(helpers_.name_for("copy", cluster->id),
+                                               cluster->owner,
+                                               cluster->files_volume() + ":/files:nocopy");
   }
   if (!outcome) co_return outcome.error();
   co_return json::object();

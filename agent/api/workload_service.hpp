@@ -13,9 +13,9 @@ namespace dockherd::agent {
 /// One thread only.
 class WorkloadService {
  public:
-  WorkloadService(Herd& herd, Store& store, const Tools& tools, JobBook& book, JobActions& jobs,
-                  TaskHost& task_host, ClusterActions& clusters, ClusterHost& cluster_host,
-                  MemberReplacer& replacer);
+  WorkloadService(Herd& herd, Store& store, const HelperContainers& helpers, JobBook& book,
+                  JobActions& jobs, TaskHost& task_host, ClusterActions& clusters,
+                  ClusterHost& cluster_host, MemberReplacer& replacer);
 
   asio::awaitable<Result<json>> serve(WorkloadAction action, trust::Principal caller);
 
@@ -30,7 +30,7 @@ class WorkloadService {
 
   Herd& herd_;
   Store& store_;
-  const Tools& tools_;
+  const HelperContainers& helpers_;
   JobBook& book_;
   JobActions& jobs_;
   TaskHost& task_host_;

@@ -15,13 +15,14 @@ namespace dockherd::agent {
 
 namespace {
 
-/// Within this time an agent that has just started, or has lost another, finds all that are there.
+/// Within this time an agent that has just started, or has lost another, discovers all agents.
 constexpr std::chrono::seconds acquaintance{3};
 /// How long a request waits while agents come and go, before it is refused.
 constexpr std::chrono::seconds longest_unrest{8};
-/// If a lost agent was there for less than this, the trouble is its own: we were not cut off.
+/// If a lost agent was there for less than this, the fault is its own, and this host was not cut
+/// off.
 constexpr std::chrono::seconds fleeting{10};
-/// A claim that is older than this has to be recreated before anything is created.
+/// A claim that is older than this has to be renewed before anything is created.
 constexpr std::chrono::seconds claim_holds{2};
 constexpr std::chrono::milliseconds claim_key_again_after{50};
 constexpr std::chrono::milliseconds longest_claim_pause{1000};
@@ -171,10 +172,11 @@ asio::awaitable<Result<bool>> CreateKeys::claim_of(NodeId arbiter, std::shared_p
                                                  bus::Lane::control);
   if (!answer) co_return unknown_use();
   if (answer->status == 409) {
+    // The field tells this conflict from others, which do not go away by waiting.
     co_return refused(409,
                       "a create with this Idempotency-Key is under way; ask again when it has "
                       "ended")
-        .at_field("key");  // Marks this conflict: others do not end by themselves.
+        .at_field("key");
   }
   if (answer->status == 400) co_return false;
   if (answer->status != 200) co_return unknown_use();

@@ -144,7 +144,7 @@ asio::awaitable<Result<std::shared_ptr<QuotaArbiter::Grant>>> QuotaArbiter::clai
     co_return unavailable(std::move(why));
   }
   co_return unavailable("no agent could say how much of the quota of " + user.name +
-                        " is used; nothing was made, try again");
+                        " is used; nothing was created, try again");
 }
 
 asio::awaitable<Result<void>> QuotaArbiter::would_grant(trust::Principal user, json body,
@@ -187,7 +187,7 @@ asio::awaitable<Result<QuotaArbiter::InHerd>> QuotaArbiter::usage_in_herd(std::s
                             : Result<JsonReader>(Error(errc::bad_request, "no answer"));
     if (!reader) {
       co_return unavailable(herd_.hostname_of(answer.node) + " does not say what " + user +
-                            " has there; nothing was made, try again");
+                            " has there; nothing was created, try again");
     }
     found.used = sum(found.used, usage_in(*reader));
     const json* being_made = find_member(*document, "being_made");

@@ -43,7 +43,7 @@ asio::awaitable<void> ControlLoop::run() {
     for (Controller& controller : controllers_) {
       if (controller.due_ <= began) reconcile(controller, began);
     }
-    // However much there is to compare, it takes a tenth of the agent's time at most.
+    // Comparing takes at most a tenth of the agent's time, however much there is to compare.
     co_await herd_.clock.sleep_for(9 * (herd_.clock.now() - began));
     const TimePoint next = next_due(), now = herd_.clock.now();
     if (next == TimePoint::max()) {

@@ -60,11 +60,11 @@ class ControlLoop {
   /// `first_delay`, and after more in a row for up to four times as long.
   void begin(const std::string& key, asio::awaitable<Result<void>> operation,
              Duration first_delay = std::chrono::milliseconds(300));
-  /// For when what is wanted has changed, so that past failures say nothing.
+  /// Call this when the wanted state has changed, as past failures say nothing about the new one.
   void reset_backoff(const std::string& key) { failures_.erase(key); }
   std::size_t running() const { return running_.size(); }
 
-  /// An operation has ended, or a backoff.
+  /// Emitted when an operation or a backoff has ended.
   Signal<> key_freed;
 
  private:

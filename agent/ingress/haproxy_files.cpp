@@ -10,7 +10,7 @@ namespace dockherd::agent {
 
 namespace {
 
-/// Divides by most small numbers, so that each container gets as many turns as the others.
+/// Divisible by most small numbers, so that all containers get the same number of turns.
 constexpr std::size_t turns = 60;
 constexpr long most_threads = 4;
 constexpr const char* no_such_name =

@@ -16,7 +16,7 @@ struct HaproxySettings {
   std::uint16_t ports_port = 0;  ///< Gets the connections to all published ports.
   std::uint16_t web_port = 0;
   std::uint16_t secure_port = 0;  ///< The same by TLS.
-  std::uint16_t own_port = 0;     ///< Other hosts' entries reach this host's containers there.
+  std::uint16_t own_port = 0;     ///< Where other hosts' ingresses reach this host's containers.
   bool has_ipv6 = true;
 };
 

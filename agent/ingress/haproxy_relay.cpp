@@ -131,7 +131,8 @@ asio::awaitable<Result<void>> HaproxyRelay::serve(IngressPlan plan) {
   co_return redirected;
 }
 
-/// Names without containers cost little, and each change of the names a new process.
+/// Keeps routes that have no containers: they cost little, and each change of the routes needs a
+/// new process.
 void HaproxyRelay::keep_names(IngressPlan& plan) {
   const TimePoint now = clock_.now();
   for (const auto& [name, targets] : plan.web) names_seen_.insert_or_assign(name, now);
@@ -194,7 +195,8 @@ asio::awaitable<Result<void>> HaproxyRelay::serve_web(const IngressPlan& plan) {
   }
   const bool is_certified_again = certificates_have_changed();
   const auto commands = slots_.change(plan.web, plan.own_web);
-  // A name stays private while it has no containers: its next one must not be public for a moment.
+  // A route stays private while it has no containers, so that its next container is not public for
+  // a moment.
   std::set<std::string> private_web = plan.private_web;
   for (const std::string& name : private_web_) {
     if (plan.web.contains(name) && plan.web.at(name).empty()) private_web.insert(name);
@@ -267,7 +269,7 @@ asio::awaitable<Result<void>> HaproxyRelay::redirect(const IngressPlan& plan) {
   }
   const bool are_too_many = request.ports.size() > net::most_redirects;
   if (are_too_many) request.ports.resize(net::most_redirects);
-  // Nothing is served rather than what the host's own rules may forbid.
+  // Serve nothing rather than something that the host's own rules may forbid.
   const auto guarded = co_await guard(plan, request);
   if (!guarded) request.ports.clear();
   const auto answer = co_await links_.ask(net::NetRequest(std::move(request)));

@@ -31,8 +31,8 @@ std::vector<IngressTarget> best_of(Candidates candidates, const std::string& own
   return targets;
 }
 
-/// Whose something is that containers of several users want: an admin's, or else the user's who had
-/// it first. So nobody gets the clients of another's containers.
+/// Decides who gets a port or a name that containers of several users want: an admin, or else the
+/// user who had it first. So nobody gets the clients of another user's containers.
 class Claims {
  public:
   void add(const std::string& what, const ServedContainer& container) {
@@ -48,7 +48,7 @@ class Claims {
   }
 
  private:
-  using Claim = std::tuple<bool, std::int64_t, std::string, std::string>;  // The least one has it.
+  using Claim = std::tuple<bool, std::int64_t, std::string, std::string>;  // The least claim wins.
 
   std::map<std::string, Claim> claims_;
 };
@@ -104,7 +104,7 @@ class Planner {
       if (has_any_of(targets, Exposure::private_ports)) plan.private_ports.insert(port);
       plan.ports.emplace(port, std::move(targets));
     }
-    // A route without containers stays: its clients hear that they are not there now.
+    // A route without containers stays, so that its clients get a 503.
     for (auto& [name, candidates] : web_) {
       plan.web.emplace(name, best_of(std::move(candidates), claims_.owner_of(host_of(name)),
                                      Fitness::agent_away));
@@ -180,7 +180,7 @@ class Planner {
     }
   }
 
-  /// Where other hosts reach what it has on the web.
+  /// Where other hosts reach the container's HTTP routes.
   std::uint16_t port_at_host(const ServedContainer& container) const {
     const auto is_on_host = [](const auto& each) { return each.network == hosts_network; };
     if (std::any_of(container.addresses.begin(), container.addresses.end(), is_on_host)) {

@@ -1,5 +1,5 @@
-// Where a host's ingress leads: from its ports, and from HTTP routes, to containers of all
-// hosts. Pure.
+// Where a host's ingress forwards to: from its ports and HTTP routes to containers of all hosts.
+// Pure.
 #pragma once
 
 #include <cstdint>
@@ -44,7 +44,7 @@ struct IngressPlan {
   /// Published ports, without those that this host's daemon publishes.
   std::map<IngressPort, std::vector<IngressTarget>> ports;
   WebRoutes web;
-  /// Containers of this host that the other hosts' entries reach by this one only.
+  /// This host's containers that other hosts reach only through this ingress.
   WebRoutes own_web;
 
   std::set<IngressPort> private_ports;  ///< These are served within private networks only.
@@ -60,8 +60,8 @@ struct IngressPlan {
   bool operator==(const IngressPlan&) const = default;
 };
 
-/// `is_linked`: whether this host reaches containers of others in the network. `own_port`: where
-/// the other hosts' entries take what is for the web.
+/// `is_linked`: whether this host reaches other hosts' containers in the network. `own_port`: where
+/// other hosts' ingresses take HTTP requests.
 IngressPlan plan_ingress(const ServedTable& table, const NodeId& self,
                          const std::function<bool(const std::string& network)>& is_linked,
                          std::uint16_t own_port);

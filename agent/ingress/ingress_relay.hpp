@@ -13,13 +13,11 @@ class IngressRelay {
  public:
   virtual ~IngressRelay() = default;
 
-  /// From now on this host's ingress leads where the plan says. May be repeated: it also looks
-  /// after what this host itself has changed since. A failure names what does not work; the rest
-  /// does.
+  /// Makes this host's ingress forward as the plan says. A repeat also corrects what has changed on
+  /// this host since. A failure names what does not work; the rest does.
   virtual asio::awaitable<Result<void>> serve(IngressPlan plan) = 0;
 
-  /// One that outlives the agent keeps a text for the next agent, which it is given with the next
-  /// plan.
+  /// A relay that outlives the agent stores a text for the next agent, which comes with each plan.
   virtual bool outlives_agent() const { return false; }
   virtual void remember(const std::string& /*memory*/) {}
   virtual asio::awaitable<std::string> recall() { co_return std::string(); }
@@ -27,7 +25,7 @@ class IngressRelay {
   /// Whether the programs for it are installed.
   virtual bool is_there() const = 0;
 
-  /// Where other hosts' entries take what is for the web.
+  /// Where other hosts' ingresses take HTTP requests.
   virtual std::uint16_t own_port() const = 0;
 };
 

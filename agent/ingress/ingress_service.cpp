@@ -48,7 +48,7 @@ IngressService::IngressService(Herd& herd, docker_client::Docker& docker,
       networks_(networks),
       relay_(relay),
       wake_(herd.tasks.executor(), 1) {
-  // Hosts begin at different places.
+  // Each host starts its search at a different port.
   const std::uint64_t place = mixed(fnv1a(fnv1a_start, herd.settings.hostname));
   next_port_ = static_cast<std::uint16_t>(first_chosen + place % (last_chosen - first_chosen));
   herd.events.container_listed.connect(std::bind_front(&IngressService::listed, this));
@@ -63,7 +63,7 @@ void IngressService::start() {
   if (relay_ != nullptr) herd_.tasks.spawn("entry", run());
 }
 
-/// Without dockherd-net nothing leads what comes for a port to the ingress.
+/// Without dockherd-net nothing redirects a port's traffic to the ingress.
 bool IngressService::has_way() const {
   const NodeStatus* own = herd_.nodes.find(herd_.self());
   return relay_ != nullptr && own != nullptr && !own->link_address.empty();
@@ -95,8 +95,8 @@ void IngressService::make_plan() {
   if (relay_->outlives_agent()) relay_->remember(table_.memory(herd_.self()));
 }
 
-/// The last agent's plan is being served. This one's must not lack what it has only not heard of
-/// yet.
+/// The previous agent's plan is still being served. This agent's plan must not drop containers that
+/// it has merely not heard of yet.
 asio::awaitable<void> IngressService::take_over() {
   const std::string memory = co_await relay_->recall();
   table_.recall(memory, herd_.clock.now());
@@ -109,7 +109,7 @@ asio::awaitable<void> IngressService::run() {
   if (has_served) co_await take_over();
   for (;;) {
     const std::uint64_t changes = changes_;
-    // Networks are connected without a word to this part.
+    // Checked periodically, because this part is not told when networks are connected.
     if (served_ != changes || herd_.clock.now() - planned_ >= planned_again) make_plan();
     Duration pause = compared_again;
     has_served = has_served || !plan_.empty();

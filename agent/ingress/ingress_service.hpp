@@ -34,9 +34,9 @@ class IngressService {
 
   /// Whether a create's body creates a container with published ports or HTTP routes.
   static bool will_serve(const json& body);
-  /// A client of this host has such a container made.
+  /// Notes that a client of this host has created such a container.
   void expect(const std::string& container) { expected_.add(container); }
-  /// Waits a moment until this host's ingress leads to an expected container that runs now.
+  /// Waits a moment until this host's ingress forwards to an expected container that runs now.
   asio::awaitable<void> wait_for(std::string container);
 
   /// To be called before a container is created here: chooses the host ports that its user has left
@@ -63,13 +63,13 @@ class IngressService {
   const NetworkService& networks_;
   IngressRelay* relay_;
   ServedTable table_;
-  IngressPlan plan_;  // As it was last made.
+  IngressPlan plan_;  // The latest plan.
   TimePoint planned_{};
   std::map<std::string, std::vector<std::uint16_t>> chosen_;  // By container, running or not.
   std::uint16_t next_port_ = 0;
   RecentIds expected_;
-  std::uint64_t changes_ = 0;  // Of what is to be served.
-  std::uint64_t served_ = 0;   // Those that the ingress has taken over.
+  std::uint64_t changes_ = 0;  // Counts the changes of what is to be served.
+  std::uint64_t served_ = 0;   // The changes that the ingress has applied.
   std::string failure_;
   asio::experimental::channel<void(boost::system::error_code)> wake_;
 };

@@ -13,8 +13,8 @@
 
 namespace dockherd::agent {
 
-/// Labels of a container: names and paths on the web that lead to it, "shop.example.org" or
-/// "example.org/shop", separated by commas; and which of its ports answers.
+/// Labels of a container: its HTTP routes, as "shop.example.org" or "example.org/shop", separated
+/// by commas; and which of its ports answers.
 inline constexpr std::string_view web_label = "dockherd.http";
 inline constexpr std::string_view web_port_label = "dockherd.http.port";
 
@@ -66,8 +66,8 @@ std::optional<ServedContainer> read_served(const docker_client::ContainerSummary
 /// Refuses a create's body whose labels for the ingress are not understood. Empty ones say nothing.
 Result<void> check_ingress_labels(const json& body);
 
-/// "Shop.example.org/a" as "shop.example.org/a/". Nothing when it is no name for the web: "*.org",
-/// "a b", "http://shop".
+/// "Shop.example.org/a" as "shop.example.org/a/". Nothing when it is no valid route: "*.org", "a
+/// b", "http://shop".
 std::optional<std::string> web_name(std::string_view text);
 
 }  // namespace dockherd::agent

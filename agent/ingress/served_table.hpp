@@ -15,8 +15,9 @@ namespace dockherd::agent {
 
 struct ServingHost {
   std::string hostname;
-  std::string address;                  ///< Where its published ports are; empty: not known yet.
-  std::optional<TimePoint> away_since;  ///< Its agent's. The containers may run.
+  std::string address;  ///< Where its published ports are; empty: not known yet.
+  /// Since when its agent is away. The containers may still run.
+  std::optional<TimePoint> away_since;
   std::map<std::string, ServedContainer> containers;  ///< By id.
   std::optional<TimePoint> succeeded_since = {};      ///< Another agent is there for its host.
 };

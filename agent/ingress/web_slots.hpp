@@ -25,7 +25,7 @@ class WebSlots {
   /// Returns commands for HAProxy that bring it up to date. Nothing: it needs a new configuration.
   std::optional<std::vector<std::string>> change(const WebRoutes& web, const WebRoutes& own_web);
 
-  /// By HTTP route. Only the second ones are used for what other hosts' entries pass on.
+  /// By HTTP route. Requests that other hosts' ingresses pass on use only the second ones.
   const std::map<std::string, Slots>& web() const { return web_; }
   const std::map<std::string, Slots>& own_web() const { return own_web_; }
 

@@ -1,5 +1,5 @@
-// Finds hosts that a network should lead to and does not: a firewall may hold back the packets
-// between hosts. It calls their name servers through the network.
+// Finds hosts that a network should reach and does not, as when a firewall drops the packets. It
+// queries their name servers through the network.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>

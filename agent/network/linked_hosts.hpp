@@ -1,5 +1,5 @@
-// The hosts that this one's networks lead to. An agent that is away does not end its host's
-// containers, so its host stays for an hour. Pure.
+// The hosts that this host's networks are connected to. Containers keep running while their agent
+// is away, so its host stays for an hour. Pure.
 #pragma once
 
 #include <chrono>

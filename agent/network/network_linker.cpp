@@ -17,11 +17,12 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::chrono::seconds links_compared_again{60};
-/// Of daemons, of agents with the package's files, and of other hosts' entries.
+/// The ports of daemons, of agents with the package's settings, and of other hosts' ingresses.
 constexpr std::uint16_t usual_ports[] = {2375, 2376, 5671, 7400, 7401, 7402, 7403,
                                          7404, 7405, 7406, 7407, 7408, 7409, 7483};
 constexpr std::chrono::seconds links_tried_again{1};
-constexpr std::chrono::seconds looked_for_again{15};  // dockherd-net, where it is not there.
+// How often to look for dockherd-net while it is not there.
+constexpr std::chrono::seconds looked_for_again{15};
 constexpr std::chrono::seconds longest_link_wait{2};
 constexpr std::chrono::milliseconds link_poll_interval{2};
 constexpr std::size_t most_addresses_remembered = 100'000;
@@ -87,8 +88,8 @@ void NetworkLinker::daemon_came_back() {
   wake();
 }
 
-/// Docker before 28 makes the MAC address of the IP address, and does not announce it: frames for a
-/// container that has moved would go on to its old host for half a minute.
+/// Docker before 28 derives the MAC address from the IP address, and does not announce it: frames
+/// for a container that has moved would go to its old host for half a minute.
 void NetworkLinker::note_endpoint(const NodeId& node, const Endpoint& endpoint) {
   if (last_hosts_.size() >= most_addresses_remembered) last_hosts_.clear();
   NodeId& last = last_hosts_.try_emplace({endpoint.vni, endpoint.address}, node).first->second;
@@ -171,7 +172,7 @@ asio::awaitable<Result<void>> NetworkLinker::bring_in_line() {
   co_return outcome;
 }
 
-/// Takes back the connections of networks that are removed: dockerd removes the bridge only.
+/// Disconnects networks that were removed: dockerd removes only the bridge.
 asio::awaitable<Result<void>> NetworkLinker::remove_unused() {
   const auto answer = co_await port_->ask(net::NetRequest(net::ListConnected()));
   if (!answer) co_return answer.error();
@@ -251,7 +252,7 @@ net::NetRequest NetworkLinker::hosts_request() const {
 }
 
 asio::awaitable<Result<void>> NetworkLinker::lead_to_hosts() {
-  if (herd_.settings.is_meshed) co_return Result<void>();  // MeshLinker does.
+  if (herd_.settings.is_meshed) co_return Result<void>();  // MeshLinker opens the tunnel.
   net::NetRequest request = hosts_request();
   std::string text = net::encode_request(request);
   if (text == told_hosts_ && !all_again_) co_return Result<void>();
@@ -261,8 +262,8 @@ asio::awaitable<Result<void>> NetworkLinker::lead_to_hosts() {
   co_return Result<void>();
 }
 
-/// Operators' containers have no business with agents and daemons. Others' containers reach them,
-/// as on any host.
+/// Keeps operators' containers away from agents and daemons. Other containers reach them, as on any
+/// host.
 asio::awaitable<Result<void>> NetworkLinker::close_agents_ports() {
   net::CloseToBridges request;
   for (const OwnNetwork& network : own_) {
@@ -282,7 +283,8 @@ asio::awaitable<Result<void>> NetworkLinker::close_agents_ports() {
   for (const auto& [id, host] : hosts_.all()) {
     if (!request.bridges.empty()) request.hosts.push_back(host.address);
   }
-  for (const auto& [id, status] : herd_.nodes.nodes()) {  // In a tunnel these are others.
+  for (const auto& [id, status] : herd_.nodes.nodes()) {
+    // In a tunnel the agents have other addresses.
     const auto outside = net::plain_address(status.host_address);
     if (!request.bridges.empty() && outside && outside->is_v4() && !outside->is_loopback() &&
         std::ranges::count(request.hosts, *outside) == 0)

@@ -35,7 +35,7 @@ class NetworkLinker {
   void start();
   /// Something has changed: a network, a host, or who has which network.
   void wake();
-  /// dockerd may have made its bridges again.
+  /// dockerd may have recreated its bridges.
   void daemon_came_back();
   /// A container runs on that host. If its address was on another before, the kernel learns its way
   /// again.
@@ -49,7 +49,7 @@ class NetworkLinker {
   const OwnNetwork* own(const std::string& name) const;
   /// What dockherd-net has last refused; empty when all is well, or when it is not there.
   const std::string& refusal() const { return refusal_; }
-  /// Whether the network leads to all hosts that have it.
+  /// Whether the network is connected to all hosts that have it.
   bool is_linked(const OwnNetwork& network) const;
   /// Whether it has been connected, even if its hosts have just changed.
   bool is_connected(const OwnNetwork& network) const { return connected_.contains(network.vni); }
@@ -87,7 +87,7 @@ class NetworkLinker {
   std::map<std::pair<std::uint32_t, std::string>, NodeId> last_hosts_;  // By VNI and address.
   std::set<std::uint32_t> to_learn_again_;
   bool all_again_ = true;  // Do everything again, also what seems to be done.
-  std::string failure_;    // Why networks are host-local; empty: they do not.
+  std::string failure_;    // Why networks are host-local; empty when they are not.
   std::string refusal_;
   std::int64_t link_mtu_ = dockers_mtu;
   std::uint32_t tunnel_mtu_ = 0;  // As last asked for.

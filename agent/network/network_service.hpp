@@ -37,9 +37,9 @@ class NetworkService {
   bool is_connected(const std::string& name) const {
     return own(name) != nullptr && linker_.is_connected(*own(name));
   }
-  /// The VNI of a network on this host; 0: it ends here.
+  /// The VNI of a network on this host; 0 when it is host-local.
   std::uint32_t vni_of(const std::string& name) const;
-  /// Whether this host has any network that leads to others.
+  /// Whether this host has any herd-wide network.
   bool has_linked() const { return !linker_.own().empty(); }
   /// The hosts that this host's networks do not reach, though they should.
   std::set<std::string> unreached() const { return probe_.unreached(); }

@@ -95,8 +95,8 @@ class ActionExecutor {
   /// Creates the container and its new volumes, or neither.
   asio::awaitable<Result<docker_client::DockerResponse>> create_with_volumes(
       const CreateOneAction& action, std::set<std::string> new_volumes, TimePoint deadline);
-  /// The container that an earlier try of this create has made, or is still making, known by its
-  /// mark. If another container has the name: `conflict`.
+  /// Finds by its mark the container that an earlier try of this create has created or is still
+  /// creating. Returns `conflict` if another container has the name.
   asio::awaitable<Result<docker_client::DockerResponse>> made_before(
       const CreateOneAction& action, docker_client::DockerResponse conflict, TimePoint deadline);
   std::optional<ActionReply> decline_for_load(const CreateOneAction& action) const;

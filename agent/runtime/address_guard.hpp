@@ -1,5 +1,5 @@
-// Sees to it that no two hosts give the same address in a network that leads to both, and that each
-// host can use all of the subnet. Daemons choose from ranges of their own, and know only their own
+// Ensures that no two hosts assign the same address in a herd-wide network, and that each host can
+// use the whole subnet. Daemons choose from ranges of their own, and know only their own
 // containers. See engine_api/networks/borrowed_address.hpp.
 #pragma once
 

@@ -12,7 +12,8 @@ namespace dockherd::agent {
 
 namespace {
 
-/// In the label of what was asked for, which a rescheduled container does not keep.
+/// A key in the label that stores the original request, which a rescheduled container does not
+/// keep.
 constexpr const char* inherited_key = "inherited";
 constexpr std::string_view one_off_label = "com.docker.compose.oneoff";
 

@@ -90,7 +90,7 @@ asio::awaitable<void> BulkCreate::run() {
   co_await done_.async_receive(asio::use_awaitable);
 }
 
-/// Takes over the containers that an earlier try of this request has made.
+/// Takes over the containers that an earlier try of this request has created.
 void BulkCreate::take_made() {
   if (!plan_.use) return;
   for (auto& [number, container] : plan_.use->made) {
@@ -130,7 +130,7 @@ asio::awaitable<void> BulkCreate::start_made(std::shared_ptr<BulkCreate> /*keep_
 }
 
 /// Items that an earlier try has given to a host, with an unknown outcome, go to that host again,
-/// because it cannot make them twice. Returns the other items.
+/// because it cannot create them twice. Returns the other items.
 std::vector<BulkItem*> BulkCreate::give_again() {
   std::vector<BulkItem*> others;
   for (BulkItem& item : items_) {

@@ -80,8 +80,8 @@ struct BulkItem {
   std::shared_ptr<NameClaims::Ticket> ticket;
 };
 
-/// Purpose: carries out one bulk. Lifecycle: make, run() once; goes on in the herd's tasks when the
-/// caller of run() is cancelled, because what has begun is not undone.
+/// Purpose: carries out one bulk. Lifecycle: construct, run() once. It continues in the herd's
+/// tasks when the caller of run() is cancelled, because creates that have started are not undone.
 class BulkCreate : public std::enable_shared_from_this<BulkCreate> {
  public:
   /// `grant`: of the caller's quota; null when there is none.

@@ -85,8 +85,9 @@ asio::awaitable<Result<DockerResponse>> create_on_networks(docker_client::Docker
     const auto removed =
         co_await docker.call(docker_client::remove_request(*id, true, true, deadline));
     if (removed && removed->ok()) co_return joined;
-    co_return Error(errc::daemon_lost, "the container was made, but could not join the network " +
-                                           network + ", nor be removed");
+    co_return Error(errc::daemon_lost,
+                    "the container was created, but could not join the network " + network +
+                        ", nor be removed");
   }
   co_return created;
 }

@@ -288,8 +288,8 @@ asio::awaitable<ActionReply> ActionExecutor::start_created(std::string id, Actio
     created.body = with_members(created.body, "\"started\":true");
     co_return created;
   }
-  // A container that cannot start is removed again, so that another host can make it without there
-  // ever being two.
+  // A container that cannot start is removed, so that another host can create it without there ever
+  // being two.
   const auto removed =
       co_await docker_.call(docker_client::remove_request(id, true, true, deadline));
   if (!removed || (!removed->ok() && !is_gone(*removed))) {

@@ -18,7 +18,8 @@ OwnContainer own_container(const docker_client::ContainerSummary& summary, std::
   OwnContainer container{
       summary.id, label(trust::owner_label),
       summary.state == "running" || summary.state == "restarting" || summary.state == "paused"};
-  // Users choose their containers' names, labels and commands.
+  // Users choose their containers' names, labels and commands, so these count only for containers
+  // without an owner.
   container.is_managed = !container.owner.empty() ||
                          !(summary.labels.contains(placement::pinned_label) ||
                            serves_a_move(name, label(move_label)) ||

@@ -32,7 +32,7 @@ void AgentCommand::declare(CLI::App& app) {
   app.add_option("--conf", flags_.conf, "conf.json: this agent's own settings")->type_name("FILE");
   app.add_option("--cluster", flags_.cluster, "YAML file: how agents find and reach each other")
       ->type_name("FILE");
-  app.add_option("--hostname", flags_.hostname, "name of this node (default: the machine's)")
+  app.add_option("--hostname", flags_.hostname, "name of this host (default: the machine's)")
       ->type_name("NAME");
   app.add_option("--docker", flags_.docker,
                  "the Docker daemon (default: $DOCKER_HOST, else unix:///var/run/docker.sock)")

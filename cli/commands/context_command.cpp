@@ -70,9 +70,8 @@ void ContextCommand::declare(CLI::App& app) {
   creates->add_option("NAME", name_, "what it is to be called")->required();
   add_address_options(*creates, herd_);
   creates->get_option("--herd")->required()->description(
-      "address of a node, or of several with commas between them");
-  declare_action(app, "use", "Makes it the one that is asked without more words.",
-                 &ContextCommand::use)
+      "address of a host, or of several with commas between them");
+  declare_action(app, "use", "Sets the default context.", &ContextCommand::use)
       ->add_option("CONTEXT", name_, "its name")
       ->required();
   CLI::App* lists = declare_action(app, "ls", "Lists them.", &ContextCommand::list);

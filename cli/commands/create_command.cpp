@@ -77,7 +77,7 @@ class CreateCommand final : public HerdCommand {
 void CreateCommand::declare_own(CLI::App& app) {
   app.prefix_command();
   app.add_option("-n,--instances", instances_, "how many")->type_name("NUMBER");
-  app.add_option("--template", template_, "what they are made from: see \"dockherd templates\"")
+  app.add_option("--template", template_, "what they are created from: see \"dockherd templates\"")
       ->type_name("TEMPLATE");
   app.add_option("--image", image_, "instead of a template, or instead of the template's")
       ->type_name("IMAGE");
@@ -91,8 +91,8 @@ void CreateCommand::declare_own(CLI::App& app) {
       ->allow_extra_args(false);
   declare_run_options(app);
   app.add_flag("--start", start_, "start them, too");
-  app.add_flag("--dry-run", dry_run_, "say where they would go, and make none");
-  app.add_option("--key", key_, "makes it safe to repeat: under one key they are made once")
+  app.add_flag("--dry-run", dry_run_, "say where they would go, and create none");
+  app.add_option("--key", key_, "makes it safe to repeat: under one key they are created once")
       ->type_name("KEY");
   app.add_flag("-q,--quiet", quiet_, "only ids; no progress");
 }
@@ -247,7 +247,7 @@ int CreateCommand::ask(HerdClient& herd) {
   if (unknown && code != exit_code::interrupted) show_unanswered(herd, watch.label, shown);
   if (unknown || (code != exit_code::done && !shown.empty())) {
     remark("what there is: dockherd ps -a --filter label=" + watch.label);
-    remark("the same command with --key " + key + " goes on with it, and makes none twice");
+    remark("the same command with --key " + key + " goes on with it, and creates none twice");
   }
   return code;
 }

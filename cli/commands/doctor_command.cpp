@@ -110,7 +110,7 @@ Finding DoctorCommand::check_answer(const std::string& address, const HerdReply&
   if (reply.status < 400) return {"agent", Verdict::ok, address + " is ready", ""};
   const std::string text = address + " answers: " + sentence_of(refusal_of(reply));
   if (reply.status != 400 || !address.starts_with("http://")) {
-    return {"agent", Verdict::problem, text, "Name a node of the herd by --herd."};
+    return {"agent", Verdict::problem, text, "Name a host of the herd by --herd."};
   }
   return {"agent",
           Verdict::problem,
@@ -142,7 +142,7 @@ Findings DoctorCommand::check_addresses(const HerdTarget& target) {
       found.push_back({"agent",
                        Verdict::problem,
                        question->failures(),
-                       "Start it there, or name another node by --herd. Why it does not run:",
+                       "Start it there, or name another host by --herd. Why it does not run:",
                        {"systemctl start dockherd", "journalctl -u dockherd -n 20"}});
     }
   }

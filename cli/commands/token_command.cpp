@@ -58,7 +58,7 @@ CLI::App* TokenCommand::declare_action(CLI::App& app, const char* name, const ch
 void TokenCommand::declare(CLI::App& app) {
   app.require_subcommand(1);
   CLI::App* adds =
-      declare_action(app, "add", "Makes a token of a user, and prints it.", Action::add);
+      declare_action(app, "add", "Creates a token for a user, and prints it.", Action::add);
   adds->add_option("NAME", name_, "the user; added when new")->required();
   adds->add_option("--role", role_, "viewer, operator or admin")->type_name("ROLE");
   declare_action(app, "list", "Lists users and the ids of their tokens.", Action::list)

@@ -57,7 +57,7 @@ class UserCommand final : public HerdCommand {
     if (!trust::is_user_name(name_)) return "NAME must be " + std::string(trust::user_name_rule);
     if (action_ == "add" && users.contains(name_))
       return "there is a user " + name_ + "; \"dockherd user token " + name_ +
-             "\" makes a further token";
+             "\" creates a further token";
     if (action_ != "add" && !users.contains(name_)) return "there is no user " + name_;
     if (action_ == "add" && !role_) return "give --role viewer, operator or admin";
     if (action_ == "set" && !gives_rights) return "give --role, --quota or --allow";

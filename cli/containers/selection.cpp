@@ -21,7 +21,7 @@ void add_selectors(CLI::App& app, SelectionFlags& flags) {
                                   const char* help, const char* type) {
     app.add_option(name, value, help)->type_name(type)->group(group);
   };
-  add("--template", flags.template_name, "all made from this template", "TEMPLATE");
+  add("--template", flags.template_name, "all created from this template", "TEMPLATE");
   add("--host", flags.host, "all on this host", "HOST");
   add("--name", flags.name, "all with such a name: 'web-*'", "PATTERN");
   add("--state", flags.state, "all in this state: running, exited, created, paused", "STATE");

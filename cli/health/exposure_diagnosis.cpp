@@ -35,14 +35,15 @@ Findings check_firewalls(const json& nodes) {
   const bool has_trouble = has_trouble_between_hosts(nodes);
   for (const json& node : nodes) {
     if (member(member(node, "firewall"), "docker_rules_flushed") == true)
-      found.push_back({"firewall",
-                       Verdict::problem,
-                       "Docker's own firewall rules on " + text_member(node, "hostname") +
-                           " were flushed: its containers reach nothing outside, and their "
-                           "networks are open to each other",
-                       "Docker makes them only at its start, which restarts its containers unless "
-                       "it has live-restore:",
-                       {"systemctl restart docker"}});
+      found.push_back(
+          {"firewall",
+           Verdict::problem,
+           "Docker's own firewall rules on " + text_member(node, "hostname") +
+               " were flushed: its containers reach nothing outside, and their "
+               "networks are open to each other",
+           "Docker creates them only at its start, which restarts its containers unless "
+           "it has live-restore:",
+           {"systemctl restart docker"}});
     FirewallNeeds needs = firewall_needs_in(member(node, "firewall"));
     if (!has_trouble)
       std::erase_if(needs.kinds,

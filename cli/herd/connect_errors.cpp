@@ -11,9 +11,9 @@ bool is_unreached(CURLcode result) {
 std::optional<std::string> tls_advice(CURLcode result, std::string_view reason) {
   const auto has = [reason](std::string_view words) { return reason.find(words) != reason.npos; };
   if (has("wrong version number")) {
-    return "call a node without TLS by http://, or give it a certificate";
+    return "call a host without TLS by http://, or give it a certificate";
   }
-  if (has("subject name")) return "call the node by a name that its certificate has";
+  if (has("subject name")) return "call the host by a name that its certificate has";
   if (has("certificate required")) return "show your certificate by --tls-cert and --tls-key";
   if (result == CURLE_PEER_FAILED_VERIFICATION) {
     return "name by --tls-ca the authority that its certificate is from";

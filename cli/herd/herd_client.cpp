@@ -28,7 +28,7 @@ bool only_asks(const std::string& action) {
 Result<json> parsed(const HerdReply& reply) {
   auto document = parse_large_json(reply.body, most_json_bytes);
   if (document) return document;
-  return Error(errc::peer_lost, "what answers is no node of a herd: " + document.error().message);
+  return Error(errc::peer_lost, "what answers is no agent of a herd: " + document.error().message);
 }
 
 }  // namespace
@@ -56,7 +56,7 @@ Error refusal_of(const HerdReply& reply) {
     error.node = text_member(*document, "dockerInstance");
   }
   if (reply.status == 404 && message == "page not found") {
-    return {errc::not_sent, "what answers is a Docker daemon, and no node of a herd"};
+    return {errc::not_sent, "what answers is a Docker daemon, and no agent of a herd"};
   }
   if (message.empty()) message = "the herd answers with status " + std::to_string(reply.status);
   if (reply.status == 401)

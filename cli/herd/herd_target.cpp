@@ -69,7 +69,7 @@ std::string address_text(const HerdFlags& flags, const HerdEnvironment& environm
 
 void add_address_options(CLI::App& app, HerdFlags& flags) {
   add_herd_option(app, "-H,--herd", flags.herd,
-                  "address of a node, or of several with commas between them\n"
+                  "address of a host, or of several with commas between them\n"
                   "(default: $DOCKHERD_HOST, the context, this host's agent)",
                   "ADDRESS");
   add_herd_option(app, "--token-file", flags.token_file,

@@ -217,7 +217,7 @@ void HerdTransfer::finish(CURLcode result) {
                    "no answer in time (" + failures_ + ")");
   } else if (is_unreached(result) && !may_be_done_) {
     error_.emplace(errc::not_sent,
-                   "no node of the herd answers (" + failures_ + "); " +
+                   "no host of the herd answers (" + failures_ + "); " +
                        advice_.value_or("name one by --herd, $DOCKHERD_HOST or a context"));
   } else {
     error_.emplace(errc::peer_lost, "the connection to the herd broke (" + failures_ + ")" +

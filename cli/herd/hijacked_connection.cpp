@@ -102,7 +102,7 @@ Result<HerdReply> HijackedConnection::read_head() {
     if (ended_) return broken("it was closed without an answer");
     if (piece.empty() && !wait_for(descriptor_, POLLIN)) return broken("no answer in time");
   }
-  return broken("what answers is no node of a herd");
+  return broken("what answers is no agent of a herd");
 }
 
 std::string_view HijackedConnection::receive() {

@@ -13,7 +13,7 @@ class HostCommand final : public Command {
   void declare(CLI::App& app) override {
     app.require_subcommand(1);
     CLI::App& adds = declare_action(
-        app, "add", "Makes servers hosts of the herd; the first makes the herd.", add_hosts);
+        app, "add", "Adds servers to the herd; the first one creates it.", add_hosts);
     adds.add_option("HOST", options_.hosts, "[USER@]HOST[:PORT], as for ssh")->required();
     declare_packages(adds);
     adds.add_option("--name", options_.name, "its name in the herd (default: the machine's)")

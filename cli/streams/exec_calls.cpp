@@ -71,7 +71,8 @@ Result<std::string> id_of_exec(const Result<HerdReply>& reply) {
   if (reply->status >= 400) return refusal_of(*reply);
   const auto document = parse_json(reply->body);
   std::string id = document ? text_member(*document, "Id") : "";
-  if (id.empty()) return Error(errc::daemon_lost, "the herd does not say which exec it has made");
+  if (id.empty())
+    return Error(errc::daemon_lost, "the herd does not say which exec it has created");
   return id;
 }
 

@@ -45,10 +45,10 @@ void remark_on_new(const json& cluster) {
            ", and has no locks: put no database there, not even SQLite");
   const json& limits = member(cluster, "limits");
   if (limits.contains("NanoCpus"))
-    remark(fmt::format("for your quota, nodes without a limit of their own have {} CPUs",
+    remark(fmt::format("for your quota, members without a limit of their own have {} CPUs",
                        number_member(limits, "NanoCpus") / 1e9));
   if (limits.contains("Memory"))
-    remark(fmt::format("for your quota, nodes without a limit of their own have {} MiB",
+    remark(fmt::format("for your quota, members without a limit of their own have {} MiB",
                        number_member(limits, "Memory") / (1 << 20)));
 }
 

@@ -174,7 +174,7 @@ class JobCommand final : public ActionCommands {
     add_field(run, "--schedule", "schedule", "CRON", "at these times, in UTC: '30 2 * * *'");
     add_container_fields(run);
     add_field(run, "--network", "network", "NETWORK", "the network that they are in");
-    add_field(run, "-w,--workdir", "workdir", "PATH", "the folder in which they begin");
+    add_field(run, "-w,--workdir", "workdir", "PATH", "their working directory");
     run.add_flag("--wait", waits_, "follow it to its end");
   }
 

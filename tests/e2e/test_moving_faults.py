@@ -147,7 +147,7 @@ def test_starting_the_old_one_takes_an_undecided_move_back(moving: Moving) -> No
     until_successor_runs(moving)
     new = moving.new.docker("ps", "-q", "--filter", "name=^db$")
     moving.new.off()
-    until(lambda: f"starting db-leaving-{old[:12]} takes the move back" in moving.dockherd("moves").out, 60)
+    until(lambda: f"starting db-leaving-{old[:12]} rolls the move back" in moving.dockherd("moves").out, 60)
     moving.docker("start", old)
     until(lambda: containers(moving.old) == ["db running"], 60)
     moving.herd.repair()

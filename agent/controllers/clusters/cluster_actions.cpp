@@ -73,7 +73,7 @@ asio::awaitable<Result<json>> list_clusters(Herd& herd, const Store& store, trus
                                             std::optional<std::string> name) {
   auto records = store.all(clusters_prefix);
   if (name) {
-    auto record = find_work(store, caller, clusters_prefix, *name);
+    auto record = find_workload(store, caller, clusters_prefix, *name);
     if (!record) co_return record.error();
     records.assign(1, *record);
   }
@@ -101,7 +101,7 @@ asio::awaitable<Result<engine_api::FoundContainer>> find_node(Herd& herd, const 
   const ClusterPlan plan = plan_cluster(cluster, views[cluster.name]);
   if (!plan.nodes.contains(node))
     co_return Error(errc::not_found,
-                    "no node " + quote_json(node) + " of " + cluster.short_name() + " is there");
+                    "no member " + quote_json(node) + " of " + cluster.short_name() + " is there");
   co_return co_await daemons.hosts().find(plan.nodes.at(node).id);
 }
 
@@ -132,7 +132,7 @@ asio::awaitable<Result<json>> open_workspace(Herd& herd, const Store& store, con
                  {"entry_port", settings.ingress_port + 1}};
 }
 
-/// Their home creates the container; without one any host can.
+/// The host that stores the files creates the helper container. With shared storage any host can.
 asio::awaitable<Result<json>> offer_shared_files(Herd& herd, Cluster cluster) {
   if (cluster.share.empty() || cluster.deleted != 0)
     co_return conflict(cluster.short_name() + " has no shared files");
@@ -173,7 +173,7 @@ asio::awaitable<Result<json>> save_node(Herd& herd, const Store& store, const Da
   const HostDaemon host = daemons.of(node->node);
   auto container = co_await host.find("/containers/" + node->id + "/json?size=1");
   if (!container) co_return container.error();
-  // A commit cannot take labels away.
+  // A commit cannot remove labels, so they are emptied.
   json labels = json::object(), left_out = json::array();
   for (const auto& [key, value] : member_at(*container, {"Config", "Labels"}).items()) {
     if (key.starts_with("dockherd.")) labels[key] = "";
@@ -209,13 +209,13 @@ asio::awaitable<Result<json>> ClusterActions::serve(WorkloadAction action,
   if (operation == "create-cluster" || operation == "up") {
     changed = co_await setup_.set_up(action, caller);
   } else if (operation != "list-clusters") {
-    auto record = find_work(store_, caller, clusters_prefix, name.value_or(""));
+    auto record = find_workload(store_, caller, clusters_prefix, name.value_or(""));
     if (!record) co_return record.error();
     if (operation == "delete-cluster") {
       std::string id = find_text((*record)->body, "id");
       if (auto done = co_await jobs_.end_jobs_of(std::move(id), true); !done)
         co_return done.error();
-      co_return co_await delete_work(herd_, store_, *record);
+      co_return co_await delete_workload(herd_, store_, *record);
     }
     const auto read = body_of<Cluster>(**record);
     if (!read) co_return read.error();

@@ -17,7 +17,8 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::size_t nodes_changed_at_once = 8, nodes_changed_in_a_pass = 32;
-/// Between two looks: a tenth of the time since the last change that was asked for, within these.
+/// The interval between two checks is a tenth of the time since the last requested change, within
+/// these bounds.
 constexpr std::chrono::milliseconds quickest_pace{200}, slowest_pace{30'000};
 constexpr std::int64_t longest_notice_seconds = 86'400;
 
@@ -31,7 +32,7 @@ Action action_for(const Cluster& cluster, const NodeChange& change) {
     CreateAction create;
     create.overrides.name = cluster.container_of(change.node);
     json& body = create.body.emplace(cluster.body_of(change.node, service));
-    // So that it goes to the host that has their contents.
+    // As run options, the volumes draw the member to the host that has their contents.
     for (const json& bind : std::exchange(body["HostConfig"]["Binds"], json())) {
       if (bind.is_string()) create.overrides.run.volumes.push_back(bind.get<std::string>());
     }
@@ -42,7 +43,8 @@ Action action_for(const Cluster& cluster, const NodeChange& change) {
   act.operation = change.operation == "start-container"  ? ContainerOperation::start
                   : change.operation == "stop-container" ? ContainerOperation::stop
                                                          : ContainerOperation::shutdown;
-  // A member that is replaced may have a database in an anonymous volume.
+  // Anonymous volumes are removed only when scaling down: a member that is replaced may have a
+  // database in one.
   act.volumes = act.operation == ContainerOperation::shutdown &&
                 cluster.services.contains(service) && !cluster.nodes().contains(change.node);
   return act;
@@ -58,7 +60,7 @@ asio::awaitable<Result<void>> note_possible_hosts(Herd& herd, Store& store,
   co_return co_await store.change(clusters_prefix + cluster.name, edit);
 }
 
-/// No member is removed for one whose image cannot be had.
+/// Fetches images first, so that no member is removed when its successor's image is unavailable.
 asio::awaitable<Result<void>> fetch_new_images(Herd& herd, const Cluster& cluster,
                                                const std::vector<NodeChange>& changes) {
   const auto wanted = cluster.nodes();
@@ -113,7 +115,7 @@ void ClusterController::reconcile() {
         now < pace.next || !loop_.is_free(record->key))
       continue;
     pace.next = now + std::clamp<Duration>((now - pace.changed) / 10, quickest_pace, slowest_pace);
-    // Lists name one that cannot be read.
+    // A record that cannot be read is skipped here, and reported by list-clusters.
     if (auto cluster = body_of<Cluster>(*record); cluster)
       loop_.begin(record->key, tend(std::move(*cluster)), std::chrono::seconds(1));
   }

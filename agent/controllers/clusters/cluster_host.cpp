@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "agent/controllers/clusters/shared_files.hpp"
+#include "agent/controllers/workloads/helper_containers.hpp"
 #include "agent/controllers/workloads/herd_networks.hpp"
-#include "agent/controllers/workloads/tools.hpp"
 #include "agent/runtime/own_containers.hpp"
 #include "agent/store/agent_steps.hpp"
 #include "base/move_names.hpp"
@@ -17,7 +17,7 @@ namespace {
 constexpr std::chrono::seconds files_look{3}, files_stay{60}, pull_look{1};
 constexpr std::chrono::milliseconds provision_look{10};
 
-/// Its name as a member; empty for a task.
+/// The container's name as a member of the cluster; empty for a task.
 std::string node_name(const Cluster& cluster, const WorkloadContainer& container) {
   const std::string node = container.name.substr(0, container.name.find('.'));
   return container.name == cluster.container_of(node) &&
@@ -29,14 +29,14 @@ std::string node_name(const Cluster& cluster, const WorkloadContainer& container
 }  // namespace
 
 ClusterHost::ClusterHost(Herd& herd, const Store& store, const Daemons& daemons,
-                         const OwnContainers& own_containers, const Tools& tools,
+                         const OwnContainers& own_containers, const HelperContainers& helpers,
                          const WorkloadContainers& containers, const NetworkService& networks,
                          ImagePuller& puller, ControlLoop& loop)
     : herd_(herd),
       store_(store),
       daemons_(daemons),
       own_containers_(own_containers),
-      tools_(tools),
+      helpers_(helpers),
       containers_(containers),
       networks_(networks),
       puller_(puller),
@@ -44,7 +44,7 @@ ClusterHost::ClusterHost(Herd& herd, const Store& store, const Daemons& daemons,
   loop.add_for_host("cluster files", std::chrono::seconds(1), [this] { reconcile(); });
 }
 
-/// Images pass labels on, and users may set any.
+/// A label alone does not make a container a member: images pass labels on, and users may set any.
 std::map<std::string, WorkloadContainer> ClusterHost::containers_of(const Cluster& cluster) const {
   std::map<std::string, WorkloadContainer> own;
   for (const auto& [id, each] : containers_.all()) {
@@ -114,7 +114,7 @@ asio::awaitable<void> ClusterHost::carry_out(Cluster cluster,
                   find_text(member_at(*network, {"Labels"}), trust::owner_label) != cluster.owner))
     outcome = co_await provide_network(daemons_.api(), cluster.network(), cluster.owner);
   if (outcome && !cluster.share.empty()) {
-    const auto is_new = co_await provide_files(tools_, cluster);
+    const auto is_new = co_await provide_files(helpers_, cluster);
     if (!is_new) outcome = Error(errc::declined, "no shared files: " + is_new.error().message);
     if (is_new && (*is_new || !provision->has_succeeded)) co_await revive(cluster, *is_new);
   }
@@ -146,7 +146,7 @@ asio::awaitable<void> ClusterHost::revive(const Cluster& cluster, bool lost_file
 }
 
 asio::awaitable<void> ClusterHost::withdraw(std::string id, std::shared_ptr<Provision> provision) {
-  co_await withdraw_files(tools_, id);
+  co_await withdraw_files(helpers_, id);
   provision->outcome = Error(errc::busy, "the cluster's files were just unmounted");
   provision->is_under_way = false;
   provisions_.erase(id);
@@ -236,7 +236,7 @@ asio::awaitable<Result<json>> ClusterHost::survey(std::vector<std::string> names
 }
 
 asio::awaitable<Result<void>> ClusterHost::clear(Workload work) {
-  // Names are enough to find what it has, so that one that cannot be read can be deleted.
+  // Only id, name and owner are used, so that a cluster with a damaged record can be deleted.
   Cluster cluster;
   static_cast<Workload&>(cluster) = std::move(work);
   const HostDaemon own = daemons_.own();
@@ -255,11 +255,11 @@ asio::awaitable<Result<void>> ClusterHost::clear(Workload work) {
   for (const auto& [id, container] : containers) {
     if (auto done = co_await own.discard(id); !done) co_return done.error();
   }
-  if (auto done = co_await withdraw_files(tools_, cluster.id); !done) co_return done.error();
-  if (auto done = co_await tools_.remove_all_of(cluster.id); !done) co_return done.error();
+  if (auto done = co_await withdraw_files(helpers_, cluster.id); !done) co_return done.error();
+  if (auto done = co_await helpers_.remove_all_of(cluster.id); !done) co_return done.error();
   auto network = co_await own.find("/networks/" + cluster.network());
   if (!network) co_return network.error();
-  // It stays while other containers are in it.
+  // The daemon refuses to remove the network while other containers are in it.
   if (find_text(member_at(*network, {"Labels"}), trust::owner_label) == cluster.owner)
     co_await own.remove("/networks/" + cluster.network());
   co_return Result<void>();
@@ -283,7 +283,7 @@ asio::awaitable<std::map<std::string, ClusterView>> survey_clusters(Herd& herd, 
   for (const auto& [host, answer] : answers) {
     if (!answer) continue;
     for (const auto& [name, value] : answer->items()) {
-      // A host with a malformed answer is one that does not answer, not one without members.
+      // A malformed answer counts as no answer, not as a host without members.
       if (auto part = struct_from<ClusterPart>(value, name); part)
         views[name][host] = std::move(*part);
     }

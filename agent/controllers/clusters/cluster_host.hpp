@@ -9,7 +9,7 @@
 #include "agent/controllers/clusters/cluster_plan.hpp"
 #include "agent/controllers/clusters/idle_meter.hpp"
 #include "agent/controllers/control_loop.hpp"
-#include "agent/controllers/workloads/tools.hpp"
+#include "agent/controllers/workloads/helper_containers.hpp"
 #include "agent/controllers/workloads/workload_containers.hpp"
 #include "agent/runtime/own_containers.hpp"
 #include "agent/store/store.hpp"
@@ -20,7 +20,7 @@ namespace dockherd::agent {
 class ClusterHost {
  public:
   ClusterHost(Herd& herd, const Store& store, const Daemons& daemons,
-              const OwnContainers& own_containers, const Tools& tools,
+              const OwnContainers& own_containers, const HelperContainers& helpers,
               const WorkloadContainers& containers, const NetworkService& networks,
               ImagePuller& puller, ControlLoop& loop);
 
@@ -36,7 +36,7 @@ class ClusterHost {
  private:
   struct Provision {
     bool is_under_way = false;
-    bool has_succeeded = false;  // Ever.
+    bool has_succeeded = false;  // At least once.
     Result<void> outcome;
     TimePoint needed{}, ended{};
   };
@@ -54,7 +54,7 @@ class ClusterHost {
   const Store& store_;
   const Daemons& daemons_;
   const OwnContainers& own_containers_;
-  const Tools& tools_;
+  const HelperContainers& helpers_;
   const WorkloadContainers& containers_;
   const NetworkService& networks_;
   ImagePuller& puller_;

@@ -11,7 +11,7 @@ namespace dockherd::agent {
 
 namespace {
 
-/// Of an agent that sends only Docker's text.
+/// Fills in health and exit code for an agent of 0.2, which sends only Docker's status text.
 SeenNode with_values(SeenNode node) {
   if (!node.health.empty()) return node;
   node.health = docker_client::health_name(docker_client::health_in_status(node.status));
@@ -93,12 +93,12 @@ class ClusterPlanner {
     if (!cluster_.stopped.empty() && is_active(node)) change("stop-container", node, "it runs");
   }
 
-  /// It has ended since it was asked to run.
+  /// Whether it has exited since it was started in this generation.
   bool has_ended(const SeenNode& node) const {
     return node.state == "exited" && cluster_.started.contains(node.name);
   }
 
-  /// The first member that is not far enough for this service.
+  /// The first member that this service depends on and that does not meet the condition yet.
   std::string awaited_by(const std::string& service) const {
     const auto& needs = cluster_.services.at(service).needs;
     if (needs.empty()) return "";

@@ -16,11 +16,10 @@ namespace dockherd::agent {
 struct SeenNode {
   std::string name;  ///< "node-2".
   std::string id, host, mark, state;
-  std::string status;       ///< Docker's: "Exited (1) 5 seconds ago".
-  std::int64_t quiet = 0;   ///< For so many seconds it has done next to nothing.
-  std::string health = {};  ///< "none", or Docker's word. Agents of 0.2 send neither this nor
-  std::int64_t exit_code =
-      -1;  ///< this, which is known of ended members of a cluster that is to run.
+  std::string status;           ///< Docker's: "Exited (1) 5 seconds ago".
+  std::int64_t quiet = 0;       ///< For how many seconds it has been idle.
+  std::string health = {};      ///< "none", or Docker's word. Empty from agents of 0.2.
+  std::int64_t exit_code = -1;  ///< Known for exited members of a running cluster; -1 otherwise.
 };
 DOCKHERD_JSON_STRUCT(SeenNode, name, id, host, mark, state, status, quiet, health, exit_code)
 
@@ -29,7 +28,7 @@ struct ClusterPart {
   std::vector<SeenNode> nodes;
   std::set<std::string> unresolved;  ///< Members that its containers do not find by name.
   std::string files_problem;
-  bool is_moving = false;     ///< One of its containers is.
+  bool is_moving = false;     ///< One of its containers is being moved or replaced.
   bool is_forgotten = false;  ///< The host has not answered, and is not waited for.
 };
 DOCKHERD_JSON_STRUCT(ClusterPart, nodes, unresolved, files_problem, is_moving)
@@ -39,16 +38,16 @@ using ClusterView = std::map<std::string, ClusterPart>;  ///< By the hosts that 
 struct NodeChange {
   std::string operation;  ///< An action, or "replace".
   std::string node;
-  std::string id = {}, host = {};  ///< Unless it is to be created.
+  std::string id = {}, host = {};  ///< Empty when it is to be created.
 };
 
 struct ClusterPlan {
   std::vector<NodeChange> changes;   ///< They do not depend on each other.
-  std::vector<std::string> missing;  ///< Sentences. None: it is as its record says.
+  std::vector<std::string> missing;  ///< What differs from the record, as sentences.
   bool has_failed = false;           ///< Waiting will not help.
   bool is_home_forgotten = false;
   std::map<std::string, SeenNode> nodes;
-  std::map<std::string, SeenNode> outdated;  ///< They run with the settings of before.
+  std::map<std::string, SeenNode> outdated;  ///< Running members that have outdated settings.
   std::map<std::string, std::string> placed;
 };
 

@@ -134,7 +134,7 @@ Result<ClusterRequest> read_compose(const json& file, const Workload& cluster) {
   if (!unsupported.empty())
     return Error(errc::bad_request,
                  "these keys are not supported: " + shortened(join(unsupported), 2'000) +
-                     ". Take them out, or use docker compose. Nodes share one network, and find "
+                     ". Take them out, or use docker compose. Members share one network, and find "
                      "each other by their services' names");
   if (verdict) verdict = check_needs(request.services, request.jobs);
   if (!verdict) return verdict.error();

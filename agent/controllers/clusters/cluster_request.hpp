@@ -18,8 +18,9 @@ struct ClusterRequest {
   std::map<std::string, std::string> external_volumes;  ///< Their names, by those in the file.
   std::string share;
   bool starts = true;
-  std::string workspace, workspace_image;      ///< A template, and an image instead of its own.
-  std::optional<std::int64_t> idle, lifetime;  ///< Nothing: as the herd has it.
+  /// The workspace's template, and an image in place of the template's.
+  std::string workspace, workspace_image;
+  std::optional<std::int64_t> idle, lifetime;  ///< Nothing: the herd's default.
 };
 
 Result<ClusterRequest> read_cluster(const json& action);

@@ -61,7 +61,7 @@ std::string home_for_files(Herd& herd, const Daemons& daemons) {
   return home.empty() ? herd.settings.hostname : home;
 }
 
-/// `time`: from which its lifetime counts.
+/// `time` is when its lifetime starts.
 Result<void> take_request(Herd& herd, const Daemons& daemons, const ClusterRequest& request,
                           const trust::Principal& caller, std::int64_t time, Cluster& cluster) {
   const NodeSettings& settings = herd.settings;
@@ -70,7 +70,7 @@ Result<void> take_request(Herd& herd, const Daemons& daemons, const ClusterReque
   auto lifetime = within_setting(request.lifetime, settings.cluster_expire, caller, "expire");
   if (!lifetime) return lifetime.error();
   cluster.idle = *idle;
-  // A repeat takes no time away that the cluster was given.
+  // Repeating the request never shortens the cluster's lifetime.
   if (cluster.expires != 0 || cluster.touched == 0 || request.lifetime) {
     if (*lifetime != 0) cluster.expires = std::max(cluster.expires, time + *lifetime);
     if (request.lifetime == 0) cluster.expires = 0;
@@ -103,7 +103,7 @@ Resources taken_by(const Cluster& cluster) {
   return all;
 }
 
-/// Refuses what would fail half way.
+/// Refuses a cluster that would fail halfway through its creation.
 asio::awaitable<Result<void>> check_cluster(Herd& herd, QuotaArbiter& quotas, const Cluster& before,
                                             const Cluster& after) {
   const Resources old = taken_by(before), all = taken_by(after);
@@ -121,7 +121,7 @@ asio::awaitable<Result<void>> check_cluster(Herd& herd, QuotaArbiter& quotas, co
   co_return co_await quotas.has_room(after.owner, more);
 }
 
-/// A create would make an empty volume of that name.
+/// An external volume must exist: otherwise a create would silently add an empty one.
 asio::awaitable<Result<void>> check_external(const Daemons& daemons, const ClusterRequest& request,
                                              const trust::Principal& caller) {
   const std::vector<engine_api::HerdNode> nodes = daemons.hosts().nodes();
@@ -166,8 +166,8 @@ asio::awaitable<Result<void>> ClusterSetup::set_up(WorkloadAction action, trust:
   const bool starts = !fields.has("start") || fields.flag("start");
   if (auto done = fields.verdict(); !done) co_return done.error();
   auto work =
-      new_work(herd_, store_, caller, clusters_prefix, name,
-               caller.is_admin() ? most_clusters_of_an_admin : most_clusters_of_an_operator);
+      new_workload(herd_, store_, caller, clusters_prefix, name,
+                   caller.is_admin() ? most_clusters_of_an_admin : most_clusters_of_an_operator);
   if (!work) co_return work.error();
   const bool is_file = action.operation == "up";
   auto request = is_file ? read_compose(fields.any("body"), *work) : read_cluster(action.fields);

@@ -1,4 +1,4 @@
-// Makes a cluster's record of a request, or changes the one that is there: the actions
+// Writes a cluster's record from a request, or changes the existing one: the actions
 // create-cluster, up, scale-cluster and extend-cluster.
 #pragma once
 

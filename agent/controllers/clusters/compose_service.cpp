@@ -141,7 +141,7 @@ class ServiceReader {
       const auto named = volumes.find(text.substr(0, text.find(':')));
       fields_.expect(text.starts_with('/') || named != volumes.end(), "volumes",
                      "volumes that the file declares, or absolute paths of the hosts "
-                     "(x-dockherd.share gives all nodes the same files)");
+                     "(x-dockherd.share gives all members the same files)");
       if (named != volumes.end()) text.replace(0, named->first.size(), named->second);
       options_["volumes"].push_back(text);
     }

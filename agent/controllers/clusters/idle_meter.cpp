@@ -7,7 +7,7 @@ namespace dockherd::agent {
 
 namespace {
 
-/// Health checks take some of both.
+/// Thresholds for idleness. They are above zero because health checks use some CPU and network.
 constexpr std::int64_t idle_cpu_percent = 3;
 constexpr std::uint64_t idle_bytes = 2'048;
 
@@ -33,7 +33,8 @@ asio::awaitable<void> IdleMeter::measure(std::string id, std::shared_ptr<Sample>
              last->busy,  stats->cpu_nanoseconds,
              0,           member_at(*container, {"ExecIDs"})};
   for (const auto& network : stats->networks) now.sent += network.transmitted_bytes;
-  // A health check is an exec, too, but not the same one twice.
+  // A health check is an exec too, but has a new id each time. So only an id that is seen twice is
+  // an open shell.
   const bool has_shell = std::find_first_of(now.execs.begin(), now.execs.end(), last->execs.begin(),
                                             last->execs.end()) != now.execs.end();
   const auto allowed =

@@ -1,5 +1,5 @@
-// For how long this host's members have done next to nothing: little CPU, nothing sent, no shell
-// open.
+// Measures for how long this host's members have been idle: little CPU, nothing sent, no open
+// shell.
 #pragma once
 
 #include <cstdint>

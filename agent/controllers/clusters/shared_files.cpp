@@ -1,6 +1,6 @@
 #include "agent/controllers/clusters/shared_files.hpp"
 
-#include "agent/controllers/workloads/tools.hpp"
+#include "agent/controllers/workloads/helper_containers.hpp"
 #include "base/workload_names.hpp"
 #include "trust/ownership.hpp"
 
@@ -41,32 +41,33 @@ json mount_body(const Cluster& cluster, const std::string& folder) {
   body["HostConfig"]["Devices"].push_back(
       {{"PathOnHost", "/dev/fuse"}, {"PathInContainer", "/dev/fuse"}, {"CgroupPermissions", "rw"}});
   body["HostConfig"]["SecurityOpt"].push_back(
-      "apparmor=unconfined");  // Docker's profile forbids mounts.
+      "apparmor=unconfined");  // Docker's AppArmor profile forbids mounts.
   return body;
 }
 
 /// Whether it had to be started.
-asio::awaitable<Result<bool>> keep_running(const Tools& tools, std::string name, json body) {
-  const HostDaemon own = tools.daemon();
+asio::awaitable<Result<bool>> keep_running(const HelperContainers& helpers, std::string name,
+                                           json body) {
+  const HostDaemon own = helpers.daemon();
   auto tool = co_await own.inspect(name);
   if (!tool) co_return tool.error();
   if (member_at(*tool, {"State", "Running"}) == true) co_return false;
-  if (auto done = co_await tools.run(std::move(name), std::move(body)); !done)
+  if (auto done = co_await helpers.run(std::move(name), std::move(body)); !done)
     co_return done.error();
   co_return true;
 }
 
 /// Also shows whether this host can mount the storage.
-asio::awaitable<Result<void>> make_folder(const Tools& tools, const Cluster& cluster,
+asio::awaitable<Result<void>> make_folder(const HelperContainers& helpers, const Cluster& cluster,
                                           std::string folder) {
-  const HostDaemon own = tools.daemon();
-  const std::string name = tools.name_for("storage", cluster.id);
+  const HostDaemon own = helpers.daemon();
+  const std::string name = helpers.name_for("storage", cluster.id);
   json body = files_tool(cluster, {"make", "/storage" + folder}, name + ":/storage:nocopy",
                          {"DAC_OVERRIDE"});
   if (auto done = co_await own.post("/volumes/create", storage_volume(name, cluster.storage, ""));
       !done)
     co_return done.error();
-  auto made = co_await tools.run(name, std::move(body));
+  auto made = co_await helpers.run(name, std::move(body));
   co_await own.discard(name);
   co_await own.remove("/volumes/" + name);
   co_return made;
@@ -87,8 +88,9 @@ json storage_volume(const std::string& name, const std::string& storage,
   return {{"Name", name}, {"DriverOpts", options}};
 }
 
-asio::awaitable<Result<bool>> provide_files(const Tools& tools, const Cluster& cluster) {
-  const HostDaemon own = tools.daemon();
+asio::awaitable<Result<bool>> provide_files(const HelperContainers& helpers,
+                                            const Cluster& cluster) {
+  const HostDaemon own = helpers.daemon();
   const std::string mounts = shared_files_folder + ("/" + cluster.id),
                     folder = "/" + cluster.name + "-" + cluster.id;
   json volume = cluster.storage.empty()
@@ -99,7 +101,7 @@ asio::awaitable<Result<bool>> provide_files(const Tools& tools, const Cluster& c
   if (!known) co_return known.error();
   if (member_at(*known, {"Options"}) != volume["DriverOpts"]) {
     if (!cluster.storage.empty()) {
-      if (auto done = co_await make_folder(tools, cluster, folder); !done) co_return done.error();
+      if (auto done = co_await make_folder(helpers, cluster, folder); !done) co_return done.error();
     }
     if (auto done = co_await own.remove("/volumes/" + cluster.files_volume()); !done)
       co_return done.error();
@@ -107,17 +109,18 @@ asio::awaitable<Result<bool>> provide_files(const Tools& tools, const Cluster& c
   }
   if (!cluster.storage.empty()) co_return false;
   if (cluster.home == own.name()) {
-    if (auto done = co_await keep_running(tools, files_server(cluster), server_body(cluster));
+    if (auto done = co_await keep_running(helpers, files_server(cluster), server_body(cluster));
         !done)
       co_return done.error();
   }
-  co_return co_await keep_running(tools, tools.name_for("mount", cluster.id),
+  co_return co_await keep_running(helpers, helpers.name_for("mount", cluster.id),
                                   mount_body(cluster, mounts));
 }
 
-asio::awaitable<Result<void>> withdraw_files(const Tools& tools, std::string cluster_id) {
-  const HostDaemon own = tools.daemon();
-  const std::string name = tools.name_for("mount", cluster_id);
+asio::awaitable<Result<void>> withdraw_files(const HelperContainers& helpers,
+                                             std::string cluster_id) {
+  const HostDaemon own = helpers.daemon();
+  const std::string name = helpers.name_for("mount", cluster_id);
   co_await own.tell(name, "stop");
   co_return co_await own.discard(name);
 }

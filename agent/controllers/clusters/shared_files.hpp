@@ -5,7 +5,7 @@
 #include <string>
 
 #include "agent/controllers/workloads/cluster.hpp"
-#include "agent/controllers/workloads/tools.hpp"
+#include "agent/controllers/workloads/helper_containers.hpp"
 
 namespace dockherd::agent {
 
@@ -13,8 +13,10 @@ namespace dockherd::agent {
 json storage_volume(const std::string& name, const std::string& storage, const std::string& folder);
 
 /// Returns whether the files were mounted again: then containers that ran before have lost them.
-asio::awaitable<Result<bool>> provide_files(const Tools& tools, const Cluster& cluster);
+asio::awaitable<Result<bool>> provide_files(const HelperContainers& helpers,
+                                            const Cluster& cluster);
 /// Unmounts them.
-asio::awaitable<Result<void>> withdraw_files(const Tools& tools, std::string cluster_id);
+asio::awaitable<Result<void>> withdraw_files(const HelperContainers& helpers,
+                                             std::string cluster_id);
 
 }  // namespace dockherd::agent

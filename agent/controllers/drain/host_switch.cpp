@@ -84,8 +84,8 @@ asio::awaitable<void> HostSwitch::keep() {
   is_kept_ = false;
 }
 
-/// Again and again: a prune removes the volume, and a daemon that restarts starts managed
-/// containers.
+/// Runs repeatedly, because a prune may remove the stored state, and a restarting daemon starts
+/// containers again.
 asio::awaitable<void> HostSwitch::keep_off() {
   std::vector<std::string> running;
   const std::size_t known = stopped_.size();

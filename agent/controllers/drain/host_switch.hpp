@@ -17,8 +17,8 @@ class HostSwitch {
 
   /// Reads the state, and cordons the host if it is off.
   void start();
-  /// Both return when the daemon has the new state, or after half a task's time. Then the work goes
-  /// on.
+  /// Both return when the new state is stored, or after half of the task timeout. The work then
+  /// continues in the background.
   asio::awaitable<void> switch_off(bool stops_containers);
   /// Starts the managed containers that were stopped.
   asio::awaitable<void> switch_on();

@@ -8,7 +8,8 @@ namespace dockherd::agent {
 
 namespace {
 
-using MoveCost = std::pair<bool, std::uint64_t>;  // Whether it is stopped, and its bytes.
+// Whether the move has downtime, and the bytes to copy.
+using MoveCost = std::pair<bool, std::uint64_t>;
 
 /// Empty when none has fewer containers than `below`.
 std::string emptiest_of(const json& hosts, const std::map<std::string, std::int64_t>& counts,

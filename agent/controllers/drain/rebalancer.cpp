@@ -17,7 +17,7 @@ constexpr std::size_t hosts_planned_at_once = 64;
 
 using MoveOrders = std::vector<std::pair<std::string, MoveAction>>;  // Each with its host.
 
-/// For the fullest hosts.
+/// Dry-run requests for the fullest hosts.
 MoveOrders calls_for_candidates(const std::map<std::string, std::int64_t>& counts,
                                 const config::Rebalancing& bounds) {
   std::multimap<std::int64_t, std::string, std::greater<>> by_count;

@@ -20,8 +20,8 @@ class Rebalancer {
 
   Herd& herd_;
   engine_api::HerdPort& hosts_;
-  std::shared_ptr<void>
-      turn_;  // Held until the next time, so that the bounds hold for the whole herd.
+  // Held until the next interval, so that only one agent of the herd rebalances in each.
+  std::shared_ptr<void> turn_;
 };
 
 }  // namespace dockherd::agent

@@ -1,4 +1,4 @@
-// Has dockherd-net hold containers to the bandwidth that their label says.
+// Asks dockherd-net to limit containers to the bandwidth in their label.
 #pragma once
 
 #include "agent/controllers/control_loop.hpp"
@@ -22,7 +22,8 @@ class BandwidthController {
   MonitoredContainers& monitored_;
   LinkPort* port_;
   ControlLoop& loop_;
-  std::optional<net::LimitRates> asked_;  // Nothing at first: the last agent's limits still hold.
+  // Empty at first, because the previous agent's limits still apply.
+  std::optional<net::LimitRates> asked_;
   TimePoint again_{};
   std::string failure_;
 };

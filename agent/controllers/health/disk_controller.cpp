@@ -39,7 +39,7 @@ asio::awaitable<Result<void>> DiskController::measure() {
       loop_.begin("disk/" + id, stop(id, text));
     }
   }
-  // A daemon that takes long to walk its disk gets a rest.
+  // Pause for three times as long as measuring took, so that a slow disk is not kept busy.
   co_await herd_.clock.sleep_for(3 * (herd_.clock.now() - began));
   co_return Result<void>();
 }

@@ -24,7 +24,7 @@ class DiskController {
   const OwnContainers& own_containers_;
   MonitoredContainers& monitored_;
   ControlLoop& loop_;
-  std::set<std::string> beyond_;  // At the last look.
+  std::set<std::string> beyond_;  // Those that were over their limit at the last check.
 };
 
 }  // namespace dockherd::agent

@@ -8,7 +8,7 @@ namespace {
 
 using placement::Remedy;
 
-/// Also long enough for a move to see that its new container is unhealthy.
+/// Also long enough for a move to notice that its new container is unhealthy.
 constexpr std::chrono::seconds first_remedy_pause{2};
 constexpr std::chrono::seconds longest_remedy_pause{300}, recovered_after{600};
 constexpr unsigned restarts_before_move = 2;
@@ -29,8 +29,8 @@ Remedy RemedyHistory::due(const MonitoredContainer& container, TimePoint now) {
   if (!unhealthy_since_ || now - *unhealthy_since_ < pause ||
       container.policy.remedy == Remedy::ignore)
     return Remedy::ignore;
-  // A move succeeds only if it is healthy there. When it has failed, the host is hardly the
-  // trouble.
+  // Each failed move quadruples the restarts before the next one: the container was unhealthy on
+  // another host too, so the host is probably not the cause.
   return container.policy.remedy == Remedy::move && in_vain_ >= restarts_before_move << (2 * moves_)
              ? Remedy::move
              : Remedy::restart;
@@ -70,7 +70,7 @@ void HealthController::reconcile() {
   }
 }
 
-/// A restart would undo a stop that somebody has begun.
+/// Checks again just before acting, because a restart would undo a stop that somebody has started.
 asio::awaitable<bool> HealthController::still_needs_remedy(std::string id) {
   const HostDaemon own = own_containers_.daemon();
   const auto inspection = co_await own.inspect(id);
@@ -101,7 +101,7 @@ asio::awaitable<Result<void>> HealthController::apply_remedy(std::string id, Rem
                       "unhealthy, and its restart has failed: " + done.error().message);
   }
   --under_way_;
-  co_return Result<void>();  // Treatment has the pauses between tries.
+  co_return Result<void>();  // No backoff by the loop: RemedyHistory has the pauses.
 }
 
 }  // namespace dockherd::agent

@@ -17,8 +17,8 @@ class RemedyHistory {
   unsigned restarts() const { return restarts_; }
 
  private:
-  unsigned restarts_ = 0;  // Since it was healthy for long.
-  unsigned in_vain_ = 0;   // Since it was healthy at all.
+  unsigned restarts_ = 0;  // Since it was last healthy for ten minutes.
+  unsigned in_vain_ = 0;   // Restarts since it was last healthy at all.
   unsigned moves_ = 0;
   std::optional<TimePoint> healthy_since_, unhealthy_since_;
 };

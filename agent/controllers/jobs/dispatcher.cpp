@@ -64,7 +64,7 @@ JobProgress Dispatcher::with_outcomes(const Job& job) {
   return progress;
 }
 
-/// Why no task of it may begin.
+/// Why no task of the job may start.
 std::string Dispatcher::hold_on(const Job& job, JobProgress& progress,
                                 const std::map<std::string, JobBook::Entry>& jobs) const {
   if (progress.is_cancelled) return "it is being cancelled";
@@ -117,7 +117,8 @@ void Dispatcher::look(const std::map<std::string, JobBook::Entry>& jobs) {
     if (progress.why.empty()) progress.why = hold_on(*job, progress, jobs);
     quotas.emplace(job->owner, room_in(quota_of(herd_, job->owner)));
   }
-  if (is_cut_off) return heard_.clear();  // The others' silence means nothing.
+  // This agent may be the one that is cut off, so other hosts do not count as lost.
+  if (is_cut_off) return heard_.clear();
   hand_out(queue, reports, std::move(quotas), wall_seconds(herd_));
   for (QueuedJob& next : queue) {
     JobProgress& progress = next.progress;

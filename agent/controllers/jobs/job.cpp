@@ -7,7 +7,7 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::size_t failures_kept = 20;
-/// A task may be what brings its hosts down.
+/// A task is retried only so often after losing its host, because it may be what crashes the hosts.
 constexpr std::int64_t most_losses = 10;
 
 }  // namespace

@@ -18,7 +18,7 @@ struct Attempt {
   std::int64_t task = 0;
   std::int64_t serial = 0;  ///< Counts all attempts of the job.
   std::string host;
-  std::int64_t failures = 0, losses = 0;  ///< Of this task before.
+  std::int64_t failures = 0, losses = 0;  ///< Earlier failures of this task.
 
   std::int64_t number() const { return failures + losses + 1; }
   bool operator==(const Attempt&) const = default;
@@ -30,7 +30,7 @@ enum class TaskEnd {
   done,
   hopeless,  ///< Failed, and a retry would not help.
   lost,      ///< Interrupted from outside; costs no retry.
-  returned,  ///< The host has not run it, or has stopped it as it was told.
+  returned,  ///< The host has not run it, or has stopped it on request.
 };
 NLOHMANN_JSON_SERIALIZE_ENUM(TaskEnd, {{TaskEnd::failed, "failed"},
                                        {TaskEnd::done, "done"},
@@ -42,7 +42,7 @@ struct Outcome {
   TaskEnd end = TaskEnd::failed;
   std::string reason = {};
   std::int64_t code = -1;  ///< The exit code, if there is one.
-  std::string lines = {};  ///< The last of a failure.
+  std::string lines = {};  ///< The last log lines of a failed attempt.
   Attempt attempt = {};
   bool is_of_all_tasks = false;  ///< Those that wait would end the same way, and fail with it.
 
@@ -50,26 +50,26 @@ struct Outcome {
 };
 DOCKHERD_JSON_STRUCT(Outcome, end, reason, code, lines, attempt, is_of_all_tasks)
 
-/// Tasks that are nowhere in it are done.
+/// A task that is in none of these members is done.
 struct JobProgress {
   TaskSet waiting, failed;
   std::vector<Attempt> running, again;
   std::vector<Outcome> failures;  ///< The latest of `failed`.
   std::int64_t serial = 0;
   std::int64_t repeats = 0;  ///< Attempts beyond the tasks' first.
-  std::int64_t moved = 0;    ///< When it was submitted, or a task last began.
+  std::int64_t moved = 0;    ///< When the job was submitted, or a task last started.
   std::int64_t ended = 0;
   bool is_cancelled = false;
-  bool is_released = false;  ///< The jobs before it are done.
-  bool is_told = false;      ///< Its end, to the webhook.
-  std::string why;           ///< Its next task waits.
+  bool is_released = false;  ///< The jobs that it waits for are done.
+  bool is_told = false;      ///< The webhook was told of its end.
+  std::string why;           ///< Why its next task waits.
 
   std::int64_t left() const { return waiting.size() + std::ssize(again); }
   /// left() must be above 0.
   void begin_next(const std::string& host, std::int64_t now);
   /// Does nothing unless that attempt runs.
   void finish(const Outcome& outcome, std::int64_t retries);
-  /// After the end: what has failed or was cancelled waits again, and `more`.
+  /// Reopens an ended job: failed and cancelled tasks wait again, and so do those in `more`.
   void resume(const TaskSet& more, std::int64_t now);
   bool operator==(const JobProgress&) const = default;
 };
@@ -87,10 +87,10 @@ struct Job : Workload {
   std::string results;             ///< A folder of the container.
   bool holds_lost = false;         ///< Tasks of a lost host wait for it.
   std::string cluster, cluster_id;
-  std::string part_of;  ///< The id of the schedule or the cluster that has made it.
-  /// A job with a schedule does not run. It makes a job like itself at each of its times.
+  std::string part_of;  ///< The id of the schedule or cluster that created it.
+  /// A job with a schedule does not run itself. It creates a copy of itself at each scheduled time.
   std::string schedule;
-  std::int64_t fired = 0;  ///< The last such time, or when it began.
+  std::int64_t fired = 0;  ///< The last scheduled time, or when the schedule started.
   std::string firing;      ///< The id of the job for that time, until it is created.
   JobProgress progress;
 

@@ -63,7 +63,7 @@ json JobActions::list(const trust::Principal& caller) {
 }
 
 Result<json> JobActions::inspect(const std::string& name, const trust::Principal& caller) const {
-  auto record = find_work(store_, caller, jobs_prefix, name);
+  auto record = find_workload(store_, caller, jobs_prefix, name);
   if (!record) return record.error();
   const auto read = body_of<Job>(**record);
   if (!read) return read.error();
@@ -95,7 +95,7 @@ Result<Job> JobActions::read_request(Fields& fields, const trust::Principal& cal
   const std::string name = fields.name("name");
   Cluster cluster;
   if (fields.has("cluster")) {
-    auto record = find_work(store_, caller, clusters_prefix, fields.text("cluster"), "cluster");
+    auto record = find_workload(store_, caller, clusters_prefix, fields.text("cluster"), "cluster");
     if (!record) return record.error();
     auto read = body_of<Cluster>(**record);
     if (!read) return read.error();
@@ -107,7 +107,7 @@ Result<Job> JobActions::read_request(Fields& fields, const trust::Principal& cal
   Job job = read_job(fields, fields.container(cluster.inheritance()));
   fields.expect(fields.any("after").size() <= most_jobs_before, "after", "up to 100 jobs");
   for (const std::string& before : fields.texts("after")) {
-    auto record = find_work(store_, caller, jobs_prefix, before, "after");
+    auto record = find_workload(store_, caller, jobs_prefix, before, "after");
     if (!record) return record.error();
     fields.expect(find_text((*record)->body, "schedule").empty(), "after",
                   "jobs without a schedule");
@@ -141,15 +141,15 @@ asio::awaitable<Result<void>> JobActions::retry(const Job& job, bool all) {
   co_return co_await store_.change(jobs_prefix + job.name, edit);
 }
 
-/// With the jobs of its schedule.
+/// Also removes the jobs that its schedule has created.
 asio::awaitable<Result<json>> JobActions::remove(RecordTable::Version record) {
-  auto answer = co_await delete_work(herd_, store_, record);
+  auto answer = co_await delete_workload(herd_, store_, record);
   if (!answer) co_return answer.error();
   const std::string id = find_text(record->body, "id");  // Empty when the record is damaged.
   const auto all = book_.read();
   for (const auto& [name, entry] : all) {
     if (id.empty() || entry.job->part_of != id) continue;
-    if (auto done = co_await delete_work(herd_, store_, entry.record); !done)
+    if (auto done = co_await delete_workload(herd_, store_, entry.record); !done)
       co_return done.error();
   }
   co_return answer;
@@ -230,7 +230,7 @@ asio::awaitable<Result<json>> JobActions::serve(WorkloadAction action, trust::Pr
     if (auto done = co_await submit(store_, *job, false); !done) co_return done.error();
     co_return inspect(name, caller);
   }
-  auto record = find_work(store_, caller, jobs_prefix, name);
+  auto record = find_workload(store_, caller, jobs_prefix, name);
   if (!record) co_return record.error();
   if (operation == "delete-job") co_return co_await remove(*record);
   const auto read = body_of<Job>(**record);

@@ -19,7 +19,8 @@ class JobActions {
 
   asio::awaitable<Result<json>> serve(WorkloadAction action, trust::Principal caller);
 
-  /// Cancels the jobs of a cluster. `deletes`: those that its file has made are deleted instead.
+  /// Cancels the jobs of a cluster. With `deletes`, those from its Compose file are deleted
+  /// instead.
   asio::awaitable<Result<void>> end_jobs_of(std::string cluster_id, bool deletes);
 
  private:

@@ -1,5 +1,5 @@
-// What the leader does by the clock: fires schedules, tells of jobs that have ended, and deletes
-// old ones.
+// The leader's timed work: it fires schedules, reports ended jobs to the webhook, and deletes old
+// jobs.
 #pragma once
 
 #include <chrono>

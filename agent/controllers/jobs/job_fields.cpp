@@ -8,7 +8,7 @@ namespace dockherd::agent {
 
 namespace {
 
-/// Each is in the record, which is written for every task.
+/// Limited, because all ranges are in the record, which is written for every task.
 constexpr std::size_t most_ranges = 5'000;
 
 }  // namespace

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "agent/controllers/jobs/job.hpp"
-#include "agent/controllers/workloads/tools.hpp"
+#include "agent/controllers/workloads/helper_containers.hpp"
 
 namespace dockherd::agent {
 
@@ -16,19 +16,19 @@ inline std::string files_volume_of(const Job& job) {
 
 /// Reads the log of an ended container, and returns its last part. The parts before, if it is
 /// large, are kept as earlier/TASK.SERIAL/NUMBER.
-asio::awaitable<Result<std::string>> take_log(const Tools& tools, const Job& job, Attempt attempt,
-                                              std::string container);
+asio::awaitable<Result<std::string>> take_log(const HelperContainers& helpers, const Job& job,
+                                              Attempt attempt, std::string container);
 
 /// A log that may lack its beginning gets an empty file SERIAL.cut beside it.
-asio::awaitable<Result<void>> keep_files(const Tools& tools, const Job& job, Attempt attempt,
-                                         std::string log, bool with_results);
+asio::awaitable<Result<void>> keep_files(const HelperContainers& helpers, const Job& job,
+                                         Attempt attempt, std::string log, bool with_results);
 
 /// {"serial", "log", "is_cut", "is_shortened"} of the task's last attempt on this host, running or
 /// ended; serial 0: there is none.
-asio::awaitable<Result<json>> read_log(const Tools& tools, Job job, std::int64_t task,
+asio::awaitable<Result<json>> read_log(const HelperContainers& helpers, Job job, std::int64_t task,
                                        std::int64_t lines);
 
 /// The id of a container of the job's owner that has the files at /files; null when there are none.
-asio::awaitable<Result<json>> offer_files(const Tools& tools, Job job);
+asio::awaitable<Result<json>> offer_files(const HelperContainers& helpers, Job job);
 
 }  // namespace dockherd::agent

@@ -10,13 +10,13 @@ namespace dockherd::agent {
 
 namespace {
 
-/// Every agent has all records in its memory.
+/// Limits on jobs, because every agent has all records in memory.
 struct JobLimits {
   std::size_t jobs, bytes;
 };
 constexpr JobLimits limits_of_operators{2'000, 8u << 20}, limits_of_admins{10'000, 64u << 20};
 
-/// A schedule counts with all the jobs that it may come to have.
+/// A schedule counts as all the jobs that it may keep.
 Result<void> has_room_for(const Store& store, const Job& job, const JobLimits& most) {
   JobLimits used{0, 0};
   const auto count = [&used](bool is_schedule, std::size_t bytes) {
@@ -48,7 +48,7 @@ Result<Job> prepare_job(Herd& herd, const Store& store, const trust::Principal& 
   }
   job.request = hex_of(fnv1a(fnv1a_start, dump_json(job)));
   const JobLimits& most = caller.is_admin() ? limits_of_admins : limits_of_operators;
-  auto work = new_work(herd, store, caller, jobs_prefix, name, most.jobs);
+  auto work = new_workload(herd, store, caller, jobs_prefix, name, most.jobs);
   if (!work) return work.error();
   static_cast<Workload&>(job) = *work;
   job.progress.moved = job.created;
@@ -62,7 +62,7 @@ Result<Job> prepare_job(Herd& herd, const Store& store, const trust::Principal& 
   const json limits =
       default_limits(quota_of(herd, job.owner), std::min<std::int64_t>(job.tasks, 4));
   for (const auto& [key, limit] : limits.items()) job.container["HostConfig"].emplace(key, limit);
-  // So that signals reach the program.
+  // Run with an init process, so that signals reach the program.
   job.container["HostConfig"].emplace("Init", true);
   if (!job.owner.empty()) trust::set_owner(job.container, job.owner);
   if (auto done = check_container(herd, job.owner, job.container); !done) return done.error();

@@ -1,4 +1,4 @@
-// Makes a job of what a user has asked for.
+// Turns a user's request into a job.
 #pragma once
 
 #include <string>

@@ -68,7 +68,8 @@ class Queue {
 
   /// False when no job is left to look at.
   bool step() {
-    // Among equals the one who has waited longest: so a single slot goes round, too.
+    // Among equal users the one who has waited longest goes first, so that they take turns even
+    // with a single slot.
     const auto rank = [](const UserInQueue& user) {
       return user.jobs.empty() ? std::pair(no_limit, no_limit)
                                : std::pair(user.running, user.jobs.front()->progress.moved);
@@ -90,7 +91,7 @@ class Queue {
     if (hosts_.contains(host)) hosts_[host].left = difference(hosts_[host].left, need);
   }
 
-  /// Returns why not.
+  /// Starts one task. Returns why that is not possible, or an empty string.
   std::string begin_one(const Job& job, JobProgress& progress) {
     const Resources need = need_of(job);
     if (std::ssize(progress.running) >= job.parallel)

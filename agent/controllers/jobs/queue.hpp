@@ -12,16 +12,16 @@
 
 namespace dockherd::agent {
 
-/// After so many seconds without a start, a job keeps a host free of those behind it.
+/// After so many seconds without a start, a job reserves a host against the jobs behind it.
 inline constexpr std::int64_t reserves_after = 600;
 
 struct QueuedJob {
   std::shared_ptr<const Job> job;
-  JobProgress progress;  ///< A `why` holds it back.
+  JobProgress progress;  ///< A job whose `why` is set gets no new task.
 };
 
-/// Begins tasks in each `progress`, and says why the others wait. `quotas`: of the users who have
-/// one.
+/// Starts tasks in each job's `progress`, and notes why the others wait. `quotas` has the users who
+/// have a quota.
 void hand_out(std::vector<QueuedJob>& jobs, const std::map<std::string, const HostReport*>& hosts,
               std::map<std::string, Resources> quotas, std::int64_t now);
 

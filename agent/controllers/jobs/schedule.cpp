@@ -21,7 +21,7 @@ constexpr std::pair<std::string_view, std::string_view> cron_words[] = {{"@hourl
                                                                         {"@monthly", "0 0 1 * *"},
                                                                         {"@yearly", "0 0 1 1 *"}};
 constexpr std::int64_t seconds_a_day = 86'400;
-/// From one 29th of February to the next.
+/// The longest gap between two times: from one 29th of February to the next.
 constexpr std::int64_t longest_gap = seconds_a_day * 366 * 8;
 
 std::int64_t cron_value(std::string_view word, std::size_t field) {

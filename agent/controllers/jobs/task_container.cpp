@@ -15,7 +15,7 @@ std::string task_mark(const Job& job, const Attempt& attempt) {
   return std::to_string(attempt.task) + "-" + job.id + "." + std::to_string(attempt.serial);
 }
 
-/// "${n}" is the shell's.
+/// "${n}" is left for the shell.
 void put_number(json& texts, const std::string& number) {
   for (json& each : texts) {
     auto* text = each.get_ptr<std::string*>();
@@ -45,7 +45,7 @@ json task_body(const Job& job, const Attempt& attempt) {
     body["Env"].push_back(variable);
   body["Labels"][job_label] = job.name;
   body["Labels"][task_label] = task_mark(job, attempt);
-  // Nothing but the leader runs a task again.
+  // No restart policy: only the leader runs a task again.
   body["Healthcheck"] = {{"Test", json::array({"NONE"})}};
   host_config.erase("RestartPolicy");
   body["Tty"] = false;
@@ -62,7 +62,7 @@ Outcome outcome_of(const TaskExit& exit, const Job& job) {
     return {
         code == cannot_execute || code == no_such_program ? TaskEnd::hopeless : TaskEnd::returned,
         exit.start_error, code};
-  // A program that is told to stop may say 0 with its work half done.
+  // A program that is told to stop may exit with 0 although its work is half done.
   if (code == 0 && !exit.was_signalled) return {TaskEnd::done, "", code};
   if (exit.was_cancelled) return {TaskEnd::returned};
   if (exit.lacked_memory) return {TaskEnd::failed, "out of memory", code};

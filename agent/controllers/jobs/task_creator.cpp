@@ -13,7 +13,7 @@ namespace dockherd::agent {
 
 namespace {
 
-/// Its name has no {n}.
+/// Whether all tasks share the volume, which is so when its name has no {n}.
 bool is_of_all_tasks(const Job& job, const std::string& volume) {
   json body = job.container;
   const auto rules = placement::read_create_rules(body);
@@ -58,7 +58,7 @@ asio::awaitable<Result<void>> TaskCreator::check_volumes(const Job& job,
   }
   const std::string home = placement::home_among(hosts, first);
   if (home == own.name()) co_return Result<void>();
-  co_return Error(errc::declined, "the new volume " + first + " is made on " + home);
+  co_return Error(errc::declined, "the new volume " + first + " is created on " + home);
 }
 
 }  // namespace dockherd::agent

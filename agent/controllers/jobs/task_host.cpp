@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "agent/controllers/workloads/tools.hpp"
+#include "agent/controllers/workloads/helper_containers.hpp"
 #include "base/split.hpp"
 #include "base/workload_names.hpp"
 #include "engine_api/herd/host_facts.hpp"
@@ -11,7 +11,7 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr std::int64_t tools_stay_seconds = 3'600;
+constexpr std::int64_t helpers_stay_seconds = 3'600;
 
 /// Reads no more of the record than it needs to.
 bool is_over(const Record& record, std::string_view id, std::int64_t serial) {
@@ -25,14 +25,14 @@ bool is_over(const Record& record, std::string_view id, std::int64_t serial) {
 }  // namespace
 
 TaskHost::TaskHost(Herd& herd, const Store& store, const TaskCreator& creator,
-                   const OwnContainers& own_containers, const Tools& tools,
+                   const OwnContainers& own_containers, const HelperContainers& helpers,
                    const WorkloadContainers& containers, const Reservations& reservations,
                    Leader& leader, ControlLoop& loop)
     : herd_(herd),
       store_(store),
       creator_(creator),
       own_containers_(own_containers),
-      tools_(tools),
+      helpers_(helpers),
       containers_(containers),
       reservations_(reservations) {
   herd.events.container_event.connect([this](const docker_client::DockerEvent& event) {
@@ -87,7 +87,7 @@ void TaskHost::obey(KnownJob& job, const JobOrder& order) {
     const TimePoint now = herd_.clock.now();
     const bool waits_for_registry =
         now - job.lacks_image_since.value_or(now) < herd_.settings.pull_timeout;
-    runs_[name] = std::make_shared<TaskRun>(herd_, creator_, own_containers_, tools_, job.job,
+    runs_[name] = std::make_shared<TaskRun>(herd_, creator_, own_containers_, helpers_, job.job,
                                             attempt, waits_for_registry);
     herd_.tasks.spawn("task", carry_out(name, runs_[name]));
   }
@@ -134,7 +134,7 @@ std::string TaskHost::refusal_of(const KnownJob& known) const {
     return "its hours end before a task's time";
   json body = job.container;
   if (const auto rules = placement::read_create_rules(body); rules && rules->has_own_rules()) {
-    const std::vector own(1, engine_api::facts_of(tools_.daemon().node()));
+    const std::vector own(1, engine_api::facts_of(helpers_.daemon().node()));
     const placement::FilterOutcome outcome = placement::filter_hosts(*rules, own);
     if (outcome.fitting.empty())
       return outcome.refusals.empty() ? placement::no_host_text(outcome)
@@ -143,7 +143,7 @@ std::string TaskHost::refusal_of(const KnownJob& known) const {
   return herd_.clock.now() < known.refuses_until ? known.refusal : "";
 }
 
-/// With the tasks that it has.
+/// The free resources, with the running tasks counted as taken.
 Resources TaskHost::room() const {
   const NodeSettings& settings = herd_.settings;
   const NodeStatus& own = herd_.own_status();
@@ -181,7 +181,7 @@ bool TaskHost::is_left_over(const WorkloadContainer& container) const {
   if (!record || runs_.contains(container.name)) return false;
   if (container.name.starts_with("dockherd-job-" + find_text(record->body, "id"))) {
     const std::chrono::seconds age(wall_seconds(herd_) - container.created);
-    return age.count() > tools_stay_seconds || age > herd_.clock.now() - herd_.started;
+    return age.count() > helpers_stay_seconds || age > herd_.clock.now() - herd_.started;
   }
   const std::string mark = container.label(task_label);
   const auto [id, serial] = halves_of(halves_of(mark, '-').second, '.');
@@ -197,7 +197,7 @@ std::vector<std::string> TaskHost::left_over() const {
 }
 
 asio::awaitable<Result<void>> TaskHost::remove_all(std::vector<std::string> names) {
-  const HostDaemon own = tools_.daemon();
+  const HostDaemon own = helpers_.daemon();
   for (const std::string& name : names) {
     co_await own.discard(name);
     co_await own.remove("/volumes/" + name);
@@ -213,7 +213,7 @@ asio::awaitable<Result<void>> TaskHost::clear(Workload job) {
   }
   while (std::any_of(runs_.begin(), runs_.end(), is_its))
     co_await herd_.clock.sleep_for(std::chrono::milliseconds(20));
-  co_return co_await tools_.remove_all_of(job.id);
+  co_return co_await helpers_.remove_all_of(job.id);
 }
 
 }  // namespace dockherd::agent

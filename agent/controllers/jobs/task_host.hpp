@@ -18,7 +18,7 @@ namespace dockherd::agent {
 class TaskHost {
  public:
   TaskHost(Herd& herd, const Store& store, const TaskCreator& creator,
-           const OwnContainers& own_containers, const Tools& tools,
+           const OwnContainers& own_containers, const HelperContainers& helpers,
            const WorkloadContainers& containers, const Reservations& reservations, Leader& leader,
            ControlLoop& loop);
 
@@ -29,17 +29,17 @@ class TaskHost {
  private:
   struct KnownJob {
     std::shared_ptr<const Job> job;
-    std::int64_t serial = 0;  // An order that is late begins nothing again.
+    std::int64_t serial = 0;  // So that a delayed order starts no attempt twice.
     std::string refusal;
     TimePoint refuses_until{};
-    Backoff backoff{std::chrono::seconds(2),
-                    std::chrono::minutes(2)};  // After it has returned a task.
+    // It refuses tasks of the job for a while after returning one.
+    Backoff backoff{std::chrono::seconds(2), std::chrono::minutes(2)};
     std::optional<TimePoint> lacks_image_since;
   };
 
   /// Drops the attempts that records do not have any more.
   void follow_records();
-  /// Containers that an agent before this one, or a client, has left.
+  /// Containers that a previous agent or a client has left behind.
   std::vector<std::string> left_over() const;
   asio::awaitable<Result<void>> remove_all(std::vector<std::string> names);
   KnownJob* known(const std::string& id, const std::string& name);
@@ -53,7 +53,7 @@ class TaskHost {
   const Store& store_;
   const TaskCreator& creator_;
   const OwnContainers& own_containers_;
-  const Tools& tools_;
+  const HelperContainers& helpers_;
   const WorkloadContainers& containers_;
   const Reservations& reservations_;
   std::map<std::string, KnownJob> jobs_;                  // By id.

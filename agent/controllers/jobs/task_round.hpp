@@ -16,7 +16,7 @@ inline constexpr std::int64_t no_limit = std::int64_t{1} << 60;
 /// A task takes one, or its share of a CPU if that is less.
 inline constexpr std::int64_t task_slot = 1'000'000'000;
 
-/// Of each of its tasks.
+/// What each task of the job needs.
 Resources need_of(const Job& job);
 
 struct JobOrder {
@@ -25,7 +25,7 @@ struct JobOrder {
   std::vector<Attempt> attempts;
   bool stops = false;
 
-  /// Other hosts' attempts are no news.
+  /// Ignores `serial`, which also changes with attempts on other hosts.
   bool operator==(const JobOrder& other) const {
     return attempts == other.attempts && stops == other.stops;
   }
@@ -35,8 +35,8 @@ DOCKHERD_JSON_STRUCT(JobOrder, name, serial, attempts, stops)
 using JobOrders = std::map<std::string, JobOrder>;  ///< By the job's id.
 
 struct HostReport {
-  Resources room;                               ///< If it ran no tasks.
-  std::map<std::string, Resources> taken;       ///< By user: by their other containers.
+  Resources room;                               ///< What would be free if it ran no tasks.
+  std::map<std::string, Resources> taken;       ///< By user: what their other containers take.
   std::map<std::string, std::string> refusals;  ///< By the job's id; empty: it takes its tasks.
   std::map<std::string, std::vector<Outcome>> outcomes;  ///< By the job's id.
 };

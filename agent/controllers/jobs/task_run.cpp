@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "agent/controllers/jobs/job_files.hpp"
+#include "agent/controllers/workloads/helper_containers.hpp"
 #include "agent/controllers/workloads/herd_networks.hpp"
 #include "agent/controllers/workloads/owners.hpp"
-#include "agent/controllers/workloads/tools.hpp"
 #include "agent/runtime/own_containers.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
@@ -19,7 +19,7 @@ namespace {
 
 constexpr std::chrono::milliseconds task_pause{200};
 constexpr std::chrono::seconds task_look{5};
-/// The container before it may not be removed yet.
+/// A create is retried, because the previous container may not be removed yet.
 constexpr int most_refusals = 10;
 constexpr int tries_to_keep = 5;
 constexpr std::int64_t failure_lines = 10;
@@ -30,13 +30,13 @@ const std::optional<Outcome> goes_on;
 }  // namespace
 
 TaskRun::TaskRun(Herd& herd, const TaskCreator& creator, const OwnContainers& own_containers,
-                 const Tools& tools, std::shared_ptr<const Job> job, Attempt attempt,
+                 const HelperContainers& helpers, std::shared_ptr<const Job> job, Attempt attempt,
                  bool waits_for_registry)
     : herd_(herd),
       creator_(creator),
       own_containers_(own_containers),
-      tools_(tools),
-      own_(tools.daemon()),
+      helpers_(helpers),
+      own_(helpers.daemon()),
       job_(std::move(job)),
       attempt_(std::move(attempt)),
       name_(task_name(*job_, attempt_)),
@@ -81,7 +81,7 @@ asio::awaitable<TaskRun::Step> TaskRun::step() {
   if (!container) co_return container.error();
   if (container->is_null()) {
     if (!may_have_run_) co_return co_await create();
-    // A prune has come first.
+    // A prune has removed the container before it was started.
     if (!exit_.was_seen) co_await news_.wait(herd_.clock, task_look);
     co_return outcome_of(exit_, *job_);
   }
@@ -133,7 +133,7 @@ TaskRun::Step TaskRun::without_image(const Error& error) {
 asio::awaitable<std::optional<Outcome>> TaskRun::without_network() {
   json body = task_body(*job_, attempt_);
   const auto rules = placement::read_create_rules(body);
-  // A cluster's network comes with its hosts.
+  // A cluster's network is created on demand, so it is never missing.
   if (!rules || !job_->cluster.empty() || !own_.api().herd.lost_hosts().empty()) co_return goes_on;
   for (const std::string& network : rules->networks) {
     const bool is_unknown = co_await is_unknown_network(own_.api(), network);
@@ -211,11 +211,11 @@ asio::awaitable<Outcome> TaskRun::with_files_kept(Outcome outcome) {
   Result<void> kept = Error();
   for (int tries = 0; !kept && tries < tries_to_keep && !is_dropped_;
        tries += herd_.own_status().daemon_up) {
-    if (!log) log = co_await take_log(tools_, *job_, attempt_, id_);
+    if (!log) log = co_await take_log(helpers_, *job_, attempt_, id_);
     kept = log ? Result<void>() : log.error();
-    // An empty log is kept only to stand for an earlier one.
+    // An empty log is stored only to supersede that of an earlier attempt.
     if (log && (!log->empty() || has_results || attempt_.number() > 1))
-      kept = co_await keep_files(tools_, *job_, attempt_, *log, has_results);
+      kept = co_await keep_files(helpers_, *job_, attempt_, *log, has_results);
     if (!kept) co_await herd_.clock.sleep_for(task_pause * (tries + 1));
   }
   if (log && outcome.end != TaskEnd::done)

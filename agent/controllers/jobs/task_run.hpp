@@ -1,5 +1,5 @@
-// Runs one attempt on this host. Each step begins with what the daemon has, so a new agent goes on
-// where the last one died.
+// Runs one attempt on this host. Each step starts from what the daemon has, so a new agent
+// continues where the previous one died.
 #pragma once
 
 #include <memory>
@@ -8,7 +8,7 @@
 
 #include "agent/controllers/jobs/task_container.hpp"
 #include "agent/controllers/jobs/task_creator.hpp"
-#include "agent/controllers/workloads/tools.hpp"
+#include "agent/controllers/workloads/helper_containers.hpp"
 #include "agent/runtime/own_containers.hpp"
 
 namespace dockherd::agent {
@@ -19,7 +19,7 @@ class TaskRun {
   /// `waits_for_registry`: when the registry does not answer, the task is returned and does not
   /// fail.
   TaskRun(Herd& herd, const TaskCreator& creator, const OwnContainers& own_containers,
-          const Tools& tools, std::shared_ptr<const Job> job, Attempt attempt,
+          const HelperContainers& helpers, std::shared_ptr<const Job> job, Attempt attempt,
           bool waits_for_registry);
 
   /// Returns when it has ended and its files are kept, or when it is dropped.
@@ -29,7 +29,7 @@ class TaskRun {
 
   void note(const docker_client::DockerEvent& event);
   void cancel();
-  /// The record does not have it any more.
+  /// Call this when the record no longer has the attempt.
   void drop();
 
   const Job& job() const { return *job_; }
@@ -55,7 +55,7 @@ class TaskRun {
   Herd& herd_;
   const TaskCreator& creator_;
   const OwnContainers& own_containers_;
-  const Tools& tools_;
+  const HelperContainers& helpers_;
   const HostDaemon own_;
   const std::shared_ptr<const Job> job_;
   const Attempt attempt_;

@@ -1,6 +1,6 @@
-// After a container with data was rescheduled there are two contents: those on the lost
-// host, and those that its successor began empty. Both containers have a warning of the kind "data"
-// until somebody has chosen between them.
+// After a container with data was rescheduled, the data exists twice: on the lost host, and in the
+// successor's volumes, which started empty. Both containers get a warning of the kind "data" until
+// somebody has chosen between them.
 #pragma once
 
 #include <map>
@@ -24,7 +24,7 @@ class DataWarnings {
   void removed(const std::string& id) { parties_.erase(id); }
 
  private:
-  /// A superseded container, or a successor that began empty.
+  /// A superseded container, or a successor that started empty.
   struct Party {
     json entry;                    // In the daemon's list.
     std::string old_host, old_id;  // Empty for the superseded one.

@@ -160,8 +160,8 @@ asio::awaitable<void> Rescheduler::act(std::size_t index) {
                   loggable(made.error().message, 512));
 }
 
-/// A create whose answer was lost has made the container after all, but perhaps not started it.
-/// Then this starts it.
+/// A create whose answer was lost has created the container after all, but may not have started it.
+/// This starts it.
 asio::awaitable<void> Rescheduler::begin(std::size_t index) {
   const Specification specification = orphans_[index].specification;
   const auto candidates = herd_.directory.named(specification.name).candidates;

@@ -1,4 +1,4 @@
-// Makes a lost host's containers again on other hosts, if they ask for it (reschedule_rules).
+// Recreates a lost host's containers on other hosts, if they ask for it (reschedule_rules).
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -28,12 +28,11 @@ class Rescheduler {
     Specification specification;
     std::string hostname;   ///< Where it was.
     TimePoint due;          ///< It is not recreated before this.
-    bool over = false;      ///< It runs again, or another agent has to make it.
+    bool over = false;      ///< It runs again, or another agent has to recreate it.
     bool told = false;      ///< The failure has been logged.
-    bool in_doubt = false;  ///< This agent's create may have made it without starting it.
+    bool in_doubt = false;  ///< This agent may have created it without starting it.
     TimePoint begin_due{};  ///< If in doubt: it is not started before this.
-    /// If in doubt: the claim on its name, which keeps other holders from making it, too, as long
-    /// as the claim lasts.
+    /// If in doubt: the claim on its name, which keeps other holders from recreating it too.
     std::shared_ptr<NameClaims::Ticket> ticket;
   };
   enum class Step { forget, wait, act, begin };

@@ -27,7 +27,8 @@ std::string listed_as(const docker_client::ContainerSummary& summary) {
   return text;
 }
 
-/// Made again under such a name, it would stay beside the container that has the real one.
+/// Whether it has a temporary name. Recreated under that, it would stay beside the container that
+/// has the real one.
 bool has_passing_name(const docker_client::ContainerSummary& summary) {
   if (summary.names.empty()) return false;
   const auto token = summary.labels.find(move_label);

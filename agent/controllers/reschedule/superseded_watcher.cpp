@@ -70,8 +70,8 @@ void SupersededWatcher::listed(const docker_client::ContainerSummary& summary) {
   begin_to_retire(summary.id);
 }
 
-/// Starts a new container that was left behind when its start and its removal both failed, or were
-/// lost. Its name keeps others from making another one, and nobody else would start it.
+/// Starts a new container that was left behind when both its start and its removal failed or were
+/// lost. Its name keeps other agents from creating another one, and nobody else would start it.
 void SupersededWatcher::begin_to_start(const docker_client::ContainerSummary& summary) {
   if (!asks_for_rescheduling(summary.labels) || !starting_.insert(summary.id).second) return;
   herd_.tasks.spawn("start of a new one", start_if_left(summary.id));

@@ -22,7 +22,7 @@ inline std::string shared_volume_of(const std::string& cluster_id) {
   return "dockherd-shared-" + cluster_id;
 }
 
-/// Has the files themselves, on the cluster's home.
+/// The volume with the files themselves, on the cluster's home.
 inline std::string home_volume_of(const std::string& cluster_id) {
   return "dockherd-home-" + cluster_id;
 }
@@ -41,14 +41,14 @@ struct ClusterSpec : Workload {
   bool is_of_a_file = false;
   json limits = json::object();  ///< See default_limits().
   std::string share;             ///< Where members have the shared files; empty: there are none.
-  std::string storage;           ///< The setting sharedFiles; or
-  std::string home;              ///< the host that has them.
-  std::string secret;            ///< Between the ends of dockherd-files.
+  std::string storage;           ///< The setting sharedFiles, if the herd has one.
+  std::string home;              ///< Otherwise the host that stores the files.
+  std::string secret;            ///< Authenticates the two ends of dockherd-files.
   std::string domain;            ///< The workspace's.
   std::int64_t idle = 0, lifetime = 0;  ///< Seconds; 0: no limit.
   std::int64_t expires = 0, warned_of = 0;
-  std::int64_t touched = 0;  ///< By its owner.
-  std::string stopped;       ///< Why; empty: it is to run.
+  std::int64_t touched = 0;  ///< When its owner last changed it.
+  std::string stopped;       ///< Why it is stopped; empty when it is to run.
 };
 DOCKHERD_JSON_STRUCT(ClusterSpec, id, name, owner, created, deleted, used, services, is_of_a_file,
                      limits, share, storage, home, secret, domain, idle, lifetime, expires,
@@ -59,7 +59,7 @@ struct ClusterStatus {
   bool is_up = false;  ///< It has been ready since it was started, so jobs may run.
   std::map<std::string, std::string> placed;  ///< The hosts of the members.
   std::set<std::string> started;   ///< Members that are not started again in this generation.
-  std::string problem;             ///< Of the last change of a member.
+  std::string problem;             ///< Why the last change of a member failed.
   bool is_refused = false;         ///< That change is not tried again in this generation.
   bool is_home_forgotten = false;  ///< So the files are gone, unless that host returns.
 };
@@ -88,7 +88,7 @@ struct Cluster : ClusterSpec, ClusterStatus {
            ", which is forgotten: bring that host back, or delete the cluster and create it again";
   }
 
-  /// Has the leader compare it with the hosts again.
+  /// Makes the leader compare it with the hosts again.
   void next_generation();
   /// All members are to run.
   void start(std::int64_t now);

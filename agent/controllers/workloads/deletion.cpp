@@ -9,8 +9,8 @@ namespace {
 constexpr std::chrono::seconds longest_clearing{120}, clearing_pause{5};
 constexpr std::chrono::days longest_deletion{7};
 
-/// Gives the damaged members of Work values with which the hosts can be cleared. As it is not known
-/// which hosts were used, all are.
+/// Replaces damaged members of a Workload by values with which the hosts can be cleared. All hosts
+/// count as used, because it is not known which were.
 void repair_for_deletion(json& body, const std::string& key, std::set<std::string> hosts) {
   Workload work;
   work.id = find_text(body, "id");
@@ -88,7 +88,8 @@ asio::awaitable<Result<void>> begin_deletion(Herd& herd, Store& store,
   });
 }
 
-asio::awaitable<Result<json>> delete_work(Herd& herd, Store& store, RecordTable::Version record) {
+asio::awaitable<Result<json>> delete_workload(Herd& herd, Store& store,
+                                              RecordTable::Version record) {
   if (auto done = co_await begin_deletion(herd, store, record); !done) co_return done.error();
   const TimePoint deadline = herd.clock.now() + longest_clearing;
   for (;;) {

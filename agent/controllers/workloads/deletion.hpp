@@ -11,7 +11,7 @@
 
 namespace dockherd::agent {
 
-/// Has the hosts cleared of what is marked as deleted. One thread only.
+/// Clears the hosts of the workloads that are marked as deleted. One thread only.
 class DeletionController {
  public:
   DeletionController(Herd& herd, Store& store, Leader& leader, ControlLoop& loop);
@@ -26,7 +26,8 @@ class DeletionController {
 /// Marks a job or a cluster as deleted.
 asio::awaitable<Result<void>> begin_deletion(Herd& herd, Store& store, RecordTable::Version record);
 /// The same, and waits until the hosts that are there are cleared. Answers {"waits_for": [HOST]}.
-asio::awaitable<Result<json>> delete_work(Herd& herd, Store& store, RecordTable::Version record);
+asio::awaitable<Result<json>> delete_workload(Herd& herd, Store& store,
+                                              RecordTable::Version record);
 /// The hosts that may have something of it and are away.
 std::vector<std::string> hosts_away(Herd& herd, const Store& store, const Workload& work);
 

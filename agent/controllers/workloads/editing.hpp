@@ -17,7 +17,7 @@ RecordEdit editing(const Body& record,
     auto now = struct_from<Body>(body, name);
     if (!now) return now.error();
     if (auto done = edit(*now); !done) return done.error();
-    body.update(*now);  // Members of later versions stay.
+    body.update(*now);  // Members that later versions have added are kept.
     return {};
   };
 }

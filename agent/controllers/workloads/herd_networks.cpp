@@ -15,7 +15,7 @@ namespace {
 
 Error network_failure(const engine_api::HostAnswer& answer) {
   return {errc::declined,
-          "its network cannot be made: " + docker_client::error_message(answer.body)};
+          "its network cannot be created: " + docker_client::error_message(answer.body)};
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::size_t most_records = 10'000, most_container_bytes = 128u << 10;
 constexpr std::int64_t default_nano_cpus = 500'000'000, default_memory = 512 << 20;
-/// Docker's.
+/// Docker's minimum.
 constexpr std::int64_t fewest_nano_cpus = 10'000'000, least_memory = 6 << 20;
 
 std::string kind_of(const std::string& prefix) {
@@ -41,9 +41,9 @@ bool may_see(const trust::Principal& caller, const Record& record) {
   return caller.role != trust::Role::operator_ || find_text(record.body, "owner") == caller.name;
 }
 
-Result<RecordTable::Version> find_work(const Store& store, const trust::Principal& caller,
-                                       const std::string& prefix, const std::string& name,
-                                       const std::string& field) {
+Result<RecordTable::Version> find_workload(const Store& store, const trust::Principal& caller,
+                                           const std::string& prefix, const std::string& name,
+                                           const std::string& field) {
   if (name.empty())
     return Error(errc::bad_request, field + " must be the name of a " + kind_of(prefix))
         .at_field(field);
@@ -70,8 +70,9 @@ Error conflict(std::string message) {
   return error;
 }
 
-Result<Workload> new_work(Herd& herd, const Store& store, const trust::Principal& caller,
-                          const std::string& prefix, const std::string& name, std::size_t most) {
+Result<Workload> new_workload(Herd& herd, const Store& store, const trust::Principal& caller,
+                              const std::string& prefix, const std::string& name,
+                              std::size_t most) {
   Workload work;
   work.id = hex_of(herd.random()).substr(0, 12);
   work.name = full_name(name, caller.name);
@@ -115,7 +116,7 @@ Result<void> check_container(const Herd& herd, const std::string& owner, json bo
   if (!rules) return rules.error();
   if (!rules->reschedule_policy.empty() && rules->reschedule_policy != "off")
     return Error(errc::bad_request,
-                 "tasks and nodes take no rule reschedule:" + rules->reschedule_policy);
+                 "tasks and members take no rule reschedule:" + rules->reschedule_policy);
   const trust::User* user = users_of(herd).find(owner);
   if (user == nullptr) return {};
   if (auto done = states_what_is_counted(body, user->quota); !done) return done.error();

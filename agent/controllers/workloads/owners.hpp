@@ -1,4 +1,4 @@
-// Whose a job or a cluster is, and what they may ask for.
+// Who owns a job or a cluster, and what they may ask for.
 #pragma once
 
 #include <cstdint>
@@ -9,21 +9,21 @@
 
 namespace dockherd::agent {
 
-/// With their rights of today; none for a user who has been removed.
+/// The owner with their current rights; none for a user who has been removed.
 trust::Principal principal_of(const Herd& herd, const std::string& owner);
 trust::Quota quota_of(const Herd& herd, const std::string& owner);
 
 bool may_see(const trust::Principal& caller, const Record& record);
-/// By "sim" for one's own, or "sim.ann". `field` is for the error.
-Result<RecordTable::Version> find_work(const Store& store, const trust::Principal& caller,
-                                       const std::string& prefix, const std::string& name,
-                                       const std::string& field = "name");
+/// Finds the caller's own by "sim", or anybody's by "sim.ann". `field` is for the error.
+Result<RecordTable::Version> find_workload(const Store& store, const trust::Principal& caller,
+                                           const std::string& prefix, const std::string& name,
+                                           const std::string& field = "name");
 /// The beginning of a row in a list. Its "name" is what the caller types.
 json row_of(const Workload& work, const trust::Principal& caller);
 
 /// Fails when the caller has `most` already, and on the smaller side of a split.
-Result<Workload> new_work(Herd& herd, const Store& store, const trust::Principal& caller,
-                          const std::string& prefix, const std::string& name, std::size_t most);
+Result<Workload> new_workload(Herd& herd, const Store& store, const trust::Principal& caller,
+                              const std::string& prefix, const std::string& name, std::size_t most);
 /// A 409.
 Error conflict(std::string message);
 

@@ -56,7 +56,7 @@ asio::awaitable<Result<void>> Webhook::post(std::string url, std::string json_te
   curl_easy_setopt(easy.get(), CURLOPT_FORBID_REUSE, 1L);
   curl_easy_setopt(easy.get(), CURLOPT_NOSIGNAL, 1L);
   curl_easy_setopt(easy.get(), CURLOPT_QUICK_EXIT,
-                   1L);  // Else a timeout waits for the name server.
+                   1L);  // Otherwise a timeout would wait for the name lookup to finish.
   curl_->start(easy.get(), &on_end);
   co_await ended.wait();
   long status = 0;

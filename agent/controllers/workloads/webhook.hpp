@@ -1,4 +1,4 @@
-// Tells the URL of the setting `webhook` what has ended, failed or got lost.
+// Reports to the URL in the setting `webhook` what has ended, failed or been lost.
 #pragma once
 
 #include <map>
@@ -23,7 +23,7 @@ class Webhook {
   void tell(std::string event, std::string text, json details);
 
  private:
-  /// Tells of this host's containers that end with an error by themselves.
+  /// Reports this host's containers that exit with an error without being stopped.
   void note(const docker_client::DockerEvent& event);
   /// Tells of hosts that have been lost for some seconds.
   void note_losses(bool is_leader);

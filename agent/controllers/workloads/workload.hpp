@@ -12,11 +12,11 @@ namespace dockherd::agent {
 inline const std::string jobs_prefix = "job/", clusters_prefix = "cluster/";
 
 struct Workload {
-  std::string id;    ///< 12 hexadecimal digits. They are in the names of what hosts make for it.
+  std::string id;    ///< 12 hexadecimal digits, used in the names of its containers and volumes.
   std::string name;  ///< "sim.ann"; without an owner "sim".
   std::string owner;
-  std::int64_t created = 0;    ///< Seconds since 1970, as all moments of records.
-  std::int64_t deleted = 0;    ///< Since then the hosts are being cleared.
+  std::int64_t created = 0;    ///< Seconds since 1970, like all times in records.
+  std::int64_t deleted = 0;    ///< When its deletion was requested; 0: not deleted.
   std::set<std::string> used;  ///< Hosts that may have something of it.
 
   std::string short_name() const { return name.substr(0, name.find('.')); }

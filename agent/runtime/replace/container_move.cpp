@@ -20,7 +20,8 @@ namespace {
 constexpr std::chrono::minutes longest_until_healthy{10};
 constexpr std::chrono::milliseconds successor_look{200};
 
-/// Ids differ between image stores. The container has all of the image's settings itself.
+/// Compares layers, because ids differ between image stores. Settings need not match: the container
+/// has its own copy of them.
 bool have_same_files(const json& one, const json& other) {
   return !one.is_null() &&
          member_at(one, {"RootFS", "Layers"}) == member_at(other, {"RootFS", "Layers"});
@@ -30,7 +31,7 @@ bool is_same_build(const json& one, const json& other) {
   return have_same_files(one, other) && find_text(one, "Created") == find_text(other, "Created");
 }
 
-/// It has ended as after SIGTERM or SIGKILL.
+/// Whether it has exited as it would after SIGTERM or SIGKILL.
 bool seems_stopped(const json& state) {
   const json& code = member_at(state, {"ExitCode"});
   return find_text(state, "Status") == "exited" && member_at(state, {"OOMKilled"}) != true &&
@@ -61,8 +62,8 @@ asio::awaitable<Result<void>> ContainerMove::prepare() {
   auto done = co_await bring_image();
   progress_.step = "making room";
   if (done) done = co_await volumes_.prepare(plan_);
-  // Docker fills empty volumes with the image's files, so this one only holds the place if it has
-  // any.
+  // With volumes to copy this container is only a placeholder without them, because Docker would
+  // fill the empty volumes with the image's files.
   if (done) done = co_await create_successor(plan_.copied_volumes.empty());
   co_return done;
 }
@@ -108,15 +109,15 @@ asio::awaitable<Result<void>> ContainerMove::hand_over_running() {
   if (done) done = co_await start_successor();
   if (done) done = co_await wait_until_ready();
   if (done) done = co_await check_unchanged();
-  // On two hosts both have the name for a moment, so that it always leads somewhere.
+  // On two hosts both containers have the name for a moment, so that it always resolves.
   if (done && !plan_.stays) done = co_await take_name();
   if (done) done = co_await leave();
   if (done && plan_.stays) done = co_await take_name();
   co_return done;
 }
 
-/// Each step is done for all before the next begins: move_ending counts on that. They start in the
-/// order in which they were started before, and stop in the opposite one.
+/// Each step is done for all containers before the next starts; move_ending relies on that. They
+/// start in the order in which they were started before, and stop in the opposite order.
 asio::awaitable<Result<void>> ContainerMove::hand_over(std::vector<ContainerMove*> group) {
   ContainerMove& first = *group.front();
   if (first.plan_.starts_first()) co_return co_await first.hand_over_running();
@@ -144,7 +145,7 @@ asio::awaitable<Result<void>> ContainerMove::hand_over(std::vector<ContainerMove
   co_return done;
 }
 
-/// The image keeps its name, unless that has come to mean another image.
+/// The image keeps its name, unless that name now means another image.
 asio::awaitable<Result<void>> ContainerMove::bring_image() {
   const std::string& id = plan_.image_id;
   const auto used = co_await from_.inspect_image(id);
@@ -161,7 +162,7 @@ asio::awaitable<Result<void>> ContainerMove::bring_image() {
   const auto here = co_await from_.inspect_image(engine_api::with_tag(image_));
   bool is_a_tag = here && find_text(*here, "Id") == id && image_.find("sha256:") == image_.npos;
   if (is_a_tag && there->is_null()) {
-    // The copy would get the tag last, and so become what the tag means in the herd.
+    // A copy under this tag would be tagged last, and so become what the tag means in the herd.
     const json newer = co_await executor_.images().replacement_of(image_);
     is_a_tag = newer.is_null();
   }
@@ -173,8 +174,8 @@ asio::awaitable<Result<void>> ContainerMove::bring_image() {
   co_return co_await send_image();
 }
 
-/// See image_memory.hpp. The new host may still have the image; else the container's files become
-/// one.
+/// See image_memory.hpp. The new host may still have the image; otherwise the container's files are
+/// imported as one.
 asio::awaitable<Result<void>> ContainerMove::replace_lost_image() {
   has_lost_image_ = true;
   const std::string& id = plan_.image_id;
@@ -219,14 +220,14 @@ asio::awaitable<Result<void>> ContainerMove::create_beside() {
   co_return Result<void>();
 }
 
-/// By the herd, which checks the host's room and connects the networks.
+/// Created through the herd, which checks the host's room and connects the networks.
 asio::awaitable<Result<void>> ContainerMove::create_successor(bool with_volumes) {
   engine_api::CreateOrder order;
   order.name = record_.arriving_name();
   order.body = successors_body();
   order.platform = platform_;
   if (!with_volumes) {
-    // Neither Compose nor a person is to run this one.
+    // The placeholder must not be started by Compose or by a user.
     order.body["HostConfig"]["Binds"] = order.body["HostConfig"]["Mounts"] = json();
     order.body["Labels"].erase(std::string(placement::project_label));
     order.body["Entrypoint"] = json::array({"never-run"});
@@ -267,7 +268,7 @@ asio::awaitable<Result<void>> ContainerMove::copy_files() {
   if (!plan_.updates) changes = co_await changes_of(from_, plan_.inspection);
   if (!changes) co_return changes.error();
   Result<void> done;
-  // An image that was made of the running container may have files that are gone by now.
+  // A snapshot of the running container may have files that were deleted since.
   const bool is_snapshot = image_ == record_.committed_image();
   if (is_snapshot && !changes->written.empty()) changes->needs_commit = true;
   if (changes->needs_commit && has_lost_image_) {
@@ -299,7 +300,8 @@ asio::awaitable<Result<void>> ContainerMove::copy_files() {
 asio::awaitable<Result<void>> ContainerMove::start_successor() {
   if (!plan_.runs) co_return Result<void>();
   progress_.step = "starting it";
-  // Another host's agent sees to its addresses by itself. A fixed one is still the old container's.
+  // On another host that host's agent claims the addresses. A fixed address is still claimed for
+  // the old container.
   Result<engine_api::HerdPort::Tickets> addresses = engine_api::HerdPort::Tickets();
   if (plan_.stays && plan_.starts_first())
     addresses = co_await api_.herd.claim_addresses_of(successor_);
@@ -322,7 +324,7 @@ asio::awaitable<Result<void>> ContainerMove::wait_until_ready() {
       co_return Error(errc::canceled, "somebody has started the old one");
     const SeenContainer seen = seen_in(*inspection);
     const Duration waited = herd_.clock.now() - started_;
-    // It has had clients, so it is not discarded when somebody stops or restarts it.
+    // It has served clients by now, so it is kept when somebody stops or restarts it.
     if (waited >= runs_for && seems_stopped(member_at(*inspection, {"State"})))
       co_return Error(errc::canceled, "it was stopped on " + to_.name());
     if (!seen.runs || member_at(*inspection, {"RestartCount"}) > 0) {

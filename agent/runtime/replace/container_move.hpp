@@ -12,7 +12,7 @@ namespace dockherd::agent {
 /// A container without a health check counts as started when it still runs after this.
 inline constexpr std::chrono::seconds runs_for{2};
 
-/// Lifecycle: the calls in their order here. The arguments outlive it. One thread only.
+/// Lifecycle: call the methods in their order here. The arguments outlive it. One thread only.
 class ContainerMove {
  public:
   ContainerMove(Herd& herd, ActionExecutor& executor, const HostDaemon& from, const HostDaemon& to,
@@ -29,11 +29,11 @@ class ContainerMove {
 
   /// After a failure another host may be tried.
   asio::awaitable<Result<void>> prepare();
-  /// May be left out.
+  /// Copies the volumes while the container still runs. Optional.
   asio::awaitable<Result<void>> copy_ahead();
   asio::awaitable<Result<void>> check_unchanged();
-  /// The only one that touches the old containers. `group`: those that share volumes, with the one
-  /// whose record has them first.
+  /// The only step that touches the old containers. `group` has the containers that share volumes;
+  /// the first one's record lists the volumes.
   static asio::awaitable<Result<void>> hand_over(std::vector<ContainerMove*> group);
 
  private:
@@ -63,7 +63,7 @@ class ContainerMove {
   VolumeCopy volumes_;
   std::optional<TimePoint> stopped_;
   TimePoint started_{};
-  json last_start_;              // The old one's, as its daemon gave it after the stop.
+  json last_start_;              // The old container's StartedAt, read after its stop.
   bool has_lost_image_ = false;  // The old host's daemon has it no more.
   std::string platform_;         // Of an image that is not for the host's architecture.
   std::string image_;            // As the new host knows it.

@@ -15,7 +15,7 @@ namespace dockherd::agent {
 
 namespace {
 
-/// By then all hosts' ingresses and name servers lead to the new container.
+/// By then the ingresses and name servers of all hosts point to the new container.
 constexpr std::chrono::milliseconds clients_follow_in{1500};
 
 asio::awaitable<Result<void>> stop_for_good(const HostDaemon& host, std::string id) {
@@ -24,7 +24,7 @@ asio::awaitable<Result<void>> stop_for_good(const HostDaemon& host, std::string 
   co_return done;
 }
 
-/// One try.
+/// One attempt to finish or roll back a move.
 class EndOfMove {
  public:
   EndOfMove(Herd& herd, const Daemons& daemons, MoveRecord& record, bool has_failed)
@@ -61,7 +61,7 @@ class EndOfMove {
   asio::awaitable<Result<void>> finish();
   asio::awaitable<Result<void>> remove_old(const Member& member);
   asio::awaitable<Result<void>> empty_old_volume(std::string name);
-  asio::awaitable<Result<void>> take_back();
+  asio::awaitable<Result<void>> roll_back();
   asio::awaitable<Result<void>> restore_old(const Member& member);
   asio::awaitable<Result<void>> clear_new_host(bool discards);
   asio::awaitable<Result<void>> remove_copy(std::string name);
@@ -74,13 +74,13 @@ class EndOfMove {
   bool has_failed_;
   HostDaemon from_;
   std::optional<HostDaemon> to_;
-  bool is_forgotten_ = false;  // The new host.
+  bool is_forgotten_ = false;  // The new host is forgotten.
   std::vector<Member> members_;
   MoveOutcome outcome_;
 };
 
 asio::awaitable<MoveOutcome> EndOfMove::run() {
-  if (record_.is_taken_back) outcome_.ending = MoveEnding::take_back;
+  if (record_.is_rolled_back) outcome_.ending = MoveEnding::roll_back;
   const auto ending = co_await decide();
   if (!ending) {
     outcome_.remark = ending.error().message;
@@ -90,18 +90,18 @@ asio::awaitable<MoveOutcome> EndOfMove::run() {
     outcome_.remark = sees_new_host() ? "it is not ready on " + record_.to
                                       : "it may run on " + record_.to + ", which does not answer";
     if (!members_.empty() && !members_.front().old.id.empty())
-      outcome_.remark += "; starting " + members_.front().old.name + " takes the move back";
+      outcome_.remark += "; starting " + members_.front().old.name + " rolls the move back";
     co_return outcome_;
   }
   const auto freed = co_await remove_volume_sync(from_, record_);
   Result<void> done = freed;
-  if (*ending == MoveEnding::take_back) done = co_await take_back();
+  if (*ending == MoveEnding::roll_back) done = co_await roll_back();
   if (done) done = freed;
   if (done && *ending == MoveEnding::finish) done = co_await finish();
   for (const Member& member : members_)
     co_await from_.remove("/images/" + member.record->committed_image() + "?noprune=1");
   if (done) done = co_await remove_records();
-  if (done || record_.is_taken_back) outcome_.ending = *ending;
+  if (done || record_.is_rolled_back) outcome_.ending = *ending;
   if (!done) outcome_.remark = done.error().message;
   outcome_.is_over = done.has_value();
   co_return outcome_;
@@ -116,8 +116,8 @@ bool EndOfMove::sees_new_host() const {
 asio::awaitable<Result<MoveEnding>> EndOfMove::decide() {
   if (members_.empty()) {
     // Only the agent that has copied the volume knows that the copy is whole.
-    if (!record_.was_handed_over || record_.is_taken_back || is_forgotten_)
-      co_return MoveEnding::take_back;
+    if (!record_.was_handed_over || record_.is_rolled_back || is_forgotten_)
+      co_return MoveEnding::roll_back;
     co_return to_ ? MoveEnding::finish : MoveEnding::wait;
   }
   for (Member& member : members_) {
@@ -125,14 +125,14 @@ asio::awaitable<Result<MoveEnding>> EndOfMove::decide() {
     if (!inspection) co_return inspection.error();
     member.inspection = *std::move(inspection);
     member.old = seen_in(member.inspection);
-    if (!record_.is_taken_back && is_leaving(member.old.name, member.old.id))
+    if (!record_.is_rolled_back && is_leaving(member.old.name, member.old.id))
       record_.was_handed_over = true;
   }
   std::vector<MoveEnding> endings;
   bool is_finishing = false;
   for (Member& member : members_) {
     member.record->was_handed_over = record_.was_handed_over;
-    member.record->is_taken_back = record_.is_taken_back;
+    member.record->is_rolled_back = record_.is_rolled_back;
     co_await find_successor(member);
     endings.push_back(ending_of(*member.record, member.old, member.successor, has_failed_));
     is_finishing = is_finishing || (member.old.id.empty() && endings.back() == MoveEnding::finish);
@@ -142,14 +142,14 @@ asio::awaitable<Result<MoveEnding>> EndOfMove::decide() {
   co_return has_started_some ? MoveEnding::wait : ending_of_group(endings, is_finishing);
 }
 
-/// The agent may have ended between the starts of a group. Those that run may have written, so the
-/// move goes on, unless the daemon refuses a start.
+/// The agent may have died between the starts of a group's containers. Those that run may have
+/// written data, so the move continues, unless the daemon refuses a start.
 asio::awaitable<bool> EndOfMove::start_the_rest() {
   const auto has_left = [](const Member& each) {
     return is_leaving(each.old.name, each.old.id) && !each.old.runs;
   };
   const auto has_run = [](const Member& each) { return each.successor && each.successor->has_run; };
-  if (has_failed_ || record_.is_taken_back || !to_ || !sees_new_host() ||
+  if (has_failed_ || record_.is_rolled_back || !to_ || !sees_new_host() ||
       !std::ranges::all_of(members_, has_left) || std::ranges::none_of(members_, has_run))
     co_return false;
   bool has_started = false;
@@ -161,15 +161,15 @@ asio::awaitable<bool> EndOfMove::start_the_rest() {
   co_return has_started;
 }
 
-/// The record of a take-back may be there although the call that made it has failed.
+/// The rollback's record may exist even though the call that wrote it has failed.
 asio::awaitable<Result<void>> EndOfMove::remove_records() {
   MoveRecord back = record_;
-  back.is_taken_back = true;
+  back.is_rolled_back = true;
   Result<void> done;
   for (const Member& member : members_) {
     if (done && to_) done = co_await to_->remove("/volumes/" + arrival_mark(member.record->token));
   }
-  if (done && !record_.is_taken_back) done = co_await records_.remove(back.volume_name());
+  if (done && !record_.is_rolled_back) done = co_await records_.remove(back.volume_name());
   if (done) done = co_await records_.remove(record_.volume_name());
   co_return done;
 }
@@ -185,7 +185,8 @@ asio::awaitable<void> EndOfMove::find_successor(Member& member) {
     if (member_at(*found, {"Config", "Labels", move_label}) != record.token) continue;
     const json restarts = member_at(*found, {"RestartCount"});
     Result<json> later = found;
-    if (restarts > 0 && !has_failed_) {  // One that crashes again and again runs now and then.
+    if (restarts > 0 && !has_failed_) {
+      // A container in a crash loop runs now and then, so look twice.
       co_await herd_.clock.sleep_for(runs_for);
       later = co_await to_->inspect(name);
     }
@@ -197,8 +198,8 @@ asio::awaitable<void> EndOfMove::find_successor(Member& member) {
   member.successor = SeenContainer();
 }
 
-/// Creates that mount the volumes are refused while a volume sync container is there. Without a
-/// container, that on the new host therefore stays until the old volume is gone.
+/// Creates that mount the volumes are refused while a volume sync container exists. When only
+/// volumes move, the one on the new host therefore stays until the old volume is gone.
 asio::awaitable<Result<void>> EndOfMove::finish() {
   Result<void> done;
   if (!members_.empty()) done = co_await remove_volume_sync(*to_, record_);
@@ -223,19 +224,20 @@ asio::awaitable<Result<void>> EndOfMove::remove_old(const Member& member) {
   if (!changes) co_return changes.error();
   Result<void> done;
   if (record.starts_first && !record.may_lose_files && !changes->data.empty()) {
-    // Without its leaving name the record would say that the move is to be taken back.
+    // Remove the record first: once the container has lost its leaving name, the record would ask
+    // for a rollback.
     done = co_await remove_records();
     if (done) done = co_await retire(from_, record.name, record.id);
     co_return done;
   }
-  // Docker does not sync the files that it unpacks: a power cut would take their only copy.
+  // Docker does not sync the files that it unpacks, so a power cut could destroy their only copy.
   if (changes->needs_commit || !changes->written.empty()) done = co_await sync_files(*to_, record);
   if (done) done = co_await from_.remove("/containers/" + record.id);
   co_return done;
 }
 
-/// A volume with a home stays as an empty one. Its label tells the new home, also while that is
-/// away.
+/// A volume with a home is replaced by an empty one. Its label names the new home, also while that
+/// host is away.
 asio::awaitable<Result<void>> EndOfMove::empty_old_volume(std::string name) {
   const auto volume = co_await from_.find("/volumes/" + name);
   if (!volume) co_return volume.error();
@@ -256,7 +258,7 @@ asio::awaitable<Result<void>> EndOfMove::empty_old_volume(std::string name) {
 }
 
 /// The old containers run again before the new host is cleared, which may be away for long.
-asio::awaitable<Result<void>> EndOfMove::take_back() {
+asio::awaitable<Result<void>> EndOfMove::roll_back() {
   // One of a group may have served clients before another has failed.
   const bool has_served =
       members_.size() > 1 && std::ranges::any_of(members_, [](const Member& each) {
@@ -284,19 +286,19 @@ asio::awaitable<Result<void>> EndOfMove::take_back() {
   if (!done) co_return done;
   // One that does not start must not keep the others from running.
   for (const Member& member : members_) {
-    if (record_.is_taken_back) break;
+    if (record_.is_rolled_back) break;
     if (auto restored = co_await restore_old(member); !restored) done = restored;
   }
   if (!done) co_return done;
   if (sees_new_host()) cleared = co_await clear_new_host(discards);
-  if (cleared || record_.is_taken_back) co_return cleared;
+  if (cleared || record_.is_rolled_back) co_return cleared;
   MoveRecord rest = record_;
-  rest.is_taken_back = true;
+  rest.is_rolled_back = true;
   if (discards) rest.was_handed_over = false;
   done = co_await records_.write(rest.volume_name(), stored_form_of(rest));
   if (done) done = co_await records_.remove(record_.volume_name());
   if (!done) co_return done;
-  record_.is_taken_back = true;
+  record_.is_rolled_back = true;
   record_.was_handed_over = rest.was_handed_over;
   co_return cleared;
 }
@@ -314,7 +316,8 @@ asio::awaitable<Result<void>> EndOfMove::restore_old(const Member& member) {
         holder && holder->id != old.id &&
         (successor ? holder->id != successor->id : holder->node.view.name != record->to);
     if (is_replaced) co_return co_await retire(from_, record->name, old.id);
-    // Started first: only its leaving name tells the next agent that it may have been stopped.
+    // Start it before renaming it: only its leaving name tells the next agent that it may have been
+    // stopped.
     if (record->starts_first && record->ran) done = co_await from_.tell(old.id, "start");
     if (done) done = co_await from_.tell(old.id, "rename?name=" + record->name);
   }
@@ -325,7 +328,7 @@ asio::awaitable<Result<void>> EndOfMove::restore_old(const Member& member) {
 }
 
 asio::awaitable<Result<void>> EndOfMove::clear_new_host(bool discards) {
-  if (!to_) co_return Result<void>();  // It is forgotten.
+  if (!to_) co_return Result<void>();  // The new host is forgotten.
   auto done = co_await remove_volume_sync(*to_, record_);
   for (const Member& member : members_) {
     if (!done || member.successor->id.empty()) continue;

@@ -1,5 +1,5 @@
-// Finishes a move or takes it back, by its record. Every step may be repeated, also by an agent
-// that has restarted.
+// Finishes a move or rolls it back, according to its record. Every step may be repeated, also by an
+// agent that has restarted.
 #pragma once
 
 #include "agent/runtime/replace/move_record.hpp"

@@ -42,8 +42,8 @@ asio::awaitable<Result<std::vector<FittingHost>>> MoveHosts::fitting_hosts(
   json body = plan.body;
   auto rules = placement::read_create_rules(body);
   if (!rules) co_return rules.error();
-  rules->volumes.clear();  // They go along.
-  rules->folders.clear();  // The move is forced.
+  rules->volumes.clear();  // The volumes move with it.
+  rules->folders.clear();  // It has host folders only when the move is forced.
   const bool needs_links =
       std::any_of(rules->networks.begin(), rules->networks.end(),
                   [this](const auto& network) { return daemons_.hosts().is_linked(network); });
@@ -91,7 +91,8 @@ asio::awaitable<Result<std::vector<FittingHost>>> MoveHosts::for_group(
                       plan.name + ", which shares a volume: " + hosts.error().message);
     of_each.push_back(*std::move(hosts));
   }
-  // A list has only the best hosts, so the others are asked about those of the shortest.
+  // Each list has only the best hosts. So the hosts of the shortest list are checked for the other
+  // containers.
   const std::vector<FittingHost> candidates =
       *std::ranges::min_element(of_each, {}, [](const auto& each) { return each.size(); });
   std::vector<FittingHost> common;
@@ -146,7 +147,7 @@ asio::awaitable<Result<void>> MoveHosts::share_networks() const {
     placement::CreateRules rules;
     rules.networks.push_back(find_text(network, "Name"));
     if (engine_api::is_predefined_network(rules.networks.front())) continue;
-    // The choice of hosts for a container creates its networks there.
+    // Choosing hosts for a container creates its networks there, as a side effect.
     BulkPlan choice;
     const auto chosen = co_await chooser_.choose(choice, std::move(rules), json::object(), "",
                                                  engine_api::Ties::none);

@@ -53,8 +53,8 @@ bool is_shared(const json& volume) {
   return placement::is_shared_volume(find_text(volume, "Scope"), find_member(volume, "Options"));
 }
 
-/// What another container of the host has to do with this one; empty: nothing that a move breaks.
-/// If they go `together`, one that shares a volume is noted in the plan.
+/// Returns how another container of the host depends on this one; empty when a move breaks nothing.
+/// With `together`, one that shares a volume is noted in the plan instead.
 std::string tie_with(const json& other, MovePlan& plan, const std::set<std::string>& own_networks,
                      bool together) {
   const json& names = member_at(other, {"Names"});
@@ -85,7 +85,8 @@ std::string tie_with(const json& other, MovePlan& plan, const std::set<std::stri
          " is host-local (force moves it)";
 }
 
-/// What the container has of its host; empty: nothing.
+/// The first folder, device or volume of its host that the container uses; empty when there is
+/// none.
 std::string hosts_part(const MovePlan& plan) {
   for (const json& mount : member_at(plan.inspection, {"Mounts"})) {
     std::string source = find_text(mount, "Source");
@@ -109,7 +110,7 @@ std::string why_it_stays(MovePlan& plan, const MoveFacts& facts, const MoveOptio
     return "it is part of another move";
   if (is_task(plan.name, find_text(labels, task_label)))
     return "it is a task of a job, and ends where it runs";
-  // Its volumes would become the newest.
+  // Moving it would make its outdated volumes the newest.
   if (plan.name.find(retired_mark) != plan.name.npos) return "it is superseded: remove it";
   for (const std::string& id : superseded_ids(find_text(labels, supersedes_label))) {
     if (facts.lost.contains(id)) return "it stands in for a container of a lost host";
@@ -143,7 +144,7 @@ std::string why_it_stays(MovePlan& plan, const MoveFacts& facts, const MoveOptio
       return entry.find(mark) != entry.npos;
     };
     if (std::none_of(marks.begin(), marks.end(), is_in_entry))
-      continue;  // Parsing takes far longer.
+      continue;  // Searching the text is far quicker than parsing it.
     const auto other = parse_json(entry);
     if (std::string tie = other ? tie_with(*other, plan, own_networks, options.together) : "";
         !tie.empty())
@@ -233,8 +234,8 @@ Result<MovePlan> with_specification(MovePlan plan, const MoveFacts& facts,
   return plan;
 }
 
-/// The new container mounts the copies of anonymous volumes by their names, as it does after
-/// Compose has made it again.
+/// The new container mounts the copies of anonymous volumes by their names, as it does when Compose
+/// recreates it.
 void name_anonymous_volumes(json& host_config, const json& inspection) {
   for (const json& mount : member_at(inspection, {"Mounts"})) {
     if (find_text(mount, "Type") != "volume") continue;
@@ -283,7 +284,7 @@ Result<FileChanges> read_changes(std::string_view list, const json& inspection) 
         changes.needs_commit || is_misspelt || integer_of(entry->find("Kind")) == deleted_kind;
     paths.insert(path);
   }
-  // A folder is listed for any change in it, also for a place to mount on.
+  // Docker lists a folder for any change in it, even for a mount point.
   bool has_own = false;
   for (const std::string& path : paths) {
     changes.written.insert(path.substr(1));
@@ -337,7 +338,7 @@ Result<MovePlan> plan_move(MoveFacts facts, const MoveOptions& options) {
     return Error(errc::declined, "it would have downtime: " + plan.stops_because);
   json& host_config = plan.body["HostConfig"];
   name_anonymous_volumes(host_config, plan.inspection);
-  // Some programs file their data under the host name, even one that Docker has made up.
+  // Some programs store their data under the hostname, even under one that Docker has generated.
   if (!plan.starts_first()) plan.body["Hostname"] = find_text(config, "Hostname");
   const std::string network = find_text(host_config, "NetworkMode");
   if (network == "host" || network.starts_with("container:") ||

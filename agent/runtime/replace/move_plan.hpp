@@ -17,8 +17,8 @@ struct FileChanges {
   std::string data;
 };
 
-/// `list`: the answer to GET /containers/ID/changes. Leaves out what Docker made to mount things
-/// on.
+/// `list`: the answer to GET /containers/ID/changes. Leaves out the mount points that Docker has
+/// created.
 Result<FileChanges> read_changes(std::string_view list, const json& inspection);
 
 /// What the container's daemon says.
@@ -26,10 +26,10 @@ struct MoveFacts {
   json inspection;
   FileChanges changes;
   json origin;                ///< See origin_of().
-  json new_image;             ///< The inspection of an update's; null when the host lacks it.
+  json new_image;             ///< The inspection of an update's image; null when the host lacks it.
   std::vector<json> volumes;  ///< The inspections of those that it mounts.
   std::int64_t cpus = 0;      ///< The host's.
-  std::string_view containers = "[]";  ///< The host's list of all.
+  std::string_view containers = "[]";  ///< The host's list of all containers.
   std::set<std::string> linked_networks;
   std::set<std::string> lost;  ///< The ids of lost hosts' containers.
 };

@@ -23,7 +23,7 @@ json fields_of(const MoveRecord& record) {
               {"starts_first", record.starts_first},
               {"may_lose_files", record.may_lose_files},
               {"was_handed_over", record.was_handed_over},
-              {"is_taken_back", record.is_taken_back}};
+              {"is_taken_back", record.is_rolled_back}};
   return fields;
 }
 
@@ -44,7 +44,7 @@ MoveRecord record_of(const json& fields) {
   record.starts_first = member_at(fields, {"starts_first"}) == true;
   record.may_lose_files = member_at(fields, {"may_lose_files"}) == true;
   record.was_handed_over = member_at(fields, {"was_handed_over"}) == true;
-  record.is_taken_back = member_at(fields, {"is_taken_back"}) == true;
+  record.is_rolled_back = member_at(fields, {"is_taken_back"}) == true;
   return record;
 }
 
@@ -85,26 +85,26 @@ SeenContainer seen_in(const json& inspection) {
 MoveEnding ending_of(const MoveRecord& record, const SeenContainer& old,
                      const std::optional<SeenContainer>& successor, bool has_failed) {
   using enum MoveEnding;
-  if (record.is_taken_back) return take_back;
+  if (record.is_rolled_back) return roll_back;
   const bool has_the_name = successor && successor->name == record.name;
   if (old.id.empty() && !successor) return wait;
-  if (old.id.empty()) return has_the_name ? finish : take_back;
-  if (!is_leaving(old.name, old.id)) return take_back;
-  if (record.starts_first) return has_the_name && successor->is_ready() ? finish : take_back;
-  if (old.runs) return take_back;  // Somebody has started it.
+  if (old.id.empty()) return has_the_name ? finish : roll_back;
+  if (!is_leaving(old.name, old.id)) return roll_back;
+  if (record.starts_first) return has_the_name && successor->is_ready() ? finish : roll_back;
+  if (old.runs) return roll_back;  // Somebody has started it.
   // From here on the new one may run and write, so the old one must not.
   if (!successor) return wait;
-  if (!has_the_name) return take_back;
+  if (!has_the_name) return roll_back;
   if (!record.ran || (successor->is_ready() && !has_failed)) return finish;
   // On one host both have the same volumes, so nothing is lost with the new one.
-  if (record.stays && (!successor->runs || successor->health == "unhealthy")) return take_back;
-  return has_failed || !successor->has_run ? take_back : wait;
+  if (record.stays && (!successor->runs || successor->health == "unhealthy")) return roll_back;
+  return has_failed || !successor->has_run ? roll_back : wait;
 }
 
 MoveEnding ending_of_group(const std::vector<MoveEnding>& members, bool is_finishing) {
   using enum MoveEnding;
   if (is_finishing) return finish;
-  if (std::ranges::count(members, take_back) > 0) return take_back;
+  if (std::ranges::count(members, roll_back) > 0) return roll_back;
   return std::ranges::count(members, wait) > 0 ? wait : finish;
 }
 
@@ -113,7 +113,7 @@ bool may_discard(const MoveRecord& record, const SeenContainer& old, const SeenC
   if (has_failed || successor.name == record.arriving_name()) return true;
   if (!successor.id.empty()) return !successor.has_run;
   // Somebody may have removed a new container that had run, and still want its volumes.
-  return !record.was_handed_over && (record.is_taken_back || !old.id.empty());
+  return !record.was_handed_over && (record.is_rolled_back || !old.id.empty());
 }
 
 }  // namespace dockherd::agent

@@ -1,8 +1,8 @@
-// What must outlive the agent of a move, and how the move ends by that and by what the daemons say.
-// Pure.
+// The record of a move, which outlives its agent, and how the move ends according to that record
+// and to what the daemons say. Pure.
 //
-// The record is in the old host's local store. The old container's name is the point
-// of decision: until it is a leaving_name(), the move is taken back.
+// The record is in the old host's local store. The commit point is the rename of the old container:
+// until it has a leaving_name(), the move is rolled back.
 //
 // Containers that share a volume move as a group, and all end alike. The first one's record has all
 // the volumes, and the records of the others. A volume that no container mounts moves by a record
@@ -18,8 +18,8 @@
 
 namespace dockherd::agent {
 
-/// An empty volume on the new host, until the move has ended. The new container does not move on
-/// meanwhile: the old host would not find it, and start the old one again.
+/// An empty volume on the new host, which exists until the move has ended. It keeps the new
+/// container from moving on: the old host would not find it, and would start the old one again.
 inline std::string arrival_mark(const std::string& token) {
   return "dockherd-move-" + token + "-arrives";
 }
@@ -30,7 +30,7 @@ struct MoveRecord {
   std::string name;
   std::string owner;
   std::string to;    ///< A hostname.
-  std::string home;  ///< The home label of the volumes that this move makes there.
+  std::string home;  ///< The home label of the volumes that this move creates there.
   std::vector<std::string> volumes;
   json restart_policy;
   bool ran = false;
@@ -38,11 +38,12 @@ struct MoveRecord {
   bool may_lose_files = false;   ///< It is an update, or start-first was asked for.
   bool stays = false;            ///< An update: both containers are on this host.
   bool was_handed_over = false;  ///< The old container was seen with a leaving_name().
-  bool is_taken_back = false;    ///< Only the new host is left to be cleared.
+  bool is_rolled_back =
+      false;  ///< It was rolled back, and only the new host is left to be cleared.
   std::vector<MoveRecord> companions;
 
   std::string volume_name() const {
-    return "dockherd-move-" + token + (is_taken_back ? "-back" : "");
+    return "dockherd-move-" + token + (is_rolled_back ? "-back" : "");
   }
   std::string arriving_name() const { return name + arriving_mark + token; }
   std::string volume_sync_image() const { return volume_sync_prefix + token; }
@@ -72,7 +73,7 @@ struct SeenContainer {
 };
 SeenContainer seen_in(const json& inspection);
 
-enum class MoveEnding { finish, take_back, wait };
+enum class MoveEnding { finish, roll_back, wait };
 
 /// `successor` is nothing while its host does not answer. `has_failed`: this agent has just seen
 /// the move fail.
@@ -83,7 +84,7 @@ MoveEnding ending_of(const MoveRecord& record, const SeenContainer& old,
 /// successor has its name, so there is no way back.
 MoveEnding ending_of_group(const std::vector<MoveEnding>& members, bool is_finishing);
 
-/// Whether nothing is lost with what a move that is taken back has left on the new host.
+/// Whether what a rolled-back move has left on the new host can be removed without losing data.
 bool may_discard(const MoveRecord& record, const SeenContainer& old, const SeenContainer& successor,
                  bool has_failed);
 

@@ -24,7 +24,7 @@ struct MoveStatus {
   std::string id, name, owner, from, to;
   std::string image;                     ///< Of an update.
   bool is_volume = false;                ///< One that no container mounts. Its id is "volume:NAME".
-  std::shared_ptr<VolumeSizing> sizing;  ///< Of such a one.
+  std::shared_ptr<VolumeSizing> sizing;  ///< For a volume: the shared measurement of sizes.
   MoveOptions options;
   trust::Principal user;  ///< Who has asked for it.
   MoveState state = MoveState::waiting;

@@ -33,7 +33,7 @@ void Mover::start() {
 }
 
 asio::awaitable<void> Mover::recover() {
-  co_await herd_.clock.sleep_for(end_again_after);  // The other hosts become known meanwhile.
+  co_await herd_.clock.sleep_for(end_again_after);  // Gives the other hosts time to be discovered.
   const auto entries = co_await records_.load();
   for (const LocalEntry& entry : *entries) {
     auto record = record_in(entry);
@@ -46,8 +46,8 @@ asio::awaitable<void> Mover::recover() {
     if (!is_volume) move->name = record->name;
     move->to = record->to;
     move->error = "its agent ended during the move";
-    move->state = record->is_taken_back ? MoveState::failed : MoveState::undecided;
-    if (!record->is_taken_back) {
+    move->state = record->is_rolled_back ? MoveState::failed : MoveState::undecided;
+    if (!record->is_rolled_back) {
       std::erase_if(moves_, [&move](const auto& asked) { return asked->id == move->id; });
       moves_.push_back(move);
       for (const MoveRecord& each : record->companions) {
@@ -156,7 +156,7 @@ asio::awaitable<void> Mover::run(std::shared_ptr<Move> move) {
   if (!move->is_volume) done = co_await carry_out(move);
   if (!done && !move->is_companion) move->error = done.error().message;
   if (move->state == MoveState::moving && !move->is_companion)
-    note(*move, {MoveEnding::take_back, true, move->remark});
+    note(*move, {MoveEnding::roll_back, true, move->remark});
   begin_next();
 }
 
@@ -263,7 +263,7 @@ asio::awaitable<Result<void>> Mover::fetch_image(Move& move) {
 }
 
 /// The new container is created even when the quota is used up. So a user has one move at a time,
-/// and none while the last has left too much.
+/// and none while they are over their quota.
 asio::awaitable<Result<std::shared_ptr<void>>> Mover::wait_for_quota(Move& move) {
   std::shared_ptr<void> turn;
   const trust::User* user = users_of(herd_).find(move.user.name);
@@ -275,7 +275,7 @@ asio::awaitable<Result<std::shared_ptr<void>>> Mover::wait_for_quota(Move& move)
   for (;;) {
     turn = co_await engine_api::try_turn(daemons_.hosts(), herd_.clock, herd_.tasks,
                                          "moves of " + move.user.name);
-    // Also lets the last move's removal be counted.
+    // The pause also lets the previous move's removal be counted.
     co_await herd_.clock.sleep_for(engine_api::turn_look);
     if (turn) break;
     move.progress.step = "waiting for its owner's other move";
@@ -345,7 +345,7 @@ asio::awaitable<bool> Mover::try_host(std::shared_ptr<Move> move,
   move->is_handed_over = done.has_value();
   if (done) done = co_await ContainerMove::hand_over(group);
   steps.clear();
-  if (!move->is_handed_over) {  // If one does not run, somebody else has stopped it.
+  if (!move->is_handed_over) {  // The move has not stopped them, so a rollback must not start them.
     record.ran = false;
     for (MoveRecord& companion : record.companions) companion.ran = false;
   }
@@ -379,24 +379,25 @@ asio::awaitable<Result<void>> Mover::carry_volume(std::shared_ptr<Move> move) {
 asio::awaitable<bool> Mover::end_try(std::shared_ptr<Move> move, MoveRecord record,
                                      Result<void> done, bool is_refused) {
   if (!done) move->error += (move->error.empty() ? "" : "; ") + done.error().message;
-  move->progress.step = done ? "removing the old one" : "taking it back";
+  move->progress.step = done ? "removing the old one" : "rolling back";
   // A call that broke off says nothing about the new container.
   const bool has_failed = !done && done.error().code == errc::declined;
   const MoveOutcome outcome = co_await end_move(herd_, daemons_, record, has_failed);
-  const bool tries_next = is_refused && outcome.ending == MoveEnding::take_back;
+  const bool tries_next = is_refused && outcome.ending == MoveEnding::roll_back;
   if (!tries_next) note(*move, outcome);
   if (!outcome.is_over) herd_.tasks.spawn("end of a move", end_later(move, record));
   co_return tries_next;
 }
 
-/// The daemon goes on with a stop whose caller has died, and takes no start meanwhile.
+/// The daemon continues a stop whose caller has died, and accepts no start meanwhile. So this waits
+/// for the stop first.
 asio::awaitable<void> Mover::resume(std::shared_ptr<Move> move, MoveRecord record) {
   const HostDaemon own = daemons_.own();
   const TimePoint begun = herd_.clock.now();
   std::vector<MoveRecord> members = record.companions;
   members.push_back(record);
   for (const MoveRecord& member : members) {
-    for (bool may_stop = member.ran && !record.is_taken_back; may_stop;) {
+    for (bool may_stop = member.ran && !record.is_rolled_back; may_stop;) {
       const auto old = co_await own.inspect(member.id);
       may_stop = old && !member.starts_first && seen_in(*old).runs &&
                  herd_.clock.now() - begun < stop_timeout_of(*old) + 2 * end_again_after;
@@ -408,7 +409,7 @@ asio::awaitable<void> Mover::resume(std::shared_ptr<Move> move, MoveRecord recor
 
 asio::awaitable<void> Mover::end_later(std::shared_ptr<Move> move, MoveRecord record) {
   for (;;) {
-    const bool was_decided = record.is_taken_back;
+    const bool was_decided = record.is_rolled_back;
     const MoveOutcome outcome = co_await end_move(herd_, daemons_, record, false);
     if (!was_decided) {
       note(*move, outcome);

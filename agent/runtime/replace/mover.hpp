@@ -26,12 +26,12 @@ class Mover {
         hosts_(herd, daemons, chooser),
         records_(daemons, stored_moves) {}
 
-  /// Ends the moves that an earlier run of this agent has left.
+  /// Finishes or rolls back the moves that a previous agent has left.
   void start();
 
-  /// A move of one of this host's containers, to be filled in and begun.
+  /// A move of one of this host's containers, to be filled in and passed to begin().
   MoveStatus new_move(const std::string& id, std::string owner) const;
-  /// Returns their rows. A container that moves already goes on with that.
+  /// Returns their rows. A container that is already moving continues that move.
   json begin(std::vector<MoveStatus> requests);
   /// The same as a dry run; see preview_moves().
   asio::awaitable<json> preview(std::vector<MoveStatus> requests, std::int64_t enough) const;
@@ -41,7 +41,7 @@ class Mover {
   /// Whether the container waits or moves; without an id, whether any does.
   bool is_busy(std::string_view id = {}) const;
 
-  /// Gives up the moves that have not begun.
+  /// Cancels the moves that have not started.
   void cancel_waiting();
   /// Stops no more containers, and waits for the moves that have stopped or started one.
   asio::awaitable<void> wind_down(TimePoint deadline);
@@ -50,10 +50,10 @@ class Mover {
   struct Move : MoveStatus {
     explicit Move(MoveStatus status) : MoveStatus(std::move(status)) {}
 
-    std::string stopped_image;  ///< No other container of it is stopped meanwhile.
-    std::string arriving_name;  ///< Until it is among the new host's containers.
+    std::string stopped_image;  ///< No other container of this image is stopped meanwhile.
+    std::string arriving_name;  ///< Set until the new host's container list shows it.
     bool is_handed_over = false;
-    std::vector<std::shared_ptr<Move>> companions;  ///< They share its fate.
+    std::vector<std::shared_ptr<Move>> companions;  ///< They succeed or fail with it.
     bool is_companion = false;
   };
 

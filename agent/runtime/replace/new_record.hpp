@@ -1,4 +1,4 @@
-// The record with which a move begins.
+// Creates the record that a move starts with.
 #pragma once
 
 #include <string>

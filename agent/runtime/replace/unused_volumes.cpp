@@ -13,7 +13,8 @@
 namespace dockherd::agent {
 namespace {
 
-/// The drain is answered by then. Its moves wait for the sizes as long as the daemon takes.
+/// The drain request is answered after this long. Its moves wait for the sizes as long as the
+/// daemon takes.
 constexpr std::chrono::seconds longest_sizing{20};
 /// Before Docker 23 a daemon refuses to count while it counts for another client.
 constexpr int most_sizings = 30;
@@ -150,9 +151,8 @@ asio::awaitable<Result<void>> copy_unused_volume(const HostDaemon& from, const H
   if (!done) co_return done;
   const auto users = co_await containers_with(from, record.volumes.front());
   if (!users) co_return users.error();
-  if (users->size() > 1)
-    co_return Error(errc::declined,
-                    "a container mounts it now");  // Beside the volume sync container.
+  // The one that is allowed is the volume sync container.
+  if (users->size() > 1) co_return Error(errc::declined, "a container mounts it now");
   co_return done;
 }
 

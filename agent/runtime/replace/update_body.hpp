@@ -8,13 +8,14 @@
 
 namespace dockherd::agent {
 
-/// On a container of such an image: origin_of() the one that it was made from.
+/// A label on a container whose image a move has renamed: origin_of() the image that the user asked
+/// for.
 inline constexpr const char* origin_label = "dockherd.image";
 
 /// What an update needs of an image's inspection, and its "Name".
 json origin_named(const std::string& name, const json& image);
-/// The same for the image that a user has made the container from. `image`: the one that it runs
-/// on.
+/// The same for the image that the user created the container from. `image` is the one that it runs
+/// on now.
 json origin_of(const json& inspection, const json& image);
 
 /// Docker does not say which settings a container has from its image. Those that equal the old

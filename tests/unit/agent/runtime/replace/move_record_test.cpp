@@ -34,10 +34,10 @@ TEST_F(MoveRecordTest, the_old_one_does_not_run_again_while_the_new_one_may_have
   EXPECT_EQ(ending_of(record, left, ready, false), MoveEnding::finish);
   EXPECT_EQ(ending_of(record, left, std::nullopt, true), MoveEnding::wait);
   EXPECT_EQ(ending_of(record, left, ended, false), MoveEnding::wait);
-  EXPECT_EQ(ending_of(record, left, ended, true), MoveEnding::take_back);
-  EXPECT_EQ(ending_of(record, left, never_run, false), MoveEnding::take_back);
+  EXPECT_EQ(ending_of(record, left, ended, true), MoveEnding::roll_back);
+  EXPECT_EQ(ending_of(record, left, never_run, false), MoveEnding::roll_back);
   left.name = "db";
-  EXPECT_EQ(ending_of(record, left, std::nullopt, false), MoveEnding::take_back);
+  EXPECT_EQ(ending_of(record, left, std::nullopt, false), MoveEnding::roll_back);
 }
 
 TEST_F(MoveRecordTest, what_may_have_served_clients_is_not_discarded) {

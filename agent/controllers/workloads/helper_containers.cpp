@@ -1,4 +1,4 @@
-#include "agent/controllers/workloads/tools.hpp"
+#include "agent/controllers/workloads/helper_containers.hpp"
 
 #include "base/fnv1a.hpp"
 #include "base/hex.hpp"
@@ -28,15 +28,16 @@ std::string short_hash(std::string_view text) {
 
 }  // namespace
 
-std::string Tools::unique_name_for(const std::string& role, const std::string& id) const {
+std::string HelperContainers::unique_name_for(const std::string& role,
+                                              const std::string& id) const {
   return "dockherd-" + role + "-" + id + "-" + hex_of(herd_.random());
 }
 
-std::string Tools::name_for(const std::string& role, const std::string& id) const {
+std::string HelperContainers::name_for(const std::string& role, const std::string& id) const {
   return "dockherd-" + role + "-" + id + "-" + short_hash(herd_.settings.hostname);
 }
 
-asio::awaitable<Result<void>> Tools::create(std::string name, json body) const {
+asio::awaitable<Result<void>> HelperContainers::create(std::string name, json body) const {
   static const std::string tag = "dockherd-files:" + short_hash(tool_program());
   const HostDaemon own = daemons_.own();
   body["Image"] = tag;
@@ -59,7 +60,7 @@ asio::awaitable<Result<void>> Tools::create(std::string name, json body) const {
   co_return co_await own.post("/containers/create?name=" + name, body);
 }
 
-asio::awaitable<Result<void>> Tools::run(std::string name, json body) const {
+asio::awaitable<Result<void>> HelperContainers::run(std::string name, json body) const {
   const HostDaemon own = daemons_.own();
   if (auto done = co_await create(name, std::move(body)); !done) co_return done.error();
   auto outcome = co_await own.tell(name, "start");
@@ -76,8 +77,8 @@ asio::awaitable<Result<void>> Tools::run(std::string name, json body) const {
   co_return outcome;
 }
 
-asio::awaitable<Result<json>> Tools::offer_volume(std::string name, std::string owner,
-                                                  std::string bind, json labels) const {
+asio::awaitable<Result<json>> HelperContainers::offer_volume(std::string name, std::string owner,
+                                                             std::string bind, json labels) const {
   const HostDaemon own = daemons_.own();
   json body{{"Labels", std::move(labels)}};
   body["HostConfig"]["Binds"].push_back(bind);
@@ -92,7 +93,7 @@ asio::awaitable<Result<json>> Tools::offer_volume(std::string name, std::string 
   co_return json(id);
 }
 
-asio::awaitable<Result<std::string>> Tools::output_of(std::string container) const {
+asio::awaitable<Result<std::string>> HelperContainers::output_of(std::string container) const {
   const HostDaemon own = daemons_.own();
   auto framed = co_await own.get("/containers/" + container + "/logs?stdout=1&stderr=1");
   if (!framed && framed.error().docker_status == 0) co_return framed;
@@ -103,7 +104,7 @@ asio::awaitable<Result<std::string>> Tools::output_of(std::string container) con
   co_return text;
 }
 
-asio::awaitable<Result<void>> Tools::remove_all_of(std::string id) const {
+asio::awaitable<Result<void>> HelperContainers::remove_all_of(std::string id) const {
   if (id.size() != 12 || !is_hex(id))
     co_return Error(errc::bad_request, "id must be 12 hexadecimal digits");
   const HostDaemon own = daemons_.own();

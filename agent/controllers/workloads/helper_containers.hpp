@@ -1,5 +1,4 @@
-// The herd's own small containers. Their image has one file, dockherd-files, which is a part of the
-// agent.
+// Helper containers. Their image has one file, dockherd-files, which is embedded in the agent.
 #pragma once
 
 #include <string>
@@ -9,9 +8,9 @@
 namespace dockherd::agent {
 
 /// One thread only.
-class Tools {
+class HelperContainers {
  public:
-  Tools(Herd& herd, const Daemons& daemons, NetworkService& networks)
+  HelperContainers(Herd& herd, const Daemons& daemons, NetworkService& networks)
       : herd_(herd), daemons_(daemons), networks_(networks) {}
 
   HostDaemon daemon() const { return daemons_.own(); }
