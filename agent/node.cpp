@@ -111,9 +111,10 @@ std::string Node::greeting() const {
          "Docker's own command drives the herd, too:\n"
          "  DOCKER_HOST=tcp://" +
          herd.settings.http_address + (tls ? " docker --tlsverify ps\n" : " docker ps\n") +
-         "All actions with requests and answers: docs/rest.md; Docker's API: docs/docker-api.md; "
+         "All actions with requests and answers: docs/reference/rest.md; Docker's API: "
+         "docs/reference/docker-api.md; "
          "the "
-         "bus: docs/bus.md; man dockherd.\n";
+         "bus: docs/reference/bus.md; man dockherd.\n";
 }
 
 ServiceState Node::service_state() const {

@@ -1,4 +1,4 @@
-// FNV-1a, 64 bits: a hash that is the same on every machine and in every program (docs/bus.md).
+// FNV-1a, 64 bits: the same hash on every machine and in every program (docs/reference/bus.md).
 // Not against adversaries.
 #pragma once
 

@@ -14,7 +14,7 @@ namespace dockherd::bus {
 
 /// Header names of our HELLO (RFC 36 headers; at most 255 bytes a key).
 inline constexpr std::string_view header_version = "X-DOCKHERD-VERSION";
-/// "MAJOR.MINOR" of what agents say to each other (docs/bus.md). An agent without it speaks 1.0.
+/// "MAJOR.MINOR" of what agents say to each other (bus/PROTOCOL.md). Without it they speak 1.0.
 inline constexpr std::string_view header_protocol = "X-DOCKHERD-PROTOCOL";
 inline constexpr std::string_view header_herd = "X-DOCKHERD-HERD";
 inline constexpr std::string_view header_http = "X-DOCKHERD-HTTP";

@@ -1,5 +1,5 @@
 // What an agent says of itself and of its herd as metrics: names and units of dockherd_* and
-// process_* on one screen. Pure. docs/observability.md has the same as a table.
+// process_* on one screen. Pure. docs/guides/observability.md has a table.
 #pragma once
 
 #include <cstdint>

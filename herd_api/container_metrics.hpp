@@ -1,5 +1,5 @@
 // This host's containers as metrics, under the names and in the units of cAdvisor, so that
-// dashboards made for cAdvisor work. Pure. docs/observability.md has the same as a table.
+// dashboards made for cAdvisor work. Pure. docs/guides/observability.md has a table.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,6 @@
 // Checks paths of a host that a container asks for against those that a user may have. Pure: links
 // on the host cannot be followed from here, so users must not be able to make links to elsewhere in
-// an allowed directory (docs/security.md).
+// an allowed directory (docs/concepts/security.md).
 #pragma once
 
 #include <optional>

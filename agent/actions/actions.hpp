@@ -143,7 +143,7 @@ enum class MoveOperation {
   cancel_updates
 };
 
-/// The actions of docs/moving.md and docs/resources.md.
+/// The actions of docs/guides/moving.md and docs/guides/resources.md.
 struct MoveAction {
   MoveOperation operation = MoveOperation::list;
   std::string subject;           ///< A container or a hostname; empty: all hosts.
@@ -165,8 +165,9 @@ struct MoveAction {
   bool is_about_rolling_updates() const { return operation >= MoveOperation::roll; }
 };
 
-/// The actions of docs/jobs.md and docs/clusters.md, those about settings, and "work" between
-/// agents. The names of the fields are checked; whoever serves the action reads their values.
+/// The actions of docs/guides/jobs.md and docs/guides/clusters.md, those about settings, and "work"
+/// between agents. The names of the fields are checked; whoever serves the action reads their
+/// values.
 struct WorkloadAction {
   std::string operation;
   json fields = json::object();

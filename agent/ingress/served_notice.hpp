@@ -10,7 +10,7 @@
 
 namespace dockherd::agent {
 
-/// Notice to all agents; see docs/bus.md.
+/// Notice to all agents; see bus/PROTOCOL.md.
 inline constexpr std::string_view topic_served = "served";
 
 /// All of a host, or what has changed there: {"all", "containers": [{"id", "owner", "created",

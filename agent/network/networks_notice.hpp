@@ -12,7 +12,7 @@
 
 namespace dockherd::agent {
 
-/// Notice to all agents; see docs/bus.md.
+/// Notice to all agents; see bus/PROTOCOL.md.
 inline constexpr std::string_view topic_networks = "networks";
 
 struct LinkedNetwork {

@@ -20,7 +20,7 @@
 
 namespace dockherd::agent {
 
-/// Notice to all agents about the sender's containers; see docs/bus.md.
+/// Notice to all agents about the sender's containers; see bus/PROTOCOL.md.
 inline constexpr std::string_view topic_containers = "containers";
 /// Notice to all agents about the sender itself: encode_status().
 inline constexpr std::string_view topic_status = "status";

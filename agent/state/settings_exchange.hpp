@@ -7,7 +7,7 @@
 
 namespace dockherd::agent {
 
-/// Notice between agents; see docs/bus.md.
+/// Notice between agents; see bus/PROTOCOL.md.
 inline constexpr std::string_view topic_settings = "settings";
 
 /// One thread only.

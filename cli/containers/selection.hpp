@@ -30,8 +30,8 @@ void add_selection_options(CLI::App& app, SelectionFlags& flags);
 /// The same without CONTAINER: only the options that select by what containers have in common.
 void add_selectors(CLI::App& app, SelectionFlags& flags);
 
-/// The part of an action's request that says which containers: `ids` or `select` (docs/rest.md).
-/// Fails with bad_request when `flags` have neither, or both.
+/// The part of an action's request that says which containers: `ids` or `select`
+/// (docs/reference/rest.md). Fails with bad_request when `flags` have neither, or both.
 Result<json> selection_of(const SelectionFlags& flags);
 
 }  // namespace dockherd::cli

@@ -1,4 +1,4 @@
-// Prints the result for each container of a bulk request (docs/rest.md).
+// Prints the result for each container of a bulk request (docs/reference/rest.md).
 #pragma once
 
 #include <map>

@@ -114,7 +114,7 @@ class HerdClient {
 
   /// POST / with {"action": …}. A refusal is an error with the message, code, field and status of
   /// the response. The response to a bulk request is returned whatever its status, because it has a
-  /// result for each item (docs/rest.md).
+  /// result for each item (docs/reference/rest.md).
   Result<json> action(const json& request);
   /// GET of Docker's API or the herd's own, as JSON.
   Result<json> get(const std::string& target, std::chrono::seconds limit = question_limit);

@@ -1,4 +1,4 @@
-"""An authority and what it signs, made by the openssl command as docs/docker-api.md describes it."""
+"""An authority and what it signs, made by the openssl command as docs/reference/docker-api.md describes it."""
 
 import pathlib
 import ssl

@@ -266,7 +266,7 @@ def differences(bare, herd, path=""):
 class Difference:
     """One that is meant: `calls` and `paths` are patterns, found anywhere in the call's name and
     matched to the path of what differs; with `added` only where a daemon has nothing there. `reason`
-    is for docs/docker-endpoints.md."""
+    is for docs/reference/docker-endpoints.md."""
 
     def __init__(self, calls, paths, reason, added=False):
         self.calls = re.compile(calls)

@@ -1,6 +1,6 @@
 """Where the herd's answers differ from a daemon's by design: each with the reason.
 
-docs/docker-endpoints.md has the same list in words.
+docs/reference/docker-endpoints.md and docker-api.md say the same in words.
 """
 
 from differential import Difference

@@ -10,7 +10,7 @@ from herdlab import until
 from herdlab.agent import ROOT
 from prometheus import Metrics, Server, metrics_in
 
-PAGE = (ROOT / "docs" / "observability.md").read_text()
+PAGE = (ROOT / "docs" / "guides" / "observability.md").read_text()
 RULES = ROOT / "docs" / "examples" / "dockherd-alerts.yml"
 DASHBOARD = json.loads((ROOT / "docs" / "examples" / "dockherd-dashboard.json").read_text())
 

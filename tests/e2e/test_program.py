@@ -102,7 +102,7 @@ def test_get_says_what_it_is_and_where_to_read_on():
     with LoopbackHerd(1) as herd:
         reply = herd.agents[0].get("/")
         assert reply.status == 200
-        for word in ("dockherd 0.", "node1", "docs/rest.md", "man dockherd"):
+        for word in ("dockherd 0.", "node1", "docs/reference/rest.md", "man dockherd"):
             assert word in reply.text, reply
 
 

@@ -8,7 +8,7 @@ from herdlab.agent import ROOT
 
 def commands_of(page, heading):
     """The commands below a heading, up to the next one."""
-    sections = re.split(r"^#+ (.+)\n", (ROOT / "docs" / page).read_text(encoding="utf-8"),
+    sections = re.split(r"^#+ (.+)\n", next((ROOT / "docs").glob(f"*/{page}")).read_text(encoding="utf-8"),
                         flags=re.MULTILINE)
     text = dict(zip(sections[1::2], sections[2::2]))[heading]
     commands = [step.command for step in tour.steps_of(text, "package")]

@@ -82,7 +82,7 @@ def test_the_units_are_correct_and_the_exposure_is_as_the_page_says(machine):
     figure = re.search(r"exposure level for dockherd.service: ([\d.]+)",
                        machine.run("systemd-analyze security --no-pager dockherd").stdout)[1]
     assert float(figure) < 2
-    assert f"exposure of {figure} " in (ROOT / "docs/install-by-hand.md").read_text(encoding="utf-8")
+    assert f"exposure of {figure} " in (ROOT / "docs/getting-started/install-by-hand.md").read_text(encoding="utf-8")
 
 
 def test_killed_it_is_started_again(machine):
@@ -214,6 +214,7 @@ def test_a_reload_is_done_when_the_command_returns(machine, with_key):
     bob = add_user(machine, "bob")
     assert status_for(machine, bob) == "401"
     first = machine.service("MainPID")
+    machine.run(script("troubleshooting.md", "Troubleshooting"))
     machine.run(script("install-by-hand.md", "After a change"))
     assert status_for(machine, bob) == "200"
     assert (machine.service("MainPID"), machine.service("ActiveState")) == (first, "active")

@@ -1,4 +1,4 @@
-"""docs/install.md word for word: from a laptop, bare servers with Debian 12 and 13 become a herd with real Docker daemons."""
+"""docs/getting-started/install.md word for word: from a laptop, bare servers with Debian 12 and 13 become a herd with real Docker daemons."""
 
 import dataclasses
 import pathlib

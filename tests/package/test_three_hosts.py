@@ -1,4 +1,4 @@
-"""docs/install-by-hand.md from nothing to three hosts, word for word."""
+"""docs/getting-started/install-by-hand.md from nothing to three hosts, word for word."""
 
 import json
 

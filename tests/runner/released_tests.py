@@ -40,7 +40,30 @@ OUTDATED: dict[str, dict[str, str]] = {
 }
 
 
+# Sentences that those tests quote, and what they are now. Fields and their values have not changed.
+REWORDED = {
+    "host1: out of the pool": "host1: cordoned",
+    '"out of the pool" in moving': '"cordoned" in moving',
+    "stands still for about": "is stopped for about",
+    "it would stand still": "it would have downtime",
+    "it stood still for": "it was down for",
+    "takes the move back": "rolls the move back",
+    "no node of the herd answers": "no host of the herd answers",
+    "no node of a herd": "no agent of a herd",
+    '"docs/rest.md"': '"docs/reference/rest.md"',
+}
+
+
+def reword(checkout: pathlib.Path) -> None:
+    for file in (checkout / "tests" / "e2e").glob("*.py"):
+        text = file.read_text()
+        for old, new in REWORDED.items():
+            text = text.replace(old, new)
+        file.write_text(text)
+
+
 def run(commit: str, checkout: pathlib.Path, programs: pathlib.Path) -> Row:
+    reword(checkout)
     left_out = [f"--deselect=tests/e2e/{test}" for test in OUTDATED[commit]]
     # With this PATH they find one docker command, and run once.
     environment = {"DOCKHERD_BIN": str(programs), "PATH": "/usr/sbin:/usr/bin:/sbin:/bin"}

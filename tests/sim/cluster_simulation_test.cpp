@@ -124,8 +124,9 @@ class ClusterSimulation {
     world.time.touch_all();
   }
 
-  /// A network that was created on two sides of a split stays two networks (docs/clusters.md). Such
-  /// a cluster cannot become ready, and must say that names do not resolve.
+  /// A network that was created on two sides of a split stays two networks
+  /// (docs/guides/clusters.md). Such a cluster cannot become ready, and must say that names do not
+  /// resolve.
   bool tells_of_two_networks(const json& cluster) const {
     std::set<std::uint32_t> numbers;
     for (const auto& host : world.hosts) {

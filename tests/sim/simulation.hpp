@@ -38,7 +38,7 @@ struct SimulationSettings {
   /// Instead of random faults and actions: links are reset twice, a second apart, nothing else.
   bool only_double_resets = false;
   /// Creates are also sent under keys, and repeated. Without splits: an agent that restarts in
-  /// one cannot know what there is on the other side (docs/reliability.md).
+  /// one cannot know what there is on the other side (docs/concepts/reliability.md).
   bool repeats = false;
   /// Containers of the same few names are created on all hosts, whatever the herd knows of them.
   bool twins = false;

@@ -1,4 +1,4 @@
-"""docs/configuration.md and the two examples have every setting that the code knows, and no other."""
+"""docs/reference/configuration.md and the two examples have every setting that the code knows, and no other."""
 
 import re
 
@@ -7,7 +7,7 @@ import pytest
 import config_keys
 from tree import read
 
-PAGE = read("docs/configuration.md")
+PAGE = read("docs/reference/configuration.md")
 
 
 def section(title, text=PAGE):

@@ -1,4 +1,4 @@
-// The actions of docs/clusters.md. Any agent answers them by itself.
+// The actions of docs/guides/clusters.md. Any agent answers them by itself.
 #pragma once
 
 #include "agent/controllers/clusters/cluster_setup.hpp"

@@ -1,4 +1,4 @@
-// The actions of docs/jobs.md. Any agent answers them by itself.
+// The actions of docs/guides/jobs.md. Any agent answers them by itself.
 #pragma once
 
 #include <set>

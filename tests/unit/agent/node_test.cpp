@@ -31,7 +31,7 @@ TEST_F(NodeTest, the_greeting_names_program_version_host_and_where_to_read_on) {
       host(1).node().greeting(),
       AllOf(HasSubstr("dockherd " + version()), HasSubstr("host1"), HasSubstr("a herd of 2"),
             HasSubstr("10.0.0.1:8080"), HasSubstr("http://10.0.0.1:8080/ui/\n"),
-            HasSubstr("docs/rest.md"), HasSubstr("man dockherd")));
+            HasSubstr("docs/reference/rest.md"), HasSubstr("man dockherd")));
 }
 
 TEST(DockerHerd, hosts_whose_clients_port_is_their_own_have_an_address_all_the_same) {

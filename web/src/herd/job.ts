@@ -36,7 +36,7 @@ export interface ItemAnswer {
   dockerInstance?: string;
 }
 
-// Codes after which something may have been changed (docs/rest.md).
+// Codes after which something may have been changed (docs/reference/rest.md).
 const unsure = new Set(["daemon_lost", "peer_lost", "timeout", "canceled", "internal", "unreachable"]);
 
 export function outcomeOf(answer: ItemAnswer | undefined): { outcome: Outcome; why: string } {
