@@ -174,6 +174,7 @@ class UpdateCommand final : public HerdCommand {
 
   /// For agents of release 0.2, which have no rolling updates.
   int update_in_turn(HerdClient& herd, const json& plan) const {
+    if (plan.size() > 1) remark("this agent is older, so the update ends with this command");
     std::set<std::string> failed;
     int worst = exit_code::done;
     for (const json& row : plan) {
@@ -294,11 +295,17 @@ class MovesCommand final : public HerdCommand {
     const auto answer = herd.action(json{{"action", "list-moves"}});
     if (!answer) return complain(answer.error());
     json rows = list_member(*answer, "moves");
-    // Their hosts do not know of containers that wait for their turn.
-    if (const auto updates = herd.action(json{{"action", "list-updates"}})) {
-      for (const json& row : list_member(*updates, "moves")) {
-        if (member(row, "state") == "planned") rows.push_back(row);
-      }
+    std::set<std::string> listed;
+    for (const json& row : rows) listed.insert(text_member(row, "id"));
+    // Only the coordinator of a rolling update knows the containers whose turn has not come.
+    const auto updates = herd.action(json{{"action", "list-updates"}});
+    const json rolling = updates ? list_member(*updates, "moves") : json::array();
+    for (auto row = rolling.rbegin(); row != rolling.rend(); ++row) {
+      const std::string state = text_member(*row, "state");
+      if (state == "waiting" || state == "planned" ||
+          ((state == "skipped" || state == "failed") &&
+           listed.insert(text_member(*row, "id")).second))
+        rows.push_back(*row);
     }
     const int code = show_moves(rows, flags_);
     remark_missing(*answer);

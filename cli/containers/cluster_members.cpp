@@ -2,11 +2,23 @@
 
 #include <map>
 
+#include <algorithm>
 #include "base/split.hpp"
 #include "cli/output/json_access.hpp"
 
 namespace dockherd::cli {
 
+namespace {
+
+/// Lost hosts count, and so does any name when the hosts cannot be listed.
+bool may_be_host(HerdClient& herd, std::string_view name) {
+  const auto hosts = herd.action({{"action", "list-nodes"}});
+  return !hosts || std::ranges::any_of(list_member(*hosts, "nodes"), [name](const json& each) {
+    return text_member(each, "hostname") == name;
+  });
+}
+
+/// "web-1", or "web" for the first of that service. Null when there is none.
 const json& member_named(const json& cluster, std::string_view name) {
   static const json none;
   for (const json& each : list_member(cluster, "nodes")) {
@@ -15,6 +27,8 @@ const json& member_named(const json& cluster, std::string_view name) {
   }
   return none;
 }
+
+}  // namespace
 
 std::vector<std::string> with_members_resolved(HerdClient& herd,
                                                std::vector<std::string> references) {
@@ -27,12 +41,11 @@ std::vector<std::string> with_members_resolved(HerdClient& herd,
       const auto answer = herd.action({{"action", "list-clusters"}, {"name", prefix}});
       // The command's own request tells why no host answers.
       if (!answer && answer.error().docker_status == 0) break;
-      if (answer && !list_member(*answer, "clusters").empty())
+      if (answer && !list_member(*answer, "clusters").empty() && !may_be_host(herd, prefix))
         cluster->second = list_member(*answer, "clusters").front();
     }
     const json& found = member_named(cluster->second, name);
-    if (!found.is_null() && !herd.action({{"action", "inspect-container"}, {"id", reference}}))
-      reference = text_member(found, "container");
+    if (!found.is_null()) reference = text_member(found, "container");
   }
   return references;
 }

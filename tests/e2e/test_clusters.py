@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from docker_cli import Cli
+from docker_cli import Cli, Outcome
 from herdlab import until
 from herdlab.package_image import package_image
 from working import bob, command_of, work, workers  # noqa: F401
@@ -180,16 +180,19 @@ def test_one_file_brings_up_an_experiment_once(work: WorkingHerd, bob: Cli, tmp_
 
 def test_a_member_whose_new_settings_fail_is_rolled_back(work: WorkingHerd, tmp_path: pathlib.Path) -> None:
     ann, file = command_of("ann", work, tmp_path), tmp_path / "shop.yaml"
-    service = "services: {web: {image: busybox, init: true, restart: always, ports: ['9400:80'], command: %s, environment: {RELEASE: '%d'}}}"
-    for number in (1, 2):
-        file.write_text(service % ("sleep 600", number))
-        ann("up", file, "--wait")
-    assert ann("exec", "shop/web-1", "printenv", "RELEASE").text == "2"
+
+    def up(release: int, command: str) -> Outcome:
+        file.write_text("services: {web: {image: busybox, init: true, ports: ['9400:80'], "
+                        f"command: \"{command}\", environment: {{RELEASE: '{release}'}}}}}}")
+        return ann("up", file, "--wait", check=False)
+
+    assert up(1, "sleep 600").code == up(2, "sleep 600").code == 0
+    assert ann("ssh", "shop/web-1", "echo $RELEASE").text == "2"
     ids = work.everywhere("ps", "-aq")
-    file.write_text(service % ("sh -c 'exit 3'", 3))
-    failed = ann("up", file, "--wait", check=False)
+    failed = up(3, "sh -c 'exit 3'")
     assert failed.code == 1 and "web-1: it was rolled back to its old settings: it ended" in failed.out
-    assert ann("exec", "shop/web-1", "printenv", "RELEASE").text == "2" and work.everywhere("ps", "-aq") == ids
+    assert ann("ssh", "shop/web-1", "echo $RELEASE").text == "2" and work.everywhere("ps", "-aq") == ids
+    assert up(4, "echo done").code == 0 and ann("logs", "shop/web").lines == ["done"]
 
 
 def test_operators_have_images_below_their_name_within_a_quota(work: WorkingHerd, tmp_path: pathlib.Path) -> None:

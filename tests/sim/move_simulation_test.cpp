@@ -144,10 +144,13 @@ TEST(MovingHerd, a_rolling_update_takes_one_after_the_other_until_it_is_cancelle
   world.ask(*world.hosts.front(), {{"action", "update-containers"},
                                    {"ids", {"web-1", "nobody", "web-2", "db-1"}},
                                    {"image", "shop:2"}});
-  world.time.run_for(1s);
+  const auto until_turn_of = [&world](std::size_t row) {
+    for (int i = 0; i < 100 && states_of_updates(world).at(row) != "moving"; ++i)
+      world.time.run_for(200ms);
+  };
+  until_turn_of(0);
   EXPECT_THAT(states_of_updates(world), ElementsAre("moving", "failed", "planned", "planned"));
-  for (int i = 0; i < 100 && states_of_updates(world)[2] != "moving"; ++i)
-    world.time.run_for(200ms);
+  until_turn_of(2);
   EXPECT_THAT(states_of_updates(world), ElementsAre("updated", "failed", "moving", "planned"));
   world.ask(*world.hosts.back(), {{"action", "cancel-updates"}});
   world.time.run_for(30s);

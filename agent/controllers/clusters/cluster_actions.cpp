@@ -47,7 +47,7 @@ json cluster_row(Herd& herd, const Store& store, const Cluster& cluster, const C
                          {"replicas", settings.replicas}};
     for (std::int64_t number = 1; number <= settings.replicas; ++number) {
       const std::string name = service + "-" + std::to_string(number);
-      const SeenNode& node = plan.nodes.contains(name) ? plan.nodes[name] : plan.outdated[name];
+      const SeenNode& node = plan.nodes[name];
       nodes.push_back({{"name", name},
                        {"container", cluster.container_of(name)},
                        {"id", node.id},

@@ -60,6 +60,17 @@ asio::awaitable<Result<void>> note_possible_hosts(Herd& herd, Store& store,
   co_return co_await store.change(clusters_prefix + cluster.name, edit);
 }
 
+/// When a create was refused for a quota or for lack of room, the outdated members may hold what it
+/// needs. They are removed then, instead of waiting to be replaced.
+std::vector<NodeChange> removals_for_room(const ClusterPlan& plan, const Result<void>& applied) {
+  std::vector<NodeChange> removals;
+  if (applied || (applied.error().docker_status != 403 && applied.error().docker_status != 503))
+    return removals;
+  for (const auto& [name, old] : plan.outdated)
+    removals.push_back({"shutdown-container", name, old.id, old.host});
+  return removals;
+}
+
 /// Fetches images first, so that no member is removed when its successor's image is unavailable.
 asio::awaitable<Result<void>> fetch_new_images(Herd& herd, const Cluster& cluster,
                                                const std::vector<NodeChange>& changes) {
@@ -142,6 +153,8 @@ asio::awaitable<Result<void>> ClusterController::tend(Cluster cluster) {
   Result<void> applied;
   if (!due.empty()) {
     applied = co_await apply(cluster, due, started);
+    if (auto removals = removals_for_room(plan, applied); creates && !removals.empty())
+      applied = co_await apply(cluster, std::move(removals), started);
     // Wait a second, so that a container that exits at once is not reported as running.
     if (is_due("start-container")) co_await herd_.clock.sleep_for(std::chrono::seconds(1));
     if (applied) paces_[cluster.id].next = {};
@@ -212,7 +225,8 @@ asio::awaitable<Result<void>> ClusterController::apply(Cluster cluster,
   Result<void> outcome;
   for (std::size_t i = 0; i < changes.size(); ++i) {
     const auto& answer = (*answers)[i];
-    if (answer && changes[i].operation == "start-container") started.insert(changes[i].node);
+    if (answer && (changes[i].operation == "start-container" || changes[i].operation == "replace"))
+      started.insert(changes[i].node);
     if (!answer && outcome) outcome = of_host(changes[i].node, answer.error());
   }
   co_return outcome;

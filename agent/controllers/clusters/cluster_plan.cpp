@@ -65,6 +65,11 @@ class ClusterPlanner {
         miss("its files", "their home " + cluster_.home + " does not answer");
     }
     for (const auto& [host, part] : view_) check(host, part);
+    // Replacements come last: they may need the new members, and a rollback ends the generation.
+    const auto is_replacement = [](const NodeChange& each) { return each.operation == "replace"; };
+    if (!std::ranges::all_of(plan_.changes, is_replacement))
+      std::erase_if(plan_.changes, is_replacement);
+    plan_.nodes.insert(plan_.outdated.begin(), plan_.outdated.end());
     return std::move(plan_);
   }
 
@@ -83,9 +88,11 @@ class ClusterPlanner {
     const auto service = wanted_.find(node.name);
     if (service == wanted_.end()) return change("shutdown-container", node, "it is to be removed");
     if (node.mark != cluster_.mark_of(service->second)) {
-      if (node.state != "running" || !cluster_.stopped.empty() ||
+      const bool is_stopped = !cluster_.stopped.empty();
+      if ((node.state != "running" && !is_stopped) ||
           !plan_.outdated.emplace(node.name, node).second)
-        change("shutdown-container", node, "it has the settings of before");
+        return change("shutdown-container", node, "it has the settings of before");
+      if (is_stopped && is_active(node)) change("stop-container", node, "it runs");
       return;
     }
     if (!plan_.nodes.emplace(node.name, node).second)

@@ -47,7 +47,7 @@ struct ClusterPlan {
   bool has_failed = false;           ///< Waiting will not help.
   bool is_home_forgotten = false;
   std::map<std::string, SeenNode> nodes;
-  std::map<std::string, SeenNode> outdated;  ///< Running members that have outdated settings.
+  std::map<std::string, SeenNode> outdated;  ///< Those of `nodes` that have outdated settings.
   std::map<std::string, std::string> placed;
 };
 

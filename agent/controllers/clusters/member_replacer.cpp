@@ -1,5 +1,6 @@
 #include "agent/controllers/clusters/member_replacer.hpp"
 
+#include "agent/claims/user_rules.hpp"
 #include "agent/controllers/workloads/owners.hpp"
 #include "agent/runtime/replace/remote_move.hpp"
 #include "agent/state/reschedule_rules.hpp"
@@ -38,10 +39,14 @@ asio::awaitable<Result<json>> MemberReplacer::begin(json request) {
   if (auto rules = placement::read_create_rules(body); !rules) co_return rules.error();
   give_swarm_id(body, herd_.random);
   body["Labels"][replaces_label] = id;
-  if (!seen_in(*inspection).runs || !herd_.own_status().schedulable || !keeps_its_host(old, body) ||
-      reservations_.why_not(arriving_mark, body))
+  const std::string owner = find_text(body["Labels"], trust::owner_label);
+  // Only a create claims quota.
+  const bool needs_quota =
+      !quota_of(herd_, owner).empty() && !lacking(asked_by(old), asked_by(body)).empty();
+  if (!seen_in(*inspection).runs || needs_quota || !herd_.own_status().schedulable ||
+      !keeps_its_host(old, body) || reservations_.why_not(arriving_mark, body))
     co_return json::object();
-  MoveStatus move = mover_.new_move(id, find_text(body["Labels"], trust::owner_label));
+  MoveStatus move = mover_.new_move(id, owner);
   move.user = principal_of(herd_, move.owner);
   move.options.image = move.image = find_text(body, "Image");
   move.options.order = MoveOrder::stop_first;

@@ -323,6 +323,7 @@ asio::awaitable<Result<void>> ContainerMove::wait_until_ready() {
     if (old && seen_in(*old).runs && !plan_.starts_first())
       co_return Error(errc::canceled, "somebody has started the old one");
     const SeenContainer seen = seen_in(*inspection);
+    if (record_.may_complete && seen.has_completed) co_return Result<void>();
     const Duration waited = herd_.clock.now() - started_;
     // It has served clients by now, so it is kept when somebody stops or restarts it.
     if (waited >= runs_for && seems_stopped(member_at(*inspection, {"State"})))

@@ -24,6 +24,7 @@ json fields_of(const MoveRecord& record) {
               {"may_lose_files", record.may_lose_files},
               {"was_handed_over", record.was_handed_over},
               {"is_taken_back", record.is_rolled_back}};
+  if (record.may_complete) fields["may_complete"] = true;
   return fields;
 }
 
@@ -43,6 +44,7 @@ MoveRecord record_of(const json& fields) {
   record.ran = member_at(fields, {"ran"}) == true;
   record.starts_first = member_at(fields, {"starts_first"}) == true;
   record.may_lose_files = member_at(fields, {"may_lose_files"}) == true;
+  record.may_complete = member_at(fields, {"may_complete"}) == true;
   record.was_handed_over = member_at(fields, {"was_handed_over"}) == true;
   record.is_rolled_back = member_at(fields, {"is_taken_back"}) == true;
   return record;
@@ -78,6 +80,8 @@ SeenContainer seen_in(const json& inspection) {
   seen.name = find_text(inspection, "Name").erase(0, 1);
   seen.runs = find_text(state, "Status") == "running";
   seen.has_run = !seen.id.empty() && find_text(state, "Status") != "created";
+  seen.has_completed =
+      find_text(state, "Status") == "exited" && member_at(state, {"ExitCode"}) == 0;
   seen.health = find_text(member_at(state, {"Health"}), "Status");
   return seen;
 }
@@ -95,7 +99,9 @@ MoveEnding ending_of(const MoveRecord& record, const SeenContainer& old,
   // From here on the new one may run and write, so the old one must not.
   if (!successor) return wait;
   if (!has_the_name) return roll_back;
-  if (!record.ran || (successor->is_ready() && !has_failed)) return finish;
+  const bool has_succeeded =
+      successor->is_ready() || (record.may_complete && successor->has_completed);
+  if (!record.ran || (has_succeeded && !has_failed)) return finish;
   // On one host both have the same volumes, so nothing is lost with the new one.
   if (record.stays && (!successor->runs || successor->health == "unhealthy")) return roll_back;
   return has_failed || !successor->has_run ? roll_back : wait;

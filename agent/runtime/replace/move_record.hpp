@@ -36,6 +36,7 @@ struct MoveRecord {
   bool ran = false;
   bool starts_first = false;
   bool may_lose_files = false;   ///< It is an update, or start-first was asked for.
+  bool may_complete = false;     ///< The new container has succeeded, too, when it exits with 0.
   bool stays = false;            ///< An update: both containers are on this host.
   bool was_handed_over = false;  ///< The old container was seen with a leaving_name().
   bool is_rolled_back =
@@ -67,7 +68,8 @@ struct SeenContainer {
   std::string name;
   bool runs = false;
   bool has_run = false;
-  std::string health;  ///< Empty without a check.
+  std::string health;          ///< Empty without a check.
+  bool has_completed = false;  ///< It has exited with 0.
 
   bool is_ready() const { return runs && (health.empty() || health == "healthy"); }
 };

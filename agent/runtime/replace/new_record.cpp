@@ -32,6 +32,9 @@ MoveRecord record_for(const MovePlan& plan, const std::string& to, std::string t
   record.ran = plan.runs;
   record.stays = plan.stays;
   record.may_lose_files = plan.may_lose_files;
+  const std::string restart =
+      find_text(member_at(plan.body, {"HostConfig", "RestartPolicy"}), "Name");
+  record.may_complete = plan.specified_by && restart != "always" && restart != "unless-stopped";
   record.starts_first = plan.starts_first();
   return record;
 }

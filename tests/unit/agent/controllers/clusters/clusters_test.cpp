@@ -85,9 +85,14 @@ TEST(ClusterPlan, replaces_running_members_in_the_order_of_their_dependencies) {
       all.push_back(each.operation + " " + each.node);
     return all;
   };
-  EXPECT_THAT(changes(), testing::ElementsAre("shutdown-container once-1", "replace db-1"));
+  EXPECT_THAT(changes(), testing::ElementsAre("shutdown-container once-1"));
+  view["a"].nodes[1].mark = cluster.mark_of("once");
+  cluster.started.insert("once-1");
+  EXPECT_THAT(changes(), testing::ElementsAre("replace db-1"));
   view["a"].nodes.front().mark = cluster.mark_of("db");
-  EXPECT_THAT(changes(), testing::ElementsAre("shutdown-container once-1", "replace web-1"));
+  EXPECT_THAT(changes(), testing::ElementsAre("replace web-1"));
+  cluster.stop("after a rollback");
+  EXPECT_THAT(changes(), testing::ElementsAre("stop-container db-1", "stop-container web-1"));
 }
 
 TEST(MemberReplacer, leaves_new_rules_and_new_volumes_to_the_scheduler) {
