@@ -61,7 +61,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Nearly all memory of the host of {{ $labels.instance }} is promised to containers"
+          summary: "Nearly all memory of the host of {{ $labels.instance }} is reserved for containers"
       - alert: DockherdContainerStartedEmpty
         expr: dockherd_data_warnings > 0
         labels: {severity: critical}

@@ -5,7 +5,7 @@
     herd_client.py --address deblox.docker '{"action":"create-container","template":"test"}'
     herd_client.py --endpoint tcp://10.0.0.11:49152 '{"action":"list-containers","all":true}'
 
-The verb is sent to the first agent that is found (or, with --address, to the members of that
+The action is sent to the first agent that is found (or, with --address, to the members of that
 endpoint: one of them acts), and the JSON reply is printed. The exit code is 0 when the reply's
 status is below 400, 1 when it is not, 2 when there was no reply in time.
 
@@ -337,10 +337,10 @@ def find_members(bus, address, herd, deadline):
     return []
 
 
-def ask(bus, agents, address, verb, deadline):
+def ask(bus, agents, address, action, deadline):
     """Sends the request and returns the envelope of the reply, or None."""
     request = {"dockherd": "request", "id": f"{random.getrandbits(64):016x}", "scope": "herd",
-               "timeout": max(1, int(1000 * (deadline - time.monotonic()))), "body": verb}
+               "timeout": max(1, int(1000 * (deadline - time.monotonic()))), "body": action}
     if address:
         request.update(deliver="one", one_of=[peer.id.hex.upper() for peer in agents])
         bus.shout(address, json.dumps(request).encode())
@@ -362,7 +362,7 @@ def ask(bus, agents, address, verb, deadline):
 
 def main():
     parser = argparse.ArgumentParser(description="Asks a herd of dockherd agents over the bus.")
-    parser.add_argument("verb", type=json.loads, help="""for instance '{"action":"list-nodes"}'""")
+    parser.add_argument("action", type=json.loads, help="""for instance '{"action":"list-nodes"}'""")
     parser.add_argument("--address", help="an endpoint of the bus: one of its members acts")
     parser.add_argument("--endpoint", action="append", default=[],
                         help="tcp://ADDRESS:PORT of an agent's bus, where beacons do not reach")
@@ -375,7 +375,7 @@ def main():
     for endpoint in arguments.endpoint:
         bus.connect(endpoint)
     agents = find_members(bus, arguments.address, arguments.herd, deadline)
-    reply = agents and ask(bus, agents, arguments.address, arguments.verb, deadline)
+    reply = agents and ask(bus, agents, arguments.address, arguments.action, deadline)
     bus.close()
     if not reply:
         print("no reply" if agents else "no agent found", file=sys.stderr)

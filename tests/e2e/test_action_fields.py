@@ -1,4 +1,4 @@
-"""What the fields of the verbs do: to real containers, through nodes that do not own them."""
+"""What the fields of the actions do: to real containers, through hosts that do not own them."""
 
 import json
 import time

@@ -1,4 +1,4 @@
-"""Every verb through every node, on containers of every host."""
+"""Every action through every host, on containers of every host."""
 
 import json
 

@@ -1,4 +1,4 @@
-"""The verbs over the bus, asked by a ZRE peer that is none of ours."""
+"""The actions over the bus, asked by a ZRE peer that is none of ours."""
 
 import pytest
 

@@ -112,13 +112,13 @@ def test_a_web_server_is_published_from_an_image_with_limits_on_the_host_that_is
 def test_a_host_is_taken_out_of_the_pool_and_put_back(breakable_herd, visit):
     herd = breakable_herd
     page = visit(herd[0], "hosts")
-    page.button("Take out host2").click()
-    page.button("Put back host2").wait_for()
+    page.button("Cordon host2").click()
+    page.button("Uncordon host2").wait_for()
     assert herd[2].nodes()["host2"]["in_pool"] is False
     reply = herd[2].action("create-container", template="test", instances=4)
     assert reply.status == 200 and herd.counts() == [2, 0, 2]
-    page.button("Put back host2").click()
-    page.button("Take out host2").wait_for()
+    page.button("Uncordon host2").click()
+    page.button("Cordon host2").wait_for()
     assert herd[2].nodes()["host2"]["in_pool"] is True
 
 
@@ -134,7 +134,7 @@ def test_a_host_is_drained_after_a_look_at_the_plan(breakable_herd, visit) -> No
     page.sees("stays: it is removed when it stops")
     assert herd.counts() == [2, 0, 0]
     page.get_by_role("dialog").get_by_role("button", name="Drain").click()
-    page.button("Put back host1").wait_for()
+    page.button("Uncordon host1").wait_for()
     page.sees("1 moved")
     assert herd.counts() == [1, 0, 1]
 

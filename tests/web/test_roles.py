@@ -98,7 +98,7 @@ def test_a_role_is_offered_what_it_may_do_and_refused_the_rest(web, visit, user,
         assert page.get_by_role("button", name="Remove").count() == 0  # What each daemon has stays.
     page.go("hosts")
     page.row("host2-guarded").first().wait_for()
-    assert page.get_by_role("button", name="Take out").count() == (2 if manages else 0)
+    assert page.get_by_role("button", name="Cordon").count() == (2 if manages else 0)
 
     # As if the page had offered it.
     token = web.tokens[user]

@@ -52,7 +52,7 @@ def test_a_cell_runs_in_the_workspace_of_a_cluster(work: WorkingHerd, visit: Vis
     page = visit(work.agents[1], "clusters", token=TOKENS["bob"])
     page.forgive("40[13]")
     work.cluster("lab", "ready")
-    fill_in(page, "Scale", {"Nodes": "2"})
+    fill_in(page, "Scale", {"Members": "2"})
     page.get_by_role("link", name="node-2").wait_for()
     page.button("Open workspace").click()
     page.sees("dockherd cluster open lab")

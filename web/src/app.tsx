@@ -69,11 +69,11 @@ function skipToMain(event: Event): void {
   document.getElementById("main")?.focus();
 }
 
-/** Before the node has said who we are. */
+/** Before the host has said who we are. */
 function Greeting() {
   return (
     <main class="greeting" aria-busy="true">
-      <p role="status">{connection.value.state === "away" ? "The node does not answer. Trying again…" : "Asking the herd…"}</p>
+      <p role="status">{connection.value.state === "away" ? "The host does not answer. Trying again…" : "Asking the herd…"}</p>
     </main>
   );
 }

@@ -1,6 +1,6 @@
 // Who uses the page: the token, kept for this tab only, and whom the node takes them for.
 import { computed, signal, type Signal } from "@preact/signals";
-import { HerdError, setAccess, verb } from "./api/http";
+import { HerdError, setAccess, sendAction } from "./api/http";
 
 export type Role = "admin" | "operator" | "viewer";
 
@@ -16,7 +16,7 @@ const tokenKey = "dockherd.token";
 
 export const token = signal<string | null>(sessionStorage.getItem(tokenKey));
 export const caller = signal<Caller | null>(null);
-/** The node wants to know who we are, and does not. `why` is empty on the first visit. */
+/** The host wants to know who we are, and does not. `why` is empty on the first visit. */
 export const signInAsked = signal<{ why: string } | null>(null);
 
 /** Holds what somebody sees or does: with another token, or none, it is empty again. */
@@ -26,7 +26,7 @@ export function ofUser<T>(empty: T): Signal<T> {
   return held;
 }
 
-/** What the role lets somebody do. The node checks again; this is what the page offers. */
+/** What the role lets somebody do. The host checks again; this is what the page offers. */
 export const may = computed(() => {
   const role = caller.value?.role;
   return {
@@ -48,7 +48,7 @@ export function keepToken(value: string | null): void {
  */
 export async function learnCaller(tried?: string): Promise<boolean> {
   try {
-    caller.value = await verb<Caller>("whoami", {}, { timeoutMs: 8000, ...(tried ? { token: tried } : {}) });
+    caller.value = await sendAction<Caller>("whoami", {}, { timeoutMs: 8000, ...(tried ? { token: tried } : {}) });
     signInAsked.value = null;
     return true;
   } catch (error) {
@@ -66,7 +66,7 @@ export function signOut(): void {
 /** Whether this node knows a token. When it does not say so, it may. */
 function isKnown(sent: string): Promise<boolean> {
   const isRefusal = (error: unknown) => error instanceof HerdError && error.status === 401;
-  return verb("whoami", {}, { token: sent, timeoutMs: 8000 }).then(() => true, (error: unknown) => !isRefusal(error));
+  return sendAction("whoami", {}, { token: sent, timeoutMs: 8000 }).then(() => true, (error: unknown) => !isRefusal(error));
 }
 
 /** A refusal may be another host's, passed on, which does not know whom this node knows. That signs nobody out. */
@@ -74,7 +74,7 @@ async function learnRefusal(sent: string | null): Promise<void> {
   const isOld = () => sent !== token.value; // Somebody has signed in since.
   if (isOld() || (sent && (await isKnown(sent))) || isOld()) return;
   keepToken(null);
-  signInAsked.value = { why: sent ? "The node does not know this token any more." : "" };
+  signInAsked.value = { why: sent ? "The host does not know this token any more." : "" };
 }
 
 /** `lost`: what to do when a request gets no answer. */

@@ -167,7 +167,7 @@ test("figures are short", () => {
   assert.deepEqual(["20.10.24+dfsg1", "0.2.0+git20260102.030405.0a1b2c3", "28.5.1"].map(releaseOf), ["20.10.24", "0.2.0", "28.5.1"]);
 });
 
-test("the first mistake in a form is named, and what is right becomes a verb's fields", () => {
+test("the first mistake in a form is named, and what is right becomes an action's fields", () => {
   const form = { ...emptyForm, template: "web", instances: "3", name: "web-{n}", env: "A=1\n\n B=x=y", labels: "app=shop" };
   assert.equal(findMistake(form), null);
   assert.deepEqual(createFields(form), {

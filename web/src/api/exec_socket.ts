@@ -44,7 +44,7 @@ export function openConsole(
     const told = JSON.parse(String(data)) as { exitCode?: number; error?: string };
     why = told.error ?? `Ended with exit code ${told.exitCode}.`;
   };
-  socket.onclose = () => events.onEnd(why || (wasOpen ? "The connection was closed." : "The node did not open a console."));
+  socket.onclose = () => events.onEnd(why || (wasOpen ? "The connection was closed." : "The host did not open a console."));
   const encoder = new TextEncoder();
   const say = (message: string | Uint8Array<ArrayBuffer>) => {
     if (socket.readyState === WebSocket.OPEN) socket.send(message);

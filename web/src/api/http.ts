@@ -53,7 +53,7 @@ function readError(text: string, status: number): HerdError {
   } catch {
     // Not JSON: a proxy's page, perhaps. Its text would not help.
   }
-  return new HerdError(`The node answered with status ${status}.`, status, String(status));
+  return new HerdError(`The host answered with status ${status}.`, status, String(status));
 }
 
 /** Resolves with any answer, whatever its status. */
@@ -82,7 +82,7 @@ async function sendAs(token: string | null, path: string, call: Call): Promise<R
   } catch (error) {
     if (call.signal?.aborted) throw error;
     access.lost();
-    throw new HerdError("The node does not answer.", 0, unreachable);
+    throw new HerdError("The host does not answer.", 0, unreachable);
   } finally {
     clearTimeout(timer);
   }
@@ -100,7 +100,7 @@ export async function getJson<T>(path: string, call: Call = {}): Promise<T> {
 }
 
 /** POST / with an action. What several items became is an answer, also when all of them failed. */
-export async function verb<T>(action: string, fields: object = {}, call: Call = {}): Promise<T> {
+export async function sendAction<T>(action: string, fields: object = {}, call: Call = {}): Promise<T> {
   const response = await send("", { ...call, method: "POST", body: { action, ...fields } });
   const text = await response.text();
   if (response.ok) return JSON.parse(text) as T;

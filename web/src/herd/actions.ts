@@ -5,7 +5,7 @@ export type ActionName = "start" | "stop" | "restart" | "pause" | "unpause" | "k
 
 export interface Action {
   name: ActionName;
-  verb: string;
+  apiName: string;
   fields: Record<string, unknown>;
   label: string;
   doing: string; // "Stopping 3 containers"
@@ -15,7 +15,7 @@ export interface Action {
 
 const isUp = ({ state }: Container) => state === "running" || state === "restarting";
 
-const table: Omit<Action, "verb">[] = [
+const table: Omit<Action, "apiName">[] = [
   { name: "start", label: "Start", doing: "Starting", done: "started", fields: {},
     fits: ({ state }) => state === "created" || state === "exited" || state === "dead" },
   { name: "stop", label: "Stop", doing: "Stopping", done: "stopped", fields: {},
@@ -32,7 +32,7 @@ const table: Omit<Action, "verb">[] = [
 
 export const actions: readonly Action[] = table.map((action) => ({
   ...action,
-  verb: `${action.name === "remove" ? "delete" : action.name}-container`,
+  apiName: `${action.name === "remove" ? "delete" : action.name}-container`,
 }));
 
 export function actionsFor(containers: readonly Container[]): Action[] {

@@ -1,5 +1,5 @@
 // A bulk that is being created: how far each host is, told by events, then the answer's word on each.
-import { HerdError, verb } from "../api/http";
+import { HerdError, sendAction } from "../api/http";
 import { shortId } from "../format";
 import { createFields, newKey, type CreateForm } from "./create_request";
 import { outcomeOf, type ItemAnswer, type JobItem } from "./job";
@@ -39,7 +39,7 @@ interface CreatedItem extends ItemAnswer {
 }
 
 export function askPlan(form: CreateForm, signal: AbortSignal): Promise<Plan> {
-  return verb<Plan>("create-container", { ...createFields(form), dry_run: true }, { signal, timeoutMs: 20_000 });
+  return sendAction<Plan>("create-container", { ...createFields(form), dry_run: true }, { signal, timeoutMs: 20_000 });
 }
 
 function readItems(containers: readonly CreatedItem[], name: string): JobItem[] {
@@ -65,7 +65,7 @@ async function run(begun: Creation): Promise<void> {
     change({ made });
   });
   try {
-    const answer = await verb<{ containers: CreatedItem[] }>("create-container", createFields(begun.form), {
+    const answer = await sendAction<{ containers: CreatedItem[] }>("create-container", createFields(begun.form), {
       headers: { "Idempotency-Key": begun.key },
     });
     change({ state: "ended", items: readItems(answer.containers, begun.form.name.trim()) });

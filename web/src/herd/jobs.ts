@@ -1,5 +1,5 @@
 // Carries out actions on containers, some requests at a time, and shows what becomes of them.
-import { HerdError, verb } from "../api/http";
+import { HerdError, sendAction } from "../api/http";
 import { count } from "../format";
 import { ofUser } from "../session";
 import type { Action } from "./actions";
@@ -56,7 +56,7 @@ async function doBatch(number: number, action: Action, fields: object, batch: re
   let answers: (ItemAnswer | undefined)[];
   try {
     const ids = batch.map((item) => item.id);
-    const answer = await verb<{ containers: ItemAnswer[] }>(action.verb, { ids, ...action.fields, ...fields });
+    const answer = await sendAction<{ containers: ItemAnswer[] }>(action.apiName, { ids, ...action.fields, ...fields });
     answers = answer.containers;
   } catch (error) {
     const { code, message } = error instanceof HerdError ? error : { code: "internal", message: String(error) };

@@ -2,7 +2,7 @@
 // now and then. Says when the node is gone, and goes on when it is back.
 import { batch, computed, signal } from "@preact/signals";
 import { readEvents } from "../api/event_stream";
-import { HerdError, request, verb } from "../api/http";
+import { HerdError, request, sendAction } from "../api/http";
 import { connectSession, learnCaller, ofUser, signInAsked, token } from "../session";
 import { emptyHerd, arrivedHosts, takeContainers, takeEvent, takeHosts, touchedBy } from "./herd_state";
 import { EventLog } from "./event_log";
@@ -59,7 +59,7 @@ export function onEvents(listener: (events: HerdEvent[]) => void): () => void {
 
 /** What this connection asks ends with it: the next one may be another user's. */
 function ask<T>(action: string, fields: object, timeoutMs: number): Promise<T> {
-  return verb<T>(action, fields, { timeoutMs, ...(running ? { signal: running.signal } : {}) });
+  return sendAction<T>(action, fields, { timeoutMs, ...(running ? { signal: running.signal } : {}) });
 }
 
 async function listContainers(fields: object): Promise<{ entries: ListedContainer[]; missing: MissingHost[] }> {

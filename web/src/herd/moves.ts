@@ -1,5 +1,5 @@
 // Moves and updates containers, and follows that as a job.
-import { verb } from "../api/http";
+import { sendAction } from "../api/http";
 import type { JobItem, Outcome } from "./job";
 import { beginJob, endJob, isWanted, replaceItems } from "./jobs";
 
@@ -37,7 +37,7 @@ const lookMs = 500;
 const outcomes: Partial<Record<Move["state"], Outcome>> = { moved: "done", updated: "done", current: "done", failed: "failed", undecided: "unknown" };
 
 export async function askToMove({ kind, fields }: MoveWish, dryRun: boolean): Promise<Move[]> {
-  return (await verb<{ moves: Move[] }>(kinds[kind].action, { ...fields, dry_run: dryRun })).moves;
+  return (await sendAction<{ moves: Move[] }>(kinds[kind].action, { ...fields, dry_run: dryRun })).moves;
 }
 
 function itemOf({ id, name, from, state, error, remark }: Move): JobItem {
@@ -49,7 +49,7 @@ export async function followMoves({ kind, name, host }: MoveWish, begun: readonl
   const number = beginJob(`${kinds[kind].doing} ${name}`, kinds[kind].done, items);
   while (isWanted(number) && items.some((item) => item.outcome === "waiting")) {
     await new Promise((resolve) => setTimeout(resolve, lookMs));
-    const { moves } = await verb<{ moves: Move[] }>("list-moves", { hostname: host }).catch(() => ({ moves: [] }));
+    const { moves } = await sendAction<{ moves: Move[] }>("list-moves", { hostname: host }).catch(() => ({ moves: [] }));
     const told = new Map(moves.map((move) => [move.id, itemOf(move)]));
     items = items.map((item) =>
       item.outcome === "waiting" ? (told.get(item.id) ?? { ...item, outcome: "unknown", why: `${item.host} does not tell of it` }) : item,

@@ -77,7 +77,7 @@ export function prunePath(kind: PruneKind, named: boolean, version: string): str
   return `v${version}/volumes/prune${named ? filters({ all: ["true"] }) : ""}`;
 }
 
-/** An entry of a prune's "Nodes": what that host's daemon said. */
+/** An entry of a prune's "Members": what that host's daemon said. */
 export interface PrunedNode {
   Name: string;
   message?: string;

@@ -29,7 +29,7 @@ export interface Container {
 export interface Host {
   readonly name: string;
   readonly state: "in the pool" | "out of the pool" | "daemon down" | "not answering" | "lost";
-  /** Why it is not there, in the node's words. */
+  /** Why it is not there, in the host's words. */
   readonly error: string;
   /** Unix seconds when the page learnt that the host is away; 0 while it is there. */
   readonly awaySince: number;

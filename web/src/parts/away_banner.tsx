@@ -29,7 +29,7 @@ export function AwayBanner() {
     <div class="banner" role="alert">
       <Icon name="warning" />
       <p>
-        <strong>{own || "This node"} has not answered since {formatClock(connection.value.since)}.</strong> What you see is
+        <strong>{own || "This host"} has not answered since {formatClock(connection.value.since)}.</strong> What you see is
         how things were then. This page goes on by itself when it is back.
         {others.length > 0 && " Or go on at "}
         {others.slice(0, shownNodes).map((host, index) => (

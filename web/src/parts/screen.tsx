@@ -36,7 +36,7 @@ export function Screen({ title, facts, tools, tabs, children, bodyRef, full }: S
 }
 
 /** Loads a part with a script of its own. An agent that was upgraded since has another one. */
-export const notLoaded = "The node does not have this part of the page any more. Load the page again.";
+export const notLoaded = "The host does not have this part of the page any more. Load the page again.";
 
 export function Empty({ title, children }: { title: string; children?: ComponentChildren }) {
   return (

@@ -1,7 +1,7 @@
 // The answer to an action, asked again and again while the page is seen.
 import { signal } from "@preact/signals";
 import { useEffect, useState } from "preact/hooks";
-import { verb } from "../api/http";
+import { sendAction } from "../api/http";
 
 const changes = signal(0);
 
@@ -18,7 +18,7 @@ export function useAnswer<T>(action: string, fields: object, everyMs: number): {
     const ask = async () => {
       if (ending.signal.aborted) return;
       try {
-        if (!document.hidden) setAnswer(await verb<T>(action, fields, { signal: ending.signal }));
+        if (!document.hidden) setAnswer(await sendAction<T>(action, fields, { signal: ending.signal }));
         setProblem("");
       } catch (error) {
         if (!ending.signal.aborted) setProblem((error as Error).message);

@@ -11,7 +11,7 @@ export interface ReadList<T> {
   /** The answer to `second`. */
   readonly more: T | null;
   readonly problem: string;
-  /** Hosts that are not in the answer, and why, in the node's words. */
+  /** Hosts that are not in the answer, and why, in the host's words. */
   readonly leftOut: string;
 }
 

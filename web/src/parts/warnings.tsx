@@ -1,6 +1,6 @@
 // What a container's agent says of its health and its limits.
 import { useEffect, useState } from "preact/hooks";
-import { verb } from "../api/http";
+import { sendAction } from "../api/http";
 import type { Container } from "../herd/types";
 
 interface Warning {
@@ -15,7 +15,7 @@ export function Warnings({ container: { id, host, stale } }: { container: Contai
   const [all, setAll] = useState<Warning[]>([]);
   useEffect(() => {
     if (stale) return;
-    const ask = () => verb<{ warnings: Warning[] }>("list-warnings", { hostname: host }).then(({ warnings }) => setAll(warnings), () => setAll([]));
+    const ask = () => sendAction<{ warnings: Warning[] }>("list-warnings", { hostname: host }).then(({ warnings }) => setAll(warnings), () => setAll([]));
     void ask();
     const timer = setInterval(ask, lookMs);
     return () => clearInterval(timer);

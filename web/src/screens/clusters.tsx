@@ -1,12 +1,12 @@
 // Clusters: their nodes, what is missing, and the way into their workspaces.
 import { useState } from "preact/hooks";
-import { verb } from "../api/http";
+import { sendAction } from "../api/http";
 import { count, formatSpan } from "../format";
 import { Empty, Screen } from "../parts/screen";
 import { StateMark } from "../parts/state_mark";
 import { StoreTabs } from "../parts/store_tabs";
 import { useAnswer } from "../parts/use_answer";
-import { VerbButton, type Input } from "../parts/verb_button";
+import { ActionButton, type Input } from "../parts/action_button";
 import { WorkCard, type Work } from "../parts/work_card";
 import { writeRoute } from "../routes";
 import { may } from "../session";
@@ -25,7 +25,7 @@ interface Cluster extends Work {
 const newCluster: Input[] = [
   ["name", "Name"],
   ["image", "Image"],
-  ["nodes", "Nodes"],
+  ["nodes", "Members"],
   ["memory", "Memory", "For each node, as 2g."],
   ["cpus", "CPUs"],
   ["share", "Shared folder", "As /files. Without an NFS server it has no locks: put no database there."],
@@ -38,7 +38,7 @@ const missingShown = 5;
 
 /** Resolves with why it cannot be opened from here, or with nothing. */
 async function openWorkspace(name: string): Promise<string> {
-  const { url, host } = await verb<{ url: string; host: string }>("open-cluster", { name });
+  const { url, host } = await sendAction<{ url: string; host: string }>("open-cluster", { name });
   if (host.endsWith(".localhost")) return `This herd has no workspaceDomain, so open it with: dockherd cluster open ${name}`;
   open(url, "_blank", "noopener,noreferrer");
   return "";
@@ -56,12 +56,12 @@ function ClusterCard({ cluster }: { cluster: Cluster }) {
       {cluster.workspace && !stopped && may.value.change && (
         <button type="button" class="button primary" onClick={() => void openWorkspace(name).then(setProblem, (error: Error) => setProblem(error.message))}>Open workspace</button>
       )}
-      {!["ready", "starting"].includes(cluster.state) && <VerbButton label="Start" action="start-cluster" fields={fields} />}
-      {!stopped && <VerbButton label="Stop" action="stop-cluster" fields={fields} />}
-      <VerbButton label="Scale" action="scale-cluster" fields={fields} inputs={[...which, ["nodes", "Nodes", "The last ones are removed, with their own files."]]} />
-      {cluster.expires > 0 && <VerbButton label="Extend" action="extend-cluster" fields={fields} inputs={[["expire", "Delete after", "From now, as 8h."]]} />}
-      <VerbButton label="Save" action="save-node" fields={fields} inputs={[["node", "Node", "As node-1."], ["image", "Image", "An operator's is USER/NAME."]]} warning="Volumes and shared files are not in the image." />
-      <VerbButton label="Delete" kind="dangerous" action="delete-cluster" fields={fields} warning="Its nodes and shared files are deleted, and its jobs end." />
+      {!["ready", "starting"].includes(cluster.state) && <ActionButton label="Start" action="start-cluster" fields={fields} />}
+      {!stopped && <ActionButton label="Stop" action="stop-cluster" fields={fields} />}
+      <ActionButton label="Scale" action="scale-cluster" fields={fields} inputs={[...which, ["nodes", "Members", "The last ones are removed, with their own files."]]} />
+      {cluster.expires > 0 && <ActionButton label="Extend" action="extend-cluster" fields={fields} inputs={[["expire", "Delete after", "From now, as 8h."]]} />}
+      <ActionButton label="Save" action="save-node" fields={fields} inputs={[["node", "Member", "As node-1."], ["image", "Image", "An operator's is USER/NAME."]]} warning="Volumes and shared files are not in the image." />
+      <ActionButton label="Delete" kind="dangerous" action="delete-cluster" fields={fields} warning="Its members and shared files are deleted, and its jobs end." />
     </>
   );
   return (
@@ -83,12 +83,12 @@ function ClusterCard({ cluster }: { cluster: Cluster }) {
 
 export function ClustersScreen() {
   const { answer, problem } = useAnswer<{ clusters: Cluster[] }>("list-clusters", {}, 2000);
-  const create = <VerbButton label="Create a cluster" kind="primary" action="create-cluster" inputs={newCluster} />;
+  const create = <ActionButton label="Create a cluster" kind="primary" action="create-cluster" inputs={newCluster} />;
   return (
     <Screen title="Clusters" facts={answer && count(answer.clusters.length, "cluster")} tabs={<StoreTabs />} tools={create}>
       <div class="work">
         {problem && <p class="problem" role="alert">{problem}</p>}
-        {answer?.clusters.length === 0 && <Empty title="No clusters">A cluster is a few nodes with a network, files and a workspace of their own.</Empty>}
+        {answer?.clusters.length === 0 && <Empty title="No clusters">A cluster is a few containers with a network, files and a workspace of their own.</Empty>}
         {answer?.clusters.map((cluster) => <ClusterCard key={cluster.id} cluster={cluster} />)}
       </div>
     </Screen>

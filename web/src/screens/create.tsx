@@ -1,6 +1,6 @@
 // Creates containers on the whole herd: what, how many, where they would go; then how it went.
 import { useEffect, useRef, useState } from "preact/hooks";
-import { getJson, HerdError, verb } from "../api/http";
+import { getJson, HerdError, sendAction } from "../api/http";
 import { count } from "../format";
 import { emptyForm, findMistake, formField, type CreateForm, type Mistake } from "../herd/create_request";
 import { askAgain, askPlan, create, creation, type Creation, type Plan } from "../herd/creation";
@@ -31,7 +31,7 @@ function useChoices(): Choices {
   useEffect(() => {
     if (!isLive) return;
     // Without them the fields still work: names can be typed.
-    verb<{ templates: Template[] }>("list-templates").then((answer) => setTemplates(answer.templates), () => {});
+    sendAction<{ templates: Template[] }>("list-templates").then((answer) => setTemplates(answer.templates), () => {});
     getJson<{ RepoTags: string[] | null }[]>("images/json").then(
       (list) => setImages([...new Set(list.flatMap((image) => image.RepoTags ?? []))].sort()),
       () => {},
@@ -41,7 +41,7 @@ function useChoices(): Choices {
   return { templates, images, networks };
 }
 
-/** `doubt`: what the node does not like, where it is a field's. */
+/** `doubt`: what the host does not like, where it is a field's. */
 function usePlan(form: CreateForm): { plan: Plan | null; problem: string; doubt: Mistake | null } {
   const [plan, setPlan] = useState<Plan | null>(null);
   const [problem, setProblem] = useState("");

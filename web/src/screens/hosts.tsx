@@ -1,8 +1,8 @@
-// The hosts of the herd: how they are, what they have and have promised, and whether new containers
+// The hosts of the herd: how they are, what they have and have reserved, and whether new containers
 // go there.
 import { signal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
-import { verb } from "../api/http";
+import { sendAction } from "../api/http";
 import { count, formatBytes, formatSpan, releaseOf } from "../format";
 import { openAddress, shownAddress } from "../herd/addresses";
 import { isAway, troubleOf } from "../herd/herd_state";
@@ -27,7 +27,7 @@ async function change(host: Host, action: "register" | "unregister" | "forget"):
   changing.value = new Set([...changing.value, host.name]);
   problem.value = "";
   try {
-    await verb(action, { hostname: host.name });
+    await sendAction(action, { hostname: host.name });
     await refreshHosts();
   } catch (error) {
     problem.value = error instanceof Error ? error.message : String(error);
@@ -45,7 +45,7 @@ interface ShareProps {
   format: (value: number) => string;
 }
 
-/** What containers take, and what they were promised, of what a host has. */
+/** What containers take, and what is reserved for them, of what a host has. */
 function Share({ what, host, used, promised, all, format }: ShareProps) {
   if (all === 0) return null;
   const line = (word: string, value: number) => {
@@ -117,11 +117,11 @@ function HostRow({ host, containers, untold, usage }: HostRowProps) {
               type="button"
               class="button small"
               disabled={changing.value.has(host.name)}
-              aria-label={`${isOut ? "Put back" : "Take out"} ${host.name}`}
+              aria-label={`${isOut ? "Uncordon" : "Cordon"} ${host.name}`}
               title={isOut ? "New containers may come here again" : "No new containers come here; those that are here run on"}
               onClick={() => void setInPool(host, isOut)}
             >
-              {isOut ? "Put back" : "Take out"}
+              {isOut ? "Uncordon" : "Cordon"}
             </button>
           )}
           {!isAway(host) && containers.length > 0 && (

@@ -4,7 +4,7 @@ import { count } from "../format";
 import { Empty, Screen } from "../parts/screen";
 import { StoreTabs } from "../parts/store_tabs";
 import { useAnswer } from "../parts/use_answer";
-import { VerbButton, type Input } from "../parts/verb_button";
+import { ActionButton, type Input } from "../parts/action_button";
 import { timeUntil, WorkCard, type Work } from "../parts/work_card";
 
 interface BatchJob extends Work, Record<"tasks" | "done" | "failed" | "running" | "next", number> {
@@ -55,11 +55,11 @@ function JobCard({ job }: { job: BatchJob }) {
   const actions = (
     <>
       {["done", "failed", "cancelled"].includes(state) ? (
-        <VerbButton key="again" label={schedule ? "Resume" : "Run again"} action="retry-job" fields={{ name, all: state === "done" }} />
+        <ActionButton key="again" label={schedule ? "Resume" : "Run again"} action="retry-job" fields={{ name, all: state === "done" }} />
       ) : (
-        <VerbButton key="cancel" label={schedule ? "Pause" : "Cancel"} action="cancel-job" fields={{ name }} warning={schedule ? "It makes no more jobs." : "Running tasks are stopped. What is done stays."} />
+        <ActionButton key="cancel" label={schedule ? "Pause" : "Cancel"} action="cancel-job" fields={{ name }} warning={schedule ? "It makes no more jobs." : "Running tasks are stopped. What is done stays."} />
       )}
-      <VerbButton label="Delete" kind="dangerous" action="delete-job" fields={{ name }} warning="Its results and logs are deleted, too." />
+      <ActionButton label="Delete" kind="dangerous" action="delete-job" fields={{ name }} warning="Its results and logs are deleted, too." />
     </>
   );
   return (
@@ -84,7 +84,7 @@ export function JobsScreen() {
   const { answer, problem } = useAnswer<{ jobs: BatchJob[] }>("list-jobs", {}, 1000);
   const jobs = answer?.jobs.sort((a, b) => b.created - a.created);
   return (
-    <Screen title="Jobs" facts={jobs && count(jobs.length, "job")} tabs={<StoreTabs />} tools={<VerbButton label="Run a job" kind="primary" action="run-job" inputs={newJob} />}>
+    <Screen title="Jobs" facts={jobs && count(jobs.length, "job")} tabs={<StoreTabs />} tools={<ActionButton label="Run a job" kind="primary" action="run-job" inputs={newJob} />}>
       <div class="work">
         {problem && <p class="problem" role="alert">{problem}</p>}
         {jobs?.length === 0 && <Empty title="No jobs">A job runs a program once, a thousand times or by a schedule, wherever there is room.</Empty>}

@@ -36,7 +36,7 @@ export function SignIn({ why }: { why: string }) {
       >
         <div class="brand"><span class="brand-mark" aria-hidden="true" />dockherd</div>
         <h1>Sign in</h1>
-        <p>This herd asks who you are. Any of its nodes takes your token.</p>
+        <p>This herd asks who you are. Any of its hosts takes your token.</p>
         <label class="field">
           <span>Token</span>
           <input

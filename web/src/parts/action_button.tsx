@@ -1,6 +1,6 @@
 // A button that sends one action: at once, or after a dialog with a warning or its fields. The herd checks them.
 import { useState } from "preact/hooks";
-import { verb, type HerdError } from "../api/http";
+import { sendAction, type HerdError } from "../api/http";
 import { may } from "../session";
 import { Dialog } from "./dialog";
 import { Field } from "./field";
@@ -17,7 +17,7 @@ interface VerbProps {
   kind?: "primary" | "dangerous";
 }
 
-export function VerbButton({ label, action, fields, inputs = [], warning, kind }: VerbProps) {
+export function ActionButton({ label, action, fields, inputs = [], warning, kind }: VerbProps) {
   const [isOpen, setOpen] = useState(false);
   const [isBusy, setBusy] = useState(false);
   const [error, setError] = useState<HerdError | null>(null);
@@ -29,7 +29,7 @@ export function VerbButton({ label, action, fields, inputs = [], warning, kind }
   const send = async (form?: HTMLFormElement) => {
     const typed = [...new FormData(form)].map(([name, value]) => [name, String(value).trim()]).filter(([, value]) => value);
     setBusy(true);
-    await verb(action, { ...fields, ...Object.fromEntries(typed) }).then(close, setError);
+    await sendAction(action, { ...fields, ...Object.fromEntries(typed) }).then(close, setError);
     setBusy(false);
     askAgain();
   };
