@@ -40,7 +40,7 @@ def test_single_decisions_of_placement_are_timed():
 
 def test_every_micro_benchmark_is_there():
     names = run(BIN / "bench_micro", "--benchmark_list_tests").splitlines()
-    for word in ("place_", "directory_", "address_table_", "zre_", "envelope_", "verb_", "_list_"):
+    for word in ("place_", "directory_", "address_table_", "zre_", "envelope_", "action_", "_list_"):
         assert any(word in name for name in names), f"no {word} in {names}"
 
 
