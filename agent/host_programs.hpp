@@ -11,7 +11,7 @@
 namespace dockherd::agent {
 
 /// Where a proxy listens it serves names and ports, and they outlive the agent. Else the agent
-/// serves them itself. One thread only.
+/// serves them itself.
 class HostPrograms {
  public:
   /// For an agent beyond loopback. The arguments outlive it, and `tasks` is closed before its end.

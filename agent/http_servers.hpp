@@ -22,10 +22,9 @@ namespace dockherd::agent {
 /// of `dockerTls` is unusable.
 Result<http::UpstreamTls> upstream_tls(const config::AgentConfig& config);
 
-/// Purpose: opens both ports and starts a server on each. In TLS, clients show certificates and
+/// Opens both ports and starts a server on each. In TLS, clients show certificates and
 /// agents use the herd's key. The ports are separate so that no client can be taken for an agent.
-/// Lifecycle: open(), start(), co_await stop(). The constructor's arguments outlive it. One thread
-/// only.
+/// Lifecycle: open(), start(), co_await stop(). The constructor's arguments outlive it.
 class HttpServers {
  public:
   HttpServers(asio::any_io_executor executor, Clock& clock, const config::AgentConfig& config);

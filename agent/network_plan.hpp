@@ -3,7 +3,6 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
 #include "base/error.hpp"
 #include "bus/beacon_discovery.hpp"

@@ -7,7 +7,6 @@
 #include <memory>
 #include <set>
 #include <string>
-#include <vector>
 
 #include "agent/state/node_settings.hpp"
 #include "agent/state/service_state.hpp"
@@ -27,9 +26,9 @@ namespace dockherd::agent {
 class Store;
 struct NodeAssembly;
 
-/// Purpose: owns all parts of a node and wires them to each other.
+/// Owns all parts of a node and wires them to each other.
 /// Lifecycle: construct, start(), begin_stop(), co_await stop().
-/// execute_action() may be called between start and stop. One thread only.
+/// execute_action() may be called between start and stop.
 class Node final : public http_api::ActionApi, public herd_api::FiguresPort {
  public:
   Node(NodePorts ports, NodeSettings settings);

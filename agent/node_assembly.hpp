@@ -2,7 +2,7 @@
 // constructor, and subscribes there to the events that it follows. Only Node sees this struct.
 #pragma once
 
-#include "agent/api/action_service.hpp"
+#include "agent/api/action_routes.hpp"
 #include "agent/api/bus_handlers.hpp"
 #include "agent/api/docker_herd.hpp"
 #include "agent/controllers/clusters/cluster_controller.hpp"
@@ -123,8 +123,10 @@ struct NodeAssembly {
   WorkloadService workloads{herd,      store,    helpers,      book,           jobs,
                             task_host, clusters, cluster_host, member_replacer};
   MoveService moves{herd, daemons, own_containers, mover, updates, host_switch, workloads};
-  ActionService actions{herd, executor, creator, containers, moves, workloads, herd_settings};
-  BusHandlers handlers{herd, actions, executor, peer_watcher, claims, quotas, keys};
+  HostService hosts{herd, executor, moves};
+  ActionRoutes actions{herd,      executor,      creator,      containers, hosts,  moves,
+                       workloads, herd_settings, peer_watcher, claims,     quotas, keys};
+  BusHandlers handlers{herd, actions};
 };
 
 }  // namespace dockherd::agent

@@ -10,8 +10,8 @@
 
 namespace dockherd::agent {
 
-/// Purpose: a list of files that can be read again while the agent runs.
-/// Owner: the agent, and what the functions use outlives it. One thread only.
+/// A list of files that can be read again while the agent runs.
+/// Owner: the agent, and what the functions use outlives it.
 class Reloaders {
  public:
   explicit Reloaders(Logger log) : log_(std::move(log)) {}

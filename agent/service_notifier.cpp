@@ -4,11 +4,11 @@
 
 #include <algorithm>
 #include <boost/asio/buffer.hpp>
-#include <charconv>
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>
 #include <utility>
+#include "base/split.hpp"
 
 namespace dockherd::agent {
 
@@ -24,13 +24,6 @@ std::string_view environment_value(const char* name) {
   return value != nullptr ? value : "";
 }
 
-/// 0 when it is not a number.
-std::uint64_t whole_number(std::string_view text) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && end == text.data() + text.size() ? number : 0;
-}
-
 }  // namespace
 
 ServiceSupervisor ServiceSupervisor::from_environment() {
@@ -38,9 +31,9 @@ ServiceSupervisor ServiceSupervisor::from_environment() {
   supervisor.socket = environment_value("NOTIFY_SOCKET");
   // Without WATCHDOG_PID the watchdog is for this process; with it, it may be for a parent process.
   const std::string_view whose = environment_value("WATCHDOG_PID");
-  if (whose.empty() || whole_number(whose) == static_cast<std::uint64_t>(::getpid())) {
-    supervisor.watchdog =
-        std::chrono::microseconds(whole_number(environment_value("WATCHDOG_USEC")));
+  if (whose.empty() || number_of<pid_t>(whose) == ::getpid()) {
+    supervisor.watchdog = std::chrono::microseconds(
+        number_of<std::uint64_t>(environment_value("WATCHDOG_USEC")).value_or(0));
   }
   return supervisor;
 }
@@ -81,9 +74,7 @@ void ServiceNotifier::tell_state() {
     told_status_ = std::move(status);
   }
   if (told_ready_) return;
-  if (state.daemon_listed || clock_.now() - started_ >= patience) {
-    told_ready_ = send("READY=1");
-  }
+  if (state.daemon_listed || clock_.now() - started_ >= patience) told_ready_ = send("READY=1");
 }
 
 void ServiceNotifier::reload_begins() {

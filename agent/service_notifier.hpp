@@ -24,12 +24,12 @@ struct ServiceSupervisor {
   static ServiceSupervisor from_environment();
 };
 
-/// Purpose: sends READY=1 when the daemon's containers are listed, or after `patience`: an agent is
+/// Sends READY=1 when the daemon's containers are listed, or after `patience`: an agent is
 /// useful even while its daemon is down, and services that start after it must not wait for ever.
 /// Sends STATUS= when the status changes, and WATCHDOG=1 from the event loop, so that systemd
 /// notices a stuck loop.
 /// Lifecycle: start(), and co_await stop() before what `look` uses is destroyed. Does nothing
-/// without a supervisor. One thread only.
+/// without a supervisor.
 class ServiceNotifier {
  public:
   using Look = std::function<ServiceState()>;

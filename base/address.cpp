@@ -3,7 +3,8 @@
 #include <algorithm>
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/ip/network_v4.hpp>
-#include <charconv>
+#include "base/split.hpp"
+#include "base/words.hpp"
 
 namespace dockherd {
 
@@ -24,16 +25,12 @@ std::optional<ip::address> literal(std::string_view text) {
 /// RFC 1123's letters, digits, '-' and '.', and the '_' of container names.
 bool is_host_name(std::string_view text) {
   return !text.empty() && text.size() <= 253 && text.front() != '-' && text.front() != '.' &&
-         std::all_of(text.begin(), text.end(), [](char c) {
-           return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                  c == '-' || c == '.' || c == '_';
-         });
+         is_alphanumeric(text, "-._");
 }
 
 /// True for "10.0.0" or "1.2.3.999": meant as an address, not as the name of a host.
 bool looks_like_ipv4(std::string_view text) {
-  return std::all_of(text.begin(), text.end(),
-                     [](char c) { return (c >= '0' && c <= '9') || c == '.'; });
+  return text.find_first_not_of("0123456789.") == text.npos;
 }
 
 struct Split {
@@ -71,11 +68,8 @@ std::string HostPort::text() const {
 }
 
 std::optional<std::uint16_t> parse_port(std::string_view text) {
-  unsigned value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  if (value < 1 || value > 65'535) return std::nullopt;
-  return static_cast<std::uint16_t>(value);
+  const auto port = number_of<std::uint16_t>(text);
+  return port == 0 ? std::nullopt : port;
 }
 
 std::optional<std::string> parse_ip(std::string_view text, IpVersion version) {

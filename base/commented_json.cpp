@@ -39,9 +39,8 @@ std::string blank_comments(std::string_view text) {
     } else if (text[at] == '/' && at + 1 < text.size() &&
                (text[at + 1] == '/' || text[at + 1] == '*')) {
       const std::size_t end = end_of_comment(text, at);
-      for (; at < end; ++at) {
+      for (; at < end; ++at)
         if (text[at] != '\n') blanked[at] = ' ';
-      }
     } else {
       ++at;
     }
@@ -90,8 +89,8 @@ void respell(std::string& text) {
     } else {
       const std::size_t end = std::max(end_of_word(text, at), at + 1);
       const std::string_view found = std::string_view(text).substr(at, end - at);
-      const auto word = std::find_if(std::begin(words), std::end(words),
-                                     [found](const auto& entry) { return entry.first == found; });
+      const auto word =
+          std::ranges::find_if(words, [found](const auto& entry) { return entry.first == found; });
       if (word != std::end(words)) text.replace(at, word->second.size(), word->second);
       at = end;
     }

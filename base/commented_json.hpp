@@ -1,7 +1,6 @@
 // JSON as people write and save it. Every JSON file of dockherd is read by this parser. Pure.
 #pragma once
 
-#include <string>
 #include <string_view>
 
 #include "base/error.hpp"

@@ -20,9 +20,8 @@ std::optional<std::chrono::milliseconds> duration_of(std::string_view text) {
     double number = -1;
     const char* end = text.data() + text.size();
     text = {std::from_chars(text.data(), end, number, std::chars_format::fixed).ptr, end};
-    const auto* unit =
-        std::find_if(std::begin(time_units), std::end(time_units),
-                     [text](const auto& each) { return text.starts_with(each.first); });
+    const auto* unit = std::ranges::find_if(
+        time_units, [text](const auto& each) { return text.starts_with(each.first); });
     if (!(number >= 0) || unit == std::end(time_units)) return std::nullopt;
     sum += number * static_cast<double>(unit->second);
     text.remove_prefix(unit->first.size());

@@ -63,6 +63,11 @@ struct Error {
   int docker_status = 0;  ///< The daemon's HTTP status, with errc::docker_refused.
 };
 
+/// A bad request, with the field that is at fault.
+inline Error bad_field(std::string_view field, std::string message) {
+  return Error(errc::bad_request, std::move(message)).at_field(std::string(field));
+}
+
 template <typename T>
 using Result = boost::system::result<T, Error>;
 

@@ -11,9 +11,7 @@ inline constexpr std::uint64_t fnv1a_start = 0xcbf29ce484222325ULL;
 
 /// The hash of `bytes`, going on from `hash`.
 constexpr std::uint64_t fnv1a(std::uint64_t hash, std::string_view bytes) {
-  for (const char byte : bytes) {
-    hash = (hash ^ static_cast<std::uint8_t>(byte)) * 0x100000001b3ULL;
-  }
+  for (const char byte : bytes) hash = (hash ^ static_cast<std::uint8_t>(byte)) * 0x100000001b3ULL;
   return hash;
 }
 

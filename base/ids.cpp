@@ -36,9 +36,8 @@ NodeId NodeId::random(std::mt19937_64& generator) {
 
 std::string NodeId::hex() const {
   std::string text = hex_of({reinterpret_cast<const char*>(bytes_.data()), bytes_.size()});
-  for (char& digit : text) {
+  for (char& digit : text)
     if (digit >= 'a') digit = static_cast<char>(digit - 'a' + 'A');
-  }
   return text;
 }
 

@@ -191,8 +191,7 @@ Result<json> parse_json_strictly(std::string_view text, std::string_view passed_
     return true;
   });
   if (watch.repeated().empty()) return document;
-  return Error(errc::bad_request, "the key " + quote_json(watch.repeated()) + " is given twice")
-      .at_field(watch.repeated());
+  return bad_field(watch.repeated(), "the key " + quote_json(watch.repeated()) + " is given twice");
 }
 
 std::string dump_json(const json& value) {
@@ -201,9 +200,8 @@ std::string dump_json(const json& value) {
 
 std::string quote_json(std::string_view text) {
   // Nearly all quoted text is printable ASCII. Making a json value of it would cost ten times more.
-  const bool plain = std::all_of(text.begin(), text.end(), [](char c) {
-    return c >= 0x20 && c < 0x7f && c != '"' && c != '\\';
-  });
+  const bool plain = std::ranges::all_of(
+      text, [](char c) { return c >= 0x20 && c < 0x7f && c != '"' && c != '\\'; });
   if (!plain) return dump_json(json(text));
   std::string quoted;
   quoted.reserve(text.size() + 2);
@@ -248,111 +246,6 @@ json* find_member(json& body, std::string_view name) {
 std::string find_text(const json& body, std::string_view name) {
   const json* member = find_member(body, name);
   return member != nullptr && member->is_string() ? member->get<std::string>() : std::string();
-}
-
-Result<JsonReader> JsonReader::of(const json& value, std::string where) {
-  if (!value.is_object()) {
-    std::string name = where;
-    if (!name.empty() && name.back() == '.') name.pop_back();
-    return Error(errc::bad_request, (name.empty() ? std::string("the request") : name) +
-                                        " must be an object, got " + describe_type(value))
-        .at_field(name);
-  }
-  return JsonReader(value, std::move(where));
-}
-
-const json* JsonReader::any(std::string_view key) const {
-  const auto it = value_->find(key);
-  return it == value_->end() || it->is_null() ? nullptr : &*it;
-}
-
-Error JsonReader::wrong(std::string_view key, std::string_view expected) const {
-  const json* value = any(key);
-  const std::string name = where_ + std::string(key);
-  return Error(errc::bad_request, name + " must be " + std::string(expected) + ", got " +
-                                      (value == nullptr ? "nothing" : describe_type(*value)))
-      .at_field(name);
-}
-
-Result<std::optional<std::string>> JsonReader::string(std::string_view key) const {
-  const json* value = any(key);
-  if (value == nullptr) return std::optional<std::string>();
-  if (!value->is_string()) return wrong(key, "a string");
-  return std::optional<std::string>(value->get_ref<const std::string&>());
-}
-
-Result<std::optional<bool>> JsonReader::boolean(std::string_view key) const {
-  const json* value = any(key);
-  if (value == nullptr) return std::optional<bool>();
-  if (!value->is_boolean()) return wrong(key, "true or false");
-  return std::optional<bool>(value->get<bool>());
-}
-
-Result<std::optional<std::int64_t>> JsonReader::integer(std::string_view key, std::int64_t low,
-                                                        std::int64_t high) const {
-  const json* value = any(key);
-  if (value == nullptr) return std::optional<std::int64_t>();
-  const auto expected = [&] {
-    return low == std::numeric_limits<std::int64_t>::min() &&
-                   high == std::numeric_limits<std::int64_t>::max()
-               ? std::string("a whole number")
-               : "a whole number from " + std::to_string(low) + " to " + std::to_string(high);
-  };
-  if (value->is_number_unsigned()) {
-    const auto number = value->get<std::uint64_t>();
-    if (number > static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max())) {
-      return wrong(key, expected());
-    }
-  } else if (!value->is_number_integer()) {
-    return wrong(key, expected());
-  }
-  const auto number = value->get<std::int64_t>();
-  if (number < low || number > high) return wrong(key, expected());
-  return std::optional<std::int64_t>(number);
-}
-
-Result<std::optional<std::vector<std::string>>> JsonReader::strings(std::string_view key,
-                                                                    std::size_t max_items) const {
-  const json* value = any(key);
-  if (value == nullptr) return std::optional<std::vector<std::string>>();
-  if (!value->is_array()) return wrong(key, "a list of strings");
-  if (value->size() > max_items) {
-    return Error(errc::bad_request, where_ + std::string(key) + " must have at most " +
-                                        std::to_string(max_items) + " items, got " +
-                                        std::to_string(value->size()))
-        .at_field(where_ + std::string(key));
-  }
-  std::vector<std::string> items;
-  items.reserve(value->size());
-  for (const json& item : *value) {
-    if (!item.is_string()) {
-      return Error(errc::bad_request,
-                   where_ + std::string(key) + " must be a list of strings, item " +
-                       std::to_string(items.size() + 1) + " is " + describe_type(item))
-          .at_field(where_ + std::string(key));
-    }
-    items.push_back(item.get_ref<const std::string&>());
-  }
-  return std::optional<std::vector<std::string>>(std::move(items));
-}
-
-Result<const json*> JsonReader::object(std::string_view key) const {
-  const json* value = any(key);
-  if (value != nullptr && !value->is_object()) return wrong(key, "an object");
-  return value;
-}
-
-Result<void> JsonReader::only(std::span<const std::string_view> known) const {
-  if (unknown_ == UnknownKeys::ignored) return {};
-  for (const auto& [key, value] : value_->items()) {
-    if (std::find(known.begin(), known.end(), key) != known.end()) continue;
-    const std::string name = where_ + shortened(key, 100);
-    return Error(errc::bad_request,
-                 "unknown key " + quote_json(name) + ", expected " +
-                     suggest(key, std::vector<std::string_view>(known.begin(), known.end())))
-        .at_field(name);
-  }
-  return {};
 }
 
 Result<std::vector<JsonMember>> slice_json_object(std::string_view text) {

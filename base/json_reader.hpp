@@ -1,17 +1,10 @@
-// The only place that parses JSON from outside. nlohmann's own getters convert silently (4.7 reads
-// as int 4, -1 as 4294967295) and deep nesting overflows the stack; here both are errors that name
-// the field.
+// The only place that parses JSON from outside. Deep nesting, which would overflow the stack, is an
+// error here.
 #pragma once
 
-#include <cstdint>
-#include <initializer_list>
-#include <limits>
 #include <nlohmann/json.hpp>
-#include <optional>
-#include <span>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "base/error.hpp"
@@ -50,50 +43,6 @@ const json* find_member(const json& body, std::string_view name);
 json* find_member(json& body, std::string_view name);
 /// The value of that member if it is a string; else empty.
 std::string find_text(const json& body, std::string_view name);
-
-/// What to do with unknown members: in JSON that a person wrote they are mistakes, in JSON from a
-/// newer version of a program they are new features.
-enum class UnknownKeys { refused, ignored };
-
-/// Reads typed fields of one object. Absent (or null) fields give nothing; a field of the wrong
-/// type or out of range is an error whose `field` names it. Borrows the object.
-class JsonReader {
- public:
-  /// Fails when `value` is not an object. `where` prefixes field names ("docker.").
-  static Result<JsonReader> of(const json& value, std::string where = "");
-
-  /// With `ignored`, only() accepts any key.
-  void set_unknown_keys(UnknownKeys unknown) { unknown_ = unknown; }
-
-  Result<std::optional<std::string>> string(std::string_view key) const;
-  Result<std::optional<bool>> boolean(std::string_view key) const;
-  /// Whole numbers within [low, high] only.
-  Result<std::optional<std::int64_t>> integer(
-      std::string_view key, std::int64_t low = std::numeric_limits<std::int64_t>::min(),
-      std::int64_t high = std::numeric_limits<std::int64_t>::max()) const;
-  Result<std::optional<std::vector<std::string>>> strings(std::string_view key,
-                                                          std::size_t max_items) const;
-  /// Borrowed; null pointer when absent.
-  Result<const json*> object(std::string_view key) const;
-  /// Borrowed; null pointer when absent. Any type.
-  const json* any(std::string_view key) const;
-
-  /// Fails on the first key that is not among `known`, naming it and the nearest known one.
-  Result<void> only(std::span<const std::string_view> known) const;
-  Result<void> only(std::initializer_list<std::string_view> known) const {
-    return only(std::span<const std::string_view>(known.begin(), known.size()));
-  }
-
-  /// An error about `key`: "FIELD must be EXPECTED, got ...".
-  Error wrong(std::string_view key, std::string_view expected) const;
-
- private:
-  JsonReader(const json& value, std::string where) : value_(&value), where_(std::move(where)) {}
-
-  const json* value_;
-  std::string where_;
-  UnknownKeys unknown_ = UnknownKeys::refused;
-};
 
 /// One member of an object, by its raw text.
 struct JsonMember {

@@ -9,7 +9,7 @@
 
 namespace dockherd {
 
-/// Must outlive its locks. A key that nobody holds takes no memory. One thread only.
+/// Must outlive its locks. A key that nobody holds takes no memory.
 class KeyedMutex {
  public:
   /// Releases the key when its last copy is destroyed.

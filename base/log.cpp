@@ -134,9 +134,8 @@ void finish_log() {
 }
 
 Logger get_logger(std::string_view name) {
-  for (const Logger& logger : state().loggers) {
+  for (const Logger& logger : state().loggers)
     if (logger->name() == name) return logger;
-  }
   auto logger = std::make_shared<spdlog::logger>(std::string(name), state().sink);
   logger->set_level(state().level);
   logger->flush_on(spdlog::level::warn);
@@ -146,7 +145,7 @@ Logger get_logger(std::string_view name) {
 
 std::string loggable(std::string_view text, std::size_t most_bytes) {
   const auto plain = [](char c) { return c > ' ' && c <= '~' && c != '"' && c != '\\'; };
-  if (!text.empty() && text.size() <= most_bytes && std::all_of(text.begin(), text.end(), plain)) {
+  if (!text.empty() && text.size() <= most_bytes && std::ranges::all_of(text, plain)) {
     return std::string(text);
   }
   const nlohmann::json cut(std::string(text.substr(0, most_bytes)));

@@ -21,10 +21,10 @@ void finish_log();
 /// The most that is held for a slow reader.
 inline constexpr std::size_t most_held_log_bytes = 256u << 10;
 
-/// Purpose: writes lines to a descriptor without ever waiting for its reader. A line is written at
+/// Writes lines to a descriptor without ever waiting for its reader. A line is written at
 /// once if there is room. If not, the latest lines are held, up to a limit, and written before the
 /// next line. A line in the log says how many older ones were dropped.
-/// The descriptor may be redirected to another file meanwhile, and is not closed. One thread only.
+/// The descriptor may be redirected to another file meanwhile, and is not closed.
 class LogOutput {
  public:
   /// A line that says how many are missing.

@@ -1,10 +1,11 @@
 #include "base/object_text.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
 
+#include "base/contains.hpp"
 #include "base/json_reader.hpp"
+#include "base/split.hpp"
 
 namespace dockherd {
 
@@ -39,7 +40,7 @@ std::string_view ObjectText::find(std::string_view key) const {
 std::vector<std::string_view> ObjectText::keys() const {
   std::vector<std::string_view> keys;
   for (const Member& member : members_) {
-    if (std::find(keys.begin(), keys.end(), member.key) == keys.end()) keys.push_back(member.key);
+    if (!contains(keys, member.key)) keys.push_back(member.key);
   }
   return keys;
 }
@@ -82,10 +83,10 @@ bool is_embeddable_json(std::string_view text) {
   // no deeper than limits::json_depth.
   if (!check_json_depth(text)) return false;
   if (const auto elements = slice_json_array(text)) {
-    return std::all_of(elements->begin(), elements->end(), is_embeddable_json);
+    return std::ranges::all_of(*elements, is_embeddable_json);
   }
   const auto members = slice_json_object(text);
-  return members && std::all_of(members->begin(), members->end(), [](const JsonMember& member) {
+  return members && std::ranges::all_of(*members, [](const JsonMember& member) {
            return is_embeddable_json('"' + std::string(member.key) + '"') &&
                   is_embeddable_json(member.value);
          });
@@ -99,20 +100,23 @@ std::optional<std::string> string_of(std::string_view value) {
 }
 
 std::optional<std::int64_t> integer_of(std::string_view value) {
-  std::int64_t number = 0;
-  const char* const end = value.data() + value.size();
-  const auto read = std::from_chars(value.data(), end, number);
-  if (value.empty() || read.ec != std::errc() || read.ptr != end) return std::nullopt;
-  return number;
+  return number_of<std::int64_t>(value);
 }
 
 std::optional<std::vector<std::string_view>> elements_of(std::string_view value) {
   while (value.ends_with('\n')) value.remove_suffix(1);
   if (value == "null") return std::vector<std::string_view>();
   auto elements = slice_json_array(value);
-  if (!elements || !std::all_of(elements->begin(), elements->end(), is_embeddable_json))
-    return std::nullopt;
+  if (!elements || !std::ranges::all_of(*elements, is_embeddable_json)) return std::nullopt;
   return *std::move(elements);
+}
+
+std::string_view slice_at(std::string_view object, std::initializer_list<std::string_view> keys) {
+  for (const std::string_view key : keys) {
+    const auto members = ObjectText::sliced(object);
+    object = members ? members->find(key) : "";
+  }
+  return object;
 }
 
 std::string array_text(const std::vector<std::string>& elements) {

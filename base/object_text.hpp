@@ -6,7 +6,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 namespace dockherd {
@@ -63,6 +62,14 @@ std::optional<std::int64_t> integer_of(std::string_view value);
 /// The elements of a list, each valid JSON; none for `null`. Nothing when the text is something
 /// else.
 std::optional<std::vector<std::string_view>> elements_of(std::string_view value);
+
+/// The same, and none when the text is something else.
+inline std::vector<std::string_view> elements_in(std::string_view value) {
+  return elements_of(value).value_or(std::vector<std::string_view>());
+}
+
+/// The text of the member at the end of these keys; empty when there is none.
+std::string_view slice_at(std::string_view object, std::initializer_list<std::string_view> keys);
 
 /// "[a,b]" of texts that are JSON already.
 std::string array_text(const std::vector<std::string>& elements);

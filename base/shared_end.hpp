@@ -12,7 +12,7 @@ namespace dockherd {
 
 namespace asio = boost::asio;
 
-/// Owned by the task that does the work and by those that wait. One thread only.
+/// Owned by the task that does the work and by those that wait.
 class SharedEnd {
  public:
   explicit SharedEnd(const asio::any_io_executor& executor)

@@ -8,7 +8,7 @@
 namespace dockherd {
 
 /// Listeners subscribe in their constructors, are called in that order, and must live for as long
-/// as the signal is emitted. One thread only.
+/// as the signal is emitted.
 template <typename... Arguments>
 class Signal {
  public:

@@ -8,11 +8,11 @@ namespace dockherd {
 
 namespace asio = boost::asio;
 
-/// Purpose: a cancellation_signal without two traps of Asio 1.81, which lets an exception out of
+/// A cancellation_signal without two traps of Asio 1.81, which lets an exception out of
 /// io_context::run() when a coroutine is cancelled before it has begun, and when it ends cancelled
 /// without ever having been suspended.
 /// Use: spawn what guard() returns, with slot() bound to its completion. Must outlive the
-/// coroutine. One thread only.
+/// coroutine.
 class TaskCancellation {
  public:
   TaskCancellation() = default;

@@ -14,11 +14,10 @@ namespace dockherd {
 
 namespace asio = boost::asio;
 
-/// Purpose: owns every coroutine that is not awaited by another. Names them, logs one that ends
+/// Owns every coroutine that is not awaited by another. Names them, logs one that ends
 /// with an exception other than cancellation, and can cancel and wait for all.
 /// Lifecycle: spawn() until close(); close() must have returned before destruction unless the
 /// io_context has already been destroyed or will never run again.
-/// One thread only.
 class TaskGroup {
  public:
   TaskGroup(asio::any_io_executor executor, Logger log);

@@ -7,10 +7,9 @@
 
 namespace dockherd {
 
-/// Purpose: allows one piece of long work per turn of the event loop, however many tasks have such
+/// Allows one piece of long work per turn of the event loop, however many tasks have such
 /// work. So other tasks never wait for more than one piece, which should take a millisecond or two.
 /// First come, first served; a task calls next() again for each piece.
-/// One thread only.
 class Turns {
  public:
   explicit Turns(boost::asio::any_io_executor executor);

@@ -8,7 +8,7 @@
 
 namespace dockherd {
 
-/// One task waits. A wake() while it does not is kept for its next wait. One thread only.
+/// One task waits. A wake() while it does not is kept for its next wait.
 class Wakeup {
  public:
   explicit Wakeup(const asio::any_io_executor& executor) : channel_(executor, 1) {}

@@ -4,6 +4,7 @@
 #include "agent/actions/actions.hpp"
 #include "agent/actions/herd_lists.hpp"
 #include "agent/actions/replies.hpp"
+#include "base/object_text.hpp"
 #include "docker_client/docker_codec.hpp"
 
 namespace dockherd::agent {
@@ -29,7 +30,7 @@ std::string list_entry(std::size_t number) {
 std::string list_of(std::size_t count) {
   std::vector<std::string> entries;
   for (std::size_t i = 0; i < count; ++i) entries.push_back(list_entry(i));
-  return json_array(entries);
+  return array_text(entries);
 }
 
 void count_bytes(benchmark::State& state, std::size_t bytes) {

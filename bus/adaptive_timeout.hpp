@@ -19,7 +19,7 @@ inline Duration longest_silence(const LivenessSettings& times) {
 /// After a stall, a process gets this long to read what was sent to it meanwhile.
 inline constexpr std::chrono::milliseconds reading_time{50};
 
-/// Purpose: learns from what this node can measure itself: how late its own deadlines are handled,
+/// Learns from what this node can measure itself: how late its own deadlines are handled,
 /// and how long peers take to answer. A single stall, or a single frozen peer, changes
 /// nothing; on a quiet machine the configured times apply.
 class AdaptiveTimeout {

@@ -3,7 +3,6 @@
 
 #include <cstddef>
 #include <string>
-#include <string_view>
 #include <unordered_map>
 #include <unordered_set>
 #include <vector>
@@ -12,7 +11,7 @@
 
 namespace dockherd::bus {
 
-/// Purpose: maps groups to members, and nodes to groups, in memory. The name of a group is stored
+/// Maps groups to members, and nodes to groups, in memory. The name of a group is stored
 /// once, however many members it has. All results are sorted, so that they do not depend on the
 /// order of hash tables.
 /// Owner: Membership.

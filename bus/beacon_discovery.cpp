@@ -5,10 +5,10 @@
 #include <boost/asio/error.hpp>
 #include <boost/asio/ip/udp.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <charconv>
 #include <string_view>
 #include <utility>
 
+#include "base/address.hpp"
 #include "bus/log_once.hpp"
 
 namespace dockherd::bus {
@@ -22,11 +22,7 @@ constexpr std::size_t first_rounds = 5, hosts_in_a_round = 16;
 
 /// The port of "tcp://ADDRESS:PORT"; 0 when there is none.
 std::uint16_t port_of(const std::string& endpoint) {
-  std::uint16_t port = 0;
-  const auto colon = endpoint.rfind(':');
-  if (colon == std::string::npos) return 0;
-  std::from_chars(endpoint.data() + colon + 1, endpoint.data() + endpoint.size(), port);
-  return port;
+  return parse_port(endpoint.substr(endpoint.rfind(':') + 1)).value_or(0);
 }
 
 /// The IPv4 address of "tcp://ADDRESS:PORT".

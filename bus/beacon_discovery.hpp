@@ -33,13 +33,12 @@ struct BeaconCounters {
   std::uint64_t forged = 0;    ///< With another key than the herd's, or with none.
 };
 
-/// Purpose: broadcasts our beacon and receives those of the interface's subnet. It sends from
+/// Broadcasts our beacon and receives those of the interface's subnet. It sends from
 /// ADDRESS:5670, as deployed peers do. It listens on 0.0.0.0:5670 and ignores senders of other
 /// subnets, so that two interfaces do not mix and an address that is briefly gone does no harm. On
 /// loopback it listens on 127.255.255.255:5670, which no other machine can reach. Errors are logged
 /// when they begin and when they end; discovery goes on.
 /// Lifecycle: start(), stop() or the destructor. Port 0 is sent at stop().
-/// One thread only.
 class BeaconDiscovery final : public Discovery {
  public:
   BeaconDiscovery(asio::any_io_executor executor, BeaconSettings settings, Logger log);

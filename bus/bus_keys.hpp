@@ -9,7 +9,6 @@
 
 #include <array>
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,7 +29,7 @@ struct CurveKeyPair {
 /// The UUID of whoever has the private half of `public_key`: the first 16 bytes of its SHA-256.
 NodeId node_of(std::string_view public_key);
 
-/// Purpose: the keys of one agent's bus. Must live as long as sockets are created with it.
+/// The keys of one agent's bus. Must live as long as sockets are created with it.
 class BusKeys {
  public:
   using BeaconTag = std::array<std::uint8_t, 16>;

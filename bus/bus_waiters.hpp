@@ -4,7 +4,6 @@
 #pragma once
 
 #include <boost/asio/cancellation_signal.hpp>
-#include <charconv>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -14,6 +13,7 @@
 
 #include "base/error.hpp"
 #include "base/ids.hpp"
+#include "base/split.hpp"
 #include "bus/event_bus.hpp"
 
 namespace dockherd::bus {
@@ -94,10 +94,7 @@ struct GatherWaiter final : Waiter {
 
 /// The inverse of std::to_string(); nothing for text that it did not make.
 inline std::optional<std::uint64_t> parse_request_id(std::string_view text) {
-  std::uint64_t id = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), id);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return id;
+  return number_of<std::uint64_t>(text);
 }
 
 }  // namespace dockherd::bus

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
+#include "base/split.hpp"
 
 namespace dockherd::bus {
 
@@ -14,9 +14,8 @@ constexpr std::string_view scheme = "tcp://";
 int take_number(std::string_view& text, char separator, int high) {
   const auto end = separator == '\0' ? text.size() : text.find(separator);
   if (end == std::string_view::npos || end == 0 || end > 5) return -1;
-  int number = 0;
-  const auto [stop, error] = std::from_chars(text.data(), text.data() + end, number);
-  if (error != std::errc() || stop != text.data() + end || number < 0 || number > high) return -1;
+  const int number = number_of<int>(text.substr(0, end)).value_or(-1);
+  if (number < 0 || number > high) return -1;
   text.remove_prefix(separator == '\0' ? end : end + 1);
   return number;
 }
@@ -43,7 +42,7 @@ std::string with_address(std::string_view endpoint, std::string_view address) {
   if (!endpoint.starts_with(scheme) || colon < scheme.size()) return {};
   const std::string_view name = endpoint.substr(scheme.size(), colon - scheme.size());
   const bool has_letter =
-      std::any_of(name.begin(), name.end(), [](unsigned char c) { return std::isalpha(c) != 0; });
+      std::ranges::any_of(name, [](unsigned char c) { return std::isalpha(c) != 0; });
   std::string made = std::string(scheme).append(address).append(endpoint.substr(colon));
   return has_letter && is_usable_endpoint(made) ? made : std::string();
 }

@@ -1,9 +1,9 @@
 #include "bus/envelope.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include "base/fnv1a.hpp"
+#include "base/split.hpp"
 
 namespace dockherd::bus {
 
@@ -24,23 +24,21 @@ std::string_view member(const Members& members, std::string_view key) {
 bool is_plain_string(std::string_view value) {
   if (value.size() < 2 || value.front() != '"' || value.back() != '"') return false;
   const std::string_view inside = value.substr(1, value.size() - 2);
-  return std::all_of(inside.begin(), inside.end(),
-                     [](char c) { return c >= ' ' && c <= '~' && c != '\\' && c != '"'; });
+  return std::ranges::all_of(inside,
+                             [](char c) { return c >= ' ' && c <= '~' && c != '\\' && c != '"'; });
 }
 
 Error wrong(std::string_view key, std::string_view expected, std::string_view got) {
   std::string text = std::string(key) + " must be " + std::string(expected) + ", got ";
   text += got.empty() ? "nothing" : std::string(got.substr(0, 80));
-  return Error(errc::bad_request, std::move(text)).at_field(std::string(key));
+  return bad_field(key, std::move(text));
 }
 
 /// Nothing when absent or null. Small values only: most need no parser.
 Result<std::optional<std::string>> read_string(const Members& members, std::string_view key) {
   const std::string_view value = member(members, key);
   if (value.empty() || value == "null") return std::optional<std::string>();
-  if (is_plain_string(value)) {
-    return std::optional<std::string>(value.substr(1, value.size() - 2));
-  }
+  if (is_plain_string(value)) return std::optional<std::string>(value.substr(1, value.size() - 2));
   auto parsed = value.front() == '"' ? parse_json(value) : Result<json>(json());
   if (!parsed || !parsed->is_string()) return wrong(key, "a string", value);
   return std::optional<std::string>(parsed->get<std::string>());
@@ -50,13 +48,12 @@ Result<std::optional<std::int64_t>> read_integer(const Members& members, std::st
                                                  std::int64_t low, std::int64_t high) {
   const std::string_view value = member(members, key);
   if (value.empty() || value == "null") return std::optional<std::int64_t>();
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), number);
-  if (error != std::errc() || end != value.data() + value.size() || number < low || number > high) {
+  const auto number = number_of<std::int64_t>(value);
+  if (!number || *number < low || *number > high) {
     return wrong(key, "a whole number from " + std::to_string(low) + " to " + std::to_string(high),
                  value);
   }
-  return std::optional<std::int64_t>(number);
+  return number;
 }
 
 /// True for the second of two words, false for the first or when absent.
@@ -94,10 +91,9 @@ Result<void> only_known(const Members& members) {
                        each.key == "scope" || each.key == "deliver" || each.key == "one_of" ||
                        each.key == "body";
     if (known) continue;
-    return Error(errc::bad_request,
-                 "unknown key " + quote_json(each.key.substr(0, 80)) +
-                     ", expected one of id, timeout, scope, deliver, one_of, body")
-        .at_field(std::string(each.key.substr(0, 80)));
+    return bad_field(std::string(each.key.substr(0, 80)),
+                     "unknown key " + quote_json(each.key.substr(0, 80)) +
+                         ", expected one of id, timeout, scope, deliver, one_of, body");
   }
   return {};
 }
@@ -195,8 +191,8 @@ Envelope decode_liveness(const Members& members) {
 void append_id(std::string& text, const std::optional<std::string>& id) {
   if (!id) {
     text += "null";
-  } else if (std::all_of(id->begin(), id->end(),
-                         [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; })) {
+  } else if (std::ranges::all_of(
+                 *id, [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; })) {
     text.append(1, '"').append(*id).append(1, '"');
   } else {
     text += quote_json(*id);

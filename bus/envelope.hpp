@@ -23,6 +23,7 @@
 
 #include "base/error.hpp"
 #include "base/ids.hpp"
+#include "base/json_fields.hpp"
 #include "base/json_reader.hpp"
 
 namespace dockherd::bus {

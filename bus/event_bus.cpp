@@ -1,6 +1,5 @@
 #include "bus/event_bus.hpp"
 
-#include <algorithm>
 #include <boost/asio/associated_cancellation_slot.hpp>
 #include <boost/asio/async_result.hpp>
 #include <boost/asio/use_awaitable.hpp>

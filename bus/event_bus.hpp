@@ -10,7 +10,6 @@
 #include <optional>
 #include <random>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "base/clock.hpp"
@@ -91,10 +90,9 @@ struct BusCounters {
       0;  ///< They are of another herd or protocol, or take another's place.
 };
 
-/// Purpose: drives the pure parts (Membership, AddressTable, PendingRequests) with a Transport, any
+/// Drives the pure parts (Membership, AddressTable, PendingRequests) with a Transport, any
 /// number of Discoveries and a Clock.
 /// Lifecycle: construct, serve() and listen(), start(), co_await stop(). The ports must outlive it.
-/// One thread only.
 class EventBus {
  public:
   EventBus(asio::any_io_executor executor, Clock& clock, Transport& transport,

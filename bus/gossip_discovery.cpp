@@ -128,9 +128,8 @@ void GossipDiscovery::take(GossipLinkId from, const GossipMessage& message) {
 
 void GossipDiscovery::tell_all(const GossipMessage& message, GossipLinkId except) {
   if (server_) server_->send_to_all(message, except);
-  for (const auto& seed : seeds_) {
+  for (const auto& seed : seeds_)
     if (seed->link() != except) seed->send(message);
-  }
 }
 
 void GossipDiscovery::sight(const GossipTuple& tuple) {
@@ -142,7 +141,7 @@ void GossipDiscovery::sight(const GossipTuple& tuple) {
 
 std::size_t GossipDiscovery::seeds_up() const {
   return static_cast<std::size_t>(
-      std::count_if(seeds_.begin(), seeds_.end(), [](const auto& seed) { return seed->up(); }));
+      std::ranges::count_if(seeds_, [](const auto& seed) { return seed->up(); }));
 }
 
 }  // namespace dockherd::bus

@@ -25,7 +25,7 @@ struct GossipSettings {
   Duration repeat_sightings = std::chrono::seconds(1);  ///< How often each tuple is reported.
 };
 
-/// Purpose: connects a GossipTable, a GossipServer and a GossipSeed for each seed. Reports every
+/// Connects a GossipTable, a GossipServer and a GossipSeed for each seed. Reports every
 /// tuple to the listener again and again; the event bus decides whether and when to dial a peer
 /// that does not answer. An agent may be its own seed, so that all hosts can have the same list of
 /// seeds.

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <boost/asio/ip/address_v4.hpp>
 #include <boost/system/system_error.hpp>
-#include <charconv>
 #include <utility>
 
+#include "base/address.hpp"
 #include "base/limits.hpp"
 #include "bus/curve.hpp"
 
@@ -32,9 +32,7 @@ Result<GossipAddress> parse_gossip_address(const std::string& text) {
   GossipAddress address;
   if (colon != std::string::npos) {
     address.host = rest.substr(0, colon);
-    const char* end = rest.data() + rest.size();
-    const auto number = std::from_chars(rest.data() + colon + 1, end, address.port);
-    if (number.ec != std::errc() || number.ptr != end) address.port = 0;
+    address.port = parse_port(rest.substr(colon + 1)).value_or(0);
   }
   const bool bad_host = address.host.empty() || address.host.size() > 253 ||
                         address.host.find_first_of(":/ \t;") != std::string::npos;

@@ -7,7 +7,6 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <string>
 
 #include "base/error.hpp"
@@ -27,7 +26,7 @@ struct GossipAddress {
 /// "HOST:PORT" or "tcp://HOST:PORT"; errc::bad_config says what is wrong.
 Result<GossipAddress> parse_gossip_address(const std::string& text);
 
-/// Purpose: keeps a session with a seed. Resolves the name at each attempt (a seed may move), says
+/// Keeps a session with a seed. Resolves the name at each attempt (a seed may move), says
 /// HELLO and tells the whole table, sends PING often enough (czmq's server drops clients that are
 /// quiet for a second; ours does not), and begins again when the connection breaks or the seed is
 /// silent. Between attempts it waits at most a second, so that a seed that returns is found within

@@ -27,7 +27,7 @@ struct GossipHandlers {
   std::function<void(const std::string& address)> on_refused;
 };
 
-/// Purpose: keeps the sessions of clients. A quiet client is not dropped, because czmq's clients
+/// Keeps the sessions of clients. A quiet client is not dropped, because czmq's clients
 /// never send PING. A client is dropped when libzmq has no connection to it, or when it does not
 /// read.
 /// Owner: GossipDiscovery.

@@ -141,9 +141,8 @@ GossipMessage GossipTable::publish_own() const {
 
 void GossipTable::bury(const Entry& entry, TimePoint now) {
   if (buried_.size() >= limits::gossip_tuples) {
-    buried_.erase(std::min_element(
-        buried_.begin(), buried_.end(),
-        [](const auto& a, const auto& b) { return a.second.since < b.second.since; }));
+    buried_.erase(std::ranges::min_element(
+        buried_, [](const auto& a, const auto& b) { return a.second.since < b.second.since; }));
   }
   Grave grave;
   grave.endpoint = entry.tuple.endpoint;

@@ -342,9 +342,8 @@ void Liveness::tell(const NodeId& to, Kind kind, const NodeId& node, std::uint64
 }
 
 void Liveness::tell_all_agents(Kind kind, const NodeId& node, std::uint64_t incarnation) {
-  for (const auto& [id, record] : records_) {
+  for (const auto& [id, record] : records_)
     if (record.is_agent) tell(id, kind, node, incarnation);
-  }
 }
 
 }  // namespace dockherd::bus

@@ -69,7 +69,7 @@ struct RenewLink {
 };
 using LivenessAction = std::variant<SendPing, Tell, DeclareLost, Vouched, RenewLink>;
 
-/// Purpose: decides which peers are alive, as seen from this node.
+/// Decides which peers are alive, as seen from this node.
 /// Owner: Membership, which adds a peer when its session is ready and removes it when that ends.
 class Liveness {
  public:

@@ -8,7 +8,7 @@
 
 namespace dockherd::bus {
 
-/// Purpose: keeps others from filling our log. The oldest entries are forgotten when there are
+/// Keeps others from filling our log. The oldest entries are forgotten when there are
 /// many.
 class LogOnce {
  public:

@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -20,7 +19,7 @@
 
 namespace dockherd::bus {
 
-/// Purpose: receives messages, says from whom, and says when a peer closed its connection to us.
+/// Receives messages, says from whom, and says when a peer closed its connection to us.
 /// Owner: ZmqTransport. One socket monitor serves all peers: it names connections by descriptor,
 /// and each message tells (ZMQ_SRCFD) by which descriptor it came.
 /// With keys, connections are encrypted, only members get one, and a message counts only when its

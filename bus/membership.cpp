@@ -390,9 +390,8 @@ std::optional<PeerInfo> Membership::peer(const NodeId& id) const {
 std::vector<PeerInfo> Membership::peers() const {
   std::vector<PeerInfo> all;
   all.reserve(ready_);
-  for (const auto& [id, entry] : peers_) {
+  for (const auto& [id, entry] : peers_)
     if (entry.state == State::ready) all.push_back(*peer(id));
-  }
   return all;
 }
 

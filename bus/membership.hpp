@@ -113,7 +113,7 @@ class RememberedIds {
   std::deque<NodeId> order_;
 };
 
-/// Purpose: decides who is a peer of this node, what is sent to it and when it is lost. Nothing
+/// Decides who is a peer of this node, what is sent to it and when it is lost. Nothing
 /// else decides that. Owner: EventBus.
 /// After each call, carry out take_actions() in order, and call tick() at next_deadline().
 class Membership {

@@ -126,7 +126,7 @@ Result<NetworkInterface> choose_interface(const std::vector<NetworkInterface>& a
     return Error(errc::bad_config, "no network interface has the default route or can broadcast; " +
                                        describe(available));
   }
-  const auto found = std::find_if(available.begin(), available.end(), [&](const auto& interface) {
+  const auto found = std::ranges::find_if(available, [&](const auto& interface) {
     return interface.name == wanted || interface.address.to_string() == wanted;
   });
   if (found != available.end()) return *found;

@@ -16,7 +16,7 @@
 
 namespace dockherd::bus {
 
-/// Purpose: dials until the peer answers, sends in order, notices when the connection breaks.
+/// Dials until the peer answers, sends in order, notices when the connection breaks.
 /// Owner: ZmqTransport. One TCP connection at most carries one link: libzmq is told not to
 /// reconnect (RECONNECT_IVL -1), because a connection recreated would hide that messages were lost;
 /// and to attach the connection only when it is up (IMMEDIATE), so that "writable" means

@@ -16,7 +16,7 @@
 
 namespace dockherd::bus {
 
-/// Purpose: gives each waiter back exactly once: to the reply, the deadline, the loss of its peer,
+/// Gives each waiter back exactly once: to the reply, the deadline, the loss of its peer,
 /// or the end of the bus, whichever comes first.
 /// Owner: EventBus.
 template <typename Waiter>

@@ -19,12 +19,12 @@
 
 namespace dockherd::bus {
 
-/// Purpose: owns the tasks that serve requests; at most limits::bus_pending_requests at once.
+/// Owns the tasks that serve requests; at most limits::bus_pending_requests at once.
 /// Each request is answered exactly once: by its handler, with 504 at its deadline (the handler is
 /// then cancelled), with 503 when there are too many, with 500 when the handler throws. After
 /// close() nothing is answered.
 /// A timer for each would cost more than all else here: the owner calls tick() at next_deadline().
-/// Owner: EventBus. One thread only.
+/// Owner: EventBus.
 class RequestServer {
  public:
   using Respond = std::function<void(Reply)>;

@@ -20,7 +20,7 @@ struct MonitorEvent {
 /// ZMQ_EVENT_HANDSHAKE_FAILED_…, all of them.
 extern const int failed_handshake_events;
 
-/// Purpose: reads the events of one socket in their order. Costs two sockets of libzmq's.
+/// Reads the events of one socket in their order. Costs two sockets of libzmq's.
 /// Owner: the owner of the watched socket, which calls close() before it closes that socket.
 class SocketMonitor {
  public:
@@ -36,7 +36,7 @@ class SocketMonitor {
   ZmqSocket socket_;
 };
 
-/// Purpose: tells which client of a server did not get through the handshake: it has another key,
+/// Tells which client of a server did not get through the handshake: it has another key,
 /// or none. Fed with the server's events; those of one connection come together, because libzmq has
 /// one I/O thread.
 class FailedHandshakes {

@@ -10,7 +10,7 @@
 
 namespace dockherd::bus {
 
-/// Purpose: answers libzmq's request about each client that has completed the handshake. All of
+/// Answers libzmq's request about each client that has completed the handshake. All of
 /// them are members (see bus_keys.hpp) and are admitted. Their messages get the UUID that belongs
 /// to their key, as the property "User-Id".
 /// Owner: the owner of the context. Each context needs one, made before its servers are bound.

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <boost/asio/any_io_executor.hpp>
-#include <cstdint>
 #include <functional>
 #include <memory>
 #include <zmq.hpp>
@@ -26,10 +25,9 @@ enum class SendOutcome {
   failed,       ///< The socket is closed or broken.
 };
 
-/// Purpose: calls back when something may be received or sent, without ever missing a change.
+/// Calls back when something may be received or sent, without ever missing a change.
 /// Owner: a transport or a discovery. Lifecycle: construct, set options on raw(), bind or connect,
 /// watch(), close() (or the destructor, also from inside the callback).
-/// One thread only.
 class ZmqSocket {
  public:
   /// Called from the event loop, never from inside a call into this class. It may leave messages

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <boost/asio/ip/address_v4.hpp>
 #include <boost/asio/post.hpp>
-#include <charconv>
 #include <utility>
 
+#include "base/address.hpp"
 #include "base/limits.hpp"
 #include "bus/hang_up.hpp"
 
@@ -38,10 +38,7 @@ bool is_tcp_endpoint(const std::string& endpoint) {
   if (colon < scheme.size()) return false;
   boost::system::error_code bad_address;
   asio::ip::make_address_v4(endpoint.substr(scheme.size(), colon - scheme.size()), bad_address);
-  std::uint16_t port = 0;
-  const char* end = endpoint.data() + endpoint.size();
-  const auto number = std::from_chars(endpoint.data() + colon + 1, end, port);
-  return !bad_address && number.ec == std::errc() && number.ptr == end && port != 0;
+  return !bad_address && parse_port(endpoint.substr(colon + 1));
 }
 
 Result<std::unique_ptr<ZmqTransport>> ZmqTransport::open(asio::any_io_executor executor,

@@ -27,7 +27,7 @@ struct ZmqTransportSettings {
   std::shared_ptr<const BusKeys> keys;
 };
 
-/// Purpose: implements Transport. Owns libzmq's context with its one I/O thread.
+/// Implements Transport. Owns libzmq's context with its one I/O thread.
 /// Lifecycle: open() binds the mailbox, start() begins to deliver, stop() (or the destructor) ends.
 /// The destructor waits until queued messages have left, 100 ms at most; it may run while the
 /// event loop still has handlers queued, but not inside a call to the listener.

@@ -6,6 +6,7 @@
 #include <sstream>
 #include <utility>
 
+#include "base/contains.hpp"
 #include "base/json_reader.hpp"
 #include "base/text.hpp"
 #include "base/version.hpp"
@@ -84,7 +85,7 @@ std::string with_two_dashes(const std::string& argument, const CLI::App& app) {
   if (argument.size() < 3 || argument[0] != '-' || argument[1] == '-') return argument;
   const std::string option = "-" + argument.substr(0, argument.find('='));
   const auto names = option_names(app);
-  return std::find(names.begin(), names.end(), option) == names.end() ? argument : "-" + argument;
+  return !contains(names, option) ? argument : "-" + argument;
 }
 
 /// DockerMod's users type "-cluster -conf conf.json". Every agent is in a herd, so that flag is
@@ -169,9 +170,8 @@ constexpr DockerCommand docker_commands[] = {
 };
 
 PrintAndExit unknown_command(const std::string& name) {
-  const auto* const dockers =
-      std::find_if(std::begin(docker_commands), std::end(docker_commands),
-                   [&name](const DockerCommand& command) { return command.name == name; });
+  const auto* const dockers = std::ranges::find_if(
+      docker_commands, [&name](const DockerCommand& command) { return command.name == name; });
   if (dockers != std::end(docker_commands)) {
     const std::string ours =
         dockers->ours.empty() ? "" : "; or dockherd " + std::string(dockers->ours);

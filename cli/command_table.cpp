@@ -203,8 +203,8 @@ std::span<const CommandEntry> command_table() {
 }
 
 const CommandEntry* find_command(std::string_view name) {
-  const auto* const found = std::find_if(std::begin(commands), std::end(commands),
-                                         [name](const auto& entry) { return entry.name == name; });
+  const auto* const found =
+      std::ranges::find_if(commands, [name](const auto& entry) { return entry.name == name; });
   return found == std::end(commands) ? nullptr : found;
 }
 

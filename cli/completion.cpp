@@ -1,8 +1,6 @@
 #include "cli/completion.hpp"
 
 #include <CLI/CLI.hpp>
-#include <algorithm>
-#include <memory>
 
 #include "cli/command_line.hpp"
 #include "cli/herd/herd_target.hpp"

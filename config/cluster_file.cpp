@@ -1,9 +1,9 @@
 #include "config/cluster_file.hpp"
 
-#include <algorithm>
 #include <chrono>
 #include <utility>
 
+#include "base/contains.hpp"
 #include "base/json_reader.hpp"
 #include "base/split.hpp"
 #include "base/text_file.hpp"
@@ -23,43 +23,25 @@ bool is_interface_name(const std::string& name) {
   return !name.empty() && name.size() <= interface_bytes && name.find_first_of("/: ") == name.npos;
 }
 
-Result<void> read_beacon(const YamlReader& discovery, ClusterFile& cluster) {
-  auto beacon = discovery.mapping("beacon", {"enabled", "port", "interface"});
-  if (!beacon) return beacon.error();
-  auto enabled = beacon->boolean("enabled");
-  if (!enabled) return enabled.error();
-  cluster.beacon = enabled->value_or(!cluster.gossip || discovery.has("beacon"));
-  auto port = beacon->integer("port", 1, 65'535);
-  if (!port) return port.error();
-  if (*port) cluster.beacon_port = static_cast<std::uint16_t>(**port);
-  auto interface = beacon->string("interface");
-  if (!interface) return interface.error();
-  if (!*interface) return {};
-  const std::string& name = **interface;
-  if ((!parse_ip(name, IpVersion::four) && !is_interface_name(name)) || name == "*") {
-    return beacon->wrong("interface", "the name or IPv4 address of one interface");
-  }
-  cluster.beacon_interface = std::move(*interface);
-  return {};
+void read_beacon(const YamlReader& discovery, ClusterFile& cluster) {
+  const YamlReader beacon = discovery.mapping("beacon", {"enabled", "port", "interface"});
+  cluster.beacon = beacon.boolean("enabled").value_or(!cluster.gossip || discovery.has("beacon"));
+  if (const auto port = beacon.integer("port", 1, 65'535))
+    cluster.beacon_port = static_cast<std::uint16_t>(*port);
+  const auto& name = cluster.beacon_interface = beacon.string("interface");
+  beacon.expect(
+      !name || (name != "*" && (parse_ip(*name, IpVersion::four) || is_interface_name(*name))),
+      "interface", "the name or IPv4 address of one interface");
 }
 
 /// `key` lists seeds: hosts whose gossip port listens.
-Result<void> read_seeds(const YamlReader& reader, std::string_view key, ClusterFile& cluster) {
-  auto list = reader.strings(key, seeds_limit);
-  if (!list) return list.error();
-  if (!*list) return {};
-  for (const std::string& text : **list) {
+void read_seeds(const YamlReader& reader, std::string_view key, ClusterFile& cluster) {
+  for (const std::string& text : reader.strings(key, seeds_limit)) {
     const auto seed = parse_host_port(text, default_gossip_port);
-    if (!seed) {
-      Error error = reader.wrong(key, "a list of \"HOST\" or \"HOST:PORT\"");
-      error.message += " with " + quote_json(text);
-      return error;
-    }
-    if (std::find(cluster.seeds.begin(), cluster.seeds.end(), *seed) == cluster.seeds.end()) {
-      cluster.seeds.push_back(*seed);
-    }
+    reader.expect(seed.has_value(), key, R"(a list of "HOST" or "HOST:PORT")",
+                  " with " + quote_json(text));
+    if (seed && !contains(cluster.seeds, *seed)) cluster.seeds.push_back(*seed);
   }
-  return {};
 }
 
 /// Member lists from DockerMod have Hazelcast's ports, 5701 and up, where no agent listens unless
@@ -75,113 +57,71 @@ void replace_ports_of_hazelcast(ClusterFile& cluster) {
   }
 }
 
-Result<void> read_gossip(const YamlReader& top, const YamlReader& discovery, ClusterFile& cluster) {
-  auto gossip = discovery.mapping("gossip", {"enabled", "bind", "seeds"});
-  if (!gossip) return gossip.error();
-  auto enabled = gossip->boolean("enabled");
-  if (!enabled) return enabled.error();
-  auto bind = gossip->string("bind");
-  if (!bind) return bind.error();
-  if (*bind) {
-    cluster.gossip_bind = parse_listen_address(**bind, IpVersion::four);
-    if (!cluster.gossip_bind) {
-      return gossip->wrong("bind",
-                           "\"tcp://ADDRESS:PORT\", \"ADDRESS:PORT\" or \":PORT\" with an "
-                           "IPv4 address or \"*\"");
-    }
+void read_gossip(const YamlReader& top, const YamlReader& discovery, ClusterFile& cluster) {
+  const YamlReader gossip = discovery.mapping("gossip", {"enabled", "bind", "seeds"});
+  cluster.gossip =
+      gossip.boolean("enabled").value_or(discovery.has("gossip") || top.has("members"));
+  if (const auto bind = gossip.string("bind")) {
+    cluster.gossip_bind = parse_listen_address(*bind, IpVersion::four);
+    gossip.expect(cluster.gossip_bind.has_value(), "bind",
+                  R"("tcp://ADDRESS:PORT", "ADDRESS:PORT" or ":PORT" with an IPv4 address or "*")");
   }
-  if (auto read = read_seeds(*gossip, "seeds", cluster); !read) return read.error();
+  read_seeds(gossip, "seeds", cluster);
   const std::size_t before = cluster.seeds.size();
-  if (auto read = read_seeds(top, "members", cluster); !read) return read.error();
+  read_seeds(top, "members", cluster);
   cluster.members = cluster.seeds.size() - before;
   replace_ports_of_hazelcast(cluster);
-  cluster.gossip = enabled->value_or(discovery.has("gossip") || top.has("members"));
-  return {};
 }
 
-Result<void> read_discovery(const YamlReader& top, ClusterFile& cluster) {
-  auto discovery = top.mapping("discovery", {"beacon", "gossip"});
-  if (!discovery) return discovery.error();
-  if (auto read = read_gossip(top, *discovery, cluster); !read) return read.error();
-  if (auto read = read_beacon(*discovery, cluster); !read) return read.error();
-  if (!cluster.beacon && !cluster.gossip) {
-    return top.fault("discovery",
-                     "the beacon is off and gossip is not on, so no other host would be found");
-  }
-  return {};
+void read_discovery(const YamlReader& top, ClusterFile& cluster) {
+  const YamlReader discovery = top.mapping("discovery", {"beacon", "gossip"});
+  read_gossip(top, discovery, cluster);
+  read_beacon(discovery, cluster);
+  if (!cluster.beacon && !cluster.gossip)
+    top.refuse("discovery",
+               "the beacon is off and gossip is not on, so no other host would be found");
 }
 
-/// "49152-65535", or one port.
-Result<void> read_port_range(const YamlReader& bus, ClusterFile& cluster) {
-  auto ports = bus.string("ports");
-  if (!ports) return ports.error();
-  if (!*ports) return {};
-  const std::string& text = **ports;
-  const auto dash = text.find('-');
-  cluster.first_port = parse_port(text.substr(0, dash));
-  cluster.last_port =
-      dash == std::string::npos ? cluster.first_port : parse_port(text.substr(dash + 1));
-  if (!cluster.first_port || !cluster.last_port || *cluster.first_port > *cluster.last_port) {
-    return bus.wrong("ports", "\"FIRST-LAST\" or one port, from 1 to 65535");
-  }
-  return {};
-}
-
-Result<void> read_bus(const YamlReader& top, ClusterFile& cluster) {
-  auto bus = top.mapping("bus", {"bind", "ports", "advertise"});
-  if (!bus) return bus.error();
-  auto bind = bus->string("bind");
-  if (!bind) return bind.error();
-  if (*bind) {
-    cluster.bus_bind = parse_ip(**bind, IpVersion::four);
+void read_bus(const YamlReader& top, ClusterFile& cluster) {
+  const YamlReader bus = top.mapping("bus", {"bind", "ports", "advertise"});
+  if (const auto bind = bus.string("bind")) {
+    cluster.bus_bind = parse_ip(*bind, IpVersion::four);
     const bool is_name =
-        is_interface_name(**bind) && (*bind)->find_first_not_of("0123456789.") != std::string::npos;
-    if (!cluster.bus_bind && is_name) cluster.bus_bind = **bind;
-    if (!cluster.bus_bind)
-      return bus->wrong("bind", "an IPv4 address, an interface's name or \"*\"");
+        is_interface_name(*bind) && bind->find_first_not_of("0123456789.") != bind->npos;
+    if (!cluster.bus_bind && is_name) cluster.bus_bind = *bind;
+    bus.expect(cluster.bus_bind.has_value(), "bind",
+               R"(an IPv4 address, an interface's name or "*")");
   }
-  if (auto read = read_port_range(*bus, cluster); !read) return read.error();
-  auto advertise = bus->string("advertise");
-  if (!advertise) return advertise.error();
-  if (!*advertise) return {};
-  cluster.advertise = parse_ip(**advertise, IpVersion::four);
-  if (!cluster.advertise || *cluster.advertise == "0.0.0.0") {
-    return bus->wrong("advertise", "an IPv4 address that other hosts can reach");
+  if (const auto ports = bus.string("ports")) {
+    const auto [first, last] = halves_of(*ports, '-', *ports);
+    cluster.first_port = parse_port(first);
+    cluster.last_port = parse_port(last);
+    bus.expect(cluster.first_port && cluster.first_port <= cluster.last_port, "ports",
+               R"("FIRST-LAST" or one port, from 1 to 65535)");
   }
-  return {};
+  if (const auto advertise = bus.string("advertise")) {
+    cluster.advertise = parse_ip(*advertise, IpVersion::four);
+    bus.expect(cluster.advertise && cluster.advertise != "0.0.0.0", "advertise",
+               "an IPv4 address that other hosts can reach");
+  }
 }
 
 /// Each host is "NAME=ADDRESS", or "NAME" when it only calls out.
-Result<void> read_tunnel(const YamlReader& top, ClusterFile& cluster) {
-  auto tunnel = top.mapping("tunnel", {"enabled", "hosts"});
-  if (!tunnel) return tunnel.error();
-  auto enabled = tunnel->boolean("enabled");
-  if (!enabled) return enabled.error();
-  auto listed = tunnel->strings("hosts", most_tunnel_hosts);
-  if (!listed) return listed.error();
+void read_tunnel(const YamlReader& top, ClusterFile& cluster) {
+  const YamlReader tunnel = top.mapping("tunnel", {"enabled", "hosts"});
+  const bool enabled = tunnel.boolean("enabled").value_or(top.has("tunnel"));
   TunnelHosts hosts;
-  for (const std::string& text : listed->value_or(std::vector<std::string>())) {
+  for (const std::string& text : tunnel.strings("hosts", most_tunnel_hosts)) {
     const auto [name, address] = halves_of(text, '=');
-    if (is_group_word(name) && (address.empty() || is_outside_address(std::string(address))) &&
-        hosts.emplace(name, address).second)
-      continue;
-    Error error =
-        tunnel->wrong("hosts", R"(a list of "NAME=IP-ADDRESS" or "NAME", each name once)");
-    error.message += " with " + quote_json(text);
-    return error;
+    const bool is_one =
+        is_group_word(name) && (address.empty() || is_outside_address(std::string(address)));
+    tunnel.expect(is_one && hosts.emplace(name, address).second, "hosts",
+                  R"(a list of "NAME=IP-ADDRESS" or "NAME", each name once)",
+                  " with " + quote_json(text));
   }
   if (auto checked = check_tunnel_hosts(hosts); !checked)
-    return tunnel->fault("hosts", checked.error().message);
-  if (enabled->value_or(top.has("tunnel"))) cluster.tunnel = std::move(hosts);
-  return {};
-}
-
-Result<void> read_duration(const YamlReader& reader, std::string_view key, std::int64_t low_ms,
-                           std::int64_t high_ms, Duration& into) {
-  auto value = reader.integer(key, low_ms, high_ms);
-  if (!value) return value.error();
-  if (*value) into = std::chrono::milliseconds(**value);
-  return {};
+    tunnel.refuse("hosts", checked.error().message);
+  if (enabled) cluster.tunnel = std::move(hosts);
 }
 
 std::string milliseconds_text(Duration duration) {
@@ -190,77 +130,57 @@ std::string milliseconds_text(Duration duration) {
 
 /// The error for a `low_key` that exceeds `high_key`. It names the one that the file sets, or
 /// `low_key` when the file sets both.
-Error out_of_order(const YamlReader& reader, std::string_view low_key, Duration low,
-                   std::string_view relation, std::string_view high_key, Duration high) {
-  if (reader.has(low_key) || !reader.has(high_key)) {
-    return reader.wrong(low_key, std::string(relation) + " " + std::string(high_key) + " (" +
-                                     milliseconds_text(high) + ")");
-  }
-  const std::string_view inverse = relation == "at most" ? "at least" : "more than";
-  return reader.wrong(high_key, std::string(inverse) + " " + std::string(low_key) + " (" +
-                                    milliseconds_text(low) + ")");
+void out_of_order(const YamlReader& reader, const std::string& low_key, Duration low,
+                  const std::string& relation, const std::string& high_key, Duration high) {
+  if (reader.has(low_key) || !reader.has(high_key))
+    return reader.expect(false, low_key,
+                         relation + " " + high_key + " (" + milliseconds_text(high) + ")");
+  const std::string inverse = relation == "at most" ? "at least " : "more than ";
+  reader.expect(false, high_key, inverse + low_key + " (" + milliseconds_text(low) + ")");
 }
 
-Result<void> check_liveness(const YamlReader& reader, const bus::LivenessSettings& liveness) {
-  // A probe is answered, relayed or missed before the next begins.
-  if (liveness.probe_timeout > liveness.probe_period) {
-    return out_of_order(reader, "probe_timeout_ms", liveness.probe_timeout, "at most",
-                        "probe_period_ms", liveness.probe_period);
-  }
-  // A peer is asked after the evasive time; it needs time left to answer.
-  if (liveness.evasive >= liveness.expired) {
-    return out_of_order(reader, "evasive_ms", liveness.evasive, "less than", "expired_ms",
-                        liveness.expired);
-  }
-  return {};
-}
-
-Result<void> read_liveness(const YamlReader& top, bus::LivenessSettings& liveness) {
-  auto reader = top.mapping("liveness", {"probe_period_ms", "probe_timeout_ms", "suspicion_ms",
-                                         "indirect_probes", "evasive_ms", "expired_ms"});
-  if (!reader) return reader.error();
-  const struct {
-    std::string_view key;
-    std::int64_t low_ms;
-    std::int64_t high_ms;
-    Duration& into;
-  } keys[] = {
-      {"probe_period_ms", 50, 60'000, liveness.probe_period},
-      {"probe_timeout_ms", 10, 60'000, liveness.probe_timeout},
-      {"suspicion_ms", 50, 600'000, liveness.suspicion},
-      {"evasive_ms", 100, 3'600'000, liveness.evasive},
-      {"expired_ms", 200, 86'400'000, liveness.expired},
+void read_liveness(const YamlReader& top, bus::LivenessSettings& liveness) {
+  const YamlReader reader =
+      top.mapping("liveness", {"probe_period_ms", "probe_timeout_ms", "suspicion_ms",
+                               "indirect_probes", "evasive_ms", "expired_ms"});
+  const auto read = [&reader](const char* key, std::int64_t low, std::int64_t high,
+                              Duration& into) {
+    if (const auto time = reader.integer(key, low, high)) into = std::chrono::milliseconds(*time);
   };
-  for (const auto& [key, low, high, into] : keys) {
-    if (auto read = read_duration(*reader, key, low, high, into); !read) return read.error();
-  }
-  auto indirect = reader->integer("indirect_probes", 0, 16);
-  if (!indirect) return indirect.error();
-  if (*indirect) liveness.indirect_probes = static_cast<std::size_t>(**indirect);
-  return check_liveness(*reader, liveness);
+  read("probe_period_ms", 50, 60'000, liveness.probe_period);
+  read("probe_timeout_ms", 10, 60'000, liveness.probe_timeout);
+  read("suspicion_ms", 50, 600'000, liveness.suspicion);
+  read("evasive_ms", 100, 3'600'000, liveness.evasive);
+  read("expired_ms", 200, 86'400'000, liveness.expired);
+  if (const auto indirect = reader.integer("indirect_probes", 0, 16))
+    liveness.indirect_probes = static_cast<std::size_t>(*indirect);
+  // A probe is answered, relayed or missed before the next begins.
+  if (liveness.probe_timeout > liveness.probe_period)
+    out_of_order(reader, "probe_timeout_ms", liveness.probe_timeout, "at most", "probe_period_ms",
+                 liveness.probe_period);
+  // A peer is asked after the evasive time; it needs time left to answer.
+  if (liveness.evasive >= liveness.expired)
+    out_of_order(reader, "evasive_ms", liveness.evasive, "less than", "expired_ms",
+                 liveness.expired);
 }
 
 Result<ClusterFile> read_cluster_document(const YAML::Node& node, const std::string& file) {
-  auto top = YamlReader::of(
-      node, file, "", {"herd", "strategy", "discovery", "members", "bus", "tunnel", "liveness"});
-  if (!top) return top.error();
+  Result<void> outcome;
+  const YamlReader top(node, file, "",
+                       {"herd", "strategy", "discovery", "members", "bus", "tunnel", "liveness"},
+                       outcome);
   ClusterFile cluster;
   cluster.file = file;
-  auto herd = top->string("herd");
-  if (!herd) return herd.error();
-  if (*herd && !is_group_word(**herd)) return top->wrong("herd", group_word_rule);
-  cluster.herd = std::move(*herd);
-  auto strategy = top->string("strategy");
-  if (!strategy) return strategy.error();
-  const std::string chosen = strategy->value_or("spread");
-  if (chosen != "spread" && chosen != "binpack") {
-    return top->wrong("strategy", "\"spread\" or \"binpack\"");
-  }
-  if (chosen == "binpack") cluster.strategy = placement::Strategy::binpack;
-  if (auto read = read_discovery(*top, cluster); !read) return read.error();
-  if (auto read = read_bus(*top, cluster); !read) return read.error();
-  if (auto read = read_tunnel(*top, cluster); !read) return read.error();
-  if (auto read = read_liveness(*top, cluster.liveness); !read) return read.error();
+  cluster.herd = top.string("herd");
+  top.expect(!cluster.herd || is_group_word(*cluster.herd), "herd", group_word_rule);
+  const std::string strategy = top.string("strategy").value_or("spread");
+  top.expect(strategy == "spread" || strategy == "binpack", "strategy", R"("spread" or "binpack")");
+  if (strategy == "binpack") cluster.strategy = placement::Strategy::binpack;
+  read_discovery(top, cluster);
+  read_bus(top, cluster);
+  read_tunnel(top, cluster);
+  read_liveness(top, cluster.liveness);
+  if (!outcome) return outcome.error();
   return cluster;
 }
 

@@ -4,17 +4,16 @@
 #include <utility>
 
 #include "base/commented_json.hpp"
+#include "base/contains.hpp"
+#include "base/json_path.hpp"
 #include "base/text.hpp"
 #include "base/text_file.hpp"
-#include "config/conf_limits.hpp"
+#include "base/words.hpp"
 #include "config/conf_options.hpp"
-#include "config/tls_conf.hpp"
 
 namespace dockherd::config {
 
 namespace {
-
-using std::chrono::milliseconds;
 
 constexpr std::size_t conf_bytes = 1u << 20;
 
@@ -27,37 +26,16 @@ constexpr std::int64_t hour_ms = 3'600'000;
 const std::vector<std::string_view> log_levels = {"trace",   "debug", "info", "warn",
                                                   "warning", "error", "off"};
 
-Error wrong_value(std::string_view key, std::string_view expected, std::string_view got) {
-  return Error(errc::bad_config,
-               std::string(key) + " must be " + std::string(expected) + ", got " + quote_json(got))
-      .at_field(std::string(key));
+std::optional<std::string> read_word(const JsonReader& reader, std::string_view key) {
+  auto word = reader.string(key);
+  reader.check(word && is_group_word(*word), key, group_word_rule);
+  return word;
 }
 
-Result<void> read_interval(const JsonReader& reader, std::string_view key, std::int64_t low,
-                           std::int64_t high, std::optional<milliseconds>& into) {
-  auto value = reader.integer(key, low, high);
-  if (!value) return value.error();
-  if (*value) into = milliseconds(**value);
-  return {};
-}
-
-Result<void> read_word(const JsonReader& reader, std::string_view key,
-                       std::optional<std::string>& into) {
-  auto value = reader.string(key);
-  if (!value) return value.error();
-  if (*value && !is_group_word(**value)) return wrong_value(key, group_word_rule, **value);
-  into = std::move(*value);
-  return {};
-}
-
-Result<void> read_path(const JsonReader& reader, std::string_view key,
-                       std::optional<std::string>& into) {
-  auto value = reader.string(key);
-  if (!value) return value.error();
-  const bool unusable = *value && ((*value)->empty() || (*value)->find('\0') != std::string::npos);
-  if (unusable) return wrong_value(key, "a path", **value);
-  into = std::move(*value);
-  return {};
+std::optional<std::string> read_path(const JsonReader& reader, std::string_view key) {
+  auto path = reader.string(key);
+  reader.check(path && !path->empty() && path->find('\0') == path->npos, key, "a path");
+  return path;
 }
 
 /// Whether it is a name or address without scheme and port, so that the default port applies.
@@ -67,120 +45,98 @@ bool is_bare_host(const std::string& text) {
   return text.find("://") == std::string::npos && one && one->port == 1 && two && two->port == 2;
 }
 
-Result<void> read_docker(const JsonReader& reader, ConfFile& conf) {
+std::optional<std::string> read_docker(const JsonReader& reader) {
   auto docker = reader.string("docker");
-  if (!docker) return docker.error();
-  auto host = reader.string("dockerHost");
-  if (!host) return host.error();
-  auto port = reader.integer("dockerPort", 1, 65'535);
-  if (!port) return port.error();
-  if (*docker) {
-    if (*host || *port) {
-      return Error(errc::bad_config,
-                   "docker says where the daemon is; remove it, or dockerHost and dockerPort")
-          .at_field("docker");
-    }
-    conf.docker = *docker;
-    if (parse_docker_address(**docker)) return {};
-    return wrong_value("docker", "\"unix:///PATH\" or \"tcp://HOST:PORT\"", **docker);
-  }
-  if (!*host && !*port) return {};
-  const std::string name = host->value_or(std::string(dockermod_host));
+  const auto host = reader.string("dockerHost");
+  const auto port = reader.integer("dockerPort", 1, 65'535);
+  if (docker && (host || port))
+    reader.refuse("docker", "says where the daemon is; remove it, or dockerHost and dockerPort");
+  reader.check(docker && parse_docker_address(*docker), "docker",
+               R"("unix:///PATH" or "tcp://HOST:PORT")");
+  if (!host && !port) return docker;
+  const std::string name = host.value_or(std::string(dockermod_host));
   const auto parsed =
-      parse_host_port(name, static_cast<std::uint16_t>(port->value_or(dockermod_port)));
-  if (!parsed || !is_bare_host(name)) {
-    return wrong_value("dockerHost", "the name or address of a host", name);
-  }
-  conf.docker = "tcp://" + parsed->text();
-  return {};
+      parse_host_port(name, static_cast<std::uint16_t>(port.value_or(dockermod_port)));
+  reader.expect(parsed && is_bare_host(name), "dockerHost", "the name or address of a host");
+  return parsed ? "tcp://" + parsed->text() : "";
 }
 
-Result<void> read_http(const JsonReader& reader, ConfFile& conf) {
-  auto http = reader.string("http");
-  if (!http) return http.error();
-  auto port = reader.integer("restServicePort", 1, 65'535);
-  if (!port) return port.error();
-  if (*http) {
-    conf.http = parse_listen_address(**http, IpVersion::any);
-    if (!conf.http) {
-      return wrong_value("http", "\"ADDRESS:PORT\", \"ADDRESS\" or \":PORT\" with an IP address",
-                         **http);
-    }
-  }
-  if (!*port) return {};
+void read_http(const JsonReader& reader, ConfFile& conf) {
+  if (const auto http = reader.string("http"))
+    conf.http = parse_listen_address(*http, IpVersion::any);
+  reader.check(conf.http.has_value(), "http",
+               R"("ADDRESS:PORT", "ADDRESS" or ":PORT" with an IP address)");
+  const auto port = reader.integer("restServicePort", 1, 65'535);
+  if (!port) return;
   if (!conf.http) conf.http.emplace();
-  if (conf.http->port && *conf.http->port != **port) {
-    return Error(errc::bad_config, "restServicePort must be " + std::to_string(*conf.http->port) +
-                                       " as in http, or only one of them may name a port; got " +
-                                       std::to_string(**port))
-        .at_field("restServicePort");
+  if (conf.http->port && *conf.http->port != *port) {
+    reader.refuse("restServicePort", "must be " + std::to_string(*conf.http->port) +
+                                         " as in http, or only one of them may name a port; got " +
+                                         std::to_string(*port));
   }
-  conf.http->port = static_cast<std::uint16_t>(**port);
-  return {};
+  conf.http->port = static_cast<std::uint16_t>(*port);
 }
 
-Result<void> read_tls(const JsonReader& reader, ConfFile& conf) {
-  auto tls = read_certificate_files(reader, "tls", "client_ca");
-  if (!tls) return tls.error();
-  conf.tls = std::move(*tls);
-  auto docker_tls = read_certificate_files(reader, "dockerTls", "ca");
-  if (!docker_tls) return docker_tls.error();
-  conf.docker_tls = std::move(*docker_tls);
-  const auto port = reader.integer("agentsPort", 1, 65'535);
-  if (!port) return port.error();
-  if (*port) conf.agents_port = static_cast<std::uint16_t>(**port);
-  return {};
+/// The object `key` with "cert", "key" and `authority`, if it is there. Paths are as written.
+std::optional<trust::CertificateFiles> read_certificate_files(const JsonReader& reader,
+                                                              std::string_view key,
+                                                              std::string_view authority) {
+  if (!reader.has(key)) return std::nullopt;
+  const JsonReader given = reader.object(key);
+  given.only(std::array<std::string_view, 3>{"cert", "key", authority});
+  trust::CertificateFiles files;
+  files.certificate = read_path(given, "cert").value_or("");
+  files.key = read_path(given, "key").value_or("");
+  files.authority = read_path(given, authority).value_or("");
+  return files;
 }
 
-Result<void> set_level(std::string_view key, std::string level, ConfFile& conf) {
-  if (!is_log_level(level)) {
-    return Error(errc::bad_config, std::string(key) + " must be a level, got " + quote_json(level) +
-                                       "; " + suggest(level, log_levels))
-        .at_field(std::string(key));
-  }
-  conf.log_level = std::move(level);
-  return {};
+/// 0 means no limit.
+void read_limits(const JsonReader& reader, http_api::LimitSettings& limits) {
+  constexpr std::int64_t most = 1'000'000;
+  const JsonReader given = reader.object("limits");
+  given.only(
+      {"connectionsPerClient", "requests", "requestsPerCaller", "requestsPerSecond", "burst"});
+  given.read("connectionsPerClient", limits.connections_per_client, 0, most);
+  given.read("requests", limits.requests, 0, most);
+  given.read("requestsPerCaller", limits.requests_per_caller, 0, most);
+  given.read("requestsPerSecond", limits.requests_per_second, 0, most);
+  given.read("burst", limits.burst, 1, most);
 }
 
-Result<void> read_log(const JsonReader& reader, ConfFile& conf) {
-  const json* log = reader.any("log");
-  if (log == nullptr) return {};
-  if (log->is_string()) return set_level("log", log->get<std::string>(), conf);
-  if (!log->is_object()) {
-    return reader.wrong("log", "a level or an object with \"level\" and \"format\"");
+void read_level(const JsonReader& reader, std::string_view key, ConfFile& conf) {
+  conf.log_level = reader.string(key);
+  if (conf.log_level && !is_log_level(*conf.log_level)) {
+    reader.refuse(key, "must be a level, got " + quote_json(*conf.log_level) + "; " +
+                           suggest(*conf.log_level, log_levels));
   }
-  auto inner = JsonReader::of(*log, "log.");
-  if (!inner) return inner.error();
-  if (auto known = inner->only({"level", "format"}); !known) return known.error();
-  auto level = inner->string("level");
-  if (!level) return level.error();
-  if (*level) {
-    if (auto set = set_level("log.level", **level, conf); !set) return set.error();
-  }
-  auto format = inner->string("format");
-  if (!format) return format.error();
-  if (!*format) return {};
-  if (**format != "text" && **format != "json") {
-    return wrong_value("log.format", "\"text\" or \"json\"", **format);
-  }
-  conf.log_format = **format == "json" ? LogFormat::json : LogFormat::text;
-  return {};
+}
+
+void read_log(const JsonReader& reader, ConfFile& conf) {
+  const json* given = reader.any("log");
+  if (given == nullptr || given->is_string()) return read_level(reader, "log", conf);
+  reader.expect(given->is_object(), "log", R"(a level or an object with "level" and "format")");
+  const JsonReader log = reader.object("log");
+  log.only({"level", "format"});
+  read_level(log, "level", conf);
+  const auto format = log.string("format");
+  log.check(format == "text" || format == "json", "format", R"("text" or "json")");
+  if (format) conf.log_format = format == "json" ? LogFormat::json : LogFormat::text;
 }
 
 /// One path, or several while the herd changes its key.
-Result<void> read_keys(const JsonReader& reader, ConfFile& conf) {
+void read_keys(const JsonReader& reader, ConfFile& conf) {
   constexpr std::size_t most = 4;
   const json* given = reader.any("key");
-  if (given == nullptr) return {};
+  if (given == nullptr) return;
   const json list = given->is_array() ? *given : json::array({*given});
-  const bool paths = !list.empty() && list.size() <= most &&
-                     std::all_of(list.begin(), list.end(), [](const json& path) {
-                       return path.is_string() && !path.get_ref<const std::string&>().empty() &&
-                              path.get_ref<const std::string&>().find('\0') == std::string::npos;
-                     });
-  if (!paths) return reader.wrong("key", "the path of a key file, or a list of one to four");
-  for (const json& path : list) conf.keys.push_back(path.get<std::string>());
-  return {};
+  conf.keys = strings_in(list);
+  const auto is_path = [](const std::string& path) {
+    return !path.empty() && path.find('\0') == path.npos;
+  };
+  reader.expect(!list.empty() && list.size() <= most && conf.keys.size() == list.size() &&
+                    std::ranges::all_of(conf.keys, is_path),
+                "key", "the path of a key file, or a list of one to four");
 }
 
 /// The keys of conf.json besides those of node_option_keys().
@@ -221,42 +177,33 @@ Result<ConfFile> read_document(const json& document, const std::string& file) {
   if (!document.is_object()) {
     return Error(errc::bad_config, "must be an object, got " + describe_type(document));
   }
-  auto reader = JsonReader::of(document);
-  if (!reader) return reader.error();
+  const JsonReader reader(document);
   std::vector<std::string_view> keys(std::begin(other_keys), std::end(other_keys));
   for (const std::string_view key : node_option_keys()) keys.push_back(key);
-  auto known = reader->only(keys);
-  if (!known) return known.error();
+  reader.only(keys);
+
   ConfFile conf;
   conf.file = file;
-  note_ignored(*reader, conf);
-  if (auto read = read_word(*reader, "clusterAddress", conf.cluster_address); !read) {
-    return read.error();
-  }
-  if (auto read = read_word(*reader, "hostname", conf.hostname); !read) return read.error();
-  if (auto read = read_node_options(*reader, conf.options); !read) return read.error();
-  if (auto read = read_interval(*reader, "announceInterval", 50, hour_ms, conf.announce_interval);
-      !read) {
-    return read.error();
-  }
-  if (auto read = read_docker(*reader, conf); !read) return read.error();
-  if (auto read = read_http(*reader, conf); !read) return read.error();
-  if (auto read = read_tls(*reader, conf); !read) return read.error();
-  if (auto read = read_path(*reader, "templates", conf.templates); !read) return read.error();
-  if (auto read = read_path(*reader, "cluster", conf.cluster); !read) return read.error();
-  if (auto read = read_path(*reader, "users", conf.users); !read) return read.error();
-  if (auto read = read_path(*reader, "socket", conf.socket); !read) return read.error();
-  if (auto read = read_path(*reader, "stateDirectory", conf.state_directory); !read)
-    return read.error();
-  auto limits = read_limits(*reader);
-  if (!limits) return limits.error();
-  conf.limits = *limits;
-  if (auto read = read_log(*reader, conf); !read) return read.error();
-  if (auto read = read_keys(*reader, conf); !read) return read.error();
-  auto insecure = reader->boolean("insecure");
-  if (!insecure) return insecure.error();
-  conf.insecure = *insecure;
-  return conf;
+  note_ignored(reader, conf);
+  conf.cluster_address = read_word(reader, "clusterAddress");
+  conf.hostname = read_word(reader, "hostname");
+  read_node_options(reader, conf.options);
+  reader.read("announceInterval", conf.announce_interval, 50, hour_ms);
+  conf.docker = read_docker(reader);
+  read_http(reader, conf);
+  conf.tls = read_certificate_files(reader, "tls", "client_ca");
+  conf.docker_tls = read_certificate_files(reader, "dockerTls", "ca");
+  reader.read("agentsPort", conf.agents_port, 1, 65'535);
+  conf.templates = read_path(reader, "templates");
+  conf.cluster = read_path(reader, "cluster");
+  conf.users = read_path(reader, "users");
+  conf.socket = read_path(reader, "socket");
+  conf.state_directory = read_path(reader, "stateDirectory");
+  read_limits(reader, conf.limits);
+  read_log(reader, conf);
+  read_keys(reader, conf);
+  conf.insecure = reader.boolean("insecure");
+  return reader.result(std::move(conf));
 }
 
 }  // namespace
@@ -279,14 +226,11 @@ Result<ConfFile> read_conf_file(const std::filesystem::path& file) {
 }
 
 bool is_log_level(std::string_view text) {
-  return std::find(log_levels.begin(), log_levels.end(), text) != log_levels.end();
+  return contains(log_levels, text);
 }
 
 bool is_group_word(std::string_view text) {
-  return !text.empty() && text.size() <= 128 && std::all_of(text.begin(), text.end(), [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
-           c == '_' || c == '-';
-  });
+  return !text.empty() && text.size() <= 128 && is_alphanumeric(text, "._-");
 }
 
 }  // namespace dockherd::config

@@ -1,10 +1,10 @@
 #include "config/conf_options.hpp"
 
 #include <cmath>
-#include <optional>
 
 #include "base/quantity.hpp"
 #include "base/text.hpp"
+#include "base/words.hpp"
 
 namespace dockherd::config {
 
@@ -37,202 +37,132 @@ constexpr TimeOption time_options[] = {
     {"clusterExpire", 0, 366 * one_day, &NodeOptions::cluster_expire, ""},
 };
 
-Result<void> read_checked(const JsonReader& conf, std::string_view key, std::string& into,
-                          std::string_view expected, bool (*fits)(std::string_view)) {
-  auto text = conf.string(key);
-  if (!text) return text.error();
-  if (*text && !fits(**text)) return conf.wrong(key, expected);
-  into = text->value_or(into);
-  return {};
+void read_overcommit(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  if (const auto percent = conf.integer(key, 0, 1'000))
+    options.overcommit = static_cast<double>(*percent) / 100;
 }
 
-Result<void> read_overcommit(const JsonReader& conf, std::string_view key, NodeOptions& options) {
-  const auto percent = conf.integer(key, 0, 1'000);
-  if (!percent) return percent.error();
-  if (*percent) options.overcommit = static_cast<double>(**percent) / 100;
-  return {};
-}
-
-Result<void> read_superseded(const JsonReader& conf, std::string_view key, NodeOptions& options) {
-  const auto what = conf.string(key);
-  if (!what) return what.error();
-  if (!*what) return {};
-  if (**what != "stop" && **what != "remove") {
-    return Error(errc::bad_config,
-                 std::string(key) + " must be \"stop\" or \"remove\", got " + quote_json(**what))
-        .at_field(std::string(key));
-  }
-  options.remove_superseded = **what == "remove";
-  return {};
-}
-
-Result<void> read_name_style(const JsonReader& conf, std::string_view key, NodeOptions& options) {
-  const auto plain = conf.boolean(key);
-  if (!plain) return plain.error();
-  const auto style =
-      key == "plainNames" ? engine_api::NameStyle::plain : engine_api::NameStyle::prefixed_only;
-  if (*plain == false && options.name_style == style)
-    options.name_style = engine_api::NameStyle::node_prefixed;
-  if (!plain->value_or(false)) return {};
-  if (options.name_style != engine_api::NameStyle::node_prefixed)
-    return conf.wrong(key, "false, as only one of plainNames and prefixedNames can be true");
-  options.name_style = style;
-  return {};
-}
-
-Result<void> read_network_port(const JsonReader& conf, std::string_view key, NodeOptions& options) {
-  // The next port is for what is in the tunnel.
-  const auto port = conf.integer(key, 1'024, 65'534);
-  if (!port) return port.error();
-  if (*port) options.network_port = static_cast<std::uint16_t>(**port);
-  return {};
-}
-
-Result<void> read_network_socket(const JsonReader& conf, std::string_view key,
-                                 NodeOptions& options) {
-  const auto path = conf.string(key);
-  if (!path) return path.error();
-  if (*path && !(*path)->starts_with('/')) return conf.wrong(key, "an absolute path");
-  if (*path) options.network_socket = **path;
-  return {};
-}
-
-Result<void> read_proxy_socket(const JsonReader& conf, std::string_view key, NodeOptions& options) {
-  return read_checked(conf, key, options.proxy_socket, "an absolute path",
-                      [](std::string_view text) { return text.starts_with('/'); });
-}
-
-Result<void> read_expose(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+void read_superseded(const JsonReader& conf, std::string_view key, NodeOptions& options) {
   const auto word = conf.string(key);
-  if (!word) return word.error();
-  if (*word && **word != "public" && **word != "private")
-    return conf.wrong(key, R"("public" or "private")");
-  if (*word) options.has_private_ports = **word == "private";
-  return {};
+  conf.check(word == "stop" || word == "remove", key, R"("stop" or "remove")");
+  options.remove_superseded = word == "remove";
 }
 
-Result<void> read_ingress_port(const JsonReader& conf, std::string_view key, NodeOptions& options) {
-  constexpr std::int64_t first_free_port = 1'024;
-  const auto port = conf.integer(key, 0, 65'532);
-  if (!port) return port.error();
-  if (*port && **port != 0 && **port < first_free_port) {
-    return conf.wrong(key, "0 or a port from 1024 to 65532");
+void read_name_style(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  using enum engine_api::NameStyle;
+  const auto style = key == "plainNames" ? plain : prefixed_only;
+  if (conf.boolean(key) == true) {
+    conf.expect(options.name_style == node_prefixed, key,
+                "false, as only one of plainNames and prefixedNames can be true");
+    options.name_style = style;
+  } else if (options.name_style == style) {
+    options.name_style = node_prefixed;
   }
-  if (*port) options.ingress_port = static_cast<std::uint16_t>(**port);
-  return {};
 }
 
-Result<void> read_web_certificates(const JsonReader& conf, std::string_view key,
-                                   NodeOptions& options) {
-  const auto path = conf.string(key);
-  if (!path) return path.error();
-  if (*path && !(*path)->starts_with('/')) return conf.wrong(key, "an absolute path");
-  if (*path) options.web_certificates = **path;
-  return {};
+void read_network_port(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  conf.read(key, options.network_port, 1'024, 65'534);  // The tunnel has the next port.
 }
 
-Result<void> read_unhealthy(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+template <auto Option>
+void read_absolute_path(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  const std::string path = conf.string(key).value_or("");
+  conf.check(path.starts_with('/'), key, "an absolute path");
+  options.*Option = path;
+}
+
+void read_expose(const JsonReader& conf, std::string_view key, NodeOptions& options) {
   const auto word = conf.string(key);
-  if (!word) return word.error();
-  if (!*word) return {};
-  const auto remedy = placement::remedy_of(**word);
-  if (!remedy) return conf.wrong(key, placement::remedy_words);
-  options.unhealthy = *remedy;
-  return {};
+  conf.check(word == "public" || word == "private", key, R"("public" or "private")");
+  options.has_private_ports = word == "private";
 }
 
-Result<void> read_offered_size(const JsonReader& offer, std::string_view key, std::int64_t& bytes) {
-  const json* given = offer.any(key);
-  if (given == nullptr || given->is_null()) return {};
-  bytes = bytes_of(given->is_string() ? given->get<std::string>() : dump_json(*given)).value_or(0);
-  if (bytes == 0) return offer.wrong(key, R"(a size as "8g")");
-  return {};
+void read_ingress_port(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  conf.read(key, options.ingress_port, 0, 65'532);
+  conf.check(options.ingress_port == 0 || options.ingress_port >= 1'024, key,
+             "0 or a port from 1024 to 65532");
 }
 
-Result<void> read_offer(const JsonReader& conf, std::string_view key, NodeOptions& options) {
-  const auto given = conf.object(key);
-  if (!given) return given.error();
-  if (*given == nullptr) return {};
-  const auto offer = JsonReader::of(**given, "offer.");
-  if (auto known = offer->only({"cpus", "memory", "disk", "owner", "hours"}); !known) return known;
-  if (const json* cpus = offer->any("cpus"); cpus != nullptr && !cpus->is_null()) {
-    if (!cpus->is_number() || *cpus < 0.01 || *cpus > 10'000)
-      return offer->wrong("cpus", "a number from 0.01 to 10000");
-    options.offer.nano_cpus = std::llround(cpus->get<double>() * 1e9);
+void read_unhealthy(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  const auto remedy = placement::remedy_of(conf.string(key).value_or(""));
+  conf.check(remedy.has_value(), key, placement::remedy_words);
+  options.unhealthy = remedy.value_or(options.unhealthy);
+}
+
+void read_offer(const JsonReader& conf, std::string_view, NodeOptions& options) {
+  const JsonReader offer = conf.object("offer");
+  offer.only({"cpus", "memory", "disk", "owner", "hours"});
+  const json* cpus = offer.any("cpus");
+  const bool fits = cpus != nullptr && cpus->is_number() && *cpus >= 0.01 && *cpus <= 10'000;
+  offer.check(fits, "cpus", "a number from 0.01 to 10000");
+  if (fits) options.offer.nano_cpus = std::llround(cpus->get<double>() * 1e9);
+  offer.read("owner", options.host_owner);
+  const auto when = offer.string("hours");
+  const auto hours = when ? placement::Hours::of(*when) : placement::Hours();
+  offer.check(hours.has_value(), "hours", R"(days and times as "Mon-Fri 18:00-08:00, Sat-Sun")");
+  if (hours) options.hours = *hours;
+  for (const auto& [key, bytes] : {std::pair("memory", &options.offer.memory_bytes),
+                                   std::pair("disk", &options.offer.disk_bytes)}) {
+    const json* given = offer.any(key);
+    if (given == nullptr) continue;
+    *bytes =
+        bytes_of(given->is_string() ? given->get<std::string>() : dump_json(*given)).value_or(0);
+    offer.expect(*bytes > 0, key, R"(a size as "8g")");
   }
-  const auto owner = offer->string("owner");
-  if (!owner) return owner.error();
-  options.host_owner = owner->value_or("");
-  auto when = offer->string("hours");
-  if (!when) return when.error();
-  const auto hours = *when ? placement::Hours::of(**when) : placement::Hours();
-  if (!hours) return offer->wrong("hours", R"(days and times as "Mon-Fri 18:00-08:00, Sat-Sun")");
-  options.hours = *hours;
-  if (auto read = read_offered_size(*offer, "memory", options.offer.memory_bytes); !read)
-    return read;
-  return read_offered_size(*offer, "disk", options.offer.disk_bytes);
 }
 
-Result<void> read_rebalance(const JsonReader& conf, std::string_view key, NodeOptions& options) {
-  const auto given = conf.object(key);
-  if (!given) return given.error();
-  if (*given == nullptr) return {};
-  const auto reader = JsonReader::of(**given, "rebalance.");
-  if (auto known = reader->only({"interval", "moves", "tolerance", "interrupt"}); !known)
-    return known;
-  const auto interval = reader->integer("interval", 1'000, one_day);
-  if (!interval) return interval.error();
-  options.rebalance_interval = milliseconds(interval->value_or(one_hour / 6));
-  return read_rebalancing(*reader, options.rebalance);
+void read_rebalance(const JsonReader& conf, std::string_view, NodeOptions& options) {
+  const JsonReader rebalance = conf.object("rebalance");
+  rebalance.only({"interval", "moves", "tolerance", "interrupt"});
+  options.rebalance_interval = std::chrono::minutes(10);
+  rebalance.read("interval", options.rebalance_interval, 1'000, one_day);
+  read_rebalancing(rebalance, options.rebalance);
 }
 
-Result<void> read_task_slots(const JsonReader& conf, std::string_view key, NodeOptions& options) {
-  auto slots = conf.integer(key, 0, 1'000);
-  if (!slots) return slots.error();
-  if (*slots) options.task_slots = *slots;
-  return {};
+void read_task_slots(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  conf.read(key, options.task_slots, 0, 1'000);
 }
 
-Result<void> read_shared_files(const JsonReader& conf, std::string_view key, NodeOptions& options) {
-  return read_checked(
-      conf, key, options.shared_files, R"(an NFS export as "nas:/herd", or an absolute path)",
-      [](std::string_view text) {
-        return text.starts_with('/') ||
-               (text.find(":/") != text.npos && text.find("://") == text.npos && text[0] != ':');
-      });
+void read_shared_files(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  conf.read(key, options.shared_files);
+  const std::string& text = options.shared_files;
+  const bool is_export =
+      text.find(":/") != text.npos && text.find("://") == text.npos && text[0] != ':';
+  // The value is not shown, because a URL that is given by mistake may have a password.
+  if (!is_export && !text.starts_with('/'))
+    conf.refuse(key, R"(must be an NFS export as "nas:/herd", or an absolute path)");
 }
 
-Result<void> read_workspace_domain(const JsonReader& conf, std::string_view key,
-                                   NodeOptions& options) {
-  return read_checked(
-      conf, key, options.workspace_domain, R"(a domain in lower case, as "labs.example.org")",
-      [](std::string_view text) {
-        return !text.empty() && text[0] != '.' &&
-               text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-") == text.npos;
-      });
+void read_workspace_domain(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  conf.read(key, options.workspace_domain);
+  const std::string& text = options.workspace_domain;
+  conf.check(
+      !text.empty() && text[0] != '.' && is_alphanumeric(text, ".-") && text == lower_case(text),
+      key, R"(a domain in lower case, as "labs.example.org")");
 }
 
-Result<void> read_webhook(const JsonReader& conf, std::string_view key, NodeOptions& options) {
-  return read_checked(conf, key, options.webhook, "a URL with http:// or https://",
-                      [](std::string_view text) {
-                        return text.starts_with("http://") || text.starts_with("https://");
-                      });
+void read_webhook(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  conf.read(key, options.webhook);
+  // The value is not shown, because such URLs often have a secret.
+  if (!options.webhook.starts_with("http://") && !options.webhook.starts_with("https://"))
+    conf.refuse(key, "must be a URL with http:// or https://");
 }
 
 struct OtherOption {
   std::string_view key;
-  Result<void> (*read)(const JsonReader& conf, std::string_view key, NodeOptions& options);
+  /// Called only when the file has the key.
+  void (*read)(const JsonReader& conf, std::string_view key, NodeOptions& options);
 };
 
 constexpr OtherOption other_options[] = {
     {"overcommitPercent", read_overcommit},
     {"superseded", read_superseded},
     {"networkPort", read_network_port},
-    {"networkSocket", read_network_socket},
-    {"proxySocket", read_proxy_socket},
+    {"networkSocket", read_absolute_path<&NodeOptions::network_socket>},
+    {"proxySocket", read_absolute_path<&NodeOptions::proxy_socket>},
     {"expose", read_expose},
     {"entryPort", read_ingress_port},
-    {"httpCertificates", read_web_certificates},
+    {"httpCertificates", read_absolute_path<&NodeOptions::web_certificates>},
     {"plainNames", read_name_style},
     {"prefixedNames", read_name_style},
     {"offer", read_offer},
@@ -253,16 +183,12 @@ std::vector<std::string_view> node_option_keys() {
   return keys;
 }
 
-Result<void> read_node_options(const JsonReader& conf, NodeOptions& options) {
-  for (const TimeOption& option : time_options) {
-    const auto time = conf.integer(option.key, option.low_ms, option.high_ms);
-    if (!time) return time.error();
-    if (*time) options.*option.option = milliseconds(**time);
-  }
+void read_node_options(const JsonReader& conf, NodeOptions& options) {
+  for (const TimeOption& option : time_options)
+    conf.read(option.key, options.*option.option, option.low_ms, option.high_ms);
   for (const OtherOption& option : other_options) {
-    if (auto read = option.read(conf, option.key, options); !read) return read;
+    if (conf.has(option.key)) option.read(conf, option.key, options);
   }
-  return {};
 }
 
 std::string times_text(const NodeOptions& options) {

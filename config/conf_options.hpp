@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/json_reader.hpp"
+#include "base/json_fields.hpp"
 #include "config/node_options.hpp"
 
 namespace dockherd::config {
@@ -14,7 +14,7 @@ namespace dockherd::config {
 std::vector<std::string_view> node_option_keys();
 
 /// Sets what the file has; the rest keeps its default.
-Result<void> read_node_options(const JsonReader& conf, NodeOptions& options);
+void read_node_options(const JsonReader& conf, NodeOptions& options);
 
 /// For --check: "full list every 10000 ms, request to a peer 2500 ms, …".
 std::string times_text(const NodeOptions& options);

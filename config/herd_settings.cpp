@@ -20,7 +20,7 @@ constexpr std::size_t most_settings_bytes = 3u << 20;
 constexpr std::int64_t latest_time = std::int64_t{1} << 60;
 
 Error unusable_entry(const std::string& why) {
-  return Error(errc::bad_request, why).at_field("changes");
+  return bad_field("changes", why);
 }
 
 Result<void> apply_setting(const std::string& key, const json& value, NodeOptions& options) {
@@ -38,8 +38,9 @@ Result<void> apply_setting(const std::string& key, const json& value, NodeOption
   }
   const json conf{{key, value}};
   NodeOptions changed = options;
-  if (auto read = read_node_options(*JsonReader::of(conf), changed); !read)
-    return unusable_entry(read.error().message);
+  const JsonReader reader(conf);
+  read_node_options(reader, changed);
+  if (!reader.ok()) return unusable_entry(reader.error().message);
   options = std::move(changed);
   return {};
 }

@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "base/json_reader.hpp"
+#include "base/json_fields.hpp"
 
 namespace dockherd::config {
 
@@ -14,6 +14,10 @@ struct Rebalancing {
 };
 
 /// The setting and the action have the same members. Those that are absent stay as they are.
-Result<void> read_rebalancing(const JsonReader& reader, Rebalancing& bounds);
+inline void read_rebalancing(const JsonReader& reader, Rebalancing& bounds) {
+  reader.read("moves", bounds.moves, 1, 1'000);
+  reader.read("tolerance", bounds.tolerance, 1, 100'000);
+  reader.read("interrupt", bounds.interrupts);
+}
 
 }  // namespace dockherd::config

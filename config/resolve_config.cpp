@@ -284,9 +284,7 @@ Result<void> load_herd_settings(const ConfFile& conf, const Environment& environ
 Result<void> check_loopback(const ClusterFile& cluster, const AgentConfig& config) {
   std::vector<KeyedAddress> addresses = {{"bus.bind", cluster.bus_bind},
                                          {"bus.advertise", cluster.advertise}};
-  if (config.beacon) {
-    addresses.push_back({"discovery.beacon.interface", cluster.beacon_interface});
-  }
+  if (config.beacon) addresses.push_back({"discovery.beacon.interface", cluster.beacon_interface});
   if (config.gossip) {
     addresses.push_back({"discovery.gossip.bind", config.gossip->bind.host});
     const std::size_t first_member = cluster.seeds.size() - cluster.members;

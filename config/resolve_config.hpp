@@ -3,7 +3,6 @@
 // so.
 #pragma once
 
-#include <optional>
 #include <string>
 
 #include "base/error.hpp"

@@ -38,7 +38,7 @@ Result<SettingsStore> SettingsStore::open(const std::filesystem::path& directory
     return id.is_string() && std::ranges::count(store.key_ids_, id.get<std::string>()) > 0;
   };
   const std::filesystem::path consent = directory / same_herd_file;
-  if (!keys.empty() && std::none_of(keys.begin(), keys.end(), is_own) &&
+  if (!keys.empty() && std::ranges::none_of(keys, is_own) &&
       !std::filesystem::exists(consent, failure))
     return Error(errc::bad_config, store.file_.string() +
                                        " has the users and settings of a herd with another key. If "

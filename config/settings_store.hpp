@@ -8,7 +8,6 @@
 
 namespace dockherd::config {
 
-/// One thread only.
 class SettingsStore {
  public:
   /// `key_ids`: of the herd's keys. Fails with bad_config when the file is damaged or cannot be

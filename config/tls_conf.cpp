@@ -10,18 +10,6 @@ namespace {
 
 using trust::CertificateFiles;
 
-Result<void> read_tls_path(const JsonReader& reader, std::string_view key,
-                           std::filesystem::path& into) {
-  auto value = reader.string(key);
-  if (!value) return value.error();
-  if (!*value) return {};
-  if ((*value)->empty() || (*value)->find('\0') != std::string::npos) {
-    return reader.wrong(key, "a path");
-  }
-  into = **value;
-  return {};
-}
-
 void begin_at(const std::filesystem::path& directory, CertificateFiles& files) {
   for (auto* path : {&files.certificate, &files.key, &files.authority}) {
     if (!path->empty()) *path = directory / *path;
@@ -39,22 +27,6 @@ std::filesystem::path existing(const std::filesystem::path& file) {
 }
 
 }  // namespace
-
-Result<std::optional<CertificateFiles>> read_certificate_files(const JsonReader& reader,
-                                                               std::string_view key,
-                                                               std::string_view authority) {
-  const auto object = reader.object(key);
-  if (!object) return object.error();
-  if (*object == nullptr) return std::optional<CertificateFiles>();
-  const auto inner = JsonReader::of(**object, std::string(key) + ".");
-  if (!inner) return inner.error();
-  if (auto known = inner->only({"cert", "key", authority}); !known) return known.error();
-  CertificateFiles files;
-  if (auto read = read_tls_path(*inner, "cert", files.certificate); !read) return read.error();
-  if (auto read = read_tls_path(*inner, "key", files.key); !read) return read.error();
-  if (auto read = read_tls_path(*inner, authority, files.authority); !read) return read.error();
-  return std::optional<CertificateFiles>(std::move(files));
-}
 
 Result<void> resolve_tls(const AgentFlags& flags, const ConfFile& conf, AgentConfig& config) {
   config.tls = conf.tls;

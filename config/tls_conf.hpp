@@ -2,23 +2,12 @@
 // SIGHUP again.
 #pragma once
 
-#include <optional>
-#include <string>
-#include <string_view>
-
-#include "base/json_reader.hpp"
 #include "config/agent_config.hpp"
 #include "config/agent_flags.hpp"
 #include "config/conf_file.hpp"
 #include "config/resolve_config.hpp"
 
 namespace dockherd::config {
-
-/// The object `key` with "cert", "key" and `authority` ("client_ca", "ca"), if it is there. Paths
-/// are as written.
-Result<std::optional<trust::CertificateFiles>> read_certificate_files(const JsonReader& reader,
-                                                                      std::string_view key,
-                                                                      std::string_view authority);
 
 /// Sets the certificate that clients see, and the authority whose certificates clients must have.
 /// Relative paths in conf.json start at its directory.

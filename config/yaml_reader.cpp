@@ -3,12 +3,13 @@
 #include <yaml-cpp/eventhandler.h>
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 #include <sstream>
 #include <utility>
 
+#include "base/contains.hpp"
 #include "base/json_reader.hpp"
+#include "base/split.hpp"
 #include "base/text.hpp"
 #include "base/words.hpp"
 
@@ -134,35 +135,27 @@ Result<YamlDocument> parse_yaml(std::string_view given, const std::string& file)
   }
 }
 
-Result<YamlReader> YamlReader::of(const YAML::Node& node, const std::string& file,
-                                  std::string where,
-                                  std::initializer_list<std::string_view> known) {
-  YamlReader reader(node, file, std::move(where));
-  if (!node.IsDefined() || node.IsNull()) return reader;
+YamlReader::YamlReader(const YAML::Node& node, std::string file, std::string where,
+                       std::initializer_list<std::string_view> known, Result<void>& outcome)
+    : node_(node), file_(std::move(file)), where_(std::move(where)), outcome_(outcome) {
+  if (!node.IsDefined() || node.IsNull()) return;
   if (!node.IsMap()) {
-    std::string name = reader.where_;
-    if (!name.empty()) name.pop_back();
-    const std::string field = name.empty() ? "the file" : name;
-    return reader.wrong_at(node, field,
-                           "a mapping with " + suggest("", {known.begin(), known.end()}));
+    wrong_at(node, where_.empty() ? "the file" : where_.substr(0, where_.size() - 1),
+             "a mapping with " + suggest("", known));
+    return;
   }
   std::set<std::string> seen;
   for (const auto& entry : node) {
-    if (!entry.first.IsScalar()) return reader.wrong_at(entry.first, "a key", "a word");
+    if (!outcome_) return;
+    if (!entry.first.IsScalar()) wrong_at(entry.first, "a key", "a word");
     const std::string& key = entry.first.Scalar();
-    const std::string name = reader.where_ + key;
-    const int line = entry.first.Mark().line;
-    if (std::find(known.begin(), known.end(), key) == known.end()) {
-      return at_line(file, line,
-                     "unknown key " + quote_json(name) + ", expected " +
-                         suggest(key, {known.begin(), known.end()}))
-          .at_field(name);
-    }
-    if (!seen.insert(key).second) {
-      return at_line(file, line, name + " must be given once, got it twice").at_field(name);
-    }
+    const std::string name = where_ + key;
+    if (!contains(known, key))
+      fail(entry.first, name,
+           "unknown key " + quote_json(name) + ", expected " + suggest(key, known));
+    if (!seen.insert(key).second)
+      fail(entry.first, name, name + " must be given once, got it twice");
   }
-  return reader;
 }
 
 YAML::Node YamlReader::find(std::string_view key) const {
@@ -173,80 +166,61 @@ YAML::Node YamlReader::find(std::string_view key) const {
   return {};
 }
 
-bool YamlReader::has(std::string_view key) const {
-  return !find(key).IsNull();
+void YamlReader::fail(const YAML::Node& at, const std::string& field,
+                      const std::string& message) const {
+  if (outcome_) outcome_ = at_line(file_, at.Mark().line, message).at_field(field);
 }
 
-Error YamlReader::wrong_at(const YAML::Node& node, const std::string& field,
-                           std::string_view expected) const {
-  return at_line(file_, node.Mark().line,
-                 field + " must be " + std::string(expected) + ", got " + describe(node))
-      .at_field(field);
+void YamlReader::wrong_at(const YAML::Node& node, const std::string& field,
+                          std::string_view expected, const std::string& more) const {
+  fail(node, field, field + " must be " + std::string(expected) + ", got " + describe(node) + more);
 }
 
-Error YamlReader::wrong(std::string_view key, std::string_view expected) const {
-  return wrong_at(find(key), where_ + std::string(key), expected);
+void YamlReader::expect(bool holds, std::string_view key, std::string_view expected,
+                        const std::string& more) const {
+  if (!holds) wrong_at(find(key), where_ + std::string(key), expected, more);
 }
 
-Error YamlReader::fault(std::string_view key, const std::string& why) const {
+void YamlReader::refuse(std::string_view key, const std::string& why) const {
   const std::string field = where_ + std::string(key);
-  return at_line(file_, find(key).Mark().line, field + ": " + why).at_field(field);
+  fail(find(key), field, field + ": " + why);
 }
 
-Result<YamlReader> YamlReader::mapping(std::string_view key,
-                                       std::initializer_list<std::string_view> known) const {
-  return of(find(key), file_, where_ + std::string(key) + ".", known);
-}
-
-Result<std::optional<std::string>> YamlReader::string(std::string_view key) const {
+std::optional<std::string> YamlReader::string(std::string_view key) const {
   const YAML::Node node = find(key);
-  if (node.IsNull()) return std::optional<std::string>();
-  if (!node.IsScalar()) return wrong(key, "a string");
-  return std::optional<std::string>(node.Scalar());
+  expect(node.IsNull() || node.IsScalar(), key, "a string");
+  return node.IsScalar() ? std::optional(node.Scalar()) : std::nullopt;
 }
 
-Result<std::optional<bool>> YamlReader::boolean(std::string_view key) const {
+std::optional<bool> YamlReader::boolean(std::string_view key) const {
   const YAML::Node node = find(key);
-  if (node.IsNull()) return std::optional<bool>();
   const auto value = node.IsScalar() ? parse_boolean(node.Scalar()) : std::nullopt;
-  if (!value) return wrong(key, "true or false");
+  expect(value || node.IsNull(), key, "true or false");
   return value;
 }
 
-Result<std::optional<std::int64_t>> YamlReader::integer(std::string_view key, std::int64_t low,
-                                                        std::int64_t high) const {
+std::optional<std::int64_t> YamlReader::integer(std::string_view key, std::int64_t low,
+                                                std::int64_t high) const {
   const YAML::Node node = find(key);
-  if (node.IsNull()) return std::optional<std::int64_t>();
-  std::int64_t value = 0;
-  bool good = false;
-  if (node.IsScalar()) {
-    const std::string& text = node.Scalar();
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-    good =
-        error == std::errc() && end == text.data() + text.size() && value >= low && value <= high;
-  }
-  if (!good) {
-    return wrong(key, "a whole number from " + std::to_string(low) + " to " + std::to_string(high));
-  }
-  return std::optional<std::int64_t>(value);
+  const auto value = number_of<std::int64_t>(node.IsScalar() ? node.Scalar() : "");
+  if (value && *value >= low && *value <= high) return value;
+  expect(node.IsNull(), key,
+         "a whole number from " + std::to_string(low) + " to " + std::to_string(high));
+  return std::nullopt;
 }
 
-Result<std::optional<std::vector<std::string>>> YamlReader::strings(std::string_view key,
-                                                                    std::size_t max_items) const {
+std::vector<std::string> YamlReader::strings(std::string_view key, std::size_t max_items) const {
   const YAML::Node node = find(key);
-  if (node.IsNull()) return std::optional<std::vector<std::string>>();
-  if (!node.IsSequence()) return wrong(key, "a list of strings");
-  if (node.size() > max_items) {
-    return wrong(key, "a list of at most " + std::to_string(max_items) + " strings");
-  }
+  expect(node.IsNull() || node.IsSequence(), key, "a list of strings");
+  expect(node.size() <= max_items, key,
+         "a list of at most " + std::to_string(max_items) + " strings");
   std::vector<std::string> items;
+  if (!outcome_) return items;
   for (const auto& item : node) {
-    if (!item.IsScalar()) {
-      return wrong_at(item, where_ + std::string(key), "a list of strings");
-    }
+    if (!item.IsScalar()) wrong_at(item, where_ + std::string(key), "a list of strings");
     items.push_back(item.Scalar());
   }
-  return std::optional<std::vector<std::string>>(std::move(items));
+  return items;
 }
 
 }  // namespace dockherd::config

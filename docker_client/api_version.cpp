@@ -1,19 +1,15 @@
 #include "docker_client/api_version.hpp"
 
 #include <algorithm>
-#include <charconv>
+#include "base/split.hpp"
 
 namespace dockherd::docker_client {
 
 std::optional<ApiVersion> ApiVersion::parse(std::string_view text) {
-  const char* const end = text.data() + text.size();
+  const auto [major_part, minor_part] = halves_of(text, '.');
   ApiVersion version;
-  const auto major_part = std::from_chars(text.data(), end, version.major_number);
-  if (major_part.ec != std::errc() || major_part.ptr == end || *major_part.ptr != '.') {
-    return std::nullopt;
-  }
-  const auto minor_part = std::from_chars(major_part.ptr + 1, end, version.minor_number);
-  if (minor_part.ec != std::errc() || minor_part.ptr != end) return std::nullopt;
+  version.major_number = number_of<int>(major_part).value_or(-1);
+  version.minor_number = number_of<int>(minor_part).value_or(-1);
   if (version.major_number < 0 || version.minor_number < 0) return std::nullopt;
   return version;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <initializer_list>
 
+#include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "docker_client/docker_status.hpp"
 
@@ -10,54 +11,31 @@ namespace dockherd::docker_client {
 
 namespace {
 
-/// The value at the end of the path; null when a part of the path is missing.
-const json* value_at(const json& document, std::initializer_list<const char*> path) {
-  const json* value = &document;
-  for (const char* key : path) {
-    if (!value->is_object()) return nullptr;
-    const auto found = value->find(key);
-    if (found == value->end()) return nullptr;
-    value = &*found;
-  }
-  return value;
-}
-
-/// 0 for what is absent, negative or no whole number.
-std::uint64_t count_at(const json& document, std::initializer_list<const char*> path) {
-  const json* value = value_at(document, path);
-  return value != nullptr && value->is_number_unsigned() ? value->get<std::uint64_t>() : 0;
-}
-
-std::string text_at(const json& document, std::initializer_list<const char*> path) {
-  const json* value = value_at(document, path);
-  return value != nullptr && value->is_string() ? value->get<std::string>() : std::string();
-}
-
 /// In the first version of cgroups, "total_inactive_file" also counts the container's inner groups.
 std::uint64_t droppable_bytes(const json& document) {
-  const std::uint64_t first = count_at(document, {"memory_stats", "stats", "total_inactive_file"});
-  return first > 0 ? first : count_at(document, {"memory_stats", "stats", "inactive_file"});
+  const std::uint64_t first = amount_at(document, {"memory_stats", "stats", "total_inactive_file"});
+  return first > 0 ? first : amount_at(document, {"memory_stats", "stats", "inactive_file"});
 }
 
 void read_devices(const json& document, ContainerStats& stats) {
-  const json* entries = value_at(document, {"blkio_stats", "io_service_bytes_recursive"});
-  if (entries == nullptr || !entries->is_array()) return;
-  for (const json& entry : *entries) {
+  const json& entries = member_at(document, {"blkio_stats", "io_service_bytes_recursive"});
+  if (!entries.is_array()) return;
+  for (const json& entry : entries) {
     const std::string operation = text_at(entry, {"op"});
-    const std::uint64_t bytes = count_at(entry, {"value"});
+    const std::uint64_t bytes = amount_at(entry, {"value"});
     if (operation == "Read" || operation == "read") stats.read_bytes += bytes;
     if (operation == "Write" || operation == "write") stats.written_bytes += bytes;
   }
 }
 
 void read_networks(const json& document, ContainerStats& stats) {
-  const json* networks = value_at(document, {"networks"});
-  if (networks == nullptr || !networks->is_object()) return;
-  for (const auto& [interface, counts] : networks->items()) {
+  const json& networks = member_at(document, {"networks"});
+  if (!networks.is_object()) return;
+  for (const auto& [interface, counts] : networks.items()) {
     ContainerStats::Network network;
     network.interface = interface;
-    network.received_bytes = count_at(counts, {"rx_bytes"});
-    network.transmitted_bytes = count_at(counts, {"tx_bytes"});
+    network.received_bytes = amount_at(counts, {"rx_bytes"});
+    network.transmitted_bytes = amount_at(counts, {"tx_bytes"});
     stats.networks.push_back(std::move(network));
   }
 }
@@ -79,8 +57,8 @@ Result<ContainerStats> decode_container_stats(std::string_view body) {
   stats.name = text_at(*document, {"name"});
   if (stats.name.starts_with('/')) stats.name.erase(0, 1);
   stats.read = parse_docker_time(text_at(*document, {"read"}));
-  stats.cpu_nanoseconds = count_at(*document, {"cpu_stats", "cpu_usage", "total_usage"});
-  stats.memory_bytes = count_at(*document, {"memory_stats", "usage"});
+  stats.cpu_nanoseconds = amount_at(*document, {"cpu_stats", "cpu_usage", "total_usage"});
+  stats.memory_bytes = amount_at(*document, {"memory_stats", "usage"});
   stats.working_set_bytes =
       stats.memory_bytes - std::min(stats.memory_bytes, droppable_bytes(*document));
   read_devices(*document, stats);
@@ -93,7 +71,7 @@ Result<ContainerBounds> decode_container_bounds(std::string_view inspection) {
   if (!document) return document.error();
   ContainerBounds bounds;
   bounds.started = parse_docker_time(text_at(*document, {"State", "StartedAt"}));
-  bounds.memory_bytes = count_at(*document, {"HostConfig", "Memory"});
+  bounds.memory_bytes = amount_at(*document, {"HostConfig", "Memory"});
   return bounds;
 }
 

@@ -273,9 +273,8 @@ std::string shown(const json& value) {
 }
 
 const Field* find_field(const Type& record, std::string_view name) {
-  const auto found =
-      std::find_if(record.fields.begin(), record.fields.end(),
-                   [name](const Field& field) { return same_word(field.name, name); });
+  const auto found = std::ranges::find_if(
+      record.fields, [name](const Field& field) { return same_word(field.name, name); });
   return found == record.fields.end() ? nullptr : &*found;
 }
 
@@ -317,9 +316,8 @@ bool fits(const json& value, const Type& type) {
 Result<void> BodyCheck::check(const json& value, const Type& type, const std::string& place) {
   if (value.is_null()) return {};  // As if it were not there.
   if (!fits(value, type)) {
-    return Error(errc::bad_request, (place.empty() ? "the body" : place) + " must be " +
-                                        std::string(type.expected) + ", got " + shown(value))
-        .at_field(place);
+    return bad_field(place, (place.empty() ? "the body" : place) + " must be " +
+                                std::string(type.expected) + ", got " + shown(value));
   }
   if (type.shape == Shape::record) return check_fields(value, type, place);
   if (type.item == nullptr || !value.is_structured()) return {};

@@ -14,10 +14,9 @@
 
 namespace dockherd::docker_client {
 
-/// Purpose: runs transfers of easy handles on the loop's thread.
+/// Runs transfers of easy handles on the loop's thread.
 /// Lifecycle: outlives every easy handle that was prepare()d by it; none may be running at its end.
 /// Sockets belong to curl: this only watches them, and releases each before curl closes it.
-/// One thread only.
 class CurlLoop {
  public:
   /// Keeps at most `idle_connections` open between transfers.

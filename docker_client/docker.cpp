@@ -1,15 +1,12 @@
 #include "docker_client/docker.hpp"
 
-#include <strings.h>
+#include "base/words.hpp"
 
 namespace dockherd::docker_client {
 
 std::string_view DockerResponse::header(std::string_view name) const {
-  for (const auto& [key, value] : headers) {
-    if (key.size() == name.size() && strncasecmp(key.data(), name.data(), name.size()) == 0) {
-      return value;
-    }
-  }
+  for (const auto& [key, value] : headers)
+    if (same_word(key, name)) return value;
   return {};
 }
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/json_fields.hpp"
 #include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "base/object_text.hpp"
@@ -37,31 +38,13 @@ std::string string_of(std::string_view value) {
 }
 
 void read_names(std::string_view value, ContainerSummary& summary) {
-  const auto parsed = parse_json(value);
-  if (!parsed || !parsed->is_array()) return;
-  for (const json& item : *parsed) {
-    if (!item.is_string()) continue;
-    std::string name = item.get<std::string>();
+  for (std::string& name : strings_in(json_or_null(value))) {
     if (name.starts_with('/')) name.erase(0, 1);
     // "/other/alias" is a link that another container has to this one, not a name of its own.
     if (!name.empty() && name.find('/') == std::string::npos) {
       summary.names.push_back(std::move(name));
     }
   }
-}
-
-std::map<std::string, std::string> strings_of(const json* object) {
-  std::map<std::string, std::string> strings;
-  if (object == nullptr || !object->is_object()) return strings;
-  for (const auto& [key, value] : object->items()) {
-    if (value.is_string()) strings.emplace(key, value.get<std::string>());
-  }
-  return strings;
-}
-
-std::string text_of(const JsonReader& reader, std::string_view key) {
-  auto text = reader.string(key);
-  return text && *text ? **std::move(text) : std::string();
 }
 
 /// CDI lists a GPU several times: by its number, by its UUID, and in "all".
@@ -104,8 +87,7 @@ Result<ContainerSummary> decode_container_summary(std::string_view entry) {
       const auto created = parse_json(value);
       if (created && created->is_number_integer()) summary.created = created->get<std::int64_t>();
     } else if (key == "Labels" && value != "{}" && value != "null") {
-      const auto labels = parse_json(value);
-      if (labels) summary.labels = strings_of(&*labels);
+      summary.labels = labels_in(json_or_null(value));
     }
   }
   if (summary.id.empty()) return not_understood("container", "it has no Id");
@@ -129,51 +111,36 @@ Result<std::vector<ContainerSummary>> decode_container_list(std::string_view bod
 Result<DockerEvent> decode_event(std::string_view line) {
   const auto parsed = parse_answer(line, "event");
   if (!parsed) return parsed.error();
-  const auto reader = JsonReader::of(*parsed);
   DockerEvent event;
-  event.type = text_of(*reader, "Type");
-  event.action = text_of(*reader, "Action");
+  event.type = find_text(*parsed, "Type");
+  event.action = find_text(*parsed, "Action");
   if (event.type.empty() || event.action.empty()) {
     return not_understood("event", "it has no Type or no Action");
   }
-  if (const json* actor = reader->any("Actor"); actor != nullptr && actor->is_object()) {
-    const auto about = JsonReader::of(*actor);
-    event.id = text_of(*about, "ID");
-    event.attributes = strings_of(about->any("Attributes"));
-  }
-  if (event.id.empty()) event.id = text_of(*reader, "id");
+  event.id = text_at(*parsed, {"Actor", "ID"});
+  event.attributes = labels_in(member_at(*parsed, {"Actor", "Attributes"}));
+  if (event.id.empty()) event.id = find_text(*parsed, "id");
   if (const auto name = event.attributes.find("name"); name != event.attributes.end()) {
     event.name = name->second;
   }
-  const auto nano = reader->integer("timeNano");
-  if (nano && *nano) event.time_nano = **nano;
+  event.time_nano = JsonReader(*parsed).integer("timeNano").value_or(0);
   return event;
 }
 
 Result<HostFacts> decode_host_facts(std::string_view body) {
   const auto parsed = parse_answer(body, "information");
   if (!parsed) return parsed.error();
-  const auto reader = JsonReader::of(*parsed);
   HostFacts facts;
-  if (const auto cpus = reader->integer("NCPU", 0); cpus && *cpus) facts.cpus = **cpus;
-  if (const auto memory = reader->integer("MemTotal", 0); memory && *memory) {
-    facts.memory_bytes = **memory;
-  }
-  const json* labels = reader->any("Labels");
-  if (labels != nullptr && labels->is_array()) {
-    for (const json& label : *labels) {
-      if (!label.is_string()) continue;
-      const std::string& text = label.get_ref<const std::string&>();
-      const auto equals = text.find('=');
-      facts.labels.emplace(text.substr(0, equals),
-                           equals == std::string::npos ? "" : text.substr(equals + 1));
-    }
-  }
-  facts.operating_system = text_of(*reader, "OperatingSystem");
-  facts.os_type = text_of(*reader, "OSType");
-  facts.architecture = text_of(*reader, "Architecture");
-  facts.kernel_version = text_of(*reader, "KernelVersion");
-  facts.storage_driver = text_of(*reader, "Driver");
+  const JsonReader reader(*parsed);
+  reader.read("NCPU", facts.cpus, 0);
+  reader.read("MemTotal", facts.memory_bytes, 0);
+  for (const std::string& label : strings_in(member_at(*parsed, {"Labels"})))
+    facts.labels.emplace(halves_of(label, '='));
+  facts.operating_system = find_text(*parsed, "OperatingSystem");
+  facts.os_type = find_text(*parsed, "OSType");
+  facts.architecture = find_text(*parsed, "Architecture");
+  facts.kernel_version = find_text(*parsed, "KernelVersion");
+  facts.storage_driver = find_text(*parsed, "Driver");
   facts.gpus = gpus_in(*parsed);
   return facts;
 }
@@ -181,41 +148,16 @@ Result<HostFacts> decode_host_facts(std::string_view body) {
 Result<EngineVersion> decode_version(std::string_view body) {
   const auto parsed = parse_answer(body, "version");
   if (!parsed) return parsed.error();
-  const auto reader = JsonReader::of(*parsed);
   EngineVersion version;
-  version.version = text_of(*reader, "Version");
-  version.api_version = text_of(*reader, "ApiVersion");
-  version.min_api_version = text_of(*reader, "MinAPIVersion");
+  version.version = find_text(*parsed, "Version");
+  version.api_version = find_text(*parsed, "ApiVersion");
+  version.min_api_version = find_text(*parsed, "MinAPIVersion");
   if (version.api_version.empty()) return not_understood("version", "it has no ApiVersion");
   return version;
 }
 
-Result<ContainerStatus> decode_container_status(std::string_view inspection) {
-  const auto parsed = parse_answer(inspection, "inspection");
-  if (!parsed) return parsed.error();
-  const auto state = JsonReader::of(*parsed)->object("State");
-  if (!state || *state == nullptr) return not_understood("inspection", "it has no State");
-  const auto fields = JsonReader::of(**state);
-  ContainerStatus status;
-  status.state = text_of(*fields, "Status");
-  if (const auto code = fields->integer("ExitCode", -1, 0x7fffffff); code && *code) {
-    status.exit_code = static_cast<int>(**code);
-  }
-  status.started = parse_docker_time(text_of(*fields, "StartedAt"));
-  status.finished = parse_docker_time(text_of(*fields, "FinishedAt"));
-  if (const auto health = fields->object("Health"); health && *health != nullptr) {
-    const auto check = JsonReader::of(**health);
-    status.health = text_of(*check, "Status");
-  }
-  return status;
-}
-
 std::string error_message(std::string_view body) {
-  const auto parsed = parse_json(body);
-  if (parsed && parsed->is_object()) {
-    const auto reader = JsonReader::of(*parsed);
-    if (std::string message = text_of(*reader, "message"); !message.empty()) return message;
-  }
+  if (std::string text = find_text(json_or_null(body), "message"); !text.empty()) return text;
   while (!body.empty() && (body.back() == '\n' || body.back() == '\r')) body.remove_suffix(1);
   return std::string(body.substr(0, message_bytes));
 }
@@ -233,25 +175,17 @@ std::optional<std::string> pull_failure(std::string_view body) {
   deliver_lines(body, [&failure](std::string_view line) {
     // Progress lines are many; only the few that speak of an error are parsed.
     if (line.find("\"error") == std::string_view::npos) return;
-    const auto parsed = parse_json(line);
-    if (!parsed || !parsed->is_object()) return;
-    const auto reader = JsonReader::of(*parsed);
-    std::string text = text_of(*reader, "error");
-    // Deprecated since API 1.48; newer daemons may leave it out.
-    const json* detail = reader->any("errorDetail");
-    if (text.empty() && detail != nullptr && detail->is_object()) {
-      text = text_of(*JsonReader::of(*detail), "message");
-    }
+    const json parsed = json_or_null(line);
+    // "error" is deprecated since API 1.48; newer daemons may leave it out.
+    std::string text = find_text(parsed, "error");
+    if (text.empty()) text = text_at(parsed, {"errorDetail", "message"});
     if (!text.empty()) failure = std::move(text);
   });
   return failure;
 }
 
 std::optional<std::string> created_id(std::string_view body) {
-  const auto parsed = parse_json(body);
-  if (!parsed || !parsed->is_object()) return std::nullopt;
-  const auto reader = JsonReader::of(*parsed);
-  std::string id = text_of(*reader, "Id");
+  std::string id = find_text(json_or_null(body), "Id");
   if (id.empty()) return std::nullopt;
   return id;
 }
@@ -280,12 +214,14 @@ std::string with_warnings(std::string created, const std::vector<std::string>& w
   auto body = ObjectText::sliced(created);
   if (warnings.empty() || !body) return created;
   std::vector<std::string> all;
-  for (const std::string_view own :
-       elements_of(body->find("Warnings")).value_or(std::vector<std::string_view>()))
-    all.emplace_back(own);
+  for (const std::string_view own : elements_in(body->find("Warnings"))) all.emplace_back(own);
   for (const std::string& warning : warnings) all.push_back(quote_json(warning));
   body->set("Warnings", array_text(all));
   return body->text() + (created.ends_with('\n') ? "\n" : "");
+}
+
+json json_in(const Result<DockerResponse>& response) {
+  return response && response->ok() ? json_or_null(response->body) : json();
 }
 
 }  // namespace dockherd::docker_client

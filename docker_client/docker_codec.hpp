@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/error.hpp"
+#include "base/json_reader.hpp"
 #include "docker_client/docker.hpp"
 #include "docker_client/docker_status.hpp"
 #include "docker_client/docker_types.hpp"
@@ -33,9 +34,6 @@ Result<HostFacts> decode_host_facts(std::string_view body);
 /// The body of GET /version.
 Result<EngineVersion> decode_version(std::string_view body);
 
-/// What status_text() needs, from the body of GET /containers/{id}/json.
-Result<ContainerStatus> decode_container_status(std::string_view inspection);
-
 /// The text of {"message": "…"}, or the body itself when it is something else, at most 1000 bytes.
 std::string error_message(std::string_view body);
 
@@ -58,5 +56,8 @@ void deliver_lines(std::string_view text, const std::function<void(std::string_v
 
 /// The answer to a create with more "Warnings", which clients show. Other text stays as it is.
 std::string with_warnings(std::string created, const std::vector<std::string>& warnings);
+
+/// The JSON of a successful call; null for any failure.
+json json_in(const Result<DockerResponse>& response);
 
 }  // namespace dockherd::docker_client

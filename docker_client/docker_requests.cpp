@@ -79,10 +79,6 @@ DockerRequest list_containers_request(bool all, std::string_view filters, TimePo
   return {"GET", list_target("/containers/json", all, filters), deadline};
 }
 
-DockerRequest list_container_request(std::string_view full_id, TimePoint deadline) {
-  return list_containers_request(true, "{\"id\":[" + quote_json(full_id) + "]}", deadline);
-}
-
 DockerRequest inspect_request(std::string_view id, TimePoint deadline) {
   return {"GET", container_path(id, "/json"), deadline};
 }

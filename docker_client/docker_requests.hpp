@@ -22,8 +22,6 @@ DockerRequest info_request(TimePoint deadline);
 
 /// `filters` is Docker's JSON ({"label":["a=b"]}) or empty. Without `all` only running ones.
 DockerRequest list_containers_request(bool all, std::string_view filters, TimePoint deadline);
-/// The list entry of one container, whatever its state: a list of one, or of none.
-DockerRequest list_container_request(std::string_view full_id, TimePoint deadline);
 DockerRequest inspect_request(std::string_view id, TimePoint deadline);
 /// What a container uses, read once. dockerd 20.10 takes up to a second, in which it serves all
 /// that ask at the same time. Older versions take two seconds; newer ones answer at once.

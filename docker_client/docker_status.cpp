@@ -1,9 +1,9 @@
 #include "docker_client/docker_status.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
+#include "base/split.hpp"
 #include "base/time_parts.hpp"
 
 namespace dockherd::docker_client {
@@ -14,17 +14,11 @@ std::string counted(long long count, const char* unit) {
   return std::to_string(count) + " " + unit;
 }
 
-bool is_never(WallTime time) {
-  return time <= WallTime();
-}
-
 /// Takes `digits` digits off the front of `text`.
 std::optional<int> take_number(std::string_view& text, std::size_t digits) {
   if (text.size() < digits) return std::nullopt;
-  int number = 0;
-  const auto end = text.data() + digits;
-  const auto [stop, failure] = std::from_chars(text.data(), end, number);
-  if (failure != std::errc() || stop != end || number < 0) return std::nullopt;
+  const auto number = number_of<int>(text.substr(0, digits));
+  if (!number || *number < 0) return std::nullopt;
   text.remove_prefix(digits);
   return number;
 }
@@ -76,23 +70,6 @@ WallTime parse_docker_time(std::string_view text) {
   const auto exact = sys_days(date) + hours(*parts[3]) + minutes(*parts[4]) + seconds(*parts[5]) +
                      *fraction - *offset;
   return time_point_cast<WallTime::duration>(exact);
-}
-
-std::string status_text(const ContainerStatus& status, WallTime now) {
-  const auto since = [now](WallTime then) { return human_duration(now - then); };
-  const std::string code = "(" + std::to_string(status.exit_code) + ") ";
-  if (status.state == "paused") return "Up " + since(status.started) + " (Paused)";
-  if (status.state == "restarting") return "Restarting " + code + since(status.finished) + " ago";
-  if (status.state == "running") {
-    std::string up = "Up " + since(status.started);
-    if (status.health.empty() || status.health == "none") return up;
-    return up + " (" + (status.health == "starting" ? "health: starting" : status.health) + ")";
-  }
-  if (status.state == "removing") return "Removal In Progress";
-  if (status.state == "dead") return "Dead";
-  if (is_never(status.started)) return "Created";
-  if (is_never(status.finished)) return "";
-  return "Exited " + code + since(status.finished) + " ago";
 }
 
 }  // namespace dockherd::docker_client

@@ -3,8 +3,8 @@
 #include <sys/un.h>
 
 #include <algorithm>
-#include <utility>
 
+#include "base/address.hpp"
 #include "base/json_reader.hpp"
 
 namespace dockherd::docker_client {
@@ -15,17 +15,9 @@ Error wrong(std::string_view address, std::string_view why) {
   return {errc::bad_config, "Docker address " + quote_json(address) + ": " + std::string(why)};
 }
 
-bool is_port(std::string_view text) {
-  const bool digits =
-      std::all_of(text.begin(), text.end(), [](char c) { return c >= '0' && c <= '9'; });
-  if (text.empty() || text.size() > 5 || !digits) return false;
-  const int port = std::stoi(std::string(text));
-  return port > 0 && port <= 65'535;
-}
-
 bool is_host(std::string_view text) {
   constexpr std::string_view others = ".-_:[]%";
-  return !text.empty() && std::all_of(text.begin(), text.end(), [&](char c) {
+  return !text.empty() && std::ranges::all_of(text, [&](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
            others.find(c) != std::string_view::npos;
   });
@@ -53,7 +45,7 @@ Result<EngineAddress> parse_tcp(std::string_view address, std::string_view rest,
     port = rest.substr(colon + 1);
   }
   if (!is_host(host)) return wrong(address, "expected tcp://host:port");
-  if (!is_port(port)) return wrong(address, "the port must be from 1 to 65535");
+  if (!parse_port(port)) return wrong(address, "the port must be from 1 to 65535");
   EngineAddress parsed;
   parsed.base_url = tls ? "https://" : "http://";
   parsed.base_url.append(host).append(":").append(port);

@@ -26,7 +26,7 @@ constexpr ApiVersion first_with_a_settable_minimum{1, 44};
 constexpr std::chrono::seconds socket_look{1};
 
 bool fits_request_line(std::string_view target) {
-  return target.starts_with('/') && std::all_of(target.begin(), target.end(), [](char c) {
+  return target.starts_with('/') && std::ranges::all_of(target, [](char c) {
            return static_cast<unsigned char>(c) > 0x20 && c != 0x7f && c != '#';
          });
 }

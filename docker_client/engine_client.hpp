@@ -28,14 +28,14 @@ struct EngineSettings {
   std::size_t event_bytes = limits::docker_event_bytes;
 };
 
-/// Purpose: the one way from an agent to its daemon. Connections are kept open between calls for
+/// The one way from an agent to its daemon. Connections are kept open between calls for
 /// requests that change nothing. A request that changes something is sent once, on a connection of
 /// its own, so that curl never repeats it.
 /// The API version is negotiated at the first call, and again after the daemon was away or answers
 /// with another version than before. When the socket is replaced, by the same or another daemon,
 /// connections to the old one are not used again, and streams from it end with daemon_lost.
 /// Errors beyond those of the port: bad_request (target or header with bytes that HTTP forbids).
-/// Lifecycle: outlives its calls. One thread only.
+/// Lifecycle: outlives its calls.
 class EngineClient final : public Docker {
  public:
   /// Throws invalid_argument when the address is not valid. Connects at the first call.

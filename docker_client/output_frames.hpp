@@ -24,7 +24,7 @@ inline constexpr std::string_view end_marks_header = "X-Dockherd-End-Marks";
 /// An empty frame of the input, which no daemon sends.
 inline constexpr std::string_view end_mark{"\0\0\0\0\0\0\0\0", 8};
 
-/// Purpose: splits the frames as they arrive, in any pieces, without buffering their contents.
+/// Splits the frames as they arrive, in any pieces, without buffering their contents.
 class OutputFrames {
  public:
   struct Piece {
@@ -51,7 +51,7 @@ class OutputFrames {
   bool broken_ = false;
 };
 
-/// Purpose: takes the end marks out of a terminal's output, which has no frames.
+/// Takes the end marks out of a terminal's output, which has no frames.
 class TerminalOutput {
  public:
   /// What is to be shown. Zeros at its end are held back; a terminal ignores them anyway.

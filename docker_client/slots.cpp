@@ -39,8 +39,8 @@ asio::awaitable<Slots::Slot> Slots::acquire(TimePoint deadline) {
 }
 
 void Slots::give_back() {
-  const auto next = std::find_if(waiters_.begin(), waiters_.end(),
-                                 [](const Waiter& waiter) { return !waiter.served; });
+  const auto next =
+      std::ranges::find_if(waiters_, [](const Waiter& waiter) { return !waiter.served; });
   if (next == waiters_.end()) {
     ++free_;
     return;

@@ -12,9 +12,9 @@
 
 namespace dockherd::docker_client {
 
-/// Purpose: hands out a fixed number of slots, first come first served. When too many wait already,
+/// Hands out a fixed number of slots, first come first served. When too many wait already,
 /// a caller gets none at once, so that it can still go elsewhere.
-/// Lifecycle: outlives every Slot and all callers that wait for one. One thread only.
+/// Lifecycle: outlives every Slot and all callers that wait for one.
 class Slots {
  public:
   /// Gives its slot back at its end.

@@ -9,7 +9,7 @@
 
 namespace dockherd::docker_client {
 
-/// Purpose: notices that another socket has taken a path. One thread only.
+/// Notices that another socket has taken a path.
 class SocketWatch {
  public:
   /// Empty: there is no such socket, and nothing ever changes.

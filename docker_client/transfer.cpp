@@ -9,18 +9,12 @@
 #include <utility>
 
 #include "base/log.hpp"
+#include "base/split.hpp"
 #include "docker_client/docker_codec.hpp"
 
 namespace dockherd::docker_client {
 
 namespace {
-
-std::string_view trim(std::string_view text) {
-  constexpr std::string_view blanks = " \t\r\n";
-  const auto first = text.find_first_not_of(blanks);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(blanks) - first + 1);
-}
 
 /// "HTTP/1.1 204 No Content" -> 204.
 int status_of(std::string_view line) {
@@ -184,7 +178,7 @@ void Transfer::read_header(std::string_view line) {
     response_.status = status_of(line);
     return;
   }
-  const std::string_view text = trim(line);
+  const std::string_view text = trimmed(line);
   if (text.empty()) {
     if (response_.status < 200) return;
     headers_complete_ = true;
@@ -193,7 +187,7 @@ void Transfer::read_header(std::string_view line) {
   }
   const auto colon = text.find(':');
   if (colon == std::string_view::npos) return;
-  response_.headers.emplace_back(trim(text.substr(0, colon)), trim(text.substr(colon + 1)));
+  response_.headers.emplace_back(trimmed(text.substr(0, colon)), trimmed(text.substr(colon + 1)));
 }
 
 std::size_t Transfer::on_body(char* data, std::size_t size, std::size_t count, void* self) {

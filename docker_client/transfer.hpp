@@ -4,7 +4,6 @@
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <cstddef>
-#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -29,7 +28,7 @@ struct TransferLimits {
   std::size_t line_bytes;  ///< One line of a stream; a longer one is left out of it.
 };
 
-/// Purpose: runs one request at a time. Kept and used again, because setting up a handle costs more
+/// Runs one request at a time. Kept and used again, because setting up a handle costs more
 /// than a call.
 /// Lifecycle: begin(), wait() until ended(), take the response, reset(). Destroying or reset()ting
 /// a running one breaks its connection.

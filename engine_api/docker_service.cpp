@@ -99,10 +99,8 @@ asio::awaitable<void> DockerService::serve_unless_cancelled(http_api::Exchange& 
     co_await exchange.respond(301, std::move(headers), "");
     co_return;
   }
-  if (const auto refused = version_refused(request.route)) {
-    co_await answer_error(context_, exchange, 400, *refused);
-    co_return;
-  }
+  if (const auto refused = version_refused(request.route))
+    co_return co_await answer_error(context_, exchange, 400, *refused);
   if (exchange.method() == "OPTIONS") {  // As dockerd does, for any path.
     http::HeaderList headers = own_headers(context_.herd, "");
     co_await exchange.respond(200, std::move(headers), "");

@@ -21,8 +21,8 @@
 
 namespace dockherd::engine_api {
 
-/// Purpose: answers every path but those of the JSON actions.
-/// Lifecycle: outlives the server. One thread only.
+/// Answers every path but those of the JSON actions.
+/// Lifecycle: outlives the server.
 class DockerService final : public http_api::DockerApi {
  public:
   explicit DockerService(ApiContext& context);

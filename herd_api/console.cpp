@@ -188,14 +188,12 @@ asio::awaitable<void> ConsoleCalls::serve(http_api::Exchange& exchange) {
   auto wanted = read_console_query(engine_api::parse_query(asked.query));
   if (!wanted) {
     const http_api::ActionReply reply = http_api::error_reply(wanted.error());
-    co_await answer_with(exchange, reply, http::HeaderList());
-    co_return;
+    co_return co_await answer_with(exchange, reply, http::HeaderList());
   }
   if (!asks_for_socket(exchange)) {
     http::HeaderList headers{{"Upgrade", "websocket"}, {"Connection", "Upgrade"}};
     const auto reply = http_api::http_error_reply(426, "a console is a WebSocket (RFC 6455)");
-    co_await answer_with(exchange, reply, std::move(headers));
-    co_return;
+    co_return co_await answer_with(exchange, reply, std::move(headers));
   }
   // A console needs the same rights as Docker's own exec.
   const std::string path = "/containers/" + docker_client::url_encode(wanted->container) + "/exec";

@@ -10,8 +10,8 @@ namespace dockherd::herd_api {
 
 namespace asio = boost::asio;
 
-/// Purpose: checks whether the caller may have a console, and connects their WebSocket to an exec
-/// at the container's host. One thread only.
+/// Checks whether the caller may have a console, and connects their WebSocket to an exec
+/// at the container's host.
 class ConsoleCalls {
  public:
   explicit ConsoleCalls(engine_api::ApiContext& context) : context_(context) {}

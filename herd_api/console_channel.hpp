@@ -20,10 +20,10 @@ inline constexpr std::string_view console_protocol = "dockherd";
 /// Whether a request asks for a WebSocket.
 bool asks_for_socket(const http_api::Exchange& exchange);
 
-/// Purpose: hides Beast, whose headers take longer to compile than all else here. Beast does masks,
+/// Hides Beast, whose headers take longer to compile than all else here. Beast does masks,
 /// fragments, pongs and the answer to a close.
 /// Owned by the coroutine that serves the client. One read, one write and one ping may be under way
-/// at once. One thread only.
+/// at once.
 class ConsoleChannel {
  public:
   struct Message {

@@ -1,10 +1,8 @@
 #include "herd_api/console_query.hpp"
 
-#include <charconv>
-
-#include "base/json_reader.hpp"
+#include "base/json_fields.hpp"
+#include "base/split.hpp"
 #include "base/text.hpp"
-#include "herd_api/bad_field.hpp"
 
 namespace dockherd::herd_api {
 
@@ -15,10 +13,8 @@ const std::vector<std::string_view> console_fields{"container", "cmd",  "tty",  
                                                    "columns",   "user", "workdir", "env"};
 
 Result<std::int64_t> read_side(std::string_view name, std::string_view text) {
-  std::int64_t side = 0;
-  const auto* const end = text.data() + text.size();
-  const auto read = std::from_chars(text.data(), end, side);
-  if (read.ec != std::errc() || read.ptr != end || side < 1 || side > largest_side) {
+  const std::int64_t side = number_of<std::int64_t>(text).value_or(0);
+  if (side < 1 || side > largest_side) {
     return bad_field(name, std::string(name) + " must be a whole number from 1 to " +
                                std::to_string(largest_side) + ", not \"" + shortened(text, 100) +
                                "\"");
@@ -84,28 +80,18 @@ Result<ConsoleQuery> read_console_query(const engine_api::Query& query) {
 }
 
 Result<ConsoleWord> read_console_word(const std::string& text) {
-  const auto document = parse_json_strictly(text);
-  if (!document) return document.error();
-  const auto reader = JsonReader::of(*document);
-  if (!reader) return reader.error();
-  if (const auto known = reader->only({"resize", "end"}); !known) return known.error();
+  const JsonReader reader(parse_json_strictly(text));
+  reader.only({"resize", "end"});
   ConsoleWord word;
-  const auto end = reader->boolean("end");
-  if (!end) return end.error();
-  word.end = end->value_or(false);
-  const auto resize = reader->object("resize");
-  if (!resize) return resize.error();
-  if (*resize == nullptr) return word;
-  const auto sides = JsonReader::of(**resize, "resize.");
-  if (!sides) return sides.error();
-  const auto rows = sides->integer("rows", 1, largest_side);
-  if (!rows) return rows.error();
-  const auto columns = sides->integer("columns", 1, largest_side);
-  if (!columns) return columns.error();
-  if (!*rows) return sides->wrong("rows", "a whole number");
-  if (!*columns) return sides->wrong("columns", "a whole number");
-  word.resize = TerminalSize{**rows, **columns};
-  return word;
+  reader.read("end", word.end);
+  if (reader.has("resize")) {
+    const JsonReader sides = reader.object("resize");
+    sides.read("rows", word.resize.emplace().rows, 1, largest_side);
+    sides.read("columns", word.resize->columns, 1, largest_side);
+    for (const char* side : {"rows", "columns"})
+      sides.expect(sides.has(side), side, "a whole number");
+  }
+  return reader.result(word);
 }
 
 }  // namespace dockherd::herd_api

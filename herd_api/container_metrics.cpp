@@ -2,7 +2,6 @@
 
 #include <array>
 #include <chrono>
-#include <functional>
 #include <string>
 
 #include "base/text.hpp"

@@ -87,8 +87,8 @@ void ContainerReader::begin_round(const Summaries& running, docker_client::Slots
     const auto known = known_.find(summary.id);
     return known == known_.end() ? TimePoint::min() : known->second.said;
   };
-  std::stable_sort(order.begin(), order.end(),
-                   [&said](const auto& a, const auto& b) { return said(a) < said(b); });
+  std::ranges::stable_sort(order,
+                           [&said](const auto& a, const auto& b) { return said(a) < said(b); });
   const auto round = std::make_shared<Round>(std::move(order), std::move(turn));
   tasks_.spawn("container statistics", go_round(round));
 }

@@ -17,11 +17,10 @@
 
 namespace dockherd::herd_api {
 
-/// Purpose: reads all containers in one round at a time, a few containers at once. Callers during a
+/// Reads all containers in one round at a time, a few containers at once. Callers during a
 /// round, or within a second of its start, share it, so several scrapers cost as much as one. A
 /// slow daemon may finish its round: the callers get the figures that have come by their deadline,
-/// and the last known ones of the other containers. Lifecycle: `tasks` closes before it ends. One
-/// thread only.
+/// and the last known ones of the other containers. Lifecycle: `tasks` closes before it ends.
 class ContainerReader {
  public:
   ContainerReader(engine_api::HerdPort& herd, docker_client::Docker& daemon, Clock& clock,

@@ -10,8 +10,7 @@ namespace dockherd::herd_api {
 
 namespace asio = boost::asio;
 
-/// Purpose: a stream of events that a reader can continue at any host where the last one ended.
-/// One thread only.
+/// A stream of events that a reader can continue at any host where the last one ended.
 class EventFeed {
  public:
   EventFeed(engine_api::ApiContext& context, engine_api::EventStreams& streams)

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <vector>
 
+#include "base/contains.hpp"
 #include "base/json_reader.hpp"
 #include "base/object_text.hpp"
 #include "base/text.hpp"
 #include "engine_api/herd/event_query.hpp"
-#include "herd_api/bad_field.hpp"
 
 namespace dockherd::herd_api {
 
@@ -38,7 +38,7 @@ Result<std::string> read_types(std::string_view text) {
   while (!text.empty()) {
     const std::string_view type = text.substr(0, text.find(','));
     text.remove_prefix(std::min(text.size(), type.size() + 1));
-    if (std::find(known_types.begin(), known_types.end(), type) == known_types.end()) {
+    if (!contains(known_types, type)) {
       return bad_field("types", "types has \"" + shortened(type, 100) + "\"; each must be " +
                                     suggest(type, known_types));
     }

@@ -16,7 +16,7 @@
 
 namespace dockherd::herd_api {
 
-/// Outlives every request. One thread only.
+/// Outlives every request.
 struct HerdApiContext {
   engine_api::HerdPort& herd;
   http_api::DockerApi& docker;    ///< Has every path that is not ours.

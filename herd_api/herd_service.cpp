@@ -56,9 +56,7 @@ asio::awaitable<void> HerdService::serve(http_api::Exchange& exchange) {
     case HerdCall::metrics:
       co_return co_await metrics_.serve(exchange);
     case HerdCall::openapi: {
-      if (openapi_.empty()) {
-        openapi_ = dump_json(openapi_document(context_.herd.version())) + "\n";
-      }
+      if (openapi_.empty()) openapi_ = dump_json(openapi_document(context_.herd.version())) + "\n";
       http::HeaderList headers = with_type(http_api::json_type);
       co_return co_await exchange.respond(200, std::move(headers), openapi_);
     }

@@ -12,8 +12,8 @@
 
 namespace dockherd::herd_api {
 
-/// Purpose: finds the path in herd_routes, and passes the request to the object that answers it.
-/// Lifecycle: outlives the server. One thread only.
+/// Finds the path in herd_routes, and passes the request to the object that answers it.
+/// Lifecycle: outlives the server.
 class HerdService final : public http_api::DockerApi {
  public:
   explicit HerdService(HerdApiContext context)

@@ -57,9 +57,7 @@ asio::awaitable<void> MetricsCalls::serve(http_api::Exchange& exchange) {
   const auto asked = engine_api::find_docker_route("GET", exchange.target());
   const auto query = engine_api::parse_query(asked.query);
   const std::string host = engine_api::query_value(query, "node").value_or("");
-  if (host.empty() || host == context_.herd.self().view.name) {
-    co_return co_await answer(exchange);
-  }
+  if (host.empty() || host == context_.herd.self().view.name) co_return co_await answer(exchange);
   const std::vector<engine_api::HerdNode> nodes = context_.herd.nodes();
   for (const engine_api::HerdNode& node : nodes) {
     if (node.view.name != host) continue;

@@ -10,7 +10,7 @@
 
 namespace dockherd::herd_api {
 
-/// Outlives every request. One thread only.
+/// Outlives every request.
 class MetricsCalls {
  public:
   explicit MetricsCalls(HerdApiContext& context);

@@ -22,9 +22,8 @@ std::string_view type_name(MetricType type) {
 }
 
 bool is_plain(std::string_view value) {
-  for (const char c : value) {
+  for (const char c : value)
     if (c < ' ' || c > '~' || c == '"' || c == '\\') return false;
-  }
   return true;
 }
 

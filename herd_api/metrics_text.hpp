@@ -16,7 +16,7 @@ enum class MetricType { counter, gauge, histogram };
 /// Names are written as they are, so they must be constants of the program. Values may be any text.
 using Labels = std::vector<std::pair<std::string_view, std::string_view>>;
 
-/// Purpose: keeps the format's rules in one place: the lines of a family stand together, and label
+/// Keeps the format's rules in one place: the lines of a family stand together, and label
 /// values are escaped.
 class MetricsText {
  public:

@@ -3,7 +3,6 @@
 // field once and says which action takes which. Pure.
 #pragma once
 
-#include <string>
 #include <string_view>
 
 #include "base/json_reader.hpp"

@@ -14,10 +14,10 @@ namespace dockherd::herd_api {
 
 namespace asio = boost::asio;
 
-/// Purpose: makes the calls that one exec needs, at the container's own host and in the caller's
+/// Makes the calls that one exec needs, at the container's own host and in the caller's
 /// name, so that this host checks the caller's rights.
 /// Lifecycle: start() once; then the stream belongs to the caller, and the rest may be called. The
-/// destructor ends the connection. One thread only.
+/// destructor ends the connection.
 class RemoteExec {
  public:
   /// `only_of`: the user who must own the container; empty: anybody may.

@@ -26,9 +26,8 @@ constexpr std::pair<std::string_view, std::string_view> content_types[] = {
 };
 
 std::string_view content_type_of(std::string_view path) {
-  for (const auto& [ending, type] : content_types) {
+  for (const auto& [ending, type] : content_types)
     if (path.ends_with(ending)) return type;
-  }
   return "application/octet-stream";
 }
 
@@ -59,9 +58,9 @@ constexpr std::string_view no_page =
 /// Whether the client accepts gzip: "gzip, br", but not "gzip;q=0".
 bool takes_gzip(std::string_view accept_encoding) {
   const boost::beast::http::ext_list codings({accept_encoding.data(), accept_encoding.size()});
-  return std::any_of(codings.begin(), codings.end(), [](const auto& coding) {
+  return std::ranges::any_of(codings, [](const auto& coding) {
     if (!boost::beast::iequals(coding.first, "gzip")) return false;
-    return std::none_of(coding.second.begin(), coding.second.end(), [](const auto& parameter) {
+    return std::ranges::none_of(coding.second, [](const auto& parameter) {
       return boost::beast::iequals(parameter.first, "q") &&
              parameter.second.find_first_not_of("0.") == parameter.second.npos;
     });
@@ -83,8 +82,8 @@ WebAnswer find_web_file(std::span<const WebFile> files, const WebRequest& reques
   if (path.starts_with(web_root)) path.remove_prefix(web_root.size());
   if (path.empty() && files.empty()) return {200, web_headers(html_type, "no-store"), no_page};
   if (path.empty()) path = "index.html";
-  const auto file = std::find_if(files.begin(), files.end(),
-                                 [path](const WebFile& each) { return each.path == path; });
+  const auto file =
+      std::ranges::find_if(files, [path](const WebFile& each) { return each.path == path; });
   if (file == files.end()) return {404, web_headers(html_type, "no-store"), not_found_page};
 
   const bool named_by_hash = path.starts_with("assets/");

@@ -8,7 +8,7 @@
 
 namespace dockherd::http {
 
-/// Purpose: checks every byte of such a body before any of it goes to a daemon or another agent.
+/// Checks every byte of such a body before any of it goes to a daemon or another agent.
 /// The body is passed on as it came, so the receiver must find its end where we do. Programs
 /// disagree about what a chunk's size line may hold: Beast's parser allows LF in a quoted
 /// extension, where older servers in Go end the line and take the rest for chunks and requests of

@@ -17,13 +17,12 @@
 
 namespace dockherd::http {
 
-/// Purpose: reads and writes with deadlines. A deadline is only a point in time here: the server's
+/// Reads and writes with deadlines. A deadline is only a point in time here: the server's
 /// sweep calls expire() every so often, which costs a request nothing. A timer for each read would
 /// cost two system calls.
 /// Uses TLS after secure() and handshake(); then everything below is about the data inside TLS. A
 /// connection can be half-closed as with TCP: close_notify goes before the socket's own end. Shared
-/// by the coroutines that read it and that write it: at most one of each at a time. One thread
-/// only.
+/// by the coroutines that read it and that write it: at most one of each at a time.
 class Connection {
  public:
   using Socket = asio::generic::stream_protocol::socket;  ///< TCP or unix.

@@ -1,6 +1,5 @@
 #include "http/connection_stream.hpp"
 
-#include <algorithm>
 #include <cstring>
 
 namespace dockherd::http {

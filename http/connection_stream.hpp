@@ -14,16 +14,15 @@
 #include <boost/beast/core/role.hpp>
 #include <exception>
 #include <memory>
-#include <string>
 #include <utility>
 
 #include "http/connection.hpp"
 
 namespace dockherd::http {
 
-/// Purpose: an AsyncStream of a client's connection. Each read and write is a coroutine of its own,
+/// An AsyncStream of a client's connection. Each read and write is a coroutine of its own,
 /// which ends with its handler; one of each may be under way.
-/// A write waits for as long as the other side is there. One thread only.
+/// A write waits for as long as the other side is there.
 class ConnectionStream {
  public:
   using executor_type = asio::any_io_executor;

@@ -1,8 +1,8 @@
 #include "http/listen_address.hpp"
 
-#include <charconv>
 #include <cstdint>
 #include <optional>
+#include "base/split.hpp"
 
 namespace dockherd::http {
 
@@ -27,15 +27,13 @@ std::optional<ip::address> parse_host(std::string_view host) {
 Result<ip::tcp::endpoint> parse_listen_address(std::string_view text) {
   const auto colon = text.rfind(':');
   const auto host = parse_host(text.substr(0, colon == text.npos ? 0 : colon));
-  const std::string_view digits = colon == text.npos ? "" : text.substr(colon + 1);
-  std::uint16_t port = 0;
-  const auto [end, failure] = std::from_chars(digits.data(), digits.data() + digits.size(), port);
-  if (!host || failure != std::errc() || end != digits.data() + digits.size()) {
+  const auto port = number_of<std::uint16_t>(colon == text.npos ? "" : text.substr(colon + 1));
+  if (!host || !port) {
     return Error(errc::bad_config, "cannot listen on \"" + std::string(text) +
                                        "\": expected ADDRESS:PORT such as 127.0.0.1:8080 or "
                                        "[::1]:8080");
   }
-  return ip::tcp::endpoint(*host, port);
+  return ip::tcp::endpoint(*host, *port);
 }
 
 std::string format_address(const ip::tcp::endpoint& endpoint) {

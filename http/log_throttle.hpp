@@ -9,7 +9,7 @@
 
 namespace dockherd::http {
 
-/// Purpose: errors of one address are logged once a minute. If there are more addresses than are
+/// Errors of one address are logged once a minute. If there are more addresses than are
 /// remembered, one error per second is logged for all the others.
 class LogThrottle {
  public:

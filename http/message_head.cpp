@@ -42,7 +42,7 @@ bool is_for_one_connection(std::string_view name) {
                                                          "te",
                                                          "upgrade",
                                                          "host"};
-  return std::any_of(names.begin(), names.end(), [name](std::string_view known) {
+  return std::ranges::any_of(names, [name](std::string_view known) {
     return boost::beast::iequals({name.data(), name.size()}, {known.data(), known.size()});
   });
 }
@@ -59,7 +59,7 @@ namespace {
 bool is_about_the_caller(std::string_view name) {
   static constexpr std::array<std::string_view, 4> names{"authorization", "x-dockherd-user",
                                                          "x-dockherd-role", "x-dockherd-node"};
-  return std::any_of(names.begin(), names.end(), [name](std::string_view known) {
+  return std::ranges::any_of(names, [name](std::string_view known) {
     return boost::beast::iequals({name.data(), name.size()}, {known.data(), known.size()});
   });
 }

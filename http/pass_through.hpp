@@ -13,7 +13,7 @@
 
 namespace dockherd::http {
 
-/// Purpose: offers the bytes in a buffer that belong to a message, up to its end.
+/// Offers the bytes in a buffer that belong to a message, up to its end.
 /// Beast's parser accepts a chunk's size line only when it is complete, and the end of a chunk only
 /// with the next size line. A client does not have to wait for that: until a response is over,
 /// every byte of it is offered at once. Of a request only parsed bytes are offered. Otherwise a
@@ -92,9 +92,7 @@ class PassThrough {
       waits_ = fault_ == boost::beast::http::error::need_more;
       if (fault_ == boost::beast::http::error::need_more) {
         fault_ = {};
-        if (end - parsed_ > longest_line) {
-          fault_ = boost::beast::http::error::header_limit;
-        }
+        if (end - parsed_ > longest_line) fault_ = boost::beast::http::error::header_limit;
         return;
       }
       if (used == 0) return;

@@ -8,7 +8,7 @@
 
 namespace dockherd::http {
 
-/// Purpose: bytes in the order in which they came, taken from the front. Gives its memory back when
+/// Bytes in the order in which they came, taken from the front. Gives its memory back when
 /// empty, because most connections idle.
 class ByteQueue {
  public:

@@ -13,7 +13,7 @@
 
 namespace dockherd::http {
 
-/// Purpose: the only place where bytes from outside reach OpenSSL, and the only one that uses an
+/// The only place where bytes from outside reach OpenSSL, and the only one that uses an
 /// SSL object. Each side ends its own direction by a close_notify. It may read on after its own
 /// end, and write on after the other side's.
 /// Input is held until it has been read, so do not feed() more while holds_input(). Send the output

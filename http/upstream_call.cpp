@@ -25,11 +25,10 @@ UpstreamCall::UpstreamCall(UpstreamPool& pool, std::string address)
 asio::awaitable<Result<void>> UpstreamCall::send(RequestHead head, std::string_view body,
                                                  TimePoint deadline) {
   bodyless_ = head.method == "HEAD";
-  const bool has_body =
-      std::any_of(head.headers.begin(), head.headers.end(), [](const auto& field) {
-        return boost::beast::iequals(field.first, "content-length") ||
-               boost::beast::iequals(field.first, "transfer-encoding");
-      });
+  const bool has_body = std::ranges::any_of(head.headers, [](const auto& field) {
+    return boost::beast::iequals(field.first, "content-length") ||
+           boost::beast::iequals(field.first, "transfer-encoding");
+  });
   repeatable_ = !has_body && (bodyless_ || head.method == "GET");
   sent_head_.clear();
   head.target = pool_.target_for(address_, std::move(head.target));

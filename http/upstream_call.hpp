@@ -25,7 +25,7 @@ struct WholeResponse {
   bool ok() const { return status >= 200 && status < 400; }
 };
 
-/// Purpose: carries one exchange over one connection of the pool.
+/// Carries one exchange over one connection of the pool.
 /// Lifecycle: make, send(), read_head() or read_final_head(), then one of read_raw() and
 /// read_whole(). The connection is given back when all has been read, else closed.
 class UpstreamCall {
@@ -74,7 +74,6 @@ class UpstreamCall {
   void give_up() { lease_.reset(); }
 
  private:
-  asio::awaitable<Result<void>> send_on(std::string_view head, std::string_view body);
   bool parse_head();
   std::string_view take();
   Error broke_off() const;

@@ -25,8 +25,8 @@ struct UpstreamTls {
   trust::SslContext daemon;  ///< For a daemon on TCP (trust/certificate_tls).
 };
 
-/// Purpose: opens one connection, and knows which of the herd's keys each agent took.
-/// Owner: the upstream pool. One thread only.
+/// Opens one connection, and knows which of the herd's keys each agent took.
+/// Owner: the upstream pool.
 class UpstreamDialer {
  public:
   UpstreamDialer(asio::any_io_executor executor, const Clock& clock, UpstreamTls tls);

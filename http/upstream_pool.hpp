@@ -19,10 +19,10 @@
 
 namespace dockherd::http {
 
-/// Purpose: has connections opened, keeps a few idle ones for the next call, and ends those whose
+/// Has connections opened, keeps a few idle ones for the next call, and ends those whose
 /// deadline has passed or whose upstream is lost.
 /// An address is a daemon's, "unix:///PATH" or "tcp://HOST:PORT", or another agent's, "HOST:PORT".
-/// Lifecycle: outlives every Lease; its sweep ends with the task group. One thread only.
+/// Lifecycle: outlives every Lease; its sweep ends with the task group.
 class UpstreamPool {
  public:
   /// Changes a request's target before it goes to an upstream, because each upstream accepts other

@@ -4,7 +4,6 @@
 #include <boost/asio/awaitable.hpp>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <utility>
 
 #include "base/clock.hpp"

@@ -1,7 +1,5 @@
 #include "http_api/audit.hpp"
 
-#include "base/text.hpp"
-
 namespace dockherd::http_api {
 
 namespace {

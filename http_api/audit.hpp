@@ -19,8 +19,7 @@ std::string audit_line(const Caller& caller, const AuditEntry& entry);
 /// Whether a call of Docker's API changes something, or hands over a container's terminal. Pure.
 bool is_change(std::string_view method, std::string_view path);
 
-/// Purpose: writes the lines, but only a few for repeated refusals. Owner: the server. One thread
-/// only.
+/// Writes the lines, but only a few for repeated refusals. Owner: the server.
 class AuditLog {
  public:
   AuditLog(Logger log, const Clock& clock) : log_(std::move(log)), clock_(clock) {}

@@ -11,8 +11,8 @@ inline constexpr std::size_t most_body_room = 64u << 20;
 /// A body up to this size always has room.
 inline constexpr std::size_t small_body = 64u << 10;
 
-/// Purpose: keeps clients that send much and then nothing more from filling the memory, however
-/// many they are. Must outlive all shares. One thread only.
+/// Keeps clients that send much and then nothing more from filling the memory, however
+/// many they are. Must outlive all shares.
 class BodyBudget {
  public:
   explicit BodyBudget(std::size_t most) : most_(most) {}

@@ -84,9 +84,8 @@ void ClientLimits::forget_full(TimePoint now) {
   std::erase_if(buckets_,
                 [&](const auto& entry) { return left_in(entry.second, now) >= settings_.burst; });
   if (buckets_.size() < most_buckets) return;
-  buckets_.erase(
-      std::min_element(buckets_.begin(), buckets_.end(),
-                       [](const auto& a, const auto& b) { return a.second.at < b.second.at; }));
+  buckets_.erase(std::ranges::min_element(
+      buckets_, [](const auto& a, const auto& b) { return a.second.at < b.second.at; }));
 }
 
 bool is_loopback_address(std::string_view address) {

@@ -27,9 +27,9 @@ struct OverLimit {
   std::string_view why;
 };
 
-/// Purpose: counts connections and requests by client. A count is dropped when nothing is left of
+/// Counts connections and requests by client. A count is dropped when nothing is left of
 /// it, and the rates of at most some thousand callers are remembered, so memory stays bounded.
-/// Owner: the server. One thread only.
+/// Owner: the server.
 class ClientLimits {
  public:
   explicit ClientLimits(const LimitSettings& settings) : settings_(settings) {}

@@ -10,8 +10,8 @@
 
 namespace dockherd::http_api {
 
-/// Purpose: reads ahead on the client's connection, which shows at once when the client has ended
-/// it. One thread only.
+/// Reads ahead on the client's connection, which shows at once when the client has ended
+/// it.
 class ClientWatch {
  public:
   ClientWatch(std::shared_ptr<http::Connection> client, TaskGroup& tasks);

@@ -65,8 +65,8 @@ struct RelayOrder {
   std::function<std::string(unsigned status, std::string body)> reword;
 };
 
-/// Purpose: what a handler of a request works with.
-/// Owner: the session, for as long as the request is being answered. One thread only.
+/// What a handler of a request works with.
+/// Owner: the session, for as long as the request is being answered.
 class Exchange {
  public:
   Exchange(ExchangeContext& context, std::shared_ptr<http::Connection> client,

@@ -16,7 +16,7 @@
 
 namespace dockherd::http_api {
 
-/// Purpose: reads one request's body from the client, bit by bit, and knows where it ends.
+/// Reads one request's body from the client, bit by bit, and knows where it ends.
 /// Shared by the session and by the coroutine that passes the body on. One reader at a time.
 class RequestBody {
  public:

@@ -18,8 +18,7 @@ enum class RequestKind {
   unread,  ///< Refused before it was known what it is: broken, too slow, one connection too many.
 };
 
-/// Purpose: a few additions for each request. Owner: the agent; its servers share one.
-/// One thread only.
+/// A few additions for each request. Owner: the agent; its servers share one.
 class RequestMeter {
  public:
   static constexpr std::size_t kinds = 5;

@@ -24,9 +24,8 @@ struct Handlers {
   RequestMeter* meter = nullptr;           ///< Null: the server counts for itself.
 };
 
-/// Purpose: accepts connections, bounds their number and ends those that are too slow.
+/// Accepts connections, bounds their number and ends those that are too slow.
 /// Lifecycle: construct, start(), co_await stop(). The cluster and the clock must outlive it.
-/// One thread only.
 class Server {
  public:
   Server(asio::any_io_executor executor, Clock& clock, Handlers handlers, ServerSettings settings,

@@ -41,7 +41,7 @@ struct SessionContext {
   http::LogThrottle said;  ///< Keeps warnings from repeating.
 };
 
-/// Purpose: reads requests within the limits, has them answered, writes the answers.
+/// Reads requests within the limits, has them answered, writes the answers.
 /// Owner: the coroutine that the server spawned for the connection. The server also calls expire()
 /// and begin_stop().
 /// A client that goes away while its action runs does not stop the action: it is noticed at the

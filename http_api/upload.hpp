@@ -12,8 +12,8 @@
 
 namespace dockherd::http_api {
 
-/// Purpose: copies the client's bytes to the upstreams in a task of its own. The slowest upstream
-/// sets the pace; one that is gone drops out. One thread only.
+/// Copies the client's bytes to the upstreams in a task of its own. The slowest upstream
+/// sets the pace; one that is gone drops out.
 class Upload {
  public:
   using Connections = std::vector<std::shared_ptr<http::Connection>>;

@@ -1,7 +1,6 @@
 #include "placement/container_places.hpp"
 
 #include "base/hex.hpp"
-#include "base/text.hpp"
 
 namespace dockherd::placement {
 

@@ -11,7 +11,7 @@
 
 namespace dockherd::placement {
 
-/// Purpose: looks at each container once, however many names are asked for.
+/// Looks at each container once, however many names are asked for.
 class ContainerPlaces {
  public:
   /// `names`: as clients name them (id, its first digits, name, node/name).

@@ -12,7 +12,7 @@ namespace dockherd::placement {
 /// What one piece takes at most, before others have their turn.
 inline constexpr std::chrono::milliseconds longest_piece{2};
 
-/// Purpose: counts only CPU time that is used within pieces, so that neither a busy host nor other
+/// Counts only CPU time that is used within pieces, so that neither a busy host nor other
 /// work in between shortens the budget.
 class CpuBudget {
  public:

@@ -51,8 +51,7 @@ CpuSet choose_cores(const std::vector<Core>& cores, const CpuSet& taken, std::in
   CpuSet of_any;
   for (std::size_t i = cores.size(); i-- > 1;) {
     const CpuSet& cpus = cores[i].cpus;
-    if (std::any_of(cpus.begin(), cpus.end(), [&taken](int cpu) { return taken.contains(cpu); }))
-      continue;
+    if (std::ranges::any_of(cpus, [&taken](int cpu) { return taken.contains(cpu); })) continue;
     CpuSet& together = of_socket[cores[i].socket];
     together.insert(cpus.begin(), cpus.end());
     if (is_enough(together)) return together;

@@ -27,10 +27,7 @@ void give_cpu_weight(json& body, std::int64_t host_cpus) {
   const auto cpus = shares->get<std::int64_t>();
   if (cpus <= 0 || cpus >= shares_that_are_weights) return;
   *shares = weight_of(cpus, host_cpus);
-  json* labels = find_member(body, "Labels");
-  if (labels == nullptr) labels = &body["Labels"];
-  if (!labels->is_object()) *labels = json::object();
-  (*labels)[cpus_label] = std::to_string(cpus);
+  made_object(body, "Labels")[cpus_label] = std::to_string(cpus);
 }
 
 std::int64_t shares_as_asked(std::int64_t shares, std::string_view label, std::int64_t host_cpus) {
@@ -43,7 +40,7 @@ std::int64_t shares_as_asked(std::int64_t shares, std::string_view label, std::i
 void restore_cpu_shares(json& body, std::int64_t host_cpus) {
   const auto shares = static_cast<std::int64_t>(amount_at(body, {"HostConfig", "CpuShares"}));
   const std::int64_t asked =
-      shares_as_asked(shares, find_text(member_at(body, {"Labels"}), cpus_label), host_cpus);
+      shares_as_asked(shares, text_at(body, {"Labels", cpus_label}), host_cpus);
   if (asked != shares) body["HostConfig"]["CpuShares"] = asked;
 }
 

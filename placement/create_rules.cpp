@@ -9,10 +9,12 @@
 #include <set>
 #include <string_view>
 
+#include "base/contains.hpp"
 #include "base/hex.hpp"
 #include "base/json_path.hpp"
 #include "base/limits.hpp"
 #include "base/move_names.hpp"
+#include "base/words.hpp"
 #include "placement/volume_home.hpp"
 
 namespace dockherd::placement {
@@ -40,23 +42,18 @@ constexpr std::size_t reschedule = 3;
 /// Expressions as written, by kind.
 using TextsByKind = std::array<Texts, kinds.size()>;
 
-json* member(json& object, std::string_view name) {
-  return const_cast<json*>(find_member(object, name));
-}
-
 std::string* string_member(json& object, std::string_view name) {
-  json* value = member(object, name);
+  json* value = find_member(object, name);
   return value != nullptr && value->is_string() ? value->get_ptr<std::string*>() : nullptr;
 }
 
 /// The strings of a list; other elements are skipped.
 std::vector<std::string*> strings_of(json& object, std::string_view name) {
   std::vector<std::string*> strings;
-  json* list = member(object, name);
+  json* list = find_member(object, name);
   if (list == nullptr || !list->is_array()) return strings;
-  for (json& item : *list) {
+  for (json& item : *list)
     if (item.is_string()) strings.push_back(item.get_ptr<std::string*>());
-  }
   return strings;
 }
 
@@ -81,16 +78,12 @@ constexpr std::size_t longest_list = 1'000;
 
 Result<void> check_size(const json* value, const std::string& place) {
   if (value == nullptr || !value->is_structured() || value->size() <= longest_list) return {};
-  return Error(errc::bad_request, place + ": expected at most " + std::to_string(longest_list) +
-                                      " members, got " + std::to_string(value->size()))
-      .at_field(place);
+  return bad_field(place, place + ": expected at most " + std::to_string(longest_list) +
+                              " members, got " + std::to_string(value->size()));
 }
 
 Result<void> check_endpoint_sizes(const json& body) {
-  const json* networking = find_member(body, "NetworkingConfig");
-  const json* endpoints =
-      networking == nullptr ? nullptr : find_member(*networking, "EndpointsConfig");
-  if (endpoints == nullptr || !endpoints->is_object()) return {};
+  const json* endpoints = &endpoints_in_create(body);
   const std::string place = "NetworkingConfig.EndpointsConfig";
   if (auto fits = check_size(endpoints, place); !fits) return fits;
   std::size_t links = 0;
@@ -99,10 +92,9 @@ Result<void> check_endpoint_sizes(const json& body) {
     if (of_one != nullptr && of_one->is_array()) links += of_one->size();
   }
   if (links <= longest_list) return {};
-  return Error(errc::bad_request, place + ".Links: expected at most " +
-                                      std::to_string(longest_list) + " of all networks, got " +
-                                      std::to_string(links))
-      .at_field(place + ".Links");
+  return bad_field(place + ".Links", place + ".Links: expected at most " +
+                                         std::to_string(longest_list) + " of all networks, got " +
+                                         std::to_string(links));
 }
 
 Result<void> check_sizes(const json& body) {
@@ -112,10 +104,9 @@ Result<void> check_sizes(const json& body) {
       if (auto fits = check_size(find_member(*host_config, name), place); !fits) return fits;
     }
     if (claims_too_many_ports(*host_config)) {
-      return Error(errc::bad_request, "HostConfig.PortBindings: expected at most " +
-                                          std::to_string(most_claimed_ports) +
-                                          " ports of the host, ranges counted in full")
-          .at_field("HostConfig.PortBindings");
+      return bad_field("HostConfig.PortBindings", "HostConfig.PortBindings: expected at most " +
+                                                      std::to_string(most_claimed_ports) +
+                                                      " ports of the host, ranges counted in full");
     }
   }
   return check_endpoint_sizes(body);
@@ -142,7 +133,7 @@ Result<void> read_stored(const json& labels, TextsByKind& texts) {
     const auto list = parse_json(label->get_ref<const std::string&>());
     const bool understood =
         list.has_value() && list->is_array() &&
-        std::all_of(list->begin(), list->end(), [](const json& item) { return item.is_string(); });
+        std::ranges::all_of(*list, [](const json& item) { return item.is_string(); });
     if (!understood) {
       return Error(errc::bad_request, "label " + std::string(kinds[kind].label) +
                                           ": expected a JSON list of expressions");
@@ -189,7 +180,7 @@ void take_from_env(json& env, TextsByKind& texts) {
 void store(json& body, const TextsByKind& texts) {
   for (std::size_t kind = 0; kind < kinds.size(); ++kind) {
     if (texts[kind].empty()) continue;
-    json* labels = member(body, "Labels");
+    json* labels = find_member(body, "Labels");
     if (labels == nullptr) labels = &body["Labels"];
     if (labels->is_null()) *labels = json::object();
     if (!labels->is_object()) return;
@@ -199,11 +190,11 @@ void store(json& body, const TextsByKind& texts) {
 
 Result<TextsByKind> take_rules(json& body) {
   TextsByKind found;
-  if (json* labels = member(body, "Labels"); labels != nullptr && labels->is_object()) {
+  if (json* labels = find_member(body, "Labels"); labels != nullptr && labels->is_object()) {
     if (auto stored = read_stored(*labels, found); !stored) return stored.error();
     take_from_labels(*labels, found);
   }
-  if (json* env = member(body, "Env"); env != nullptr && env->is_array()) {
+  if (json* env = find_member(body, "Env"); env != nullptr && env->is_array()) {
     take_from_env(*env, found);
   }
   std::size_t count = 0;
@@ -213,9 +204,7 @@ Result<TextsByKind> take_rules(json& body) {
     if (count > limits::rules) return too_many_rules();
     // An empty text stays in the list, so that it is refused when it is parsed.
     for (std::string& text : found[kind]) {
-      if (std::find(texts[kind].begin(), texts[kind].end(), text) == texts[kind].end()) {
-        texts[kind].push_back(std::move(text));
-      }
+      if (!contains(texts[kind], text)) texts[kind].push_back(std::move(text));
     }
   }
   return texts;
@@ -282,17 +271,6 @@ void read_shared(json& host_config, DistinctTexts& dependencies, DistinctTexts& 
 
 // Volumes and networks.
 
-/// Before the colon of a bind stands either a path or the name of a volume.
-bool is_volume_name(std::string_view text) {
-  const auto letter_or_digit = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-  };
-  return !text.empty() && letter_or_digit(text.front()) &&
-         std::all_of(text.begin(), text.end(), [&](char c) {
-           return letter_or_digit(c) || c == '_' || c == '.' || c == '-';
-         });
-}
-
 bool is_local(const std::string* driver) {
   return driver == nullptr || driver->empty() || *driver == "local";
 }
@@ -301,8 +279,8 @@ void read_mount(json& mount, DistinctTexts& volumes) {
   const std::string* type = string_member(mount, "Type");
   const std::string* source = string_member(mount, "Source");
   if (type == nullptr || *type != "volume" || source == nullptr) return;
-  json* options = member(mount, "VolumeOptions");
-  json* driver = options == nullptr ? nullptr : member(*options, "DriverConfig");
+  json* options = find_member(mount, "VolumeOptions");
+  json* driver = options == nullptr ? nullptr : find_member(*options, "DriverConfig");
   if (driver == nullptr || is_local(string_member(*driver, "Name"))) volumes.add(*source);
 }
 
@@ -312,10 +290,10 @@ void read_volumes(json& host_config, DistinctTexts& volumes) {
       const std::size_t colon = bind->find(':');
       if (colon == std::string::npos) continue;
       const std::string_view source = std::string_view(*bind).substr(0, colon);
-      if (is_volume_name(source)) volumes.add(source);
+      if (is_plain_name(source)) volumes.add(source);
     }
   }
-  json* mounts = member(host_config, "Mounts");
+  json* mounts = find_member(host_config, "Mounts");
   if (mounts == nullptr || !mounts->is_array()) return;
   for (json& mount : *mounts) read_mount(mount, volumes);
 }
@@ -329,7 +307,7 @@ Texts folders_in(json& host_config) {
     if (const std::size_t colon = bind->find(':'); colon != bind->npos)
       add(std::string_view(*bind).substr(0, colon));
   }
-  json* mounts = member(host_config, "Mounts");
+  json* mounts = find_member(host_config, "Mounts");
   if (mounts == nullptr || !mounts->is_array()) return folders.take();
   for (const json& mount : *mounts) {
     if (find_text(mount, "Type") == "bind") add(find_text(mount, "Source"));
@@ -346,8 +324,8 @@ void add_network(DistinctTexts& networks, std::string_view name) {
 }
 
 void read_endpoints(json& body, DistinctTexts& networks, DistinctTexts& linked) {
-  json* networking = member(body, "NetworkingConfig");
-  json* endpoints = networking == nullptr ? nullptr : member(*networking, "EndpointsConfig");
+  json* networking = find_member(body, "NetworkingConfig");
+  json* endpoints = networking == nullptr ? nullptr : find_member(*networking, "EndpointsConfig");
   if (endpoints == nullptr || !endpoints->is_object()) return;
   for (auto endpoint = endpoints->begin(); endpoint != endpoints->end(); ++endpoint) {
     add_network(networks, endpoint.key());
@@ -415,9 +393,9 @@ Result<CreateRules> read_create_rules(json& body) {
   store(body, *texts);
 
   if (const std::string* image = string_member(body, "Image")) rules.image = *image;
-  if (json* labels = member(body, "Labels")) read_compose_labels(*labels, rules);
+  if (json* labels = find_member(body, "Labels")) read_compose_labels(*labels, rules);
   DistinctTexts dependencies, soft_dependencies, volumes, networks;
-  if (json* host_config = member(body, "HostConfig")) {
+  if (json* host_config = find_member(body, "HostConfig")) {
     rules.reservation = reservation_of(*host_config);
     read_volumes(*host_config, volumes);
     rules.folders = folders_in(*host_config);
@@ -439,7 +417,7 @@ Result<CreateRules> read_create_rules(json& body) {
 std::string replaced_container(const json& body, std::string_view name) {
   constexpr std::string_view label = "com.docker.compose.replace";
   constexpr std::size_t id_digits = 12;
-  const std::string named = find_text(member_at(body, {"Labels"}), replaces_label);
+  const std::string named = text_at(body, {"Labels", replaces_label});
   if (name.find(arriving_mark) != name.npos && named.size() >= id_digits && is_hex(named))
     return named.substr(0, id_digits);
   const json* labels = find_member(body, "Labels");

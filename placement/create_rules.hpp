@@ -59,10 +59,9 @@ struct CreateRules {
 
   /// Wherever it is, it reaches all that are in its networks.
   bool reaches_all_hosts() const {
-    return !networks.empty() &&
-           std::all_of(networks.begin(), networks.end(), [this](const std::string& network) {
-             return linked_networks.contains(network);
-           });
+    return !networks.empty() && std::ranges::all_of(networks, [this](const std::string& network) {
+      return linked_networks.contains(network);
+    });
   }
 
   /// The request says where it may go.

@@ -12,9 +12,8 @@ namespace {
 template <typename Wanted>
 Places places_with(std::span<const HostFacts> hosts, Wanted wanted) {
   Places places;
-  for (std::size_t i = 0; i < hosts.size(); ++i) {
+  for (std::size_t i = 0; i < hosts.size(); ++i)
     if (wanted(hosts[i])) places.push_back(i);
-  }
   return places;
 }
 

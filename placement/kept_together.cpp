@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <map>
-#include <optional>
 #include <set>
 #include <string_view>
 #include <utility>
 
+#include "base/contains.hpp"
 #include "base/text.hpp"
 
 namespace dockherd::placement {
@@ -88,15 +88,15 @@ Places places_in_project(const CreateRules& rules, std::span<const HostFacts> ho
   if (apart.empty()) return apart;
   std::string home = home_of_volumes(rules.project, hosts);
   if (home.empty()) home = home_of_project(rules.project, hosts);
-  const auto at_home = std::find_if(apart.begin(), apart.end(),
-                                    [&](std::size_t place) { return hosts[place].name == home; });
+  const auto at_home =
+      std::ranges::find_if(apart, [&](std::size_t place) { return hosts[place].name == home; });
   if (rules.copy == 1 && at_home != apart.end()) return {*at_home};
   // Copies may be created at the same time, when no host has one yet: so each has its own place.
-  const auto first = std::find_if(among.begin(), among.end(),
-                                  [&](std::size_t place) { return hosts[place].name == home; });
+  const auto first =
+      std::ranges::find_if(among, [&](std::size_t place) { return hosts[place].name == home; });
   const auto offset = static_cast<std::size_t>(first == among.end() ? 0 : first - among.begin());
   const std::size_t own = among[(offset + rules.copy - 1) % among.size()];
-  if (std::find(apart.begin(), apart.end(), own) != apart.end()) return {own};
+  if (contains(apart, own)) return {own};
   return apart;
 }
 
@@ -107,9 +107,9 @@ Places places_of_neighbours(const CreateRules& rules, std::span<const HostFacts>
   if (rules.reaches_all_hosts()) return places_in_project(rules, hosts, among);
   const std::set<std::string> networks(rules.networks.begin(), rules.networks.end());
   const auto is_neighbour = [&networks](const ContainerFacts& container) {
-    return std::any_of(
-        container.networks.begin(), container.networks.end(),
-        [&networks](const std::string& network) { return networks.contains(network); });
+    return std::ranges::any_of(container.networks, [&networks](const std::string& network) {
+      return networks.contains(network);
+    });
   };
   if (!rules.project.empty()) {
     Places own = places_with_most(hosts, among, [&](const ContainerFacts& container) {
@@ -121,9 +121,8 @@ Places places_of_neighbours(const CreateRules& rules, std::span<const HostFacts>
   }
   const auto places_named = [&](const std::string& name) {
     Places named;
-    for (const std::size_t place : among) {
+    for (const std::size_t place : among)
       if (hosts[place].name == name) named.push_back(place);
-    }
     return named;
   };
   // The project's own database counts before a proxy that it shares with other projects.

@@ -13,8 +13,7 @@ namespace dockherd::placement {
 namespace {
 
 Error label_error(const char* label, const std::string& what) {
-  return Error(errc::bad_request, std::string("the label ") + label + " " + what)
-      .at_field(std::string("Labels.") + label);
+  return bad_field(std::string("Labels.") + label, std::string("the label ") + label + " " + what);
 }
 
 /// "10mbit", "2.5 Gbit/s". 0 for anything else.
@@ -82,7 +81,7 @@ Result<void> check_limit_labels(const json& body) {
   const json& cpus = member_at(body, {"HostConfig", "NanoCpus"});
   if (policy.has_own_cpus && (!cpus.is_number_integer() || cpus < 1'000'000'000))
     return label_error(cpuset_label, "needs --cpus of at least 1");
-  const std::string network = find_text(member_at(body, {"HostConfig"}), "NetworkMode");
+  const std::string network = text_at(body, {"HostConfig", "NetworkMode"});
   if (policy.kilobits > 0 && (network == "host" || network.starts_with("container:")))
     return label_error(bandwidth_label, "needs a bridge network, got " + quote_json(network));
   return {};

@@ -4,6 +4,7 @@
 #include <array>
 #include <optional>
 
+#include "base/contains.hpp"
 #include "base/hex.hpp"
 #include "base/move_names.hpp"
 #include "base/text.hpp"
@@ -57,18 +58,16 @@ std::string names_at(const Places& places, std::span<const HostFacts> hosts) {
 }
 
 bool have_common(const Places& some, const Places& others) {
-  return std::any_of(some.begin(), some.end(), [&others](std::size_t place) {
-    return std::find(others.begin(), others.end(), place) != others.end();
-  });
+  return std::ranges::any_of(some,
+                             [&others](std::size_t place) { return contains(others, place); });
 }
 
 /// Whether the volume is on other hosts than the containers that the new one depends on. If all
 /// hosts have a volume of that name, the one beside those containers is used instead.
 bool leads_elsewhere(const DataPlaces& volume, const std::vector<Bond>& containers) {
-  return !volume.is_only &&
-         std::any_of(containers.begin(), containers.end(), [&volume](const Bond& bond) {
-           return !bond.soft && !have_common(bond.places, volume.places);
-         });
+  return !volume.is_only && std::ranges::any_of(containers, [&volume](const Bond& bond) {
+    return !bond.soft && !have_common(bond.places, volume.places);
+  });
 }
 
 /// One of the container's volumes that is being copied to another host; empty: none.
@@ -146,16 +145,15 @@ bool meets_hard_rules(RuleCheck& check, std::size_t host) {
 
 bool has_soft_rules(const CreateRules& rules) {
   const auto has_soft = [](const std::vector<RuleExpression>& list) {
-    return std::any_of(list.begin(), list.end(),
-                       [](const RuleExpression& rule) { return rule.is_soft(); });
+    return std::ranges::any_of(list, [](const RuleExpression& rule) { return rule.is_soft(); });
   };
   return !rules.soft_dependencies.empty() || has_soft(rules.constraints) ||
          has_soft(rules.affinities) || has_soft(rules.whitelists);
 }
 
 bool has_affinity(const CreateRules& rules, bool (*wanted)(const std::string& key)) {
-  return std::any_of(rules.affinities.begin(), rules.affinities.end(),
-                     [&](const RuleExpression& rule) { return wanted(rule.key()); });
+  return std::ranges::any_of(rules.affinities,
+                             [&](const RuleExpression& rule) { return wanted(rule.key()); });
 }
 
 }  // namespace
@@ -262,9 +260,8 @@ std::optional<FilterOutcome> HostFilter::go_on() {
 
 FilterOutcome filter_hosts(const CreateRules& rules, std::span<const HostFacts> hosts) {
   HostFilter filter(rules, hosts);
-  for (;;) {
+  for (;;)
     if (auto outcome = filter.go_on()) return *std::move(outcome);
-  }
 }
 
 std::string no_host_text(const FilterOutcome& outcome) {

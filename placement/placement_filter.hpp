@@ -96,7 +96,7 @@ struct FilterOutcome {
 /// (kept_together).
 FilterOutcome filter_hosts(const CreateRules& rules, std::span<const HostFacts> hosts);
 
-/// Purpose: the same in pieces, for callers on a shared thread. Keeps references to both arguments.
+/// The same in pieces, for callers on a shared thread. Keeps references to both arguments.
 class HostFilter {
  public:
   HostFilter(const CreateRules& rules, std::span<const HostFacts> hosts);

@@ -1,11 +1,12 @@
 #include "placement/reservation.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <cstdio>
 #include <set>
 
+#include "base/json_path.hpp"
+#include "base/split.hpp"
 #include "placement/cpu_weight.hpp"
 
 namespace dockherd::placement {
@@ -39,12 +40,8 @@ std::string_view text_of(const json& object, std::string_view name) {
              : std::string_view();
 }
 
-/// 1 to 65535, or 0 for anything else.
 std::uint16_t port_number(std::string_view text) {
-  std::uint16_t number = 0;
-  const char* end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data(), end, number);
-  return error == std::errc() && stopped == end ? number : std::uint16_t{0};
+  return number_of<std::uint16_t>(text).value_or(0);
 }
 
 bool is_every_address(std::string_view ip) {
@@ -55,9 +52,8 @@ bool is_every_address(std::string_view ip) {
 std::string protocol_of(std::string_view container_port) {
   const std::size_t slash = container_port.find('/');
   std::string protocol(slash == std::string_view::npos ? "tcp" : container_port.substr(slash + 1));
-  for (char& c : protocol) {
+  for (char& c : protocol)
     if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
   return protocol;
 }
 
@@ -201,27 +197,16 @@ bool claims_too_many_ports(const json& host_config) {
 }
 
 Reservation reservation_of_inspection(const json& inspection) {
-  const json* host_config = find_member(inspection, "HostConfig");
-  Reservation reservation;
-  if (host_config != nullptr) reservation = reservation_of(*host_config);
-  const json* config = find_member(inspection, "Config");
-  if (host_config != nullptr && config != nullptr) {
-    reservation.exposed = exposed_on_host(*config, *host_config);
+  const json& host_config = member_at(inspection, {"HostConfig"});
+  Reservation reservation = reservation_of(host_config);
+  reservation.exposed = exposed_on_host(member_at(inspection, {"Config"}), host_config);
+  const std::int64_t cpus =
+      digits_of(labels_in(member_at(inspection, {"Config", "Labels"}))[cpus_label]);
+  if (reservation.nano_cpus == 0 && cpus > 0 && cpus < shares_that_are_weights) {
+    reservation.nano_cpus = cpus * nano;
+    reservation.by_shares = true;
   }
-  const json* labels = config == nullptr ? nullptr : find_member(*config, "Labels");
-  if (labels != nullptr && labels->is_object() && reservation.nano_cpus == 0) {
-    const auto cpus = labels->find(cpus_label);
-    const bool has_number = cpus != labels->end() && cpus->is_string();
-    const std::string text = has_number ? cpus->get<std::string>() : std::string();
-    std::int64_t number = 0;
-    std::from_chars(text.data(), text.data() + text.size(), number);
-    const bool is_reservation = number > 0 && number < shares_that_are_weights;
-    if (is_reservation) reservation.nano_cpus = number * nano;
-    reservation.by_shares = is_reservation;
-  }
-  const json* network = find_member(inspection, "NetworkSettings");
-  if (network == nullptr) return reservation;
-  auto real = claims_of(find_member(*network, "Ports"));
+  auto real = claims_of(find_member(member_at(inspection, {"NetworkSettings"}), "Ports"));
   if (!real.empty()) reservation.ports = std::move(real);
   return reservation;
 }
@@ -237,12 +222,9 @@ bool holds_resources(std::string_view state) {
 std::optional<std::size_t> container_slots(const std::map<std::string, std::string>& labels) {
   const auto label = labels.find("containerslots");
   if (label == labels.end()) return std::nullopt;
-  const std::string& text = label->second;
-  const char* end = text.data() + text.size();
-  std::int64_t slots = 0;
-  const auto [stopped, error] = std::from_chars(text.data(), end, slots);
-  if (error != std::errc() || stopped != end) return std::nullopt;
-  return static_cast<std::size_t>(std::max<std::int64_t>(slots, 0));
+  const auto slots = number_of<std::int64_t>(label->second);
+  if (!slots) return std::nullopt;
+  return static_cast<std::size_t>(std::max<std::int64_t>(*slots, 0));
 }
 
 void ReservationLedger::put(const std::string& id, Reservation reservation, bool with_ports) {
@@ -302,9 +284,8 @@ void ReservationLedger::release(const Entry& entry) {
 }
 
 std::optional<std::string> ReservationLedger::port_refusal_for(const Reservation& asked) const {
-  for (const PortClaim& claim : asked.ports) {
+  for (const PortClaim& claim : asked.ports)
     if (is_taken(claim)) return port_refusal(claim);
-  }
   for (const PortClaim& claim : asked.exposed) {
     if (is_taken(claim) || exposed_.contains({claim.first, claim.protocol})) {
       return port_refusal(claim);

@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "base/hex.hpp"
-#include "base/text.hpp"
 
 namespace dockherd::placement {
 
@@ -25,9 +24,8 @@ Subjects subjects_of_constraint(const std::string& key, const HostFacts& host) {
       {"architecture", host.architecture},
       {"kernelversion", host.kernel_version},
   };
-  for (const auto& [name, value] : known) {
+  for (const auto& [name, value] : known)
     if (name == key && !value.empty()) return {value};
-  }
   return {};
 }
 

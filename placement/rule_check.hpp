@@ -11,7 +11,7 @@
 
 namespace dockherd::placement {
 
-/// Purpose: checks each rule for each host only once, however often it is asked, and stops when the
+/// Checks each rule for each host only once, however often it is asked, and stops when the
 /// time of a piece is over.
 /// Keeps references to the rules and the hosts.
 class RuleCheck {

@@ -14,7 +14,9 @@
 
 #include "base/glob.hpp"
 #include "base/limits.hpp"
+#include "base/split.hpp"
 #include "base/text.hpp"
+#include "base/words.hpp"
 
 namespace dockherd::placement {
 
@@ -46,12 +48,9 @@ bool is_letter(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 
-/// Keys are "node", names of engine or container labels. Classic Swarm allowed no slash.
 bool is_key(std::string_view key) {
-  if (key.empty() || !(is_letter(key.front()) || key.front() == '_')) return false;
-  return std::all_of(key.begin(), key.end(), [](char c) {
-    return is_letter(c) || (c >= '0' && c <= '9') || c == '-' || c == '_' || c == '.' || c == '/';
-  });
+  return !key.empty() && (is_letter(key.front()) || key.front() == '_') &&
+         is_alphanumeric(key, "-_./");
 }
 
 Error wrong(std::string_view text, const std::string& what) {
@@ -75,13 +74,8 @@ std::optional<Slashed> slashed(std::string_view value) {
 }
 
 std::vector<std::string> split_at_bars(std::string_view value) {
-  std::vector<std::string> parts;
-  while (true) {
-    const std::size_t bar = value.find('|');
-    if (const std::string_view part = value.substr(0, bar); !part.empty()) parts.emplace_back(part);
-    if (bar == std::string_view::npos) return parts;
-    value.remove_prefix(bar + 1);
-  }
+  const auto parts = split_at(value, "|");
+  return {parts.begin(), parts.end()};
 }
 
 }  // namespace
@@ -142,9 +136,8 @@ Result<RuleExpression> RuleExpression::parse(std::string_view text, Bars bars) {
 
 RuleExpression::Fit RuleExpression::fit(std::string_view subject) const {
   if (!regex_) {
-    const bool fits = std::any_of(globs_.begin(), globs_.end(), [&](const std::string& glob) {
-      return fits_glob(glob, subject, Wildcards::star);
-    });
+    const bool fits = std::ranges::any_of(
+        globs_, [&](const std::string& glob) { return fits_glob(glob, subject, Wildcards::star); });
     return fits ? Fit::yes : Fit::no;
   }
   if (subject.size() > limits::rule_subject_bytes) return Fit::no;

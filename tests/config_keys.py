@@ -17,14 +17,13 @@ def _words(text):
 
 
 def _known_by_json_reader(path):
-    """An object is read by a JsonReader, made with the place of its keys, and only() has them all."""
+    """An inner object has a JsonReader of its own, whose only() has all its keys."""
     found = set()
     place = ""
-    for match in re.finditer(r'JsonReader::of\(([^;]*)\);|\bonly\(\s*\{([^}]*)\}', path.read_text()):
-        reader, keys = match.groups()
+    for match in re.finditer(r'\.object\("(\w+)"\);|\bonly\(\s*\{([^}]*)\}', path.read_text()):
+        name, keys = match.groups()
         if keys is None:
-            named = re.search(r'"(\w+\.)"', reader)
-            place = named.group(1) if named else ""
+            place = name + "."
         else:
             found.update(place + key for key in _words(keys))
     return found
@@ -57,7 +56,7 @@ def of_cluster_file():
             else:
                 yield place + key
 
-    top = re.search(r'YamlReader::of\([^{;]*\{([^}]*)\}', text)
+    top = re.search(r'YamlReader top\([^{;]*\{([^}]*)\}', text)
     return set(leaves(_words(top.group(1)), ""))
 
 

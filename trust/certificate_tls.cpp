@@ -139,9 +139,7 @@ Result<SslContext> listener_context(const CertificateFiles& files,
   // No session is resumed: one that was begun under another client_ca must not outlive it.
   SSL_CTX_set_num_tickets(context.get(), 0);
   SSL_CTX_set_alpn_select_cb(context.get(), choose_http_1_1, nullptr);
-  if (auto used = use_certificate(context.get(), files, listener_names); !used) {
-    return used.error();
-  }
+  if (auto used = use_certificate(context.get(), files, listener_names); !used) return used.error();
   if (auto used = use_key(context.get(), files, listener_names); !used) return used.error();
   if (!files.authority.empty()) {
     if (auto used = trust_authority(context.get(), files, listener_names); !used) {

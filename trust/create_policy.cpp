@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/contains.hpp"
 #include "base/move_names.hpp"
 #include "trust/body_checks.hpp"
 #include "trust/host_paths.hpp"
@@ -186,8 +187,7 @@ Result<void> Policy::check_bind(Text place, const json& value) {
   while (!options.empty()) {
     const std::string_view option = options.substr(0, options.find(','));
     options.remove_prefix(std::min(option.size() + 1, options.size()));
-    const bool known = std::find(std::begin(harmless_options), std::end(harmless_options),
-                                 option) != std::end(harmless_options);
+    const bool known = contains(harmless_options, option);
     if (!known) return refused(place, "operators may not mount with " + quote_json(option));
   }
   if (source.find('/') != source.npos || source.starts_with('.') || source.empty()) {
@@ -198,10 +198,7 @@ Result<void> Policy::check_bind(Text place, const json& value) {
 }
 
 Result<void> Policy::check_mount(Text place, const json& mount) {
-  const json* type = find_member(mount, "Type");
-  const json* source_member = find_member(mount, "Source");
-  const std::string kind = type == nullptr ? "" : text_in(*type);
-  const std::string source = source_member == nullptr ? "" : text_in(*source_member);
+  const std::string kind = find_text(mount, "Type"), source = find_text(mount, "Source");
   if (kind != "bind" && kind != "volume" && kind != "tmpfs") {
     return refused(place, "operators may mount what is of type bind, volume and tmpfs, not " +
                               quote_json(kind));
@@ -253,8 +250,7 @@ Result<void> Policy::check_volume_options(Text place, const json& options) {
 // --- devices, capabilities and the like ----------------------------------------------------------
 
 Result<void> Policy::check_device(Text place, const json& device) {
-  const json* member = find_member(device, "PathOnHost");
-  const auto path = normal_path(member == nullptr ? "" : text_in(*member));
+  const auto path = normal_path(find_text(device, "PathOnHost"));
   if (!path || !allow_.devices.contains(*path)) {
     return refused(place, needs("devices", path.value_or("the device's path")));
   }
@@ -296,8 +292,7 @@ Result<void> Policy::check_runtime(Text place, const json& value) {
 
 /// A driver may send a container's output anywhere, with the daemon's rights.
 Result<void> Policy::check_log(Text place, const json& value) {
-  const json* type = find_member(value, "Type");
-  const std::string driver = type == nullptr ? "" : text_in(*type);
+  const std::string driver = find_text(value, "Type");
   const bool usual = driver.empty() || driver == "json-file" || driver == "local" ||
                      driver == "none" || driver == "default";
   if (!usual && !allow_.log_drivers.contains(driver)) {
@@ -390,8 +385,8 @@ void put_id(json& text, std::size_t after, const std::map<std::string, std::stri
   text = whole.substr(0, after) + id->second + whole.substr(end);
 }
 
-json* member_of(json* object, std::string_view name) {
-  return object == nullptr ? nullptr : const_cast<json*>(find_member(*object, name));
+json* member_in(json* object, std::string_view name) {
+  return object == nullptr ? nullptr : find_member(*object, name);
 }
 
 }  // namespace
@@ -405,14 +400,14 @@ Result<References> check_create(const json& body, const Allowance& allow) {
 }
 
 void name_by_id(json& body, const std::map<std::string, std::string>& full_ids) {
-  json* host_config = member_of(&body, "HostConfig");
+  json* host_config = member_in(&body, "HostConfig");
   for (const char* mode : {"NetworkMode", "PidMode", "IpcMode"}) {
-    json* member = member_of(host_config, mode);
+    json* member = member_in(host_config, mode);
     const bool is_shared = member != nullptr && text_in(*member).starts_with(container_prefix);
     if (is_shared) put_id(*member, container_prefix.size(), full_ids);
   }
   for (const char* list : {"VolumesFrom", "Links"}) {
-    json* elements = member_of(host_config, list);
+    json* elements = member_in(host_config, list);
     if (elements == nullptr || !elements->is_array()) continue;
     for (json& element : *elements) put_id(element, 0, full_ids);
   }

@@ -74,7 +74,7 @@ Secret secret_in(const std::filesystem::path& file) {
 }
 
 bool is_empty(const Secret& secret) {
-  return std::all_of(secret.begin(), secret.end(), [](auto byte) { return byte == 0; });
+  return std::ranges::all_of(secret, [](auto byte) { return byte == 0; });
 }
 
 }  // namespace

@@ -61,13 +61,13 @@ bool is_within(std::string_view path, std::string_view directory) {
 }
 
 bool gives_docker(std::string_view normal) {
-  return std::any_of(std::begin(of_docker), std::end(of_docker), [normal](std::string_view known) {
+  return std::ranges::any_of(of_docker, [normal](std::string_view known) {
     return is_within(normal, known) || is_within(known, normal);
   });
 }
 
 bool is_within_any(std::string_view normal, const std::vector<std::string>& directories) {
-  return std::any_of(directories.begin(), directories.end(), [normal](const std::string& allowed) {
+  return std::ranges::any_of(directories, [normal](const std::string& allowed) {
     const auto directory = normal_path(allowed);
     return directory && is_within(normal, *directory);
   });

@@ -65,9 +65,8 @@ bool is_plain_log_tag(std::string_view tag) {
   // From left to right, as the daemon reads them.
   for (auto begin = tag.find("{{"); begin != tag.npos; begin = tag.find("{{")) {
     tag.remove_prefix(begin);
-    const auto* const name =
-        std::find_if(std::begin(plain_tag_names), std::end(plain_tag_names),
-                     [tag](std::string_view candidate) { return tag.starts_with(candidate); });
+    const auto* const name = std::ranges::find_if(
+        plain_tag_names, [tag](std::string_view candidate) { return tag.starts_with(candidate); });
     if (name == std::end(plain_tag_names)) return false;
     tag.remove_prefix(name->size());
   }

@@ -26,9 +26,8 @@ Result<void> check_members(const json& object, const std::string& where,
   std::set<std::string_view> seen;
   for (const auto& [key, value] : object.items()) {
     const std::string_view name = key;  // clang 14 cannot capture what a binding names.
-    const auto member = std::find_if(known.begin(), known.end(), [name](const Member& candidate) {
-      return same_word(name, candidate.name);
-    });
+    const auto member = std::ranges::find_if(
+        known, [name](const Member& candidate) { return same_word(name, candidate.name); });
     if (member == known.end()) {
       return refused(where + shortened(key, longest_shown),
                      "it is not among the members that this herd's policy knows");

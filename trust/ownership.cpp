@@ -1,5 +1,6 @@
 #include "trust/ownership.hpp"
 
+#include "base/json_path.hpp"
 #include "trust/members.hpp"
 
 namespace dockherd::trust {
@@ -16,10 +17,7 @@ Result<std::optional<std::string>> owner_in(const json& body) {
 }
 
 void set_owner(json& body, const std::string& owner) {
-  json* labels = const_cast<json*>(find_member(body, "Labels"));
-  if (labels == nullptr) labels = &body["Labels"];
-  if (!labels->is_object()) *labels = json::object();
-  (*labels)[std::string(owner_label)] = owner;
+  made_object(body, "Labels")[std::string(owner_label)] = owner;
 }
 
 Result<std::string> owner_for(const Principal& caller, const std::optional<std::string>& named) {

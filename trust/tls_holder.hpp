@@ -10,8 +10,8 @@
 
 namespace dockherd::trust {
 
-/// Purpose: gives new connections the newest context; open connections keep theirs.
-/// Shared by the listener and whoever reloads. One thread only.
+/// Gives new connections the newest context; open connections keep theirs.
+/// Shared by the listener and whoever reloads.
 class TlsHolder {
  public:
   using Make = std::function<Result<SslContext>()>;

@@ -3,7 +3,6 @@
 
 #include <filesystem>
 #include <functional>
-#include <optional>
 #include <string>
 
 #include "base/error.hpp"
@@ -11,7 +10,7 @@
 
 namespace dockherd::trust {
 
-/// Purpose: knows who may call. Owner: the agent; outlives all that use it. One thread only. When
+/// Knows who may call. Owner: the agent; outlives all that use it. One thread only. When
 /// the new file is broken, the old users stay.
 class UserBook {
  public:

@@ -4,15 +4,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <cmath>
 #include <system_error>
 
 #include "base/commented_json.hpp"
+#include "base/contains.hpp"
 #include "base/hex.hpp"
-#include "base/quantity.hpp"
+#include "base/json_fields.hpp"
 #include "base/text_encoding.hpp"
 #include "trust/atomic_file.hpp"
 #include "trust/token.hpp"
@@ -33,168 +32,80 @@ Error wrong(const std::string& place, const std::string& expected) {
   return Error(errc::bad_config, place + " must be " + expected).at_field(place);
 }
 
-/// JsonReader reports bad_request, as for requests; for a file it must be bad_config.
-Error in_file(const Error& error) {
-  return Error(errc::bad_config, error.message).at_field(error.field);
-}
-
 bool is_hash(std::string_view text) {
   return text.size() == 64 && is_hex(text);
 }
 
-Result<std::set<std::string>> read_set(const JsonReader& reader, std::string_view key) {
-  auto items = reader.strings(key, most_items);
-  if (!items) return in_file(items.error());
-  if (!*items) return std::set<std::string>();
-  return std::set<std::string>((*items)->begin(), (*items)->end());
-}
-
-Result<StoredToken> read_token(const json& value, const std::string& place) {
-  const auto reader = JsonReader::of(value, place + ".");
-  if (!reader) return wrong(place, "an object with id and sha256");
-  if (auto known = reader->only({"id", "sha256", "created"}); !known) return in_file(known.error());
-  const auto id = reader->string("id");
-  if (!id) return in_file(id.error());
-  const auto hash = reader->string("sha256");
-  if (!hash) return in_file(hash.error());
-  const auto created = reader->string("created");
-  if (!created) return in_file(created.error());
-  if (!*id || !is_user_name(**id)) return wrong(place + ".id", std::string(user_name_rule));
-  if (!*hash || !is_hash(**hash)) {
-    return wrong(place + ".sha256", "64 hexadecimal digits, as \"dockherd token add\" writes them");
-  }
+StoredToken read_token(const JsonReader& reader) {
+  reader.only({"id", "sha256", "created"});
   StoredToken token;
-  token.id = **id;
-  token.sha256 = **hash;
-  token.created = created->value_or("");
+  reader.read("id", token.id);
+  reader.read("sha256", token.sha256);
+  reader.read("created", token.created);
+  // The values are not shown, because a token may have been pasted here.
+  if (!is_user_name(token.id)) reader.refuse("id", "must be " + std::string(user_name_rule));
+  if (!is_hash(token.sha256))
+    reader.refuse("sha256",
+                  R"(must be 64 hexadecimal digits, as "dockherd token add" writes them)");
   return token;
 }
 
-Result<std::vector<StoredToken>> read_tokens(const JsonReader& user, const std::string& place) {
-  std::vector<StoredToken> tokens;
-  const json* list = user.any("tokens");
-  if (list == nullptr) return tokens;
-  if (!list->is_array() || list->size() > most_tokens) {
-    return wrong(place + ".tokens", "a list of at most " + std::to_string(most_tokens) + " tokens");
-  }
-  for (const json& value : *list) {
-    auto token = read_token(value, place + ".tokens[" + std::to_string(tokens.size()) + "]");
-    if (!token) return token.error();
-    tokens.push_back(std::move(*token));
-  }
-  return tokens;
-}
-
-Result<Quota> read_quota(const JsonReader& user, const std::string& place) {
+Quota read_quota(const JsonReader& reader) {
+  reader.only({"containers", "cpus", "memory", "images"});
   Quota quota;
-  const auto object = user.object("quota");
-  if (!object) return in_file(object.error());
-  if (*object == nullptr) return quota;
-  const auto reader = JsonReader::of(**object, place + ".");
-  if (auto known = reader->only({"containers", "cpus", "memory", "images"}); !known) {
-    return in_file(known.error());
-  }
-  const auto containers = reader->integer("containers", 0, most_containers);
-  if (!containers) return in_file(containers.error());
-  quota.containers = *containers;
-  if (const json* cpus = reader->any("cpus")) {
-    const double number = cpus->is_number() ? cpus->get<double>() : -1;
-    if (!(number >= 0 && number <= most_cpus)) {
-      return wrong(place + ".cpus", "a number of CPUs, as 1.5");
-    }
-    quota.nano_cpus = static_cast<std::int64_t>(std::llround(number * nano));
-  }
-  for (const auto& [key, bytes] :
-       {std::pair("memory", &quota.memory_bytes), std::pair("images", &quota.image_bytes)}) {
-    const json* size = reader->any(key);
-    if (size == nullptr) continue;
-    if (size->is_string()) *bytes = bytes_of(size->get_ref<const std::string&>());
-    if (size->is_number_unsigned()) *bytes = bytes_of(size->dump());
-    if (!*bytes)
-      return wrong(place + "." + key, "a size, as \"8g\", \"512m\" or a number of bytes");
-  }
+  quota.containers = reader.integer("containers", 0, most_containers);
+  const json* cpus = reader.any("cpus");
+  if (cpus != nullptr && cpus->is_number() && *cpus >= 0 && *cpus <= most_cpus)
+    quota.nano_cpus = std::llround(cpus->get<double>() * nano);
+  reader.check(quota.nano_cpus.has_value(), "cpus", "a number of CPUs, as 1.5");
+  constexpr std::string_view size = R"(a size, as "8g", "512m" or a number of bytes)";
+  quota.memory_bytes = reader.size("memory", size);
+  quota.image_bytes = reader.size("images", size);
   return quota;
 }
 
-Result<void> check_allowance(const Allowance& allow, const std::string& place) {
+Allowance read_allowance(const JsonReader& reader) {
+  reader.only({"privileged", "dockerSocket", "gpus", "mounts", "devices", "capabilities",
+               "hostNamespaces", "securityOptions", "sysctls", "runtimes", "logDrivers"});
+  const auto set_of = [&reader](std::string_view key) {
+    const std::vector<std::string> items = reader.strings(key, most_items);
+    return std::set<std::string>(items.begin(), items.end());
+  };
+  Allowance allow;
+  reader.read("privileged", allow.privileged);
+  reader.read("dockerSocket", allow.docker_socket);
+  reader.read("gpus", allow.gpus);
+  allow.devices = set_of("devices");
+  allow.capabilities = set_of("capabilities");
+  allow.host_namespaces = set_of("hostNamespaces");
+  allow.security_options = set_of("securityOptions");
+  allow.sysctls = set_of("sysctls");
+  allow.runtimes = set_of("runtimes");
+  allow.log_drivers = set_of("logDrivers");
+  allow.mounts = reader.strings("mounts", most_items);
   for (const std::string& path : allow.mounts) {
-    const bool plain = path.starts_with('/') && (path + "/").find("/../") == path.npos;
-    if (!plain) return wrong(place + ".mounts", "absolute paths without \"..\"");
+    if (!path.starts_with('/') || (path + "/").find("/../") != path.npos)
+      reader.refuse("mounts", R"(must be absolute paths without "..")");
   }
   for (const std::string& name : allow.host_namespaces) {
-    const bool known = std::find(std::begin(namespace_names), std::end(namespace_names), name) !=
-                       std::end(namespace_names);
-    if (!known) {
-      return wrong(place + ".hostNamespaces", "of network, pid, ipc, uts, user and cgroup");
-    }
+    if (!contains(namespace_names, name))
+      reader.refuse("hostNamespaces", "must be of network, pid, ipc, uts, user and cgroup");
   }
-  return {};
-}
-
-Result<Allowance> read_allowance(const JsonReader& user, const std::string& place) {
-  Allowance allow;
-  const auto object = user.object("allow");
-  if (!object) return in_file(object.error());
-  if (*object == nullptr) return allow;
-  const auto reader = JsonReader::of(**object, place + ".");
-  const auto known =
-      reader->only({"privileged", "dockerSocket", "gpus", "mounts", "devices", "capabilities",
-                    "hostNamespaces", "securityOptions", "sysctls", "runtimes", "logDrivers"});
-  if (!known) return in_file(known.error());
-  const struct {
-    std::string_view key;
-    bool& into;
-  } flags[] = {{"privileged", allow.privileged},
-               {"dockerSocket", allow.docker_socket},
-               {"gpus", allow.gpus}};
-  for (const auto& [key, into] : flags) {
-    const auto flag = reader->boolean(key);
-    if (!flag) return in_file(flag.error());
-    into = flag->value_or(false);
-  }
-  const struct {
-    std::string_view key;
-    std::set<std::string>& into;
-  } sets[] = {{"devices", allow.devices},
-              {"capabilities", allow.capabilities},
-              {"hostNamespaces", allow.host_namespaces},
-              {"securityOptions", allow.security_options},
-              {"sysctls", allow.sysctls},
-              {"runtimes", allow.runtimes},
-              {"logDrivers", allow.log_drivers}};
-  for (const auto& [key, into] : sets) {
-    auto items = read_set(*reader, key);
-    if (!items) return items.error();
-    into = std::move(*items);
-  }
-  auto mounts = reader->strings("mounts", most_items);
-  if (!mounts) return in_file(mounts.error());
-  if (*mounts) allow.mounts = std::move(**mounts);
-  if (auto checked = check_allowance(allow, place); !checked) return checked.error();
   return allow;
 }
 
-Result<User> read_user(const json& value, const std::string& place) {
-  const auto reader = JsonReader::of(value, place + ".");
-  if (!reader) return wrong(place, "an object with role and tokens");
-  if (auto known = reader->only({"role", "tokens", "quota", "allow"}); !known) {
-    return in_file(known.error());
-  }
-  const auto role_text = reader->string("role");
-  if (!role_text) return in_file(role_text.error());
-  const auto role = role_from_string(role_text->value_or(""));
-  if (!role) return wrong(place + ".role", "\"viewer\", \"operator\" or \"admin\"");
+User read_user(const JsonReader& reader) {
+  reader.only({"role", "tokens", "quota", "allow"});
+  const auto role = role_from_string(reader.string("role").value_or(""));
+  reader.expect(role.has_value(), "role", R"("viewer", "operator" or "admin")");
   User user;
-  user.role = *role;
-  auto tokens = read_tokens(*reader, place);
-  if (!tokens) return tokens.error();
-  auto quota = read_quota(*reader, place + ".quota");
-  if (!quota) return quota.error();
-  auto allow = read_allowance(*reader, place + ".allow");
-  if (!allow) return allow.error();
-  user.tokens = std::move(*tokens);
-  user.quota = *quota;
-  user.allow = std::move(*allow);
+  user.role = role.value_or(Role::viewer);
+  for (const json& token : reader.list("tokens", most_tokens)) {
+    const std::string place = "tokens[" + std::to_string(user.tokens.size()) + "]";
+    user.tokens.push_back(read_token(reader.element(token, place)));
+  }
+  user.quota = read_quota(reader.object("quota"));
+  user.allow = read_allowance(reader.object("allow"));
   return user;
 }
 
@@ -235,24 +146,18 @@ json rendered(const Quota& quota) {
 
 Result<Users> parse_users(std::string_view text) {
   if (text.size() > most_bytes) return wrong("the file", "smaller than 4 MiB");
-  const auto document = parse_commented_json(text);
-  if (!document) return in_file(document.error());
-  const auto reader = JsonReader::of(*document);
-  if (!reader) return in_file(reader.error());
-  if (auto known = reader->only({"users"}); !known) return in_file(known.error());
-  const auto object = reader->object("users");
-  if (!object) return in_file(object.error());
+  const JsonReader file(parse_commented_json(text));
+  file.only({"users"});
+  const JsonReader all = file.object("users");
+  if (all.whole().size() > most_users) return wrong("users", "at most 10000 users");
   Users users;
-  if (*object == nullptr) return users;
-  if ((*object)->size() > most_users) return wrong("users", "at most 10000 users");
-  for (const auto& [name, value] : (*object)->items()) {
-    if (!is_user_name(name)) {
-      return wrong("the name " + quote_json(name), std::string(user_name_rule));
-    }
-    auto user = read_user(value, "users." + name);
-    if (!user) return user.error();
-    users.emplace(name, std::move(*user));
+  for (const auto& [name, value] : all.whole().items()) {
+    if (!is_user_name(name))
+      file.fail(wrong("the name " + quote_json(name), std::string(user_name_rule)));
+    if (!file.ok()) break;
+    users.emplace(name, read_user(all.element(value, name)));
   }
+  if (!file.ok()) return Error(errc::bad_config, file.error().message).at_field(file.error().field);
   return users;
 }
 

@@ -1,5 +1,6 @@
 #include "agent/actions/action_outcome.hpp"
 
+#include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 
 namespace dockherd::agent {
@@ -12,24 +13,14 @@ json state_in(const json& inspection) {
   return state != nullptr && state->is_object() ? *state : json();
 }
 
-bool is_true(const json& state, const char* key) {
-  const auto found = state.find(key);
-  return found != state.end() && found->is_boolean() && found->get<bool>();
-}
-
-std::string text_of(const json& state, const char* key) {
-  const auto found = state.find(key);
-  return found != state.end() && found->is_string() ? found->get<std::string>() : std::string();
-}
-
 ActOutcome done_if(bool done) {
   return done ? ActOutcome::done : ActOutcome::not_done;
 }
 
 /// A container that does not run may have been started and have ended.
 ActOutcome outcome_of_start(const json& state) {
-  if (is_true(state, "Running")) return ActOutcome::done;
-  const bool never_ran = text_of(state, "StartedAt").starts_with("0001-");
+  if (member_at(state, {"Running"}) == true) return ActOutcome::done;
+  const bool never_ran = find_text(state, "StartedAt").starts_with("0001-");
   return never_ran ? ActOutcome::not_done : ActOutcome::unclear;
 }
 
@@ -57,16 +48,18 @@ ActOutcome outcome_of(const ContainerAction& action, const ActionReply& inspecti
   switch (action.operation) {
     case ContainerOperation::remove:
     case ContainerOperation::shutdown:
-      return text_of(state, "Status") == "removing" ? ActOutcome::under_way : ActOutcome::not_done;
+      return find_text(state, "Status") == "removing" ? ActOutcome::under_way
+                                                      : ActOutcome::not_done;
     case ContainerOperation::stop:
-      return done_if(!is_true(state, "Running"));
+      return done_if(member_at(state, {"Running"}) != true);
     case ContainerOperation::kill:
       // Another signal than KILL leaves no trace that could be read.
-      return !ends_process(action) ? ActOutcome::unclear : done_if(!is_true(state, "Running"));
+      return !ends_process(action) ? ActOutcome::unclear
+                                   : done_if(member_at(state, {"Running"}) != true);
     case ContainerOperation::pause:
-      return done_if(is_true(state, "Paused"));
+      return done_if(member_at(state, {"Paused"}) == true);
     case ContainerOperation::unpause:
-      return done_if(!is_true(state, "Paused"));
+      return done_if(member_at(state, {"Paused"}) != true);
     case ContainerOperation::start:
       return outcome_of_start(state);
     case ContainerOperation::restart:

@@ -1,5 +1,6 @@
 #include "agent/actions/action_user.hpp"
 
+#include "base/json_fields.hpp"
 #include "trust/users.hpp"
 
 namespace dockherd::agent {
@@ -7,19 +8,14 @@ namespace dockherd::agent {
 Result<std::optional<trust::Principal>> take_user(json& action) {
   if (!action.contains("user") && !action.contains("role"))
     return std::optional<trust::Principal>();
-  const auto reader = JsonReader::of(action);
-  if (!reader) return reader.error();
-  const auto name = reader->string("user");
-  if (!name) return name.error();
-  const auto role_text = reader->string("role");
-  if (!role_text) return role_text.error();
-  const auto role = trust::role_from_string(role_text->value_or(""));
-  if (!*name || !trust::is_user_name(**name) || !role) {
-    return reader->wrong("user", "a user's name beside a role");
-  }
+  const JsonReader reader(action);
+  std::string name = reader.string("user").value_or("");
+  const auto role = trust::role_from_string(reader.string("role").value_or(""));
+  reader.expect(trust::is_user_name(name) && role, "user", "a user's name beside a role");
+  if (!reader.ok()) return reader.error();
   action.erase("user");
   action.erase("role");
-  return std::optional(trust::Principal{**name, *role});
+  return std::optional(trust::Principal{std::move(name), *role});
 }
 
 void put_user(json& action, const std::optional<trust::Principal>& user) {

@@ -6,6 +6,7 @@
 #include "agent/actions/action_decoders.hpp"
 #include "agent/actions/action_user.hpp"
 #include "agent/actions/key_labels.hpp"
+#include "base/json_path.hpp"
 #include "base/limits.hpp"
 #include "base/text.hpp"
 
@@ -13,114 +14,86 @@ namespace dockherd::agent {
 
 namespace {
 
-Result<Action> decode_create(const JsonReader& request, std::string_view operation) {
-  const bool raw = operation == "create-raw-container";
-  const auto known = raw ? request.only({"action", "body", "name", "instances", "start", "headers",
-                                         "key", "dry_run"})
-                         : request.only({"action", "template", "image",   "body",    "instances",
-                                         "name",   "start",    "headers", "env",     "cmd",
-                                         "labels", "key",      "dry_run", "ports",   "volumes",
-                                         "memory", "cpus",     "restart", "network", "host"});
-  if (!known) return known.error();
+Action decode_create(const JsonReader& request, std::string_view operation) {
   CreateAction action;
-  DOCKHERD_READ(template_name, request.string("template"));
-  DOCKHERD_READ(body, request.object("body"));
-  DOCKHERD_READ(instances, request.integer("instances", 1, limits::instances));
-  DOCKHERD_READ(start, request.boolean("start"));
-  DOCKHERD_READ(dry_run, request.boolean("dry_run"));
-  DOCKHERD_READ(headers, read_headers(request));
-  DOCKHERD_READ(key, request.string("key"));
-  DOCKHERD_READ(overrides, read_overrides(request));
-  if (template_name && body != nullptr) {
-    return Error(errc::bad_request, "template and body exclude each other").at_field("body");
+  action.raw = operation == "create-raw-container";
+  if (action.raw) {
+    request.only({"action", "body", "name", "instances", "start", "headers", "key", "dry_run"});
+  } else {
+    request.only({"action",  "template", "image", "body",    "instances", "name",    "start",
+                  "headers", "env",      "cmd",   "labels",  "key",       "dry_run", "ports",
+                  "volumes", "memory",   "cpus",  "restart", "network",   "host"});
   }
-  if (raw && body == nullptr) return missing_field("body", "Docker's create body as an object");
-  if (!template_name && body == nullptr && !overrides.image) {
-    return missing_field("template", "a template, an image or a body to create from");
+  request.read("template", action.template_name);
+  if (request.has("body")) action.body = request.object("body").whole();
+  request.read("instances", action.instances, 1, limits::instances);
+  request.read("start", action.start);
+  request.read("dry_run", action.dry_run);
+  action.headers = read_headers(request);
+  request.read("key", action.key);
+  action.overrides = read_overrides(request);
+  if (request.has("template") && action.body)
+    request.fail(bad_field("body", "template and body exclude each other"));
+  request.require(!action.raw || action.body, "body", "Docker's create body as an object");
+  request.require(request.has("template") || action.body || action.overrides.image, "template",
+                  "a template, an image or a body to create from");
+  if (request.has("key")) {
+    if (auto checked = check_key(action.key, "key"); !checked) request.fail(checked.error());
   }
-  action.raw = raw;
-  action.template_name = template_name.value_or("");
-  if (body != nullptr) action.body = *body;
-  action.overrides = std::move(overrides);
-  if (instances) action.instances = static_cast<std::uint32_t>(*instances);
-  action.start = start.value_or(false);
-  action.dry_run = dry_run.value_or(false);
-  action.headers = std::move(headers);
-  if (key) {
-    if (auto checked = check_key(*key, "key"); !checked) return checked.error();
-    action.key = std::move(*key);
-  }
-  return Action(std::move(action));
+  return action;
 }
 
-Result<std::string> read_filters(const JsonReader& request) {
+std::string read_filters(const JsonReader& request) {
   const json* filters = request.any("filters");
-  if (filters == nullptr) return std::string();
-  if (filters->is_object()) return dump_json(*filters);
+  if (filters == nullptr) return "";
   if (!filters->is_string()) {
-    return request.wrong("filters", "Docker's filters, as in {\"label\": [\"app=web\"]}");
+    request.expect(filters->is_object(), "filters",
+                   R"(Docker's filters, as in {"label": ["app=web"]})");
+    return dump_json(*filters);
   }
-  const auto parsed = parse_json(filters->get_ref<const std::string&>());
-  if (!parsed || !parsed->is_object()) {
-    return request.wrong("filters", "an object of Docker's filters, or one as text");
-  }
-  return dump_json(*parsed);
+  const json parsed = json_or_null(filters->get_ref<const std::string&>());
+  request.expect(parsed.is_object(), "filters", "an object of Docker's filters, or one as text");
+  return dump_json(parsed);
 }
 
-Result<Action> decode_list(const JsonReader& request, std::string_view operation) {
-  if (auto known = request.only({"action", "all", "hostname", "filters", "shape"}); !known) {
-    return known.error();
-  }
+Action decode_list(const JsonReader& request, std::string_view operation) {
+  request.only({"action", "all", "hostname", "filters", "shape"});
   ListAction action;
   action.images = operation == "list-images";
-  DOCKHERD_READ(all, request.boolean("all"));
-  DOCKHERD_READ(hostname, request.string("hostname"));
-  DOCKHERD_READ(filters, read_filters(request));
-  DOCKHERD_READ(shape, request.string("shape"));
-  DOCKHERD_READ(known, request.string("known"));  // Refused above, unless an agent asks.
-  if (shape && *shape != "flat" && *shape != "nodes" && *shape != "both") {
-    return Error(errc::bad_request,
-                 "shape must be \"flat\", \"nodes\" or \"both\", got " + quote_json(*shape))
-        .at_field("shape");
-  }
-  action.all = all.value_or(false);
-  if (action.all && hostname) {
-    return Error(errc::bad_request, "all and hostname exclude each other").at_field("hostname");
-  }
-  action.hostname = std::move(hostname);
-  action.filters = std::move(filters);
-  action.known = std::move(known);
-  if (shape && *shape == "flat") action.shape = ListShape::flat;
-  if (shape && *shape == "nodes") action.shape = ListShape::nodes;
-  return Action(std::move(action));
+  request.read("all", action.all);
+  action.hostname = request.string("hostname");
+  action.filters = read_filters(request);
+  const std::string shape = request.string("shape").value_or("both");
+  action.known = request.string("known");  // Refused above, unless an agent asks.
+  request.check(shape == "flat" || shape == "nodes" || shape == "both", "shape",
+                R"("flat", "nodes" or "both")");
+  if (action.all && action.hostname)
+    request.fail(bad_field("hostname", "all and hostname exclude each other"));
+  if (shape != "both") action.shape = shape == "flat" ? ListShape::flat : ListShape::nodes;
+  return action;
 }
 
-Result<Action> decode_list_nodes(const JsonReader& request, std::string_view) {
-  if (auto known = request.only({"action", "all"}); !known) return known.error();
-  return Action(ListNodesAction{});
+Action decode_list_nodes(const JsonReader& request, std::string_view) {
+  request.only({"action", "all"});
+  return ListNodesAction();
 }
 
 /// An action without fields.
 template <typename Plain>
-Result<Action> decode_plain(const JsonReader& request, std::string_view) {
-  if (auto known = request.only({"action"}); !known) return known.error();
-  return Action(Plain());
+Action decode_plain(const JsonReader& request, std::string_view) {
+  request.only({"action"});
+  return Plain();
 }
 
-Result<Action> decode_cordon(const JsonReader& request, std::string_view operation) {
-  if (auto known = request.only({"action", "hostname"}); !known) return known.error();
-  DOCKHERD_READ(hostname, request.string("hostname"));
-  CordonAction action;
-  action.schedulable = operation == "uncordon" || operation == "register";
-  action.hostname = std::move(hostname);
-  return Action(std::move(action));
+Action decode_cordon(const JsonReader& request, std::string_view operation) {
+  request.only({"action", "hostname"});
+  return CordonAction{.schedulable = operation == "uncordon" || operation == "register",
+                      .hostname = request.string("hostname")};
 }
 
-Result<Action> decode_forget(const JsonReader& request, std::string_view) {
-  if (auto known = request.only({"action", "hostname"}); !known) return known.error();
-  DOCKHERD_READ(hostname, request.string("hostname"));
-  if (!hostname) return missing_field("hostname", "the name of a lost host");
-  return Action(ForgetAction{std::move(*hostname)});
+Action decode_forget(const JsonReader& request, std::string_view) {
+  request.only({"action", "hostname"});
+  return ForgetAction{request.required("hostname", "the name of a lost host")};
 }
 
 constexpr std::array client_table{
@@ -187,27 +160,41 @@ std::vector<std::string_view> client_actions() {
 }
 
 const ActionEntry* find_entry(std::span<const ActionEntry> actions, std::string_view operation) {
-  const auto entry = std::find_if(actions.begin(), actions.end(), [&](const ActionEntry& each) {
-    return each.operation == operation;
-  });
+  const auto entry = std::ranges::find_if(
+      actions, [&](const ActionEntry& each) { return each.operation == operation; });
   return entry == actions.end() ? nullptr : &*entry;
 }
 
-/// Fails for an action that agents never send for a user.
-Result<void> set_user(Action& action, trust::Principal user) {
+}  // namespace
+
+bool set_user(Action& action, const trust::Principal& user) {
   return std::visit(
-      [&user](auto& known) -> Result<void> {
-        if constexpr (requires { known.user.reset(); }) {
-          known.user = std::move(user);
-          return {};
-        } else {
-          return Error(errc::bad_request, "user has no place in this action").at_field("user");
-        }
+      [&user](auto& known) {
+        constexpr bool has_user = requires {
+          known.user.reset();
+        };
+        if constexpr (has_user) known.user = user;
+        return has_user;
       },
       action);
 }
 
-}  // namespace
+std::vector<std::pair<std::string, std::string>> read_headers(const JsonReader& request) {
+  using namespace std::string_view_literals;
+  std::vector<std::pair<std::string, std::string>> headers;
+  if (!request.has("headers")) return headers;
+  const JsonReader given = request.object("headers");
+  for (const auto& [name, value] : given.whole().items()) {
+    const std::string text = value.is_string() ? value.get<std::string>() : "\n";
+    if (name.empty() || name.find_first_of("\r\n\0: "sv) != name.npos ||
+        text.find_first_of("\r\n\0"sv) != text.npos) {
+      request.refuse("headers", "must map header names to strings of one line; " +
+                                    quote_json(name) + " does not");
+    }
+    headers.emplace_back(name, text);
+  }
+  return headers;
+}
 
 Result<Action> decode_action(std::string_view text, ActionOrigin origin, UnknownKeys unknown) {
   auto document = parse_json_strictly(text, "body");  // "body" is Docker's and stays unchecked.
@@ -218,25 +205,22 @@ Result<Action> decode_action(std::string_view text, ActionOrigin origin, Unknown
     if (!taken) return taken.error();
     user = std::move(*taken);
   }
-  auto request = JsonReader::of(*document);
-  if (!request) return request.error();
-  request->set_unknown_keys(unknown);
-  const auto operation = request->string("action");
-  if (!operation) return operation.error();
-  if (!*operation) return missing_field("action", suggest("", client_actions()));
-  const ActionEntry* entry = find_entry(client_table, **operation);
+  const JsonReader request(*document, "", unknown);
+  const auto operation = request.string("action");
+  if (!operation) {
+    request.require(false, "action", suggest("", client_actions()));
+    return request.error();
+  }
+  const ActionEntry* entry = find_entry(client_table, *operation);
   if (entry == nullptr && origin == ActionOrigin::agent)
-    entry = find_entry(peer_actions(), **operation);
+    entry = find_entry(peer_actions(), *operation);
   if (entry == nullptr) {
-    return Error(errc::bad_request, "unknown action " + quote_json(**operation) + ", expected " +
-                                        suggest(**operation, client_actions()))
-        .at_field("action");
+    return bad_field("action", "unknown action " + quote_json(*operation) + ", expected " +
+                                   suggest(*operation, client_actions()));
   }
-  auto action = entry->decode(*request, **operation);
-  if (action && user) {
-    if (auto set = set_user(*action, std::move(*user)); !set) return set.error();
-  }
-  return action;
+  Action action = entry->decode(request, *operation);
+  if (user && !set_user(action, *user)) request.refuse("user", "has no place in this action");
+  return request.result(std::move(action));
 }
 
 }  // namespace dockherd::agent

@@ -12,7 +12,7 @@
 
 #include "agent/actions/template_render.hpp"
 #include "base/error.hpp"
-#include "base/json_reader.hpp"
+#include "base/json_fields.hpp"
 #include "base/resources.hpp"
 #include "config/rebalancing.hpp"
 #include "trust/principal.hpp"
@@ -188,6 +188,9 @@ struct CreateOneAction {
   std::optional<trust::Principal> user;  ///< For whom it is created. Nothing: for an agent itself.
   bool once = false;   ///< The body has a KeyMark: an existing container with it is the answer.
   bool again = false;  ///< This host was asked before, with an unknown result.
+  /// It takes the place of a container of this host and has its settings, so the host need not have
+  /// room and may be cordoned. Only for ActionExecutor::create_here().
+  bool in_place = false;
 };
 
 /// Between agents only: what list-nodes and image errors ask of each host.
@@ -249,6 +252,9 @@ enum class ActionOrigin { client, agent };
 /// `unknown`: what to do with unknown fields, as an agent of a newer version may send some.
 Result<Action> decode_action(std::string_view text, ActionOrigin origin,
                              UnknownKeys unknown = UnknownKeys::refused);
+
+/// Says for whom it is done. False for an action that has no place for that.
+bool set_user(Action& action, const trust::Principal& user);
 
 std::string encode_action(const ContainerAction& action);
 std::string encode_action(const ListAction& action);

@@ -1,12 +1,12 @@
 #include "agent/actions/container_selection.hpp"
 
-#include <algorithm>
 #include <set>
 
 #include "agent/actions/template_render.hpp"
 #include "base/glob.hpp"
 #include "base/json_reader.hpp"
 #include "base/limits.hpp"
+#include "base/object_text.hpp"
 #include "base/text.hpp"
 #include "http_api/responses.hpp"
 
@@ -14,18 +14,13 @@ namespace dockherd::agent {
 
 namespace {
 
-std::string plain_text(std::string_view json_text) {
-  const auto value = parse_json(json_text);
-  return value && value->is_string() ? value->get<std::string>() : std::string();
-}
-
 /// The container's own name out of `Names`. Docker lists aliases from links there, too, as
 /// "/other/alias".
 std::string own_name(std::string_view names) {
   const auto listed = slice_json_array(names);
   if (!listed) return {};
   for (const std::string_view each : *listed) {
-    const std::string name = plain_text(each);
+    const std::string name = string_of(each).value_or("");
     const std::size_t begin = name.starts_with('/') ? 1 : 0;
     if (name.find('/', begin) == std::string::npos) return name.substr(begin);
   }
@@ -39,10 +34,10 @@ SelectedContainer read_entry(std::string_view entry, const NodeAnswer& answer) {
   const auto members = slice_json_object(entry);
   if (!members) return container;
   for (const JsonMember& member : *members) {
-    if (member.key == "Id") container.id = plain_text(member.value);
+    if (member.key == "Id") container.id = string_of(member.value).value_or("");
     if (member.key == "Names") container.name = own_name(member.value);
-    if (member.key == "Image") container.image = plain_text(member.value);
-    if (member.key == "State") container.state = plain_text(member.value);
+    if (member.key == "Image") container.image = string_of(member.value).value_or("");
+    if (member.key == "State") container.state = string_of(member.value).value_or("");
   }
   return container;
 }
@@ -66,7 +61,7 @@ ActionReply refuse_selection(errc code, std::string text, const FoundContainers&
             (found.missing.size() == 1 ? " host" : " hosts") + " did not say what is there";
   }
   ActionReply reply = http_api::error_reply(Error(code, std::move(text)).at_field("select"));
-  reply.body = with_members(reply.body, "\"missing\":" + json_array(found.missing));
+  reply.body = with_members(reply.body, "\"missing\":" + array_text(found.missing));
   return reply;
 }
 
@@ -140,9 +135,9 @@ ActionReply selected_reply(const FoundContainers& found) {
                       ",\"dockerInstance\":" + quote_json(each.hostname) + ",\"image\":" +
                       quote_json(each.image) + ",\"state\":" + quote_json(each.state) + "}");
   }
-  return {200, "{\"selected\":" + json_array(entries) +
+  return {200, "{\"selected\":" + array_text(entries) +
                    ",\"summary\":{\"asked\":" + std::to_string(entries.size()) +
-                   "},\"missing\":" + json_array(found.missing) + "}"};
+                   "},\"missing\":" + array_text(found.missing) + "}"};
 }
 
 }  // namespace dockherd::agent

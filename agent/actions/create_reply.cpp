@@ -1,6 +1,7 @@
 #include "agent/actions/create_reply.hpp"
 
 #include "agent/actions/replies.hpp"
+#include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "base/object_text.hpp"
 #include "docker_client/docker_codec.hpp"
@@ -27,11 +28,10 @@ CreateReply read_create_reply(int status, const std::string& body, const std::st
     if (load != nullptr && load->is_number_unsigned()) reply.load = load->get<std::size_t>();
     return reply;
   }
-  const json* response = find_member(*document, "Response");
-  const json* created = response == nullptr ? nullptr : find_member(*response, "Body");
-  if (created == nullptr) return reply;
-  reply.id = find_text(*created, "Id");
-  reply.docker_body = dump_json(*created);
+  const json& created = member_at(*document, {"Response", "Body"});
+  if (created.is_null()) return reply;
+  reply.id = find_text(created, "Id");
+  reply.docker_body = dump_json(created);
   return reply;
 }
 

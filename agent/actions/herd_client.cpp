@@ -68,8 +68,8 @@ asio::awaitable<std::vector<NodeAnswer>> HerdClient::ask_all(std::string action,
   for (std::size_t i = 0; i < gathered.size(); ++i) {
     answers.emplace_back(gathered[i].node, std::move(hostnames[i]), std::move(gathered[i].reply));
   }
-  std::stable_sort(answers.begin(), answers.end(),
-                   [](const auto& a, const auto& b) { return a.hostname < b.hostname; });
+  std::ranges::stable_sort(answers,
+                           [](const auto& a, const auto& b) { return a.hostname < b.hostname; });
   co_return answers;
 }
 

@@ -14,7 +14,6 @@ namespace dockherd::agent {
 /// Turns a host's answer into one for a client: a failure gets an envelope.
 ActionReply to_reply(const Result<bus::Reply>& answer, const std::string& hostname);
 
-/// Owned by the service that uses it; keeps nothing between calls. One thread only.
 class HerdClient {
  public:
   explicit HerdClient(Herd& herd) : herd_(herd) {}

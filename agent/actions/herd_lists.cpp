@@ -5,6 +5,7 @@
 
 #include "agent/state/container_directory.hpp"
 #include "base/json_reader.hpp"
+#include "base/object_text.hpp"
 #include "http_api/responses.hpp"
 
 namespace dockherd::agent {
@@ -31,7 +32,7 @@ std::string containers_of(const LostNode& lost) {
                                      {"State", "dead"},
                                      {"Status", "Host Down"}}));
   }
-  return json_array(entries);
+  return array_text(entries);
 }
 
 std::string lost_text(const LostNode& lost, TimePoint now) {
@@ -40,20 +41,10 @@ std::string lost_text(const LostNode& lost, TimePoint now) {
   return "lost " + std::to_string(seconds) + " s ago: " + lost.reason;
 }
 
-/// The text of an error reply's `error`, or all of it.
-std::string error_text(const std::string& body) {
-  const auto document = parse_json(body);
-  if (document && document->is_object()) {
-    const auto error = document->find("error");
-    if (error != document->end() && error->is_string()) return error->get<std::string>();
-  }
-  return body;
-}
-
 /// Why this host's answer cannot be used; empty when it can.
 std::string failure_of(const NodeAnswer& answer) {
   if (!answer.reply) return answer.reply.error().message;
-  if (answer.reply->status != 200) return error_text(answer.reply->body);
+  if (answer.reply->status != 200) return error_in(answer.reply->body);
   return {};
 }
 
@@ -89,9 +80,9 @@ std::string collision_members(const SharedNames& names) {
                            ",\"id\":" + quote_json(id) + "}");
     }
     collisions.push_back("{\"name\":" + quote_json(shared.name) + ",\"containers\":" +
-                         json_array(containers) + (shared.more ? ",\"more\":true}" : "}"));
+                         array_text(containers) + (shared.more ? ",\"more\":true}" : "}"));
   }
-  std::string members = ",\"name_collisions\":" + json_array(collisions);
+  std::string members = ",\"name_collisions\":" + array_text(collisions);
   if (names.not_shown > 0) {
     members += ",\"name_collisions_not_shown\":" + std::to_string(names.not_shown);
   }
@@ -132,8 +123,8 @@ std::string_view list_in(std::string_view envelope) {
   const auto find = [](std::string_view object, std::string_view key) {
     const auto members = slice_json_object(object);
     if (!members) return std::string_view();
-    const auto it = std::find_if(members->begin(), members->end(),
-                                 [&](const JsonMember& member) { return member.key == key; });
+    const auto it =
+        std::ranges::find_if(*members, [&](const JsonMember& member) { return member.key == key; });
     return it == members->end() ? std::string_view() : it->value;
   };
   const std::string_view list = find(find(envelope, "Response"), "Body");
@@ -141,7 +132,7 @@ std::string_view list_in(std::string_view envelope) {
 }
 
 std::optional<ActionReply> nobody_lists(const std::vector<NodeAnswer>& answers) {
-  if (answers.empty() || std::any_of(answers.begin(), answers.end(), has_list)) return std::nullopt;
+  if (answers.empty() || std::ranges::any_of(answers, has_list)) return std::nullopt;
   const NodeAnswer& first = answers.front();
   return ActionReply(reply_of(first).status, "{" + failure_members(first) + "}");
 }
@@ -165,10 +156,9 @@ std::vector<std::string> missing_hosts(const std::vector<NodeAnswer>& answers,
 ActionReply merge_lists(const std::vector<NodeAnswer>& answers, const std::vector<LostNode>& lost,
                         const ListAction& action, std::string_view hostname, TimePoint now) {
   std::size_t size = 1024;
-  for (const NodeAnswer& answer : answers) {
+  for (const NodeAnswer& answer : answers)
     if (answer.reply) size += 2 * answer.body().size();
-  }
-  const bool failed = !answers.empty() && std::none_of(answers.begin(), answers.end(), has_list);
+  const bool failed = !answers.empty() && std::ranges::none_of(answers, has_list);
   const int status = failed ? reply_of(answers.front()).status : 200;
   std::string out;
   out.reserve(size);
@@ -192,7 +182,7 @@ ActionReply merge_lists(const std::vector<NodeAnswer>& answers, const std::vecto
   // they are listed only without filters, and only for callers who see all containers.
   const bool sees_all = !action.user || action.user->role != trust::Role::operator_;
   const bool with_containers = !action.images && action.filters.empty() && sees_all;
-  out += ",\"missing\":" + json_array(missing_hosts(answers, lost, now, with_containers)) + "}";
+  out += ",\"missing\":" + array_text(missing_hosts(answers, lost, now, with_containers)) + "}";
   return {status, std::move(out)};
 }
 
@@ -225,13 +215,12 @@ ActionReply merge_nodes(const std::vector<NodeAnswer>& answers, const std::vecto
         dump_json(json{{"hostname", node.hostname}, {"state", "lost"}, {"error", why}}));
     missing.push_back(missing_entry(node.hostname, why));
   }
-  std::stable_sort(rows.begin(), rows.end(),
-                   [](const auto& a, const auto& b) { return a.first < b.first; });
+  std::ranges::stable_sort(rows, [](const auto& a, const auto& b) { return a.first < b.first; });
   std::vector<std::string> texts;
   texts.reserve(rows.size());
   for (auto& [name, row] : rows) texts.push_back(std::move(row));
   return {200, "{\"statusCode\":200,\"dockerInstance\":" + quote_json(hostname) +
-                   ",\"nodes\":" + json_array(texts) + ",\"missing\":" + json_array(missing) +
+                   ",\"nodes\":" + array_text(texts) + ",\"missing\":" + array_text(missing) +
                    collision_members(names) + "}"};
 }
 

@@ -1,6 +1,7 @@
 #include "agent/actions/list_memory.hpp"
 
 #include <algorithm>
+#include "base/contains.hpp"
 
 namespace dockherd::agent {
 
@@ -53,9 +54,8 @@ ActionReply ListMemory::merge(const std::vector<NodeAnswer>& answers,
                               const std::vector<LostNode>& lost, const ListAction& action,
                               std::string_view hostname, TimePoint now) {
   std::vector<std::shared_ptr<const std::string>> lists;
-  for (const NodeAnswer& answer : answers) {
+  for (const NodeAnswer& answer : answers)
     if (answer.known) lists.push_back(answer.known);
-  }
   // Missing hosts are listed with the seconds since they were lost, so that text cannot be cached.
   const bool is_whole = lists.size() == answers.size() && lost.empty();
   if (!is_whole) return merge_lists(answers, lost, action, hostname, now);
@@ -68,9 +68,7 @@ ActionReply ListMemory::merge(const std::vector<NodeAnswer>& answers,
 }
 
 void ListMemory::forget_others_than(const std::vector<NodeId>& nodes) {
-  std::erase_if(known_, [&nodes](const auto& each) {
-    return std::find(nodes.begin(), nodes.end(), each.first) == nodes.end();
-  });
+  std::erase_if(known_, [&nodes](const auto& each) { return !contains(nodes, each.first); });
 }
 
 }  // namespace dockherd::agent

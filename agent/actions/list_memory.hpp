@@ -19,7 +19,7 @@ std::string take_tag(std::string& envelope);
 /// A host's answer when its list still has the tag that the request named.
 inline constexpr int unchanged_status = 304;
 
-/// Purpose: the last list of each host, with its tag. One thread only.
+/// The last list of each host, with its tag.
 class ListMemory {
  public:
   struct Known {

@@ -42,23 +42,15 @@ std::vector<std::string_view> move_fields(const MoveAction& action) {
   return fields;
 }
 
-Result<void> read_move_options(const JsonReader& request, MoveOptions& options) {
-  DOCKHERD_READ(to, request.string("to"));
-  DOCKHERD_READ(order, request.string("order"));
-  DOCKHERD_READ(force, request.boolean("force"));
-  DOCKHERD_READ(parallel, request.integer("parallel", 1, most_parallel_moves));
-  DOCKHERD_READ(interrupts, request.boolean("interrupt"));
-  DOCKHERD_READ(together, request.boolean("together"));
-  DOCKHERD_READ(precopies, request.boolean("precopy"));
-  if (!read_choice(order_words, order.value_or(""), options.order))
-    return request.wrong("order", R"("start-first" or "stop-first")");
-  options.to = to.value_or("");
-  options.force = force.value_or(false);
-  options.parallel = parallel.value_or(options.parallel);
-  options.interrupts = interrupts.value_or(true);
-  options.together = together.value_or(false);
-  options.precopies = precopies.value_or(true);
-  return {};
+void read_move_options(const JsonReader& request, MoveOptions& options) {
+  request.read("to", options.to);
+  request.expect(read_choice(order_words, request.string("order").value_or(""), options.order),
+                 "order", R"("start-first" or "stop-first")");
+  request.read("force", options.force);
+  request.read("parallel", options.parallel, 1, most_parallel_moves);
+  request.read("interrupt", options.interrupts);
+  request.read("together", options.together);
+  request.read("precopy", options.precopies);
 }
 
 }  // namespace
@@ -67,41 +59,37 @@ std::string_view action_name(MoveOperation operation) {
   return move_actions[static_cast<std::size_t>(operation)];
 }
 
-Result<Action> decode_move(const JsonReader& request, std::string_view operation) {
+Action decode_move(const JsonReader& request, std::string_view operation) {
+  using enum MoveOperation;
   MoveAction action;
   read_choice(move_actions, operation, action.operation);
-  if (auto known = request.only(move_fields(action)); !known) return known.error();
+  request.only(move_fields(action));
   const char* field = action.is_about_a_container() ? "id" : "hostname";
-  DOCKHERD_READ(subject, request.string(field));
-  DOCKHERD_READ(image, request.string("image"));
-  DOCKHERD_READ(eviction, request.string("guests"));
-  DOCKHERD_READ(dry_run, request.boolean("dry_run"));
-  DOCKHERD_READ(ids, request.strings("ids", limits::ids_per_request));
-  DOCKHERD_READ(update, request.string("update"));
-  action.subject = subject.value_or("");
-  action.ids = ids.value_or(std::vector<std::string>());
-  action.update = update.value_or("");
-  if (action.operation == MoveOperation::roll && action.ids.empty())
-    return missing_field("ids", "the names or ids of containers");
-  if (action.subject.empty() && !action.lists() && !action.is_about_rolling_updates() &&
-      action.operation != MoveOperation::rebalance) {
-    return missing_field(
-        field, action.is_about_a_container() ? "a container's name or id" : "a host's name");
-  }
-  if (auto read = read_move_options(request, action.options); !read) return read.error();
+  request.read(field, action.subject);
+  if (action.operation == update || action.operation == roll)
+    action.options.image = request.string("image").value_or("");
+  request.read("dry_run", action.dry_run);
+  action.ids = request.strings("ids", limits::ids_per_request);
+  request.read("update", action.update);
+  request.require(action.operation != roll || !action.ids.empty(), "ids",
+                  "the names or ids of containers");
+  request.require(!action.subject.empty() || action.lists() || action.is_about_rolling_updates() ||
+                      action.operation == rebalance,
+                  field,
+                  action.is_about_a_container() ? "a container's name or id" : "a host's name");
+  read_move_options(request, action.options);
   action.bounds.moves = moves_by_hand;
-  if (auto read = config::read_rebalancing(request, action.bounds); !read) return read.error();
-  if (!read_choice(eviction_words, eviction.value_or("keep"), action.eviction))
-    return request.wrong("guests", R"("keep", "stop" or "move")");
-  if (action.operation == MoveOperation::drain) action.eviction = Eviction::move;
-  if (action.operation == MoveOperation::update || action.operation == MoveOperation::roll)
-    action.options.image = image.value_or("");
-  action.dry_run = dry_run.value_or(false);
-  if (action.operation == MoveOperation::rebalance && !action.subject.empty() && !action.dry_run)
-    return request.wrong("hostname", "left out, unless it is a dry run");
-  if (action.operation == MoveOperation::rebalance)
+  config::read_rebalancing(request, action.bounds);
+  request.expect(
+      read_choice(eviction_words, request.string("guests").value_or("keep"), action.eviction),
+      "guests", R"("keep", "stop" or "move")");
+  if (action.operation == drain) action.eviction = Eviction::move;
+  if (action.operation == rebalance) {
+    request.expect(action.subject.empty() || action.dry_run, "hostname",
+                   "left out, unless it is a dry run");
     action.options.interrupts = action.bounds.interrupts;
-  return Action(std::move(action));
+  }
+  return action;
 }
 
 std::string encode_action(const MoveAction& action) {

@@ -1,8 +1,10 @@
 #include "agent/actions/own_answers.hpp"
 
 #include "agent/actions/replies.hpp"
+#include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "base/limits.hpp"
+#include "base/object_text.hpp"
 #include "base/version.hpp"
 
 namespace dockherd::agent {
@@ -25,8 +27,7 @@ std::string encode_templates(const TemplateStore& store) {
     Result<json> body = Error(errc::too_large, "not read: those before it make the list too long");
     if (size < limits::json_bytes) body = store.load(name);
     if (body) {
-      const json* image = find_member(*body, "Image");
-      entry += ",\"image\":" + dump_json(image == nullptr ? json() : *image);
+      entry += ",\"image\":" + dump_json(member_at(*body, {"Image"}));
       entry += ",\"body\":" + dump_json(*body);
     } else {
       entry += ",\"error\":" + quote_json(body.error().message);
@@ -38,7 +39,7 @@ std::string encode_templates(const TemplateStore& store) {
     entries.push_back("{\"name\":" + quote_json(file) + ",\"error\":" +
                       quote_json("not used: " + std::string(nameless_reason)) + "}");
   }
-  return "{\"templates\":" + json_array(entries) + "}";
+  return "{\"templates\":" + array_text(entries) + "}";
 }
 
 }  // namespace dockherd::agent

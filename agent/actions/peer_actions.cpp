@@ -9,122 +9,71 @@ namespace dockherd::agent {
 
 namespace {
 
-Result<Action> decode_create_one(const JsonReader& request, std::string_view) {
+Action decode_create_one(const JsonReader& request, std::string_view) {
   CreateOneAction action;
-  DOCKHERD_READ(body, request.object("body"));
-  DOCKHERD_READ(name, request.string("name"));
-  DOCKHERD_READ(start, request.boolean("start"));
-  DOCKHERD_READ(headers, read_headers(request));
-  DOCKHERD_READ(max_load, request.integer("max_load", 0));
-  DOCKHERD_READ(platform, request.string("platform"));
-  DOCKHERD_READ(api_version, request.string("api_version"));
-  DOCKHERD_READ(pull, request.boolean("pull"));
-  DOCKHERD_READ(once, request.boolean("once"));
-  DOCKHERD_READ(again, request.boolean("again"));
-  if (body == nullptr) return missing_field("body", "Docker's create body as an object");
-  action.body = *body;
-  action.name = std::move(name).value_or("");
-  action.start = start.value_or(false);
-  action.headers = std::move(headers);
-  action.platform = std::move(platform).value_or("");
-  action.api_version = std::move(api_version).value_or("");
-  if (!action.api_version.empty() && !docker_client::ApiVersion::parse(action.api_version)) {
-    return Error(errc::bad_request,
-                 "expected a version as 1.40, got " + quote_json(action.api_version))
-        .at_field("api_version");
-  }
-  action.pull = pull.value_or(true);
-  action.once = once.value_or(false);
-  action.again = again.value_or(false);
-  if (max_load) action.max_load = static_cast<std::uint64_t>(*max_load);
-  return Action(std::move(action));
+  action.body = request.object("body").whole();
+  request.read("name", action.name);
+  request.read("start", action.start);
+  action.headers = read_headers(request);
+  request.read("max_load", action.max_load, 0);
+  request.read("platform", action.platform);
+  request.read("api_version", action.api_version);
+  request.read("pull", action.pull);
+  request.read("once", action.once);
+  request.read("again", action.again);
+  request.require(request.has("body"), "body", "Docker's create body as an object");
+  request.expect(action.api_version.empty() || docker_client::ApiVersion::parse(action.api_version),
+                 "api_version", "a version as 1.40");
+  return action;
 }
 
-Result<Action> decode_claim_name(const JsonReader& request, std::string_view) {
-  DOCKHERD_READ(name, request.string("name"));
-  DOCKHERD_READ(token, request.string("token"));
-  if (!name || name->empty()) return missing_field("name", "a container's name");
-  if (!token || token->empty()) return missing_field("token", "a token of the claim");
-  ClaimNameAction action;
-  action.name = std::move(*name);
-  action.token = std::move(*token);
-  return Action(std::move(action));
+Action decode_claim_name(const JsonReader& request, std::string_view) {
+  return ClaimNameAction{.name = request.required("name", "a container's name"),
+                         .token = request.required("token", "a token of the claim")};
 }
 
-Result<Action> decode_node_info(const JsonReader&, std::string_view) {
-  return Action(NodeInfoAction{});
+Action decode_node_info(const JsonReader&, std::string_view) {
+  return NodeInfoAction();
 }
 
-Result<Action> decode_has_image(const JsonReader& request, std::string_view) {
-  DOCKHERD_READ(image, request.string("image"));
-  if (!image) return missing_field("image", "an image's name");
-  HasImageAction action;
-  action.image = std::move(*image);
-  return Action(std::move(action));
+Action decode_has_image(const JsonReader& request, std::string_view) {
+  return HasImageAction{request.required("image", "an image's name")};
 }
 
-Result<Action> decode_room_for(const JsonReader& request, std::string_view) {
-  DOCKHERD_READ(host_config, request.object("host_config"));
-  DOCKHERD_READ(instances, request.integer("instances", 1, limits::instances));
-  if (host_config == nullptr) return missing_field("host_config", "Docker's HostConfig");
-  RoomForAction action;
-  action.host_config = dump_json(*host_config);
-  action.instances = static_cast<std::uint32_t>(instances.value_or(1));
-  return Action(std::move(action));
+Action decode_room_for(const JsonReader& request, std::string_view) {
+  RoomForAction action{dump_json(request.object("host_config").whole())};
+  request.read("instances", action.instances, 1, limits::instances);
+  request.require(request.has("host_config"), "host_config", "Docker's HostConfig");
+  return action;
 }
 
-Result<Action> decode_status_action(const JsonReader& request, std::string_view) {
-  DOCKHERD_READ(status, request.object("status"));
-  if (status == nullptr) return missing_field("status", "a node's status");
-  StatusAction action;
-  action.status = dump_json(*status);
-  return Action(std::move(action));
+Action decode_status_action(const JsonReader& request, std::string_view) {
+  request.require(request.has("status"), "status", "a node's status");
+  return StatusAction{dump_json(request.object("status").whole())};
 }
 
-Result<Action> decode_claim_key(const JsonReader& request, std::string_view) {
-  DOCKHERD_READ(key, request.string("key"));
-  DOCKHERD_READ(token, request.string("token"));
-  if (!key || key->empty()) return missing_field("key", "a key");
-  if (!token || token->empty()) return missing_field("token", "a token of the claim");
-  ClaimKeyAction action;
-  action.key = std::move(*key);
-  action.token = std::move(*token);
-  return Action(std::move(action));
+Action decode_claim_key(const JsonReader& request, std::string_view) {
+  return ClaimKeyAction{.key = request.required("key", "a key"),
+                        .token = request.required("token", "a token of the claim")};
 }
 
-Result<Action> decode_find_key(const JsonReader& request, std::string_view) {
-  DOCKHERD_READ(key, request.string("key"));
-  DOCKHERD_READ(name, request.string("of"));
-  if (!key || key->empty()) return missing_field("key", "a key");
-  FindKeyAction action;
-  action.key = std::move(*key);
-  action.user = std::move(name).value_or("");
-  return Action(std::move(action));
+Action decode_find_key(const JsonReader& request, std::string_view) {
+  return FindKeyAction{.key = request.required("key", "a key"),
+                       .user = request.string("of").value_or("")};
 }
 
-Result<Action> decode_usage(const JsonReader& request, std::string_view) {
-  DOCKHERD_READ(name, request.string("of"));
-  if (!name || name->empty()) return missing_field("of", "a user's name");
-  UsageAction action;
-  action.user = std::move(*name);
-  return Action(std::move(action));
+Action decode_usage(const JsonReader& request, std::string_view) {
+  return UsageAction{request.required("of", "a user's name")};
 }
 
-Result<Action> decode_claim_quota(const JsonReader& request, std::string_view) {
-  DOCKHERD_READ(name, request.string("of"));
-  DOCKHERD_READ(token, request.string("token"));
-  DOCKHERD_READ(containers, request.integer("containers", 0));
-  DOCKHERD_READ(nano_cpus, request.integer("nano_cpus", 0));
-  DOCKHERD_READ(memory, request.integer("memory_bytes", 0));
-  if (!name || name->empty()) return missing_field("of", "a user's name");
-  if (!token || token->empty()) return missing_field("token", "a token of the claim");
+Action decode_claim_quota(const JsonReader& request, std::string_view) {
   ClaimQuotaAction action;
-  action.user = std::move(*name);
-  action.token = std::move(*token);
-  action.asked.containers = containers.value_or(0);
-  action.asked.nano_cpus = nano_cpus.value_or(0);
-  action.asked.memory_bytes = memory.value_or(0);
-  return Action(std::move(action));
+  request.read("containers", action.asked.containers, 0);
+  request.read("nano_cpus", action.asked.nano_cpus, 0);
+  request.read("memory_bytes", action.asked.memory_bytes, 0);
+  action.user = request.required("of", "a user's name");
+  action.token = request.required("token", "a token of the claim");
+  return action;
 }
 
 constexpr std::array between_agents{

@@ -3,8 +3,12 @@
 #include <algorithm>
 #include <array>
 
+#include "base/json_path.hpp"
 #include "base/json_reader.hpp"
+#include "base/object_text.hpp"
 #include "base/sentence.hpp"
+#include "base/split.hpp"
+#include "base/words.hpp"
 #include "http_api/responses.hpp"
 
 namespace dockherd::agent {
@@ -15,22 +19,8 @@ namespace {
 bool is_hop_header(std::string_view name) {
   static constexpr std::array<std::string_view, 4> hop{"content-length", "transfer-encoding",
                                                        "connection", "keep-alive"};
-  for (const std::string_view other : hop) {
-    if (name.size() != other.size()) continue;
-    bool same = true;
-    for (std::size_t i = 0; i < name.size() && same; ++i) {
-      same = (name[i] | 0x20) == (other[i] | 0x20);
-    }
-    if (same) return true;
-  }
-  return false;
-}
-
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view space = " \t\r\n";
-  const auto begin = text.find_first_not_of(space);
-  if (begin == std::string_view::npos) return {};
-  return text.substr(begin, text.find_last_not_of(space) - begin + 1);
+  return std::ranges::any_of(hop,
+                             [name](std::string_view other) { return same_word(name, other); });
 }
 
 /// A body that is announced as JSON but is not would make the whole answer invalid. Lists of
@@ -61,11 +51,8 @@ void append_response(std::string& out, const docker_client::DockerResponse& resp
 
 std::string docker_message(const docker_client::DockerResponse& response) {
   if (response.header("Content-Type").starts_with("application/json")) {
-    const auto document = parse_json(response.body);
-    if (document && document->is_object() && document->contains("message") &&
-        (*document)["message"].is_string()) {
-      return (*document)["message"].get<std::string>();
-    }
+    const json message = member_at(json_or_null(response.body), {"message"});
+    if (message.is_string()) return message.get<std::string>();
   }
   const std::string_view text = trimmed(response.body);
   return text.empty() ? "Docker answered with status " + std::to_string(response.status)
@@ -121,8 +108,8 @@ std::string with_envelope(const ActionReply& failure, std::string_view hostname)
   const auto members = slice_json_object(failure.body);
   if (!members) return failure.body;
   const auto has = [&](std::string_view key) {
-    return std::any_of(members->begin(), members->end(),
-                       [&](const JsonMember& member) { return member.key == key; });
+    return std::ranges::any_of(*members,
+                               [&](const JsonMember& member) { return member.key == key; });
   };
   std::string added;
   if (!has("statusCode")) added = "\"statusCode\":" + std::to_string(failure.status);
@@ -133,10 +120,12 @@ std::string with_envelope(const ActionReply& failure, std::string_view hostname)
 }
 
 json docker_body_in(std::string_view envelope) {
-  const auto document = parse_json(envelope);
-  const json* response = document ? find_member(*document, "Response") : nullptr;
-  const json* body = response == nullptr ? nullptr : find_member(*response, "Body");
-  return body == nullptr ? json() : *body;
+  return member_at(json_or_null(envelope), {"Response", "Body"});
+}
+
+std::string error_in(const std::string& body) {
+  const json error = member_at(json_or_null(body), {"error"});
+  return error.is_string() ? error.get<std::string>() : body;
 }
 
 std::string body_envelope(std::string_view hostname, std::string_view json_body) {
@@ -183,21 +172,7 @@ std::string with_instance(std::string_view json_list, std::string_view hostname)
     items.push_back(element.starts_with('{') ? with_members(element, member)
                                              : std::string(element));
   }
-  return json_array(items);
-}
-
-std::string json_array(const std::vector<std::string>& items) {
-  std::size_t size = 2;
-  for (const std::string& item : items) size += item.size() + 1;
-  std::string out;
-  out.reserve(size);
-  out += '[';
-  for (const std::string& item : items) {
-    if (out.size() > 1) out += ',';
-    out += item;
-  }
-  out += ']';
-  return out;
+  return array_text(items);
 }
 
 std::optional<errc> code_of(std::string_view body) {

@@ -6,7 +6,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "base/error.hpp"
 #include "base/json_reader.hpp"
@@ -41,6 +40,9 @@ std::string with_envelope(const ActionReply& failure, std::string_view hostname)
 /// What the daemon said, out of an envelope; null when there is nothing.
 json docker_body_in(std::string_view envelope);
 
+/// The member `error` of an answer, or else all of it.
+std::string error_in(const std::string& body);
+
 /// An envelope around a JSON body of ours.
 std::string body_envelope(std::string_view hostname, std::string_view json_body);
 
@@ -53,9 +55,6 @@ std::string with_error(std::string_view object, std::string_view error);
 
 /// A list of objects with `dockerInstance` put into each. Any other text is returned unchanged.
 std::string with_instance(std::string_view json_list, std::string_view hostname);
-
-/// "[a,b,c]".
-std::string json_array(const std::vector<std::string>& items);
 
 /// What came of the items of a bulk; asked = created + failed + unknown.
 struct Summary {

@@ -1,12 +1,13 @@
 #include "agent/actions/run_options.hpp"
 
-#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <set>
 #include <string_view>
 
-#include "base/quantity.hpp"
+#include "base/address.hpp"
+#include "base/json_path.hpp"
+#include "base/split.hpp"
 #include "base/text.hpp"
 
 namespace dockherd::agent {
@@ -19,26 +20,18 @@ constexpr double most_cpus = 100'000;
 
 Error not_understood(const std::string& field, std::string_view expected, std::string_view got) {
   constexpr std::size_t shown = 200;
-  return Error(errc::bad_request, field + " must be " + std::string(expected) + ", got " +
-                                      quote_json(shortened(got, shown)))
-      .at_field(field);
+  return bad_field(field, field + " must be " + std::string(expected) + ", got " +
+                              quote_json(shortened(got, shown)));
 }
 
 /// The member of that name, made as an empty `kind` when there is none.
 Result<json*> part(json& body, const std::string& name, json::value_t kind) {
-  const json* known = find_member(body, name);
-  json& found = known != nullptr ? const_cast<json&>(*known) : body[name];
+  json& found = member_of(body, name);
   if (found.is_null()) found = json(kind);
   if (found.type() == kind) return &found;
   const std::string expected = kind == json::value_t::array ? "a list" : "an object";
-  return Error(errc::bad_request,
-               name + " of the body must be " + expected + ", got " + describe_type(found))
-      .at_field(name);
-}
-
-void set_member(json& object, const std::string& name, json value) {
-  const json* known = find_member(object, name);
-  (known != nullptr ? const_cast<json&>(*known) : object[name]) = std::move(value);
+  return bad_field(name,
+                   name + " of the body must be " + expected + ", got " + describe_type(found));
 }
 
 // Ports.
@@ -50,18 +43,10 @@ struct Range {
   std::size_t size() const { return std::size_t{1} + last - first; }
 };
 
-std::optional<unsigned> port_of(std::string_view text) {
-  unsigned port = 0;
-  const char* const end = text.data() + text.size();
-  const auto read = std::from_chars(text.data(), end, port);
-  if (read.ec != std::errc() || read.ptr != end || port < 1 || port > 65'535) return std::nullopt;
-  return port;
-}
-
 std::optional<Range> range_of(std::string_view text) {
   const std::size_t dash = text.find('-');
-  const auto first = port_of(text.substr(0, dash));
-  const auto last = dash == text.npos ? first : port_of(text.substr(dash + 1));
+  const auto first = parse_port(text.substr(0, dash));
+  const auto last = dash == text.npos ? first : parse_port(text.substr(dash + 1));
   if (!first || !last || *last < *first) return std::nullopt;
   return Range{*first, *last};
 }
@@ -154,12 +139,11 @@ std::string_view path_in_container(std::string_view bind) {
 
 template <typename IsSame>
 void erase_members(json& host_config, const char* name, IsSame is_same) {
-  json* list = const_cast<json*>(find_member(host_config, name));
+  json* list = find_member(host_config, name);
   if (list == nullptr || !list->is_array()) return;
   json left = json::array();
-  for (json& item : *list) {
+  for (json& item : *list)
     if (!is_same(item)) left.push_back(std::move(item));
-  }
   *list = std::move(left);
 }
 
@@ -179,11 +163,8 @@ Result<void> add_volumes(const std::vector<std::string>& volumes, json& body, js
     return bind.is_string() &&
            paths.contains(path_in_container(bind.get_ref<const std::string&>()));
   });
-  erase_members(host_config, "Mounts", [&](const json& mount) {
-    const json* target = find_member(mount, "Target");
-    return target != nullptr && target->is_string() &&
-           paths.contains(target->get_ref<const std::string&>());
-  });
+  erase_members(host_config, "Mounts",
+                [&](const json& mount) { return paths.contains(find_text(mount, "Target")); });
   for (const std::string& volume : volumes) {
     const bool has_name = volume.find(':') != volume.npos;
     auto into = has_name ? part(host_config, "Binds", json::value_t::array)
@@ -208,39 +189,14 @@ std::optional<json> restart_policy(std::string_view text) {
   const std::string_view name = text.substr(0, colon);
   if (name != "no" && name != "always" && name != "unless-stopped" && name != "on-failure")
     return {};
-  int retries = 0;
-  if (colon != text.npos) {
-    const char* const end = text.data() + text.size();
-    const auto read = std::from_chars(text.data() + colon + 1, end, retries);
-    if (name != "on-failure" || read.ec != std::errc() || read.ptr != end || retries < 0) return {};
-  }
+  const int retries = colon == text.npos ? 0 : number_of<int>(text.substr(colon + 1)).value_or(-1);
+  if (retries < 0 || (colon != text.npos && name != "on-failure")) return {};
   return json{{"Name", name}, {"MaximumRetryCount", retries}};
 }
 
-/// The error for a wrong value. It shows a string as the caller wrote it.
-Error odd_amount(const JsonReader& request, const std::string& field, const std::string& expected,
-                 const json& value) {
-  if (!value.is_string()) return request.wrong(field, expected);
-  const std::string got = quote_json(shortened(value.get_ref<const std::string&>(), 100));
-  return Error(errc::bad_request, field + " must be " + expected + ", got " + got).at_field(field);
-}
-
-Result<std::optional<std::int64_t>> read_memory(const JsonReader& request) {
-  const json* memory = request.any("memory");
-  if (memory == nullptr) return std::optional<std::int64_t>();
-  std::optional<std::int64_t> bytes;
-  if (memory->is_string()) bytes = bytes_of(memory->get_ref<const std::string&>());
-  if (memory->is_number_unsigned()) bytes = bytes_of(memory->dump());
-  if (!bytes) {
-    return odd_amount(request, "memory", "a size, as \"512m\", \"2g\" or a number of bytes",
-                      *memory);
-  }
-  return bytes;
-}
-
-Result<std::optional<std::int64_t>> read_cpus(const JsonReader& request) {
+std::optional<std::int64_t> read_cpus(const JsonReader& request) {
   const json* cpus = request.any("cpus");
-  if (cpus == nullptr) return std::optional<std::int64_t>();
+  if (cpus == nullptr) return std::nullopt;
   double number = cpus->is_number() ? cpus->get<double>() : 0;
   if (cpus->is_string()) {
     const auto& text = cpus->get_ref<const std::string&>();
@@ -248,45 +204,25 @@ Result<std::optional<std::int64_t>> read_cpus(const JsonReader& request) {
     const auto read = std::from_chars(text.data(), end, number, std::chars_format::fixed);
     if (read.ec != std::errc() || read.ptr != end) number = 0;
   }
-  if (!(number > 0 && number <= most_cpus)) {
-    return odd_amount(request, "cpus", "a number of CPUs above 0, as 1.5", *cpus);
-  }
-  return std::optional<std::int64_t>(std::llround(number * 1e9));
-}
-
-Result<std::string> read_name(const JsonReader& request, const std::string& field) {
-  auto name = request.string(field);
-  if (!name) return name.error();
-  if (*name && (*name)->empty()) return request.wrong(field, "the name of a " + field);
-  return name->value_or("");
+  const bool fits = number > 0 && number <= most_cpus;
+  request.expect(fits, "cpus", "a number of CPUs above 0, as 1.5");
+  return fits ? std::llround(number * 1e9) : 0;
 }
 
 }  // namespace
 
-Result<RunOptions> read_run_options(const JsonReader& request) {
+RunOptions read_run_options(const JsonReader& request) {
   RunOptions options;
-  auto ports = request.strings("ports", most_options);
-  if (!ports) return ports.error();
-  options.ports = std::move(*ports).value_or(std::vector<std::string>());
-  auto volumes = request.strings("volumes", most_options);
-  if (!volumes) return volumes.error();
-  options.volumes = std::move(*volumes).value_or(std::vector<std::string>());
-  const auto memory = read_memory(request);
-  if (!memory) return memory.error();
-  options.memory_bytes = *memory;
-  const auto cpus = read_cpus(request);
-  if (!cpus) return cpus.error();
-  options.nano_cpus = *cpus;
-  auto restart = request.string("restart");
-  if (!restart) return restart.error();
-  if (*restart && !restart_policy(**restart)) return not_understood("restart", policies, **restart);
-  options.restart = std::move(*restart).value_or("");
-  auto network = read_name(request, "network");
-  if (!network) return network.error();
-  options.network = std::move(*network);
-  auto host = read_name(request, "host");
-  if (!host) return host.error();
-  options.host = std::move(*host);
+  options.ports = request.strings("ports", most_options);
+  options.volumes = request.strings("volumes", most_options);
+  options.memory_bytes = request.size("memory", R"(a size, as "512m", "2g" or a number of bytes)");
+  options.nano_cpus = read_cpus(request);
+  request.read("restart", options.restart);
+  request.check(restart_policy(options.restart).has_value(), "restart", policies);
+  request.read("network", options.network);
+  request.check(!options.network.empty(), "network", "the name of a network");
+  request.read("host", options.host);
+  request.check(!options.host.empty(), "host", "the name of a host");
   return options;
 }
 
@@ -300,15 +236,15 @@ Result<void> apply_run_options(const RunOptions& options, json& body) {
     json& host_config = **found;
     if (auto added = add_ports(options.ports, body, host_config); !added) return added;
     if (auto added = add_volumes(options.volumes, body, host_config); !added) return added;
-    if (options.memory_bytes) set_member(host_config, "Memory", *options.memory_bytes);
-    if (options.nano_cpus) set_member(host_config, "NanoCpus", *options.nano_cpus);
+    if (options.memory_bytes) member_of(host_config, "Memory") = *options.memory_bytes;
+    if (options.nano_cpus) member_of(host_config, "NanoCpus") = *options.nano_cpus;
     if (const auto restarts = restart_policy(options.restart)) {
-      set_member(host_config, "RestartPolicy", *restarts);
+      member_of(host_config, "RestartPolicy") = *restarts;
     }
     if (!options.network.empty()) {
-      set_member(host_config, "NetworkMode", options.network);
-      set_member(body, "NetworkingConfig",
-                 json::object());  // The body's own is for other networks.
+      member_of(host_config, "NetworkMode") = options.network;
+      member_of(body, "NetworkingConfig") =
+          json::object();  // The body's own is for other networks.
     }
   }
   if (options.host.empty()) return {};

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/error.hpp"
-#include "base/json_reader.hpp"
+#include "base/json_fields.hpp"
 
 namespace dockherd::agent {
 
@@ -22,9 +22,9 @@ struct RunOptions {
   std::string host;  ///< A hostname of the herd, perhaps with *: where it is to run.
 };
 
-/// The fields `ports`, `volumes`, `memory`, `cpus`, `restart`, `network` and `host`; errors name
-/// the field. Other fields are not looked at.
-Result<RunOptions> read_run_options(const JsonReader& request);
+/// The fields `ports`, `volumes`, `memory`, `cpus`, `restart`, `network` and `host`. Other
+/// fields are not looked at.
+RunOptions read_run_options(const JsonReader& request);
 
 /// Puts them into `body`. A port or a volume takes the place of the body's own for the same port or
 /// path of the container, the others stay. Fails with bad_request when an option is not understood,

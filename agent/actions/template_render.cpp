@@ -1,9 +1,10 @@
 #include "agent/actions/template_render.hpp"
 
 #include <algorithm>
-#include <utility>
 
+#include "base/json_path.hpp"
 #include "base/limits.hpp"
+#include "base/words.hpp"
 #include "placement/create_rules.hpp"
 
 namespace dockherd::agent {
@@ -13,26 +14,18 @@ namespace {
 constexpr std::size_t env_items_limit = 4'096;
 constexpr std::size_t cmd_items_limit = 4'096;
 
-/// The body's member of that name, added if it is missing. Upper and lower case make no difference:
-/// "env" in a template must not end up beside our "Env".
-json& member(json& body, std::string_view name) {
-  const json* found = find_member(body, name);
-  return found != nullptr ? const_cast<json&>(*found) : body[std::string(name)];
-}
-
 std::string_view env_key(std::string_view item) {
   return item.substr(0, item.find('='));
 }
 
 Error wrong_part(std::string_view name, std::string_view expected, const json& value) {
-  return Error(errc::bad_request, std::string(name) + " of the body must be " +
-                                      std::string(expected) + ", got " + describe_type(value))
-      .at_field(std::string(name));
+  return bad_field(name, std::string(name) + " of the body must be " + std::string(expected) +
+                             ", got " + describe_type(value));
 }
 
 Result<void> merge_env(json& body, const std::vector<std::string>& overrides) {
   if (overrides.empty()) return {};
-  json& env = member(body, "Env");
+  json& env = member_of(body, "Env");
   if (env.is_null()) env = json::array();
   if (!env.is_array()) return wrong_part("Env", "a list of strings", env);
   for (const json& item : env) {
@@ -40,7 +33,7 @@ Result<void> merge_env(json& body, const std::vector<std::string>& overrides) {
   }
   for (const std::string& item : overrides) {
     const bool is_rule = placement::is_placement_rule(item);  // There may be several of one key.
-    const auto same_key = std::find_if(env.begin(), env.end(), [&](const json& existing) {
+    const auto same_key = std::ranges::find_if(env, [&](const json& existing) {
       return !is_rule && env_key(existing.get_ref<const std::string&>()) == env_key(item);
     });
     if (same_key != env.end()) {
@@ -54,7 +47,7 @@ Result<void> merge_env(json& body, const std::vector<std::string>& overrides) {
 
 /// Labels stay in the body as they are, whatever their values, except where overridden.
 Result<json*> labels_to_fill(json& body) {
-  json& labels = member(body, "Labels");
+  json& labels = member_of(body, "Labels");
   if (labels.is_null()) labels = json::object();
   if (!labels.is_object()) return wrong_part("Labels", "an object of strings", labels);
   return &labels;
@@ -95,79 +88,31 @@ std::string replace_placeholders(std::string_view text, Replace replace) {
   return out;
 }
 
-Result<void> read_env(const JsonReader& request, TemplateOverrides& overrides) {
-  auto env = request.strings("env", env_items_limit);
-  if (!env) return env.error();
-  if (!*env) return {};
-  for (const std::string& item : **env) {
-    if (env_key(item).empty()) {
-      return Error(errc::bad_request,
-                   "env must be a list of \"KEY=VALUE\", got " + quote_json(item))
-          .at_field("env");
-    }
-  }
-  overrides.env = std::move(**env);
-  return {};
-}
-
-Result<void> read_cmd(const JsonReader& request, TemplateOverrides& overrides) {
-  const json* cmd = request.any("cmd");
-  if (cmd == nullptr) return {};
-  if (cmd->is_string()) {
-    overrides.cmd = std::vector<std::string>{"/bin/sh", "-c", cmd->get<std::string>()};
-    return {};
-  }
-  if (!cmd->is_array()) return request.wrong("cmd", "a list of strings or a string");
-  auto list = request.strings("cmd", cmd_items_limit);
-  if (!list) return list.error();
-  overrides.cmd = std::move(*list);
-  return {};
-}
-
-Result<void> read_labels(const JsonReader& request, TemplateOverrides& overrides) {
-  auto labels = request.object("labels");
-  if (!labels) return labels.error();
-  if (*labels == nullptr) return {};
-  for (const auto& [key, value] : (*labels)->items()) {
-    if (!value.is_string()) {
-      const std::string name = "labels." + key;
-      return Error(errc::bad_request, name + " must be a string, got " + describe_type(value))
-          .at_field(name);
-    }
-    overrides.labels[key] = value.get<std::string>();
-  }
-  return {};
-}
-
-Result<void> read_image(const JsonReader& request, TemplateOverrides& overrides) {
-  auto image = request.string("image");
-  if (!image) return image.error();
-  if (*image && (*image)->empty()) {
-    return Error(errc::bad_request, "image must be the name of an image, got an empty string")
-        .at_field("image");
-  }
-  overrides.image = std::move(*image);
-  return {};
-}
-
 }  // namespace
 
-Result<TemplateOverrides> read_overrides(const JsonReader& request) {
+TemplateOverrides read_overrides(const JsonReader& request) {
   TemplateOverrides overrides;
-  if (auto read = read_image(request, overrides); !read) return read.error();
-  if (auto read = read_env(request, overrides); !read) return read.error();
-  if (auto read = read_cmd(request, overrides); !read) return read.error();
-  if (auto read = read_labels(request, overrides); !read) return read.error();
-  auto name = request.string("name");
-  if (!name) return name.error();
-  if (*name && (*name)->empty()) {
-    return Error(errc::bad_request, "name must be a container's name, got an empty string")
-        .at_field("name");
+  overrides.image = request.string("image");
+  request.expect(overrides.image != "", "image", "the name of an image");
+  overrides.env = request.strings("env", env_items_limit);
+  for (const std::string& item : overrides.env) {
+    if (env_key(item).empty())
+      request.refuse("env", "must be a list of \"KEY=VALUE\", got " + quote_json(item));
   }
-  overrides.name = name->value_or("");
-  auto run = read_run_options(request);
-  if (!run) return run.error();
-  overrides.run = std::move(*run);
+  if (const json* cmd = request.any("cmd"); cmd != nullptr && cmd->is_string()) {
+    overrides.cmd = std::vector<std::string>{"/bin/sh", "-c", cmd->get<std::string>()};
+  } else if (cmd != nullptr) {
+    request.expect(cmd->is_array(), "cmd", "a list of strings or a string");
+    overrides.cmd = request.strings("cmd", cmd_items_limit);
+  }
+  const JsonReader labels = request.object("labels");
+  for (const auto& [key, value] : labels.whole().items()) {
+    if (!value.is_string()) labels.refuse(key, "must be a string, got " + describe_type(value));
+    labels.read(key, overrides.labels[key]);
+  }
+  request.read("name", overrides.name);
+  request.check(!overrides.name.empty(), "name", "a container's name");
+  overrides.run = read_run_options(request);
   return overrides;
 }
 
@@ -199,11 +144,10 @@ Result<json> render_template(json body, const TemplateOverrides& overrides,
                              const TemplateVariables& variables, BodyPlaceholders placeholders) {
   if (body.is_null()) body = json::object();
   if (!body.is_object()) {
-    return Error(errc::bad_request, "body must be an object, got " + describe_type(body))
-        .at_field("body");
+    return bad_field("body", "body must be an object, got " + describe_type(body));
   }
-  if (overrides.image) member(body, "Image") = *overrides.image;
-  if (overrides.cmd) member(body, "Cmd") = *overrides.cmd;
+  if (overrides.image) member_of(body, "Image") = *overrides.image;
+  if (overrides.cmd) member_of(body, "Cmd") = *overrides.cmd;
   std::vector<std::string> env;
   for (const std::string& entry : overrides.env) env.push_back(expand(entry, variables));
   if (auto merged = merge_env(body, env); !merged) return merged.error();
@@ -230,13 +174,7 @@ Result<json> render_template(json body, const TemplateOverrides& overrides,
 }
 
 bool is_container_name(std::string_view name) {
-  const auto letter_or_digit = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-  };
-  if (name.size() < 2 || name.size() > 255 || !letter_or_digit(name.front())) return false;
-  return std::all_of(name.begin(), name.end(), [&](char c) {
-    return letter_or_digit(c) || c == '_' || c == '.' || c == '-';
-  });
+  return name.size() >= 2 && name.size() <= 255 && is_plain_name(name);
 }
 
 Result<std::string> render_name(const TemplateOverrides& overrides,
@@ -246,11 +184,11 @@ Result<std::string> render_name(const TemplateOverrides& overrides,
   // Docker takes a leading slash, as its own listings show names with one.
   if (name.front() == '/') name.erase(0, 1);
   if (!is_container_name(name)) {
-    return Error(errc::bad_request,
-                 "name must be a letter or digit, then letters, digits or \"_.-\", 2 to 255 bytes, "
-                 "got " +
-                     quote_json(name))
-        .at_field("name");
+    return bad_field(
+        "name",
+        "name must be a letter or digit, then letters, digits or \"_.-\", 2 to 255 bytes, "
+        "got " +
+            quote_json(name));
   }
   return name;
 }

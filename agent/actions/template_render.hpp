@@ -37,9 +37,9 @@ struct TemplateVariables {
 };
 
 /// The fields `image`, `env`, `cmd`, `labels` and `name` of an action request, and those of
-/// read_run_options(); errors name the field.
+/// read_run_options().
 /// `cmd` is a list, or a string that is run by "/bin/sh -c". Other fields are not looked at.
-Result<TemplateOverrides> read_overrides(const JsonReader& request);
+TemplateOverrides read_overrides(const JsonReader& request);
 
 /// `text` with {n}, {hostname} and {template} replaced. Doubled braces, as in Go templates
 /// ("{{.Name}}", even "{{n}}"), and everything else stay as they are.

@@ -33,9 +33,8 @@ Error template_error(errc code, std::string message) {
 
 bool is_template_name(std::string_view name) {
   if (name.empty() || name.size() > 128 || !is_letter_or_digit(name.front())) return false;
-  return std::all_of(name.begin(), name.end(), [](char c) {
-    return is_letter_or_digit(c) || c == '.' || c == '_' || c == '-';
-  });
+  return std::ranges::all_of(
+      name, [](char c) { return is_letter_or_digit(c) || c == '.' || c == '_' || c == '-'; });
 }
 
 std::vector<std::filesystem::path> TemplateStore::files() const {

@@ -19,7 +19,7 @@ bool is_template_name(std::string_view name);
 inline constexpr std::string_view nameless_reason =
     "its name must be letters, digits or \"._-\", and then \".json\"";
 
-/// Purpose: finds and parses templates. Keeps nothing between calls, may be copied.
+/// Finds and parses templates. Keeps nothing between calls, may be copied.
 class TemplateStore {
  public:
   explicit TemplateStore(std::filesystem::path directory) : directory_(std::move(directory)) {}

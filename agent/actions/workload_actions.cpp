@@ -45,10 +45,9 @@ constexpr WorkFields work_fields[] = {
 
 }  // namespace
 
-Result<Action> decode_work(const JsonReader& request, std::string_view operation) {
-  const WorkFields& known =
-      *std::find_if(std::begin(work_fields), std::end(work_fields),
-                    [operation](const auto& each) { return each.operation == operation; });
+Action decode_work(const JsonReader& request, std::string_view operation) {
+  const WorkFields& known = *std::ranges::find_if(
+      work_fields, [operation](const auto& each) { return each.operation == operation; });
   WorkloadAction action;
   action.operation = operation;
   action.changes = known.changes;
@@ -57,8 +56,8 @@ Result<Action> decode_work(const JsonReader& request, std::string_view operation
     if (const json* value = request.any(name)) action.fields[std::string(name)] = *value;
   }
   names.insert(names.begin(), "action");
-  if (auto done = request.only(names); !done) return done.error();
-  return Action(std::move(action));
+  request.only(names);
+  return action;
 }
 
 }  // namespace dockherd::agent

@@ -29,9 +29,8 @@ std::string with_id_of_endpoint(std::string body, const std::string& address) {
 }
 
 Error elsewhere(std::string_view field, const std::string& expected) {
-  return Error(errc::bad_request, std::string(field) + " must be " + expected +
-                                      " with scope \"local\", where the receiver acts itself")
-      .at_field(std::string(field));
+  return bad_field(field, std::string(field) + " must be " + expected +
+                              " with scope \"local\", where the receiver acts itself");
 }
 
 /// The error for an action that would need another host; nothing when this host can act alone.
@@ -75,11 +74,9 @@ asio::awaitable<bus::Reply> BusHandlers::handle(bus::IncomingRequest request) {
     reply = co_await handle_local(std::move(request));
   } else {
     trust::Principal member;  // Whoever can reach the herd's bus is an admin.
-    reply = co_await actions_.execute(std::move(request.body), std::move(member));
+    reply = co_await routes_.execute(std::move(request.body), std::move(member));
   }
-  if (!by_agent) {
-    audit_.note({trust::Principal(), "bus:" + from.short_hex(), false}, reply.record);
-  }
+  if (!by_agent) audit_.note({trust::Principal(), "bus:" + from.short_hex(), false}, reply.record);
   co_return bus::Reply(reply.status, std::move(reply.body));
 }
 
@@ -95,65 +92,18 @@ asio::awaitable<ActionReply> BusHandlers::handle_local(bus::IncomingRequest requ
   }
   http_api::AuditEntry record = record_of(*action);
   record.node = herd_.settings.hostname;
-  const TimePoint deadline = deadline_of(request, *action);
-  ActionReply reply =
-      co_await answer(std::move(*action), request.from, deadline, request.deadline_given);
+  ActionCall call;
+  call.from = request.from;
+  call.deadline = deadline_of(request, *action);
+  call.deadline_given = request.deadline_given;
+  ActionReply reply(500, "{}");
+  if (herd_.stopping && std::holds_alternative<CreateOneAction>(*action)) {
+    reply = declined();
+  } else {
+    reply = co_await routes_.route(ActionRoutes::Scope::local, *action, call);
+  }
   reply.record = completed(std::move(record), reply);
   co_return reply;
-}
-
-asio::awaitable<ActionReply> BusHandlers::answer(Action action, NodeId from, TimePoint deadline,
-                                                 bool deadline_given) {
-  if (auto* act = std::get_if<ContainerAction>(&action); act != nullptr && !act->several) {
-    if (!deadline_given) co_return co_await actions_.act_here(std::move(*act));
-    co_return co_await executor_.act(std::move(*act), deadline);
-  }
-  if (auto* create = std::get_if<CreateOneAction>(&action)) {
-    if (herd_.stopping) co_return declined();
-    co_return co_await executor_.create_one(std::move(*create), deadline);
-  }
-  if (auto* list = std::get_if<ListAction>(&action)) {
-    co_return co_await executor_.list(std::move(*list), deadline);
-  }
-  if (auto* image = std::get_if<HasImageAction>(&action)) {
-    co_return co_await executor_.has_image(std::move(*image), deadline);
-  }
-  if (const auto* room = std::get_if<RoomForAction>(&action)) co_return executor_.room_for(*room);
-  if (auto* pool = std::get_if<CordonAction>(&action)) {
-    co_return co_await actions_.set_own_schedulable(pool->schedulable, deadline);
-  }
-  if (auto* move = std::get_if<MoveAction>(&action)) {
-    co_return co_await actions_.moves().serve_here(std::move(*move));
-  }
-  if (auto* work = std::get_if<WorkloadAction>(&action))
-    co_return co_await actions_.serve_workload(std::move(*work), trust::Principal());
-  if (const auto* claim = std::get_if<ClaimNameAction>(&action)) co_return claims_.decide(*claim);
-  if (auto* claim = std::get_if<ClaimQuotaAction>(&action)) {
-    co_return co_await quotas_.decide(std::move(*claim), deadline);
-  }
-  if (auto* usage = std::get_if<UsageAction>(&action)) {
-    co_return co_await quotas_.usage(std::move(*usage), deadline);
-  }
-  if (const auto* claim = std::get_if<ClaimKeyAction>(&action)) {
-    co_return keys_.decide(from, *claim);
-  }
-  if (auto* find = std::get_if<FindKeyAction>(&action)) {
-    co_return co_await keys_.find(std::move(*find), deadline);
-  }
-  if (std::holds_alternative<WhoamiAction>(action)) co_return actions_.whoami(trust::Principal());
-  if (std::holds_alternative<ListTemplatesAction>(action)) co_return actions_.list_templates();
-  if (std::holds_alternative<NodeInfoAction>(action)) {
-    co_return ActionReply(200, executor_.node_info());
-  }
-  if (auto* status = std::get_if<StatusAction>(&action)) {
-    if (from != herd_.self()) {
-      const auto taken = peers_.take_status(from, status->status);
-      if (!taken) co_return http_api::error_reply(taken.error());
-    }
-    co_return ActionReply(200, "{}");
-  }
-  co_return http_api::error_reply(
-      Error(errc::bad_request, "this action concerns the herd, not one host").at_field("action"));
 }
 
 }  // namespace dockherd::agent

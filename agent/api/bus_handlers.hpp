@@ -4,10 +4,7 @@
 
 #include <boost/asio/awaitable.hpp>
 
-#include "agent/api/action_service.hpp"
-#include "agent/runtime/action_executor.hpp"
-#include "agent/state/herd.hpp"
-#include "agent/state/peer_watcher.hpp"
+#include "agent/api/action_routes.hpp"
 #include "bus/event_bus.hpp"
 #include "http_api/audit.hpp"
 
@@ -15,35 +12,20 @@ namespace dockherd::agent {
 
 class BusHandlers {
  public:
-  BusHandlers(Herd& herd, ActionService& actions, ActionExecutor& executor, PeerWatcher& peers,
-              NameClaims& claims, QuotaArbiter& quotas, CreateKeys& keys)
-      : herd_(herd),
-        actions_(actions),
-        executor_(executor),
-        peers_(peers),
-        claims_(claims),
-        quotas_(quotas),
-        keys_(keys),
-        audit_(get_logger("audit"), herd.clock) {}
+  BusHandlers(Herd& herd, ActionRoutes& routes)
+      : herd_(herd), routes_(routes), audit_(get_logger("audit"), herd.clock) {}
 
   asio::awaitable<bus::Reply> handle(bus::IncomingRequest request);
 
  private:
   asio::awaitable<ActionReply> handle_local(bus::IncomingRequest request);
-  asio::awaitable<ActionReply> answer(Action action, NodeId from, TimePoint deadline,
-                                      bool deadline_given);
   /// The answer of a host that is stopping: nothing was changed.
   ActionReply declined() const;
   /// A request that was sent without a timeout gets the one that the same action has by HTTP.
   TimePoint deadline_of(const bus::IncomingRequest& request, const Action& action) const;
 
   Herd& herd_;
-  ActionService& actions_;
-  ActionExecutor& executor_;
-  PeerWatcher& peers_;
-  NameClaims& claims_;
-  QuotaArbiter& quotas_;
-  CreateKeys& keys_;
+  ActionRoutes& routes_;
   http_api::AuditLog audit_;  ///< For requests that come from no agent.
 };
 

@@ -3,12 +3,12 @@
 #include <algorithm>
 
 #include "agent/network/link_mtu.hpp"
-#include "agent/runtime/bulk_create.hpp"
+#include "agent/runtime/create.hpp"
 #include "agent/state/await_containers.hpp"
 #include "base/address.hpp"
+#include "base/contains.hpp"
 #include "base/text.hpp"
 #include "docker_client/api_version.hpp"
-#include "docker_client/docker_codec.hpp"
 #include "engine_api/herd/docker_error.hpp"
 #include "http_api/responses.hpp"
 
@@ -138,8 +138,8 @@ HerdNode DockerHerd::node_of(const NodeId& id, const NodeStatus& status) const {
 std::vector<HerdNode> DockerHerd::nodes() const {
   std::vector<HerdNode> nodes;
   for (const auto& [id, status] : herd_.nodes.nodes()) nodes.push_back(node_of(id, status));
-  std::stable_sort(nodes.begin(), nodes.end(),
-                   [](const HerdNode& a, const HerdNode& b) { return a.view.name < b.view.name; });
+  std::ranges::stable_sort(
+      nodes, [](const HerdNode& a, const HerdNode& b) { return a.view.name < b.view.name; });
   return nodes;
 }
 
@@ -268,7 +268,7 @@ Result<FoundContainer> DockerHerd::find_now(const std::string& reference) const 
   std::string name = found.reference;
   if (name.starts_with('/')) name.erase(0, 1);
   const auto& names = resolution.candidates.front().names;
-  const bool by_id = std::find(names.begin(), names.end(), name) == names.end();
+  const bool by_id = !contains(names, name);
   const std::string which = join(candidates) + (resolution.more ? " and more" : "");
   if (by_id) {
     return docker_error(
@@ -304,9 +304,7 @@ void DockerHerd::renamed(const FoundContainer& container, const std::string& nam
     return;
   }
   if (const auto node = NodeId::from_hex(container.node.view.id)) {
-    if (herd_.directory.has(*node, container.id)) {
-      herd_.directory.put(*node, container.id, {name});
-    }
+    if (herd_.directory.has(*node, container.id)) herd_.directory.put(*node, container.id, {name});
   }
 }
 
@@ -364,9 +362,9 @@ asio::awaitable<CreateAnswer> DockerHerd::create(engine_api::CreateOrder order) 
   for (const std::string& id : order.preferred) {
     if (const auto node = NodeId::from_hex(id)) plan.preferred.insert(*node);
   }
-  const auto run = std::make_shared<BulkCreate>(herd_, claims_, std::move(plan), std::move(*grant));
-  co_await run->run();
-  const BulkItem& item = run->items().front();
+  plan.grant = std::move(*grant);
+  const auto items = co_await create_containers(herd_, claims_, std::move(plan));
+  const BulkItem& item = items.front();
   if (item.state == BulkItem::State::created) {
     CreateAnswer answer = created_answer(item.reply);
     if (is_served) ingress_.expect(answer.id);

@@ -15,7 +15,6 @@
 
 namespace dockherd::agent {
 
-/// Owned by Node. One thread only.
 class DockerHerd final : public engine_api::HerdPort {
  public:
   using ImagesNeeded = std::function<std::vector<std::string>()>;

@@ -7,7 +7,7 @@
 
 namespace dockherd::agent {
 
-/// Owned by the agent; the users outlive it. One thread only.
+/// Owned by the agent; the users outlive it.
 class Gatekeeper final : public http_api::Authenticator {
  public:
   /// `asks_certificates`: clients show certificates that have been verified. Where there is no

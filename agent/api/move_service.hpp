@@ -3,7 +3,6 @@
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
-#include <memory>
 
 #include "agent/actions/actions.hpp"
 #include "agent/actions/herd_client.hpp"
@@ -18,7 +17,6 @@ namespace dockherd::agent {
 /// How long a stopping agent waits after drainOnStop for moves whose containers are down.
 inline constexpr std::chrono::minutes longest_wind_down{10};
 
-/// Owned by Node. One thread only.
 class MoveService {
  public:
   MoveService(Herd& herd, const Daemons& daemons, const OwnContainers& own_containers, Mover& mover,

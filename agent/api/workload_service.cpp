@@ -3,7 +3,6 @@
 #include "agent/controllers/jobs/job_files.hpp"
 #include "agent/controllers/workloads/fields.hpp"
 #include "agent/store/agent_steps.hpp"
-#include "base/json_path.hpp"
 
 namespace dockherd::agent {
 
@@ -60,7 +59,7 @@ asio::awaitable<Result<json>> WorkloadService::take_step(std::string step, json 
   }
   if (step == "clear-job" || step == "clear-cluster" || step == "provide" || step == "offer")
     co_return co_await take_step_on_body(std::move(step), std::move(body));
-  co_return Error(errc::bad_request, "unknown step " + quote_json(step)).at_field("step");
+  co_return bad_field("step", "unknown step " + quote_json(step));
 }
 
 /// The steps that are sent the body of a record.
@@ -90,8 +89,7 @@ bool WorkloadService::forget(const std::string& host) {
     const auto work = body_of<Workload>(*record);
     return record->all_hosts().contains(host) || (work && work->used.contains(host));
   };
-  const bool is_awaited =
-      herd_.nodes.named(host).empty() && std::any_of(all.begin(), all.end(), awaits_host);
+  const bool is_awaited = herd_.nodes.named(host).empty() && std::ranges::any_of(all, awaits_host);
   if (is_awaited) store_.forget(host);
   return is_awaited;
 }

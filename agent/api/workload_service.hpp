@@ -10,7 +10,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class WorkloadService {
  public:
   WorkloadService(Herd& herd, Store& store, const HelperContainers& helpers, JobBook& book,

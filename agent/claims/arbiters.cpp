@@ -1,6 +1,5 @@
 #include "agent/claims/arbiters.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include "base/limits.hpp"

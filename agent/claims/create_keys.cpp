@@ -2,14 +2,15 @@
 
 #include <algorithm>
 
+#include "agent/actions/herd_client.hpp"
 #include "agent/state/reschedule_rules.hpp"
+#include "base/contains.hpp"
+#include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "base/limits.hpp"
-#include "base/text.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "http_api/responses.hpp"
-#include "trust/ownership.hpp"
 
 namespace dockherd::agent {
 
@@ -95,10 +96,7 @@ class CreateKeys::Held final : public Use {
   /// An arbiter that does not answer may still take the claim, so it has to hear of its end, too.
   void add(const NodeId& arbiter) { arbiters_.insert(arbiter); }
   /// `answer`: what an arbiter remembers.
-  void learn(const std::string& answer) {
-    const auto body = parse_json(answer);
-    if (body) given.merge(key_places_in(*body));
-  }
+  void learn(const std::string& answer) { given.merge(key_places_in(json_or_null(answer))); }
   /// For an arbiter that did not grant this claim itself, as it decides in place of another, or
   /// that has lost what it was told.
   void tell_all_to(const NodeId& arbiter) {
@@ -262,24 +260,18 @@ asio::awaitable<Result<void>> CreateKeys::find_made(std::shared_ptr<Use> use) {
   FindKeyAction action;
   action.key = use->key;
   action.user = use->user;
-  std::vector<NodeId> nodes;
-  std::map<NodeId, std::string> hosts;
-  for (const auto& [node, status] : herd_.nodes.nodes()) {
-    nodes.push_back(node);
-    hosts.emplace(node, status.hostname);
-  }
-  const TimePoint deadline = herd_.clock.now() + herd_.settings.task_timeout;
-  const auto answers = co_await herd_.bus.gather(std::move(nodes), encode_action(action), deadline,
-                                                 true, bus::Lane::control);
+  const HerdClient peers(herd_);
+  const auto answers =
+      co_await peers.ask_all(encode_action(action), peers.task_deadline(), bus::Lane::control);
   std::vector<std::string> silent;
-  for (const bus::GatheredReply& answer : answers) {
+  for (const NodeAnswer& answer : answers) {
     if (!answer.reply || answer.reply->status != 200) {
-      silent.push_back(hosts[answer.node]);
+      silent.push_back(answer.hostname);
       continue;
     }
     KeyedContainer place;
     place.node = answer.node;
-    place.host = hosts[answer.node];
+    place.host = answer.hostname;
     auto taken = take_found(*use, place, answer.reply->body);
     if (!taken) co_return taken;
   }
@@ -290,26 +282,20 @@ asio::awaitable<Result<void>> CreateKeys::find_made(std::shared_ptr<Use> use) {
 /// `place`: where it was found.
 Result<void> CreateKeys::take_found(Use& use, const KeyedContainer& place,
                                     const std::string& body) const {
-  const auto document = parse_json(body);
-  if (!document || !document->is_object()) return {};
-  const auto found = document->find("found");
-  if (found == document->end() || !found->is_array()) return {};
-  for (const json& entry : *found) {
-    const auto reader = JsonReader::of(entry);
-    if (!reader) continue;
-    const auto id = reader->string("id");
-    const auto item = reader->integer("item", 1, limits::instances);
-    const auto request = reader->string("request");
-    const auto begun = reader->boolean("begun");
-    if (!id || !*id || !item || !*item || !request || !begun) continue;
-    if (request->value_or("") != use.request) {
-      return refused(422, "this Idempotency-Key was used for another request (container " +
-                              (*id)->substr(0, 12) + " on " + place.host + ")");
-    }
+  const JsonReader answer(parse_json(body));
+  for (const json& entry : answer.list("found")) {
+    const JsonReader reader(entry);
     KeyedContainer container = place;
-    container.id = **id;
-    container.begun = begun->value_or(false);
-    use.made.emplace(static_cast<std::uint32_t>(**item), std::move(container));
+    container.id = reader.required("id", "a container's id");
+    reader.read("begun", container.begun);
+    const auto item = reader.integer("item", 1, limits::instances);
+    const std::string request = reader.string("request").value_or("");
+    if (!reader.ok() || !item) continue;
+    if (request != use.request) {
+      return refused(422, "this Idempotency-Key was used for another request (container " +
+                              container.id.substr(0, 12) + " on " + place.host + ")");
+    }
+    use.made.emplace(static_cast<std::uint32_t>(*item), std::move(container));
   }
   return {};
 }
@@ -319,7 +305,7 @@ Result<void> CreateKeys::arbiter_silence(const Use& use,
                                          const std::vector<std::string>& silent) const {
   for (const auto& [item, host] : use.given) {
     const bool is_here = !herd_.nodes.named(host).empty();
-    const bool answers = std::find(silent.begin(), silent.end(), host) == silent.end();
+    const bool answers = !contains(silent, host);
     if (is_here && answers) continue;
     return refused(503, "it cannot be known whether item " + std::to_string(item) +
                             " of this Idempotency-Key was created: it was given to " + host +
@@ -364,9 +350,8 @@ void CreateKeys::on_joined(const NodeId& peer) {
 
 void CreateKeys::tell_again(const NodeId& peer) {
   arbiter_.tell(peer);
-  for (const auto& [token, held] : live_) {
+  for (const auto& [token, held] : live_)
     if (held->has(peer)) held->tell_all_to(peer);
-  }
 }
 
 void CreateKeys::on_lost(const NodeId& peer, bool said_goodbye) {
@@ -386,9 +371,8 @@ void CreateKeys::tell_new_arbiters() {
   for (const auto& [token, held] : live_) {
     std::vector<NodeId> arbiters = key_arbiters(herd_, held->scoped_key());
     if (arbiters.size() > arbiters_of_a_key) arbiters.resize(arbiters_of_a_key);
-    for (const NodeId& arbiter : arbiters) {
+    for (const NodeId& arbiter : arbiters)
       if (!held->has(arbiter)) held->tell_all_to(arbiter);
-    }
   }
 }
 

@@ -34,7 +34,6 @@ struct KeyedContainer {
   bool begun = false;  ///< It has been started.
 };
 
-/// Owned by Node. One thread only.
 class CreateKeys {
  public:
   CreateKeys(Herd& herd, docker_client::Docker& docker);

@@ -25,9 +25,8 @@ inline constexpr std::size_t arbiters_of_a_key = 2;
 std::vector<NodeId> key_arbiters(const Herd& herd, const std::string& key,
                                  const std::set<NodeId>& left_out = {});
 
-/// Purpose: one of the two agents that let only one request under a key go on at a time, and that
+/// One of the two agents that let only one request under a key go on at a time, and that
 /// know for an hour to which host each container was given. Bounded by limits::create_keys.
-/// Owned by CreateKeys. One thread only.
 class KeyArbiter {
  public:
   explicit KeyArbiter(Herd& herd) : herd_(herd) {}

@@ -1,14 +1,11 @@
 #include "agent/claims/name_claims.hpp"
 
-#include <algorithm>
-
 #include "agent/claims/arbiters.hpp"
 #include "agent/state/notice_codec.hpp"
 #include "base/hex.hpp"
 #include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "base/limits.hpp"
-#include "base/text.hpp"
 #include "http_api/responses.hpp"
 
 namespace dockherd::agent {
@@ -95,12 +92,10 @@ asio::awaitable<Result<std::shared_ptr<NameClaims::Ticket>>> NameClaims::claim(s
     verdict = co_await ask_arbiter(herd_, std::move(request));
     if (!verdict.reply || verdict.reply->status != 409) break;
     Error refused = conflict(name, being_created);
-    const auto body = parse_json(verdict.reply->body);
-    if (body && body->is_object() && body->contains("error") && (*body)["error"].is_string()) {
-      refused.message = (*body)["error"].get<std::string>();
-    }
+    const json body = json_or_null(verdict.reply->body);
+    if (body.contains("error")) refused.message = find_text(body, "error");
     // This host knows of no container with the name: perhaps it has heard of a removal first.
-    const bool is_certain = body && member_at(*body, {"is_claimed"}) == true;
+    const bool is_certain = member_at(body, {"is_claimed"}) == true;
     if (is_certain || taken(name) || herd_.clock.now() >= heard_by) co_return refused;
     co_await herd_.clock.sleep_for(ask_arbiter_again);
   }

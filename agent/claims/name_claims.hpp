@@ -17,7 +17,6 @@ namespace dockherd::agent {
 /// Notice to the arbiter of a name: {"name", "token", "used"}.
 inline constexpr std::string_view topic_name_released = "name-released";
 
-/// Owned by Node. One thread only.
 class NameClaims {
  public:
   using Ticket = engine_api::HerdPort::NameTicket;

@@ -1,7 +1,6 @@
 #include "agent/claims/quota_arbiter.hpp"
 
-#include <algorithm>
-
+#include "agent/actions/herd_client.hpp"
 #include "agent/claims/arbiters.hpp"
 #include "agent/claims/user_rules.hpp"
 #include "agent/state/notice_codec.hpp"
@@ -46,9 +45,7 @@ Error unavailable(std::string why) {
 std::optional<std::string> beyond(const char* what, std::int64_t used, std::int64_t asked,
                                   const std::optional<std::int64_t>& quota, double unit,
                                   const char* unit_name) {
-  if (!quota || asked == 0 || saturated_sum(used, asked) <= *quota) {
-    return std::nullopt;
-  }
+  if (!quota || asked == 0 || saturated_sum(used, asked) <= *quota) return std::nullopt;
   const auto text = [unit](std::int64_t amount) {
     const auto whole = static_cast<std::int64_t>(unit);
     if (amount % whole == 0) return std::to_string(amount / whole);
@@ -70,24 +67,12 @@ std::string why_beyond(const trust::Quota& quota, const Resources& used, const R
   return join(reasons, "; ");
 }
 
-std::int64_t number_in(const JsonReader& reader, std::string_view key) {
-  const auto number = reader.integer(key, 0);
-  return number && *number ? **number : 0;
-}
-
 Resources usage_in(const JsonReader& reader) {
   Resources usage;
-  usage.containers = number_in(reader, "containers");
-  usage.nano_cpus = number_in(reader, "nano_cpus");
-  usage.memory_bytes = number_in(reader, "memory_bytes");
+  reader.read("containers", usage.containers, 0);
+  reader.read("nano_cpus", usage.nano_cpus, 0);
+  reader.read("memory_bytes", usage.memory_bytes, 0);
   return usage;
-}
-
-std::string sentence_in(const std::string& body) {
-  const auto document = parse_json(body);
-  if (!document || !document->is_object()) return body;
-  const auto error = document->find("error");
-  return error != document->end() && error->is_string() ? error->get<std::string>() : body;
 }
 
 }  // namespace
@@ -139,7 +124,7 @@ asio::awaitable<Result<std::shared_ptr<QuotaArbiter::Grant>>> QuotaArbiter::clai
     co_return grant;
   }
   if (verdict.reply) {
-    std::string why = sentence_in(verdict.reply->body);
+    std::string why = error_in(verdict.reply->body);
     if (verdict.reply->status == 403) co_return trust::forbidden(std::move(why));
     co_return unavailable(std::move(why));
   }
@@ -173,28 +158,18 @@ asio::awaitable<Result<QuotaArbiter::InHerd>> QuotaArbiter::usage_in_herd(std::s
                                                                           TimePoint deadline) {
   UsageAction action;
   action.user = user;
-  std::vector<NodeId> nodes;
-  for (const auto& [node, status] : herd_.nodes.nodes()) nodes.push_back(node);
-  const auto answers = co_await herd_.bus.gather(std::move(nodes), encode_action(action), deadline,
-                                                 true, bus::Lane::control);
+  const HerdClient peers(herd_);
+  const auto answers = co_await peers.ask_all(encode_action(action), deadline, bus::Lane::control);
   InHerd found;
   for (const auto& answer : answers) {
-    const auto document = answer.reply && answer.reply->status == 200
-                              ? parse_json(answer.reply->body)
-                              : Result<json>(json());
-    const auto reader = document && document->is_object()
-                            ? JsonReader::of(*document)
-                            : Result<JsonReader>(Error(errc::bad_request, "no answer"));
-    if (!reader) {
-      co_return unavailable(herd_.hostname_of(answer.node) + " does not say what " + user +
+    const JsonReader reader(
+        parse_json(answer.reply && answer.reply->status == 200 ? answer.reply->body : ""));
+    if (!reader.ok()) {
+      co_return unavailable(answer.hostname + " does not say what " + user +
                             " has there; nothing was created, try again");
     }
-    found.used = sum(found.used, usage_in(*reader));
-    const json* being_made = find_member(*document, "being_made");
-    const auto made = being_made != nullptr && being_made->is_object()
-                          ? JsonReader::of(*being_made)
-                          : Result<JsonReader>(Error(errc::bad_request, "of an older release"));
-    if (made) found.being_made = sum(found.being_made, usage_in(*made));
+    found.used = sum(found.used, usage_in(reader));
+    found.being_made = sum(found.being_made, usage_in(reader.object("being_made")));
   }
   co_return found;
 }

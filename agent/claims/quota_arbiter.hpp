@@ -23,7 +23,6 @@ namespace dockherd::agent {
 /// by their owner, or were not created.
 inline constexpr std::string_view topic_quota_released = "quota-released";
 
-/// Owned by Node. One thread only.
 class QuotaArbiter {
  public:
   QuotaArbiter(Herd& herd, Reservations& reservations) : herd_(herd), reservations_(reservations) {

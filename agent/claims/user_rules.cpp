@@ -2,6 +2,7 @@
 
 #include <boost/beast/core/string.hpp>
 
+#include "base/json_path.hpp"
 #include "placement/reservation.hpp"
 #include "trust/members.hpp"
 
@@ -79,18 +80,14 @@ Result<void> only_registry_headers(
 
 Resources asked_by(const json& body) {
   Resources asked;
-  const json* host_config = find_member(body, "HostConfig");
-  if (host_config == nullptr) return asked;
-  const placement::Reservation reservation = placement::reservation_of(*host_config);
+  const auto reservation = placement::reservation_of(member_at(body, {"HostConfig"}));
   asked.nano_cpus = reservation.nano_cpus;
   asked.memory_bytes = reservation.memory_bytes;
   return asked;
 }
 
 Result<void> states_what_is_counted(const json& body, const trust::Quota& quota) {
-  const json* member = find_member(body, "HostConfig");
-  const json nothing = json::object();
-  const json& host_config = member == nullptr ? nothing : *member;
+  const json& host_config = member_at(body, {"HostConfig"});
   const Resources asked = asked_by(body);
   const json* nano_cpus = find_member(host_config, "NanoCpus");
   // CpuShares are not enough: they count as CPUs here, but limit nothing.

@@ -16,7 +16,7 @@
 
 namespace dockherd::agent {
 
-/// Controllers register in their constructors. One thread only.
+/// Controllers register in their constructors.
 class ControlLoop {
  public:
   /// Returns after how long it is to run again at the latest; nothing: when it is woken.

@@ -12,7 +12,7 @@ namespace dockherd::agent {
 inline constexpr std::chrono::seconds records_known_after{2};
 
 /// Also the controller of the records themselves: it settles versions that are in doubt, and
-/// replaces replicas whose hosts stay away. One thread only.
+/// replaces replicas whose hosts stay away.
 class Leader {
  public:
   Leader(Herd& herd, Store& store, ControlLoop& loop);

@@ -38,8 +38,8 @@ std::vector<trust::CertificateFiles> find_certificates(const fs::path& folder) {
     key.replace_extension(".key");
     found.push_back({path, is_file(key) ? key : path, {}});
   }
-  std::sort(found.begin(), found.end(),
-            [](const auto& a, const auto& b) { return a.certificate < b.certificate; });
+  std::ranges::sort(found,
+                    [](const auto& a, const auto& b) { return a.certificate < b.certificate; });
   return found;
 }
 

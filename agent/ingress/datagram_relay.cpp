@@ -4,6 +4,7 @@
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "base/contains.hpp"
 #include "base/with_deadline.hpp"
 
 namespace dockherd::agent {
@@ -34,8 +35,7 @@ std::map<std::uint16_t, std::uint16_t> DatagramRelay::serve(
     if (!stays) served.second->socket.close(ignored);
     const auto& targets = served.second->targets;
     for (const auto& [from, client] : served.second->clients) {
-      const bool is_there =
-          std::find(targets.begin(), targets.end(), client->target) != targets.end();
+      const bool is_there = contains(targets, client->target);
       if (!is_there && !(stays && kept.contains(client->target.container)))
         client->socket.close(ignored);
     }

@@ -17,7 +17,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class DatagramRelay {
  public:
   /// Each published port takes a local one, from `first_port` on, so that a firewall can be opened

@@ -15,7 +15,6 @@
 namespace dockherd::agent {
 
 /// Its files are in `directory`, named after `name`. The configuration has a stats socket there.
-/// One thread only.
 class HaproxyProcess {
  public:
   HaproxyProcess(Clock& clock, std::string directory, std::string name)

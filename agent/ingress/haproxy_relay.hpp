@@ -29,7 +29,7 @@ struct RelayState {
   std::map<std::uint16_t, std::uint16_t> datagram_ports;
 };
 
-/// Owned by the proxy, or by an agent without one. One thread only.
+/// Owned by the proxy, or by an agent without one.
 class HaproxyRelay final : public IngressRelay {
  public:
   /// `port`: the first of four that it uses. `certificates`: a folder; empty: no TLS. `directory`:

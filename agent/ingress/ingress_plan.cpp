@@ -133,7 +133,7 @@ class Planner {
     const std::string& owner = claims_.owner_of(port_text(port));
     if (owner.empty() || port.is_udp || (port.port != http_port && port.port != https_port))
       return false;
-    return std::any_of(web_.begin(), web_.end(), [&](const auto& route) {
+    return std::ranges::any_of(web_, [&](const auto& route) {
       const std::string name = host_of(route.first);
       return claims_.owner_of(name) != owner && claims_.comes_before(name, port_text(port));
     });
@@ -174,18 +174,14 @@ class Planner {
       claims_.add(host_of(name), container);
       Candidates& candidates = web_[name];
       if (!target.address.empty()) candidates.push_back({fitness, target, container.owner});
-      if (is_own && !direct.empty()) {
-        own_web_[name].push_back({fitness, target, container.owner});
-      }
+      if (is_own && !direct.empty()) own_web_[name].push_back({fitness, target, container.owner});
     }
   }
 
   /// Where other hosts reach the container's HTTP routes.
   std::uint16_t port_at_host(const ServedContainer& container) const {
     const auto is_on_host = [](const auto& each) { return each.network == hosts_network; };
-    if (std::any_of(container.addresses.begin(), container.addresses.end(), is_on_host)) {
-      return container.web_port;
-    }
+    if (std::ranges::any_of(container.addresses, is_on_host)) return container.web_port;
     for (const PublishedPort& port : container.ports) {
       const bool is_it = port.container == container.web_port && !port.is_udp;
       if (is_it && port.by_daemon) return port.host;
@@ -213,9 +209,8 @@ IngressPlan plan_ingress(const ServedTable& table, const NodeId& self,
   Planner planner(self, is_linked, own_port);
   const auto own = table.hosts().find(self);
   if (own != table.hosts().end()) planner.add(self, own->second);
-  for (const auto& [node, host] : table.hosts()) {
+  for (const auto& [node, host] : table.hosts())
     if (node != self) planner.add(node, host);
-  }
   return planner.plan();
 }
 

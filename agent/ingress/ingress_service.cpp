@@ -5,9 +5,11 @@
 #include <boost/asio/ip/udp.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "base/contains.hpp"
 #include "base/fnv1a.hpp"
+#include "base/json_path.hpp"
 #include "base/with_deadline.hpp"
-#include "docker_client/create_body.hpp"
+#include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/networks/asked.hpp"
 #include "engine_api/networks/published_ports.hpp"
@@ -180,9 +182,8 @@ Result<void> IngressService::take(const NodeId& from, const std::string& notice)
 }
 
 bool IngressService::is_free(std::uint16_t port, bool is_udp) const {
-  const bool is_chosen = std::any_of(chosen_.begin(), chosen_.end(), [port](const auto& entry) {
-    return std::find(entry.second.begin(), entry.second.end(), port) != entry.second.end();
-  });
+  const bool is_chosen = std::ranges::any_of(
+      chosen_, [port](const auto& entry) { return contains(entry.second, port); });
   if (is_chosen || table_.has_port(port, is_udp)) return false;
   const auto& executor = herd_.tasks.executor();
   return is_udp ? can_bind<asio::ip::udp>(executor, port) : can_bind<asio::ip::tcp>(executor, port);
@@ -198,11 +199,8 @@ std::optional<std::uint16_t> IngressService::choose_port(bool is_udp) {
 }
 
 bool IngressService::will_serve(const json& body) {
-  const json* host_config = engine_api::object_in(&body, "HostConfig");
-  const json* ports = engine_api::object_in(host_config, "PortBindings");
-  const json* labels = engine_api::object_in(&body, "Labels");
-  const bool has_web_name = labels != nullptr && !find_text(*labels, web_label).empty();
-  return has_web_name || (ports != nullptr && !ports->empty());
+  return !text_at(body, {"Labels", web_label}).empty() ||
+         !member_at(body, {"HostConfig", "PortBindings"}).empty();
 }
 
 asio::awaitable<void> IngressService::wait_for(std::string container) {
@@ -218,20 +216,14 @@ asio::awaitable<void> IngressService::wait_for(std::string container) {
 asio::awaitable<void> IngressService::prepare(json& body) {
   if (!is_open()) co_return;
   if (engine_api::leaves_ports_open(body)) {
-    json exposed;
     const std::string image = find_text(body, "Image");
     auto request = docker_client::inspect_image_request(
         image, herd_.clock.now() + limits::docker_inspect_timeout);
     const auto response = co_await docker_.call(std::move(request));
-    const auto inspection =
-        response && response->ok() ? parse_json(response->body) : Result<json>(json());
-    const json* config = inspection ? engine_api::object_in(&*inspection, "Config") : nullptr;
-    const json* ports = engine_api::object_in(config, "ExposedPorts");
-    if (ports != nullptr) exposed = *ports;
+    const json exposed = member_at(docker_client::json_in(response), {"Config", "ExposedPorts"});
     engine_api::choose_ports(body, exposed, [this](bool is_udp) { return choose_port(is_udp); });
   }
-  const json* labels = engine_api::object_in(&body, "Labels");
-  const std::string proxy = labels == nullptr ? "" : find_text(*labels, engine_api::proxy_label);
+  const std::string proxy = text_at(body, {"Labels", engine_api::proxy_label});
   if (!engine_api::proxy_version(proxy).empty()) engine_api::serve_ports(body);
 }
 

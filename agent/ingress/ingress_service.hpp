@@ -4,7 +4,6 @@
 
 #include <boost/asio/experimental/channel.hpp>
 #include <map>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -18,7 +17,6 @@
 
 namespace dockherd::agent {
 
-/// Owned by Node. One thread only.
 class IngressService {
  public:
   /// Without `relay`, ports are published on their container's host only.

@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "base/address.hpp"
+#include "base/contains.hpp"
 #include "base/move_names.hpp"
 #include "base/object_text.hpp"
 #include "base/text.hpp"
@@ -84,15 +85,14 @@ std::vector<std::string> read_web_names(const std::string& label) {
   std::istringstream words(label);
   for (std::string word; std::getline(words, word, ',');) {
     const auto name = web_name(word);
-    if (name && std::find(names.begin(), names.end(), *name) == names.end()) names.push_back(*name);
+    if (name && !contains(names, *name)) names.push_back(*name);
   }
   return names;
 }
 
 Error wrong_label(std::string_view label, const std::string& expected, const std::string& got) {
-  return Error(errc::bad_request, "the label " + std::string(label) + " must be " + expected +
-                                      ", got " + quote_json(shortened(got, 80)))
-      .at_field("labels");
+  return bad_field("labels", "the label " + std::string(label) + " must be " + expected + ", got " +
+                                 quote_json(shortened(got, 80)));
 }
 
 }  // namespace
@@ -133,7 +133,7 @@ std::optional<std::string> web_name(std::string_view text) {
   name += text.substr(slash);
   while (name.ends_with('/')) name.pop_back();
   name += '/';
-  const bool is_path = std::all_of(name.begin(), name.end(), [](char letter) {
+  const bool is_path = std::ranges::all_of(name, [](char letter) {
     return letter > ' ' && letter < 0x7f && forbidden.find(letter) == forbidden.npos;
   });
   if (!is_path || name == "/" || name.size() > longest_web_name) return std::nullopt;

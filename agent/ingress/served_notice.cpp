@@ -1,11 +1,9 @@
 #include "agent/ingress/served_notice.hpp"
 
-#include <algorithm>
-
 #include "base/address.hpp"
 #include "base/ids.hpp"
+#include "base/json_fields.hpp"
 #include "base/json_path.hpp"
-#include "base/json_reader.hpp"
 
 namespace dockherd::agent {
 
@@ -13,10 +11,6 @@ namespace {
 
 constexpr std::size_t most_of_each = 65'536;
 constexpr std::int64_t largest_port = 65'535;
-
-Error not_served(const std::string& what) {
-  return {errc::bad_request, "a notice about served containers: " + what};
-}
 
 json written(const ServedContainer& container) {
   json ports = json::array();
@@ -40,84 +34,36 @@ bool is_port(const json& number) {
   return number.is_number_integer() && number >= 1 && number <= largest_port;
 }
 
-Result<PublishedPort> read_port(const json& port) {
-  const bool is_one = port.is_array() && port.size() >= 4 && is_port(port[0]) && is_port(port[1]) &&
-                      port[2].is_string() && port[3].is_string();
-  if (!is_one) return not_served("a port is [HOST, CONTAINER, PROTOCOL, BY]");
-  return PublishedPort{port[0].get<std::uint16_t>(), port[1].get<std::uint16_t>(), port[2] == "udp",
-                       port[3] != "herd"};
-}
-
-Result<NetworkAddress> read_address(const json& address) {
-  const bool is_one = address.is_array() && address.size() >= 2 && address[0].is_string() &&
-                      address[1].is_string() &&
-                      parse_ip(address[1].get<std::string>(), IpVersion::four);
-  if (!is_one) return not_served("an address is [NETWORK, ADDRESS]");
-  return NetworkAddress{address[0].get<std::string>(), address[1].get<std::string>()};
-}
-
-/// Reads each element of the list `key` by `read`.
-template <typename Thing>
-Result<std::vector<Thing>> read_each(const JsonReader& object, std::string_view key,
-                                     Result<Thing> (*read)(const json&)) {
-  std::vector<Thing> things;
-  const json* list = object.any(key);
-  if (list == nullptr) return things;
-  if (!list->is_array() || list->size() > most_of_each) return object.wrong(key, "a list");
-  for (const json& element : *list) {
-    auto thing = read(element);
-    if (!thing) return thing.error();
-    things.push_back(std::move(*thing));
-  }
-  return things;
-}
-
-Result<ServedContainer> read_container(const json& element) {
-  const auto object = JsonReader::of(element);
-  if (!object) return object.error();
+ServedContainer read_container(const JsonReader& reader) {
   ServedContainer container;
-  const auto id = object->string("id");
-  if (!id) return id.error();
-  container.id = id->value_or("");
-  if (!looks_like_container_id(container.id)) return object->wrong("id", "a container's full id");
-  const auto owner = object->string("owner");
-  const auto created = object->integer("created");
-  if (!owner) return owner.error();
-  if (!created) return created.error();
-  container.owner = owner->value_or("");
-  container.created = created->value_or(0);
-  auto ports = read_each<PublishedPort>(*object, "ports", read_port);
-  if (!ports) return ports.error();
-  container.ports = std::move(*ports);
-  auto addresses = read_each<NetworkAddress>(*object, "addresses", read_address);
-  if (!addresses) return addresses.error();
-  container.addresses = std::move(*addresses);
-  const auto names = object->strings("web", most_of_each);
-  if (!names) return names.error();
-  for (const std::string& name : names->value_or(std::vector<std::string>())) {
-    if (web_name(name) != name) return object->wrong("web", "names for the web");
-    container.web.push_back(name);
+  reader.read("id", container.id);
+  reader.expect(looks_like_container_id(container.id), "id", "a container's full id");
+  reader.read("owner", container.owner);
+  container.created = reader.integer("created").value_or(0);
+  for (const json& port : reader.list("ports", most_of_each)) {
+    const bool is_one = port.is_array() && port.size() >= 4 && is_port(port[0]) &&
+                        is_port(port[1]) && port[2].is_string() && port[3].is_string();
+    reader.expect(is_one, "ports", "a list of [HOST, CONTAINER, PROTOCOL, BY]");
+    if (!is_one) break;
+    container.ports.push_back({port[0].get<std::uint16_t>(), port[1].get<std::uint16_t>(),
+                               port[2] == "udp", port[3] != "herd"});
   }
-  const auto web_port = object->integer("web_port", 1, largest_port);
-  if (!web_port) return web_port.error();
-  container.web_port = static_cast<std::uint16_t>(web_port->value_or(container.web_port));
-  const auto is_ready = object->boolean("ready");
-  if (!is_ready) return is_ready.error();
-  container.is_ready = is_ready->value_or(true);
-  const auto proxy = object->string("proxy");
-  if (!proxy) return proxy.error();
-  container.proxy = proxy->value_or("");
-  const bool is_known =
-      container.proxy.empty() || container.proxy == "v1" || container.proxy == "v2";
-  if (!is_known) return object->wrong("proxy", "v1 or v2");
-  return container;
-}
-
-Result<ServedContainer> read_private_container(const json& element) {
-  auto container = read_container(element);
-  if (container)
-    container->exposure = member_at(element, {"public_web"}) == true ? Exposure::private_ports
-                                                                     : Exposure::all_private;
+  for (const json& address : reader.list("addresses", most_of_each)) {
+    const bool is_one = address.is_array() && address.size() >= 2 && address[0].is_string() &&
+                        address[1].is_string() &&
+                        parse_ip(address[1].get<std::string>(), IpVersion::four);
+    reader.expect(is_one, "addresses", "a list of [NETWORK, ADDRESS]");
+    if (!is_one) break;
+    container.addresses.push_back({address[0].get<std::string>(), address[1].get<std::string>()});
+  }
+  container.web = reader.strings("web", most_of_each);
+  for (const std::string& name : container.web)
+    reader.expect(web_name(name) == name, "web", "HTTP routes");
+  reader.read("web_port", container.web_port, 1, largest_port);
+  container.is_ready = reader.boolean("ready").value_or(true);
+  reader.read("proxy", container.proxy);
+  reader.expect(container.proxy.empty() || container.proxy == "v1" || container.proxy == "v2",
+                "proxy", "v1 or v2");
   return container;
 }
 
@@ -136,24 +82,17 @@ std::string encode_served(const ServedNotice& notice) {
 }
 
 Result<ServedNotice> decode_served(const std::string& text) {
-  const auto document = parse_json(text);
-  if (!document) return document.error();
-  const auto object = JsonReader::of(*document);
-  if (!object) return object.error();
+  const JsonReader reader(parse_json(text));
   ServedNotice notice;
-  const auto all = object->boolean("all");
-  if (!all) return all.error();
-  notice.all = all->value_or(false);
-  auto containers = read_each<ServedContainer>(*object, "containers", read_container);
-  if (!containers) return containers.error();
-  notice.containers = std::move(*containers);
-  containers = read_each<ServedContainer>(*object, "private", read_private_container);
-  if (!containers) return containers.error();
-  notice.containers.insert(notice.containers.end(), containers->begin(), containers->end());
-  const auto gone = object->strings("gone", most_of_each);
-  if (!gone) return gone.error();
-  notice.gone = gone->value_or(std::vector<std::string>());
-  return notice;
+  reader.read("all", notice.all);
+  for (const json& each : reader.list("containers", most_of_each))
+    notice.containers.push_back(read_container(reader.element(each, "containers")));
+  for (const json& each : reader.list("private", most_of_each)) {
+    notice.containers.emplace_back(read_container(reader.element(each, "private"))).exposure =
+        member_at(each, {"public_web"}) == true ? Exposure::private_ports : Exposure::all_private;
+  }
+  notice.gone = reader.strings("gone", most_of_each);
+  return reader.result(std::move(notice));
 }
 
 }  // namespace dockherd::agent

@@ -96,20 +96,19 @@ void ServedTable::recall(const std::string& memory, TimePoint now) {
 }
 
 bool ServedTable::has(const std::string& container) const {
-  return std::any_of(hosts_.begin(), hosts_.end(), [&container](const auto& host) {
+  return std::ranges::any_of(hosts_, [&container](const auto& host) {
     return host.second.containers.contains(container);
   });
 }
 
 bool ServedTable::has_port(std::uint16_t port, bool is_udp) const {
-  return std::any_of(hosts_.begin(), hosts_.end(), [&](const auto& host) {
-    return std::any_of(
-        host.second.containers.begin(), host.second.containers.end(), [&](const auto& container) {
-          const auto& ports = container.second.ports;
-          return std::any_of(ports.begin(), ports.end(), [&](const PublishedPort& each) {
-            return each.host == port && each.is_udp == is_udp;
-          });
-        });
+  return std::ranges::any_of(hosts_, [&](const auto& host) {
+    return std::ranges::any_of(host.second.containers, [&](const auto& container) {
+      const auto& ports = container.second.ports;
+      return std::ranges::any_of(ports, [&](const PublishedPort& each) {
+        return each.host == port && each.is_udp == is_udp;
+      });
+    });
   });
 }
 

@@ -22,7 +22,6 @@ struct ServingHost {
   std::optional<TimePoint> succeeded_since = {};      ///< Another agent is there for its host.
 };
 
-/// One thread only.
 class ServedTable {
  public:
   /// How long a host stays whose agent is away.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/contains.hpp"
 #include "base/fnv1a.hpp"
 #include "base/hex.hpp"
 
@@ -18,7 +19,7 @@ std::size_t slots_for(std::size_t containers) {
 void refill(WebSlots::Slots& slots, const std::vector<IngressTarget>& targets,
             const std::string& backend, std::vector<std::string>& commands) {
   const auto in = [](const auto& list, const IngressTarget& target) {
-    return std::find(list.begin(), list.end(), target) != list.end();
+    return contains(list, target);
   };
   const auto server = [&](std::size_t index) {
     return "set server " + backend + "/s" + std::to_string(index + 1) + " ";

@@ -9,33 +9,27 @@
 #include "docker_client/container_health.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
-#include "engine_api/networks/asked.hpp"
 #include "engine_api/networks/served_names.hpp"
-#include "trust/ownership.hpp"
 
 namespace dockherd::agent {
 
 namespace {
 
-using engine_api::object_in;
-
 std::vector<Endpoint> endpoints_in(const json& inspection,
                                    const std::vector<OwnNetwork>& networks) {
   std::vector<Endpoint> endpoints;
-  const json* state = object_in(&inspection, "State");
-  const json* running = state == nullptr ? nullptr : find_member(*state, "Running");
-  const json* joined = object_in(object_in(&inspection, "NetworkSettings"), "Networks");
-  if (running == nullptr || *running != true || joined == nullptr) return endpoints;
+  if (member_at(inspection, {"State", "Running"}) != true) return endpoints;
+  const json& joined = member_at(inspection, {"NetworkSettings", "Networks"});
   const auto health =
-      docker_client::health_named(find_text(member_at(*state, {"Health"}), "Status"));
+      docker_client::health_named(text_at(inspection, {"State", "Health", "Status"}));
   const std::string name = find_text(inspection, "Name");
   // A new container may not listen yet. It gets its name when it is ready.
   const bool is_on_the_move =
       is_leaving(name, find_text(inspection, "Id")) ||
-      serves_a_move(name, find_text(member_at(inspection, {"Config", "Labels"}), move_label));
+      serves_a_move(name, text_at(inspection, {"Config", "Labels", move_label}));
   for (const OwnNetwork& network : networks) {
-    const auto settings = joined->find(network.name);
-    if (settings == joined->end()) continue;
+    const auto settings = joined.find(network.name);
+    if (settings == joined.end()) continue;
     Endpoint endpoint;
     endpoint.container = find_text(inspection, "Id");
     endpoint.vni = network.vni;
@@ -107,23 +101,21 @@ asio::awaitable<void> EndpointWatcher::look_up(std::string container) {
   const TimePoint deadline = herd_.clock.now() + limits::docker_inspect_timeout;
   auto request = docker_client::inspect_request(container, deadline);
   const auto response = co_await docker_.call(std::move(request).as_own_look());
-  const bool is_there = response && response->ok();
-  const auto inspection = is_there ? parse_json(response->body) : Result<json>(json());
-  if (!is_there || !inspection) {
+  const json inspection = docker_client::json_in(response);
+  if (inspection.is_null()) {
     signatures_.erase(container);  // So that the next list asks again.
     co_return;
   }
   // It may have ended while the daemon answered.
   if (!signatures_.contains(container)) co_return;
   const NameAsker& asker = askers_[container] =
-      name_asker_in(*inspection, networks_, outside_.servers());
+      name_asker_in(inspection, networks_, outside_.servers());
   herd_.warn_of(
-      container, find_text(member_at(*inspection, {"Config", "Labels"}), trust::owner_label),
-      "names",
+      container, text_at(inspection, {"Config", "Labels", trust::owner_label}), "names",
       asker.misses_other_hosts
           ? "it finds no names of other hosts: create it through the herd, in a herd-wide network"
           : "");
-  tell_(container, endpoints_in(*inspection, networks_));
+  tell_(container, endpoints_in(inspection, networks_));
 }
 
 }  // namespace dockherd::agent

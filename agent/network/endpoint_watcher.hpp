@@ -20,7 +20,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class EndpointWatcher {
  public:
   /// All endpoints of a container, which replace those told before.

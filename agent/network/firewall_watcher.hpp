@@ -6,7 +6,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class FirewallWatcher {
  public:
   explicit FirewallWatcher(Herd& herd) : herd_(herd) {}

@@ -13,7 +13,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class LinkProbe {
  public:
   LinkProbe(Herd& herd, const NetworkLinker& linker, const NetworkDirectory& directory)

@@ -11,7 +11,7 @@
 
 namespace dockherd::agent {
 
-/// Connects when it is asked. Requests go one after the other. One thread only.
+/// Connects when it is asked. Requests go one after the other.
 class LinkSocket final : public LinkPort {
  public:
   LinkSocket(boost::asio::any_io_executor executor, Clock& clock, std::string path)

@@ -12,7 +12,6 @@ namespace dockherd::agent {
 /// Hosts with a public address come first, as others may have to go by way of them. Pure.
 net::SetMesh mesh_of(const config::AgentConfig& config, const config::TunnelHosts& hosts);
 
-/// One thread only.
 class MeshLinker {
  public:
   /// `config` has a tunnel, and outlives this.

@@ -61,9 +61,9 @@ NameAsker name_asker_in(const json& inspection, const std::vector<OwnNetwork>& n
   const std::string server = first_server(host_config, host);
   const auto first = std::ranges::find(networks, server, &OwnNetwork::gateway);
   const bool has_way_out = leads_outside(joined, networks);
-  const auto served = std::find_if(
-      networks.begin(), networks.end(),
-      [&joined](const OwnNetwork& each) { return each.has_gateway && joined.contains(each.name); });
+  const auto served = std::ranges::find_if(networks, [&joined](const OwnNetwork& each) {
+    return each.has_gateway && joined.contains(each.name);
+  });
   asker.misses_other_hosts =
       served != networks.end() && engine_api::hides_short_names(host_config, host.defaults);
   if (first != networks.end()) {

@@ -38,9 +38,8 @@ NamesUpdate NameFeed::next_update() {
     told.is_away = directory_.is_away(id);
     update.hosts[id] = {told.hostname, told.is_away, is_gone, directory_.snapshot(id)};
   }
-  for (const auto& [id, names] : update.hosts) {
+  for (const auto& [id, names] : update.hosts)
     if (names.is_gone) told_hosts_.erase(id);
-  }
   return update;
 }
 

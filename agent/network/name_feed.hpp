@@ -9,7 +9,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class NameFeed {
  public:
   NameFeed(Herd& herd, const NetworkDirectory& directory, const NetworkLinker& linker,

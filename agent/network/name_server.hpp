@@ -27,7 +27,6 @@ namespace dockherd::agent {
 DnsAnswer answer_for(const NetworkDirectory& directory, const DnsQuestion& question,
                      std::uint32_t vni, const std::string& asker);
 
-/// One thread only.
 class NameServer final : public NamesPort {
  public:
   NameServer(TaskGroup& tasks, Clock& clock, Logger log, LinkPort& links)

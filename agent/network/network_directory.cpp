@@ -4,18 +4,11 @@
 
 #include "base/fnv1a.hpp"
 #include "base/hex.hpp"
+#include "base/words.hpp"
 
 namespace dockherd::agent {
 
 namespace {
-
-std::string lower_case(std::string_view text) {
-  std::string lower(text);
-  for (char& letter : lower) {
-    if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
-  }
-  return lower;
-}
 
 /// Removes the holder, and the entry when it was the last.
 template <typename Index, typename Key, typename Holder>
@@ -140,9 +133,8 @@ std::string NetworkDirectory::sum(const NodeId& node) const {
 
 std::vector<NodeId> NetworkDirectory::hosts_of(std::uint32_t vni) const {
   std::vector<NodeId> hosts;
-  for (const auto& [node, known] : nodes_) {
+  for (const auto& [node, known] : nodes_)
     if (known.networks.contains(vni)) hosts.push_back(node);
-  }
   return hosts;
 }
 
@@ -192,7 +184,7 @@ std::vector<Endpoint> NetworkDirectory::named(std::string_view name, std::uint32
     for (const Holder& holder : holders->second) found.push_back(endpoint_of(holder));
   }
   const auto unhealthy = [](const Endpoint& endpoint) { return endpoint.is_unhealthy; };
-  if (!std::all_of(found.begin(), found.end(), unhealthy)) std::erase_if(found, unhealthy);
+  if (!std::ranges::all_of(found, unhealthy)) std::erase_if(found, unhealthy);
   return found;
 }
 

@@ -15,7 +15,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class NetworkDirectory {
  public:
   void apply(const NodeId& node, const NetworksNotice& notice);

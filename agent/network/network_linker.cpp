@@ -2,11 +2,12 @@
 
 #include <algorithm>
 #include <boost/asio/use_awaitable.hpp>
-#include <charconv>
 #include <set>
 
 #include "agent/state/docker_watcher.hpp"
 #include "base/address.hpp"
+#include "base/contains.hpp"
+#include "base/split.hpp"
 #include "base/text_file.hpp"
 #include "base/with_deadline.hpp"
 #include "docker_client/docker_requests.hpp"
@@ -114,9 +115,8 @@ asio::awaitable<void> NetworkLinker::read_networks() {
 }
 
 const OwnNetwork* NetworkLinker::own(const std::string& name) const {
-  const auto found = std::find_if(own_.begin(), own_.end(), [&name](const OwnNetwork& network) {
-    return network.name == name;
-  });
+  const auto found = std::ranges::find_if(
+      own_, [&name](const OwnNetwork& network) { return network.name == name; });
   return found == own_.end() ? nullptr : &*found;
 }
 
@@ -180,8 +180,7 @@ asio::awaitable<Result<void>> NetworkLinker::remove_unused() {
   for (const OwnNetwork& network : own_) used.insert(std::to_string(network.vni));
   for (const std::string& vni : answer->words) {
     if (!read_ || used.contains(vni)) continue;
-    std::uint32_t number = 0;
-    std::from_chars(vni.data(), vni.data() + vni.size(), number);
+    const std::uint32_t number = number_of<std::uint32_t>(vni).value_or(0);
     const auto removed = co_await port_->ask(net::NetRequest(net::Disconnect{number}));
     if (!removed) co_return removed.error();
     connected_.erase(number);
@@ -325,8 +324,7 @@ net::ConnectBridge NetworkLinker::wanted_for(const OwnNetwork& network) const {
   wanted.others.erase(std::unique(wanted.others.begin(), wanted.others.end()), wanted.others.end());
   for (const LinkedHost& host : hosts_.gone()) {
     const auto address = inside(host.address, host.key);
-    const bool is_back = address && std::find(wanted.others.begin(), wanted.others.end(),
-                                              *address) != wanted.others.end();
+    const bool is_back = address && contains(wanted.others, *address);
     if (address && !is_back && *address != wanted.self) wanted.gone.push_back(*address);
   }
   return wanted;

@@ -21,7 +21,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class NetworkLinker {
  public:
   /// Without `port`, networks are host-local.

@@ -1,9 +1,9 @@
 #include "agent/network/network_service.hpp"
 
-#include <algorithm>
-
 #include "agent/network/link_mtu.hpp"
 #include "agent/state/docker_watcher.hpp"
+#include "base/contains.hpp"
+#include "base/json_path.hpp"
 #include "engine_api/networks/asked.hpp"
 #include "engine_api/networks/served_names.hpp"
 
@@ -19,12 +19,7 @@ std::vector<std::string> networks_in(const json& body) {
   std::vector<std::string> names;
   const json* host_config = find_member(body, "HostConfig");
   if (host_config != nullptr) names.push_back(find_text(*host_config, "NetworkMode"));
-  const json* networking = find_member(body, "NetworkingConfig");
-  const json* endpoints =
-      networking == nullptr ? nullptr : find_member(*networking, "EndpointsConfig");
-  if (endpoints != nullptr && endpoints->is_object()) {
-    for (const auto& [name, endpoint] : endpoints->items()) names.push_back(name);
-  }
+  for (const auto& [name, endpoint] : endpoints_in_create(body).items()) names.push_back(name);
   return names;
 }
 
@@ -82,8 +77,7 @@ void NetworkService::own_changed() {
   NetworksNotice change;
   for (const OwnNetwork& network : linker_.own()) {
     const LinkedNetwork own{network.vni, network.name, network.gateway};
-    if (std::find(before.begin(), before.end(), own) == before.end())
-      change.networks.push_back(own);
+    if (!contains(before, own)) change.networks.push_back(own);
   }
   for (const LinkedNetwork& known : before) {
     const OwnNetwork* own = linker_.own(known.name);

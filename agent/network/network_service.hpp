@@ -21,7 +21,6 @@
 
 namespace dockherd::agent {
 
-/// Owned by Node. One thread only.
 class NetworkService {
  public:
   /// Without `port`, networks are host-local. `names`: a server outside of the agent; null: the

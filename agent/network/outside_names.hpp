@@ -10,7 +10,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class OutsideNames {
  public:
   explicit OutsideNames(Clock& clock) : clock_(clock) {}

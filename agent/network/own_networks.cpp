@@ -7,6 +7,7 @@
 
 #include "base/address.hpp"
 #include "base/hex.hpp"
+#include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "base/object_text.hpp"
 #include "docker_client/container_health.hpp"
@@ -118,14 +119,7 @@ Resolvers read_resolvers(std::string_view resolv_conf) {
 }
 
 std::vector<std::string> read_daemons_list(std::string_view daemon_json, std::string_view key) {
-  std::vector<std::string> servers;
-  const auto settings = parse_json(daemon_json);
-  const json* list = settings ? find_member(*settings, key) : nullptr;
-  if (list == nullptr) return servers;
-  for (const json& server : *list) {
-    if (server.is_string()) servers.push_back(server.get<std::string>());
-  }
-  return servers;
+  return strings_in(member_at(json_or_null(daemon_json), {key}));
 }
 
 std::vector<std::string> read_routes(std::string_view routes) {

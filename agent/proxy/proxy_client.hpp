@@ -5,8 +5,7 @@
 
 namespace dockherd::agent {
 
-/// Names and ports each have a connection, so that a start of HAProxy holds up no name. One thread
-/// only.
+/// Names and ports each have a connection, so that a start of HAProxy holds up no name.
 class ProxyClient final : public NamesPort, public IngressRelay {
  public:
   ProxyClient(const asio::any_io_executor& executor, Clock& clock, std::string path,

@@ -1,14 +1,9 @@
 #include "agent/runtime/action_executor.hpp"
 
-#include <algorithm>
-
 #include "agent/actions/action_outcome.hpp"
-#include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "base/run_both.hpp"
-#include "base/text.hpp"
 #include "docker_client/api_version.hpp"
-#include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "http_api/responses.hpp"
 
@@ -113,11 +108,10 @@ std::optional<Error> ActionExecutor::cannot_signal(const ContainerAction& action
   const std::string spoken = docker_.version().api_version;
   const auto version = docker_client::ApiVersion::parse(spoken);
   if (version && *version >= first_api_with_stop_signal) return std::nullopt;
-  return Error(errc::bad_request,
-               "signal needs Docker API " + first_api_with_stop_signal.text() + " with " +
-                   std::string(action_name(action.operation)) + "; this daemon " +
-                   (spoken.empty() ? "has not been reached yet" : "speaks " + spoken))
-      .at_field("signal");
+  return bad_field("signal",
+                   "signal needs Docker API " + first_api_with_stop_signal.text() + " with " +
+                       std::string(action_name(action.operation)) + "; this daemon " +
+                       (spoken.empty() ? "has not been reached yet" : "speaks " + spoken));
 }
 
 /// Returns when the daemon has given no sign of life for the length of the task timeout. A daemon

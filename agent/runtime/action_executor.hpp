@@ -56,10 +56,6 @@ class ActionExecutor {
   /// The same for controllers. Returns the container's id.
   asio::awaitable<Result<std::string>> create_here(CreateOneAction action);
 
-  /// Creates a container that takes the place of one on this host, so the host need not have room
-  /// and may be cordoned. Returns its id.
-  asio::awaitable<Result<std::string>> create_in_place(std::string name, json body);
-
   /// Waits until the daemon has answered or failed once since this host's start: before that, the
   /// host does not know its containers. False when `deadline` comes first.
   asio::awaitable<bool> wait_until_asked(TimePoint deadline);

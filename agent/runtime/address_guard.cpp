@@ -6,8 +6,8 @@
 #include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "base/limits.hpp"
+#include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
-#include "docker_client/docker_status.hpp"
 #include "engine_api/networks/asked.hpp"
 #include "engine_api/networks/borrowed_address.hpp"
 
@@ -49,7 +49,7 @@ json settings_of(const json& inspection, const std::string& network) {
     if (endpoint.contains(member)) settings[member] = endpoint.at(member);
   }
   const json asked = engine_api::asked_in(&member_at(inspection, {"Config", "Labels"}));
-  const std::string mac = find_text(member_at(asked, {"macs"}), network);
+  const std::string mac = text_at(asked, {"macs", network});
   if (!mac.empty()) settings["MacAddress"] = mac;
   return settings;
 }
@@ -67,8 +67,8 @@ asio::awaitable<Result<AddressGuard::Ticket>> AddressGuard::claim(std::uint32_t 
     if (holder && holder->container != container) {
       // A rescheduled container takes over the address of the one on the lost host.
       const auto own = co_await inspect(container);
-      const auto replaced = superseded_ids(
-          own ? find_text(member_at(*own, {"Config", "Labels"}), supersedes_label) : "");
+      const auto replaced =
+          superseded_ids(own ? text_at(*own, {"Config", "Labels", supersedes_label}) : "");
       if (std::ranges::count(replaced, holder->container) > 0) co_return Ticket();
       co_return address_in_use(address, "is " + holder->names.front() + "'s");
     }
@@ -94,10 +94,9 @@ asio::awaitable<std::set<std::string>> AddressGuard::addresses_at_daemon(std::st
   docker_client::DockerRequest request("GET", "/networks/" + network,
                                        herd_.clock.now() + limits::docker_inspect_timeout);
   const auto response = co_await docker_.call(std::move(request));
-  const auto inspection = parse_json(response ? response->body : "");
+  const json inspection = docker_client::json_in(response);
   std::set<std::string> addresses;
-  if (!inspection) co_return addresses;
-  for (const json& container : member_at(*inspection, {"Containers"})) {
+  for (const json& container : member_at(inspection, {"Containers"})) {
     const std::string address = find_text(container, "IPv4Address");
     addresses.insert(address.substr(0, address.find('/')));
   }

@@ -17,7 +17,6 @@
 
 namespace dockherd::agent {
 
-/// Owned by Node. One thread only.
 class AddressGuard {
  public:
   using Ticket = std::shared_ptr<NameClaims::Ticket>;

@@ -27,8 +27,8 @@ bool may_succeed_elsewhere(int docker_status) {
 /// answer 400 when their host lacks something: a path to mount, a runtime, a CPU, a log driver.
 bool another_may_understand(const BulkItem& item) {
   constexpr int most_asked = 3;
-  return std::count_if(item.refusals.begin(), item.refusals.end(),
-                       [](const auto& refusal) { return refusal.second == 400; }) < most_asked;
+  return std::ranges::count_if(
+             item.refusals, [](const auto& refusal) { return refusal.second == 400; }) < most_asked;
 }
 
 }  // namespace
@@ -51,20 +51,21 @@ Loads BulkPlan::wanted(Loads loads) const {
     }
   };
   if (eligible) keep_only(*eligible);
-  const bool has_preferred = std::any_of(loads.begin(), loads.end(), [this](const auto& load) {
-    return preferred.contains(load.first);
-  });
+  const bool has_preferred = std::ranges::any_of(
+      loads, [this](const auto& load) { return preferred.contains(load.first); });
   if (has_preferred) keep_only(preferred);
   return loads;
 }
 
-BulkCreate::BulkCreate(Herd& herd, NameClaims& claims, BulkPlan plan,
-                       std::shared_ptr<QuotaArbiter::Grant> grant)
-    : herd_(herd),
-      claims_(claims),
-      plan_(std::move(plan)),
-      grant_(std::move(grant)),
-      done_(herd.tasks.executor(), 1) {
+asio::awaitable<std::vector<BulkItem>> create_containers(Herd& herd, NameClaims& claims,
+                                                         BulkPlan plan) {
+  const auto run = std::make_shared<BulkCreate>(herd, claims, std::move(plan));
+  co_await run->run();
+  co_return run->items();
+}
+
+BulkCreate::BulkCreate(Herd& herd, NameClaims& claims, BulkPlan plan)
+    : herd_(herd), claims_(claims), plan_(std::move(plan)), done_(herd.tasks.executor(), 1) {
   items_.resize(plan_.instances);
   for (std::uint32_t i = 0; i < plan_.instances; ++i) items_[i].number = i + 1;
 }
@@ -414,10 +415,10 @@ void BulkCreate::end(BulkItem& item, BulkItem::State state, CreateReply reply) {
   item.reply = std::move(reply);
   if (item.ticket && state != BulkItem::State::failed) item.ticket->used();
   item.ticket.reset();
-  if (grant_ && state == BulkItem::State::unknown) grant_->in_doubt();
+  if (plan_.grant && state == BulkItem::State::unknown) plan_.grant->in_doubt();
   count(item);
   if (++ended_ < items_.size()) return;
-  grant_.reset();
+  plan_.grant.reset();
   done_.try_send(boost::system::error_code());
 }
 
@@ -435,24 +436,6 @@ void BulkCreate::count(const BulkItem& item) {
     case BulkItem::State::pending:
       break;
   }
-}
-
-Summary BulkCreate::summary() const {
-  Summary summary;
-  summary.asked = plan_.instances;
-  for (const BulkItem& item : items_) {
-    if (item.state == BulkItem::State::created) ++summary.created;
-    if (item.state == BulkItem::State::failed) ++summary.failed;
-    if (item.state == BulkItem::State::unknown) ++summary.unknown;
-  }
-  return summary;
-}
-
-int BulkCreate::first_failure() const {
-  const auto failed = std::find_if(items_.begin(), items_.end(), [](const BulkItem& item) {
-    return item.state != BulkItem::State::created;
-  });
-  return failed == items_.end() ? 200 : failed->reply.status;
 }
 
 }  // namespace dockherd::agent

@@ -6,6 +6,7 @@
 #include "agent/actions/action_audit.hpp"
 #include "agent/actions/action_outcome.hpp"
 #include "agent/state/await_containers.hpp"
+#include "base/object_text.hpp"
 #include "base/parallel.hpp"
 #include "base/text.hpp"
 #include "http_api/responses.hpp"
@@ -301,11 +302,11 @@ asio::awaitable<ActionReply> ContainerService::act_on_several(ContainerAction ac
     run->envelopes[index] = with_members(envelope, members);
   };
   co_await on_each_host(herd_.tasks, hosts, at_once, std::move(each));
-  const auto first_failure = std::find_if(run->statuses.begin(), run->statuses.end(),
-                                          [](int status_of_one) { return status_of_one != 200; });
+  const auto first_failure =
+      std::ranges::find_if(run->statuses, [](int status_of_one) { return status_of_one != 200; });
   const int status =
       first_failure == run->statuses.end() ? 200 : summary_status(run->summary, *first_failure);
-  ActionReply reply(status, "{\"containers\":" + json_array(run->envelopes) +
+  ActionReply reply(status, "{\"containers\":" + array_text(run->envelopes) +
                                 ",\"summary\":" + encode_summary(run->summary, "succeeded") + "}");
   reply.record.node = names_for_record({run->hosts.begin(), run->hosts.end()});
   co_return reply;
@@ -354,7 +355,7 @@ asio::awaitable<ActionReply> ContainerService::act_on_selected(ContainerAction a
   }
   ActionReply reply = co_await act_on_several(std::move(action), std::move(targets));
   reply.body.pop_back();
-  reply.body += ",\"missing\":" + json_array(found.missing) + "}";
+  reply.body += ",\"missing\":" + array_text(found.missing) + "}";
   if (reply.status == 200 && !found.missing.empty()) reply.status = 207;
   reply.record.container = names_for_record(names);
   co_return reply;

@@ -17,7 +17,6 @@
 
 namespace dockherd::agent {
 
-/// Owned by Node. One thread only.
 class ContainerService {
  public:
   ContainerService(Herd& herd, ActionExecutor& executor, engine_api::OwnerInspection& inspections)

@@ -21,11 +21,6 @@ std::string owner_of(const json& thing) {
   return owner && *owner ? **owner : std::string();
 }
 
-std::string string_member(const json& object, const char* key) {
-  const auto found = object.find(key);
-  return found != object.end() && found->is_string() ? found->get<std::string>() : std::string();
-}
-
 Error not_there(const std::string& message) {
   Error error(errc::docker_refused, message);
   error.docker_status = 404;
@@ -90,7 +85,7 @@ asio::awaitable<Result<std::map<std::string, std::string>>> CreateGuard::own_con
     const auto container = co_await ask(docker_client::inspect_request(name, deadline));
     if (!container) co_return container.error();
     if (owner_of(*container) != owner) co_return not_there("No such container: " + name);
-    ids[name] = string_member(*container, "Id");
+    ids[name] = find_text(*container, "Id");
   }
   co_return ids;
 }
@@ -101,7 +96,7 @@ asio::awaitable<Result<void>> CreateGuard::own_networks(std::set<std::string> na
     DockerRequest request("GET", "/networks/" + docker_client::url_encode(name), deadline);
     const auto network = co_await ask(std::move(request));
     if (!network) co_return network.error();
-    const std::string known_as = string_member(*network, "Name");
+    const std::string known_as = find_text(*network, "Name");
     const bool open = known_as == "bridge" || known_as == "none";
     if (!open && owner_of(*network) != owner) {
       // Not 404, which clients take for a missing image.

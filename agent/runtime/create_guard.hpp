@@ -14,7 +14,6 @@
 
 namespace dockherd::agent {
 
-/// Owned by Node. One thread only.
 class CreateGuard {
  public:
   struct Checked {

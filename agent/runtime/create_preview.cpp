@@ -1,8 +1,8 @@
 #include "agent/runtime/create_preview.hpp"
 
-#include <algorithm>
-
+#include "base/json_path.hpp"
 #include "base/json_reader.hpp"
+#include "base/object_text.hpp"
 #include "http_api/responses.hpp"
 
 namespace dockherd::agent {
@@ -21,16 +21,13 @@ std::vector<std::string> texts_of(const Rows& rows) {
 /// The HostConfig that each container asks for; without ports if these differ, as with "1808{n}".
 json host_config_of_each(const BulkPlan& plan, const json& first) {
   const json* found = find_member(first, "HostConfig");
-  if (found == nullptr) return json::object();
+  if (found == nullptr || !found->is_object()) return json::object();
   json host_config = *found;
   TemplateVariables second = plan.variables;
   second.n = 2;
   const auto other = plan.instances > 1 ? plan.render(second) : Result<json>(first);
-  const json* compared = other ? find_member(*other, "HostConfig") : nullptr;
   constexpr std::string_view ports = "PortBindings";
-  const json* own = find_member(host_config, ports);
-  const json* others = compared == nullptr ? nullptr : find_member(*compared, ports);
-  if (own != nullptr && (others == nullptr || *own != *others))
+  if (!other || member_at(host_config, {ports}) != member_at(*other, {"HostConfig", ports}))
     host_config.erase(std::string(ports));
   if (const json* labels = find_member(first, "Labels")) host_config["Labels"] = *labels;
   // With --net=host the exposed ports are the host's, too.
@@ -76,14 +73,11 @@ asio::awaitable<Loads> CreatePreview::ask_for_room(const Loads& loads, const jso
       continue;
     }
     taken = instances;
-    const auto document = parse_json(answer.reply->body);
-    const auto reader = document ? JsonReader::of(*document) : Result<JsonReader>(document.error());
     // An agent that does not know this request accepts or declines when it is asked to create.
-    if (!reader || answer.reply->status != 200) continue;
-    const auto said = reader->integer("room", 0, instances);
-    const auto reason = reader->string("reason");
-    if (said && *said) taken = static_cast<std::size_t>(**said);
-    if (reason && *reason) reasons[answer.node] = **reason;
+    if (answer.reply->status != 200) continue;
+    const JsonReader reader(parse_json(answer.reply->body));
+    reader.read("room", taken, 0, instances);
+    if (const auto reason = reader.string("reason")) reasons[answer.node] = *reason;
   }
   co_return room;
 }
@@ -134,8 +128,8 @@ asio::awaitable<ActionReply> CreatePreview::show(BulkPlan plan, json body) {
                                ",\"count\":" + std::to_string(count) +
                                ",\"containers_now\":" + std::to_string(loads.at(node)) + "}");
   }
-  std::string answer = "{\"plan\":" + json_array(texts_of(rows)) +
-                       ",\"refused\":" + json_array(refusals(placed, reasons));
+  std::string answer = "{\"plan\":" + array_text(texts_of(rows)) +
+                       ",\"refused\":" + array_text(refusals(placed, reasons));
   if (!taken.empty()) answer += ",\"names_taken\":" + dump_json(json(taken));
   co_return ActionReply(200, answer + ",\"summary\":{\"asked\":" + std::to_string(plan.instances) +
                                  ",\"placed\":" + std::to_string(free - placed.left) + "}}");

@@ -9,13 +9,12 @@
 
 #include "agent/actions/replies.hpp"
 #include "agent/claims/quota_arbiter.hpp"
-#include "agent/runtime/bulk_create.hpp"
+#include "agent/runtime/create.hpp"
 #include "agent/state/herd.hpp"
 #include "agent/state/placement.hpp"
 
 namespace dockherd::agent {
 
-/// Owned by Creator. One thread only.
 class CreatePreview {
  public:
   CreatePreview(Herd& herd, QuotaArbiter& quotas) : herd_(herd), quotas_(quotas) {}

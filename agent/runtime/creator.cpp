@@ -6,7 +6,9 @@
 
 #include "agent/actions/action_audit.hpp"
 #include "agent/claims/user_rules.hpp"
+#include "base/json_path.hpp"
 #include "base/limits.hpp"
+#include "base/object_text.hpp"
 #include "base/text.hpp"
 #include "docker_client/create_body.hpp"
 #include "http_api/responses.hpp"
@@ -16,16 +18,6 @@
 namespace dockherd::agent {
 
 namespace {
-
-/// Reads the answer to HasImageAction.
-bool says_it_has(const std::string& body) {
-  const auto document = parse_json(body);
-  if (!document) return false;
-  const auto answer = JsonReader::of(*document);
-  if (!answer) return false;
-  const auto has = answer->boolean("has_image");
-  return has && has->value_or(false);
-}
 
 /// The answer to a create without `instances` is the container's envelope alone.
 ActionReply reply_to_single(CreateReply created) {
@@ -39,7 +31,7 @@ std::string envelopes_of(const std::vector<CreateReply>& replies) {
   std::vector<std::string> envelopes;
   envelopes.reserve(replies.size());
   for (const CreateReply& reply : replies) envelopes.push_back(reply.envelope);
-  return json_array(envelopes);
+  return array_text(envelopes);
 }
 
 /// For the audit log: each host once.
@@ -83,10 +75,9 @@ Result<BulkPlan> Creator::plan(CreateAction action, trust::Principal caller) {
   }
   plan.instances = action.instances.value_or(1);
   if (plan.instances > 1 && !action.overrides.name.empty() && !uses_number(action.overrides.name)) {
-    return Error(errc::bad_request,
-                 "name must contain {n} when there are several instances, as in \"web-{n}\"; got " +
-                     quote_json(action.overrides.name))
-        .at_field("name");
+    return bad_field(
+        "name", "name must contain {n} when there are several instances, as in \"web-{n}\"; got " +
+                    quote_json(action.overrides.name));
   }
   plan.overrides = std::move(action.overrides);
   plan.variables.template_name = action.template_name;
@@ -170,16 +161,23 @@ asio::awaitable<ActionReply> Creator::create(CreateAction action, trust::Princip
   auto grant = co_await quotas_.claim(planned->caller, body, more);
   if (!grant) co_return http_api::error_reply(grant.error());
   const auto choice = planned->choice;
-  const auto run =
-      std::make_shared<BulkCreate>(herd_, claims_, std::move(*planned), std::move(*grant));
-  co_await run->run();
+  planned->grant = std::move(*grant);
+  std::vector<BulkItem> items = co_await create_containers(herd_, claims_, std::move(*planned));
   std::vector<CreateReply> replies;
-  for (const BulkItem& item : run->items()) replies.push_back(item.reply);
+  Summary summary{.asked = static_cast<std::uint32_t>(items.size())};
+  int first_failure = 0;
+  for (BulkItem& item : items) {
+    using enum BulkItem::State;
+    ++(item.state == created  ? summary.created
+       : item.state == failed ? summary.failed
+                              : summary.unknown);
+    if (item.state != created && first_failure == 0) first_failure = item.reply.status;
+    replies.push_back(std::move(item.reply));
+  }
   if (replies.size() == 1) co_await hosts_.settle(choice, replies.front());
-  const Summary summary = run->summary();
   if (summary.failed > 0) co_await name_hosts_with_image(replies);
   if (single) co_return reply_to_single(std::move(replies.front()));
-  ActionReply reply(summary_status(summary, run->first_failure()),
+  ActionReply reply(summary_status(summary, first_failure),
                     "{\"bulk\":" + quote_json(bulk) + ",\"containers\":" + envelopes_of(replies) +
                         ",\"summary\":" + encode_summary(summary, "created") + "}");
   reply.record.container = "bulk:" + bulk;
@@ -199,7 +197,8 @@ asio::awaitable<void> Creator::name_hosts_with_image(std::vector<CreateReply>& r
       std::vector<std::string> hosts;
       const auto answers = co_await peers_.ask_all(encode_action(question), peers_.task_deadline());
       for (const NodeAnswer& answer : answers) {
-        if (answer.reply && says_it_has(answer.reply->body)) hosts.push_back(answer.hostname);
+        if (answer.reply && member_at(json_or_null(answer.reply->body), {"has_image"}) == true)
+          hosts.push_back(answer.hostname);
       }
       sentences[reply.missing_image] =
           hosts.empty() ? "; no host has it" : "; hosts that have it: " + join(hosts);

@@ -1,17 +1,16 @@
 // Carries out the actions that create containers: renders the template, checks the caller's rights
-// and quota, chooses hosts, and hands the bulk to BulkCreate.
+// and quota, chooses hosts, and calls create_containers().
 #pragma once
 
 #include "agent/actions/herd_client.hpp"
 #include "agent/actions/template_store.hpp"
 #include "agent/runtime/action_executor.hpp"
-#include "agent/runtime/bulk_create.hpp"
+#include "agent/runtime/create.hpp"
 #include "agent/runtime/create_preview.hpp"
 #include "agent/runtime/host_chooser.hpp"
 
 namespace dockherd::agent {
 
-/// One thread only.
 class Creator {
  public:
   Creator(Herd& herd, ActionExecutor& executor, NameClaims& claims, QuotaArbiter& quotas,

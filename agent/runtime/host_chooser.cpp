@@ -1,9 +1,6 @@
 #include "agent/runtime/host_chooser.hpp"
 
-#include <map>
 #include <set>
-
-#include "engine_api/herd/host_facts.hpp"
 
 namespace dockherd::agent {
 

@@ -4,16 +4,15 @@
 
 #include <boost/asio/awaitable.hpp>
 #include <string>
-#include <vector>
 
-#include "agent/runtime/bulk_create.hpp"
+#include "agent/runtime/create.hpp"
 #include "agent/state/herd.hpp"
 #include "engine_api/containers/host_finder.hpp"
 #include "engine_api/herd/herd_port.hpp"
 
 namespace dockherd::agent {
 
-/// Purpose: applies the placement rules of a create body. Owned by Node. One thread only.
+/// Applies the placement rules of a create body. Owned by Node.
 class HostChooser {
  public:
   HostChooser(Herd& herd, engine_api::HostFinder& finder) : herd_(herd), finder_(finder) {}

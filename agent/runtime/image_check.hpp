@@ -13,7 +13,7 @@
 
 namespace dockherd::agent {
 
-/// Owned by ActionExecutor. Its work runs in herd.tasks. One thread only.
+/// Owned by ActionExecutor. Its work runs in herd.tasks.
 class ImageCheck {
  public:
   ImageCheck(Herd& herd, docker_client::Docker& docker, engine_api::ApiContext& api)

@@ -18,8 +18,8 @@ constexpr std::chrono::seconds failure_holds_for{5};
 }  // namespace
 
 std::size_t ImagePuller::running() const {
-  return static_cast<std::size_t>(std::count_if(
-      pulls_.begin(), pulls_.end(), [](const auto& entry) { return !entry.second->result; }));
+  return static_cast<std::size_t>(
+      std::ranges::count_if(pulls_, [](const auto& entry) { return !entry.second->result; }));
 }
 
 asio::awaitable<Result<void>> ImagePuller::pull(std::string image, docker_client::Headers headers,

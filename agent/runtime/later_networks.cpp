@@ -1,5 +1,6 @@
 #include "agent/runtime/later_networks.hpp"
 
+#include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "docker_client/api_version.hpp"
 #include "docker_client/docker_codec.hpp"
@@ -22,12 +23,8 @@ bool has_several(const std::string& version) {
 
 /// The name in `endpoints` of the network that the container is created on.
 std::string first_network(const json& body, const json& endpoints) {
-  const json* host_config = find_member(body, "HostConfig");
-  const json* mode = host_config != nullptr && host_config->is_object()
-                         ? find_member(*host_config, "NetworkMode")
-                         : nullptr;
-  const bool is_named = mode != nullptr && mode->is_string() && endpoints.contains(*mode);
-  return is_named ? mode->get<std::string>() : endpoints.begin().key();
+  const std::string mode = text_at(body, {"HostConfig", "NetworkMode"});
+  return endpoints.contains(mode) ? mode : endpoints.begin().key();
 }
 
 }  // namespace
@@ -50,11 +47,9 @@ LaterNetworks take_later_networks(json& body) {
 }
 
 bool move_mac_address(json& body) {
-  const json* networking = find_member(body, "NetworkingConfig");
-  const json* endpoints =
-      networking == nullptr ? nullptr : find_member(*networking, "EndpointsConfig");
-  if (endpoints == nullptr || !endpoints->is_object() || endpoints->size() != 1) return false;
-  const std::string address = find_text(endpoints->front(), "MacAddress");
+  const json& endpoints = endpoints_in_create(body);
+  if (endpoints.size() != 1) return false;
+  const std::string address = find_text(endpoints.front(), "MacAddress");
   if (address.empty() || !find_text(body, "MacAddress").empty()) return false;
   body["MacAddress"] = address;
   return true;

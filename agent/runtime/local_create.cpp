@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "agent/actions/action_outcome.hpp"
 #include "agent/actions/key_labels.hpp"
 #include "agent/runtime/away_hosts.hpp"
 #include "agent/runtime/later_networks.hpp"
@@ -87,15 +86,11 @@ asio::awaitable<Result<DockerResponse>> ActionExecutor::made_before(const Create
   while (wanted && herd_.clock.now() < deadline) {
     const auto there = co_await docker_.call(docker_client::inspect_request(action.name, deadline));
     // A failed inspection says nothing about the create.
-    const bool found_it = there && there->ok();
-    const auto inspection = found_it ? parse_json(there->body) : Result<json>(json());
-    if (found_it && inspection && inspection->is_object()) {
-      const json* config = find_member(*inspection, "Config");
-      const auto found = config == nullptr ? std::nullopt : mark_in_body(*config);
-      if (found != wanted) co_return conflict;
-      const json* id = find_member(*inspection, "Id");
-      if (id == nullptr || !id->is_string()) co_return conflict;
-      co_return created_response(id->get<std::string>());
+    if (const json inspection = docker_client::json_in(there); inspection.is_object()) {
+      const std::string id = find_text(inspection, "Id");
+      if (id.empty() || mark_in_body(member_at(inspection, {"Config"})) != wanted)
+        co_return conflict;
+      co_return created_response(id);
     }
     co_await herd_.clock.sleep_for(unfinished_look);
   }
@@ -156,8 +151,7 @@ asio::awaitable<Result<std::string>> ActionExecutor::check_image(const CreateOne
                                                                  TimePoint deadline) {
   const std::string image = image_of_body(action.body).value_or("");
   // A move has brought the image that the container ran on, whatever its tag means by now.
-  if (action.again ||
-      serves_a_move(action.name, find_text(member_at(action.body, {"Labels"}), move_label)))
+  if (action.again || serves_a_move(action.name, text_at(action.body, {"Labels", move_label})))
     co_return std::string();
   auto warning = co_await images_.bring_up_to_date(image, end_of_wait(herd_.clock.now(), deadline));
   if (!warning || !action.platform.empty()) co_return warning;
@@ -169,11 +163,8 @@ asio::awaitable<Result<std::string>> ActionExecutor::check_image(const CreateOne
 /// Only the inspection has the anonymous volumes that an image asks for.
 asio::awaitable<std::string> ActionExecutor::rescheduling_warning(const json& body, std::string id,
                                                                   TimePoint deadline) {
-  std::map<std::string, std::string> labels;
-  for (const auto& [key, value] : member_at(body, {"Labels"}).items()) {
-    if (value.is_string()) labels.emplace(key, value.get<std::string>());
-  }
-  if (!has_reschedule_policy(labels, placement::reschedule_always)) co_return std::string();
+  if (!has_reschedule_policy(labels_in(member_at(body, {"Labels"})), placement::reschedule_always))
+    co_return std::string();
   const auto response = co_await docker_.call(docker_client::inspect_request(id, deadline));
   const auto inspection = parse_json(response ? response->body : "");
   if (!inspection) co_return std::string();
@@ -310,23 +301,24 @@ asio::awaitable<bool> ActionExecutor::wait_until_asked(TimePoint deadline) {
   co_return herd_.daemon_asked();
 }
 
-asio::awaitable<Result<std::string>> ActionExecutor::create_in_place(std::string name, json body) {
-  auto request = docker_client::create_request(name, "", herd_.clock.now() + limits::longest_create,
-                                               engine_api::platform_asked(body));
-  placement::give_cpu_weight(body, herd_.own_status().cpus);
-  const auto answer = co_await create_on_networks(docker_, std::move(request), std::move(body));
-  if (!answer) co_return answer.error();
-  auto id = docker_client::created_id(answer->body);
-  if (!id) co_return docker_client::refusal_of(*answer);
-  co_return *std::move(id);
-}
-
 asio::awaitable<Result<std::string>> ActionExecutor::create_here(CreateOneAction action) {
+  if (action.in_place) {
+    auto request =
+        docker_client::create_request(action.name, "", herd_.clock.now() + limits::longest_create,
+                                      engine_api::platform_asked(action.body));
+    placement::give_cpu_weight(action.body, herd_.own_status().cpus);
+    const auto answer =
+        co_await create_on_networks(docker_, std::move(request), std::move(action.body));
+    if (!answer) co_return answer.error();
+    auto id = docker_client::created_id(answer->body);
+    if (!id) co_return docker_client::refusal_of(*answer);
+    co_return *std::move(id);
+  }
   const ActionReply reply = co_await create_one(
       std::move(action), herd_.clock.now() + herd_.settings.new_container_timeout);
   const auto created = answer_in(reply.status, reply.body);
   if (!created) co_return created.error();
-  co_return find_text(member_at(*created, {"Response", "Body"}), "Id");
+  co_return text_at(*created, {"Response", "Body", "Id"});
 }
 
 }  // namespace dockherd::agent

@@ -2,6 +2,7 @@
 
 #include "base/hex.hpp"
 #include "base/json_path.hpp"
+#include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "placement/create_rules.hpp"
 #include "placement/volume_home.hpp"
@@ -22,9 +23,8 @@ boost::asio::awaitable<LocalData> local_data_of(docker_client::Docker& docker, j
     docker_client::DockerRequest request("GET", "/volumes/" + docker_client::url_encode(name),
                                          deadline);
     const auto response = co_await docker.call(std::move(request));
-    const auto volume = parse_json(response ? response->body : "");
-    if (volume &&
-        placement::is_shared_volume(find_text(*volume, "Scope"), find_member(*volume, "Options")))
+    const json volume = docker_client::json_in(response);
+    if (placement::is_shared_volume(find_text(volume, "Scope"), find_member(volume, "Options")))
       continue;
     constexpr std::size_t anonymous_digits = 64;
     const bool is_anonymous = name.size() == anonymous_digits && is_hex(name);

@@ -53,8 +53,7 @@ asio::awaitable<Result<void>> OwnContainers::act_on(std::string id,
   const TimePoint deadline = herd_.clock.now() + herd_.settings.longest_act + extra_time(action);
   const ActionReply reply = co_await executor_.act(std::move(action), deadline);
   if (reply.status < 400) co_return Result<void>();
-  const auto refusal = parse_json(reply.body);
-  co_return Error(errc::docker_refused, refusal ? find_text(*refusal, "error") : reply.body);
+  co_return Error(errc::docker_refused, error_in(reply.body));
 }
 
 }  // namespace dockherd::agent

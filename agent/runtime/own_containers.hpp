@@ -21,7 +21,6 @@ OwnContainer own_container(const docker_client::ContainerSummary& summary, std::
 /// A container's own grace time may be endless.
 inline constexpr std::chrono::seconds longest_forced_grace{120};
 
-/// One thread only.
 class OwnContainers {
  public:
   OwnContainers(Herd& herd, const Daemons& daemons, ActionExecutor& executor)

@@ -10,8 +10,8 @@
 
 namespace dockherd::agent {
 
-/// Purpose: keeps Herd::name_collisions up to date. Sleeps as long as no shared name gains or loses
-/// a container. Owned by Node. One thread only.
+/// Keeps Herd::name_collisions up to date. Sleeps as long as no shared name gains or loses
+/// a container. Owned by Node.
 class CollisionWatcher {
  public:
   explicit CollisionWatcher(Herd& herd);

@@ -120,7 +120,7 @@ Resolution ContainerDirectory::resolve_name(std::string_view name,
     if (!on || it->second.second == *on) keys.push_back(&it->second);
   }
   // Only the first 16 are returned, and all hosts are to return the same ones.
-  std::sort(keys.begin(), keys.end(), [](const Key* a, const Key* b) { return *a < *b; });
+  std::ranges::sort(keys, [](const Key* a, const Key* b) { return *a < *b; });
   Resolution resolution;
   for (const Key* key : keys) {
     add_candidate(resolution, *key, containers_.at(*key));

@@ -128,10 +128,9 @@ std::vector<std::pair<std::string, std::vector<std::string>>> ContainerTable::na
 /// As the daemon orders them; those that it has not listed yet are left out.
 std::vector<const ContainerTable::Entry*> ContainerTable::newest_first() const {
   std::vector<const Entry*> listed;
-  for (const auto& [id, entry] : entries_) {
+  for (const auto& [id, entry] : entries_)
     if (entry.text.size() >= 2) listed.push_back(&entry);
-  }
-  std::stable_sort(listed.begin(), listed.end(), [](const Entry* a, const Entry* b) {
+  std::ranges::stable_sort(listed, [](const Entry* a, const Entry* b) {
     return a->created != b->created ? a->created > b->created : a->created_nano > b->created_nano;
   });
   return listed;

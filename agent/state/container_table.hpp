@@ -3,8 +3,6 @@
 
 #include <cstddef>
 #include <map>
-#include <memory>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>

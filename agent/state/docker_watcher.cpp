@@ -6,6 +6,7 @@
 #include <set>
 
 #include "agent/state/notice_codec.hpp"
+#include "base/contains.hpp"
 #include "base/json_reader.hpp"
 #include "base/with_deadline.hpp"
 #include "docker_client/api_version.hpp"
@@ -57,7 +58,7 @@ bool changes_listing(std::string_view action) {
       "create", "start",   "die",    "stop",    "kill", "destroy",      "rename",
       "pause",  "unpause", "update", "restart", "oom",  "health_status"};
   const std::string_view kind = action.substr(0, action.find(':'));
-  return std::find(changing.begin(), changing.end(), kind) != changing.end();
+  return contains(changing, kind);
 }
 
 /// A daemon has each name once. So a container that is still known by a name which another one has

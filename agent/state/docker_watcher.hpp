@@ -5,7 +5,6 @@
 
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/experimental/channel.hpp>
-#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>

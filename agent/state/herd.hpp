@@ -59,7 +59,7 @@ struct ContainerWarnings {
   std::map<std::string, std::string> by_kind;
 };
 
-/// Owned by Node; outlives every service. One thread only.
+/// Owned by Node; outlives every service.
 struct Herd {
   Herd(const NodePorts& ports, NodeSettings node_settings, bus::BusSettings bus_settings)
       : settings(std::move(node_settings)),

@@ -6,6 +6,7 @@
 #include "base/run_both.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/host_failures.hpp"
+#include "engine_api/images/tar_writer.hpp"
 
 namespace dockherd::agent {
 
@@ -23,9 +24,7 @@ asio::awaitable<void> until_it_has_left(const NodeTable& nodes, Clock& clock, No
 /// The entries of "Volumes" in a daemon's answer.
 std::vector<json> volumes_in(std::string_view answer) {
   std::vector<json> volumes;
-  const auto object = ObjectText::sliced(answer);
-  const auto entries = object ? elements_of(object->find("Volumes")) : std::nullopt;
-  for (const std::string_view entry : entries.value_or(std::vector<std::string_view>())) {
+  for (const std::string_view entry : elements_in(slice_at(answer, {"Volumes"}))) {
     if (auto volume = parse_json(entry)) volumes.push_back(std::move(*volume));
   }
   return volumes;
@@ -84,6 +83,17 @@ asio::awaitable<Result<void>> HostDaemon::post(std::string target, json body) co
   const auto answer = co_await call("POST", std::move(target), std::move(body));
   if (!answer) co_return answer.error();
   co_return Result<void>();
+}
+
+asio::awaitable<Result<void>> HostDaemon::import_program(std::string image, std::string file,
+                                                         std::string_view program) const {
+  engine_api::NodeCall request("POST", "/images/create?fromSrc=-&repo=" + image);
+  request.content_type = "application/x-tar";
+  request.body = engine_api::archive_of({{file, std::string(program)}});
+  const auto answer = co_await call(std::move(request));
+  if (!answer) co_return answer.error();
+  if (answer->find("errorDetail") == answer->npos) co_return Result<void>();
+  co_return of_host(name(), Error(errc::declined, *answer));
 }
 
 asio::awaitable<Result<void>> HostDaemon::remove(std::string target) const {

@@ -19,7 +19,7 @@ Error refusal_by(const std::string& host, http::WholeResponse response);
 
 using VolumeSizes = std::map<std::string, std::uint64_t>;
 
-/// Cheap to copy; must outlive its calls. One thread only.
+/// Cheap to copy; must outlive its calls.
 class HostDaemon {
  public:
   HostDaemon(const NodeTable& nodes, engine_api::ApiContext& api, engine_api::HerdNode node)
@@ -44,6 +44,13 @@ class HostDaemon {
                                      json body = json()) const {
     return post("/containers/" + container + "/" + what, std::move(body));
   }
+  /// For the agent's own helper containers, which no rule of the herd concerns.
+  asio::awaitable<Result<void>> create_helper(const std::string& name, json body) const {
+    return post("/containers/create?name=" + name, std::move(body));
+  }
+  /// Imports an image that has nothing but one program.
+  asio::awaitable<Result<void>> import_program(std::string image, std::string file,
+                                               std::string_view program) const;
   /// What is not there counts as removed.
   asio::awaitable<Result<void>> remove(std::string target) const;
   /// With its anonymous volumes, and also when it runs.
@@ -66,7 +73,7 @@ class HostDaemon {
   engine_api::HerdNode node_;
 };
 
-/// The daemons of the herd. One thread only.
+/// The daemons of the herd.
 class Daemons {
  public:
   /// `api` need not be constructed yet.

@@ -42,16 +42,15 @@ void ListFreshness::started(const std::string& id) {
 
 bool ListFreshness::has(Mark mark) const {
   if (all_oldest_ != 0 && all_oldest_ <= mark) return false;
-  return std::none_of(changes_.begin(), changes_.end(),
-                      [mark](const auto& entry) { return entry.second.oldest <= mark; });
+  return std::ranges::none_of(changes_,
+                              [mark](const auto& entry) { return entry.second.oldest <= mark; });
 }
 
 std::optional<ListFreshness::Look> ListFreshness::begin(TimePoint now) {
   if (look_ || now < not_before_) return std::nullopt;
   Look look;
-  for (const auto& [id, change] : changes_) {
+  for (const auto& [id, change] : changes_)
     if (change.due <= now) look.ids.push_back(id);
-  }
   if (look.ids.empty() && all_oldest_ == 0) return std::nullopt;
   if (all_oldest_ != 0 || look.ids.size() > ids_at_once) look.ids.clear();
   look_ = look;

@@ -10,9 +10,8 @@ namespace {
 /// renamed or removed. Several agents beside one daemon report one and the same container.
 bool collide(const Resolution& holders) {
   const auto& all = holders.candidates;
-  return std::any_of(all.begin(), all.end(), [&all](const ContainerLocation& location) {
-    return location.node != all.front().node;
-  });
+  return std::ranges::any_of(
+      all, [&all](const ContainerLocation& location) { return location.node != all.front().node; });
 }
 
 }  // namespace

@@ -21,10 +21,10 @@ struct CollisionChange {
   Resolution containers;  ///< Those with the name; at the end those that had it.
 };
 
-/// Purpose: decides which name collisions are shown and reported. Some last only a moment: the
+/// Decides which name collisions are shown and reported. Some last only a moment: the
 /// notices of a container's removal here and its creation there may arrive in any order, and a lost
 /// host that returns first has to retire the containers that run elsewhere. So a collision, and its
-/// end, count only once they have lasted. One thread only.
+/// end, count only once they have lasted.
 class NameCollisions {
  public:
   /// `lasting`: how long a collision, or its end, has to be true before it counts.

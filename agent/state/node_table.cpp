@@ -5,7 +5,8 @@
 #include "agent/state/container_directory.hpp"
 #include "base/fnv1a.hpp"
 #include "base/hex.hpp"
-#include "base/json_reader.hpp"
+#include "base/json_fields.hpp"
+#include "base/json_path.hpp"
 
 namespace dockherd::agent {
 
@@ -52,68 +53,36 @@ std::string encode_status(const NodeStatus& status) {
 }
 
 Result<NodeStatus> decode_status(const std::string& text) {
-  const auto document = parse_json(text);
-  if (!document) return document.error();
-  const auto reader = JsonReader::of(*document);
-  if (!reader) return reader.error();
+  const JsonReader reader(parse_json(text));
   NodeStatus status;
-  const auto read_text = [&](std::string_view key, std::string& into) -> Result<void> {
-    auto value = reader->string(key);
-    if (!value) return value.error();
-    into = std::move(*value).value_or("");
-    return {};
-  };
-  const auto read_flag = [&](std::string_view key, bool& into) -> Result<void> {
-    const auto value = reader->boolean(key);
-    if (!value) return value.error();
-    into = value->value_or(false);
-    return {};
-  };
-  const auto read_number = [&](std::string_view key, std::int64_t& into) -> Result<void> {
-    const auto value = reader->integer(key, 0);
-    if (!value) return value.error();
-    into = value->value_or(0);
-    return {};
-  };
-  for (const auto& done : {read_text("hostname", status.hostname),
-                           read_text("address", status.address),
-                           read_text("agents_address", status.agents_address),
-                           read_text("version", status.version),
-                           read_text("daemon_error", status.daemon_error),
-                           read_text("docker_version", status.docker_version),
-                           read_text("docker_api_version", status.docker_api_version),
-                           read_flag("in_pool", status.schedulable),
-                           read_flag("daemon_up", status.daemon_up),
-                           read_flag("insecure", status.insecure),
-                           read_flag("relays_builds", status.is_after_0_1),
-                           read_flag("knows_exposure", status.knows_exposure),
-                           read_number("cpus", status.cpus),
-                           read_number("memory", status.memory_bytes),
-                           read_text("link_address", status.link_address),
-                           read_flag("is_linking", status.is_linking),
-                           read_text("host_address", status.host_address),
-                           read_text("link_key", status.link_key),
-                           read_number("network_mtu", status.network_mtu),
-                           read_text("newest_api_version", status.newest_api_version),
-                           read_text("operating_system", status.facts.operating_system),
-                           read_text("os_type", status.facts.os_type),
-                           read_text("architecture", status.facts.architecture),
-                           read_text("kernel_version", status.facts.kernel_version),
-                           read_text("storage_driver", status.facts.storage_driver)}) {
-    if (!done) return done.error();
-  }
-  auto subnets = reader->strings("subnets", most_subnets);
-  if (!subnets) return subnets.error();
-  status.subnets = std::move(*subnets).value_or(std::vector<std::string>());
-  const auto labels = reader->object("labels");
-  if (!labels) return labels.error();
-  if (*labels != nullptr) {
-    for (const auto& [key, value] : (*labels)->items()) {
-      if (value.is_string()) status.labels.emplace(key, value.get<std::string>());
-    }
-  }
-  if (status.hostname.empty()) return Error(errc::bad_request, "a status without a hostname");
-  return status;
+  status.hostname = reader.required("hostname", "a host's name");
+  reader.read("address", status.address);
+  reader.read("agents_address", status.agents_address);
+  reader.read("version", status.version);
+  status.schedulable = reader.boolean("in_pool") == true;
+  reader.read("daemon_up", status.daemon_up);
+  reader.read("daemon_error", status.daemon_error);
+  reader.read("docker_version", status.docker_version);
+  reader.read("docker_api_version", status.docker_api_version);
+  reader.read("insecure", status.insecure);
+  reader.read("relays_builds", status.is_after_0_1);
+  reader.read("knows_exposure", status.knows_exposure);
+  reader.read("link_address", status.link_address);
+  reader.read("is_linking", status.is_linking);
+  reader.read("host_address", status.host_address);
+  reader.read("link_key", status.link_key);
+  reader.read("network_mtu", status.network_mtu, 0);
+  reader.read("newest_api_version", status.newest_api_version);
+  status.subnets = reader.strings("subnets", most_subnets);
+  reader.read("cpus", status.cpus, 0);
+  reader.read("memory", status.memory_bytes, 0);
+  status.labels = labels_in(reader.object("labels").whole());
+  reader.read("operating_system", status.facts.operating_system);
+  reader.read("os_type", status.facts.os_type);
+  reader.read("architecture", status.facts.architecture);
+  reader.read("kernel_version", status.facts.kernel_version);
+  reader.read("storage_driver", status.facts.storage_driver);
+  return reader.result(std::move(status));
 }
 
 std::string view_sum(std::uint64_t containers, std::string_view status) {
@@ -135,9 +104,8 @@ void NodeTable::remove(const NodeId& node, const std::optional<std::string>& los
   if (!lost_because || !named(hostname).empty()) return;
   std::erase_if(lost_, [now](const auto& host) { return now - host.second.since > lost_for; });
   if (lost_.size() >= max_lost) {
-    lost_.erase(std::min_element(lost_.begin(), lost_.end(), [](const auto& a, const auto& b) {
-      return a.second.since < b.second.since;
-    }));
+    lost_.erase(std::ranges::min_element(
+        lost_, [](const auto& a, const auto& b) { return a.second.since < b.second.since; }));
   }
   lost_[hostname] = LostNode{hostname, *lost_because, now, std::move(containers)};
 }
@@ -154,9 +122,8 @@ NodeStatus* NodeTable::find(const NodeId& node) {
 
 std::vector<NodeId> NodeTable::named(const std::string& hostname) const {
   std::vector<NodeId> found;
-  for (const auto& [node, status] : nodes_) {
+  for (const auto& [node, status] : nodes_)
     if (status.hostname == hostname) found.push_back(node);
-  }
   return found;
 }
 
@@ -180,8 +147,7 @@ std::vector<LostNode> NodeTable::lost(TimePoint now, Forgotten forgotten) const 
     const bool counts = !lost.forgotten || forgotten == Forgotten::included;
     if (counts && now - lost.since <= lost_for) recent.push_back(lost);
   }
-  std::sort(recent.begin(), recent.end(),
-            [](const auto& a, const auto& b) { return a.since < b.since; });
+  std::ranges::sort(recent, [](const auto& a, const auto& b) { return a.since < b.since; });
   return recent;
 }
 

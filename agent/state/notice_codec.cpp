@@ -1,6 +1,7 @@
 #include "agent/state/notice_codec.hpp"
 
 #include "base/ids.hpp"
+#include "base/json_fields.hpp"
 #include "base/limits.hpp"
 
 namespace dockherd::agent {
@@ -8,22 +9,6 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::size_t most_names = 64;
-
-Error not_a_notice(const char* what) {
-  return {errc::bad_request, what};
-}
-
-Result<ContainersNotice::Named> read_named(const json& item) {
-  const auto entry = JsonReader::of(item, "put.");
-  if (!entry) return entry.error();
-  const auto id = entry->string("id");
-  auto names = entry->strings("names", most_names);
-  if (!id || !*id || !looks_like_container_id(**id)) {
-    return not_a_notice("put.id must be a container's id");
-  }
-  if (!names) return names.error();
-  return ContainersNotice::Named(**id, names->value_or(std::vector<std::string>()));
-}
 
 }  // namespace
 
@@ -38,29 +23,19 @@ std::string encode_containers(const ContainersNotice& notice) {
 }
 
 Result<ContainersNotice> decode_containers(const std::string& text) {
-  const auto document = parse_json(text);
-  if (!document) return document.error();
-  const auto reader = JsonReader::of(*document);
-  if (!reader) return reader.error();
+  const JsonReader reader(parse_json(text));
   ContainersNotice notice;
-  const auto all = reader->boolean("all");
-  if (!all) return all.error();
-  notice.all = all->value_or(false);
-  const json* put = reader->any("put");
-  if (put != nullptr && put->is_array()) {
-    for (const json& item : *put) {
-      auto named = read_named(item);
-      if (!named) return named.error();
-      notice.put.push_back(std::move(*named));
-    }
+  reader.read("all", notice.all);
+  for (const json& item : reader.list("put")) {
+    const JsonReader entry = reader.element(item, "put");
+    std::string id = entry.string("id").value_or("");
+    entry.expect(looks_like_container_id(id), "id", "a container's id");
+    if (!reader.ok()) break;
+    notice.put.emplace_back(std::move(id), entry.strings("names", most_names));
   }
-  auto removed = reader->strings("removed", limits::json_bytes);
-  if (!removed) return removed.error();
-  if (*removed) notice.removed = std::move(**removed);
-  const auto sum = reader->string("sum");
-  if (!sum) return sum.error();
-  notice.sum = *sum;
-  return notice;
+  notice.removed = reader.strings("removed", limits::json_bytes);
+  notice.sum = reader.string("sum");
+  return reader.result(std::move(notice));
 }
 
 std::string encode_released_name(const ReleasedName& released) {
@@ -69,21 +44,10 @@ std::string encode_released_name(const ReleasedName& released) {
 }
 
 Result<ReleasedName> decode_released_name(const std::string& text) {
-  const auto document = parse_json(text);
-  if (!document) return document.error();
-  const auto reader = JsonReader::of(*document);
-  if (!reader) return reader.error();
-  const auto name = reader->string("name");
-  const auto token = reader->string("token");
-  const auto used = reader->boolean("used");
-  if (!name || !*name || !token || !*token || !used) {
-    return not_a_notice("a released name needs name, token and used");
-  }
-  ReleasedName released;
-  released.name = **name;
-  released.token = **token;
-  released.used = used->value_or(false);
-  return released;
+  const JsonReader reader(parse_json(text));
+  return reader.result(ReleasedName{.name = reader.required("name", "a name"),
+                                    .token = reader.required("token", "a token of the claim"),
+                                    .used = reader.boolean("used") == true});
 }
 
 std::string encode_released_grant(const ReleasedGrant& released) {
@@ -91,19 +55,9 @@ std::string encode_released_grant(const ReleasedGrant& released) {
 }
 
 Result<ReleasedGrant> decode_released_grant(const std::string& text) {
-  const auto document = parse_json(text);
-  if (!document) return document.error();
-  const auto reader = JsonReader::of(*document);
-  if (!reader) return reader.error();
-  const auto user = reader->string("user");
-  const auto token = reader->string("token");
-  if (!user || !*user || !token || !*token) {
-    return not_a_notice("a released grant needs user and token");
-  }
-  ReleasedGrant released;
-  released.user = **user;
-  released.token = **token;
-  return released;
+  const JsonReader reader(parse_json(text));
+  return reader.result(ReleasedGrant{.user = reader.required("user", "a user's name"),
+                                     .token = reader.required("token", "a token of the claim")});
 }
 
 KeyPlaces key_places_in(const json& body) {
@@ -131,22 +85,11 @@ std::string encode_key_news(const KeyNews& news) {
 }
 
 Result<KeyNews> decode_key_news(const std::string& text) {
-  const auto document = parse_json(text);
-  if (!document) return document.error();
-  const auto reader = JsonReader::of(*document);
-  if (!reader) return reader.error();
-  const auto key = reader->string("key");
-  const auto token = reader->string("token");
-  const auto ended = reader->boolean("ended");
-  if (!key || !*key || !token || !ended) {
-    return not_a_notice("news of a key needs key, token, and given or ended");
-  }
-  KeyNews news;
-  news.key = **key;
-  news.token = *token;
-  news.given = key_places_in(*document);
-  news.ended = ended->value_or(false);
-  return news;
+  const JsonReader reader(parse_json(text));
+  return reader.result(KeyNews{.key = reader.required("key", "a key"),
+                               .token = reader.string("token"),
+                               .given = key_places_in(reader.whole()),
+                               .ended = reader.boolean("ended") == true});
 }
 
 std::string encode_superseded(const SupersededNotice& notice) {
@@ -155,23 +98,15 @@ std::string encode_superseded(const SupersededNotice& notice) {
 }
 
 Result<SupersededNotice> decode_superseded(const std::string& text) {
-  const auto document = parse_json(text);
-  if (!document) return document.error();
-  const auto reader = JsonReader::of(*document);
-  if (!reader) return reader.error();
-  const auto ids = reader->strings("ids", limits::ids_per_request);
-  const auto by = reader->string("by");
-  const auto name = reader->string("name");
-  const auto owner = reader->string("owner");
-  if (!ids || !*ids || !by || !*by || !looks_like_container_id(**by) || !name || !owner) {
-    return not_a_notice("superseded containers need ids, by, name and owner");
-  }
+  const JsonReader reader(parse_json(text));
   SupersededNotice notice;
-  notice.by = **by;
-  notice.ids = **ids;
-  notice.name = name->value_or("");
-  notice.owner = owner->value_or("");
-  return notice;
+  notice.ids = reader.strings("ids", limits::ids_per_request);
+  reader.require(reader.has("ids"), "ids", "the ids of containers");
+  reader.read("by", notice.by);
+  reader.expect(looks_like_container_id(notice.by), "by", "a container's id");
+  reader.read("name", notice.name);
+  reader.read("owner", notice.owner);
+  return reader.result(std::move(notice));
 }
 
 }  // namespace dockherd::agent

@@ -5,6 +5,7 @@
 
 #include <functional>
 #include "agent/state/notice_codec.hpp"
+#include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 
 namespace dockherd::agent {
@@ -96,9 +97,8 @@ void PeerWatcher::on_peer_lost(const bus::PeerInfo& peer, const std::string& rea
   herd_.events.peer_departed.emit({peer.id, peer.name, said_goodbye});
   const auto& nodes = herd_.nodes.nodes();
   // An agent that has restarted is there again under the same address.
-  const bool still_used = std::any_of(nodes.begin(), nodes.end(), [&](const auto& entry) {
-    return entry.second.called_at() == address;
-  });
+  const bool still_used = std::ranges::any_of(
+      nodes, [&](const auto& entry) { return entry.second.called_at() == address; });
   if (!address.empty() && !still_used) herd_.events.address_unused.emit(address);
 }
 
@@ -113,14 +113,11 @@ void PeerWatcher::on_notice(const NodeId& from, const std::string& topic, const 
 }
 
 Result<void> PeerWatcher::forget_host(const std::string& notice) {
-  const auto document = parse_json(notice);
-  const json* name = document ? find_member(*document, "hostname") : nullptr;
-  if (name == nullptr || !name->is_string()) {
-    return Error(errc::bad_request, "a forgotten host needs a hostname");
-  }
-  herd_.nodes.forget(name->get<std::string>());
+  const std::string name = find_text(json_or_null(notice), "hostname");
+  if (name.empty()) return Error(errc::bad_request, "a forgotten host needs a hostname");
+  herd_.nodes.forget(name);
   bool was_awaited = false;
-  herd_.events.host_forgotten.emit(name->get<std::string>(), was_awaited);
+  herd_.events.host_forgotten.emit(name, was_awaited);
   return {};
 }
 

@@ -29,9 +29,8 @@ struct OpenNodes {
     std::vector<NodeId> nodes;
     std::size_t fewest = std::numeric_limits<std::size_t>::max();
     for (const auto& [node, has] : extras) fewest = std::min(fewest, has);
-    for (const auto& [node, has] : extras) {
+    for (const auto& [node, has] : extras)
       if (has == fewest) nodes.push_back(node);
-    }
     return nodes;
   }
 };
@@ -110,9 +109,8 @@ Placed place_within(std::uint32_t instances, const Loads& loads, const Loads& ro
     }
     for (const NodeId& node : next) open.give_one(node, room, placed);
   }
-  if (placed.left > 0) {
+  if (placed.left > 0)
     for (const auto& [node, has] : loads) placed.refusing.insert(node);
-  }
   return placed;
 }
 

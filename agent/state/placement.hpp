@@ -14,7 +14,6 @@
 #include <optional>
 #include <random>
 #include <set>
-#include <vector>
 
 #include "agent/state/container_directory.hpp"
 #include "agent/state/node_table.hpp"

@@ -2,9 +2,13 @@
 
 #include <algorithm>
 
+#include "base/contains.hpp"
 #include "base/hex.hpp"
+#include "base/json_fields.hpp"
 #include "base/json_path.hpp"
 #include "base/ranking.hpp"
+#include "base/split.hpp"
+#include "base/text.hpp"
 #include "engine_api/networks/asked.hpp"
 #include "engine_api/networks/borrowed_address.hpp"
 #include "placement/cpu_set.hpp"
@@ -23,11 +27,6 @@ constexpr std::size_t id_digits = 64, short_id_digits = 12;
 /// The members of an endpoint that the user sets; the others are the daemon's.
 constexpr const char* endpoint_members[] = {"IPAMConfig", "Links", "Aliases", "DriverOpts",
                                             "GwPriority"};
-
-std::string text_in(const json& object, const char* key) {
-  const auto found = object.find(key);
-  return found != object.end() && found->is_string() ? found->get<std::string>() : std::string();
-}
 
 const json& object_in(const json& object, const char* key) {
   static const json empty = json::object();
@@ -48,15 +47,12 @@ json aliases_without(const json& aliases, const std::string& id) {
 /// Whether a daemon has filled in these masked or read-only paths. Its list differs by version and
 /// host, but always has the `usual` ones, and none outside of /proc and /sys.
 bool is_daemons_list(const json& paths, std::initializer_list<const char*> usual) {
-  const auto is_listed = [&paths](const char* path) {
-    return std::find(paths.begin(), paths.end(), path) != paths.end();
-  };
+  const auto is_listed = [&paths](const char* path) { return contains(paths, path); };
   const auto is_of_kernel = [](const json& path) {
     const std::string text = path.is_string() ? path.get<std::string>() : "";
     return text.starts_with("/proc/") || text.starts_with("/sys/");
   };
-  return std::ranges::all_of(usual, is_listed) &&
-         std::all_of(paths.begin(), paths.end(), is_of_kernel);
+  return std::ranges::all_of(usual, is_listed) && std::ranges::all_of(paths, is_of_kernel);
 }
 
 json endpoints_of(const json& inspection, const std::string& id) {
@@ -78,12 +74,10 @@ json endpoints_of(const json& inspection, const std::string& id) {
 
 /// The new container's supersedes_label: the ids that the old container has there, then its own.
 std::string superseding(const json& labels, const std::string& id) {
-  std::vector<std::string> ids = superseded_ids(text_in(labels, supersedes_label));
+  std::vector<std::string> ids = superseded_ids(labels_in(labels)[supersedes_label]);
   if (ids.size() >= longest_list_of_superseded) ids.erase(ids.begin());
   ids.push_back(id);
-  std::string text;
-  for (const std::string& one : ids) text += (text.empty() ? "" : ",") + one;
-  return text;
+  return join(ids, ",");
 }
 
 }  // namespace
@@ -99,23 +93,19 @@ bool has_reschedule_policy(const std::map<std::string, std::string>& labels,
   const auto stored = labels.find(policies_label);
   if (stored == labels.end()) return false;
   const auto list = parse_json(stored->second);
-  return list && list->is_array() && std::find(list->begin(), list->end(), policy) != list->end();
+  return list && list->is_array() && contains(*list, policy);
 }
 
 void drop_supersedes(json& body) {
-  auto* labels = const_cast<json*>(find_member(body, "Labels"));
+  auto* labels = find_member(body, "Labels");
   if (labels == nullptr || !labels->is_object()) return;
   for (const char* label : {supersedes_label, started_empty_label}) labels->erase(label);
 }
 
 void give_swarm_id(json& body, std::mt19937_64& random) {
-  auto* labels = const_cast<json*>(find_member(body, "Labels"));
+  auto* labels = find_member(body, "Labels");
   if (labels == nullptr || !labels->is_object() || labels->contains(swarm_id_label)) return;
-  std::map<std::string, std::string> texts;
-  for (const auto& [key, value] : labels->items()) {
-    if (value.is_string()) texts.emplace(key, value.get<std::string>());
-  }
-  if (!asks_for_rescheduling(texts)) return;
+  if (!asks_for_rescheduling(labels_in(*labels))) return;
   std::string id;
   while (id.size() < id_digits) id += hex_digits[random() % hex_digits.size()];
   (*labels)[swarm_id_label] = std::move(id);
@@ -123,18 +113,18 @@ void give_swarm_id(json& body, std::mt19937_64& random) {
 
 Result<Specification> specification_of(const json& inspection, std::int64_t cpus) {
   if (!inspection.is_object() || !object_in(inspection, "Config").contains("Image")) {
-    return Error(errc::bad_request, "Config.Image is missing").at_field("Config.Image");
+    return bad_field("Config.Image", "Config.Image is missing");
   }
   Specification specification;
-  specification.id = text_in(inspection, "Id");
-  specification.name = text_in(inspection, "Name");
+  specification.id = find_text(inspection, "Id");
+  specification.name = find_text(inspection, "Name");
   if (specification.name.starts_with('/')) specification.name.erase(0, 1);
   const json& state = object_in(inspection, "State");
-  const std::string status = text_in(state, "Status");
+  const std::string status = find_text(state, "Status");
   specification.runs = status == "running" || status == "restarting" || status == "paused";
 
   json body = object_in(inspection, "Config");
-  const std::string hostname = text_in(body, "Hostname");
+  const std::string hostname = find_text(body, "Hostname");
   if (hostname.empty() || hostname == specification.id.substr(0, short_id_digits))
     body.erase("Hostname");
   body.erase("MacAddress");
@@ -149,10 +139,10 @@ Result<Specification> specification_of(const json& inspection, std::int64_t cpus
   // for "host", so the new host would refuse their container.
   json& host_config = body["HostConfig"];
   if (body["Labels"].contains(trust::owner_label) &&
-      text_in(host_config, "CgroupnsMode") == "host") {
+      find_text(host_config, "CgroupnsMode") == "host") {
     host_config.erase("CgroupnsMode");
   }
-  if (placement::is_leftover(text_in(host_config, "CpusetCpus"))) host_config.erase("CpusetCpus");
+  if (placement::is_leftover(find_text(host_config, "CpusetCpus"))) host_config.erase("CpusetCpus");
   if (is_daemons_list(member_at(host_config, {"MaskedPaths"}),
                       {"/proc/kcore", "/proc/keys", "/proc/timer_list", "/sys/firmware"}))
     host_config.erase("MaskedPaths");
@@ -177,33 +167,20 @@ std::string encode_specification(const Specification& specification) {
 }
 
 Result<Specification> decode_specification(const std::string& text) {
-  const auto document = parse_json(text);
-  if (!document) return document.error();
-  const auto reader = JsonReader::of(*document);
-  if (!reader) return reader.error();
+  const JsonReader reader(parse_json(text));
   Specification specification;
-  const auto id = reader->string("id");
-  const auto name = reader->string("name");
-  const auto body = reader->string("body");
-  const auto runs = reader->boolean("runs");
-  const auto holders = reader->strings("keepers", specification_holders);
-  if (!id || !*id || (*id)->size() != id_digits || !looks_like_container_id(**id)) {
-    return Error(errc::bad_request, "id must be a container's id").at_field("id");
-  }
-  if (!name) return name.error();
-  if (!body) return body.error();
-  if (!runs) return runs.error();
-  if (!holders) return holders.error();
-  specification.id = **id;
-  specification.name = name->value_or("");
-  specification.body = body->value_or("");
-  specification.runs = runs->value_or(false);
-  for (const std::string& holder : holders->value_or(std::vector<std::string>())) {
+  reader.read("id", specification.id);
+  reader.expect(specification.id.size() == id_digits && looks_like_container_id(specification.id),
+                "id", "a container's id");
+  reader.read("name", specification.name);
+  reader.read("body", specification.body);
+  reader.read("runs", specification.runs);
+  for (const std::string& holder : reader.strings("keepers", specification_holders)) {
     const auto node = NodeId::from_hex(holder);
-    if (!node) return Error(errc::bad_request, "keepers must be ids of nodes").at_field("keepers");
-    specification.holders.push_back(*node);
+    reader.expect(node.has_value(), "keepers", "ids of nodes");
+    if (node) specification.holders.push_back(*node);
   }
-  return specification;
+  return reader.result(std::move(specification));
 }
 
 std::vector<NodeId> holders_of(const std::string& container, const std::vector<NodeId>& agents) {
@@ -218,11 +195,10 @@ bool may_reschedule(const std::vector<std::string>& here, const std::vector<std:
 
 std::vector<std::string> superseded_ids(std::string_view label) {
   std::vector<std::string> ids;
-  while (!label.empty() && ids.size() < longest_list_of_superseded) {
-    const auto comma = label.find(',');
-    const std::string_view id = label.substr(0, comma);
-    if (id.size() == id_digits && looks_like_container_id(id)) ids.emplace_back(id);
-    label = comma == label.npos ? std::string_view() : label.substr(comma + 1);
+  for (const std::string_view id : split_at(label, ",")) {
+    if (ids.size() < longest_list_of_superseded && id.size() == id_digits &&
+        looks_like_container_id(id))
+      ids.emplace_back(id);
   }
   return ids;
 }

@@ -5,8 +5,10 @@
 
 #include "agent/state/reschedule_rules.hpp"
 #include "base/address.hpp"
+#include "base/contains.hpp"
 #include "base/json_path.hpp"
 #include "base/limits.hpp"
+#include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "docker_client/docker_status.hpp"
 #include "placement/create_rules.hpp"
@@ -20,10 +22,7 @@ namespace {
 /// image's ports as exposed, too. So exposed ports do not count.
 placement::Reservation reservation_in(const json& create_body) {
   placement::Reservation reservation = placement::reservation_of_create(create_body);
-  const json* labels = find_member(create_body, "Labels");
-  const bool runs_again =
-      labels != nullptr && labels->is_object() && labels->contains(supersedes_label);
-  if (runs_again) reservation.exposed.clear();
+  if (member_at(create_body, {"Labels"}).contains(supersedes_label)) reservation.exposed.clear();
   return reservation;
 }
 
@@ -160,8 +159,8 @@ bool Reservations::lacks_shares_for(const json& body) const {
   if (offer.nano_cpus + offer.memory_bytes + offer.disk_bytes == 0 && !asked.has_own_cpus &&
       asked.own_gpus == 0)
     return false;
-  return std::any_of(states_.begin(), states_.end(),
-                     [this](const auto& each) { return !shares_.has(each.first); });
+  return std::ranges::any_of(states_,
+                             [this](const auto& each) { return !shares_.has(each.first); });
 }
 
 Reservations::Room Reservations::room_for(const json& host_config, std::uint32_t most) const {
@@ -227,9 +226,8 @@ std::optional<Resources> Reservations::usage_of(const std::string& owner) const 
 
 Resources Reservations::being_made_for(const std::string& owner) const {
   Resources usage;
-  for (const auto& [key, made] : being_made_) {
+  for (const auto& [key, made] : being_made_)
     if (made.first == owner) add(usage, made.second);
-  }
   return usage;
 }
 
@@ -255,13 +253,10 @@ asio::awaitable<void> Reservations::leave_out_ports_of_image(
   const TimePoint deadline = herd_.clock.now() + limits::docker_inspect_timeout;
   const auto response =
       co_await docker_.call(docker_client::inspect_image_request(image, deadline));
-  const auto inspection =
-      response && response->ok() ? parse_json(response->body) : Result<json>(json());
-  const json* config = inspection ? find_member(*inspection, "Config") : nullptr;
-  if (config == nullptr) co_return;
-  const std::vector<placement::PortClaim> of_image = placement::exposed_ports(*config);
+  const auto of_image =
+      placement::exposed_ports(member_at(docker_client::json_in(response), {"Config"}));
   std::erase_if(exposed, [&of_image](const placement::PortClaim& claim) {
-    return std::find(of_image.begin(), of_image.end(), claim) != of_image.end();
+    return contains(of_image, claim);
   });
 }
 
@@ -280,9 +275,7 @@ asio::awaitable<void> Reservations::look_at(std::string id) {
   if (!inspection || !inspection->is_object()) co_return;
   placement::Reservation reservation = placement::reservation_of_inspection(*inspection);
   if (!reservation.exposed.empty()) {
-    const json* image = find_member(*inspection, "Image");
-    std::string image_id = image != nullptr && image->is_string() ? image->get<std::string>() : "";
-    co_await leave_out_ports_of_image(std::move(image_id), reservation.exposed);
+    co_await leave_out_ports_of_image(find_text(*inspection, "Image"), reservation.exposed);
     if (!states_.contains(id)) co_return;  // Removed meanwhile.
   }
   known_[id] = std::move(reservation);

@@ -16,10 +16,9 @@
 
 namespace dockherd::agent {
 
-/// Purpose: says whether this host can take one more container. The daemon's list does not tell
+/// Says whether this host can take one more container. The daemon's list does not tell
 /// what a container was reserved, so each is inspected once, one after the other; those created by
-/// this agent are known without. Lifecycle: start() spawns its loop into herd.tasks. One thread
-/// only.
+/// this agent are known without. Lifecycle: start() spawns its loop into herd.tasks.
 class Reservations {
  public:
   Reservations(Herd& herd, docker_client::Docker& docker);

@@ -10,7 +10,6 @@ namespace dockherd::agent {
 /// Notice between agents; see bus/PROTOCOL.md.
 inline constexpr std::string_view topic_settings = "settings";
 
-/// One thread only.
 class SettingsExchange {
  public:
   /// Without a store this host takes no part.

@@ -33,7 +33,6 @@ json volume_for(const LocalKind& kind, const LocalEntry& entry);
 /// Nothing for a volume of another kind. Pure.
 std::optional<LocalEntry> entry_in(const LocalKind& kind, const json& volume);
 
-/// One thread only.
 class LocalStore {
  public:
   LocalStore(const Daemons& daemons, LocalKind kind) : daemons_(daemons), kind_(kind) {}

@@ -34,8 +34,7 @@ bool Record::is_agreed_by(const std::set<std::string>& some,
     std::vector<std::string> here, away;
     for (const std::string& host : *group) (some.contains(host) ? here : away).push_back(host);
     const auto is_forgotten = [&](const std::string& host) { return forgotten.contains(host); };
-    if (!may_reschedule(here, away) && !std::all_of(away.begin(), away.end(), is_forgotten))
-      return false;
+    if (!may_reschedule(here, away) && !std::ranges::all_of(away, is_forgotten)) return false;
   }
   return true;
 }

@@ -47,9 +47,8 @@ std::vector<RecordTable::Version> RecordTable::all(const std::string& prefix) co
 
 std::vector<std::string> RecordTable::in_doubt() const {
   std::vector<std::string> keys;
-  for (const auto& [key, known] : known_) {
+  for (const auto& [key, known] : known_)
     if (!known.record->is_sure) keys.push_back(key);
-  }
   return keys;
 }
 
@@ -169,8 +168,7 @@ void RecordTable::forget_old() {
     };
     return now - known.heard > record_memory &&
            !known.record->is_lasting_removal(wall_seconds(herd_)) &&
-           (known.record->body.is_null() ||
-            std::all_of(known.record->hosts.begin(), known.record->hosts.end(), is_silent));
+           (known.record->body.is_null() || std::ranges::all_of(known.record->hosts, is_silent));
   });
 }
 

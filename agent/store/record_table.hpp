@@ -14,7 +14,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class RecordTable {
  public:
   using Version = std::shared_ptr<const Record>;

@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <memory>
 #include <set>
 #include <string>
 #include <vector>
@@ -21,7 +20,6 @@ namespace dockherd::agent {
 /// called again with its own result.
 using RecordEdit = std::function<Result<void>(json& body)>;
 
-/// One thread only.
 class RecordWriter {
  public:
   RecordWriter(Herd& herd, RecordTable& table);

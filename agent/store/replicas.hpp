@@ -13,7 +13,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class Replicas {
  public:
   Replicas(Herd& herd, const Daemons& daemons);

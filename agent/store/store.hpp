@@ -10,7 +10,7 @@ Result<Body> body_of(const Record& record) {
   return struct_from<Body>(record.body, record.key);
 }
 
-/// Reads come from memory and may be behind; changes are linearizable. One thread only.
+/// Reads come from memory and may be behind; changes are linearizable.
 class Store {
  public:
   using Version = RecordTable::Version;

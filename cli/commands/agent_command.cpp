@@ -60,9 +60,8 @@ int AgentCommand::run() {
   agent::AgentProcess process;
   if (std::getenv("LISTEN_FDS") != nullptr)
     process.socket = InheritedSockets::of_this_process().take_unix();
-  for (;;) {
+  for (;;)
     if (const auto code = run_once(process)) return *code;
-  }
 }
 
 /// Nothing when the agent is to run again.

@@ -2,7 +2,6 @@
 // come back.
 #include <CLI/CLI.hpp>
 
-#include "base/text.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/herd/herd_command.hpp"
 #include "cli/output/complaint.hpp"

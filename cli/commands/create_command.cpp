@@ -6,7 +6,6 @@
 #include "base/hex.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/containers/variables.hpp"
-#include "cli/herd/bulk_answer.hpp"
 #include "cli/herd/herd_command.hpp"
 #include "cli/herd/watched_bulk.hpp"
 #include "cli/output/complaint.hpp"

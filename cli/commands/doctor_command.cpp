@@ -189,9 +189,8 @@ Findings DoctorCommand::check_nodes(HerdClient& herd) const {
 }
 
 int DoctorCommand::tell(const Findings& findings) const {
-  const bool sick = std::any_of(findings.begin(), findings.end(), [](const Finding& finding) {
-    return finding.verdict == Verdict::problem;
-  });
+  const bool sick = std::ranges::any_of(
+      findings, [](const Finding& finding) { return finding.verdict == Verdict::problem; });
   const int code = sick ? exit_code::failed : exit_code::done;
   if (flags_.format || flags_.quiet) {
     Listing listing;

@@ -25,7 +25,7 @@ constexpr std::chrono::milliseconds exec_turn{1000};
 /// piece. Output that is longer than this is printed in parts.
 constexpr std::size_t most_kept_bytes = 1u << 20;
 
-/// Purpose: runs one program in each of many containers.
+/// Runs one program in each of many containers.
 class ExecEverywhere {
  public:
   ExecEverywhere(HerdClient& herd, const std::vector<ChosenContainer>& containers,

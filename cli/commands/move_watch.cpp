@@ -164,7 +164,7 @@ int show_moves(const json& moves, const ListingFlags& flags) {
 int show_plan(const json& moves) {
   show_moves(moves, ListingFlags());
   std::fflush(stdout);  // Before the progress on standard error.
-  return std::any_of(moves.begin(), moves.end(), has_failed) ? exit_code::failed : exit_code::done;
+  return std::ranges::any_of(moves, has_failed) ? exit_code::failed : exit_code::done;
 }
 
 int follow_moves(HerdClient& herd, const json& moves) {

@@ -109,8 +109,8 @@ class NetworkCommand final : public HerdCommand {
     for (const json& network : *all) {
       listing.rows.push_back(network_row(network, linked_ids.contains(text_member(network, "Id"))));
     }
-    std::sort(listing.rows.begin(), listing.rows.end(),
-              [](const json& a, const json& b) { return a.at("Name") < b.at("Name"); });
+    std::ranges::sort(listing.rows,
+                      [](const json& a, const json& b) { return a.at("Name") < b.at("Name"); });
     return show(listing, flags_);
   }
 

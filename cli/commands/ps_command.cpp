@@ -20,10 +20,10 @@ namespace {
 /// The addresses of the hosts. The herd is asked for them only if some container publishes a port
 /// on all addresses of its host.
 HostAddresses addresses_for(HerdClient& herd, const json& entries) {
-  const bool needed = std::any_of(entries.begin(), entries.end(), [](const json& entry) {
+  const bool needed = std::ranges::any_of(entries, [](const json& entry) {
     const json& ports = list_member(entry, "Ports");
-    return std::any_of(ports.begin(), ports.end(),
-                       [](const json& port) { return is_every_address(text_member(port, "IP")); });
+    return std::ranges::any_of(
+        ports, [](const json& port) { return is_every_address(text_member(port, "IP")); });
   });
   const auto nodes = needed ? herd.action(json{{"action", "list-nodes"}}) : Result<json>(json());
   return nodes ? addresses_in(list_member(*nodes, "nodes")) : HostAddresses();

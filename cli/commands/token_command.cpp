@@ -9,7 +9,6 @@
 #include "cli/herd/new_token.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/terminal.hpp"
-#include "trust/token.hpp"
 #include "trust/users_file.hpp"
 
 namespace dockherd::cli {
@@ -84,9 +83,7 @@ int TokenCommand::add(trust::Users users) const {
   if (role) user.role = *role;
   const auto [token, stored] = new_token_for(user);
   user.tokens.push_back(stored);
-  if (const auto saved = save(users); !saved) {
-    return token_error(saved.error().message);
-  }
+  if (const auto saved = save(users); !saved) return token_error(saved.error().message);
   if (!is_new && user.role != before) {
     remark(name_ + " is " + std::string(to_string(user.role)) + " now, with all tokens, and was " +
            std::string(to_string(before)) + " before.");
@@ -118,9 +115,7 @@ int TokenCommand::remove(trust::Users users) const {
   const auto removed = std::erase_if(
       user->second.tokens, [this](const auto& token) { return !id_ || token.id == *id_; });
   if (removed == 0) return token_error(name_ + " has no such token");
-  if (const auto saved = save(users); !saved) {
-    return token_error(saved.error().message);
-  }
+  if (const auto saved = save(users); !saved) return token_error(saved.error().message);
   remark("Removed " + std::to_string(removed) + " of the tokens of " + name_ + ". " +
          std::string(take_it_there));
   return exit_code::done;

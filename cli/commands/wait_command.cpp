@@ -246,9 +246,7 @@ int WaitCommand::time_over() const {
 }
 
 int WaitCommand::ask(HerdClient& herd) {
-  if (timeout_seconds_ < 0) {
-    return complain("--timeout must not be negative", exit_code::usage);
-  }
+  if (timeout_seconds_ < 0) return complain("--timeout must not be negative", exit_code::usage);
   if (timeout_seconds_ > 0) {
     ends_at_ = steady_clock::now() +
                std::chrono::duration_cast<steady_clock::duration>(

@@ -1,8 +1,7 @@
 #include "cli/containers/container_rows.hpp"
 
-#include <algorithm>
-
 #include "base/address.hpp"
+#include "base/contains.hpp"
 #include "base/text.hpp"
 #include "cli/output/json_access.hpp"
 #include "docker_client/docker_status.hpp"
@@ -33,11 +32,8 @@ constexpr std::size_t short_id = 12;
 constexpr std::size_t short_command = 20;
 
 std::string name_of(const json& entry) {
-  const json& names = list_member(entry, "Names");
   // Links of other containers to this one have a second slash.
-  for (const json& name : names) {
-    if (!name.is_string()) continue;
-    const auto text = name.get<std::string>();
+  for (const std::string& text : strings_in(member(entry, "Names"))) {
     if (text.find('/', 1) == std::string::npos) return text.substr(text.starts_with('/') ? 1 : 0);
   }
   return "";
@@ -108,7 +104,7 @@ std::string ports_text(const json& ports, const std::string& host_address) {
     }
     text.append(dump_json(member(port, "PrivatePort"))).append("/");
     text.append(text_member(port, "Type"));
-    if (std::find(shown.begin(), shown.end(), text) == shown.end()) shown.push_back(text);
+    if (!contains(shown, text)) shown.push_back(text);
   }
   return join(shown);
 }

@@ -62,7 +62,7 @@ std::vector<ExposedPort> exposed_ports(const json& nodes, const json& containers
   HostAddresses addresses = addresses_in(nodes);
   std::vector<ExposedPort> all;
   for (const json& entry : containers) {
-    const auto node = std::find_if(nodes.begin(), nodes.end(), [&entry](const json& each) {
+    const auto node = std::ranges::find_if(nodes, [&entry](const json& each) {
       return member(each, "hostname") == member(entry, "dockerInstance");
     });
     for (ExposedPort& port : ports_of(entry, node == nodes.end() ? json() : *node))

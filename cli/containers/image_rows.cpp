@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 
+#include "base/contains.hpp"
 #include "cli/output/json_access.hpp"
 #include "engine_api/images/tag_meaning.hpp"
 #include "engine_api/system/node_rows.hpp"
@@ -46,19 +47,16 @@ std::string image_id(const json& entry, bool whole) {
 }
 
 std::vector<std::string> names_of(const json& entry) {
-  std::vector<std::string> names;
-  for (const json& tag : list_member(entry, "RepoTags")) {
-    if (tag.is_string() && tag != no_name) names.push_back(tag.get<std::string>());
-  }
+  std::vector<std::string> names = strings_in(member(entry, "RepoTags"));
+  std::erase(names, no_name);
   return names;
 }
 
 std::vector<std::string> without(const std::vector<std::string>& all,
                                  const std::vector<std::string>& some) {
   std::vector<std::string> left;
-  std::copy_if(all.begin(), all.end(), std::back_inserter(left), [&some](const auto& host) {
-    return std::find(some.begin(), some.end(), host) == some.end();
-  });
+  std::copy_if(all.begin(), all.end(), std::back_inserter(left),
+               [&some](const auto& host) { return !contains(some, host); });
   return left;
 }
 

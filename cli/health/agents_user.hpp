@@ -11,7 +11,7 @@ namespace dockherd::cli {
 /// The package runs the agent as this user.
 inline constexpr const char* packaged_user = "dockherd";
 
-/// Purpose: gives this process the rights of another user while it lives; only root may do so. One
+/// Gives this process the rights of another user while it lives; only root may do so. One
 /// thread only: rights belong to the whole process.
 class ActingAs {
  public:

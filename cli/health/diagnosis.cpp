@@ -190,9 +190,8 @@ Findings check_versions(const json& nodes) {
 /// When the hosts agree with each other but not with this machine, this machine's clock is wrong.
 Findings check_clocks(const HostViews& views) {
   std::map<double, std::string> clocks;
-  for (const auto& [host, view] : views) {
+  for (const auto& [host, view] : views)
     if (view) clocks.emplace(view->clock_ahead_seconds, host);
-  }
   if (clocks.empty()) return {};
   const double first = clocks.begin()->first;
   const double last = clocks.rbegin()->first;

@@ -22,7 +22,7 @@ constexpr std::pair<const char*, const char*> traffic_in_words[] = {
 
 /// Strangers knock at the ports between hosts, too, and a firewall is right to drop that.
 bool has_trouble_between_hosts(const json& nodes) {
-  return nodes.size() == 1 || std::any_of(nodes.begin(), nodes.end(), [](const json& node) {
+  return nodes.size() == 1 || std::ranges::any_of(nodes, [](const json& node) {
            return node.contains("networks_do_not_reach") || member(node, "state") == "lost" ||
                   member(node, "state") == "not answering";
          });

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <optional>
+#include "base/split.hpp"
 
 namespace dockherd::cli {
 
@@ -58,16 +59,13 @@ std::optional<MetricSample> read_sample(std::string_view line) {
 }  // namespace
 
 std::string_view MetricSample::label(std::string_view label_name) const {
-  const auto found = std::find_if(labels.begin(), labels.end(), [label_name](const auto& each) {
-    return each.first == label_name;
-  });
+  const auto found = std::ranges::find_if(
+      labels, [label_name](const auto& each) { return each.first == label_name; });
   return found == labels.end() ? std::string_view() : found->second;
 }
 
 void for_each_sample(std::string_view text, const std::function<void(const MetricSample&)>& take) {
-  while (!text.empty()) {
-    const std::string_view line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(text.size(), line.size() + 1));
+  for (const std::string_view line : split_at(text, "\n")) {
     if (const auto sample = read_sample(line)) take(*sample);
   }
 }

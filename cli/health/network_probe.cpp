@@ -28,7 +28,7 @@ using std::chrono::steady_clock;
 /// Needs a limit, because anybody may send beacons.
 constexpr std::size_t most_beacons = 4096;
 
-/// Purpose: owns a file descriptor and closes it.
+/// Owns a file descriptor and closes it.
 class Descriptor {
  public:
   explicit Descriptor(int number) : number_(number) {}

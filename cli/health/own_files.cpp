@@ -148,8 +148,8 @@ Findings check_other_key(const OwnKeys& keys, const HostViews& views) {
   for (const auto& [host, view] : views) {
     if (!view || view->key.value_or("").empty()) continue;
     const std::string& theirs = *view->key;
-    const bool has_theirs = std::any_of(
-        keys->begin(), keys->end(), [&](const trust::HerdKey& key) { return key.id() == theirs; });
+    const bool has_theirs =
+        std::ranges::any_of(*keys, [&](const trust::HerdKey& key) { return key.id() == theirs; });
     if (has_theirs) return {};
     std::string text = "this host is not in the herd that answers: its herd.key is ";
     text.append(keys->empty() ? "none" : keys->front().id()).append(", theirs ").append(theirs);

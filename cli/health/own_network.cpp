@@ -16,7 +16,7 @@ constexpr std::chrono::milliseconds arrives_within{2'000};
 constexpr std::chrono::milliseconds beacon_comes_within{1'200};
 constexpr std::chrono::milliseconds late_beacon_comes_within{2'500};
 
-/// Purpose: the other hosts, and the addresses at which they are reached.
+/// The other hosts, and the addresses at which they are reached.
 struct Others {
   bool are_asked_from_a_host = false;
   std::set<std::string>

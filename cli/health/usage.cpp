@@ -20,8 +20,7 @@ void sort_usage(std::vector<ContainerUsage>& containers, UsageOrder order) {
     return std::tuple(-most, order == UsageOrder::host ? std::string_view(of.host) : "",
                       std::string_view(of.name), std::string_view(of.host));
   };
-  std::sort(containers.begin(), containers.end(),
-            [&key](const auto& a, const auto& b) { return key(a) < key(b); });
+  std::ranges::sort(containers, [&key](const auto& a, const auto& b) { return key(a) < key(b); });
 }
 
 HerdUsage UsageMeter::take(const HostMetrics& metrics) {

@@ -38,7 +38,7 @@ struct HerdUsage {
 enum class UsageOrder { cpu, memory, name, host };
 void sort_usage(std::vector<ContainerUsage>& containers, UsageOrder order);
 
-/// Purpose: computes what was used between two calls of take(), from the differences of counters.
+/// Computes what was used between two calls of take(), from the differences of counters.
 class UsageMeter {
  public:
   /// CPU and network come from counters, so they are 0 the first time.

@@ -5,6 +5,7 @@
 #include <system_error>
 
 #include "base/commented_json.hpp"
+#include "base/json_fields.hpp"
 #include "base/text_file.hpp"
 #include "trust/atomic_file.hpp"
 
@@ -15,49 +16,16 @@ namespace {
 constexpr std::size_t most_bytes = 1u << 20;
 constexpr std::size_t most_addresses = 1024;
 
-Error wrong_context(const Error& error) {
-  return Error(errc::bad_config, error.message).at_field(error.field);
-}
-
-Result<HerdContext> read_context(const json& value, const std::string& place) {
-  const auto reader = JsonReader::of(value, place);
-  if (!reader) return reader.error();
-  if (auto known = reader->only({"herd", "token", "tls_ca", "tls_cert", "tls_key"}); !known) {
-    return known.error();
-  }
+HerdContext read_context(const JsonReader& reader) {
+  reader.only({"herd", "token", "tls_ca", "tls_cert", "tls_key"});
   HerdContext context;
-  auto herd = reader->strings("herd", most_addresses);
-  if (!herd) return herd.error();
-  if (!*herd || (*herd)->empty()) return reader->wrong("herd", "a list of at least one address");
-  context.herd = std::move(**herd);
-  for (const auto& [key, member] : {std::pair{"token", &context.token},
-                                    {"tls_ca", &context.tls.authority},
-                                    {"tls_cert", &context.tls.certificate},
-                                    {"tls_key", &context.tls.key}}) {
-    auto text = reader->string(key);
-    if (!text) return text.error();
-    *member = text->value_or("");
-  }
+  context.herd = reader.strings("herd", most_addresses);
+  reader.expect(!context.herd.empty(), "herd", "a list of at least one address");
+  reader.read("token", context.token);
+  reader.read("tls_ca", context.tls.authority);
+  reader.read("tls_cert", context.tls.certificate);
+  reader.read("tls_key", context.tls.key);
   return context;
-}
-
-Result<Contexts> read_all(const json& document) {
-  const auto reader = JsonReader::of(document);
-  if (!reader) return reader.error();
-  if (auto known = reader->only({"current", "contexts"}); !known) return known.error();
-  const auto current = reader->string("current");
-  if (!current) return current.error();
-  const auto all = reader->object("contexts");
-  if (!all) return all.error();
-  Contexts contexts;
-  contexts.current = current->value_or("");
-  if (*all == nullptr) return contexts;
-  for (const auto& [name, value] : (*all)->items()) {
-    auto context = read_context(value, "contexts." + name + ".");
-    if (!context) return context.error();
-    contexts.known.emplace(name, std::move(*context));
-  }
-  return contexts;
 }
 
 }  // namespace
@@ -80,10 +48,14 @@ std::filesystem::path contexts_path() {
 }
 
 Result<Contexts> parse_contexts(std::string_view text) {
-  const auto document = parse_commented_json(text);
-  if (!document) return wrong_context(document.error());
-  auto contexts = read_all(*document);
-  if (!contexts) return wrong_context(contexts.error());
+  const JsonReader file(parse_commented_json(text));
+  file.only({"current", "contexts"});
+  Contexts contexts;
+  file.read("current", contexts.current);
+  const JsonReader all = file.object("contexts");
+  for (const auto& [name, value] : all.whole().items())
+    contexts.known.emplace(name, read_context(all.element(value, name)));
+  if (!file.ok()) return Error(errc::bad_config, file.error().message).at_field(file.error().field);
   return contexts;
 }
 
@@ -108,9 +80,7 @@ Result<Contexts> read_contexts(const std::filesystem::path& file) {
   const auto text = read_text_file(file, most_bytes);
   if (!text) return text.error();
   auto contexts = parse_contexts(*text);
-  if (!contexts) {
-    return Error(errc::bad_config, file.string() + ": " + contexts.error().message);
-  }
+  if (!contexts) return Error(errc::bad_config, file.string() + ": " + contexts.error().message);
   return contexts;
 }
 

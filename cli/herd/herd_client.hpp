@@ -42,7 +42,7 @@ struct HerdReply {
 
 class HerdClient;
 
-/// Purpose: one request under way.
+/// One request under way.
 /// Lifecycle: begun by HerdClient::begin(), goes on in HerdClient::turn(). Destroying an unfinished
 /// one breaks its connection.
 class HerdTransfer {
@@ -103,8 +103,8 @@ class HerdTransfer {
   std::optional<Error> error_;
 };
 
-/// Purpose: sends a command's requests to whichever host of the herd answers.
-/// Lifecycle: outlives its transfers. One thread only.
+/// Sends a command's requests to whichever host of the herd answers.
+/// Lifecycle: outlives its transfers.
 class HerdClient {
  public:
   explicit HerdClient(HerdTarget target);

@@ -30,9 +30,8 @@ bool remark_missing(const json& answer) {
 }
 
 void remark_unreadable(const json& answer) {
-  for (const json& problem : list_member(answer, "unreadable")) {
-    if (problem.is_string()) remark("not listed: " + problem.get<std::string>());
-  }
+  for (const std::string& problem : strings_in(member(answer, "unreadable")))
+    remark("not listed: " + problem);
 }
 
 }  // namespace dockherd::cli

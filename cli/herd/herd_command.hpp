@@ -7,7 +7,7 @@
 
 namespace dockherd::cli {
 
-/// Purpose: declares the options that choose the herd, and makes the client for it.
+/// Declares the options that choose the herd, and makes the client for it.
 class HerdCommand : public Command {
  public:
   void declare(CLI::App& app) final;

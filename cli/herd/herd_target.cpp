@@ -40,9 +40,7 @@ Result<HerdContext> chosen_context(const HerdFlags& flags, const HerdEnvironment
                                    const Contexts& contexts) {
   if (!needs_context(flags, environment)) return HerdContext();
   std::string name = flags.context.value_or("");
-  if (name.empty()) {
-    name = environment.context.empty() ? contexts.current : environment.context;
-  }
+  if (name.empty()) name = environment.context.empty() ? contexts.current : environment.context;
   if (name.empty()) return HerdContext();
   const auto found = contexts.known.find(name);
   if (found == contexts.known.end()) return unknown_context(name, contexts);

@@ -13,8 +13,8 @@
 
 namespace dockherd::cli {
 
-/// Purpose: what Docker calls hijacking, by TCP, TLS or a unix socket; curl makes the connection.
-/// Lifecycle: open() once, then the rest. One thread only.
+/// What Docker calls hijacking, by TCP, TLS or a unix socket; curl makes the connection.
+/// Lifecycle: open() once, then the rest.
 class HijackedConnection {
  public:
   HijackedConnection();

@@ -22,8 +22,8 @@ std::string token_time() {
 std::string next_token_id(const trust::User& user) {
   for (std::size_t number = 1;; ++number) {
     std::string id = "t" + std::to_string(number);
-    const bool taken = std::any_of(user.tokens.begin(), user.tokens.end(),
-                                   [&id](const auto& token) { return token.id == id; });
+    const bool taken =
+        std::ranges::any_of(user.tokens, [&id](const auto& token) { return token.id == id; });
     if (!taken) return id;
   }
 }

@@ -11,7 +11,7 @@
 
 namespace dockherd::cli {
 
-/// Purpose: what all transfers of a client together know about the hosts of its target.
+/// What all transfers of a client together know about the hosts of its target.
 class NodeProbe {
  public:
   using Moment = std::chrono::steady_clock::time_point;

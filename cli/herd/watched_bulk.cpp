@@ -37,7 +37,7 @@ void say(const std::string& text) {
   std::fputs(text.c_str(), stderr);
 }
 
-/// Purpose: counts the bulk's containers as their events arrive, each once.
+/// Counts the bulk's containers as their events arrive, each once.
 class EventCount {
  public:
   EventCount(const BulkWatch& watch, Progress& progress) : watch_(watch), progress_(progress) {}

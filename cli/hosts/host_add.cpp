@@ -51,8 +51,8 @@ Result<HerdFacts> herd_facts_of(const Server& member) {
   constexpr std::string_view folder = "/etc/dockherd/";
   herd.key_file =
       member.facts.key_file.substr(member.facts.key_file.starts_with(folder) ? folder.size() : 0);
-  herd.in_tunnel = std::any_of(herd.nodes.begin(), herd.nodes.end(),
-                               [](const json& node) { return node.contains("tunnel"); });
+  herd.in_tunnel =
+      std::ranges::any_of(herd.nodes, [](const json& node) { return node.contains("tunnel"); });
   return herd;
 }
 

@@ -1,6 +1,5 @@
 #include "cli/hosts/host_facts.hpp"
 
-#include <algorithm>
 #include <map>
 
 #include "base/commented_json.hpp"

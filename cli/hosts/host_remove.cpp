@@ -1,6 +1,5 @@
 // `dockherd host rm`: drains a host, takes the package and the key off it, and strikes it from the
 // list.
-#include <algorithm>
 
 #include "base/address.hpp"
 #include "cli/hosts/host_scripts.hpp"

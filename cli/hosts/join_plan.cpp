@@ -47,10 +47,9 @@ std::string why_not(const HerdFacts& herd, const Newcomer& host) {
   if (facts.http_port.empty()) return "its ports 8080 to 8099 are all in use";
   if (!facts.key.empty() && host.has_private_ports)
     return R"(it is in the herd already: put "expose": "private" into its conf.json)";
-  const bool is_in_use =
-      std::any_of(herd.nodes.begin(), herd.nodes.end(), [&facts](const json& node) {
-        return member(node, "hostname") == facts.hostname && member(node, "state") != "lost";
-      });
+  const bool is_in_use = std::ranges::any_of(herd.nodes, [&facts](const json& node) {
+    return member(node, "hostname") == facts.hostname && member(node, "state") != "lost";
+  });
   // A listed host with this address was set up again, or an earlier try was cut off.
   const bool is_anothers =
       herd.hosts.contains(facts.hostname) && member(herd.hosts[facts.hostname], "ssh") != host.ssh;

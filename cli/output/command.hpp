@@ -27,7 +27,7 @@ inline std::string version_text() {
   return "dockherd " + version() + "\n";
 }
 
-/// Purpose: one command. Its flags are its members; declare() says which option fills which.
+/// One command. Its flags are its members; declare() says which option fills which.
 /// Lifecycle: made for one command line: declare(), the arguments are read, run().
 class Command {
  public:

@@ -76,9 +76,8 @@ constexpr FieldFlag field_flags[] = {
 }  // namespace
 
 std::string flag_of_field(std::string_view field) {
-  const auto* const found =
-      std::find_if(std::begin(field_flags), std::end(field_flags),
-                   [field](const auto& entry) { return entry.field == field; });
+  const auto* const found = std::ranges::find_if(
+      field_flags, [field](const auto& entry) { return entry.field == field; });
   return std::string(found == std::end(field_flags) ? field : found->flag);
 }
 

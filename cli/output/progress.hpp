@@ -7,7 +7,7 @@
 
 namespace dockherd::cli {
 
-/// Purpose: a bar for each host on a terminal; elsewhere a line for each host that has finished.
+/// A bar for each host on a terminal; elsewhere a line for each host that has finished.
 /// The caller must print at once what it returns.
 class Progress {
  public:

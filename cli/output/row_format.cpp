@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "base/contains.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
 #include "cli/output/json_access.hpp"
@@ -85,7 +86,7 @@ Result<RowFormat::Piece> RowFormat::parse_action(std::string_view action,
   action.remove_prefix(1);
   const auto space = action.find(' ');
   if (action.substr(0, space) == label_field && space != std::string_view::npos &&
-      std::find(fields.begin(), fields.end(), "Labels") != fields.end()) {
+      contains(fields, "Labels")) {
     const std::string_view key = without_blanks(action.substr(space));
     if (key.size() < 2 || key.front() != '"' || key.back() != '"') {
       return wrong_format(shown + " must have the label in double quotes");
@@ -98,7 +99,7 @@ Result<RowFormat::Piece> RowFormat::parse_action(std::string_view action,
   piece.field = std::string(action);
   if (piece.field.empty() && piece.function == Function::text) piece.function = Function::json;
   const std::string_view outer = halves_of(action, '.').first;
-  if (!action.empty() && std::find(fields.begin(), fields.end(), outer) == fields.end()) {
+  if (!action.empty() && !contains(fields, outer)) {
     return wrong_format("there is no field ." + std::string(outer) + ", expected " +
                         suggest(outer, {fields.begin(), fields.end()}));
   }

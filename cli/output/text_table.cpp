@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 #include <numeric>
+#include "base/contains.hpp"
 
 namespace dockherd::cli {
 
@@ -12,9 +13,8 @@ constexpr std::size_t gap = 3;
 
 /// The number of UTF-8 characters.
 std::size_t width_of(std::string_view text) {
-  return static_cast<std::size_t>(std::count_if(text.begin(), text.end(), [](char c) {
-    return (static_cast<unsigned char>(c) & 0xc0) != 0x80;
-  }));
+  return static_cast<std::size_t>(std::ranges::count_if(
+      text, [](char c) { return (static_cast<unsigned char>(c) & 0xc0) != 0x80; }));
 }
 
 std::string_view code_of(Colour colour) {
@@ -84,9 +84,7 @@ Colour colour_of_state(std::string_view state) {
   constexpr std::string_view good[] = {"running", "in the pool"};
   constexpr std::string_view bad[] = {"restarting", "dead", "lost", "daemon down", "not answering"};
   constexpr std::string_view faint[] = {"exited", "created", "out of the pool"};
-  const auto has = [state](const auto& words) {
-    return std::find(std::begin(words), std::end(words), state) != std::end(words);
-  };
+  const auto has = [state](const auto& words) { return contains(words, state); };
   if (has(good)) return Colour::good;
   if (has(bad)) return Colour::bad;
   return has(faint) ? Colour::faint : Colour::plain;

@@ -14,7 +14,7 @@
 
 namespace dockherd::cli {
 
-/// Purpose: passes input and output on until the program has ended.
+/// Passes input and output on until the program has ended.
 /// Lifecycle: run() once.
 class Console {
  public:

@@ -14,7 +14,7 @@ namespace dockherd::cli {
 /// output.
 void pass_on(docker_client::Output of, std::string_view bytes);
 
-/// Purpose: puts the container's name before each line, padded to the same width, and on a terminal
+/// Puts the container's name before each line, padded to the same width, and on a terminal
 /// in a colour of its own. Pure.
 class NamedLines {
  public:

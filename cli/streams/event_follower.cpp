@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
 #include "docker_client/docker_requests.hpp"
 

@@ -11,7 +11,7 @@
 
 namespace dockherd::cli {
 
-/// Purpose: reads GET /herd/events. When its host dies, it continues at the next one after the last
+/// Reads GET /herd/events. When its host dies, it continues at the next one after the last
 /// event: none is missing, and none comes twice.
 class EventFollower {
  public:

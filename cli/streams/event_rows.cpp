@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "base/contains.hpp"
 #include "base/text.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/terminal.hpp"
@@ -74,7 +75,7 @@ std::string gap_text(const json& row) {
 
 Result<EventFilter> EventFilter::of(const json& filters) {
   for (const auto& [key, values] : filters.items()) {
-    if (std::find(known_filters.begin(), known_filters.end(), key) == known_filters.end()) {
+    if (!contains(known_filters, key)) {
       return Error(errc::bad_request,
                    "--filter " + key + " is not known, expected " + suggest(key, known_filters));
     }
@@ -116,8 +117,8 @@ bool EventFilter::wants(const json& row) const {
     const auto fit = [this, &row, &name = key](const json& value) {
       return fits(row, name, value.get<std::string>());
     };
-    const bool fitting = key == "label" ? std::all_of(values.begin(), values.end(), fit)
-                                        : std::any_of(values.begin(), values.end(), fit);
+    const bool fitting =
+        key == "label" ? std::ranges::all_of(values, fit) : std::ranges::any_of(values, fit);
     if (!fitting) return false;
   }
   return true;

@@ -23,7 +23,7 @@ std::string event_line(const json& row);
 /// event.
 std::string gap_text(const json& row);
 
-/// Purpose: Docker's filters of events. Values of one key are alternatives, but all labels must
+/// Docker's filters of events. Values of one key are alternatives, but all labels must
 /// match.
 class EventFilter {
  public:

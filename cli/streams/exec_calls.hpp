@@ -37,7 +37,7 @@ inline Error cut_output() {
           "is not known"};
 }
 
-/// Purpose: finds out the exit code of a program whose output has ended.
+/// Finds out the exit code of a program whose output has ended.
 class ExecEnd {
  public:
   using Clock = std::chrono::steady_clock;

@@ -19,7 +19,7 @@ struct LogEntry {
                       ///< line of more than 1 MiB.
 };
 
-/// Purpose: makes entries from the answer to Docker's logs call with timestamps=1, in whatever
+/// Makes entries from the answer to Docker's logs call with timestamps=1, in whatever
 /// pieces it arrives. The daemon splits lines of more than 16 KiB and puts a time before each part;
 /// here they are joined again. The log of a container with a terminal has no frames, so there these
 /// times stay in the line.

@@ -12,7 +12,7 @@
 
 namespace dockherd::cli {
 
-/// Purpose: holds an entry back until every other container has logged something later, or has
+/// Holds an entry back until every other container has logged something later, or has
 /// ended, or until the entry has waited long enough. Each container's own entries stay in their
 /// order.
 class LogOrder {

@@ -84,8 +84,7 @@ int show_logs(HerdClient& herd, const SelectionFlags& selection, const LogFlags&
   query.follow = flags.follow;
   query.tail = flags.tail;
   const bool counts =
-      !flags.tail.empty() && std::all_of(flags.tail.begin(), flags.tail.end(),
-                                         [](char c) { return c >= '0' && c <= '9'; });
+      !flags.tail.empty() && flags.tail.find_first_not_of("0123456789") == flags.tail.npos;
   if (!counts && flags.tail != "all") {
     return complain("--tail must be a whole number or all, not \"" + flags.tail + "\"",
                     exit_code::usage);

@@ -19,7 +19,7 @@ struct LogQuery {
   std::string tail = "all";  ///< So many lines, or "all".
 };
 
-/// Purpose: reads a log through the herd. When the host that it comes through dies, it continues
+/// Reads a log through the herd. When the host that it comes through dies, it continues
 /// through another one after the last line.
 /// Lifecycle: step() after each HerdClient::turn(), until ended().
 class LogStream {

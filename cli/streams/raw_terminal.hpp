@@ -5,7 +5,7 @@
 
 namespace dockherd::cli {
 
-/// Purpose: while it lives, keys arrive as they are typed, and the terminal does not echo them.
+/// While it lives, keys arrive as they are typed, and the terminal does not echo them.
 /// Afterwards the terminal is restored, also when a signal ends this program. One at a time.
 class RawTerminal {
  public:

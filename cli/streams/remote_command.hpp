@@ -12,7 +12,7 @@
 
 namespace dockherd::cli {
 
-/// Purpose: one exec, from its making to its exit code.
+/// One exec, from its making to its exit code.
 /// Lifecycle: step() after each HerdClient::turn(), until there is an outcome().
 class RemoteCommand {
  public:

@@ -25,9 +25,8 @@ const json& cluster_in(const json& answer) {
 
 std::string cluster_lines(const json& cluster) {
   const json& nodes = list_member(cluster, "nodes");
-  const auto running = std::count_if(nodes.begin(), nodes.end(), [](const json& node) {
-    return member(node, "state") == "running";
-  });
+  const auto running = std::ranges::count_if(
+      nodes, [](const json& node) { return member(node, "state") == "running"; });
   std::string text = fmt::format("{}: {}, {} of {} nodes run", text_member(cluster, "name"),
                                  text_member(cluster, "state"), running, nodes.size());
   if (const auto idle = static_cast<std::int64_t>(number_member(cluster, "idle")); idle > 0)

@@ -223,7 +223,7 @@ class ScpCommand final : public OpenSshCommand {
   }
 
   Result<int> copy(HerdClient& herd) {
-    const auto remote = std::find_if(files_.begin(), files_.end(), is_remote);
+    const auto remote = std::ranges::find_if(files_, is_remote);
     if (remote == files_.end())
       return Error(errc::bad_request, "one end must be a member's, as lab/node-2:/files");
     for (std::size_t i = 0; i + 1 < files_.size(); ++i) {

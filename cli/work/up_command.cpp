@@ -5,7 +5,6 @@
 #include "base/split.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
-#include "cli/output/terminal.hpp"
 #include "cli/work/cluster_wait.hpp"
 #include "cli/work/compose_file.hpp"
 #include "cli/work/share_upload.hpp"

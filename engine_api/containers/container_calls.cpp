@@ -1,14 +1,12 @@
 #include "engine_api/containers/container_calls.hpp"
 
-#include <algorithm>
-
+#include "base/contains.hpp"
 #include "base/json_reader.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "docker_client/output_frames.hpp"
 #include "engine_api/containers/container_view.hpp"
 #include "engine_api/containers/owner_inspection.hpp"
-#include "engine_api/herd/docker_error.hpp"
 #include "engine_api/herd/herd_calls.hpp"
 #include "trust/user_book.hpp"
 
@@ -23,9 +21,7 @@ constexpr std::chrono::seconds longest_short_call{30};
 bool changes_container(const ApiRequest& request) {
   static constexpr std::string_view changing[] = {"/start", "/stop",    "/restart", "/kill",
                                                   "/pause", "/unpause", "/update"};
-  return request.route.call == Call::container_remove ||
-         std::find(std::begin(changing), std::end(changing), request.route.rest) !=
-             std::end(changing);
+  return request.route.call == Call::container_remove || contains(changing, request.route.rest);
 }
 
 /// `docker rm --link`: the container stays.
@@ -92,7 +88,7 @@ bool is_brief(const DockerRoute& route) {
   if (route.call == Call::container_rename) return true;
   if (route.call == Call::container_inspect) return !query_flag(parse_query(route.query), "size");
   static constexpr std::string_view brief[] = {"/top", "/resize", "/pause", "/unpause", "/update"};
-  return std::find(std::begin(brief), std::end(brief), route.rest) != std::end(brief);
+  return contains(brief, route.rest);
 }
 
 asio::awaitable<void> ContainerCalls::serve(ApiRequest& request) {
@@ -100,14 +96,8 @@ asio::awaitable<void> ContainerCalls::serve(ApiRequest& request) {
   const std::size_t link =
       removes_link(request) ? request.route.name.rfind('/') : std::string::npos;
   auto found = co_await context_.herd.find(request.route.name.substr(0, link));
-  if (!found && !request.only_of.empty()) {
-    co_await answer_not_own(request);
-    co_return;
-  }
-  if (!found) {
-    co_await answer_error(context_, request.exchange, found.error());
-    co_return;
-  }
+  if (!found && !request.only_of.empty()) co_return co_await answer_not_own(request);
+  if (!found) co_return co_await answer_error(context_, request.exchange, found.error());
   if (link != std::string::npos) found->reference += request.route.name.substr(link);
   request.exchange.set_subject(found->id, found->node.view.name);
   if (request.route.call == Call::container_rename) {
@@ -121,10 +111,7 @@ asio::awaitable<void> ContainerCalls::serve(ApiRequest& request) {
 asio::awaitable<void> ContainerCalls::rename(ApiRequest& request, FoundContainer container) {
   if (!request.only_of.empty()) {
     const bool own = co_await is_own(request, container);
-    if (!own) {
-      co_await answer_not_own(request);
-      co_return;
-    }
+    if (!own) co_return co_await answer_not_own(request);
     container.reference = container.id;
   }
   std::string name = query_value(request.query, "name").value_or("");
@@ -137,8 +124,7 @@ asio::awaitable<void> ContainerCalls::rename(ApiRequest& request, FoundContainer
   if (!ticket) {
     // Only callers who may see everything are told which container has the name.
     const Error error = request.only_of.empty() ? ticket.error() : without_holder(name);
-    co_await answer_error(context_, request.exchange, error);
-    co_return;
+    co_return co_await answer_error(context_, request.exchange, error);
   }
   std::string target = target_for(request, container);
   const FoundContainer renamed = container;
@@ -215,10 +201,7 @@ asio::awaitable<void> ContainerCalls::pass_to_daemon(ApiRequest& request, std::s
   HerdPort::Tickets addresses;
   if (starts && !id.empty()) {
     auto claimed = co_await context_.herd.claim_addresses_of(id);
-    if (!claimed) {
-      co_await answer_error(context_, request.exchange, claimed.error());
-      co_return;
-    }
+    if (!claimed) co_return co_await answer_error(context_, request.exchange, claimed.error());
     addresses = std::move(*claimed);
   }
   const bool hijack = may_be_hijacked(request.route.call);
@@ -241,9 +224,8 @@ asio::awaitable<void> ContainerCalls::pass_to_daemon(ApiRequest& request, std::s
   } else if (!id.empty() && changes_container(request)) {
     order.on_status = [this, &request, &id, &addresses](unsigned status) {
       if (status == 304) return;  // It was already in that state.
-      for (const auto& ticket : addresses) {
+      for (const auto& ticket : addresses)
         if (status < 400) ticket->used();
-      }
       context_.herd.changed(id, status < 400 ? change_of(request) : ContainerChange::touched);
     };
   }
@@ -284,9 +266,8 @@ asio::awaitable<Result<HerdNode>> ContainerCalls::owner_of_exec(const ApiRequest
   const std::vector<HerdNode> nodes = context_.herd.nodes();
   if (const auto known = exec_index_.find(id); known != exec_index_.end()) {
     const std::string& owner = known->second->second;
-    for (const HerdNode& node : nodes) {
+    for (const HerdNode& node : nodes)
       if (node.view.id == owner) co_return node;
-    }
   }
   NodeCall inspect("GET", "/exec/" + docker_client::url_encode(id) + "/json");
   const auto answers =
@@ -304,10 +285,7 @@ asio::awaitable<Result<HerdNode>> ContainerCalls::owner_of_exec(const ApiRequest
 
 asio::awaitable<void> ContainerCalls::serve_exec(ApiRequest& request) {
   const auto owner = co_await owner_of_exec(request);
-  if (!owner) {
-    co_await answer_error(context_, request.exchange, owner.error());
-    co_return;
-  }
+  if (!owner) co_return co_await answer_error(context_, request.exchange, owner.error());
   request.exchange.set_subject("", owner->view.name);
   FoundContainer place;
   place.node = *owner;
@@ -321,14 +299,10 @@ asio::awaitable<void> ContainerCalls::commit(ApiRequest& request) {
     co_return;
   }
   auto found = co_await context_.herd.find(std::move(container));
-  if (!found) {
-    co_await answer_error(context_, request.exchange, found.error());
-    co_return;
-  }
+  if (!found) co_return co_await answer_error(context_, request.exchange, found.error());
   Query query = request.query;
-  for (auto& [key, value] : query) {
+  for (auto& [key, value] : query)
     if (key == "container") value = found->reference;
-  }
   std::string target = request.target("/commit", query);
   // engine_api/images/own_images has seen that the container is the operator's.
   if (!request.only_of.empty())

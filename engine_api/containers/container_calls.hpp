@@ -16,10 +16,10 @@ namespace dockherd::engine_api {
 /// walks the container's files. Pure.
 bool is_brief(const DockerRoute& route);
 
-/// Purpose: finds the host that has the container, and passes the call on. That host passes it to
+/// Finds the host that has the container, and passes the call on. That host passes it to
 /// its daemon and updates its lists with what the call has changed. For a caller who may touch only
 /// their own things, it first asks its daemon who owns the container, and then uses the container's
-/// id: by then another container may have the name. One thread only.
+/// id: by then another container may have the name.
 class ContainerCalls {
  public:
   ContainerCalls(ApiContext& context, const ImageIds& images)

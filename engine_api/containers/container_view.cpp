@@ -5,6 +5,7 @@
 #include <limits>
 #include <queue>
 
+#include "base/contains.hpp"
 #include "base/json_reader.hpp"
 #include "base/move_names.hpp"
 #include "base/object_text.hpp"
@@ -83,9 +84,7 @@ std::string with_address(std::string_view list, std::string_view key, const std:
     }
     port->set(key, quote_json(ip));
     std::string text = port->text();
-    if (std::find(shown.begin(), shown.end(), text) == shown.end()) {
-      shown.push_back(std::move(text));
-    }
+    if (!contains(shown, text)) shown.push_back(std::move(text));
   }
   return array_text(shown);
 }
@@ -261,9 +260,7 @@ std::int64_t created_of(std::string_view entry) {
   if (const auto at = entry.find(key);
       at != std::string_view::npos && entry.substr(1, at).find('{') == std::string_view::npos) {
     const std::string_view rest = entry.substr(at + key.size());
-    if (const auto created = integer_of(rest.substr(0, rest.find_first_of(",} ")))) {
-      return *created;
-    }
+    if (const auto created = integer_of(rest.substr(0, rest.find_first_of(",} ")))) return *created;
   }
   const auto object = ObjectText::sliced(entry);
   return object ? integer_of(object->find("Created")).value_or(0) : 0;
@@ -327,7 +324,7 @@ Merged merge_lists(std::span<const ListOfHost> lists, std::optional<std::size_t>
 
 Standing standing_of(const json& entry) {
   const std::string id = find_text(entry, "Id");
-  const std::string token = find_text(member_at(entry, {"Labels"}), move_label);
+  const std::string token = text_at(entry, {"Labels", move_label});
   for (const json& listed : member_at(entry, {"Names"})) {
     if (!listed.is_string()) continue;
     const auto& name = listed.get_ref<const std::string&>();

@@ -37,11 +37,10 @@ void CopiesUnderWay::add_to(std::vector<placement::HostFacts>& hosts,
              has_label(container, placement::service_label, copy.service) &&
              has_label(container, placement::project_label, copy.project);
     };
-    const bool is_listed = std::any_of(hosts.begin(), hosts.end(), [&](const auto& host) {
-      return std::any_of(host.containers.begin(), host.containers.end(), is_it);
-    });
-    const auto host = std::find_if(hosts.begin(), hosts.end(),
-                                   [&](const auto& each) { return each.id == copy.host; });
+    const bool is_listed = std::ranges::any_of(
+        hosts, [&](const auto& host) { return std::ranges::any_of(host.containers, is_it); });
+    const auto host =
+        std::ranges::find_if(hosts, [&](const auto& each) { return each.id == copy.host; });
     if (is_listed || host == hosts.end()) continue;
     placement::ContainerFacts container;
     container.id = copy.service + " " + number;

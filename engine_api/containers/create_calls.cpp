@@ -3,26 +3,23 @@
 #include <algorithm>
 #include <boost/beast/core/string.hpp>
 
+#include "base/contains.hpp"
 #include "base/json_reader.hpp"
-#include "base/large_json.hpp"
 #include "base/limits.hpp"
 #include "base/object_text.hpp"
 #include "base/text.hpp"
 #include "docker_client/api_version.hpp"
 #include "docker_client/docker_codec.hpp"
-#include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/docker_error.hpp"
 #include "engine_api/herd/event_query.hpp"
 #include "engine_api/herd/herd_calls.hpp"
-#include "engine_api/herd/host_facts.hpp"
 #include "engine_api/herd/host_scope.hpp"
 #include "engine_api/herd/needed_version.hpp"
 #include "engine_api/herd/network_id.hpp"
-#include "engine_api/herd/owner_lookup.hpp"
 #include "engine_api/images/architecture.hpp"
 #include "engine_api/images/missing_image.hpp"
+#include "engine_api/networks/asked.hpp"
 #include "engine_api/networks/herd_networks.hpp"
-#include "placement/kept_together.hpp"
 #include "placement/volume_home.hpp"
 #include "trust/create_policy.hpp"
 #include "trust/ownership.hpp"
@@ -43,15 +40,10 @@ void rename_network(json& body, const std::string& id, const std::string& name) 
     json* mode = find_member(*host_config, "NetworkMode");
     if (mode != nullptr && *mode == id) *mode = name;
   }
-  json* networking = find_member(body, "NetworkingConfig");
-  json* endpoints = networking == nullptr ? nullptr : find_member(*networking, "EndpointsConfig");
-  if (endpoints == nullptr || !endpoints->is_object() || !endpoints->contains(id)) return;
+  json* endpoints = endpoints_of(body);
+  if (endpoints == nullptr || !endpoints->contains(id)) return;
   (*endpoints)[name] = (*endpoints)[id];
   endpoints->erase(id);
-}
-
-bool contains(const std::vector<std::string>& texts, const std::string& text) {
-  return std::find(texts.begin(), texts.end(), text) != texts.end();
 }
 
 /// How long the daemons may take to say where a name was last. Without an answer the container may
@@ -84,10 +76,7 @@ CreateAnswer refused(const Error& error) {
 
 asio::awaitable<void> CreateCalls::serve(ApiRequest& request) {
   auto text = co_await request.exchange.read_body(limits::json_bytes);
-  if (!text) {
-    co_await answer_error(context_, request.exchange, text.error());
-    co_return;
-  }
+  if (!text) co_return co_await answer_error(context_, request.exchange, text.error());
   auto body = parse_json(*text);
   const bool empty = text->find_first_not_of(" \t\r\n") == std::string::npos;
   if (empty || !is_json_type(request.exchange.header("Content-Type")) ||
@@ -98,21 +87,14 @@ asio::awaitable<void> CreateCalls::serve(ApiRequest& request) {
     }
     body = Error(errc::bad_request, "a create needs a body that is an object of application/json");
   }
-  if (!body) {
-    co_await answer_error(context_, request.exchange, body.error());
-    co_return;
-  }
+  if (!body) co_return co_await answer_error(context_, request.exchange, body.error());
   request.exchange.set_subject(query_value(request.query, "name").value_or(""), "");
   if (const auto checked = check(request, *body); !checked) {
-    co_await answer_error(context_, request.exchange, checked.error());
-    co_return;
+    co_return co_await answer_error(context_, request.exchange, checked.error());
   }
   co_await context_.turns.next();  // Reading the rules compiles regular expressions.
   auto rules = placement::read_create_rules(*body);
-  if (!rules) {
-    co_await answer_error(context_, request.exchange, rules.error());
-    co_return;
-  }
+  if (!rules) co_return co_await answer_error(context_, request.exchange, rules.error());
   CreateAnswer answer = co_await place(request, std::move(*body), std::move(*rules));
   if (!answer.id.empty()) request.exchange.set_subject(answer.id, answer.host);
   co_await answer_json(context_, request.exchange, answer.status, std::move(answer.body));
@@ -139,10 +121,7 @@ asio::awaitable<void> CreateCalls::let_daemon_refuse(ApiRequest& request, std::s
   call.content_type = request.exchange.header("Content-Type");
   auto response =
       co_await call_node(context_, context_.herd.self(), std::move(call), context_.task_deadline());
-  if (!response) {
-    co_await answer_error(context_, request.exchange, response.error());
-    co_return;
-  }
+  if (!response) co_return co_await answer_error(context_, request.exchange, response.error());
   co_await answer_json(context_, request.exchange, response->status, std::move(response->body));
 }
 
@@ -268,9 +247,8 @@ asio::awaitable<std::string> CreateCalls::former_host(std::string name) {
 /// Clients that recreate a container (watchtower) send back what its inspection says of its
 /// networks. The herd's ids are removed from that, because the name of each endpoint says the same.
 asio::awaitable<void> CreateCalls::name_endpoints(json& body) {
-  json* networking = find_member(body, "NetworkingConfig");
-  json* endpoints = networking == nullptr ? nullptr : find_member(*networking, "EndpointsConfig");
-  if (endpoints == nullptr || !endpoints->is_object()) co_return;
+  json* endpoints = endpoints_of(body);
+  if (endpoints == nullptr) co_return;
   for (auto& [name, endpoint] : endpoints->items()) {
     json* id = endpoint.is_object() ? find_member(endpoint, "NetworkID") : nullptr;
     if (id == nullptr || !id->is_string() || id->get<std::string>().empty()) continue;

@@ -3,7 +3,6 @@
 
 #include <boost/asio/awaitable.hpp>
 #include <string>
-#include <vector>
 
 #include "engine_api/containers/host_finder.hpp"
 #include "engine_api/herd/api_context.hpp"
@@ -11,8 +10,8 @@
 
 namespace dockherd::engine_api {
 
-/// Purpose: reads the rules of a create body, and has the container made on one of the hosts that
-/// fit. The herd's placement chooses which one. One thread only.
+/// Reads the rules of a create body, and has the container made on one of the hosts that
+/// fit. The herd's placement chooses which one.
 class CreateCalls {
  public:
   CreateCalls(ApiContext& context, HostFinder& hosts) : context_(context), hosts_(hosts) {}

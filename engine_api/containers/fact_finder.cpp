@@ -5,13 +5,14 @@
 #include <utility>
 
 #include "base/hex.hpp"
+#include "base/json_path.hpp"
 #include "base/limits.hpp"
 #include "base/object_text.hpp"
 #include "base/own_volumes.hpp"
 #include "base/text.hpp"
+#include "base/words.hpp"
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/host_facts.hpp"
-#include "engine_api/herd/owner_lookup.hpp"
 #include "engine_api/volumes/volume_contents.hpp"
 #include "placement/volume_home.hpp"
 
@@ -33,45 +34,27 @@ constexpr std::chrono::seconds longest_weighing{10};
 using Take = void (*)(placement::HostFacts& host, const json& element);
 
 void add_strings(const json& element, const char* key, std::set<std::string>& into) {
-  const auto found = element.find(key);
-  if (found == element.end() || !found->is_array()) return;
-  for (const json& text : *found) {
-    if (text.is_string()) into.insert(text.get<std::string>());
-  }
-}
-
-std::string member_text(const json& element, const char* key) {
-  const auto found = element.find(key);
-  return found != element.end() && found->is_string() ? found->get<std::string>() : std::string();
+  for (std::string& text : strings_in(member_at(element, {key}))) into.insert(std::move(text));
 }
 
 placement::ContainerFacts container_facts(const placement::HostFacts& host, const json& entry) {
   placement::ContainerFacts facts;
-  facts.id = member_text(entry, "Id");
-  facts.is_running = member_text(entry, "State") == "running";
+  facts.id = find_text(entry, "Id");
+  facts.is_running = find_text(entry, "State") == "running";
   std::set<std::string> names;
   add_strings(entry, "Names", names);
   const std::string prefix = "/" + host.name + "/";
   for (const std::string& name : names) {
     facts.names.push_back(name.starts_with(prefix) ? name.substr(prefix.size()) : name);
   }
-  const json* networking = find_member(entry, "NetworkSettings");
-  const json* networks = networking == nullptr ? nullptr : find_member(*networking, "Networks");
-  if (networks != nullptr && networks->is_object()) {
-    for (const auto& [name, endpoint] : networks->items()) facts.networks.insert(name);
+  if (const json& networks = member_at(entry, {"NetworkSettings", "Networks"});
+      networks.is_object()) {
+    for (const auto& [name, endpoint] : networks.items()) facts.networks.insert(name);
   }
-  const json* mounts = find_member(entry, "Mounts");
-  if (mounts != nullptr && mounts->is_array()) {
-    for (const json& mount : *mounts) {
-      if (mount.is_object() && member_text(mount, "Type") == "volume")
-        facts.volumes.insert(member_text(mount, "Name"));
-    }
+  for (const json& mount : member_at(entry, {"Mounts"})) {
+    if (find_text(mount, "Type") == "volume") facts.volumes.insert(find_text(mount, "Name"));
   }
-  const auto labels = entry.find("Labels");
-  if (labels == entry.end() || !labels->is_object()) return facts;
-  for (const auto& [key, value] : labels->items()) {
-    if (value.is_string()) facts.labels.emplace(key, value.get<std::string>());
-  }
+  facts.labels = labels_in(member_at(entry, {"Labels"}));
   return facts;
 }
 
@@ -87,28 +70,26 @@ void take_container(placement::HostFacts& host, const json& entry) {
 }
 
 void take_image(placement::HostFacts& host, const json& image) {
-  host.images.insert(member_text(image, "Id"));
+  host.images.insert(find_text(image, "Id"));
   add_strings(image, "RepoTags", host.images);
   add_strings(image, "RepoDigests", host.images);
 }
 
 void take_volume(placement::HostFacts& host, const json& volume) {
-  if (placement::is_shared_volume(member_text(volume, "Scope"), find_member(volume, "Options")))
+  if (placement::is_shared_volume(find_text(volume, "Scope"), find_member(volume, "Options")))
     return;
-  const std::string name = member_text(volume, "Name");
+  const std::string name = find_text(volume, "Name");
   placement::VolumeFacts& known = host.volumes[name];
   if (name.starts_with(home_record_prefix)) {
     known.home = recorded_home(volume);
     return;
   }
-  const json* labels = find_member(volume, "Labels");
-  if (labels == nullptr || !labels->is_object()) return;
-  known.project = member_text(*labels, std::string(placement::project_label).c_str());
-  known.home =
-      placement::read_home(member_text(*labels, std::string(placement::home_label).c_str()));
+  auto labels = labels_in(member_at(volume, {"Labels"}));
+  known.project = labels[std::string(placement::project_label)];
+  known.home = placement::read_home(labels[std::string(placement::home_label)]);
 }
 
-/// Purpose: asks all hosts for lists and puts what is in them into the hosts' facts.
+/// Asks all hosts for lists and puts what is in them into the hosts' facts.
 class FactFinder {
  public:
   FactFinder(ApiContext& context, std::string only_of)
@@ -135,9 +116,9 @@ class FactFinder {
 asio::awaitable<void> FactFinder::add_all_of(NodeCall call, std::string_view within, Take take) {
   const auto answers = co_await call_all(context_, std::move(call), context_.task_deadline());
   for (const HostAnswer& answer : answers) {
-    const auto host = std::find_if(
-        facts_.begin(), facts_.end(),
-        [&answer](const placement::HostFacts& known) { return known.name == answer.hostname; });
+    const auto host = std::ranges::find_if(facts_, [&answer](const placement::HostFacts& known) {
+      return known.name == answer.hostname;
+    });
     if (host == facts_.end()) continue;
     if (answer.status != 200 && take == take_volume) host->is_silent = true;
     if (answer.status != 200) continue;
@@ -241,12 +222,7 @@ class NamedContainers {
       reference.remove_prefix(slash + 1);
     }
     // Container names have no other characters.
-    const bool is_name =
-        !reference.empty() && std::all_of(reference.begin(), reference.end(), [](char c) {
-          return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                 c == '_' || c == '.' || c == '-';
-        });
-    if (!is_name) return;
+    if (reference.empty() || !is_alphanumeric(reference, "_.-")) return;
     names_.push_back("^/" + std::string(reference) + "$");
     if (is_hex(reference)) ids_.emplace_back(reference);
   }

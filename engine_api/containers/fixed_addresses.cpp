@@ -1,5 +1,6 @@
 #include "engine_api/containers/fixed_addresses.hpp"
 
+#include "base/json_path.hpp"
 #include "base/object_text.hpp"
 #include "engine_api/networks/borrowed_address.hpp"
 #include "engine_api/networks/herd_networks.hpp"
@@ -9,11 +10,7 @@ namespace dockherd::engine_api {
 
 std::map<std::string, std::string> fixed_addresses(const json& body) {
   std::map<std::string, std::string> addresses;
-  const json* networking = find_member(body, "NetworkingConfig");
-  const json* endpoints =
-      networking == nullptr ? nullptr : find_member(*networking, "EndpointsConfig");
-  if (endpoints == nullptr || !endpoints->is_object()) return addresses;
-  for (const auto& [network, endpoint] : endpoints->items()) {
+  for (const auto& [network, endpoint] : endpoints_in_create(body).items()) {
     const std::string address = address_set_in(endpoint);
     if (!address.empty()) addresses.emplace(network, address);
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/contains.hpp"
 #include "base/json_path.hpp"
 #include "base/limits.hpp"
 #include "base/text.hpp"
@@ -230,9 +231,8 @@ void HostFinder::prefer_linked_hosts(HostChoice& choice) const {
     if (node.links_networks && eligible != choice.eligible.end()) linked.push_back(node.view.id);
   }
   if (linked.empty() || linked.size() == choice.eligible.size()) return;
-  std::erase_if(choice.preferred, [&linked](const std::string& id) {
-    return std::find(linked.begin(), linked.end(), id) == linked.end();
-  });
+  std::erase_if(choice.preferred,
+                [&linked](const std::string& id) { return !contains(linked, id); });
   if (!choice.preferred.empty()) return;
   choice.preferred = std::move(linked);
   choice.preference = "on a host with dockherd-net";
@@ -243,10 +243,8 @@ void HostFinder::prefer_linked_hosts(HostChoice& choice) const {
 asio::awaitable<void> HostFinder::bring_networks(HostChoice& choice,
                                                  std::vector<std::string> networks) {
   std::vector<HerdNode> hosts = context_.herd.nodes();
-  std::erase_if(hosts, [&choice](const HerdNode& host) {
-    return std::find(choice.eligible.begin(), choice.eligible.end(), host.view.id) ==
-           choice.eligible.end();
-  });
+  std::erase_if(
+      hosts, [&choice](const HerdNode& host) { return !contains(choice.eligible, host.view.id); });
   const std::vector<HerdNode> asked = hosts;
   const auto failures = co_await ensure_networks(context_, std::move(hosts), std::move(networks));
   for (const HostAnswer& failure : failures) {

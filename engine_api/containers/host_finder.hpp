@@ -3,7 +3,6 @@
 
 #include <boost/asio/awaitable.hpp>
 #include <map>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -29,7 +28,7 @@ struct HostChoice {
 /// own on each host, and need not be where the first one's is.
 enum class Ties { volumes_and_networks, none };
 
-/// Purpose: finds the hosts for creates. One thread only.
+/// Finds the hosts for creates.
 class HostFinder {
  public:
   explicit HostFinder(ApiContext& context)

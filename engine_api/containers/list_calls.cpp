@@ -8,7 +8,6 @@
 #include "base/parallel.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "engine_api/containers/container_view.hpp"
-#include "engine_api/herd/owner_lookup.hpp"
 #include "engine_api/networks/herd_networks.hpp"
 
 namespace dockherd::engine_api {
@@ -45,7 +44,7 @@ Error docker_refusal(int status, std::string message) {
 /// healthy one as too many, and start the superseded one.
 bool is_hidden_from_compose(std::string_view entry, const ListQuery& wanted) {
   const auto labels = member_at(wanted.filters, {"label"}).items();
-  const bool is_compose = std::any_of(labels.begin(), labels.end(), [](const auto& label) {
+  const bool is_compose = std::ranges::any_of(labels, [](const auto& label) {
     return label.key().starts_with("com.docker.compose.project");
   });
   if (!is_compose) return false;
@@ -80,18 +79,12 @@ asio::awaitable<void> ListCalls::serve(ApiRequest& request) {
   co_await name_filtered_networks(context_, request.query);
   std::vector<HerdNode> nodes = context_.herd.nodes();
   auto wanted = read_list_query(request.query, [&nodes](const std::string& name) {
-    return std::any_of(nodes.begin(), nodes.end(),
-                       [&name](const HerdNode& node) { return node.view.name == name; });
+    return std::ranges::any_of(nodes,
+                               [&name](const HerdNode& node) { return node.view.name == name; });
   });
-  if (!wanted) {
-    co_await answer_error(context_, request.exchange, wanted.error());
-    co_return;
-  }
+  if (!wanted) co_return co_await answer_error(context_, request.exchange, wanted.error());
   const auto resolved = co_await resolve_bounds(*wanted, request.only_of);
-  if (!resolved) {
-    co_await answer_error(context_, request.exchange, resolved.error());
-    co_return;
-  }
+  if (!resolved) co_return co_await answer_error(context_, request.exchange, resolved.error());
   nodes = context_.herd.nodes();  // They may have changed meanwhile.
   std::erase_if(nodes, [&](const HerdNode& node) { return !wanted->nodes.wants(node.view); });
   if (wanted->is_plain()) {
@@ -144,8 +137,8 @@ ListCalls::Part ListCalls::with_image_ids(Part own, bool all) {
 void ListCalls::forget_gone(const std::vector<HerdNode>& nodes) {
   if (parts_.size() <= 2 * (nodes.size() + context_.herd.lost_hosts().size()) + 16) return;
   std::erase_if(parts_, [&nodes](const auto& part) {
-    return std::none_of(nodes.begin(), nodes.end(),
-                        [&part](const HerdNode& node) { return node.view.id == part.first.first; });
+    return std::ranges::none_of(
+        nodes, [&part](const HerdNode& node) { return node.view.id == part.first.first; });
   });
 }
 
@@ -155,14 +148,10 @@ std::string ListCalls::lost_list(const std::vector<HerdNode>& nodes) const {
   if (lost.empty()) return "[]";
   std::map<std::string, std::string_view> known;
   for (const auto& part : parts_) {
-    const bool is_here = std::any_of(nodes.begin(), nodes.end(), [&part](const HerdNode& node) {
-      return node.view.id == part.first.first;
-    });
+    const bool is_here = std::ranges::any_of(
+        nodes, [&part](const HerdNode& node) { return node.view.id == part.first.first; });
     if (is_here || !part.second.text) continue;
-    for (const std::string_view entry :
-         elements_of(*part.second.text).value_or(std::vector<std::string_view>())) {
-      known[id_in(entry)] = entry;
-    }
+    for (const std::string_view entry : elements_in(*part.second.text)) known[id_in(entry)] = entry;
   }
   std::vector<std::string> entries;
   entries.reserve(lost.size());
@@ -170,7 +159,7 @@ std::string ListCalls::lost_list(const std::vector<HerdNode>& nodes) const {
     entries.push_back(
         lost_list_entry(known[each.id], each.id, each.names, each.host, context_.settings.names));
   }
-  std::stable_sort(entries.begin(), entries.end(), [](const auto& left, const auto& right) {
+  std::ranges::stable_sort(entries, [](const auto& left, const auto& right) {
     return created_nano_of(left) > created_nano_of(right);
   });
   return array_text(entries);
@@ -213,9 +202,8 @@ asio::awaitable<void> ListCalls::serve_kept(ApiRequest& request, ListQuery wante
   http::HeaderList headers = own_headers(context_.herd, "application/json");
   if (wanted.limit) {
     Merged merged = merge_lists(lists, wanted.limit);
-    co_await answer_json(context_, request.exchange, 200, std::move(merged.body),
-                         std::move(left_out));
-    co_return;
+    co_return co_await answer_json(context_, request.exchange, 200, std::move(merged.body),
+                                   std::move(left_out));
   }
   Whole& whole = wholes_[all];
   if (!whole.text || whole.tags != tags) {
@@ -230,31 +218,23 @@ asio::awaitable<void> ListCalls::serve_kept(ApiRequest& request, ListQuery wante
 asio::awaitable<void> ListCalls::serve_here(ApiRequest& request) {
   // The agent that the client asked has already taken out the filters about hosts.
   auto wanted = read_list_query(request.query, [](const std::string&) { return false; });
-  if (!wanted) {
-    co_await answer_error(context_, request.exchange, wanted.error());
-    co_return;
-  }
+  if (!wanted) co_return co_await answer_error(context_, request.exchange, wanted.error());
   const HerdNode self = context_.herd.self();
   if (!wanted->is_plain() || wanted->limit) {
     const std::string target = request.target(list_path, request.query);
     trust::Principal nobody;
     auto response = co_await filtered_part(self, target, std::move(nobody), wanted->size);
-    if (!response) {
-      co_await answer_error(context_, request.exchange, response.error(), self.view.name);
-      co_return;
-    }
+    if (!response)
+      co_return co_await answer_error(context_, request.exchange, response.error(), self.view.name);
     std::string body = std::move(response->body);
     if (response->status == 200) {
       body = images_.in_list(decorated(body, self, context_, ListQuery()));
     }
-    co_await answer_json(context_, request.exchange, response->status, std::move(body));
-    co_return;
+    co_return co_await answer_json(context_, request.exchange, response->status, std::move(body));
   }
   const auto part = co_await part_of(self, wanted->all);
-  if (!part) {
-    co_await answer_error(context_, request.exchange, part.error(), self.view.name);
-    co_return;
-  }
+  if (!part)
+    co_return co_await answer_error(context_, request.exchange, part.error(), self.view.name);
   http::HeaderList headers = own_headers(context_.herd, "application/json");
   headers.emplace_back("ETag", part->tag);
   const bool known = request.exchange.header("If-None-Match") == part->tag;
@@ -309,8 +289,7 @@ asio::awaitable<void> ListCalls::serve_filtered(ApiRequest& request, ListQuery w
     const auto& part = run->parts[i];
     if (part && part->status >= 400 && part->status < 500) {
       // When one daemon finds an error in the request, all do.
-      co_await answer_json(context_, request.exchange, part->status, part->body);
-      co_return;
+      co_return co_await answer_json(context_, request.exchange, part->status, part->body);
     }
     if (!part || part->status != 200) {
       left_out.push_back(node.view.name + " (" +
@@ -322,12 +301,11 @@ asio::awaitable<void> ListCalls::serve_filtered(ApiRequest& request, ListQuery w
     if (node.self) texts.back() = images_.in_list(texts.back());
     lists.push_back(ListOfHost{node.view.name, texts.back()});
   }
-  const auto refused = std::find_if(run->parts.begin(), run->parts.end(),
-                                    [](const auto& part) { return part.has_value(); });
-  if (lists.empty() && refused != run->parts.end()) {
-    co_await answer_json(context_, request.exchange, (*refused)->status, (*refused)->body);
-    co_return;
-  }
+  const auto refused =
+      std::ranges::find_if(run->parts, [](const auto& part) { return part.has_value(); });
+  if (lists.empty() && refused != run->parts.end())
+    co_return co_await answer_json(context_, request.exchange, (*refused)->status,
+                                   (*refused)->body);
   Merged merged = merge_lists(lists, run->wanted.limit);
   co_await answer_json(context_, request.exchange, 200, std::move(merged.body),
                        missing_hosts(context_, std::move(left_out)));

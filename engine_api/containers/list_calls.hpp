@@ -14,9 +14,8 @@
 
 namespace dockherd::engine_api {
 
-/// Purpose: answers lists. Without filters no daemon is asked: each host keeps its own list up to
+/// Answers lists. Without filters no daemon is asked: each host keeps its own list up to
 /// date, and answers 304 to other agents that already have its latest one (RFC 9110, 13.1.2).
-/// One thread only.
 class ListCalls {
  public:
   ListCalls(ApiContext& context, const ImageIds& images) : context_(context), images_(images) {}

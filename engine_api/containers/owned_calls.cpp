@@ -1,11 +1,9 @@
 // The part of ContainerCalls for callers who may touch only their own things. It runs on the host
 // whose daemon has the container.
-#include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/containers/container_calls.hpp"
 #include "engine_api/herd/access_guard.hpp"
 #include "engine_api/herd/create_on_all_hosts.hpp"
-#include "engine_api/herd/docker_error.hpp"
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/json_body.hpp"
 #include "engine_api/herd/owner_lookup.hpp"
@@ -45,16 +43,11 @@ asio::awaitable<void> ContainerCalls::pass_if_own(ApiRequest& request, std::stri
   std::string owner;
   if (!id.empty()) {
     const auto asked = co_await container_owner(context_, id);
-    if (!asked && asked.error().code != errc::not_found) {
-      co_await answer_error(context_, request.exchange, asked.error());
-      co_return;
-    }
+    if (!asked && asked.error().code != errc::not_found)
+      co_return co_await answer_error(context_, request.exchange, asked.error());
     if (asked) owner = *asked;
   }
-  if (owner.empty() || owner != request.only_of) {
-    co_await answer_not_own(request);
-    co_return;
-  }
+  if (owner.empty() || owner != request.only_of) co_return co_await answer_not_own(request);
   if (is_of_exec(request.route.call)) id.clear();
   const bool checked =
       request.route.rest == "/update" || request.route.call == Call::container_exec;
@@ -72,10 +65,7 @@ asio::awaitable<void> ContainerCalls::pass_checked_body(ApiRequest& request, std
   if (!body) co_return;
   const bool is_exec = request.route.call == Call::container_exec;
   const auto checked = is_exec ? trust::check_exec(body->value) : trust::check_update(body->value);
-  if (!checked) {
-    co_await answer_error(context_, request.exchange, checked.error());
-    co_return;
-  }
+  if (!checked) co_return co_await answer_error(context_, request.exchange, checked.error());
   NodeCall call("POST", std::move(target));
   call.body = dump_json(body->value);
   const HerdNode self = context_.herd.self();

@@ -18,7 +18,7 @@ inline constexpr std::string_view unchanged_header = "X-Dockherd-Unchanged";
 /// Whether this request asks for that. Only agents may.
 bool wants_unchanged(const ApiRequest& request);
 
-/// Purpose: asks another host's daemon by HTTP, which is faster than by the bus. One thread only.
+/// Asks another host's daemon by HTTP, which is faster than by the bus.
 class OwnerInspection {
  public:
   explicit OwnerInspection(ApiContext& context) : context_(context) {}

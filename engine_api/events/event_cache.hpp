@@ -6,7 +6,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <unordered_map>
 
 #include "engine_api/herd/node_view.hpp"
@@ -26,7 +25,7 @@ struct EventText {
 };
 using SharedEvent = std::shared_ptr<const EventText>;
 
-/// Purpose: keeps the texts of the latest events, by what the hosts have sent: each host sends the
+/// Keeps the texts of the latest events, by what the hosts have sent: each host sends the
 /// same events for each of a thousand readers.
 class EventCache {
  public:

@@ -89,10 +89,9 @@ asio::awaitable<void> EventCalls::tell(ApiRequest& request, EventListener& liste
 }
 
 asio::awaitable<void> EventCalls::serve_kept(ApiRequest& request) {
-  if (!recorder_.ready()) {
-    co_await answer_error(context_, request.exchange, 503, "the daemon has not told its events");
-    co_return;
-  }
+  if (!recorder_.ready())
+    co_return co_await answer_error(context_, request.exchange, 503,
+                                    "the daemon has not told its events");
   KeptReader reader(recorder_.daemon(), KeptQuery::read(request.query));
   http_api::Exchange& exchange = request.exchange;
   exchange.on_client_gone([this] { recorder_.wake(); });

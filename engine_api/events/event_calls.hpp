@@ -8,7 +8,6 @@
 
 namespace dockherd::engine_api {
 
-/// One thread only.
 class EventCalls {
  public:
   EventCalls(ApiContext& context, EventRecorder& recorder)

@@ -1,10 +1,10 @@
 #include "engine_api/events/event_cursor.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include "base/fnv1a.hpp"
 #include "base/hex.hpp"
+#include "base/split.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/docker_routes.hpp"
 
@@ -15,13 +15,8 @@ namespace {
 constexpr std::size_t hash_digits = 8;
 
 std::optional<std::int64_t> whole_nano(std::string_view digits) {
-  std::int64_t number = 0;
-  const auto* const end = digits.data() + digits.size();
-  const auto read = std::from_chars(digits.data(), end, number);
-  if (digits.empty() || read.ec != std::errc() || read.ptr != end || number < 0) {
-    return std::nullopt;
-  }
-  return number;
+  const auto number = number_of<std::int64_t>(digits);
+  return number < 0 ? std::nullopt : number;
 }
 
 /// Must be the same on every machine and in every release.

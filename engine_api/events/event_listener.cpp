@@ -94,9 +94,8 @@ std::vector<HerdEvent> EventListener::take() {
 }
 
 void EventListener::leave_out_all_but(std::size_t latest) {
-  auto more = static_cast<std::size_t>(
-      std::count_if(due_.begin(), due_.end(),
-                    [](const MergedEvent& event) { return !is_mark(event.event->line); }));
+  auto more = static_cast<std::size_t>(std::ranges::count_if(
+      due_, [](const MergedEvent& event) { return !is_mark(event.event->line); }));
   for (; more > latest; due_.pop_front()) {
     note(due_.front());
     if (!is_mark(due_.front().event->line)) --more;
@@ -126,7 +125,7 @@ std::string EventListener::id_of(const std::string& hostname, const MergedEvent&
       hostname + "\n" + std::to_string(event.time_nano) + event.event->identity;
   const auto& sources = stream_->sources;
   const auto is_back = [&sources](const EventSource& gone) {
-    return std::any_of(sources.begin(), sources.end(), [&gone](const auto& entry) {
+    return std::ranges::any_of(sources, [&gone](const auto& entry) {
       return entry.second->present && entry.second->node.view.name == gone.node.view.name;
     });
   };
@@ -136,7 +135,7 @@ std::string EventListener::id_of(const std::string& hostname, const MergedEvent&
     // An agent that has restarted sends the rest under its new id.
     return source.present || !source.holds_nothing() || !is_back(source);
   };
-  if (stream_->go_on_at.empty() && std::none_of(sources.begin(), sources.end(), is_away)) {
+  if (stream_->go_on_at.empty() && std::ranges::none_of(sources, is_away)) {
     return stream_->told.id_of(identity, event.time_nano);
   }
   EventCursor told = stream_->told;
@@ -166,9 +165,9 @@ TimePoint EventListener::next_due() const {
 
 bool EventListener::over() const {
   if (!stream_->order.query.until() || stream_->active()) return false;
-  return streams_.is_past(*stream_) ||
-         std::all_of(stream_->sources.begin(), stream_->sources.end(),
-                     [](const auto& entry) { return entry.second->told_all; });
+  return streams_.is_past(*stream_) || std::ranges::all_of(stream_->sources, [](const auto& entry) {
+           return entry.second->told_all;
+         });
 }
 
 }  // namespace dockherd::engine_api

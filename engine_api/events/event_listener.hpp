@@ -22,8 +22,8 @@ struct HerdEvent {
   std::string id;    ///< Where to go on after it (EventCursor); empty unless EventOrder::kept.
 };
 
-/// Purpose: one reader's stream of events, open from construction to destruction. When the reader
-/// does not take() events, the hosts have to wait: no events are gathered for it. One thread only.
+/// One reader's stream of events, open from construction to destruction. When the reader
+/// does not take() events, the hosts have to wait: no events are gathered for it.
 class EventListener {
  public:
   EventListener(EventStreams& streams, EventOrder order);

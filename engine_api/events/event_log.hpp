@@ -7,7 +7,6 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <string_view>
 
 #include "engine_api/herd/docker_routes.hpp"
 
@@ -24,7 +23,7 @@ struct KeptEvent {
 /// Nothing when the line is no JSON object.
 std::optional<KeptEvent> kept_event(std::string line);
 
-/// Purpose: keeps the latest events of one source, within bounds. Events are numbered, so a reader
+/// Keeps the latest events of one source, within bounds. Events are numbered, so a reader
 /// needs nothing but the number of its next one, and no events are gathered for it.
 class EventLog {
  public:
@@ -67,7 +66,7 @@ struct KeptQuery {
   bool wants(const KeptEvent& event) const;
 };
 
-/// Purpose: reads a log for one reader: first the past events, then a mark, and then new events. A
+/// Reads a log for one reader: first the past events, then a mark, and then new events. A
 /// reader that falls behind by more than the log holds gets an event that tells of the gap.
 /// The log outlives it.
 class KeptReader {

@@ -6,6 +6,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "base/limits.hpp"
+#include "base/split.hpp"
 #include "engine_api/events/event_text.hpp"
 #include "engine_api/herd/call_lines.hpp"
 #include "engine_api/herd/event_query.hpp"
@@ -76,15 +77,13 @@ asio::awaitable<bool> EventRecorder::ask_past() {
   auto whole = co_await call.read_whole(limits::docker_response_bytes, deadline);
   if (!whole) co_return false;
   std::vector<KeptEvent> past;
-  for (std::string_view rest = whole->body; !rest.empty();) {
-    const std::string_view line = rest.substr(0, rest.find('\n'));
-    rest.remove_prefix(std::min(rest.size(), line.size() + 1));
+  for (const std::string_view line : split_at(whole->body, "\n")) {
     if (auto event = kept_event(std::string(line))) past.push_back(std::move(*event));
   }
   if (!ready_) {
     daemon_.begin(past.empty() ? now : past.front().time_nano);
-  } else if (std::none_of(past.begin(), past.end(),
-                          [this](const KeptEvent& event) { return is_kept(event); })) {
+  } else if (std::ranges::none_of(past,
+                                  [this](const KeptEvent& event) { return is_kept(event); })) {
     daemon_.push_gap(std::max(heard_until_, daemon_.complete_since()),
                      past.empty() ? now : past.front().time_nano);
   }
@@ -154,9 +153,8 @@ void EventRecorder::node_changed(std::string_view action, const NodeView& node) 
   } else {
     // An agent that has restarted may appear under its new id before the old one goes.
     const std::vector<HerdNode> nodes = context_.herd.nodes();
-    const bool is_back = std::any_of(nodes.begin(), nodes.end(), [&node](const HerdNode& other) {
-      return other.view.name == node.name;
-    });
+    const bool is_back = std::ranges::any_of(
+        nodes, [&node](const HerdNode& other) { return other.view.name == node.name; });
     if (!is_back) absent_[node.name] = context_.clock.now();
     if (absent_.size() > most_absent) absent_.erase(absent_.begin());
   }

@@ -12,7 +12,7 @@
 
 namespace dockherd::engine_api {
 
-/// Purpose: keeps more events than dockerd does, for readers that were away for a while, and tells
+/// Keeps more events than dockerd does, for readers that were away for a while, and tells
 /// them when something is missing. dockerd remembers its last 256 events, which the creation of a
 /// hundred containers makes in a second, and none after a restart. One connection to the daemon
 /// serves all readers.

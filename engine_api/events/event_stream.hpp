@@ -77,11 +77,10 @@ struct EventStream {
 
   void wake() { changed.try_send(boost::system::error_code()); }
   bool active() const {
-    return std::any_of(sources.begin(), sources.end(),
-                       [](const auto& entry) { return entry.second->active; });
+    return std::ranges::any_of(sources, [](const auto& entry) { return entry.second->active; });
   }
   bool caught_up() const {
-    return std::all_of(sources.begin(), sources.end(), [](const auto& entry) {
+    return std::ranges::all_of(sources, [](const auto& entry) {
       return entry.second->caught_up || !entry.second->active;
     });
   }

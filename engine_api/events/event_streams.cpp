@@ -29,8 +29,8 @@ constexpr std::size_t streams_at_once = 64;
 constexpr std::chrono::milliseconds look_for_room{50};
 
 bool was_lost(const std::vector<LostHost>& lost, const std::string& hostname) {
-  return std::any_of(lost.begin(), lost.end(),
-                     [&hostname](const LostHost& host) { return host.name == hostname; });
+  return std::ranges::any_of(lost,
+                             [&hostname](const LostHost& host) { return host.name == hostname; });
 }
 
 /// "h2/web, h3/web", with "…" at the end where there are more.
@@ -318,10 +318,9 @@ void EventStreams::node_went(EventStream& stream, EventSource& source) {
   source.present = false;
   source.break_off();
   const std::string& name = source.node.view.name;
-  const bool is_back =
-      std::any_of(stream.sources.begin(), stream.sources.end(), [&name](const auto& entry) {
-        return entry.second->present && entry.second->node.view.name == name;
-      });
+  const bool is_back = std::ranges::any_of(stream.sources, [&name](const auto& entry) {
+    return entry.second->present && entry.second->node.view.name == name;
+  });
   if (!is_back) stream.go_on_at[name] = source.since;
   if (stream.go_on_at.size() > most_remembered) stream.go_on_at.erase(stream.go_on_at.begin());
   const bool lost = was_lost(context_.herd.lost_hosts(), source.node.view.name);

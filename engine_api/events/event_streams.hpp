@@ -19,9 +19,9 @@ namespace dockherd::engine_api {
 /// not know this header and passes the request on to its daemon.
 inline constexpr std::string_view kept_header = "X-Dockherd-Events";
 
-/// Purpose: keeps a stream open to every host for each listener. Hosts that join are read, too, and
+/// Keeps a stream open to every host for each listener. Hosts that join are read, too, and
 /// the listener gets an event for each host that comes or goes.
-/// The tasks of a stream share its state, and end with it. One thread only.
+/// The tasks of a stream share its state, and end with it.
 class EventStreams {
  public:
   using Place = std::list<std::shared_ptr<EventStream>>::iterator;

@@ -1,7 +1,7 @@
 #include "engine_api/herd/access_table.hpp"
 
 #include <algorithm>
-#include <cctype>
+#include "base/words.hpp"
 
 namespace dockherd::engine_api {
 
@@ -89,10 +89,9 @@ bool has_odd_segments(const std::string& path) {
 Reach reach_of(trust::Role role, const DockerRoute& route) {
   if (role == trust::Role::admin) return Reach::all;
   const std::string& rest = route.rest.empty() ? route.path : route.rest;
-  const auto* const entry = std::find_if(
-      std::begin(reach_table), std::end(reach_table), [&](const AccessEntry& candidate) {
-        return candidate.call == route.call && (candidate.rest == "*" || candidate.rest == rest);
-      });
+  const auto* const entry = std::ranges::find_if(reach_table, [&](const AccessEntry& candidate) {
+    return candidate.call == route.call && (candidate.rest == "*" || candidate.rest == rest);
+  });
   if (entry == std::end(reach_table)) return Reach::none;
   return role == trust::Role::viewer ? entry->viewer : entry->operator_;
 }
@@ -107,9 +106,7 @@ std::optional<std::string> why_not_plain(const DockerRoute& route, std::string_v
   }
   // Some daemons also split fields at a ";".
   if (route.query.find(';') != std::string::npos) return "the query must not have a \";\"";
-  std::string type(content_type);
-  std::transform(type.begin(), type.end(), type.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  const std::string type = lower_case(content_type);
   // Daemons treat the fields of such a body like those of the query.
   if (type.find("x-www-form-urlencoded") != type.npos) {
     return "a body must not be of type application/x-www-form-urlencoded";

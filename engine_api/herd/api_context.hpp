@@ -28,7 +28,7 @@ struct ApiSettings {
 
 class NodeCaller;
 
-/// Outlives every request. One thread only.
+/// Outlives every request.
 struct ApiContext {
   ApiContext(HerdPort& herd_port, http::UpstreamPool& pool, Clock& time, TaskGroup& group,
              ApiSettings api_settings, Logger logger, const trust::UserBook* book = nullptr,

@@ -9,8 +9,8 @@
 
 namespace dockherd::engine_api {
 
-/// Purpose: reads such an answer line by line, and returns each line as soon as it is complete.
-/// The call must outlive it, and its head must have been read. One thread only.
+/// Reads such an answer line by line, and returns each line as soon as it is complete.
+/// The call must outlive it, and its head must have been read.
 class CallLines {
  public:
   /// Reading ends when one line, or one read, has more than `most_bytes`.

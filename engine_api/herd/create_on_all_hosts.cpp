@@ -72,7 +72,7 @@ asio::awaitable<HostAnswer> create_on_all_hosts(ApiContext& context, MakeOrder o
     }
     co_return named(*failed, addition);
   }
-  const auto first = std::find_if(answers.begin(), answers.end(), made);
+  const auto first = std::ranges::find_if(answers, made);
   co_return first == answers.end() ? answers[0] : *first;
 }
 
@@ -86,7 +86,7 @@ HostAnswer removal_answer(std::vector<HostAnswer> answers) {
     ++refused;
   }
   if (refusal == nullptr) return {"", 204, ""};
-  const bool all_alike = std::all_of(answers.begin(), answers.end(), [&](const auto& answer) {
+  const bool all_alike = std::ranges::all_of(answers, [&](const auto& answer) {
     return answer.status == refusal->status && answer.body == refusal->body;
   });
   if (all_alike) return *refusal;
@@ -94,6 +94,13 @@ HostAnswer removal_answer(std::vector<HostAnswer> answers) {
   return named(*refusal, removed == 0 ? ""
                                       : " (removed from " + std::to_string(removed) + " of " +
                                             std::to_string(answers.size()) + " hosts)");
+}
+
+asio::awaitable<void> answer_by_own_daemon(ApiContext& context, http_api::Exchange& exchange,
+                                           NodeCall call) {
+  HostAnswer answer =
+      co_await call_host(context, context.herd.self(), std::move(call), change_deadline(context));
+  co_await answer_as(context, exchange, std::move(answer));
 }
 
 }  // namespace dockherd::engine_api

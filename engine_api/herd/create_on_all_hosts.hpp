@@ -4,7 +4,6 @@
 #include <boost/asio/awaitable.hpp>
 #include <functional>
 #include <optional>
-#include <string>
 #include <vector>
 
 #include "engine_api/herd/api_context.hpp"
@@ -36,5 +35,9 @@ HostAnswer removal_answer(std::vector<HostAnswer> answers);
 
 /// The deadline for a change of a host's networks or volumes.
 TimePoint change_deadline(const ApiContext& context);
+
+/// For a change that concerns no other host, or that any daemon will refuse.
+asio::awaitable<void> answer_by_own_daemon(ApiContext& context, http_api::Exchange& exchange,
+                                           NodeCall call);
 
 }  // namespace dockherd::engine_api

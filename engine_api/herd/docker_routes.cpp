@@ -1,9 +1,9 @@
 #include "engine_api/herd/docker_routes.hpp"
 
 #include <algorithm>
-#include <cctype>
 
 #include "base/hex.hpp"
+#include "base/words.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "http_api/routes.hpp"
 
@@ -132,10 +132,7 @@ std::string_view version_in(std::string_view path) {
   const auto end = path.find('/', 2);
   if (end == path.npos) return {};
   const std::string_view version = path.substr(2, end - 2);
-  const bool numbers = !version.empty() && std::all_of(version.begin(), version.end(), [](char c) {
-    return (c >= '0' && c <= '9') || c == '.';
-  });
-  return numbers ? version : std::string_view();
+  return version.find_first_not_of("0123456789.") == version.npos ? version : std::string_view();
 }
 
 std::string decode(std::string_view text, bool plus_is_space) {
@@ -231,15 +228,13 @@ std::string format_query(const Query& query) {
 }
 
 std::optional<std::string> query_value(const Query& query, std::string_view key) {
-  const auto found = std::find_if(query.begin(), query.end(),
-                                  [key](const auto& field) { return field.first == key; });
+  const auto found =
+      std::ranges::find_if(query, [key](const auto& field) { return field.first == key; });
   return found == query.end() ? std::nullopt : std::optional(found->second);
 }
 
 bool query_flag(const Query& query, std::string_view key) {
-  std::string value = query_value(query, key).value_or("");
-  std::transform(value.begin(), value.end(), value.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  const std::string value = lower_case(query_value(query, key).value_or(""));
   return !value.empty() && value != "0" && value != "no" && value != "false" && value != "none";
 }
 

@@ -1,9 +1,9 @@
 #include "engine_api/herd/event_query.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
 
+#include "base/split.hpp"
 #include "engine_api/herd/list_query.hpp"
 
 namespace dockherd::engine_api {
@@ -14,13 +14,8 @@ constexpr std::size_t decimals = 9;
 constexpr std::int64_t most_seconds = 9'000'000'000;
 
 std::optional<std::int64_t> whole_number(std::string_view digits) {
-  std::int64_t number = 0;
-  const auto end = digits.data() + digits.size();
-  const auto read = std::from_chars(digits.data(), end, number);
-  if (digits.empty() || read.ec != std::errc() || read.ptr != end || number < 0) {
-    return std::nullopt;
-  }
-  return number;
+  const auto number = number_of<std::int64_t>(digits);
+  return number < 0 ? std::nullopt : number;
 }
 
 /// Whether a filter allows the value: it has the value, or is not set.
@@ -95,7 +90,7 @@ bool EventQuery::wants_collision_event(std::string_view action, const NodeView& 
   };
   if (wanted != filters.end()) {
     const auto values = wanted->items();
-    if (std::none_of(values.begin(), values.end(), begins_it)) return false;
+    if (std::ranges::none_of(values, begins_it)) return false;
   }
   return allows(filters, "type", "container") && allows(filters, "event", action) &&
          allows(filters, "scope", "swarm");

@@ -5,7 +5,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "base/json_reader.hpp"
 #include "engine_api/herd/docker_routes.hpp"

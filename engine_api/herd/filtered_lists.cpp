@@ -52,7 +52,7 @@ ListOrder read_list_order(const ApiContext& context, const Query& query) {
   const std::vector<std::string> names = take_filter(*filters, "node");
   if (names.empty()) return order;
   std::erase_if(order.nodes, [&names](const HerdNode& node) {
-    return std::none_of(names.begin(), names.end(), [&node](const std::string& name) {
+    return std::ranges::none_of(names, [&node](const std::string& name) {
       return name == node.view.name || name == node.view.id;
     });
   });

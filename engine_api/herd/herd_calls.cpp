@@ -69,9 +69,7 @@ asio::awaitable<Result<http::WholeResponse>> call_node(ApiContext& context, Herd
   http::RequestHead head(std::move(call.method), std::move(call.target));
   head.headers = std::move(call.headers);
   add_node_header(node, call.in_name_of, head.headers);
-  if (!call.body.empty()) {
-    head.headers.emplace_back("Content-Type", call.content_type);
-  }
+  if (!call.body.empty()) head.headers.emplace_back("Content-Type", call.content_type);
   if (!call.body.empty() || head.method == "POST") {
     head.headers.emplace_back("Content-Length", std::to_string(call.body.size()));
   }

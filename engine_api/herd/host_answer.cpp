@@ -51,8 +51,8 @@ Merged nothing_merged(std::span<const HostAnswer> answers) {
 }
 
 Merged nothing_found(std::span<const HostAnswer> answers) {
-  const auto absent = std::find_if(answers.begin(), answers.end(),
-                                   [](const HostAnswer& answer) { return answer.status == 404; });
+  const auto absent =
+      std::ranges::find_if(answers, [](const HostAnswer& answer) { return answer.status == 404; });
   if (absent == answers.end()) return nothing_merged(answers);
   Merged merged;
   merged.status = 404;
@@ -65,8 +65,7 @@ Merged nothing_found(std::span<const HostAnswer> answers) {
 
 std::vector<std::string> named_warnings(const std::string& hostname, std::string_view warnings) {
   std::vector<std::string> named;
-  for (const std::string_view element :
-       elements_of(warnings).value_or(std::vector<std::string_view>())) {
+  for (const std::string_view element : elements_in(warnings)) {
     if (const auto warning = string_of(element)) {
       named.push_back(quote_json(hostname + ": " + *warning));
     }

@@ -36,14 +36,12 @@ std::string failures_text(std::span<const HostFailure> failures) {
 Merged failed_everywhere(std::span<const HostFailure> failures) {
   Merged merged;
   if (failures.empty()) return nothing_merged({});
-  const auto other_than_404 =
-      std::find_if(failures.begin(), failures.end(),
-                   [](const HostFailure& failure) { return failure.status != 404; });
+  const auto other_than_404 = std::ranges::find_if(
+      failures, [](const HostFailure& failure) { return failure.status != 404; });
   merged.status = other_than_404 == failures.end() ? 404 : other_than_404->status;
-  const bool alike =
-      std::all_of(failures.begin(), failures.end(), [&failures](const HostFailure& failure) {
-        return failure.message == failures.front().message;
-      });
+  const bool alike = std::ranges::all_of(failures, [&failures](const HostFailure& failure) {
+    return failure.message == failures.front().message;
+  });
   merged.body = docker_message(alike ? failures.front().message : failures_text(failures));
   return merged;
 }

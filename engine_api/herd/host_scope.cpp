@@ -21,7 +21,7 @@ std::optional<HostScope> host_scope(const ApiContext& context, const std::string
   const auto slash = reference.find('/');
   if (slash == reference.npos || slash == 0 || slash + 1 == reference.size()) return std::nullopt;
   std::vector<HerdNode> nodes = context.herd.nodes();
-  const auto host = std::find_if(nodes.begin(), nodes.end(), [&](const HerdNode& node) {
+  const auto host = std::ranges::find_if(nodes, [&](const HerdNode& node) {
     return reference.compare(0, slash, node.view.name) == 0;
   });
   if (host == nodes.end()) return std::nullopt;

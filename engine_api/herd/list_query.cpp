@@ -1,26 +1,25 @@
 #include "engine_api/herd/list_query.hpp"
 
 #include <algorithm>
-#include <charconv>
+#include "base/split.hpp"
 
 namespace dockherd::engine_api {
 
 namespace {
 
 Error bad_filters() {
-  return Error(errc::bad_request, "invalid filter").at_field("filters");
+  return bad_field("filters", "invalid filter");
 }
 
 bool knows(const std::vector<TimeBound>& bounds, const std::string& node) {
-  return std::any_of(bounds.begin(), bounds.end(),
-                     [&node](const TimeBound& bound) { return bound.node == node; });
+  return std::ranges::any_of(bounds,
+                             [&node](const TimeBound& bound) { return bound.node == node; });
 }
 
 void add_known(json& filters, const char* key, const std::vector<TimeBound>& bounds,
                const std::string& node) {
-  for (const TimeBound& bound : bounds) {
+  for (const TimeBound& bound : bounds)
     if (bound.node == node) filters[key][bound.id] = true;
-  }
 }
 
 }  // namespace
@@ -76,15 +75,11 @@ Result<ListQuery> read_list_query(const Query& query,
   wanted.all = query_flag(query, "all");
   wanted.size = query_flag(query, "size");
   if (const auto text = query_value(query, "limit"); text && !text->empty()) {
-    std::int64_t limit = 0;
-    const auto end = text->data() + text->size();
-    const auto read = std::from_chars(text->data(), end, limit);
-    if (read.ec != std::errc() || read.ptr != end) {
-      return Error(errc::bad_request,
-                   "strconv.Atoi: parsing " + quote_json(*text) + ": invalid syntax")
-          .at_field("limit");
+    const auto limit = number_of<std::int64_t>(*text);
+    if (!limit) {
+      return bad_field("limit", "strconv.Atoi: parsing " + quote_json(*text) + ": invalid syntax");
     }
-    if (limit > 0) wanted.limit = static_cast<std::size_t>(limit);
+    if (limit > 0) wanted.limit = static_cast<std::size_t>(*limit);
   }
   return wanted;
 }
@@ -108,14 +103,12 @@ Query ListQuery::for_node(const NodeView& node) const {
 
 bool ListQuery::within_bounds(const std::string& node, std::int64_t created) const {
   if (!knows(before_bounds, node)) {
-    for (const TimeBound& bound : before_bounds) {
+    for (const TimeBound& bound : before_bounds)
       if (created >= bound.created) return false;
-    }
   }
   if (!knows(since_bounds, node)) {
-    for (const TimeBound& bound : since_bounds) {
+    for (const TimeBound& bound : since_bounds)
       if (created <= bound.created) return false;
-    }
   }
   return true;
 }

@@ -61,12 +61,12 @@ void NodeFilters::take_names(json& filters,
 
 bool NodeFilters::wants(const NodeView& node) const {
   const auto is_this = [&node](const std::string& wanted) { return is(node, wanted); };
-  const bool placed_here =
-      names_.empty() || other_names_ ||
-      std::any_of(names_.begin(), names_.end(),
-                  [&node](const PlacedName& placed) { return placed.node == node.name; });
-  return placed_here && std::all_of(all_of_.begin(), all_of_.end(), is_this) &&
-         (any_of_.empty() || std::any_of(any_of_.begin(), any_of_.end(), is_this));
+  const bool placed_here = names_.empty() || other_names_ ||
+                           std::ranges::any_of(names_, [&node](const PlacedName& placed) {
+                             return placed.node == node.name;
+                           });
+  return placed_here && std::ranges::all_of(all_of_, is_this) &&
+         (any_of_.empty() || std::ranges::any_of(any_of_, is_this));
 }
 
 void NodeFilters::add_names(json& filters, const NodeView& node) const {

@@ -34,8 +34,7 @@ bool is_predefined_network(std::string_view name) {
 
 std::string only_owned(std::string_view list, const std::string& owner) {
   std::vector<std::string> kept;
-  for (const std::string_view element :
-       elements_of(list).value_or(std::vector<std::string_view>())) {
+  for (const std::string_view element : elements_in(list)) {
     const auto thing = ObjectText::sliced(element);
     // Only networks have a scope and an id.
     const bool is_network = thing && !thing->find("Scope").empty() && !thing->find("Id").empty();
@@ -96,9 +95,8 @@ Result<Query> narrowed(const Query& query, const std::string& owner) {
   if (!filters) return filters.error();
   (*filters)["label"][std::string(trust::owner_label) + "=" + owner] = true;
   Query own;
-  for (const auto& field : query) {
+  for (const auto& field : query)
     if (field.first != "filters") own.push_back(field);
-  }
   own.emplace_back("filters", dump_json(*filters));
   return own;
 }

@@ -20,8 +20,7 @@ asio::awaitable<Result<std::string>> container_of_exec(ApiContext& context, std:
   const auto answer =
       co_await call_node(context, context.herd.self(), std::move(call), context.task_deadline());
   if (!answer) co_return answer.error();
-  const auto object = ObjectText::sliced(answer->body);
-  const auto id = object ? string_of(object->find("ContainerID")) : std::nullopt;
+  const auto id = string_of(slice_at(answer->body, {"ContainerID"}));
   if (answer->status != 200 || !id)
     co_return Error(errc::not_found, "No such exec instance: " + exec);
   co_return *id;
@@ -43,8 +42,7 @@ asio::awaitable<std::set<std::string>> ids_of(ApiContext& context, std::string o
   std::set<std::string> ids;
   for (const HostAnswer& answer : answers) {
     if (answer.status != 200) continue;
-    for (const std::string_view element :
-         elements_of(answer.body).value_or(std::vector<std::string_view>())) {
+    for (const std::string_view element : elements_in(answer.body)) {
       const auto entry = ObjectText::sliced(element);
       if (entry && owner_of(element) == owner) {
         ids.insert(string_of(entry->find("Id")).value_or(""));

@@ -41,9 +41,9 @@ bool runs_natively(const json& image, const HerdNode& host) {
   const std::string first = find_text(image, "Architecture");
   const json& manifests = member_at(image, {"Manifests"});
   return own.empty() || first.empty() || fits(first) ||
-         std::any_of(manifests.begin(), manifests.end(), [&fits](const json& each) {
+         std::ranges::any_of(manifests, [&fits](const json& each) {
            return member_at(each, {"Available"}) == true &&
-                  fits(find_text(member_at(each, {"ImageData", "Platform"}), "architecture"));
+                  fits(text_at(each, {"ImageData", "Platform", "architecture"}));
          });
 }
 

@@ -37,41 +37,31 @@ std::string loaded_line(const std::string& hostname) {
 
 asio::awaitable<void> BuildCalls::serve(ApiRequest& request) {
   std::vector<HerdNode> pool = schedulable_hosts(context_);
-  if (pool.empty()) {
-    co_await answer_error(context_, request.exchange, 503, std::string(no_schedulable_host));
-    co_return;
-  }
+  if (pool.empty())
+    co_return co_await answer_error(context_, request.exchange, 503,
+                                    std::string(no_schedulable_host));
   const std::vector<std::string> constraints = take_constraints(request.query);
   const auto fitting = hosts_meeting(pool, constraints);
-  if (!fitting) {
-    co_await answer_error(context_, request.exchange, fitting.error());
-    co_return;
-  }
+  if (!fitting) co_return co_await answer_error(context_, request.exchange, fitting.error());
   if (!constraints.empty()) request.reworded = true;
   // Prefer this host: then the build context need not go on to another one.
-  auto chosen = std::find_if(fitting->begin(), fitting->end(),
-                             [](const HerdNode& node) { return node.self; });
+  auto chosen = std::ranges::find_if(*fitting, [](const HerdNode& node) { return node.self; });
   if (chosen == fitting->end()) chosen = fitting->begin();
   HerdNode builder = *chosen;
   if (query_value(request.query, "version") == "2") {
     // Docker commands up to 20.10 start BuildKit this way. The build must go to the host where
     // their session is.
     auto with_session = buildkit_.builder_for(request);
-    if (!with_session) {
-      co_await answer_error(context_, request.exchange, with_session.error());
-      co_return;
-    }
+    if (!with_session)
+      co_return co_await answer_error(context_, request.exchange, with_session.error());
     builder = *std::move(with_session);
-    const bool fits = std::any_of(fitting->begin(), fitting->end(), [&](const HerdNode& node) {
-      return node.view.id == builder.view.id;
-    });
-    if (!fits) {
-      co_await answer_error(context_, request.exchange, 400,
-                            "BuildKit builds on " + builder.view.name +
-                                ", which does not meet the build's constraints: "
-                                "DOCKER_BUILDKIT=0 builds where they say");
-      co_return;
-    }
+    const bool fits = std::ranges::any_of(
+        *fitting, [&](const HerdNode& node) { return node.view.id == builder.view.id; });
+    if (!fits)
+      co_return co_await answer_error(context_, request.exchange, 400,
+                                      "BuildKit builds on " + builder.view.name +
+                                          ", which does not meet the build's constraints: "
+                                          "DOCKER_BUILDKIT=0 builds where they say");
   }
   std::erase_if(pool, [&](const HerdNode& node) { return node.view.id == builder.view.id; });
   if (pool.empty()) {

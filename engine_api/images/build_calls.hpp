@@ -2,7 +2,6 @@
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
-#include <memory>
 #include <string>
 #include <vector>
 
@@ -15,7 +14,7 @@
 namespace dockherd::engine_api {
 
 /// Serves POST /build, and POST /images/create when it is an import: if each host imported the same
-/// files, each would make an image with another id. One thread only.
+/// files, each would make an image with another id.
 class BuildCalls {
  public:
   BuildCalls(ApiContext& context, const BuildKitCalls& buildkit)

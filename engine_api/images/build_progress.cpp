@@ -6,7 +6,6 @@
 #include "base/hex.hpp"
 #include "base/limits.hpp"
 #include "base/object_text.hpp"
-#include "base/text.hpp"
 
 namespace dockherd::engine_api {
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "base/json_reader.hpp"
-#include "base/text.hpp"
 #include "docker_client/api_version.hpp"
 #include "engine_api/herd/host_facts.hpp"
 
@@ -51,7 +50,7 @@ Result<HerdNode> choose_builder(const std::vector<HerdNode>& nodes,
         "no host that takes builds has BuildKit (Docker 18.09 or later, and an agent of this "
         "release): DOCKER_BUILDKIT=0 builds with the classic builder");
   }
-  return *std::min_element(hosts->begin(), hosts->end(), [](const HerdNode& a, const HerdNode& b) {
+  return *std::ranges::min_element(*hosts, [](const HerdNode& a, const HerdNode& b) {
     const bool chosen_a = a.view.labels.contains(builder_label);
     const bool chosen_b = b.view.labels.contains(builder_label);
     if (chosen_a != chosen_b) return chosen_a;

@@ -14,9 +14,8 @@ Result<HerdNode> BuildKitCalls::builder_for(const ApiRequest& request) const {
   const auto constraints = constraints_in(request.exchange.header(constraint_header));
   if (pool.empty()) return Error(errc::declined, std::string(no_schedulable_host));
   if (constraints.empty() && streams_ > 0) {
-    const auto same = std::find_if(pool.begin(), pool.end(), [this](const HerdNode& node) {
-      return node.view.id == builder_;
-    });
+    const auto same = std::ranges::find_if(
+        pool, [this](const HerdNode& node) { return node.view.id == builder_; });
     if (same != pool.end()) return *same;
   }
   return choose_builder(pool, constraints);
@@ -24,10 +23,7 @@ Result<HerdNode> BuildKitCalls::builder_for(const ApiRequest& request) const {
 
 asio::awaitable<void> BuildKitCalls::serve(ApiRequest& request) {
   auto builder = builder_for(request);
-  if (!builder) {
-    co_await answer_error(context_, request.exchange, builder.error());
-    co_return;
-  }
+  if (!builder) co_return co_await answer_error(context_, request.exchange, builder.error());
   const bool is_latest = streams_ == 0 || builder_ == builder->view.id;
   if (is_latest) builder_ = builder->view.id;
   std::size_t elsewhere = 0;

@@ -16,7 +16,6 @@ inline constexpr std::string_view constraint_header = "X-Dockherd-Constraint";
 
 /// POST /grpc, where the client calls BuildKit, POST /session, where BuildKit calls the client, and
 /// POST /build/cancel.
-/// One thread only.
 class BuildKitCalls {
  public:
   explicit BuildKitCalls(ApiContext& context) : context_(context), images_(context) {}

@@ -4,6 +4,7 @@
 
 #include "base/limits.hpp"
 #include "base/object_text.hpp"
+#include "base/split.hpp"
 #include "base/text.hpp"
 #include "base/with_deadline.hpp"
 #include "docker_client/api_version.hpp"
@@ -120,9 +121,7 @@ asio::awaitable<BuiltImages::NamesById> BuiltImages::made_since(SeenImages& seen
     context_.log->warn("cannot see what was built error={}", failure_of(answer).message);
     co_return made;
   }
-  for (std::string_view rest = answer.body; !rest.empty();) {
-    const std::string_view line = rest.substr(0, rest.find('\n'));
-    rest.remove_prefix(std::min(rest.size(), line.size() + 1));
+  for (const std::string_view line : split_at(answer.body, "\n")) {
     const auto event = docker_client::decode_event(line);
     if (!event) continue;
     seen.since_nano = std::max(seen.since_nano, moment_after(event->time_nano));

@@ -22,11 +22,11 @@ struct SeenImages {
   std::optional<std::map<std::string, std::string>> ids = {};
 };
 
-/// Purpose: finds out what BuildKit has made, and copies it. BuildKit tells only its client, in a
+/// Finds out what BuildKit has made, and copies it. BuildKit tells only its client, in a
 /// protocol of its own, but the daemon's events report the image, too, before the client hears that
 /// its build is done. For older daemons with containerd's image store, the list of images is
 /// compared instead. An image is copied once, however many builds wait for it, even if their
-/// clients leave. One thread only.
+/// clients leave.
 class BuiltImages {
  public:
   explicit BuiltImages(ApiContext& context) : context_(context) {}

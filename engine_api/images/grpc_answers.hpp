@@ -8,7 +8,7 @@
 
 namespace dockherd::engine_api {
 
-/// Purpose: reads the headers of HTTP/2 frames (RFC 9113, section 4.1) from bytes in any pieces,
+/// Reads the headers of HTTP/2 frames (RFC 9113, section 4.1) from bytes in any pieces,
 /// and skips their payloads. A gRPC response ends with a HEADERS frame that ends its stream.
 class GrpcAnswers {
  public:

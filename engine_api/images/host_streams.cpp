@@ -1,12 +1,11 @@
 #include "engine_api/images/host_streams.hpp"
 
-#include <algorithm>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "base/contains.hpp"
 #include "base/limits.hpp"
 #include "base/parallel.hpp"
-#include "docker_client/docker_codec.hpp"
 #include "engine_api/herd/herd_calls.hpp"
 #include "http_api/responses.hpp"
 
@@ -156,7 +155,7 @@ std::string HostStreams::results() const {
   std::string text;
   for (const auto& host : hosts_) {
     for (const std::string& line : host->lines.results()) {
-      if (std::find(told.begin(), told.end(), line) != told.end()) continue;
+      if (contains(told, line)) continue;
       told.push_back(line);
       text += line;
     }

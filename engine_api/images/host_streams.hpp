@@ -15,11 +15,10 @@
 
 namespace dockherd::engine_api {
 
-/// Purpose: calls all hosts and reads their responses. It reads only a few pieces ahead of the
+/// Calls all hosts and reads their responses. It reads only a few pieces ahead of the
 /// caller, so that fast hosts have to wait.
 /// Lifecycle: open(), follow(), next() until it returns nothing; then results() and failures() are
-/// complete. Shared with the coroutines that read, which end once close() has been called. One
-/// thread only.
+/// complete. Shared with the coroutines that read, which end once close() has been called.
 class HostStreams {
  public:
   HostStreams(ApiContext& context, std::vector<HerdNode> nodes);

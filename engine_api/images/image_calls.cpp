@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "base/contains.hpp"
 #include "base/hex.hpp"
 #include "base/json_reader.hpp"
 #include "base/object_text.hpp"
@@ -43,25 +44,23 @@ bool found_by_id(std::string_view name, const std::string& id) {
 bool is_used(const HostAnswer& containers, const std::vector<std::string>& image_ids) {
   const auto list = elements_of(containers.body);
   if (containers.status != 200 || !list) return true;
-  return std::any_of(list->begin(), list->end(), [&image_ids](std::string_view element) {
-    const auto container = ObjectText::sliced(element);
-    const auto id = container ? string_of(container->find("ImageID")) : std::nullopt;
-    return id && std::find(image_ids.begin(), image_ids.end(), *id) != image_ids.end();
+  return std::ranges::any_of(*list, [&image_ids](std::string_view element) {
+    const auto id = string_of(slice_at(element, {"ImageID"}));
+    return id && contains(image_ids, *id);
   });
 }
 
 /// This agent if it is among them, as its answer need not come from another host.
 const HerdNode& nearest(const std::vector<HerdNode>& nodes) {
-  const auto self =
-      std::find_if(nodes.begin(), nodes.end(), [](const HerdNode& node) { return node.self; });
+  const auto self = std::ranges::find_if(nodes, [](const HerdNode& node) { return node.self; });
   return self == nodes.end() ? nodes.front() : *self;
 }
 
 /// The hosts that are in both lists.
 std::vector<HerdNode> common(std::vector<HerdNode> nodes, const std::vector<HerdNode>& others) {
   std::erase_if(nodes, [&others](const HerdNode& node) {
-    return std::none_of(others.begin(), others.end(),
-                        [&node](const HerdNode& other) { return other.view.id == node.view.id; });
+    return std::ranges::none_of(
+        others, [&node](const HerdNode& other) { return other.view.id == node.view.id; });
   });
   return nodes;
 }
@@ -103,8 +102,8 @@ asio::awaitable<ImageCalls::Holders> ImageCalls::holders_of(std::string name) {
   std::sort(ids.begin(), ids.end());
   holders.ambiguous = std::unique(ids.begin(), ids.end()) - ids.begin() > 1;
   if (ids.empty() || holders.ambiguous) co_return holders;
-  const auto first = std::find_if(answers.begin(), answers.end(),
-                                  [](const HostAnswer& answer) { return answer.status == 200; });
+  const auto first =
+      std::ranges::find_if(answers, [](const HostAnswer& answer) { return answer.status == 200; });
   co_await find_elsewhere(holders, first->body);
   co_return holders;
 }
@@ -188,10 +187,10 @@ asio::awaitable<void> ImageCalls::inspect(ApiRequest& request) {
   const auto rank = [](const HostAnswer& answer) {
     return answer.status < 400 ? 0 : answer.status == 404 ? 1 : 2;
   };
-  const auto best = std::min_element(answers.begin(), answers.end(),
-                                     [&rank](const HostAnswer& left, const HostAnswer& right) {
-                                       return rank(left) < rank(right);
-                                     });
+  const auto best =
+      std::ranges::min_element(answers, [&rank](const HostAnswer& left, const HostAnswer& right) {
+        return rank(left) < rank(right);
+      });
   std::vector<std::string> unknown;
   for (const HostAnswer& answer : answers) {
     if (rank(*best) == 1 && rank(answer) == 2) unknown.push_back(answer.hostname);
@@ -225,9 +224,8 @@ asio::awaitable<void> ImageCalls::one(ApiRequest& request) {
 
 asio::awaitable<void> ImageCalls::several(ApiRequest& request) {
   std::vector<std::string> names;
-  for (const auto& [key, value] : request.query) {
+  for (const auto& [key, value] : request.query)
     if (key == "names") names.push_back(value);
-  }
   std::vector<Holders> holders;
   std::vector<HerdNode> have_all = context_.herd.nodes();
   Query nowhere;
@@ -289,10 +287,9 @@ asio::awaitable<void> ImageCalls::tag(ApiRequest& request) {
   auto elsewhere = co_await pass_elsewhere(request, holders, deadline);
   std::move(elsewhere.begin(), elsewhere.end(), std::back_inserter(answers));
   Merged merged = merge_image_tags(answers);
-  if (merged.status != 201) {
-    co_await answer_json(context_, request.exchange, merged.status, std::move(merged.body));
-    co_return;
-  }
+  if (merged.status != 201)
+    co_return co_await answer_json(context_, request.exchange, merged.status,
+                                   std::move(merged.body));
   http::HeaderList headers = own_headers(context_.herd, "");
   std::erase_if(headers, [](const auto& field) { return field.first == "Content-Type"; });
   add_warning(headers, missing_hosts(context_, std::move(holders.unknown)));
@@ -319,11 +316,11 @@ asio::awaitable<void> ImageCalls::remove(ApiRequest& request) {
   std::vector<HostAnswer> answers;
   if (!users.empty()) answers = co_await pass_on(request, std::move(users), deadline);
   const auto is_refused = [](const HostAnswer& answer) { return answer.status == 409; };
-  bool stays = std::any_of(answers.begin(), answers.end(), is_refused);
+  bool stays = std::ranges::any_of(answers, is_refused);
   if (!stays) {
     auto more = co_await pass_elsewhere(request, holders, deadline);
     std::move(more.begin(), more.end(), std::back_inserter(answers));
-    stays = std::any_of(answers.begin(), answers.end(), is_refused);
+    stays = std::ranges::any_of(answers, is_refused);
   }
   if (!stays && !others.empty()) {
     auto more = co_await pass_on(request, std::move(others), deadline);

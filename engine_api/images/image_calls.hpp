@@ -10,7 +10,6 @@
 
 namespace dockherd::engine_api {
 
-/// One thread only.
 class ImageCalls {
  public:
   explicit ImageCalls(ApiContext& context) : context_(context) {}

@@ -106,7 +106,7 @@ std::vector<HerdNode> other_nodes(const ApiContext& context, const Query& query,
                                   std::string_view key) {
   std::vector<HerdNode> present = context.herd.nodes(), named;
   for (const auto& field : query) {
-    const auto node = std::find_if(present.begin(), present.end(), [&](const HerdNode& each) {
+    const auto node = std::ranges::find_if(present, [&](const HerdNode& each) {
       return field.first == key && each.view.id == field.second && !each.self;
     });
     if (node == present.end()) continue;

@@ -5,7 +5,6 @@
 #include <boost/asio/awaitable.hpp>
 #include <memory>
 #include <optional>
-#include <string>
 #include <vector>
 #include "engine_api/herd/api_context.hpp"
 #include "engine_api/herd/host_failures.hpp"
@@ -24,7 +23,7 @@ inline bool passes_images_on(const HerdNode& node) {
 /// Why a daemon has not loaded an image, by its answer; nothing when it has. Pure.
 std::optional<HostFailure> load_failure(const HostAnswer& answer);
 
-/// Lifecycle: open(), write the archive to connection(), then answers(). One thread only.
+/// Lifecycle: open(), write the archive to connection(), then answers().
 class ImageChain {
  public:
   /// Several `hosts` must all pass images on, and this agent must not be among them.

@@ -13,10 +13,10 @@
 
 namespace dockherd::engine_api {
 
-/// Purpose: sends the image to all hosts that lack it, in chains and without the layers that they
+/// Sends the image to all hosts that lack it, in chains and without the layers that they
 /// have. A host that does not get it that way is sent the whole of it directly. On a host that has
 /// the image already, it only adds the names. Lifecycle: construct, run() once, then read loaded()
-/// and failures(). One thread only.
+/// and failures().
 class ImageCopy {
  public:
   /// `names` include the tags. Without names, `id` must not be empty.

@@ -23,15 +23,13 @@ constexpr std::ptrdiff_t most_compared = 4;
 /// Maps name and time of creation, as "shop:1 1766365500", to the id, for all names of each image.
 std::map<std::string, std::string> by_name_and_time(std::string_view list) {
   std::map<std::string, std::string> ids;
-  for (const std::string_view element :
-       elements_of(list).value_or(std::vector<std::string_view>())) {
+  for (const std::string_view element : elements_in(list)) {
     const auto image = ObjectText::sliced(element);
     const auto id = image ? string_of(image->find("Id")) : std::nullopt;
     if (!id) continue;
     const std::string created(image->find("Created"));
     for (const std::string_view key : {"RepoTags", "RepoDigests"}) {
-      for (const std::string_view name :
-           elements_of(image->find(key)).value_or(std::vector<std::string_view>())) {
+      for (const std::string_view name : elements_in(image->find(key))) {
         const bool is_none = name.starts_with("\"<none>");
         if (!is_none) ids[std::string(name) + " " + created] = *id;
       }
@@ -46,7 +44,7 @@ std::vector<HerdNode> in_order_of_trust(std::vector<HerdNode> nodes) {
   const auto api_of = [](const HerdNode& node) {
     return docker_client::ApiVersion::parse(node.api_version).value_or(docker_client::ApiVersion());
   };
-  std::stable_sort(nodes.begin(), nodes.end(), [&api_of](const HerdNode& a, const HerdNode& b) {
+  std::ranges::stable_sort(nodes, [&api_of](const HerdNode& a, const HerdNode& b) {
     const auto left = api_of(a), right = api_of(b);
     return left != right ? left > right : a.view.name < b.view.name;
   });
@@ -63,8 +61,7 @@ bool have_different_ids(const std::string& driver, const std::string& other) {
 
 std::vector<HerdNode> more_trusted(std::vector<HerdNode> nodes) {
   nodes = in_order_of_trust(std::move(nodes));
-  const auto self =
-      std::find_if(nodes.begin(), nodes.end(), [](const HerdNode& node) { return node.self; });
+  const auto self = std::ranges::find_if(nodes, [](const HerdNode& node) { return node.self; });
   if (self == nodes.end()) return {};  // Our daemon is down.
   const bool may_differ = std::any_of(nodes.begin(), self, [&self](const HerdNode& node) {
     return have_different_ids(node.facts.storage_driver, self->facts.storage_driver);

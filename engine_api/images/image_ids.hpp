@@ -40,12 +40,12 @@ struct ImageList {
 std::map<std::string, std::string> shown_ids(std::string_view own_list,
                                              const std::vector<ImageList>& trusted);
 
-/// Purpose: in what this agent's daemon says of its containers, replaces each image id by the one
+/// In what this agent's daemon says of its containers, replaces each image id by the one
 /// that every agent shows: that of the first host in order of trust that has the image. Ids differ
 /// because Docker's old image store makes them from an image's configuration and containerd's from
 /// its manifest, and upgraded hosts keep the old store.
 /// Lifecycle: start() once; ends with the tasks of the context. Sends no requests as long as all
-/// hosts have the same kind of store. One thread only.
+/// hosts have the same kind of store.
 class ImageIds {
  public:
   explicit ImageIds(ApiContext& context) : context_(context) {}

@@ -54,7 +54,7 @@ asio::awaitable<Result<void>> ImagePass::open_source(std::vector<std::string> im
 asio::awaitable<void> ImagePass::pump() {
   std::string piece;
   save_.decode_into(&piece, limits::stream_piece_bytes);
-  while (std::any_of(ways_.begin(), ways_.end(), [](const Way& way) { return way.is_open; })) {
+  while (std::ranges::any_of(ways_, [](const Way& way) { return way.is_open; })) {
     const std::string_view raw = co_await save_.read_raw();
     if (raw.empty()) break;
     for (Way& way : ways_) {

@@ -12,7 +12,7 @@
 namespace dockherd::engine_api {
 
 /// Lifecycle: add() each chain, send() once, then ask each chain for its answers. Shared with the
-/// coroutines that connect. One thread only.
+/// coroutines that connect.
 class ImagePass {
  public:
   struct Way {

@@ -86,8 +86,7 @@ asio::awaitable<void> Spread::pull(std::vector<HerdNode> pool) {
   std::vector<HerdNode> first, later;
   for (const HerdNode& node : pool) {
     const auto is_like = [&node](const HerdNode& other) { return pull_alike(node, other); };
-    const bool waits =
-        is_repeatable && !image.empty() && std::any_of(first.begin(), first.end(), is_like);
+    const bool waits = is_repeatable && !image.empty() && std::ranges::any_of(first, is_like);
     (waits ? later : first).push_back(node);
   }
   co_await ask(std::move(first));
@@ -202,10 +201,9 @@ asio::awaitable<void> Spread::finish() {
 
 asio::awaitable<void> spread_image(ApiContext& context, ApiRequest& request) {
   std::vector<HerdNode> pool = schedulable_hosts(context);
-  if (pool.empty()) {
+  if (pool.empty())
     co_return co_await answer_error(context, request.exchange, 503,
                                     std::string(no_schedulable_host));
-  }
   if (pool.size() == 1) {
     co_return co_await relay_to(context, request.exchange, pool.front(), request.passed_target());
   }

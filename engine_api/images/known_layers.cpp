@@ -1,6 +1,5 @@
 #include "engine_api/images/known_layers.hpp"
 
-#include <algorithm>
 #include <set>
 #include "base/object_text.hpp"
 #include "base/with_deadline.hpp"
@@ -103,8 +102,7 @@ asio::awaitable<std::vector<std::optional<KnownBase>>> ask_known_layers(ApiConte
     const std::int64_t count = told ? integer_of(told->find("Known")).value_or(-1) : -1;
     if (count < 0) continue;
     known[i] = KnownBase{static_cast<std::size_t>(count), {}};
-    for (const std::string_view file :
-         elements_of(told->find("Files")).value_or(std::vector<std::string_view>()))
+    for (const std::string_view file : elements_in(told->find("Files")))
       known[i]->files.push_back(string_of(file).value_or(""));
   }
   co_return known;

@@ -11,9 +11,8 @@
 
 namespace dockherd::engine_api {
 
-/// Purpose: answers POST /images/layers for other agents. Docker tells an image's layers in its
-/// inspection only, so they are remembered for as long as the daemon has the image. One thread
-/// only.
+/// Answers POST /images/layers for other agents. Docker tells an image's layers in its
+/// inspection only, so they are remembered for as long as the daemon has the image.
 class KnownLayers {
  public:
   explicit KnownLayers(ApiContext& context) : context_(context) {}

@@ -1,7 +1,7 @@
 #include "engine_api/images/layer_filter.hpp"
 
 #include <algorithm>
-#include "base/json_reader.hpp"
+#include "base/json_fields.hpp"
 #include "trust/token.hpp"
 
 namespace dockherd::engine_api {
@@ -32,13 +32,8 @@ std::string chain_id_of(const std::string& below, const std::string& layer) {
 }  // namespace
 
 Layers layers_in(std::string_view inspection) {
-  const auto image = parse_json(inspection);
-  const json* root = image ? find_member(*image, "RootFS") : nullptr;
-  if (root == nullptr) return {};
-  const auto reader = JsonReader::of(*root);
-  if (!reader) return {};
-  const auto layers = reader->strings("Layers", limits::ids_per_request);
-  return layers ? layers->value_or(Layers()) : Layers();
+  const JsonReader image(parse_json(inspection));
+  return image.object("RootFS").strings("Layers", limits::ids_per_request);
 }
 
 std::size_t common_base(const Layers& one, const Layers& other) {

@@ -4,7 +4,6 @@
 // layer's file (moby, image/tarexport/load.go). So the files of a known base may be missing.
 #pragma once
 
-#include <cstdint>
 #include <set>
 #include <string>
 #include <string_view>

@@ -1,5 +1,6 @@
 #include "engine_api/images/layerless_image.hpp"
 
+#include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "engine_api/images/tar_writer.hpp"
 
@@ -15,12 +16,8 @@ json member_or(const json& object, const char* key, const json& otherwise) {
 }  // namespace
 
 bool has_no_layers(std::string_view inspection) {
-  const auto image = parse_json(inspection);
-  if (!image || !image->is_object()) return false;
-  const json* root = find_member(*image, "RootFS");
-  if (root == nullptr || !root->is_object()) return false;
-  const json* layers = find_member(*root, "Layers");
-  return layers == nullptr || layers->empty();
+  const json root = member_at(json_or_null(inspection), {"RootFS"});
+  return root.is_object() && member_at(root, {"Layers"}).empty();
 }
 
 std::string layerless_archive(std::string_view inspection, const std::vector<std::string>& names) {

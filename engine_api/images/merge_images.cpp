@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/contains.hpp"
 #include "base/text.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "engine_api/herd/docker_error.hpp"
@@ -14,7 +15,7 @@ namespace {
 constexpr std::array<std::string_view, 3> size_keys = {"Size", "SharedSize", "VirtualSize"};
 
 void append_once(std::vector<std::string>& list, std::string_view item) {
-  if (std::find(list.begin(), list.end(), item) == list.end()) list.emplace_back(item);
+  if (!contains(list, item)) list.emplace_back(item);
 }
 
 /// The answer to a delete that some host refused: its status, and what happened where.
@@ -24,7 +25,7 @@ Merged refused_delete(std::span<const HostAnswer> answers, const std::vector<std
   merged.left_out = failed;
   std::vector<std::string> reasons;
   for (const HostAnswer& answer : answers) {
-    if (std::find(failed.begin(), failed.end(), answer.hostname) == failed.end()) continue;
+    if (!contains(failed, answer.hostname)) continue;
     if (reasons.empty()) merged.status = answer.status >= 400 ? answer.status : 502;
     reasons.push_back(answer.hostname + ": " +
                       (answer.status >= 400 ? docker_client::error_message(answer.body)
@@ -132,9 +133,8 @@ void ImageMerge::put(Image image, const std::string& hostname) {
 std::string ImageMerge::text() const {
   std::vector<const Image*> order;
   for (const Image& image : images_) order.push_back(&image);
-  std::stable_sort(order.begin(), order.end(), [](const Image* left, const Image* right) {
-    return left->created > right->created;
-  });
+  std::ranges::stable_sort(
+      order, [](const Image* left, const Image* right) { return left->created > right->created; });
   std::vector<std::string> elements;
   for (const Image* image : order) {
     ObjectText object = image->first;

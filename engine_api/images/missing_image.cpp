@@ -115,10 +115,9 @@ asio::awaitable<std::optional<ImageAtHost>> meant_elsewhere(ApiContext& context,
 asio::awaitable<void> serve_copy(ApiContext& context, ApiRequest& request) {
   http_api::Exchange& exchange = request.exchange;
   const std::string image = query_value(request.query, "name").value_or("");
-  if (image.empty() || is_by_digest(image)) {
+  if (image.empty() || is_by_digest(image))
     co_return co_await answer_error(context, exchange, 400,
                                     "name must be an image's tag or id, as in shop:2");
-  }
   const MissingImage missing = co_await find_missing(context, image);
   if (missing.copies.empty())
     co_return co_await answer_error(context, exchange, 404, "No such image: " + image);

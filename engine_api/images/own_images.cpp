@@ -5,7 +5,6 @@
 #include "base/json_path.hpp"
 #include "base/split.hpp"
 #include "docker_client/docker_requests.hpp"
-#include "engine_api/herd/docker_error.hpp"
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/owned_view.hpp"
 #include "trust/ownership.hpp"

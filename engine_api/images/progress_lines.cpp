@@ -1,11 +1,11 @@
 #include "engine_api/images/progress_lines.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include "base/hex.hpp"
 #include "base/json_reader.hpp"
 #include "base/object_text.hpp"
+#include "base/split.hpp"
 #include "base/text.hpp"
 
 namespace dockherd::engine_api {
@@ -62,9 +62,7 @@ std::string status_line(const std::string& status) {
 
 std::vector<std::string> loaded_images(std::string_view lines) {
   std::vector<std::string> images;
-  while (!lines.empty()) {
-    const std::string_view line = lines.substr(0, lines.find('\n'));
-    lines.remove_prefix(std::min(lines.size(), line.size() + 1));
+  for (const std::string_view line : split_at(lines, "\n")) {
     const auto object = ObjectText::parsed(line);
     const auto text =
         object && is_result(*object) ? string_of(object->find("stream")) : std::nullopt;
@@ -73,10 +71,6 @@ std::vector<std::string> loaded_images(std::string_view lines) {
     images.push_back(text->substr(begin, text->find('\n') - begin));
   }
   return images;
-}
-
-std::string progress_failure_line(std::string_view hostname, std::string_view message) {
-  return failure_of({}, std::string(hostname), std::string(message)).line;
 }
 
 ProgressRelabel::ProgressRelabel(std::string hostname, std::size_t longest_line)

@@ -18,9 +18,6 @@ struct ProgressFailure {
   std::string line;     ///< As the last line of the herd's answer: "h1: …".
 };
 
-/// {"errorDetail":{"message":"h1: …"},"error":"h1: …"}, for a host that failed in another way.
-std::string progress_failure_line(std::string_view hostname, std::string_view message);
-
 /// {"status":…} as a line of progress.
 std::string status_line(const std::string& status);
 

@@ -2,13 +2,11 @@
 
 #include <algorithm>
 #include <map>
-#include <tuple>
 
 #include "base/hex.hpp"
 #include "base/json_path.hpp"
 #include "base/move_names.hpp"
 #include "base/object_text.hpp"
-#include "docker_client/docker_codec.hpp"
 #include "engine_api/images/image_ids.hpp"
 #include "engine_api/images/merge_images.hpp"
 

@@ -37,8 +37,8 @@ std::uint64_t spread(std::string_view text) {
 }
 
 bool is_free(const Subnet& wanted, const std::vector<Subnet>& taken) {
-  return std::none_of(taken.begin(), taken.end(),
-                      [&wanted](const Subnet& other) { return overlap(wanted, other); });
+  return std::ranges::none_of(taken,
+                              [&wanted](const Subnet& other) { return overlap(wanted, other); });
 }
 
 /// The block of that number among those of one size in a larger one.

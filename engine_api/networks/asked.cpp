@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/address.hpp"
+#include "base/contains.hpp"
 #include "base/object_text.hpp"
 
 namespace dockherd::engine_api {
@@ -14,9 +15,8 @@ namespace {
 void add_before(json& into, const json& list) {
   json all = list.is_array() ? list : json::array();
   if (into.is_array()) {
-    for (const json& each : into) {
-      if (std::find(all.begin(), all.end(), each) == all.end()) all.push_back(each);
-    }
+    for (const json& each : into)
+      if (!contains(all, each)) all.push_back(each);
   }
   into = std::move(all);
 }
@@ -88,13 +88,6 @@ const json* object_in(const json* outer, std::string_view key) {
   return object_in(const_cast<json*>(outer), key);
 }
 
-json& made_object(json& outer, const char* key) {
-  json* found = find_member(outer, key);
-  if (found == nullptr) found = &outer[key];
-  if (!found->is_object()) *found = json::object();
-  return *found;
-}
-
 json* named_in(json* outer, const std::string& name) {
   if (outer == nullptr || !outer->contains(name)) return nullptr;
   json& found = (*outer)[name];
@@ -128,8 +121,7 @@ void restore_asked(json& body) {
     for (const KeptMember& kept : kept_members) {
       const json* before = find_member(asked, kept.key);
       if (before == nullptr) continue;
-      json* now = find_member(*host_config, kept.member);
-      (now == nullptr ? (*host_config)[kept.member] : *now) = *before;
+      member_of(*host_config, kept.member) = *before;
     }
   }
   json* endpoints = endpoints_of(body);
@@ -137,9 +129,7 @@ void restore_asked(json& body) {
   if (endpoints == nullptr || aliases == nullptr) return;
   for (const auto& [network, names] : aliases->items()) {
     json* endpoint = named_in(endpoints, network);
-    if (endpoint == nullptr) continue;
-    json* now = find_member(*endpoint, "Aliases");
-    add_before(now == nullptr ? (*endpoint)["Aliases"] : *now, names);
+    if (endpoint != nullptr) add_before(member_of(*endpoint, "Aliases"), names);
   }
 }
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/json_reader.hpp"
+#include "base/json_path.hpp"
 
 namespace dockherd::engine_api {
 
@@ -40,9 +40,7 @@ std::string list_entry_as_asked(std::string entry);
 /// The member of that name, if it is an object; else null. `outer` may be null.
 json* object_in(json* outer, std::string_view key);
 const json* object_in(const json* outer, std::string_view key);
-/// The same, made where there is none.
-json& made_object(json& outer, const char* key);
-/// Of things that have users' names, as networks do: these are told apart by case, too.
+/// The same for objects that users name, such as networks: their names are case-sensitive.
 json* named_in(json* outer, const std::string& name);
 /// The EndpointSettings in a create's body, by network; null where there are none.
 json* endpoints_of(json& body);

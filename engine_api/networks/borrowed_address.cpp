@@ -7,13 +7,11 @@
 namespace dockherd::engine_api {
 
 std::string address_set_in(const json& endpoint) {
-  const json* settings = object_in(&endpoint, "IPAMConfig");
-  return settings == nullptr ? std::string() : find_text(*settings, "IPv4Address");
+  return text_at(endpoint, {"IPAMConfig", "IPv4Address"});
 }
 
 bool is_borrowed(const json& endpoint) {
-  const json* options = object_in(&endpoint, "DriverOpts");
-  return options != nullptr && options->contains(borrowed_option);
+  return member_at(endpoint, {"DriverOpts"}).contains(borrowed_option);
 }
 
 void set_borrowed(json& endpoint, const std::string& address) {
@@ -62,8 +60,7 @@ std::vector<std::string> free_addresses(const NetworkSpan& span, const std::set<
     room->taken.emplace_back(range.canonical().address(), static_cast<unsigned short>(31));
   }
   const auto is_in_any = [](const std::vector<Subnet>& subnets, const Subnet& one) {
-    return std::find_if(subnets.begin(), subnets.end(),
-                        [&one](const Subnet& each) { return overlap(each, one); });
+    return std::ranges::find_if(subnets, [&one](const Subnet& each) { return overlap(each, one); });
   };
   const std::uint32_t first = room->within.canonical().address().to_uint();
   for (const bool in_ranges : {false, true}) {

@@ -97,10 +97,8 @@ asio::awaitable<std::set<std::string>> names_of_id(ApiContext& context, std::str
   std::set<std::string> names;
   for (const HostAnswer& answer : answers) {
     if (answer.status != 200) continue;
-    for (const std::string_view element :
-         elements_of(answer.body).value_or(std::vector<std::string_view>())) {
-      const auto network = ObjectText::sliced(element);
-      const auto name = network ? string_of(network->find("Name")) : std::nullopt;
+    for (const std::string_view element : elements_in(answer.body)) {
+      const auto name = string_of(slice_at(element, {"Name"}));
       if (name && herd_network_id(*name).starts_with(prefix)) names.insert(*name);
     }
   }
@@ -255,9 +253,8 @@ asio::awaitable<std::vector<HostAnswer>> ensure_networks(ApiContext& context,
         inspection = &search.answers[i].body;
       }
       if (search.answers[i].status != 404) continue;
-      const bool wanted = std::any_of(hosts.begin(), hosts.end(), [&](const HerdNode& host) {
-        return host.view.id == search.nodes[i].view.id;
-      });
+      const bool wanted = std::ranges::any_of(
+          hosts, [&](const HerdNode& host) { return host.view.id == search.nodes[i].view.id; });
       if (wanted) lacking.push_back(search.nodes[i]);
     }
     if (lacking.empty() || inspection == nullptr) continue;

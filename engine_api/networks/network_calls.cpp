@@ -15,7 +15,6 @@
 #include "engine_api/herd/needed_version.hpp"
 #include "engine_api/herd/network_id.hpp"
 #include "engine_api/herd/owner_lookup.hpp"
-#include "engine_api/networks/asked.hpp"
 #include "engine_api/networks/merge_networks.hpp"
 #include "engine_api/networks/network_subnets.hpp"
 #include "placement/volume_home.hpp"
@@ -73,9 +72,8 @@ bool is_visible(const NetworkSearch& search, const std::string& owner) {
 /// The first host that has not said whether it has the network; null when all have. A 400 is an
 /// error in the request.
 const HostAnswer* silent_host(const std::vector<HostAnswer>& answers) {
-  const auto silent = std::find_if(answers.begin(), answers.end(), [](const HostAnswer& answer) {
-    return answer.status > 404 || answer.status == 0;
-  });
+  const auto silent = std::ranges::find_if(
+      answers, [](const HostAnswer& answer) { return answer.status > 404 || answer.status == 0; });
   return silent == answers.end() ? nullptr : &*silent;
 }
 
@@ -103,13 +101,11 @@ std::vector<std::string> take_ids(Query& query) {
 /// Leaves only networks with one of these ids. As with dockerd, any part of an id matches.
 std::string with_ids(const std::string& networks, const std::vector<std::string>& ids) {
   std::vector<std::string> shown;
-  for (const std::string_view element :
-       elements_of(networks).value_or(std::vector<std::string_view>())) {
+  for (const std::string_view element : elements_in(networks)) {
     const auto network = ObjectText::sliced(element);
     const std::string_view id = network ? network->find("Id") : std::string_view();
-    const bool wanted = std::any_of(ids.begin(), ids.end(), [id](const std::string& part) {
-      return id.find(part) != std::string_view::npos;
-    });
+    const bool wanted = std::ranges::any_of(
+        ids, [id](const std::string& part) { return id.find(part) != std::string_view::npos; });
     if (wanted) shown.emplace_back(element);
   }
   return array_text(shown) + "\n";
@@ -130,10 +126,8 @@ asio::awaitable<void> NetworkCalls::list(ApiRequest& request) {
 
 asio::awaitable<void> NetworkCalls::inspect(ApiRequest& request) {
   NetworkSearch search = co_await find_network(context_, request.route.name, request.query);
-  if (!request.only_of.empty() && !is_visible(search, request.only_of)) {
-    co_await answer_no_network(request);
-    co_return;
-  }
+  if (!request.only_of.empty() && !is_visible(search, request.only_of))
+    co_return co_await answer_no_network(request);
   if (request.speaks({1, 52})) {  // Only from this version on an inspection has its Status.
     NodeCall call("GET", request.target("/networks/" + docker_client::url_encode(search.reference),
                                         request.query));
@@ -179,41 +173,34 @@ asio::awaitable<void> NetworkCalls::create(ApiRequest& request) {
   if (!wanted) co_return;
   json& body = wanted->body.value;
   const bool is_free = co_await may_make(request, find_text(body, "Name"));
-  if (!is_free) {
-    co_await answer_error(context_, request.exchange, 409,
-                          "a network of that name exists already and is not yours");
-    co_return;
-  }
+  if (!is_free)
+    co_return co_await answer_error(context_, request.exchange, 409,
+                                    "a network of that name exists already and is not yours");
   const bool too_many = !request.only_of.empty() && co_await has_too_many(request.only_of);
-  if (too_many) {
-    co_await answer_error(context_, request.exchange, 403,
-                          "you have " + std::to_string(most_of_an_operator) +
-                              " networks, as many as an operator may have: remove one first");
-    co_return;
-  }
+  if (too_many)
+    co_return co_await answer_error(
+        context_, request.exchange, 403,
+        "you have " + std::to_string(most_of_an_operator) +
+            " networks, as many as an operator may have: remove one first");
   NodeCall call("POST", request.target(request.route.path, request.query));
   call.body = wanted->body.text;
   if (!body.is_object() || !is_network_made_everywhere(body)) {
     HostAnswer answer = co_await call_host(context_, context_.herd.self(), std::move(call),
                                            change_deadline(context_));
     if (answer.status == 201) show_herd_id(answer, find_text(body, "Name"));
-    co_await answer_as(context_, request.exchange, std::move(answer));
-    co_return;
+    co_return co_await answer_as(context_, request.exchange, std::move(answer));
   }
-  if (const auto why_not = why_no_subnet(body, context_.herd.nodes())) {
-    co_await answer_error(context_, request.exchange, 400, *why_not);
-    co_return;
-  }
+  if (const auto why_not = why_no_subnet(body, context_.herd.nodes()))
+    co_return co_await answer_error(context_, request.exchange, 400, *why_not);
   co_await wait_for_starting_agents(context_);
   MakeOrder order(std::move(call));
   order.hosts = schedulable_hosts(context_);
   if (wanted->only) order.hosts.assign(1, wanted->only->node);
-  if (order.hosts.empty()) {
-    co_await answer_error(context_, request.exchange, 503,
-                          "no host takes new networks: none is schedulable with a daemon that is "
-                          "up");
-    co_return;
-  }
+  if (order.hosts.empty())
+    co_return co_await answer_error(
+        context_, request.exchange, 503,
+        "no host takes new networks: none is schedulable with a daemon that is "
+        "up");
   if (give_ipv6_subnet(body, order.hosts)) order.call.body = dump_json(body);
   // A host that has joined later gets the network that the others have. The create is refused only
   // when every host has it.
@@ -225,10 +212,7 @@ asio::awaitable<void> NetworkCalls::create(ApiRequest& request) {
   };
   const std::string name = find_text(body, "Name");
   const auto claim = co_await claim_network(context_, name);
-  if (!claim) {
-    co_await answer_error(context_, request.exchange, claim.error());
-    co_return;
-  }
+  if (!claim) co_return co_await answer_error(context_, request.exchange, claim.error());
   HostAnswer answer = co_await create_network(context_, std::move(order), std::move(body));
   if (answer.status == 201) show_herd_id(answer, name);
   co_await answer_as(context_, request.exchange, std::move(answer));
@@ -237,20 +221,15 @@ asio::awaitable<void> NetworkCalls::create(ApiRequest& request) {
 asio::awaitable<void> NetworkCalls::remove(ApiRequest& request) {
   const NetworkSearch search = co_await find_network(context_, request.route.name, Query());
   std::vector<HerdNode> holders = search.holders();
-  if (!request.only_of.empty() && !is_owned(search.answers, request.only_of)) {
-    co_await answer_no_network(request);
-    co_return;
-  }
+  if (!request.only_of.empty() && !is_owned(search.answers, request.only_of))
+    co_return co_await answer_no_network(request);
   const HostAnswer* silent = holders.empty() ? silent_host(search.answers) : nullptr;
-  if (silent != nullptr) {
-    co_await answer_error(context_, request.exchange, 503,
-                          silent->hostname + " did not answer and may have it");
-    co_return;
-  }
-  if (holders.empty()) {
-    co_await answer_merged(context_, request.exchange, merge_network_inspections(search.answers));
-    co_return;
-  }
+  if (silent != nullptr)
+    co_return co_await answer_error(context_, request.exchange, 503,
+                                    silent->hostname + " did not answer and may have it");
+  if (holders.empty())
+    co_return co_await answer_merged(context_, request.exchange,
+                                     merge_network_inspections(search.answers));
   if (!search.local) holders.resize(1);
   // The network is removed everywhere or, when a host needs it, nowhere. So all hosts are checked
   // first. A container may still join it after that: then the other hosts have removed theirs, and
@@ -259,9 +238,8 @@ asio::awaitable<void> NetworkCalls::remove(ApiRequest& request) {
     if (search.answers[i].status != 200) continue;
     const auto refusal = in_use(search.answers[i]);
     if (!refusal) continue;
-    co_await answer_error(context_, request.exchange, 403,
-                          search.nodes[i].view.name + ": " + *refusal);
-    co_return;
+    co_return co_await answer_error(context_, request.exchange, 403,
+                                    search.nodes[i].view.name + ": " + *refusal);
   }
   const std::string& reference = holders.size() > 1 ? search.name : search.reference;
   NodeCall call("DELETE", "/networks/" + docker_client::url_encode(reference));
@@ -269,10 +247,8 @@ asio::awaitable<void> NetworkCalls::remove(ApiRequest& request) {
   auto answers =
       co_await call_nodes(context_, std::move(holders), std::move(call), change_deadline(context_));
   HostAnswer removed = removal_answer(std::move(answers));
-  if (removed.status != 204) {
-    co_await answer_as(context_, request.exchange, std::move(removed));
-    co_return;
-  }
+  if (removed.status != 204)
+    co_return co_await answer_as(context_, request.exchange, std::move(removed));
   // A network holds no data, so it may stay for a while on hosts that did not say whether they have
   // it.
   std::vector<std::string> left_out;
@@ -295,46 +271,31 @@ asio::awaitable<void> NetworkCalls::connect(ApiRequest& request) {
   if (request.restricted) {
     // Before anything else: this refuses other spellings of the members that are read below.
     if (const auto checked = trust::check_connection(body->value); !checked) {
-      co_await answer_error(context_, request.exchange, checked.error());
-      co_return;
+      co_return co_await answer_error(context_, request.exchange, checked.error());
     }
   }
   json* reference = find_member(body->value, "Container");
   if (reference == nullptr || !reference->is_string() || reference->get<std::string>().empty()) {
-    if (request.restricted) {
-      co_await answer_error(context_, request.exchange, 400,
-                            "Container: expected the name or the id of a container");
-      co_return;
-    }
+    if (request.restricted)
+      co_return co_await answer_error(context_, request.exchange, 400,
+                                      "Container: expected the name or the id of a container");
     NodeCall call("POST", request.target(request.route.path, request.query));
     call.body = body->text;
-    HostAnswer answer = co_await call_host(context_, context_.herd.self(), std::move(call),
-                                           change_deadline(context_));
-    co_await answer_as(context_, request.exchange, std::move(answer));
-    co_return;
+    co_return co_await answer_by_own_daemon(context_, request.exchange, std::move(call));
   }
   auto found = co_await context_.herd.find(reference->get<std::string>());
   if (request.restricted) {
     const auto why = co_await why_not_connect(request, body->value, found, network);
-    if (why) {
-      co_await answer_error(context_, request.exchange, *why);
-      co_return;
-    }
+    if (why) co_return co_await answer_error(context_, request.exchange, *why);
   }
   const json* force = find_member(body->value, "Force");
   if (!found && request.route.rest == "/disconnect" && force != nullptr && *force == true) {
     HostAnswer answer = co_await disconnect_leftover(request, std::move(*body));
-    co_await answer_as(context_, request.exchange, std::move(answer));
-    co_return;
+    co_return co_await answer_as(context_, request.exchange, std::move(answer));
   }
-  if (!found) {
-    co_await answer_error(context_, request.exchange, found.error());
-    co_return;
-  }
-  if (const auto why_not = why_no_endpoint(body->value, found->node)) {
-    co_await answer_error(context_, request.exchange, 400, *why_not);
-    co_return;
-  }
+  if (!found) co_return co_await answer_error(context_, request.exchange, found.error());
+  if (const auto why_not = why_no_endpoint(body->value, found->node))
+    co_return co_await answer_error(context_, request.exchange, 400, *why_not);
   // Remove the id from the endpoint: the path names the network, and no daemon knows the herd's
   // ids.
   if (json* endpoint = find_member(body->value, "EndpointConfig"); endpoint != nullptr) {
@@ -395,8 +356,8 @@ asio::awaitable<HostAnswer> NetworkCalls::disconnect_leftover(ApiRequest& reques
                              request.query));
   call.body = std::move(body.text);
   auto answers = co_await call_all(context_, std::move(call), change_deadline(context_));
-  const auto done = std::find_if(answers.begin(), answers.end(),
-                                 [](const HostAnswer& answer) { return answer.status < 300; });
+  const auto done =
+      std::ranges::find_if(answers, [](const HostAnswer& answer) { return answer.status < 300; });
   co_return done == answers.end() ? std::move(answers.front()) : std::move(*done);
 }
 
@@ -427,10 +388,8 @@ asio::awaitable<void> NetworkCalls::take_service_alias(json& endpoint, std::stri
   NodeCall inspect("GET", "/containers/" + container + "/json");
   const HostAnswer answer = co_await call_host(context_, context_.herd.self(), std::move(inspect),
                                                context_.task_deadline());
-  const auto inspection = ObjectText::sliced(answer.body);
-  const auto config = inspection ? ObjectText::sliced(inspection->find("Config")) : std::nullopt;
-  const auto labels = config ? ObjectText::sliced(config->find("Labels")) : std::nullopt;
-  const auto service = labels ? string_of(labels->find(placement::service_label)) : std::nullopt;
+  const auto service =
+      string_of(slice_at(answer.body, {"Config", "Labels", placement::service_label}));
   if (!service) co_return;
   aliases->erase(std::remove(aliases->begin(), aliases->end(), json(*service)), aliases->end());
 }
@@ -480,10 +439,9 @@ asio::awaitable<void> NetworkCalls::connect_here(ApiRequest& request) {
   container.id = find_text(body->value, "Container");
   if (!request.only_of.empty()) {
     const bool may = co_await may_connect_here(request, body->value, container.id);
-    if (!may) {
-      co_await answer_error(context_, request.exchange, 404, no_such_container(container.id));
-      co_return;
-    }
+    if (!may)
+      co_return co_await answer_error(context_, request.exchange, 404,
+                                      no_such_container(container.id));
     body->text = dump_json(body->value);
   }
   HostAnswer answer =

@@ -11,7 +11,6 @@
 
 namespace dockherd::engine_api {
 
-/// One thread only.
 class NetworkCalls {
  public:
   explicit NetworkCalls(ApiContext& context) : context_(context) {}

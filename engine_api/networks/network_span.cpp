@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/asio/ip/network_v6.hpp>
 
+#include "base/json_fields.hpp"
 #include "base/json_path.hpp"
 #include "base/object_text.hpp"
 #include "engine_api/herd/network_id.hpp"
@@ -33,14 +34,12 @@ std::optional<boost::asio::ip::network_v6> ipv6_subnet(const json& pool) {
 }
 
 const json* asked_pools(const json& body) {
-  const json* ipam = find_member(body, "IPAM");
-  const json* pools = ipam == nullptr ? nullptr : find_member(*ipam, "Config");
-  return pools != nullptr && pools->is_array() ? pools : nullptr;
+  const json& pools = member_at(body, {"IPAM", "Config"});
+  return pools.is_array() ? &pools : nullptr;
 }
 
 bool is_set(const json& body, std::string_view member) {
-  const json* value = find_member(body, member);
-  return value != nullptr && *value == true;
+  return member_at(body, {member}) == true;
 }
 
 /// fd, and digits of the network's id.
@@ -63,26 +62,15 @@ std::optional<AddressRoom> room_in(const json& pool) {
   if (!within) return std::nullopt;
   AddressRoom room{*within, {}};
   take_address(room, find_text(pool, "Gateway"));
-  const json* others = find_member(pool, "AuxiliaryAddresses");
-  if (others != nullptr && others->is_object()) {
-    for (const auto& [name, address] : others->items()) {
-      if (address.is_string()) take_address(room, address.get<std::string>());
-    }
-  }
+  for (const auto& [name, address] : labels_in(member_at(pool, {"AuxiliaryAddresses"})))
+    take_address(room, address);
   return room;
 }
 
 const json* ipv4_pool(const json& pools) {
-  const auto found = std::find_if(pools.begin(), pools.end(), [](const json& pool) {
-    return !is_ipv6(pool) && !find_text(pool, "Subnet").empty();
-  });
+  const auto found = std::ranges::find_if(
+      pools, [](const json& pool) { return !is_ipv6(pool) && !find_text(pool, "Subnet").empty(); });
   return found == pools.end() ? nullptr : &*found;
-}
-
-/// The member of that name, in any case, as daemons read it; made if there is none.
-json& member_of(json& object, const char* name) {
-  json* found = find_member(object, name);
-  return found == nullptr ? object[name] : *found;
 }
 
 json ipv4_on_host(json pool, const Subnet& range, bool keeps_gateway) {
@@ -126,24 +114,16 @@ std::string encode_span(const NetworkSpan& span) {
 }
 
 std::optional<NetworkSpan> decode_span(std::string_view text) {
-  const auto document = parse_json(text);
-  if (!document) return std::nullopt;
-  const auto reader = JsonReader::of(*document);
-  if (!reader) return std::nullopt;
-  const auto vni = reader->integer("vni", 1, 0xffffff);
-  const auto gateway_host = reader->string("gateway_host");
-  const auto ranges = reader->object("ranges");
-  const json* pools = reader->any("pools");
-  if (!vni || !*vni || !gateway_host || !ranges || *ranges == nullptr || pools == nullptr ||
-      !pools->is_array()) {
-    return std::nullopt;
-  }
+  const JsonReader reader(parse_json(text));
   NetworkSpan span;
-  span.vni = static_cast<std::uint32_t>(**vni);
-  span.pools = *pools;
-  span.mtu = static_cast<std::int64_t>(amount_at(*document, {"mtu"}));
-  span.gateway_host = gateway_host->value_or("");
-  for (const auto& [host, range] : (*ranges)->items()) {
+  reader.read("vni", span.vni, 1, 0xffffff);
+  reader.read("gateway_host", span.gateway_host);
+  span.pools = reader.list("pools");
+  span.mtu = static_cast<std::int64_t>(amount_at(reader.whole(), {"mtu"}));
+  const JsonReader ranges = reader.object("ranges");
+  if (!reader.ok() || !reader.has("vni") || !reader.has("pools") || !reader.has("ranges"))
+    return std::nullopt;
+  for (const auto& [host, range] : ranges.whole().items()) {
     const auto read = range.is_string() ? parse_subnet(range.get<std::string>()) : std::nullopt;
     if (!read) return std::nullopt;
     span.ranges.emplace(host, *read);
@@ -152,38 +132,29 @@ std::optional<NetworkSpan> decode_span(std::string_view text) {
 }
 
 std::optional<NetworkSpan> span_in(std::string_view labels) {
-  const auto object = ObjectText::sliced(labels);
-  const auto text = object ? string_of(object->find(span_label)) : std::nullopt;
+  const auto text = string_of(slice_at(labels, {span_label}));
   return text ? decode_span(*text) : std::nullopt;
 }
 
 std::string why_no_span(const json& body) {
   const std::string driver = find_text(body, "Driver");
   if (!driver.empty() && driver != "bridge" && driver != "default") return "it is no bridge";
-  const json* labels = find_member(body, "Labels");
-  if (labels != nullptr && find_text(*labels, scope_label) == "host") return "its label says so";
-  const json* options = find_member(body, "Options");
-  if (options != nullptr && find_member(*options, bridge_name_option) != nullptr) {
+  if (text_at(body, {"Labels", scope_label}) == "host") return "its label says so";
+  if (find_member(member_at(body, {"Options"}), bridge_name_option) != nullptr)
     return "its bridge has a name of its own";
-  }
-  const json* ipv4 = find_member(body, "EnableIPv4");
-  if (ipv4 != nullptr && *ipv4 == false) return "it has no IPv4 addresses";
-  const json* from = find_member(body, "ConfigFrom");
-  const bool is_template = is_set(body, "ConfigOnly") || is_set(body, "Ingress");
-  if (is_template || (from != nullptr && !find_text(*from, "Network").empty())) {
+  if (member_at(body, {"EnableIPv4"}) == false) return "it has no IPv4 addresses";
+  if (is_set(body, "ConfigOnly") || is_set(body, "Ingress") ||
+      !text_at(body, {"ConfigFrom", "Network"}).empty())
     return "it is made from another network's settings";
-  }
-  const json* ipam = find_member(body, "IPAM");
-  const std::string addresses_by = ipam == nullptr ? "" : find_text(*ipam, "Driver");
+  const std::string addresses_by = text_at(body, {"IPAM", "Driver"});
   if (!addresses_by.empty() && addresses_by != "default")
     return "its addresses have their own driver";
   const json* pools = asked_pools(body);
   if (pools == nullptr) return "";
-  const auto ipv4_pools = std::count_if(pools->begin(), pools->end(), std::not_fn(is_ipv6));
+  const auto ipv4_pools = std::ranges::count_if(*pools, std::not_fn(is_ipv6));
   if (ipv4_pools > 1) return "it has several IPv4 subnets";
-  const bool has_long_ipv6 = std::any_of(pools->begin(), pools->end(), [](const json& pool) {
-    return is_ipv6(pool) && !ipv6_subnet(pool);
-  });
+  const bool has_long_ipv6 = std::ranges::any_of(
+      *pools, [](const json& pool) { return is_ipv6(pool) && !ipv6_subnet(pool); });
   return has_long_ipv6 ? "its IPv6 subnet is smaller than /64" : "";
 }
 
@@ -244,7 +215,7 @@ Result<NetworkSpan> plan_span(const json& body, const std::vector<std::string>& 
     }
     span.pools.insert(span.pools.begin(), json{{"Subnet", subnet->to_string()}});
   }
-  const bool has_ipv6 = std::any_of(span.pools.begin(), span.pools.end(), is_ipv6);
+  const bool has_ipv6 = std::ranges::any_of(span.pools, is_ipv6);
   if (is_set(body, "EnableIPv6") && !has_ipv6) {
     span.pools.push_back({{"Subnet", made_ipv6_subnet(name)}});
   }
@@ -265,14 +236,10 @@ json body_on_host(json body, const NetworkSpan& span, const std::string& host) {
     pools.push_back(is_ipv6(pool) ? ipv6_on_host(pool, range, keeps_gateway)
                                   : ipv4_on_host(pool, range, keeps_gateway));
   }
-  const auto object_in = [](json& outer, const char* key) -> json& {
-    json& found = member_of(outer, key);
-    if (!found.is_object()) found = json::object();
-    return found;
-  };
-  member_of(object_in(body, "IPAM"), "Config") = std::move(pools);
-  object_in(body, "Labels")[std::string(span_label)] = encode_span(span);
-  if (span.mtu > 0) object_in(body, "Options")[std::string(mtu_option)] = std::to_string(span.mtu);
+  member_of(made_object(body, "IPAM"), "Config") = std::move(pools);
+  made_object(body, "Labels")[std::string(span_label)] = encode_span(span);
+  if (span.mtu > 0)
+    made_object(body, "Options")[std::string(mtu_option)] = std::to_string(span.mtu);
   return body;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/asio/ip/network_v4.hpp>
 
+#include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "docker_client/api_version.hpp"
 #include "engine_api/herd/network_id.hpp"
@@ -37,10 +38,7 @@ std::string subnet_refusal(const std::string& subnet, const std::string& host) {
 std::optional<std::string> why_no_subnet(const json& body, const std::vector<HerdNode>& hosts) {
   const std::string driver = find_text(body, "Driver");
   if (!driver.empty() && driver != "bridge" && driver != "default") return std::nullopt;
-  const json* ipam = find_member(body, "IPAM");
-  const json* pools = ipam == nullptr ? nullptr : find_member(*ipam, "Config");
-  if (pools == nullptr || !pools->is_array()) return std::nullopt;
-  for (const json& pool : *pools) {
+  for (const json& pool : member_at(body, {"IPAM", "Config"})) {
     const std::string subnet = find_text(pool, "Subnet");
     const std::string host = host_within(subnet, hosts);
     if (!host.empty()) return subnet_refusal(subnet, host);
@@ -49,22 +47,19 @@ std::optional<std::string> why_no_subnet(const json& body, const std::vector<Her
 }
 
 bool give_ipv6_subnet(json& body, const std::vector<HerdNode>& hosts) {
-  const json* wanted = find_member(body, "EnableIPv6");
   const std::string name = find_text(body, "Name");
-  if (wanted == nullptr || *wanted != true || name.empty()) return false;
+  if (member_at(body, {"EnableIPv6"}) != true || name.empty()) return false;
   const auto chooses = [](const HerdNode& host) {
     const auto version = docker_client::ApiVersion::parse(host.api_version);
     return version && *version >= chooses_ipv6_subnets;
   };
-  const auto choosing = std::count_if(hosts.begin(), hosts.end(), chooses);
+  const auto choosing = std::ranges::count_if(hosts, chooses);
   if (choosing == 0 || static_cast<std::size_t>(choosing) == hosts.size()) return false;
 
-  json* ipam = find_member(body, "IPAM");
-  if (ipam == nullptr) ipam = &body["IPAM"];
+  json* ipam = &member_of(body, "IPAM");
   if (ipam->is_null()) *ipam = json::object();
   if (!ipam->is_object()) return false;  // The daemons refuse it.
-  json* pools = find_member(*ipam, "Config");
-  if (pools == nullptr) pools = &(*ipam)["Config"];
+  json* pools = &member_of(*ipam, "Config");
   if (pools->is_null()) *pools = json::array();
   if (!pools->is_array()) return false;
   for (const json& pool : *pools) {

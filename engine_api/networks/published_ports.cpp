@@ -28,16 +28,14 @@ bool has_ports(const json& host_config) {
 }
 
 bool publishes_all(const json& host_config) {
-  const json* all = find_member(host_config, "PublishAllPorts");
-  return all != nullptr && all->is_boolean() && all->get<bool>();
+  return member_at(host_config, {"PublishAllPorts"}) == true;
 }
 
 /// Notes the ports as they were asked for. A second change does not overwrite that.
 void remember_ports(json& body, const json& host_config) {
   const json* labels = object_in(&body, "Labels");
   if (asked_in(labels).contains("ports")) return;
-  const json* ports = find_member(host_config, "PortBindings");
-  remember_asked(body, "ports", ports == nullptr ? json() : *ports);
+  remember_asked(body, "ports", member_at(host_config, {"PortBindings"}));
 }
 
 /// Publishes on a port to be chosen what is exposed and has no port yet.
@@ -64,9 +62,8 @@ bool leaves_ports_open(const json& body) {
   if (bindings == nullptr) return false;
   for (const auto& [port, list] : bindings->items()) {
     if (!list.is_array()) continue;  // Such a port is not published.
-    for (const json& binding : list) {
+    for (const json& binding : list)
       if (is_open(binding)) return true;
-    }
   }
   return false;
 }
@@ -90,10 +87,9 @@ void choose_ports(json& body, const json& exposed, const ChoosePort& choose) {
     for (json& binding : list) {
       if (!is_open(binding)) continue;
       const auto chosen = choose(port.ends_with("/udp"));
-      json* host_port = find_member(binding, "HostPort");
-      if (host_port == nullptr) host_port = &binding["HostPort"];
+      json& host_port = member_of(binding, "HostPort");
       if (!chosen) continue;  // Then the daemon does.
-      *host_port = std::to_string(*chosen);
+      host_port = std::to_string(*chosen);
       all_chosen.push_back(*chosen);
     }
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/contains.hpp"
 #include "engine_api/networks/asked.hpp"
 
 namespace dockherd::engine_api {
@@ -16,9 +17,8 @@ constexpr std::string_view service_label = "com.docker.compose.service";
 
 void add_names(std::vector<std::string>& names, const json* list) {
   if (list == nullptr || !list->is_array()) return;
-  for (const json& name : *list) {
+  for (const json& name : *list)
     if (name.is_string()) names.push_back(name.get<std::string>());
-  }
 }
 
 std::vector<std::string> own_list_or(const json& host_config, std::string_view member,
@@ -34,10 +34,8 @@ bool is_ndots(const std::string& option) {
 
 void replace_list(json& body, const char* member, std::string_view key,
                   const std::vector<std::string>& list) {
-  json& host_config = made_object(body, "HostConfig");
-  json* found = find_member(host_config, member);
-  if (found == nullptr) found = &host_config[member];
-  remember_asked(body, key, std::exchange(*found, list));
+  remember_asked(body, key,
+                 std::exchange(member_of(made_object(body, "HostConfig"), member), list));
 }
 
 void show_short_names(json& body, const ResolverDefaults& defaults) {
@@ -107,7 +105,7 @@ std::vector<std::string> names_in_network(const json& inspection, const std::str
   if (labels != nullptr) names.push_back(find_text(*labels, service_label));
   std::vector<std::string> each;
   for (std::string& name : names) {
-    const bool is_new = std::find(each.begin(), each.end(), name) == each.end();
+    const bool is_new = !contains(each, name);
     if (!name.empty() && is_new) each.push_back(std::move(name));
   }
   return each;

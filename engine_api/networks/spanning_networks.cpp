@@ -37,9 +37,8 @@ struct Plan {
 
 std::string without_links(const std::vector<HerdNode>& hosts) {
   std::vector<std::string> names;
-  for (const HerdNode& host : hosts) {
+  for (const HerdNode& host : hosts)
     if (!host.links_networks) names.push_back(host.view.name);
-  }
   if (names.empty()) return "";
   return "without dockherd-net: " + join(names) +
          "; containers there do not reach those of other hosts";
@@ -55,8 +54,8 @@ Plan plan_network(const json& body, const std::vector<HerdNode>& hosts, KnownNet
     if (plan.span && !add_ranges(*plan.span, names, names.size())) plan.span.reset();
     return plan;
   }
-  const bool may_link = std::any_of(hosts.begin(), hosts.end(),
-                                    [](const HerdNode& host) { return host.links_networks; });
+  const bool may_link =
+      std::ranges::any_of(hosts, [](const HerdNode& host) { return host.links_networks; });
   if (!why_no_span(body).empty()) return plan;
   if (!may_link) {
     if (hosts.size() > 1) plan.warning = "the network is host-local: none has dockherd-net";
@@ -69,9 +68,8 @@ Plan plan_network(const json& body, const std::vector<HerdNode>& hosts, KnownNet
   }
   span->vni = choose_vni(find_text(body, "Name"), moment, known.vnis);
   std::vector<std::int64_t> mtus;
-  for (const HerdNode& host : hosts) {
+  for (const HerdNode& host : hosts)
     if (host.links_networks) mtus.push_back(host.network_mtu);
-  }
   span->mtu = choose_mtu(body, mtus);
   plan.chose_subnet = !names_subnet(body);
   plan.span = std::move(*span);

@@ -40,8 +40,7 @@ struct PruneFilters {
       return candidate_has_label(candidate, label);
     };
     return known && candidate.prunable && (!until || candidate.created <= *until) &&
-           std::all_of(with.begin(), with.end(), has) &&
-           std::none_of(without.begin(), without.end(), has);
+           std::ranges::all_of(with, has) && std::ranges::none_of(without, has);
   }
 };
 
@@ -49,9 +48,8 @@ struct PruneFilters {
 std::optional<bool> flag_in(const std::vector<std::string>& values) {
   if (values.empty()) return false;
   const auto has = [&values](const char* one, const char* other) {
-    return std::any_of(values.begin(), values.end(), [one, other](const std::string& value) {
-      return value == one || value == other;
-    });
+    return std::ranges::any_of(
+        values, [one, other](const std::string& value) { return value == one || value == other; });
   };
   const bool yes = has("1", "true");
   if (yes == has("0", "false")) return std::nullopt;
@@ -88,9 +86,8 @@ PruneFilters read_prune_filters(const ApiRequest& request, bool anonymous_only,
 /// The error when hosts did not answer: nobody else knows what they use, so nothing may be removed.
 std::optional<std::string> silent_hosts(const std::vector<PrunedHost>& hosts) {
   std::vector<std::string> silent;
-  for (const PrunedHost& host : hosts) {
+  for (const PrunedHost& host : hosts)
     if (!host.candidates) silent.push_back(host.node.view.name);
-  }
   if (silent.empty()) return std::nullopt;
   return join(silent) + " did not answer and may use what would be removed";
 }

@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/contains.hpp"
 #include "base/json_reader.hpp"
 #include "base/object_text.hpp"
 #include "engine_api/system/node_rows.hpp"
@@ -51,9 +52,9 @@ std::string common_elements(const Infos& infos, std::string_view first,
   if (!elements || first == "null") return std::string(first);
   std::vector<std::string> common;
   for (const std::string_view element : *elements) {
-    const bool everywhere = std::all_of(infos.begin(), infos.end(), [&](const auto& info) {
+    const bool everywhere = std::ranges::all_of(infos, [&](const auto& info) {
       const auto list = elements_of(list_of(info.second));
-      return list && std::find(list->begin(), list->end(), element) != list->end();
+      return list && contains(*list, element);
     });
     if (everywhere) common.emplace_back(element);
   }
@@ -94,9 +95,8 @@ void sum_numbers(ObjectText& all, const Infos& infos) {
       }
       all.set(key, std::to_string(sum));
     } else if (value == "true") {
-      const bool everywhere = std::all_of(infos.begin(), infos.end(), [key](const auto& info) {
-        return info.second.find(key) == "true";
-      });
+      const bool everywhere = std::ranges::all_of(
+          infos, [key](const auto& info) { return info.second.find(key) == "true"; });
       all.set(key, everywhere ? "true" : "false");
     }
   }
@@ -105,9 +105,8 @@ void sum_numbers(ObjectText& all, const Infos& infos) {
 void mix_system(ObjectText& all, const Infos& infos) {
   for (const std::string_view key : system_keys) {
     const std::string_view first = infos.front().second.find(key);
-    const bool same = std::all_of(infos.begin(), infos.end(), [key, first](const auto& info) {
-      return info.second.find(key) == first;
-    });
+    const bool same = std::ranges::all_of(
+        infos, [key, first](const auto& info) { return info.second.find(key) == first; });
     if (!same) all.set(key, quote_json("mixed"));
   }
 }

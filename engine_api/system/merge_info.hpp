@@ -1,7 +1,6 @@
 // Merges the hosts' answers to GET /info into one daemon's answer. Pure.
 #pragma once
 
-#include <cstdint>
 #include <span>
 #include <string>
 #include <string_view>

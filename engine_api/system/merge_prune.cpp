@@ -59,8 +59,8 @@ struct MergedMember {
 class MergedMembers {
  public:
   void add(std::string_view key, std::string_view value) {
-    auto known = std::find_if(members_.begin(), members_.end(),
-                              [key](const MergedMember& member) { return member.key == key; });
+    auto known = std::ranges::find_if(
+        members_, [key](const MergedMember& member) { return member.key == key; });
     if (known == members_.end()) {
       MergedMember member;
       member.key = key;
@@ -148,9 +148,8 @@ class DiskUsage {
 };
 
 NodeView view_of(const std::string& hostname, std::span<const NodeView> nodes) {
-  for (const NodeView& node : nodes) {
+  for (const NodeView& node : nodes)
     if (node.name == hostname) return node;
-  }
   NodeView unknown;
   unknown.name = hostname;
   return unknown;

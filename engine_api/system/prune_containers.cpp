@@ -20,9 +20,8 @@ std::vector<PruneCandidate> stopped_containers_in(const HostAnswer& answer,
   if (answer.status != 200 || !list || !list->is_array()) return stopped;
   for (const json& entry : *list) {
     const json& mounts = member_at(entry, {"Mounts"});
-    const bool has_volumes = std::any_of(mounts.begin(), mounts.end(), [](const json& mount) {
-      return find_text(mount, "Type") == "volume";
-    });
+    const bool has_volumes = std::ranges::any_of(
+        mounts, [](const json& mount) { return find_text(mount, "Type") == "volume"; });
     const Standing standing = standing_of(entry);
     PruneCandidate& container = stopped.emplace_back();
     container.name = find_text(entry, "Id");

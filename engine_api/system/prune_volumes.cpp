@@ -11,7 +11,6 @@
 #include "engine_api/system/careful_prune.hpp"
 #include "engine_api/volumes/merge_volumes.hpp"
 #include "engine_api/volumes/volume_contents.hpp"
-#include "trust/ownership.hpp"
 
 namespace dockherd::engine_api {
 
@@ -28,9 +27,7 @@ bool prunes_anonymous_only(const std::string& api_version) {
 
 /// Daemons do not prune volumes that a plugin keeps or that are mounted from elsewhere.
 bool is_prunable(const json& volume) {
-  const json* driver = find_member(volume, "Driver");
-  const json* options = find_member(volume, "Options");
-  return driver != nullptr && *driver == "local" && (options == nullptr || options->empty());
+  return find_text(volume, "Driver") == "local" && member_at(volume, {"Options"}).empty();
 }
 
 std::optional<std::vector<PruneCandidate>> volumes_in(const HostAnswer& answer, bool used) {
@@ -123,11 +120,9 @@ asio::awaitable<Merged> prune_volumes(ApiContext& context, ApiRequest& request,
   json space{{"SpaceReclaimed", 0}};
   Merged pruned = co_await prune_carefully(context, request, std::move(hosts), "VolumesDeleted",
                                            std::move(space), deadline);
-  const auto answer = parse_json(pruned.body);
-  const json removed = answer ? member_at(*answer, {"VolumesDeleted"}) : json();
-  for (const json& name : removed) {
-    if (name.is_string() && recorded.contains(name.get<std::string>()))
-      co_await remove_home_record(context, nodes, name.get<std::string>());
+  const auto removed = strings_in(member_at(json_or_null(pruned.body), {"VolumesDeleted"}));
+  for (const std::string& name : removed) {
+    if (recorded.contains(name)) co_await remove_home_record(context, nodes, name);
   }
   co_return pruned;
 }

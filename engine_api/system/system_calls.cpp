@@ -7,8 +7,6 @@
 #include "base/text.hpp"
 #include "docker_client/api_version.hpp"
 #include "docker_client/docker_codec.hpp"
-#include "engine_api/herd/docker_error.hpp"
-#include "engine_api/herd/owner_lookup.hpp"
 #include "engine_api/system/merge_info.hpp"
 #include "engine_api/system/merge_prune.hpp"
 #include "engine_api/system/merge_version.hpp"
@@ -66,8 +64,7 @@ std::string with_reservations(const std::string& info, const Resources& reserved
 
 Resources reservations_in(const std::string& info) {
   Resources reserved;
-  const auto object = ObjectText::sliced(info);
-  const auto ours = object ? ObjectText::sliced(object->find(reserved_key)) : std::nullopt;
+  const auto ours = ObjectText::sliced(slice_at(info, {reserved_key}));
   if (!ours) return reserved;
   reserved.nano_cpus = integer_of(ours->find("NanoCpus")).value_or(0);
   reserved.memory_bytes = integer_of(ours->find("MemoryBytes")).value_or(0);
@@ -77,7 +74,7 @@ Resources reservations_in(const std::string& info) {
 /// True from Docker 23.0 on. Before, it depended on each daemon's configuration.
 bool has_buildkit_by_default(const HerdPort& herd) {
   const std::vector<HerdNode> nodes = herd.nodes();
-  return std::any_of(nodes.begin(), nodes.end(), [](const HerdNode& node) {
+  return std::ranges::any_of(nodes, [](const HerdNode& node) {
     const auto api = docker_client::ApiVersion::parse(node.api_version);
     return node.is_after_0_1 && api && *api >= docker_client::ApiVersion{1, 42};
   });
@@ -152,8 +149,8 @@ asio::awaitable<void> SystemCalls::info(ApiRequest& request) {
     info.error = "lost: " + lost.reason;
     infos.push_back(std::move(info));
   }
-  std::stable_sort(infos.begin(), infos.end(),
-                   [](const NodeInfo& a, const NodeInfo& b) { return a.node.name < b.node.name; });
+  std::ranges::stable_sort(
+      infos, [](const NodeInfo& a, const NodeInfo& b) { return a.node.name < b.node.name; });
   HerdView view = herd_view(context_);
   const trust::Principal& caller = request.exchange.caller().principal;
   view.warnings = collision_warnings(context_.herd, caller.role != trust::Role::operator_);
@@ -181,13 +178,11 @@ asio::awaitable<void> SystemCalls::prune(ApiRequest& request) {
   const TimePoint deadline = context_.clock.now() + longest_walk;
   if (request.route.path == "/networks/prune") {
     Merged pruned = co_await prune_networks(context_, request, deadline);
-    co_await answer_merged(context_, request.exchange, std::move(pruned));
-    co_return;
+    co_return co_await answer_merged(context_, request.exchange, std::move(pruned));
   }
   if (request.route.path == "/volumes/prune") {
     Merged pruned = co_await prune_volumes(context_, request, deadline);
-    co_await answer_merged(context_, request.exchange, std::move(pruned));
-    co_return;
+    co_return co_await answer_merged(context_, request.exchange, std::move(pruned));
   }
   std::optional<Merged> pruned;
   if (request.route.path == "/containers/prune")
@@ -223,10 +218,7 @@ asio::awaitable<Result<http::WholeResponse>> SystemCalls::own_call(ApiRequest& r
 
 asio::awaitable<void> SystemCalls::info_here(ApiRequest& request) {
   auto response = co_await own_call(request, context_.settings.task_timeout);
-  if (!response) {
-    co_await answer_error(context_, request.exchange, response.error());
-    co_return;
-  }
+  if (!response) co_return co_await answer_error(context_, request.exchange, response.error());
   std::string body = std::move(response->body);
   if (response->status == 200) body = with_reservations(body, context_.herd.reserved());
   co_await answer_json(context_, request.exchange, response->status, std::move(body));
@@ -234,10 +226,7 @@ asio::awaitable<void> SystemCalls::info_here(ApiRequest& request) {
 
 asio::awaitable<void> SystemCalls::prune_here(ApiRequest& request) {
   auto response = co_await own_call(request, longest_walk);
-  if (!response) {
-    co_await answer_error(context_, request.exchange, response.error());
-    co_return;
-  }
+  if (!response) co_return co_await answer_error(context_, request.exchange, response.error());
   if (response->status == 200) note_pruned(response->body);
   co_await answer_json(context_, request.exchange, response->status, std::move(response->body));
 }

@@ -10,7 +10,6 @@
 
 namespace dockherd::engine_api {
 
-/// One thread only.
 class SystemCalls {
  public:
   explicit SystemCalls(ApiContext& context) : context_(context) {}

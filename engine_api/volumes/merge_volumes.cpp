@@ -9,7 +9,6 @@
 #include "engine_api/herd/list_query.hpp"
 #include "engine_api/herd/named_things.hpp"
 #include "placement/volume_home.hpp"
-#include "trust/ownership.hpp"
 
 namespace dockherd::engine_api {
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/contains.hpp"
+#include "base/json_path.hpp"
 #include "base/object_text.hpp"
 #include "base/own_volumes.hpp"
 #include "base/text.hpp"
@@ -15,7 +17,6 @@
 #include "engine_api/herd/host_scope.hpp"
 #include "engine_api/herd/json_body.hpp"
 #include "engine_api/herd/owned_view.hpp"
-#include "engine_api/herd/owner_lookup.hpp"
 #include "engine_api/volumes/merge_volumes.hpp"
 #include "engine_api/volumes/volume_contents.hpp"
 #include "placement/create_rules.hpp"
@@ -39,15 +40,10 @@ std::string volume_target(const std::string& volume) {
 /// Docker makes up a name for a volume without one; the other hosts then get the same name.
 NodeCall with_name(const NodeCall& call, const HostAnswer& first) {
   NodeCall named = call;
-  const auto volume = ObjectText::sliced(first.body);
-  const auto name = volume ? string_of(volume->find("Name")) : std::nullopt;
+  const auto name = string_of(slice_at(first.body, {"Name"}));
   auto body = parse_json(call.body);
   if (!name || !body) return named;
-  if (json* given = find_member(*body, "Name"); given != nullptr) {
-    *given = *name;
-  } else {
-    (*body)["Name"] = *name;
-  }
+  member_of(*body, "Name") = *name;
   named.body = dump_json(*body);
   return named;
 }
@@ -55,9 +51,7 @@ NodeCall with_name(const NodeCall& call, const HostAnswer& first) {
 /// The home that was chosen last among the volumes in Docker's list.
 placement::VolumeHome home_in(const std::string& list) {
   placement::VolumeHome home;
-  const auto answer = ObjectText::sliced(list);
-  const auto volumes = answer ? elements_of(answer->find("Volumes")) : std::nullopt;
-  for (const std::string_view element : volumes.value_or(std::vector<std::string_view>())) {
+  for (const std::string_view element : elements_in(slice_at(list, {"Volumes"}))) {
     const auto volume = ObjectText::sliced(element);
     if (volume) home.take_newer(placement::home_of(*volume));
   }
@@ -69,7 +63,7 @@ std::string home_for(const std::vector<HerdNode>& hosts, std::string_view thing)
   const auto has_fewer = [](const HerdNode& a, const HerdNode& b) {
     return a.containers < b.containers;
   };
-  const auto fewest = std::min_element(hosts.begin(), hosts.end(), has_fewer);
+  const auto fewest = std::ranges::min_element(hosts, has_fewer);
   std::vector<std::string> names;
   for (const HerdNode& host : hosts) {
     if (host.containers == fewest->containers) names.push_back(host.view.name);
@@ -79,10 +73,8 @@ std::string home_for(const std::vector<HerdNode>& hosts, std::string_view thing)
 
 std::vector<std::string> ids_in(const std::string& list) {
   std::vector<std::string> ids;
-  for (const std::string_view element :
-       elements_of(list).value_or(std::vector<std::string_view>())) {
-    const auto container = ObjectText::sliced(element);
-    const auto id = container ? string_of(container->find("Id")) : std::nullopt;
+  for (const std::string_view element : elements_in(list)) {
+    const auto id = string_of(slice_at(element, {"Id"}));
     if (id) ids.push_back(*id);
   }
   return ids;
@@ -126,10 +118,8 @@ asio::awaitable<void> VolumeCalls::list(ApiRequest& request) {
 asio::awaitable<void> VolumeCalls::inspect(ApiRequest& request) {
   NodeCall call("GET", volume_target(request.route.name));
   const auto answers = co_await call_all(context_, std::move(call), context_.task_deadline());
-  if (!request.only_of.empty() && !is_owned(answers, request.only_of)) {
-    co_await answer_no_volume(request);
-    co_return;
-  }
+  if (!request.only_of.empty() && !is_owned(answers, request.only_of))
+    co_return co_await answer_no_volume(request);
   Merged merged = co_await as_inspected(request.route.name, answers);
   co_await answer_merged(context_, request.exchange, std::move(merged));
 }
@@ -182,8 +172,8 @@ asio::awaitable<bool> VolumeCalls::may_make(const ApiRequest& request, std::stri
   if (request.only_of.empty() || volume.empty()) co_return true;
   NodeCall call("GET", volume_target(volume));
   const auto answers = co_await call_all(context_, std::move(call), context_.task_deadline());
-  const bool is_there = std::any_of(answers.begin(), answers.end(),
-                                    [](const HostAnswer& answer) { return answer.status == 200; });
+  const bool is_there =
+      std::ranges::any_of(answers, [](const HostAnswer& answer) { return answer.status == 200; });
   co_return !is_there || is_owned(answers, request.only_of);
 }
 
@@ -192,12 +182,11 @@ asio::awaitable<bool> VolumeCalls::may_make(const ApiRequest& request, std::stri
 asio::awaitable<Result<void>> VolumeCalls::give_home(json& body, std::vector<HerdNode> hosts,
                                                      std::string only_of) {
   const std::vector<std::string> names = names_of(hosts);
-  json* labels = find_member(body, "Labels");
-  if (labels == nullptr) labels = &body["Labels"];
+  json* labels = &member_of(body, "Labels");
   if (labels->is_null()) *labels = json::object();
   if (!labels->is_object()) co_return Result<void>();  // The daemons will refuse it.
   placement::VolumeHome home = placement::read_home(find_text(*labels, placement::home_label));
-  if (!home.host.empty() && std::find(names.begin(), names.end(), home.host) == names.end()) {
+  if (!home.host.empty() && !contains(names, home.host)) {
     co_return Error(errc::bad_request, "label " + std::string(placement::home_label) +
                                            ": expected one of the hosts " + join(names) +
                                            ", got \"" + home.host + "\"");
@@ -229,35 +218,26 @@ asio::awaitable<void> VolumeCalls::create(ApiRequest& request) {
   if (!wanted) co_return;
   json& body = wanted->body.value;
   const bool is_free = co_await may_make(request, find_text(body, "Name"));
-  if (!is_free) {
-    co_await answer_error(context_, request.exchange, 409,
-                          "a volume of that name exists already and is not yours");
-    co_return;
-  }
+  if (!is_free)
+    co_return co_await answer_error(context_, request.exchange, 409,
+                                    "a volume of that name exists already and is not yours");
   NodeCall call("POST", request.target(request.route.path, request.query));
   call.body = wanted->body.text;
   if (!body.is_object() || !is_volume_made_everywhere(body)) {
-    HostAnswer answer = co_await call_host(context_, context_.herd.self(), std::move(call),
-                                           change_deadline(context_));
-    co_await answer_as(context_, request.exchange, std::move(answer));
-    co_return;
+    co_return co_await answer_by_own_daemon(context_, request.exchange, std::move(call));
   }
   MakeOrder order(std::move(call));
   order.hosts = schedulable_hosts(context_);
   if (wanted->only) order.hosts.assign(1, wanted->only->node);
-  if (order.hosts.empty()) {
-    co_await answer_error(context_, request.exchange, 503,
-                          "no host takes new volumes: none is schedulable with a daemon that is "
-                          "up");
-    co_return;
-  }
+  if (order.hosts.empty())
+    co_return co_await answer_error(
+        context_, request.exchange, 503,
+        "no host takes new volumes: none is schedulable with a daemon that is "
+        "up");
   const bool is_shared = placement::is_shared_volume("", find_member(body, "DriverOpts"));
   co_await context_.turns.next();  // Checking the rules may take long.
   const auto kept = keep_allowed(body, is_shared, order.hosts);
-  if (!kept) {
-    co_await answer_error(context_, request.exchange, kept.error());
-    co_return;
-  }
+  if (!kept) co_return co_await answer_error(context_, request.exchange, kept.error());
   order.call.body = dump_json(body);
   order.for_others = with_name;
   // Creating a volume that exists is no error for Docker, and its contents must stay. So a failed
@@ -269,18 +249,14 @@ asio::awaitable<void> VolumeCalls::create(ApiRequest& request) {
     order.hosts = before.nodes;
   } else if (!is_shared) {
     const auto given = co_await give_home(body, order.hosts, request.only_of);
-    if (!given) {
-      co_await answer_error(context_, request.exchange, given.error());
-      co_return;
-    }
+    if (!given) co_return co_await answer_error(context_, request.exchange, given.error());
     order.call.body = dump_json(body);
   }
   for (const auto* hosts : {&before.nodes, &before.silent}) {
     for (const HerdNode& holder : *hosts) had_it.insert(holder.view.id);
   }
   order.undo = [had_it](const HerdNode& host, const HostAnswer& made) -> std::optional<NodeCall> {
-    const auto volume = ObjectText::sliced(made.body);
-    const auto name = volume ? string_of(volume->find("Name")) : std::nullopt;
+    const auto name = string_of(slice_at(made.body, {"Name"}));
     if (!name || had_it.contains(host.view.id)) return std::nullopt;
     return NodeCall("DELETE", volume_target(*name));
   };
@@ -333,37 +309,28 @@ asio::awaitable<void> VolumeCalls::remove(ApiRequest& request) {
   if (!request.only_of.empty()) {
     NodeCall look("GET", volume_target(request.route.name));
     const auto answers = co_await call_all(context_, std::move(look), context_.task_deadline());
-    if (!is_owned(answers, request.only_of)) {
-      co_await answer_no_volume(request);
-      co_return;
-    }
+    if (!is_owned(answers, request.only_of)) co_return co_await answer_no_volume(request);
   }
   Holders found = co_await holders_of(request.route.name);
   if (!found.silent.empty()) {
     const std::string silent = join(names_of(found.silent));
-    co_await answer_error(context_, request.exchange, 503,
-                          silent +
-                              " did not answer and may have it: try again when it does, or remove "
-                              "it with each host's own daemon");
-    co_return;
+    co_return co_await answer_error(
+        context_, request.exchange, 503,
+        silent +
+            " did not answer and may have it: try again when it does, or remove "
+            "it with each host's own daemon");
   }
   std::vector<HerdNode> holders = std::move(found.nodes);
   NodeCall call("DELETE", request.target(request.route.path, request.query));
   call.in_name_of = request.exchange.caller().principal;
   if (holders.empty()) {
-    HostAnswer answer = co_await call_host(context_, context_.herd.self(), std::move(call),
-                                           change_deadline(context_));
-    co_await answer_as(context_, request.exchange, std::move(answer));
-    co_return;
+    co_return co_await answer_by_own_daemon(context_, request.exchange, std::move(call));
   }
   // Remove it everywhere or, when a host's containers use it, nowhere: its contents cannot be
   // restored. When only one host has it, that host's daemon decides.
   if (holders.size() > 1) {
     auto refusal = co_await refusal_of(holders, request.route.name);
-    if (refusal) {
-      co_await answer_as(context_, request.exchange, std::move(*refusal));
-      co_return;
-    }
+    if (refusal) co_return co_await answer_as(context_, request.exchange, std::move(*refusal));
   }
   auto answers = co_await call_nodes(context_, holders, std::move(call), change_deadline(context_));
   HostAnswer removed = removal_answer(std::move(answers));

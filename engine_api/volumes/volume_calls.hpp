@@ -3,7 +3,6 @@
 
 #include <boost/asio/awaitable.hpp>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -13,7 +12,6 @@
 
 namespace dockherd::engine_api {
 
-/// One thread only.
 class VolumeCalls {
  public:
   explicit VolumeCalls(ApiContext& context) : context_(context) {}

@@ -7,7 +7,6 @@
 #include "base/move_names.hpp"
 #include "base/own_volumes.hpp"
 #include "base/text.hpp"
-#include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/host_failures.hpp"
 #include "engine_api/herd/host_scope.hpp"
@@ -41,9 +40,8 @@ class VolumeChoice {
         co_await record_home(context_, std::move(holders), kept_.name, kept_.node.view.name, home_);
     if (!is_recorded)
       co_return choice_refused(503, "not all hosts have taken the choice: ask again");
-    for (const Copy& copy : copies_) {
+    for (const Copy& copy : copies_)
       if (outcome && !is_kept(copy)) outcome = co_await clear(copy);
-    }
     // Its successor was removed before, so a superseded container has no place to take.
     for (const User& user : kept_copy()->users) {
       if (outcome && is_superseded(user.name, user.id) && !returned_.contains(user.id))
@@ -102,8 +100,7 @@ class VolumeChoice {
       if (!list) co_return list.error();
       const auto record = co_await ask(node, "GET", record_path);
       if (record) home_.take_newer(recorded_home(*record));
-      home_.take_newer(
-          placement::read_home(find_text(member_at(*volume, {"Labels"}), placement::home_label)));
+      home_.take_newer(placement::read_home(text_at(*volume, {"Labels", placement::home_label})));
       Copy& copy = copies_.emplace_back(Copy{node, *volume});
       for (const json& each : *list) {
         const json& names = member_at(each, {"Names"});
@@ -255,11 +252,10 @@ asio::awaitable<void> serve_keep_volume(ApiContext& context, ApiRequest& request
           context, request.exchange, 503,
           lost.text() + " has to be back before its contents can be kept");
   }
-  if (!scope) {
+  if (!scope)
     co_return co_await answer_error(
         context, request.exchange, 400,
         "expected HOST/VOLUME with a host of the herd, got " + quote_json(request.route.name));
-  }
   VolumeChoice choice(context, *std::move(scope));
   const auto made = co_await choice.make();
   for (const std::string& sentence : choice.done())

@@ -39,10 +39,9 @@ std::optional<VolumeUsages> read_volume_usages(const HostAnswer& answer) {
       recorded[name.substr(home_record_prefix.size())] = recorded_home(*volume);
     if (is_own_volume(name)) continue;
     const json& size = member_at(*volume, {"UsageData", "Size"});
-    usages[name] = {
-        size.is_number_integer() ? size.get<std::int64_t>() : -1,
-        amount_at(*volume, {"UsageData", "RefCount"}) > 0,
-        placement::read_home(find_text(member_at(*volume, {"Labels"}), placement::home_label))};
+    usages[name] = {size.is_number_integer() ? size.get<std::int64_t>() : -1,
+                    amount_at(*volume, {"UsageData", "RefCount"}) > 0,
+                    placement::read_home(text_at(*volume, {"Labels", placement::home_label}))};
   }
   for (const auto& [name, home] : recorded) {
     if (usages.contains(name)) usages[name].home.take_newer(home);

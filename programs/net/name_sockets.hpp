@@ -2,7 +2,6 @@
 // containers ask waits in them and is answered a moment later.
 #pragma once
 
-#include <chrono>
 #include <map>
 #include <string>
 #include <utility>

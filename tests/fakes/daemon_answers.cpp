@@ -20,13 +20,19 @@ std::int64_t unix_seconds(WallTime time) {
   return std::chrono::duration_cast<std::chrono::seconds>(time.time_since_epoch()).count();
 }
 
+/// "Up 5 minutes", "Exited (0) 3 hours ago": the member Status of a list.
 std::string status_of(const ModelContainer& container, WallTime now) {
-  docker_client::ContainerStatus status;
-  status.state = std::string(state_name(container.state));
-  status.exit_code = container.exit_code;
-  status.started = container.started;
-  status.finished = container.finished;
-  return docker_client::status_text(status, now);
+  const auto since = [now](WallTime then) { return docker_client::human_duration(now - then); };
+  const std::string state(state_name(container.state));
+  const std::string code = "(" + std::to_string(container.exit_code) + ") ";
+  if (state == "paused") return "Up " + since(container.started) + " (Paused)";
+  if (state == "restarting") return "Restarting " + code + since(container.finished) + " ago";
+  if (state == "running") return "Up " + since(container.started);
+  if (state == "removing") return "Removal In Progress";
+  if (state == "dead") return "Dead";
+  if (container.started <= WallTime()) return "Created";
+  return container.finished <= WallTime() ? ""
+                                          : "Exited " + code + since(container.finished) + " ago";
 }
 
 /// Docker's list filters: {"label":["a=b"]} or {"label":{"a=b":true}}.

@@ -6,7 +6,7 @@ set(pure
          agent/state/container_directory.cpp agent/state/node_table.cpp agent/state/notice_codec.cpp
          agent/state/reschedule_rules.cpp
          agent/actions/container_actions.cpp agent/actions/key_labels.cpp agent/actions/move_actions.cpp agent/actions/peer_actions.cpp
-         agent/actions/replies.cpp agent/actions/run_options.cpp agent/actions/template_render.cpp agent/actions/action_decoders.cpp
+         agent/actions/replies.cpp agent/actions/run_options.cpp agent/actions/template_render.cpp
          agent/actions/action_encoding.cpp agent/actions/action_user.cpp agent/actions/actions.cpp
          agent/ingress/ingress_plan.cpp agent/ingress/haproxy_files.cpp agent/ingress/served_container.cpp
          agent/ingress/served_notice.cpp agent/ingress/served_table.cpp agent/ingress/web_slots.cpp
@@ -18,12 +18,12 @@ set(pure
          agent/controllers/clusters/cluster_plan.cpp agent/controllers/clusters/cluster_request.cpp agent/controllers/clusters/compose_service.cpp
          cli/work/compose_variables.cpp base/durations.cpp placement/hours.cpp
          base/address.cpp base/commented_json.cpp base/error.cpp base/hex.cpp base/ids.cpp
-         base/json_reader.cpp base/log.cpp
+         base/json_fields.cpp base/json_reader.cpp base/log.cpp
          base/log_line.cpp base/log_output.cpp base/object_text.cpp base/quantity.cpp base/sentence.cpp
          base/text.cpp base/text_encoding.cpp base/text_file.cpp base/time_parts.cpp base/words.cpp
          bus/beacon_codec.cpp bus/envelope.cpp bus/gossip_codec.cpp bus/zre_codec.cpp
-         config/cluster_file.cpp config/conf_file.cpp config/conf_limits.cpp config/conf_options.cpp
-         config/herd_settings.cpp config/rebalancing.cpp config/resolve_config.cpp config/settings_store.cpp
+         config/cluster_file.cpp config/conf_file.cpp config/conf_options.cpp
+         config/herd_settings.cpp config/resolve_config.cpp config/settings_store.cpp
          config/tls_conf.cpp config/tunnel_hosts.cpp config/yaml_reader.cpp
          docker_client/api_version.cpp docker_client/container_stats.cpp docker_client/create_body.cpp
          docker_client/docker.cpp docker_client/docker_codec.cpp docker_client/docker_requests.cpp docker_client/docker_status.cpp

@@ -54,11 +54,7 @@ void run_input(const std::uint8_t* data, std::size_t size) {
   check_lines(text);
   check_stats(text);
   if (const auto version = decode_version(text)) fuzz::require(!version->api_version.empty());
-  if (const auto status = decode_container_status(text)) {
-    for (const std::int64_t seconds : {0, 2'000'000'000}) {
-      (void)status_text(*status, WallTime(std::chrono::seconds(seconds)));
-    }
-  }
+  (void)parse_docker_time(text);
   (void)error_message(text);
   (void)pull_failure(text);
   if (const auto id = created_id(text)) fuzz::require(!id->empty());

@@ -20,11 +20,9 @@ void run_input(const std::uint8_t* data, std::size_t size) {
   if (divider != std::string_view::npos) {
     const auto request = parse_json(text.substr(divider + 1));
     if (!request) return;
-    const auto reader = JsonReader::of(*request);
-    if (!reader) return;
-    const auto read = read_overrides(*reader);
-    if (!read) return;
-    overrides = *read;
+    const JsonReader reader(*request);
+    overrides = read_overrides(reader);
+    if (!reader.ok()) return;
   }
   TemplateVariables variables;
   variables.n = 7;

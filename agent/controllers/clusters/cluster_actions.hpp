@@ -6,7 +6,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class ClusterActions {
  public:
   ClusterActions(Herd& herd, Store& store, const Daemons& daemons, QuotaArbiter& quotas,

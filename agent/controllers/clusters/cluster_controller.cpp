@@ -139,9 +139,8 @@ asio::awaitable<Result<void>> ClusterController::tend(Cluster cluster) {
   const ClusterPlan plan = plan_cluster(cluster, views[cluster.name]);
   const std::vector<NodeChange> due = changes_due(cluster, plan);
   std::set<std::string> started;
-  for (const auto& [name, node] : plan.nodes) {
+  for (const auto& [name, node] : plan.nodes)
     if (node.state == "running") started.insert(name);
-  }
   const auto is_due = [&due](std::string_view operation) {
     return std::ranges::count(due, operation, &NodeChange::operation) > 0;
   };

@@ -18,7 +18,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class ClusterController {
  public:
   ClusterController(Herd& herd, Store& store, const Daemons& daemons, Creator& creator,

@@ -59,14 +59,13 @@ std::map<std::string, WorkloadContainer> ClusterHost::containers_of(const Cluste
 }
 
 asio::awaitable<Result<void>> ClusterHost::provide_for(const json& body, TimePoint deadline) {
-  const std::string name = find_text(member_at(body, {"Labels"}), cluster_label);
-  if (name.empty() ||
-      find_text(member_at(body, {"HostConfig"}), "NetworkMode") != network_of_cluster(name))
+  const std::string name = text_at(body, {"Labels", cluster_label});
+  if (name.empty() || text_at(body, {"HostConfig", "NetworkMode"}) != network_of_cluster(name))
     co_return Result<void>();
   auto cluster = store_.read<Cluster>(clusters_prefix + name);
   if (!cluster) co_return cluster.error();
   if (cluster->id.empty() || cluster->deleted != 0 ||
-      find_text(member_at(body, {"Labels"}), trust::owner_label) != cluster->owner)
+      text_at(body, {"Labels", trust::owner_label}) != cluster->owner)
     co_return Error(errc::not_found, "it knows no cluster " + name);
   co_return co_await provide(std::move(*cluster), deadline);
 }
@@ -110,8 +109,8 @@ asio::awaitable<void> ClusterHost::carry_out(Cluster cluster,
   Result<void> outcome;
   const auto network = co_await own.find("/networks/" + cluster.network());
   if (!network) outcome = network.error();
-  if (network && (network->is_null() ||
-                  find_text(member_at(*network, {"Labels"}), trust::owner_label) != cluster.owner))
+  if (network &&
+      (network->is_null() || text_at(*network, {"Labels", trust::owner_label}) != cluster.owner))
     outcome = co_await provide_network(daemons_.api(), cluster.network(), cluster.owner);
   if (outcome && !cluster.share.empty()) {
     const auto is_new = co_await provide_files(helpers_, cluster);
@@ -260,7 +259,7 @@ asio::awaitable<Result<void>> ClusterHost::clear(Workload work) {
   auto network = co_await own.find("/networks/" + cluster.network());
   if (!network) co_return network.error();
   // The daemon refuses to remove the network while other containers are in it.
-  if (find_text(member_at(*network, {"Labels"}), trust::owner_label) == cluster.owner)
+  if (text_at(*network, {"Labels", trust::owner_label}) == cluster.owner)
     co_await own.remove("/networks/" + cluster.network());
   co_return Result<void>();
 }

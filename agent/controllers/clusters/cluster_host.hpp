@@ -16,7 +16,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class ClusterHost {
  public:
   ClusterHost(Herd& herd, const Store& store, const Daemons& daemons,

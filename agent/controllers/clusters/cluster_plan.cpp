@@ -143,9 +143,8 @@ class ClusterPlanner {
       return other.empty() ? change("start-container", node, "it is not started")
                            : miss(name, "it waits for " + other);
     }
-    const std::string restart = find_text(
-        member_at(cluster_.services.at(service).container, {"HostConfig", "RestartPolicy"}),
-        "Name");
+    const std::string restart =
+        text_at(cluster_.services.at(service).container, {"HostConfig", "RestartPolicy", "Name"});
     if (is_well(node) ||
         (has_succeeded(node) && restart != "always" && restart != "unless-stopped"))
       return;
@@ -161,10 +160,9 @@ class ClusterPlanner {
     }
     if (!cluster_.stopped.empty()) return;
     if (!part.files_problem.empty()) miss(host, part.files_problem);
-    const auto unknown = std::find_if(
-        part.unresolved.begin(), part.unresolved.end(), [this](const std::string& name) {
-          return plan_.nodes.contains(name) && is_well(plan_.nodes.at(name));
-        });
+    const auto unknown = std::ranges::find_if(part.unresolved, [this](const std::string& name) {
+      return plan_.nodes.contains(name) && is_well(plan_.nodes.at(name));
+    });
     if (unknown != part.unresolved.end())
       miss(host, "the name " + *unknown + " does not resolve there");
   }

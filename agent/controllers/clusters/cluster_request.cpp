@@ -25,7 +25,7 @@ void read_settings(Fields& fields, ClusterRequest& request) {
 }
 
 Error wrong_service(const std::string& name, const std::string& what) {
-  return Error(errc::bad_request, "services." + name + what).at_field("services." + name);
+  return bad_field("services." + name, "services." + name + what);
 }
 
 std::map<std::string, std::string> volumes_of(const json& declared, const Workload& cluster,
@@ -60,8 +60,8 @@ Result<void> check_needs(const std::map<std::string, Service>& services,
   }
   for (auto left = services; !left.empty();) {
     const auto is_free = [&left](const auto& each) {
-      return std::none_of(each.second.needs.begin(), each.second.needs.end(),
-                          [&left](const auto& need) { return left.contains(need.first); });
+      return std::ranges::none_of(each.second.needs,
+                                  [&left](const auto& need) { return left.contains(need.first); });
     };
     if (std::erase_if(left, is_free) == 0)
       return wrong_service(left.begin()->first, ".depends_on leads into a circle");

@@ -12,7 +12,6 @@
 #include "base/durations.hpp"
 #include "base/text.hpp"
 #include "docker_client/docker_requests.hpp"
-#include "trust/ownership.hpp"
 #include "trust/token.hpp"
 
 namespace dockherd::agent {
@@ -29,9 +28,7 @@ Result<std::int64_t> within_setting(std::optional<std::int64_t> asked,
   const std::int64_t most = std::chrono::ceil<std::chrono::seconds>(setting).count();
   if (!asked || most == 0 || caller.is_admin() || (*asked > 0 && *asked <= most))
     return asked.value_or(most);
-  return Error(errc::bad_request,
-               field + " must be at most " + duration_text(most) + " in this herd")
-      .at_field(field);
+  return bad_field(field, field + " must be at most " + duration_text(most) + " in this herd");
 }
 
 Result<void> add_workspace(const NodeSettings& settings, const ClusterRequest& request,
@@ -131,15 +128,15 @@ asio::awaitable<Result<void>> check_external(const Daemons& daemons, const Clust
       if (!node->daemon_up) continue;
       const HostDaemon host = daemons.of(*node);
       const auto volume = co_await host.find("/volumes/" + docker_client::url_encode(name));
-      exists = volume && !volume->is_null() &&
-               (caller.is_admin() ||
-                find_text(member_at(*volume, {"Labels"}), trust::owner_label) == caller.name);
+      exists =
+          volume && !volume->is_null() &&
+          (caller.is_admin() || text_at(*volume, {"Labels", trust::owner_label}) == caller.name);
     }
     if (!exists)
-      co_return Error(errc::bad_request,
-                      "volumes." + key + " is external, and no host that answers has a volume " +
-                          quote_json(name) + ": create it first")
-          .at_field("volumes." + key);
+      co_return bad_field("volumes." + key,
+                          "volumes." + key +
+                              " is external, and no host that answers has a volume " +
+                              quote_json(name) + ": create it first");
   }
   co_return Result<void>();
 }

@@ -10,7 +10,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class ClusterSetup {
  public:
   ClusterSetup(Herd& herd, Store& store, const Daemons& daemons, QuotaArbiter& quotas)

@@ -55,9 +55,8 @@ class ServiceReader {
     read_deploy();
     read_needs();
     if (auto done = fields_.verdict(); !done) return done.error();
-    for (const Fields& each : parts_) {
+    for (const Fields& each : parts_)
       if (auto done = each.verdict(); !done) return done.error();
-    }
     Fields options(options_, where_);
     service_.container = options.container(std::move(body_));
     if (auto done = options.verdict(); !done) return done.error();
@@ -68,7 +67,7 @@ class ServiceReader {
   /// A mapping inside the service.
   Fields& part(const json& object, const std::string& path, std::string_view known) {
     if (!object.is_null() && !object.is_object())
-      fields_.fail(Error(errc::bad_request, path + " must be a mapping").at_field(path));
+      fields_.fail(bad_field(path, path + " must be a mapping"));
     note_unsupported(object, known, where_ + path + ".", unsupported_);
     return parts_.emplace_back(object, where_ + path + ".");
   }

@@ -11,7 +11,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class IdleMeter {
  public:
   IdleMeter(Herd& herd, const Daemons& daemons, const WorkloadContainers& containers)

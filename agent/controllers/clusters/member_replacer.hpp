@@ -12,7 +12,7 @@ namespace dockherd::agent {
 /// same placement rules, and no further volumes or folders. Pure.
 bool keeps_its_host(json old, json next);
 
-/// On the member's host. One thread only.
+/// On the member's host.
 class MemberReplacer {
  public:
   MemberReplacer(Herd& herd, const Daemons& daemons, const Reservations& reservations, Mover& mover)

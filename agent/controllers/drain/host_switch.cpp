@@ -37,9 +37,7 @@ asio::awaitable<void> HostSwitch::read() {
     marks_.insert(mark.name);
     saved_ =
         std::max(saved_, member_at(*state, {"stops"}) == true ? Position::stopped : Position::off);
-    for (const json& id : member_at(*state, {"stopped"})) {
-      if (id.is_string()) stopped_.insert(id.get<std::string>());
-    }
+    for (const std::string& id : strings_in(member_at(*state, {"stopped"}))) stopped_.insert(id);
   }
   if (wanted_ == Position::unread) wanted_ = saved_;
   if (wanted_ != Position::on) {

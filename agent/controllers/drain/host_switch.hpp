@@ -10,7 +10,7 @@
 
 namespace dockherd::agent {
 
-/// Lifecycle: its work runs in herd.tasks. One thread only.
+/// Lifecycle: its work runs in herd.tasks.
 class HostSwitch {
  public:
   HostSwitch(Herd& herd, const Daemons& daemons, const OwnContainers& own_containers);

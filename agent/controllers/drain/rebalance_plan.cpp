@@ -1,7 +1,6 @@
 #include "agent/controllers/drain/rebalance_plan.hpp"
 
 #include <algorithm>
-#include <tuple>
 #include "placement/scheduler.hpp"
 
 namespace dockherd::agent {
@@ -35,10 +34,9 @@ json plan_rebalance(std::map<std::string, std::int64_t> counts, const json& cand
   }
   json moves = json::array();
   while (!leaving.empty() && std::ssize(moves) < bounds.moves) {
-    const auto fullest =
-        std::max_element(leaving.begin(), leaving.end(), [&counts](const auto& a, const auto& b) {
-          return counts.at(a.first) < counts.at(b.first);
-        });
+    const auto fullest = std::ranges::max_element(leaving, [&counts](const auto& a, const auto& b) {
+      return counts.at(a.first) < counts.at(b.first);
+    });
     std::int64_t& count = counts.at(fullest->first);
     auto& rows = fullest->second;
     while (!rows.empty()) {

@@ -1,7 +1,5 @@
 #include "agent/controllers/drain/rebalancer.hpp"
 
-#include <algorithm>
-
 #include "agent/actions/herd_client.hpp"
 #include "agent/controllers/drain/move_lists.hpp"
 #include "agent/controllers/drain/rebalance_plan.hpp"
@@ -48,9 +46,8 @@ asio::awaitable<json> ask_for_moves(Herd& herd, MoveOrders orders) {
                                            herd.clock.now() + longest_preview);
     const auto told = parse_json(answer ? answer->body : "");
     if (!told) co_return;
-    for (const json& row : member_at(*told, {"moves"})) {
+    for (const json& row : member_at(*told, {"moves"}))
       if (row.is_object()) rows->push_back(row);
-    }
   };
   co_await for_each_index(herd.tasks, "rebalance", orders.size(), hosts_planned_at_once,
                           std::move(each));
@@ -74,9 +71,8 @@ asio::awaitable<Result<json>> rebalance(Herd& herd, config::Rebalancing bounds, 
   for (const auto& [node, count] : herd.schedulable_loads())
     counts[herd.hostname_of(node)] = static_cast<std::int64_t>(count);
   json candidates = co_await ask_for_moves(herd, calls_for_candidates(counts, bounds));
-  for (json& row : candidates) {
+  for (json& row : candidates)
     if (failed.contains(find_text(row, "id"))) row.erase("fits");
-  }
   json plan = plan_rebalance(std::move(counts), candidates, bounds);
   if (dry_run) co_return plan;
   MoveOrders orders;

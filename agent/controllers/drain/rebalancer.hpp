@@ -10,7 +10,7 @@ namespace dockherd::agent {
 asio::awaitable<Result<json>> rebalance(Herd& herd, config::Rebalancing bounds, bool dry_run,
                                         bool retries);
 
-/// Rebalances at the interval that the settings give, if any. One thread only.
+/// Rebalances at the interval that the settings give, if any.
 class Rebalancer {
  public:
   Rebalancer(Herd& herd, engine_api::HerdPort& hosts, ControlLoop& loop);

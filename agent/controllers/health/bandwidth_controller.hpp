@@ -7,7 +7,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class BandwidthController {
  public:
   /// `port` is null on a host without dockherd-net.

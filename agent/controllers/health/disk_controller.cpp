@@ -6,6 +6,12 @@
 
 namespace dockherd::agent {
 
+DiskStep plan_disk_step(const placement::LimitLabels& policy, std::int64_t used, bool was_over) {
+  if (used > policy.disk_bytes && !policy.only_warns)
+    return was_over ? DiskStep::stop : DiskStep::last_warning;
+  return used > policy.disk_bytes / 10 * 9 ? DiskStep::warn : DiskStep::none;
+}
+
 DiskController::DiskController(Herd& herd, const OwnContainers& own_containers,
                                MonitoredContainers& monitored, ControlLoop& loop)
     : herd_(herd), own_containers_(own_containers), monitored_(monitored), loop_(loop) {
@@ -30,13 +36,14 @@ asio::awaitable<Result<void>> DiskController::measure() {
     const auto used = static_cast<std::int64_t>(*usage);
     const std::string text =
         engine_api::size_text(used) + " of " + engine_api::size_text(limit) + " are used";
-    if (used <= limit || container.policy.only_warns) {
-      monitored_.warn(id, "disk", used > limit / 10 * 9 ? text : "");
-    } else if (!warned.contains(id)) {
+    const DiskStep step = plan_disk_step(container.policy, used, warned.contains(id));
+    if (step == DiskStep::stop) {
+      loop_.begin("disk/" + id, stop(id, text));
+    } else if (step == DiskStep::last_warning) {
       beyond_.insert(id);
       monitored_.warn(id, "disk", text + ": it is stopped at the next look");
     } else {
-      loop_.begin("disk/" + id, stop(id, text));
+      monitored_.warn(id, "disk", step == DiskStep::warn ? text : "");
     }
   }
   // Pause for three times as long as measuring took, so that a slow disk is not kept busy.

@@ -8,7 +8,12 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
+enum class DiskStep { none, warn, last_warning, stop };
+
+/// A container is warned of from nine tenths of its limit, and is stopped when it is over the limit
+/// at two checks in a row. Pure.
+DiskStep plan_disk_step(const placement::LimitLabels& policy, std::int64_t used, bool was_over);
+
 class DiskController {
  public:
   DiskController(Herd& herd, const OwnContainers& own_containers, MonitoredContainers& monitored,

@@ -23,7 +23,6 @@ class RemedyHistory {
   std::optional<TimePoint> healthy_since_, unhealthy_since_;
 };
 
-/// One thread only.
 class HealthController {
  public:
   HealthController(Herd& herd, const OwnContainers& own_containers, MonitoredContainers& monitored,

@@ -19,7 +19,6 @@ struct MonitoredContainer {
   std::optional<TimePoint> signalled;
 };
 
-/// One thread only.
 class MonitoredContainers {
  public:
   explicit MonitoredContainers(Herd& herd);

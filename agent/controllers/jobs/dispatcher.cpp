@@ -102,9 +102,8 @@ void Dispatcher::look(const std::map<std::string, JobBook::Entry>& jobs) {
   }
   begin_rounds(sure);
   std::map<std::string, const HostReport*> reports;
-  for (const auto& [name, host] : hosts_) {
+  for (const auto& [name, host] : hosts_)
     if (host->report) reports[name] = &*host->report;
-  }
   std::vector<QueuedJob> queue;
   std::map<std::string, Resources> quotas;
   const std::set<std::string> present = working_hosts(herd_);

@@ -14,7 +14,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class Dispatcher {
  public:
   Dispatcher(Herd& herd, Store& store, Leader& leader, ControlLoop& loop, JobBook& book);

@@ -11,7 +11,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class JobActions {
  public:
   JobActions(Herd& herd, Store& store, const Leader& leader, JobBook& book)

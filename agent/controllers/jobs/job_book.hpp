@@ -10,7 +10,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class JobBook {
  public:
   struct Entry {

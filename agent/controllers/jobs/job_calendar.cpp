@@ -5,7 +5,6 @@
 
 #include "agent/controllers/jobs/schedule.hpp"
 #include "agent/controllers/workloads/editing.hpp"
-#include "agent/controllers/workloads/owners.hpp"
 #include "agent/controllers/workloads/shared_time.hpp"
 #include "base/hex.hpp"
 

@@ -3,8 +3,6 @@
 #pragma once
 
 #include <chrono>
-#include <map>
-#include <string>
 
 #include "agent/controllers/jobs/job_book.hpp"
 #include "agent/controllers/leader.hpp"
@@ -17,7 +15,6 @@ inline constexpr std::chrono::days jobs_stay{30};
 /// So many of a schedule's jobs stay after their end.
 inline constexpr std::size_t firings_kept = 20;
 
-/// One thread only.
 class JobCalendar {
  public:
   JobCalendar(Herd& herd, Store& store, Leader& leader, ControlLoop& loop, Webhook& webhook,

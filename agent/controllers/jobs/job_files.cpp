@@ -4,7 +4,6 @@
 #include "agent/controllers/jobs/task_log.hpp"
 #include "agent/controllers/workloads/helper_containers.hpp"
 #include "agent/runtime/transfers.hpp"
-#include "base/hex.hpp"
 #include "base/split.hpp"
 #include "base/workload_names.hpp"
 #include "engine_api/images/tar_writer.hpp"

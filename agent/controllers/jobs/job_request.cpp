@@ -55,8 +55,7 @@ Result<Job> prepare_job(Herd& herd, const Store& store, const trust::Principal& 
   if (!job.schedule.empty()) job.fired = job.created;
   if (cluster != nullptr) {
     if (!job.results.empty() && job.results == cluster->share)
-      return Error(errc::bad_request, "results must be another folder than the shared one")
-          .at_field("results");
+      return bad_field("results", "results must be another folder than the shared one");
     job.container = cluster->joined(std::move(job.container));
   }
   const json limits =

@@ -74,9 +74,8 @@ class Queue {
       return user.jobs.empty() ? std::pair(no_limit, no_limit)
                                : std::pair(user.running, user.jobs.front()->progress.moved);
     };
-    const auto next = std::min_element(
-        users_.begin(), users_.end(),
-        [&](const auto& a, const auto& b) { return rank(a.second) < rank(b.second); });
+    const auto next = std::ranges::min_element(
+        users_, [&](const auto& a, const auto& b) { return rank(a.second) < rank(b.second); });
     if (next == users_.end() || next->second.jobs.empty()) return false;
     auto& [job, progress] = *next->second.jobs.front();
     progress.why = begin_one(*job, progress);

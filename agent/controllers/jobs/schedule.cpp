@@ -27,8 +27,8 @@ constexpr std::int64_t longest_gap = seconds_a_day * 366 * 8;
 std::int64_t cron_value(std::string_view word, std::size_t field) {
   if (field == cron_weekday && digits_of(word) < 0) return placement::weekday_of(word);
   const auto months = split_at("jan feb mar apr may jun jul aug sep oct nov dec", " ");
-  const auto month = std::find_if(months.begin(), months.end(),
-                                  [word](std::string_view name) { return same_word(word, name); });
+  const auto month =
+      std::ranges::find_if(months, [word](std::string_view name) { return same_word(word, name); });
   return field == cron_month && month != months.end() ? month - months.begin() + 1
                                                       : digits_of(word);
 }
@@ -53,9 +53,8 @@ std::bitset<60> cron_values(std::string_view text, std::size_t field) {
 }  // namespace
 
 std::optional<Schedule> Schedule::of(std::string_view text) {
-  for (const auto& [word, meaning] : cron_words) {
+  for (const auto& [word, meaning] : cron_words)
     if (text == word) text = meaning;
-  }
   const auto words = split_at(text, " \t");
   Schedule schedule;
   if (words.size() != schedule.fields_.size()) return std::nullopt;

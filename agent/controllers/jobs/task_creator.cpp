@@ -5,8 +5,6 @@
 #include "agent/controllers/jobs/task_container.hpp"
 #include "agent/controllers/workloads/cluster.hpp"
 #include "agent/state/host_daemon.hpp"
-#include "agent/store/agent_steps.hpp"
-#include "base/json_path.hpp"
 #include "placement/volume_home.hpp"
 
 namespace dockherd::agent {

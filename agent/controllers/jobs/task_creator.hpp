@@ -9,7 +9,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class TaskCreator {
  public:
   TaskCreator(Herd& herd, const Daemons& daemons, ActionExecutor& executor, HostChooser& chooser,

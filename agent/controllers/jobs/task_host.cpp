@@ -18,8 +18,8 @@ bool is_over(const Record& record, std::string_view id, std::int64_t serial) {
   if (!record.is_sure || find_text(record.body, "id") != id) return false;
   const json& running = member_at(record.body, {"progress", "running"});
   return member_at(record.body, {"progress", "serial"}) >= serial &&
-         std::none_of(running.begin(), running.end(),
-                      [serial](const json& each) { return member_at(each, {"serial"}) == serial; });
+         std::ranges::none_of(
+             running, [serial](const json& each) { return member_at(each, {"serial"}) == serial; });
 }
 
 }  // namespace
@@ -208,10 +208,9 @@ asio::awaitable<Result<void>> TaskHost::remove_all(std::vector<std::string> name
 asio::awaitable<Result<void>> TaskHost::clear(Workload job) {
   if (jobs_.contains(job.id)) jobs_[job.id].serial = no_limit;
   const auto is_its = [&job](const auto& run) { return run.second->job().id == job.id; };
-  for (const auto& run : runs_) {
+  for (const auto& run : runs_)
     if (is_its(run)) run.second->drop();
-  }
-  while (std::any_of(runs_.begin(), runs_.end(), is_its))
+  while (std::ranges::any_of(runs_, is_its))
     co_await herd_.clock.sleep_for(std::chrono::milliseconds(20));
   co_return co_await helpers_.remove_all_of(job.id);
 }

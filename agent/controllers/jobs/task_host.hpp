@@ -14,7 +14,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class TaskHost {
  public:
   TaskHost(Herd& herd, const Store& store, const TaskCreator& creator,

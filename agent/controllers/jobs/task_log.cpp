@@ -1,13 +1,11 @@
 #include "agent/controllers/jobs/task_log.hpp"
 
-#include <algorithm>
-
 #include "base/quantity.hpp"
 
 namespace dockherd::agent {
 
 std::int64_t log_size_of(const Job& job) {
-  const std::string size = find_text(member_at(job.container, {"Labels"}), log_size_label);
+  const std::string size = text_at(job.container, {"Labels", log_size_label});
   return size == "all" ? 0 : bytes_of(size).value_or(usual_log_size);
 }
 

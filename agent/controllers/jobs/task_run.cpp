@@ -86,7 +86,7 @@ asio::awaitable<TaskRun::Step> TaskRun::step() {
     co_return outcome_of(exit_, *job_);
   }
   if (!job_->owner.empty() &&
-      find_text(member_at(*container, {"Config", "Labels"}), trust::owner_label) != job_->owner)
+      text_at(*container, {"Config", "Labels", trust::owner_label}) != job_->owner)
     co_return Outcome{TaskEnd::returned, "another container is called " + name_};
   id_ = find_text(*container, "Id");
   const json& state = member_at(*container, {"State"});
@@ -176,9 +176,8 @@ asio::awaitable<TaskRun::Step> TaskRun::start() {
   const auto addresses = co_await own_.api().herd.claim_addresses_of(id_);
   if (!addresses) co_return refused(addresses.error());
   const auto started = co_await own_.tell(id_, "start");
-  for (const auto& address : *addresses) {
+  for (const auto& address : *addresses)
     if (started) address->used();
-  }
   may_have_run_ = started || started.error().docker_status == 0;
   if (started) co_return goes_on;
   if (may_have_run_ || started.error().docker_status == 404) co_return started.error();

@@ -13,7 +13,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class TaskRun {
  public:
   /// `waits_for_registry`: when the registry does not answer, the task is returned and does not

@@ -8,7 +8,6 @@
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/event_query.hpp"
 #include "engine_api/volumes/volume_contents.hpp"
-#include "trust/ownership.hpp"
 
 namespace dockherd::agent {
 namespace {
@@ -47,8 +46,7 @@ asio::awaitable<void> DataWarnings::watch() {
       const std::string warning = co_await warning_for(id, party);
       if (!parties_.contains(id)) continue;
       parties_[id].data = party.data;
-      herd_.warn_of(id, find_text(member_at(party.entry, {"Labels"}), trust::owner_label), "data",
-                    warning);
+      herd_.warn_of(id, text_at(party.entry, {"Labels", trust::owner_label}), "data", warning);
     }
     co_await herd_.clock.sleep_for(choice_look);
   }

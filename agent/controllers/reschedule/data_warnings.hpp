@@ -6,7 +6,6 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "agent/runtime/local_data.hpp"
 #include "agent/state/herd.hpp"
@@ -15,7 +14,7 @@
 
 namespace dockherd::agent {
 
-/// Owned by SupersededWatcher. Its work runs in herd.tasks. One thread only.
+/// Owned by SupersededWatcher. Its work runs in herd.tasks.
 class DataWarnings {
  public:
   DataWarnings(Herd& herd, docker_client::Docker& docker) : herd_(herd), docker_(docker) {}

@@ -1,9 +1,9 @@
 #include "agent/controllers/reschedule/specification_backups.hpp"
 
-#include <algorithm>
 #include <boost/asio/use_awaitable.hpp>
 
 #include "agent/runtime/local_data.hpp"
+#include "base/contains.hpp"
 #include "base/json_path.hpp"
 #include "base/limits.hpp"
 #include "base/move_names.hpp"
@@ -120,7 +120,7 @@ void SpecificationBackups::agents_changed() {
 void SpecificationBackups::tell_again(const NodeId& holder) {
   for (const auto& [id, own] : own_) {
     const auto& holders = own.told.holders;
-    if (std::find(holders.begin(), holders.end(), holder) == holders.end()) continue;
+    if (!contains(holders, holder)) continue;
     herd_.bus.notify(holder, std::string(topic_specification), encode_specification(own.told));
   }
 }
@@ -153,9 +153,8 @@ asio::awaitable<void> SpecificationBackups::tell_changes() {
 asio::awaitable<void> SpecificationBackups::choose_holders_again() {
   co_await herd_.clock.sleep_for(settle_time);
   agents_changed_ = false;
-  for (auto& [id, own] : own_) {
+  for (auto& [id, own] : own_)
     if (!own.told.id.empty()) tell(own);
-  }
 }
 
 asio::awaitable<void> SpecificationBackups::look_at(std::string id) {
@@ -202,7 +201,7 @@ void SpecificationBackups::tell(Own& own) {
 
 void SpecificationBackups::tell_gone(const Own& own, const std::vector<NodeId>& except) {
   for (const NodeId& holder : own.told.holders) {
-    if (std::find(except.begin(), except.end(), holder) != except.end()) continue;
+    if (contains(except, holder)) continue;
     herd_.bus.notify(holder, std::string(topic_specification_gone), quote_json(own.told.id));
   }
 }

@@ -24,7 +24,7 @@ inline constexpr std::string_view topic_specification = "specification";
 /// Notice to a holder: the id of a container whose specification is not needed any more.
 inline constexpr std::string_view topic_specification_gone = "specification-gone";
 
-/// Owned by Node. Lifecycle: start() spawns its loop into herd.tasks. One thread only.
+/// Owned by Node. Lifecycle: start() spawns its loop into herd.tasks.
 class SpecificationBackups {
  public:
   /// `most_bytes`: the limit for all that is kept for others.

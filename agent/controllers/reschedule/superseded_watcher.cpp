@@ -5,6 +5,8 @@
 #include "agent/runtime/away_hosts.hpp"
 #include "agent/runtime/local_data.hpp"
 #include "agent/state/notice_codec.hpp"
+#include "base/contains.hpp"
+#include "base/json_path.hpp"
 #include "base/limits.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
@@ -61,9 +63,8 @@ void SupersededWatcher::listed(const docker_client::ContainerSummary& summary) {
     replacing.ids = superseded_ids(label->second);
     // A copy, because notify() may drop a peer whose queue is full, and so change the table.
     const auto nodes = herd_.nodes.nodes();
-    for (const auto& [node, status] : nodes) {
+    for (const auto& [node, status] : nodes)
       if (node != herd_.self()) tell(node, replacing);
-    }
     note_replaced(replacing);  // It may replace a container of this same host, which has returned.
     replacing_.emplace(summary.id, std::move(replacing));
   }
@@ -81,11 +82,7 @@ asio::awaitable<void> SupersededWatcher::start_if_left(std::string id) {
   co_await herd_.clock.sleep_for(surely_left);
   auto inspect = docker_client::inspect_request(id, herd_.clock.now() + retire_timeout);
   const auto response = co_await docker_.call(std::move(inspect));
-  const auto inspection =
-      response && response->ok() ? parse_json(response->body) : Result<json>(json());
-  const json* state = inspection ? find_member(*inspection, "State") : nullptr;
-  const json* status = state == nullptr ? nullptr : find_member(*state, "Status");
-  if (status != nullptr && *status == "created") {
+  if (text_at(docker_client::json_in(response), {"State", "Status"}) == "created") {
     herd_.log->warn("never started since its host was lost, starting it id={}", id.substr(0, 12));
     auto start = docker_client::start_request(id, herd_.clock.now() + retire_timeout);
     const auto started = co_await call(std::move(start));
@@ -150,14 +147,14 @@ bool SupersededWatcher::stays_before(const Replacing& one, const Replacing& othe
 /// replaces the other.
 std::vector<std::string> SupersededWatcher::made_beside(const Replacing& other) const {
   const auto replaces = [](const Replacing& one, const std::string& id) {
-    return std::find(one.ids.begin(), one.ids.end(), id) != one.ids.end();
+    return contains(one.ids, id);
   };
   std::vector<std::string> made;
   for (const auto& [id, own] : replacing_) {
     const bool same_kind = own.name == other.name && own.owner == other.owner;
     if (!same_kind || id == other.id || replaces(other, id) || replaces(own, other.id)) continue;
     const auto shared = [&](const std::string& each) { return replaces(other, each); };
-    if (std::any_of(own.ids.begin(), own.ids.end(), shared)) made.push_back(id);
+    if (std::ranges::any_of(own.ids, shared)) made.push_back(id);
   }
   return made;
 }
@@ -189,23 +186,13 @@ void SupersededWatcher::begin_to_retire(const std::string& id) {
 asio::awaitable<json> SupersededWatcher::inspect_if_replaced(std::string id, Replacing by) {
   auto request = docker_client::inspect_request(id, herd_.clock.now() + retire_timeout);
   const auto response = co_await docker_.call(std::move(request));
-  if (!response || !response->ok()) co_return json();
-  const auto inspection = parse_json(response->body);
-  if (!inspection || !inspection->is_object()) co_return json();
-  std::map<std::string, std::string> labels;
-  const json* config = find_member(*inspection, "Config");
-  const json* given = config == nullptr ? nullptr : find_member(*config, "Labels");
-  if (given != nullptr && given->is_object()) {
-    for (const auto& [label, value] : given->items()) {
-      if (value.is_string()) labels.emplace(label, value.get<std::string>());
-    }
-  }
-  const auto owner = labels.find(std::string(trust::owner_label));
-  const bool same_owner = by.owner == (owner == labels.end() ? "" : owner->second);
-  const auto name = inspection->find("Name");
-  const bool same_name = name != inspection->end() && name->is_string() && *name == "/" + by.name;
-  if (!asks_for_rescheduling(labels) || !same_owner || !same_name) co_return json();
-  co_return *inspection;
+  json inspection = docker_client::json_in(response);
+  auto labels = labels_in(member_at(inspection, {"Config", "Labels"}));
+  const bool is_it = asks_for_rescheduling(labels) &&
+                     by.owner == labels[std::string(trust::owner_label)] &&
+                     find_text(inspection, "Name") == "/" + by.name;
+  if (!is_it) co_return json();
+  co_return inspection;
 }
 
 asio::awaitable<Result<void>> SupersededWatcher::call(docker_client::DockerRequest request) {

@@ -23,11 +23,10 @@ namespace dockherd::agent {
 /// {"ids":[…],"by":ID,"name":NAME,"owner":NAME}.
 inline constexpr std::string_view topic_superseded = "superseded";
 
-/// Purpose: tells other hosts which containers this host's containers replace, and retires this
+/// Tells other hosts which containers this host's containers replace, and retires this
 /// host's own containers that are replaced. A label of the new container names those that it
 /// replaces, so no agent has to remember them. Anybody can write a label, so a container is retired
 /// only when it asks for rescheduling, has the new one's name and owner, and the new one is there.
-/// Owned by Node. One thread only.
 class SupersededWatcher {
  public:
   SupersededWatcher(Herd& herd, docker_client::Docker& docker, DockerWatcher& watcher);

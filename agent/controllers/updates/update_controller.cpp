@@ -4,7 +4,6 @@
 #include "agent/runtime/replace/move_preview.hpp"
 #include "agent/runtime/replace/remote_move.hpp"
 #include "agent/store/agent_steps.hpp"
-#include "base/fnv1a.hpp"
 #include "base/json_path.hpp"
 #include "engine_api/herd/owned_view.hpp"
 

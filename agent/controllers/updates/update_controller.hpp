@@ -10,7 +10,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class UpdateController {
  public:
   UpdateController(Herd& herd, const Daemons& daemons, ControlLoop& loop);

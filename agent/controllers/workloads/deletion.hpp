@@ -2,8 +2,6 @@
 // has removed what it had of it.
 #pragma once
 
-#include <chrono>
-#include <set>
 #include <string>
 #include <vector>
 #include "agent/controllers/leader.hpp"
@@ -11,7 +9,7 @@
 
 namespace dockherd::agent {
 
-/// Clears the hosts of the workloads that are marked as deleted. One thread only.
+/// Clears the hosts of the workloads that are marked as deleted.
 class DeletionController {
  public:
   DeletionController(Herd& herd, Store& store, Leader& leader, ControlLoop& loop);

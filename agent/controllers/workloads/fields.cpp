@@ -23,8 +23,7 @@ void Fields::fail(Error error) {
 void Fields::expect(bool holds, std::string_view key, const std::string& expected) {
   if (holds) return;
   const std::string got = has(key) ? shortened(dump_json(any(key)), 80) : "nothing";
-  fail(Error(errc::bad_request, std::string(key) + " must be " + expected + ", got " + got)
-           .at_field(std::string(key)));
+  fail(bad_field(key, std::string(key) + " must be " + expected + ", got " + got));
 }
 
 std::string Fields::text(std::string_view key) {
@@ -89,22 +88,23 @@ json Fields::container(json body) {
   for (const char* part : {"Labels", "HostConfig"}) {
     if (!body[part].is_object()) body[part] = json::object();
   }
-  const auto given = read_overrides(JsonReader::of(object_).value());
-  if (!given) {
-    fail(given.error());
+  const JsonReader reader(object_);
+  const TemplateOverrides given = read_overrides(reader);
+  if (!reader.ok()) {
+    fail(reader.error());
     return body;
   }
-  if (given->image) body["Image"] = *given->image;
-  if (given->cmd) body["Cmd"] = *given->cmd;
+  if (given.image) body["Image"] = *given.image;
+  if (given.cmd) body["Cmd"] = *given.cmd;
   expect(!find_text(body, "Image").empty(), "image", "the name of an image");
   std::map<std::string, std::size_t> inherited;
   for (std::size_t i = 0; i < body["Env"].size(); ++i)
     inherited.emplace(halves_of(body["Env"][i].get_ref<const std::string&>(), '=').first, i);
-  for (const std::string& variable : given->env) {
+  for (const std::string& variable : given.env) {
     const auto place = inherited.find(variable.substr(0, variable.find('=')));
     body["Env"][place == inherited.end() ? body["Env"].size() : place->second] = variable;
   }
-  for (const auto& [key, value] : given->labels) body["Labels"][key] = value;
+  for (const auto& [key, value] : given.labels) body["Labels"][key] = value;
   if (has("workdir")) body["WorkingDir"] = text("workdir");
   expect(!has("workdir") || text("workdir").starts_with('/'), "workdir", "an absolute path");
   if (const std::int64_t gpus = number("gpus", 0, 64, 0); gpus > 0) {
@@ -112,7 +112,7 @@ json Fields::container(json body) {
     body["HostConfig"]["DeviceRequests"][0] = {
         {"Count", gpus}, {"Capabilities", json::array({json::array({"gpu"})})}};
   }
-  if (const auto applied = apply_run_options(given->run, body); !applied) fail(applied.error());
+  if (const auto applied = apply_run_options(given.run, body); !applied) fail(applied.error());
   return body;
 }
 

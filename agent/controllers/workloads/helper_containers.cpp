@@ -6,7 +6,6 @@
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "docker_client/output_frames.hpp"
-#include "engine_api/images/tar_writer.hpp"
 #include "trust/ownership.hpp"
 
 namespace dockherd::agent {
@@ -51,13 +50,11 @@ asio::awaitable<Result<void>> HelperContainers::create(std::string name, json bo
   host_config["SecurityOpt"].push_back("label=disable");
   co_await networks_.prepare(body);
   if (auto done = co_await own.discard(name); !done) co_return done.error();
-  auto made = co_await own.post("/containers/create?name=" + name, body);
+  auto made = co_await own.create_helper(name, body);
   if (made || made.error().docker_status != 404) co_return made;
-  engine_api::NodeCall request("POST", "/images/create?fromSrc=-&repo=" + tag);
-  request.content_type = "application/x-tar";
-  request.body = engine_api::archive_of({{"dockherd-files", std::string(tool_program())}});
-  if (auto done = co_await own.call(std::move(request)); !done) co_return done.error();
-  co_return co_await own.post("/containers/create?name=" + name, body);
+  if (auto done = co_await own.import_program(tag, "dockherd-files", tool_program()); !done)
+    co_return done;
+  co_return co_await own.create_helper(name, body);
 }
 
 asio::awaitable<Result<void>> HelperContainers::run(std::string name, json body) const {

@@ -7,7 +7,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class HelperContainers {
  public:
   HelperContainers(Herd& herd, const Daemons& daemons, NetworkService& networks)

@@ -9,7 +9,6 @@
 #include "base/text.hpp"
 #include "placement/create_rules.hpp"
 #include "trust/create_policy.hpp"
-#include "trust/ownership.hpp"
 
 namespace dockherd::agent {
 
@@ -44,9 +43,7 @@ bool may_see(const trust::Principal& caller, const Record& record) {
 Result<RecordTable::Version> find_workload(const Store& store, const trust::Principal& caller,
                                            const std::string& prefix, const std::string& name,
                                            const std::string& field) {
-  if (name.empty())
-    return Error(errc::bad_request, field + " must be the name of a " + kind_of(prefix))
-        .at_field(field);
+  if (name.empty()) return bad_field(field, field + " must be the name of a " + kind_of(prefix));
   auto record =
       name.find('.') == name.npos ? store.find(prefix + full_name(name, caller.name)) : nullptr;
   if (!record) record = store.find(prefix + name);

@@ -11,7 +11,6 @@
 
 namespace dockherd::agent {
 
-/// One thread only.
 class Webhook {
  public:
   Webhook(Herd& herd, const Leader& leader, ControlLoop& loop);

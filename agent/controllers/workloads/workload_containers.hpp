@@ -21,7 +21,6 @@ struct WorkloadContainer {
   }
 };
 
-/// One thread only.
 class WorkloadContainers {
  public:
   explicit WorkloadContainers(Herd& herd);

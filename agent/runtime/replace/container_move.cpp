@@ -10,7 +10,6 @@
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/images/architecture.hpp"
 #include "engine_api/images/build_progress.hpp"
-#include "engine_api/networks/asked.hpp"
 #include "placement/volume_home.hpp"
 
 namespace dockherd::agent {
@@ -123,7 +122,7 @@ asio::awaitable<Result<void>> ContainerMove::hand_over(std::vector<ContainerMove
   if (first.plan_.starts_first()) co_return co_await first.hand_over_running();
   std::ranges::stable_sort(group, {}, [](const ContainerMove* each) {
     return docker_client::parse_docker_time(
-        find_text(member_at(each->plan_.inspection, {"State"}), "StartedAt"));
+        text_at(each->plan_.inspection, {"State", "StartedAt"}));
   });
   Result<void> done;
   for (auto each = group.rbegin(); done && each != group.rend(); ++each)
@@ -138,9 +137,8 @@ asio::awaitable<Result<void>> ContainerMove::hand_over(std::vector<ContainerMove
       &ContainerMove::leave,           &ContainerMove::take_name,
       &ContainerMove::start_successor, &ContainerMove::wait_until_ready};
   for (const Step step : steps) {
-    for (ContainerMove* each : group) {
+    for (ContainerMove* each : group)
       if (done) done = co_await (each->*step)();
-    }
   }
   co_return done;
 }
@@ -208,13 +206,9 @@ asio::awaitable<Result<void>> ContainerMove::create_beside() {
   CreateOneAction create;
   create.name = record_.arriving_name();
   create.body = successors_body();
-  Result<std::string> created = Error();
-  if (plan_.specified_by) {
-    if (!plan_.specified_by->name.empty()) create.user = plan_.specified_by;
-    created = co_await executor_.create_here(std::move(create));
-  } else {
-    created = co_await executor_.create_in_place(create.name, std::move(create.body));
-  }
+  create.in_place = !plan_.specified_by;
+  if (plan_.specified_by && !plan_.specified_by->name.empty()) create.user = plan_.specified_by;
+  const auto created = co_await executor_.create_here(std::move(create));
   if (!created) co_return created.error();
   successor_ = *created;
   co_return Result<void>();

@@ -12,7 +12,7 @@ namespace dockherd::agent {
 /// A container without a health check counts as started when it still runs after this.
 inline constexpr std::chrono::seconds runs_for{2};
 
-/// Lifecycle: call the methods in their order here. The arguments outlive it. One thread only.
+/// Lifecycle: call the methods in their order here. The arguments outlive it.
 class ContainerMove {
  public:
   ContainerMove(Herd& herd, ActionExecutor& executor, const HostDaemon& from, const HostDaemon& to,

@@ -12,7 +12,7 @@
 
 namespace dockherd::agent {
 
-/// Owned by Node. Its work runs in herd.tasks. One thread only.
+/// Owned by Node. Its work runs in herd.tasks.
 class ImageMemory {
  public:
   ImageMemory(Herd& herd, docker_client::Docker& docker);

@@ -341,9 +341,8 @@ asio::awaitable<Result<void>> EndOfMove::clear_new_host(bool discards) {
                        record_.to + " until you remove them there";
   }
   if (!done || !discards) co_return done;
-  for (const std::string& name : record_.volumes) {
+  for (const std::string& name : record_.volumes)
     if (done) done = co_await remove_copy(name);
-  }
   for (const Member& member : members_)
     co_await to_->remove("/images/" + member.record->committed_image() + "?noprune=1");
   co_return done;

@@ -44,9 +44,8 @@ asio::awaitable<Result<std::vector<FittingHost>>> MoveHosts::fitting_hosts(
   if (!rules) co_return rules.error();
   rules->volumes.clear();  // The volumes move with it.
   rules->folders.clear();  // It has host folders only when the move is forced.
-  const bool needs_links =
-      std::any_of(rules->networks.begin(), rules->networks.end(),
-                  [this](const auto& network) { return daemons_.hosts().is_linked(network); });
+  const bool needs_links = std::ranges::any_of(
+      rules->networks, [this](const auto& network) { return daemons_.hosts().is_linked(network); });
   std::string only_of = find_text(body["Labels"], trust::owner_label);
   if (herd_.is_admins(only_of)) only_of.clear();
   BulkPlan choice;
@@ -134,8 +133,8 @@ void rank_hosts(std::vector<FittingHost>& hosts, const Herd& herd, const Arrival
     return placement::HostRank{!host.is_preferred, 0,
                                static_cast<std::int64_t>(host.node.containers)};
   };
-  std::stable_sort(hosts.begin(), hosts.end(),
-                   [&rank](const auto& a, const auto& b) { return rank(a) < rank(b); });
+  std::ranges::stable_sort(hosts,
+                           [&rank](const auto& a, const auto& b) { return rank(a) < rank(b); });
 }
 
 asio::awaitable<Result<void>> MoveHosts::share_networks() const {

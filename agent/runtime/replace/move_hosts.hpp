@@ -15,7 +15,6 @@ struct FittingHost {
 /// Containers on their way, by hostname.
 using Arrivals = std::map<std::string, std::size_t>;
 
-/// One thread only.
 class MoveHosts {
  public:
   MoveHosts(Herd& herd, const Daemons& daemons, HostChooser& chooser)

@@ -23,8 +23,8 @@ bool is_in_folder(std::string_view path, std::string_view folder) {
 }
 
 bool is_in_any(std::string_view path, const std::vector<std::string>& folders) {
-  return std::any_of(folders.begin(), folders.end(),
-                     [path](const auto& folder) { return is_in_folder(path, folder); });
+  return std::ranges::any_of(folders,
+                             [path](const auto& folder) { return is_in_folder(path, folder); });
 }
 
 std::vector<std::string> mount_points(const json& inspection) {
@@ -70,16 +70,15 @@ std::string tie_with(const json& other, MovePlan& plan, const std::set<std::stri
     const auto is_it = [&mount](const json& volume) {
       return find_text(volume, "Name") == find_text(mount, "Name");
     };
-    if (std::none_of(plan.copied_volumes.begin(), plan.copied_volumes.end(), is_it)) continue;
+    if (std::ranges::none_of(plan.copied_volumes, is_it)) continue;
     if (!together)
       return name + " has its volume " + find_text(mount, "Name") + ", too (together moves both)";
     plan.sharers.insert(find_text(other, "Id"));
     return "";
   }
   const json& joined = member_at(other, {"NetworkSettings", "Networks"});
-  const auto shared =
-      std::find_if(own_networks.begin(), own_networks.end(),
-                   [&joined](const auto& network) { return joined.contains(network); });
+  const auto shared = std::ranges::find_if(
+      own_networks, [&joined](const auto& network) { return joined.contains(network); });
   if (shared == own_networks.end()) return "";
   return "it would not reach " + name + ": the network " + *shared +
          " is host-local (force moves it)";
@@ -104,7 +103,7 @@ std::string hosts_part(const MovePlan& plan) {
 
 std::string why_it_stays(MovePlan& plan, const MoveFacts& facts, const MoveOptions& options) {
   const bool is_forced = options.force || plan.stays;
-  const std::string status = find_text(member_at(plan.inspection, {"State"}), "Status");
+  const std::string status = text_at(plan.inspection, {"State", "Status"});
   const json& labels = member_at(plan.inspection, {"Config", "Labels"});
   if (is_leaving(plan.name, plan.id) || serves_a_move(plan.name, find_text(labels, move_label)))
     return "it is part of another move";
@@ -143,7 +142,7 @@ std::string why_it_stays(MovePlan& plan, const MoveFacts& facts, const MoveOptio
     const auto is_in_entry = [entry](const std::string& mark) {
       return entry.find(mark) != entry.npos;
     };
-    if (std::none_of(marks.begin(), marks.end(), is_in_entry))
+    if (std::ranges::none_of(marks, is_in_entry))
       continue;  // Searching the text is far quicker than parsing it.
     const auto other = parse_json(entry);
     if (std::string tie = other ? tie_with(*other, plan, own_networks, options.together) : "";

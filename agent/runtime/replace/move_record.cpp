@@ -36,9 +36,7 @@ MoveRecord record_of(const json& fields) {
   record.owner = find_text(fields, "owner");
   record.to = find_text(fields, "to");
   record.home = find_text(fields, "home");
-  for (const json& name : member_at(fields, {"volumes"})) {
-    if (name.is_string()) record.volumes.push_back(name.get<std::string>());
-  }
+  record.volumes = strings_in(member_at(fields, {"volumes"}));
   record.restart_policy = member_at(fields, {"restart_policy"});
   record.stays = member_at(fields, {"stays"}) == true;
   record.ran = member_at(fields, {"ran"}) == true;
@@ -82,7 +80,7 @@ SeenContainer seen_in(const json& inspection) {
   seen.has_run = !seen.id.empty() && find_text(state, "Status") != "created";
   seen.has_completed =
       find_text(state, "Status") == "exited" && member_at(state, {"ExitCode"}) == 0;
-  seen.health = find_text(member_at(state, {"Health"}), "Status");
+  seen.health = text_at(state, {"Health", "Status"});
   return seen;
 }
 

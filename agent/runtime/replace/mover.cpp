@@ -82,9 +82,8 @@ std::vector<MoveStatus> Mover::list() const {
 }
 
 bool Mover::is_busy(std::string_view id) const {
-  return std::any_of(moves_.begin(), moves_.end(), [id](const auto& move) {
-    return move->id.starts_with(id) && !move->has_ended();
-  });
+  return std::ranges::any_of(
+      moves_, [id](const auto& move) { return move->id.starts_with(id) && !move->has_ended(); });
 }
 
 json Mover::begin(std::vector<MoveStatus> requests) {
@@ -131,7 +130,7 @@ asio::awaitable<void> Mover::wind_down(TimePoint deadline) {
   const auto is_touched = [](const auto& move) {
     return move->is_handed_over && move->state == MoveState::moving;
   };
-  while (herd_.clock.now() < deadline && std::any_of(moves_.begin(), moves_.end(), is_touched))
+  while (herd_.clock.now() < deadline && std::ranges::any_of(moves_, is_touched))
     co_await herd_.clock.sleep_for(other_copy_look);
 }
 
@@ -226,7 +225,7 @@ asio::awaitable<Result<void>> Mover::wait_for_last_move(Move& move) {
   const HostDaemon own = daemons_.own();
   const auto inspection = co_await own.inspect(move.id);
   if (!inspection) co_return inspection.error();
-  const std::string token = find_text(member_at(*inspection, {"Config", "Labels"}), move_label);
+  const std::string token = text_at(*inspection, {"Config", "Labels", move_label});
   if (token.empty() || !is_hex(token)) co_return Result<void>();
   for (int look = 0; look < looks_at_last_move; ++look) {
     const auto mark = co_await own.find("/volumes/" + arrival_mark(token));
@@ -302,7 +301,7 @@ asio::awaitable<Result<std::vector<MovePlan>>> Mover::plan_when_its_turn(Move& m
              !move.is_companion;
     };
     bool is_fresh = true;
-    for (; std::any_of(moves_.begin(), moves_.end(), is_stopped); is_fresh = false) {
+    for (; std::ranges::any_of(moves_, is_stopped); is_fresh = false) {
       move.progress.step = "waiting for another container of its image";
       co_await herd_.clock.sleep_for(other_copy_look);
     }
@@ -332,15 +331,13 @@ asio::awaitable<bool> Mover::try_host(std::shared_ptr<Move> move,
   for (const auto& companion : move->companions) companion->to = to.name();
   move->arriving_name = record.arriving_name();
   auto done = co_await records_.write(record.volume_name(), stored_form_of(record));
-  for (ContainerMove* each : group) {
+  for (ContainerMove* each : group)
     if (done) done = co_await each->prepare();
-  }
   move->arriving_name.clear();
   const bool is_refused = !done;
   if (done && move->options.precopies) done = co_await group.front()->copy_ahead();
-  for (ContainerMove* each : group) {
+  for (ContainerMove* each : group)
     if (done) done = co_await each->check_unchanged();
-  }
   if (done && winds_down_) done = Error(errc::declined, "its agent stops");
   move->is_handed_over = done.has_value();
   if (done) done = co_await ContainerMove::hand_over(group);

@@ -13,7 +13,7 @@
 
 namespace dockherd::agent {
 
-/// Lifecycle: its work runs in herd.tasks. One thread only.
+/// Lifecycle: its work runs in herd.tasks.
 class Mover {
  public:
   Mover(Herd& herd, const Daemons& daemons, ActionExecutor& executor, HostChooser& chooser,

@@ -7,7 +7,6 @@
 #include "base/json_path.hpp"
 #include "engine_api/herd/event_query.hpp"
 #include "placement/volume_home.hpp"
-#include "trust/ownership.hpp"
 
 namespace dockherd::agent {
 namespace {
@@ -18,7 +17,7 @@ MoveRecord record_for(const MovePlan& plan, const std::string& to, std::string t
   record.token = std::move(token);
   record.id = plan.id;
   record.name = plan.name;
-  record.owner = find_text(member_at(plan.body, {"Labels"}), trust::owner_label);
+  record.owner = text_at(plan.body, {"Labels", trust::owner_label});
   record.to = to;
   placement::VolumeHome home{to, engine_api::event_time_text(now_nano)};
   for (const json& volume : plan.copied_volumes) {
@@ -32,8 +31,7 @@ MoveRecord record_for(const MovePlan& plan, const std::string& to, std::string t
   record.ran = plan.runs;
   record.stays = plan.stays;
   record.may_lose_files = plan.may_lose_files;
-  const std::string restart =
-      find_text(member_at(plan.body, {"HostConfig", "RestartPolicy"}), "Name");
+  const std::string restart = text_at(plan.body, {"HostConfig", "RestartPolicy", "Name"});
   record.may_complete = plan.specified_by && restart != "always" && restart != "unless-stopped";
   record.starts_first = plan.starts_first();
   return record;

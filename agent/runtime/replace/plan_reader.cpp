@@ -152,9 +152,8 @@ void note_plan(MoveStatus& move, const MovePlan& plan) {
 
 std::string together_with(const std::vector<MovePlan>& group, const std::string& id) {
   std::vector<std::string> names;
-  for (const MovePlan& plan : group) {
+  for (const MovePlan& plan : group)
     if (plan.id != id) names.push_back(plan.name);
-  }
   return "together with " + join(names);
 }
 

@@ -11,7 +11,6 @@ namespace dockherd::agent {
 
 asio::awaitable<Result<FileChanges>> changes_of(const HostDaemon& from, const json& inspection);
 
-/// One thread only.
 class PlanReader {
  public:
   PlanReader(Herd& herd, const Daemons& daemons, ImageCheck& images, const ImageMemory& memory)

@@ -2,12 +2,10 @@
 
 #include "agent/runtime/replace/volume_copy.hpp"
 #include "base/hex.hpp"
-#include "base/json_path.hpp"
 #include "base/own_volumes.hpp"
 #include "base/with_deadline.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/event_query.hpp"
-#include "engine_api/herd/owned_view.hpp"
 #include "engine_api/volumes/volume_contents.hpp"
 
 namespace dockherd::agent {

@@ -13,7 +13,7 @@ json origin_named(const std::string& name, const json& image) {
 json origin_of(const json& inspection, const json& image) {
   const json& config = member_at(inspection, {"Config"});
   const std::string name = find_text(config, "Image");
-  const auto told = parse_json(find_text(member_at(config, {"Labels"}), origin_label));
+  const auto told = parse_json(text_at(config, {"Labels", origin_label}));
   if (name.starts_with(moved_image_prefix) && told && told->is_object()) return *told;
   return origin_named(name, image);
 }

@@ -130,7 +130,7 @@ asio::awaitable<Result<void>> check_copies(const HostDaemon& to, const MoveRecor
 }
 
 std::string home_of_volume(const json& volume) {
-  return find_text(member_at(volume, {"Labels"}), placement::home_label);
+  return text_at(volume, {"Labels", placement::home_label});
 }
 
 }  // namespace dockherd::agent

@@ -14,7 +14,7 @@ json volume_like(const json& volume, const std::string& home);
 /// The home label in a volume's inspection.
 std::string home_of_volume(const json& volume);
 
-/// Lifecycle: call the methods in their order here. The arguments outlive it. One thread only.
+/// Lifecycle: call the methods in their order here. The arguments outlive it.
 class VolumeCopy {
  public:
   VolumeCopy(const HostDaemon& from, const HostDaemon& to, const MoveRecord& record,

@@ -1,7 +1,6 @@
 #include "agent/runtime/replace/volume_sync.hpp"
 
 #include "base/object_text.hpp"
-#include "engine_api/images/tar_writer.hpp"
 
 extern "C" const char dockherd_volume_sync_begin[], dockherd_volume_sync_end[];
 
@@ -16,15 +15,8 @@ constexpr std::chrono::hours longest_sync_silence{1};
 }  // namespace
 
 asio::awaitable<Result<void>> import_volume_sync(const HostDaemon& host, const MoveRecord& record) {
-  engine_api::NodeCall request("POST",
-                               "/images/create?fromSrc=-&repo=" + record.volume_sync_image());
-  request.content_type = "application/x-tar";
-  request.body = engine_api::archive_of(
-      {{"carrier", std::string(dockherd_volume_sync_begin, dockherd_volume_sync_end)}});
-  const auto answer = co_await host.call(std::move(request));
-  if (!answer) co_return answer.error();
-  if (answer->find("errorDetail") == answer->npos) co_return Result<void>();
-  co_return of_host(host.name(), Error(errc::declined, *answer));
+  return host.import_program(record.volume_sync_image(), "carrier",
+                             {dockherd_volume_sync_begin, dockherd_volume_sync_end});
 }
 
 asio::awaitable<Result<void>> remove_volume_sync(const HostDaemon& host, const MoveRecord& record) {
@@ -78,7 +70,7 @@ asio::awaitable<Result<void>> VolumeSync::start(const MoveRecord& record, std::s
   // For the attributes trusted.*, as Docker in Docker writes them.
   if (member_at(host_config, {"Privileged"}) == true)
     body["HostConfig"]["CapAdd"] = json::array({"SYS_ADMIN"});
-  auto done = co_await host_.post("/containers/create?name=" + name, std::move(body));
+  auto done = co_await host_.create_helper(name, std::move(body));
   if (!done) co_return done;
   auto streams = co_await attach_to(host_.api(), host_.node(), name);
   if (!streams) co_return streams.error();

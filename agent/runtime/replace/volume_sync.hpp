@@ -17,8 +17,7 @@ asio::awaitable<Result<void>> remove_volume_sync(const HostDaemon& host, const M
 /// removed again.
 asio::awaitable<Result<void>> sync_files(const HostDaemon& host, const MoveRecord& record);
 
-/// Lifecycle: start() once. Its program ends with this object; the container stays. One thread
-/// only.
+/// Lifecycle: start() once. Its program ends with this object; the container stays.
 class VolumeSync {
  public:
   explicit VolumeSync(const HostDaemon& host) : host_(host) {}

@@ -16,10 +16,6 @@ std::string nested(std::size_t depth) {
   return std::string(depth, '[') + std::string(depth, ']');
 }
 
-JsonReader reader_of(const json& value) {
-  return JsonReader::of(value).value();
-}
-
 }  // namespace
 
 TEST(ParseJson, says_where_a_document_breaks) {
@@ -114,8 +110,6 @@ TEST(ParseJson, a_message_does_not_repeat_a_large_document) {
   const auto broken = parse_json("{\"a\":\"" + std::string(1'000'000, 'x'));
   ASSERT_FALSE(broken.has_value());
   EXPECT_GT(600u, broken.error().message.size());
-  const auto document = parse_json("{\"" + std::string(1'000'000, 'x') + "\":1}").value();
-  EXPECT_GT(600u, reader_of(document).only({"a"}).error().message.size());
 }
 
 TEST(DumpJson, replaces_what_is_not_utf8) {
@@ -129,76 +123,6 @@ TEST(QuoteJson, is_the_same_as_a_document_of_one_string) {
     EXPECT_EQ(dump_json(json(text)), quote_json(text)) << byte;
   }
   EXPECT_EQ("\"\"", quote_json(""));
-}
-
-TEST(JsonReader, needs_an_object) {
-  EXPECT_FALSE(JsonReader::of(json(1)).has_value());
-  const auto failed = JsonReader::of(json::array(), "docker.");
-  ASSERT_FALSE(failed.has_value());
-  EXPECT_EQ("docker must be an object, got a list", failed.error().message);
-  EXPECT_EQ("docker", failed.error().field);
-}
-
-TEST(JsonReader, absent_and_null_fields_give_nothing) {
-  const json value = {{"n", nullptr}};
-  const auto reader = reader_of(value);
-  for (const char* key : {"n", "absent"}) {
-    EXPECT_FALSE(reader.string(key).value());
-    EXPECT_FALSE(reader.boolean(key).value());
-    EXPECT_FALSE(reader.integer(key).value());
-    EXPECT_FALSE(reader.strings(key, 1).value());
-    EXPECT_EQ(nullptr, reader.object(key).value());
-    EXPECT_EQ(nullptr, reader.any(key));
-  }
-}
-
-TEST(JsonReader, types_are_exact) {
-  const json value = {{"s", "1"}, {"b", true},          {"i", 1},
-                      {"f", 4.0}, {"l", json::array()}, {"o", json::object()}};
-  const auto reader = reader_of(value);
-  const std::string all = "sbiflo";
-  for (const char key : all) {
-    const std::string name(1, key);
-    EXPECT_EQ(key == 's', reader.string(name).has_value()) << name;
-    EXPECT_EQ(key == 'b', reader.boolean(name).has_value()) << name;
-    EXPECT_EQ(key == 'i', reader.integer(name).has_value()) << name;
-    EXPECT_EQ(key == 'l', reader.strings(name, 1).has_value()) << name;
-    EXPECT_EQ(key == 'o', reader.object(name).has_value()) << name;
-  }
-}
-
-TEST(JsonReader, numbers_are_whole_and_in_range) {
-  const auto value = parse_json(
-      "{\"low\":-9223372036854775808,\"high\":9223372036854775807,\"over\":9223372036854775808,"
-      "\"most\":18446744073709551615,\"more\":18446744073709551616,\"f\":4.7,\"minus\":-1}");
-  const auto reader = reader_of(*value);
-  EXPECT_EQ(std::numeric_limits<std::int64_t>::min(), reader.integer("low").value());
-  EXPECT_EQ(std::numeric_limits<std::int64_t>::max(), reader.integer("high").value());
-  for (const char* key : {"over", "most", "more", "f"}) {
-    EXPECT_FALSE(reader.integer(key).has_value()) << key;
-  }
-  EXPECT_TRUE(reader.integer("minus", -1, -1).has_value());
-  const auto failed = reader.integer("minus", 0, 10);
-  ASSERT_FALSE(failed.has_value());
-  EXPECT_EQ("minus must be a whole number from 0 to 10, got the number -1", failed.error().message);
-  EXPECT_EQ("minus", failed.error().field);
-}
-
-TEST(JsonReader, lists_are_bounded_and_hold_strings_only) {
-  const json value = {{"l", {"a", "b"}}, {"m", {"a", 1}}};
-  const auto reader = reader_of(value);
-  EXPECT_EQ((std::vector<std::string>{"a", "b"}), reader.strings("l", 2).value());
-  EXPECT_FALSE(reader.strings("l", 1).has_value());
-  EXPECT_THAT(reader.strings("m", 2).error().message, HasSubstr("item 2 is the number 1"));
-}
-
-TEST(JsonReader, an_unknown_key_is_named_with_the_nearest_known_one) {
-  const json value = {{"instnces", 1}};
-  const auto failed = JsonReader::of(value, "docker.").value().only({"image", "instances"});
-  ASSERT_FALSE(failed.has_value());
-  EXPECT_EQ("docker.instnces", failed.error().field);
-  EXPECT_THAT(failed.error().message, HasSubstr("did you mean \"instances\"?"));
-  EXPECT_TRUE(reader_of(value).only({"instnces"}).has_value());
 }
 
 TEST(SliceJsonObject, gives_members_as_they_are_written) {

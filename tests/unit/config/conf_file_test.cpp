@@ -202,6 +202,16 @@ TEST(ConfFile, broken_json_is_reported_with_its_place) {
   }
 }
 
+TEST(ConfFile, a_wrong_value_that_may_have_a_password_is_not_shown) {
+  for (const std::string key : {"sharedFiles", "webhook"}) {
+    const auto conf =
+        parse_conf_file("{\"" + key + R"(": "smb://ann:secret@nas/herd"})", "conf.json");
+    ASSERT_TRUE(conf.has_error());
+    EXPECT_EQ(conf.error().field, key);
+    EXPECT_THAT(conf.error().message, testing::Not(HasSubstr("secret")));
+  }
+}
+
 TEST(ConfFile, a_file_that_cannot_be_read_is_named) {
   EXPECT_THAT(read_conf_file("/nonexistent/conf.json").error().message,
               StartsWith("/nonexistent/conf.json: cannot be opened: No such file"));

@@ -135,20 +135,6 @@ TEST(Version, is_read) {
   }
 }
 
-TEST(Inspection, gives_what_the_status_text_needs) {
-  const auto status = decode_container_status(
-      R"({"Id":"a","State":{"Status":"exited","ExitCode":3,"StartedAt":"2023-11-14T22:13:20Z",)"
-      R"("FinishedAt":"2023-11-14T22:13:25.5Z","Health":{"Status":"unhealthy"}}})");
-  ASSERT_TRUE(status);
-  EXPECT_EQ(status->state, "exited");
-  EXPECT_EQ(status->exit_code, 3);
-  EXPECT_EQ(status->health, "unhealthy");
-  EXPECT_EQ(status->finished - status->started, std::chrono::milliseconds(5500));
-  for (const char* text : {"{}", "[]", "x"}) {
-    EXPECT_EQ(decode_container_status(text).error().code, errc::daemon_lost) << text;
-  }
-}
-
 TEST(CreatedId, is_that_of_the_answer) {
   EXPECT_EQ(created_id("{\"Id\":\"abc\",\"Warnings\":[]}"), "abc");
   EXPECT_EQ(created_id("{\"Warnings\":[]}"), std::nullopt);

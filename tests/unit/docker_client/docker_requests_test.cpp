@@ -23,8 +23,6 @@ TEST(Requests, targets_are_dockers) {
   EXPECT_EQ(list_containers_request(false, "", deadline).target, "/containers/json");
   EXPECT_EQ(list_containers_request(true, "{}", deadline).target,
             "/containers/json?all=1&filters=%7B%7D");
-  EXPECT_EQ(list_container_request("ab", deadline).target,
-            "/containers/json?all=1&filters=%7B%22id%22%3A%5B%22ab%22%5D%7D");
   EXPECT_EQ(inspect_request("web", deadline).target, "/containers/web/json");
   EXPECT_EQ(stats_request("web", deadline).target,
             "/containers/web/stats?stream=false&one-shot=true");

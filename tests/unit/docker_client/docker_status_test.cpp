@@ -52,59 +52,6 @@ TEST(HumanDuration, fractions_of_a_second_do_not_count) {
   EXPECT_EQ(human_duration(1999ms), "1 second");
 }
 
-class StatusText : public testing::Test {
- protected:
-  std::string text(const char* state) {
-    status.state = state;
-    return status_text(status, now);
-  }
-  const WallTime now = WallTime(1'700'000'000s);
-  ContainerStatus status;
-};
-
-TEST_F(StatusText, a_container_that_never_started_is_created) {
-  EXPECT_EQ(text("created"), "Created");
-}
-
-TEST_F(StatusText, a_running_one_says_since_when) {
-  status.started = now - 5min;
-  EXPECT_EQ(text("running"), "Up 5 minutes");
-}
-
-TEST_F(StatusText, health_is_said_of_running_ones) {
-  status.started = now - 5min;
-  status.health = "healthy";
-  EXPECT_EQ(text("running"), "Up 5 minutes (healthy)");
-  status.health = "unhealthy";
-  EXPECT_EQ(text("running"), "Up 5 minutes (unhealthy)");
-  status.health = "starting";
-  EXPECT_EQ(text("running"), "Up 5 minutes (health: starting)");
-  status.health = "none";
-  EXPECT_EQ(text("running"), "Up 5 minutes");
-}
-
-TEST_F(StatusText, a_paused_one_says_so_and_not_its_health) {
-  status.started = now - 2h;
-  status.health = "healthy";
-  EXPECT_EQ(text("paused"), "Up 2 hours (Paused)");
-}
-
-TEST_F(StatusText, an_ended_one_says_how_and_when) {
-  status.started = now - 4h;
-  status.finished = now - 3h;
-  status.exit_code = 137;
-  EXPECT_EQ(text("exited"), "Exited (137) 3 hours ago");
-}
-
-TEST_F(StatusText, the_states_between) {
-  status.started = now - 1min;
-  status.finished = now - 5s;
-  status.exit_code = 1;
-  EXPECT_EQ(text("restarting"), "Restarting (1) 5 seconds ago");
-  EXPECT_EQ(text("dead"), "Dead");
-  EXPECT_EQ(text("removing"), "Removal In Progress");
-}
-
 TEST(DockerTime, reads_what_docker_writes) {
   const WallTime expected(1'700'000'000s + 123'456'789ns);
   EXPECT_EQ(parse_docker_time("2023-11-14T22:13:20.123456789Z"), expected);

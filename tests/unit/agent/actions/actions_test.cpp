@@ -164,7 +164,7 @@ INSTANTIATE_TEST_SUITE_P(
         Refusal{R"({"action":"stop-container","select":{"template":7}})", "select.template",
                 "a string"},
         Refusal{R"({"action":"stop-container","select":{"hostname":""}})", "select.hostname",
-                "got \"\""},
+                "got an empty string"},
         Refusal{R"({"action":"stop-container","select":{"name":"web[1-3]"}})", "select.name",
                 "* and ?"},
         Refusal{R"({"action":"stop-container","select":{"state":"runing"}})", "select.state",

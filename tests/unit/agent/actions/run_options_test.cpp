@@ -11,7 +11,8 @@ using testing::HasSubstr;
 
 Result<json> applied(const std::string& request, const std::string& body = "{}") {
   const json document = json::parse(request);
-  const auto options = read_run_options(*JsonReader::of(document));
+  const JsonReader reader(document);
+  const auto options = reader.result(read_run_options(reader));
   if (!options) return options.error();
   json made = json::parse(body);
   if (auto done = apply_run_options(*options, made); !done) return done.error();

@@ -20,8 +20,8 @@ TemplateVariables third_on_alpha() {
 
 TemplateOverrides overrides_from(const std::string& text) {
   const json request = json::parse(text);
-  const auto reader = JsonReader::of(request);
-  return read_overrides(*reader).value();
+  const JsonReader reader(request);
+  return reader.result(read_overrides(reader)).value();
 }
 
 json rendered(const std::string& body, const std::string& request) {
@@ -170,7 +170,8 @@ TEST(ReadOverrides, a_wrong_field_is_named_with_what_was_expected) {
   };
   for (const auto& [request, field, expected] : cases) {
     const json document = json::parse(request);
-    const auto result = read_overrides(*JsonReader::of(document));
+    const JsonReader reader(document);
+    const auto result = reader.result(read_overrides(reader));
     ASSERT_TRUE(result.has_error()) << request;
     EXPECT_EQ(result.error().code, errc::bad_request);
     EXPECT_EQ(result.error().field, field);

@@ -112,7 +112,6 @@ TEST(ProgressRelabel, keeps_an_error_for_the_end) {
 
 TEST(ProgressRelabel, knows_each_form_of_an_error) {
   const std::string line = "{\"errorDetail\":{\"message\":\"h1: no\"},\"error\":\"h1: no\"}\r\n";
-  EXPECT_EQ(progress_failure_line("h1", "no"), line);
   for (const char* text : {R"({"error":"no"})", R"({"errorDetail":{"message":"no"}})",
                            R"({"errorDetail":{"message":"no"},"error":"NO"})"}) {
     ProgressRelabel progress("h1");

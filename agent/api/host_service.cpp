@@ -1,10 +1,7 @@
-#include "agent/api/action_service.hpp"
+#include "agent/api/host_service.hpp"
 
 #include <algorithm>
 
-#include "agent/actions/action_audit.hpp"
-#include "agent/actions/own_answers.hpp"
-#include "agent/claims/user_rules.hpp"
 #include "base/limits.hpp"
 #include "base/parallel.hpp"
 #include "base/text.hpp"
@@ -22,72 +19,7 @@ bool sees_all(const ListAction& action) {
 
 }  // namespace
 
-asio::awaitable<ActionReply> ActionService::execute(std::string request, trust::Principal caller,
-                                                    std::string key) {
-  auto action = decode_action(request, ActionOrigin::client);
-  if (!action) co_return http_api::error_reply(action.error());
-  http_api::AuditEntry record = record_of(*action);
-  ActionReply reply =
-      co_await carry_out(std::move(*action), std::move(request), std::move(caller), std::move(key));
-  reply.record = completed(std::move(record), reply);
-  co_return reply;
-}
-
-asio::awaitable<ActionReply> ActionService::carry_out(Action action, std::string request,
-                                                      trust::Principal caller, std::string key) {
-  if (auto may = may_ask(caller, action); !may) co_return http_api::error_reply(may.error());
-  if (auto* act = std::get_if<ContainerAction>(&action)) {
-    if (!caller.name.empty()) act->user = caller;
-    co_return co_await containers_.act(std::move(*act));
-  }
-  if (auto* bulk = std::get_if<CreateAction>(&action)) {
-    if (bulk->key.empty() && !key.empty()) {
-      if (auto checked = check_key(key, "Idempotency-Key"); !checked) {
-        co_return http_api::error_reply(checked.error());
-      }
-      bulk->key = std::move(key);
-    }
-    co_return co_await creator_.create(std::move(*bulk), std::move(caller), std::move(request));
-  }
-  if (auto* lists = std::get_if<ListAction>(&action)) {
-    if (!caller.name.empty()) lists->user = caller;
-    co_return co_await list(std::move(*lists));
-  }
-  if (auto* pool = std::get_if<CordonAction>(&action))
-    co_return co_await set_schedulable(std::move(*pool));
-  if (auto* move = std::get_if<MoveAction>(&action)) {
-    if (!caller.name.empty()) move->user = caller;
-    co_return co_await moves_.pass_on(std::move(*move));
-  }
-  if (auto* work = std::get_if<WorkloadAction>(&action))
-    co_return co_await serve_workload(std::move(*work), std::move(caller));
-  if (const auto* lost = std::get_if<ForgetAction>(&action)) co_return forget(*lost);
-  if (std::holds_alternative<WhoamiAction>(action)) co_return whoami(caller);
-  if (std::holds_alternative<ListTemplatesAction>(action)) co_return list_templates();
-  co_return co_await list_nodes(std::move(caller));
-}
-
-asio::awaitable<ActionReply> ActionService::serve_workload(WorkloadAction action,
-                                                           trust::Principal caller) {
-  Result<json> answer = json();
-  if (action.operation.ends_with("-settings")) {
-    answer = settings_.serve(action.operation, action.fields, caller);
-  } else {
-    answer = co_await workloads_.serve(std::move(action), std::move(caller));
-  }
-  if (!answer) co_return http_api::error_reply(answer.error());
-  co_return ActionReply(200, dump_json(*answer));
-}
-
-ActionReply ActionService::whoami(const trust::Principal& caller) const {
-  return {200, encode_whoami(caller, users_of(herd_).in_use(), herd_.settings.hostname)};
-}
-
-ActionReply ActionService::list_templates() const {
-  return {200, encode_templates(creator_.templates())};
-}
-
-asio::awaitable<ActionReply> ActionService::list(ListAction action) {
+asio::awaitable<ActionReply> HostService::list(ListAction action) {
   const TimePoint deadline = peers_.task_deadline();
   if (!action.all && !action.hostname)
     co_return co_await executor_.list(std::move(action), deadline);
@@ -112,7 +44,7 @@ asio::awaitable<ActionReply> ActionService::list(ListAction action) {
 
 /// The containers of every agent, by hostname. An agent sends its list only if it has changed since
 /// the last request.
-asio::awaitable<std::vector<NodeAnswer>> ActionService::whole_lists(TimePoint deadline) {
+asio::awaitable<std::vector<NodeAnswer>> HostService::whole_lists(TimePoint deadline) {
   struct Run {
     std::vector<NodeId> nodes;
     std::vector<NodeAnswer> answers;
@@ -131,14 +63,14 @@ asio::awaitable<std::vector<NodeAnswer>> ActionService::whole_lists(TimePoint de
     run->answers.push_back(std::move(answer));
   };
   co_await for_each_index(herd_.tasks, "list", run->nodes.size(), nodes_at_once, std::move(each));
-  std::stable_sort(run->answers.begin(), run->answers.end(),
-                   [](const auto& a, const auto& b) { return a.hostname < b.hostname; });
+  std::ranges::stable_sort(run->answers,
+                           [](const auto& a, const auto& b) { return a.hostname < b.hostname; });
   co_return std::move(run->answers);
 }
 
 /// Operators get only the number of such names, because the names would reveal other users'
 /// containers.
-SharedNames ActionService::shared_names(const trust::Principal& caller) const {
+SharedNames HostService::shared_names(const trust::Principal& caller) const {
   const auto& standing = herd_.name_collisions.standing();
   const bool sees_all = caller.role != trust::Role::operator_;
   SharedNames names;
@@ -155,7 +87,7 @@ SharedNames ActionService::shared_names(const trust::Principal& caller) const {
   return names;
 }
 
-asio::awaitable<ActionReply> ActionService::list_nodes(trust::Principal caller) {
+asio::awaitable<ActionReply> HostService::list_nodes(trust::Principal caller) {
   struct Run {
     std::vector<NodeId> nodes;
     std::vector<NodeAnswer> answers;
@@ -182,7 +114,7 @@ asio::awaitable<ActionReply> ActionService::list_nodes(trust::Principal caller) 
                         shared_names(caller), herd_.settings.hostname, now);
 }
 
-asio::awaitable<ActionReply> ActionService::set_schedulable(CordonAction action) {
+asio::awaitable<ActionReply> HostService::set_schedulable(CordonAction action) {
   const TimePoint deadline = peers_.task_deadline();
   if (!action.hostname) co_return co_await set_own_schedulable(action.schedulable, deadline);
   const auto node = peers_.node_named(*action.hostname);
@@ -193,7 +125,7 @@ asio::awaitable<ActionReply> ActionService::set_schedulable(CordonAction action)
 
 /// An agent that does not know of the loss may have been started after it, so it tells the other
 /// agents all the same.
-ActionReply ActionService::forget(const ForgetAction& action) {
+ActionReply HostService::forget(const ForgetAction& action) {
   if (!herd_.nodes.named(action.hostname).empty()) {
     return http_api::error_reply(
         Error(errc::not_found, action.hostname + " is here, and not lost").at_field("hostname"));
@@ -215,8 +147,8 @@ ActionReply ActionService::forget(const ForgetAction& action) {
   return {200, body_envelope(herd_.settings.hostname, dump_json(body))};
 }
 
-asio::awaitable<ActionReply> ActionService::set_own_schedulable(bool schedulable,
-                                                                TimePoint deadline) {
+asio::awaitable<ActionReply> HostService::set_own_schedulable(bool schedulable,
+                                                              TimePoint deadline) {
   const bool was_out = !std::exchange(herd_.own_status().schedulable, schedulable);
   if (schedulable) co_await moves_.uncordoned(was_out);
   herd_.log->info("this host is {}", schedulable ? "uncordoned" : "cordoned");
