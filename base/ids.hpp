@@ -12,7 +12,7 @@
 
 namespace dockherd {
 
-/// A host's UUID: recreated at each start of an agent (ZRE, RFC 36). Ordered by its bytes.
+/// A host's UUID, new at each start of its agent (ZRE, RFC 36). Ordered by its bytes.
 class NodeId {
  public:
   using Bytes = std::array<std::uint8_t, 16>;

@@ -78,7 +78,7 @@ class ContainerTable {
   std::size_t seconds_ = 0;
   std::size_t running_ = 0;
   std::uint64_t version_ = 0;  // Changes with any entry.
-  // Cached lists. One without text has to be recreated.
+  // Cached lists. One without text has to be built again.
   mutable engine_api::OwnList action_list_;
   mutable engine_api::OwnList herd_lists_[2];  // [0]: those that run, [1]: all.
 };

@@ -77,7 +77,7 @@ struct Herd {
   const NodeId& self() const { return settings.id; }
   NodeStatus& own_status() { return *nodes.find(settings.id); }
 
-  /// Whether what has this owner is an admin's, as is what has none.
+  /// Whether this owner is an admin. Objects without an owner count as an admin's.
   bool is_admins(const std::string& owner) const {
     if (owner.empty() || users == nullptr || !users->in_use()) return true;
     const trust::User* user = users->find(owner);

@@ -43,7 +43,7 @@ struct NodeStatus {
   std::string host_address;  ///< Where clients reach its published ports; empty: it does not say.
   std::string link_key;      ///< The tunnel's public key, in a herd with a key.
   std::int64_t network_mtu = 0;      ///< What its link leaves for containers; 0: it does not say.
-  std::vector<std::string> subnets;  ///< That it reaches by other ways than Docker's networks.
+  std::vector<std::string> subnets;  ///< Reached other than by Docker's networks.
   std::int64_t cpus = 0;  ///< What its daemon says of the host; 0 and empty: not known yet.
   std::int64_t memory_bytes = 0;
   std::map<std::string, std::string> labels;  ///< The daemon's.

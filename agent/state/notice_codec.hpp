@@ -62,7 +62,7 @@ KeyPlaces key_places_in(const json& body);
 /// News of a create under an Idempotency-Key: {"key", "token", "given": {"1": host}, "ended"}.
 struct KeyNews {
   std::string key;
-  std::optional<std::string> token;  ///< Absent: another check passes on what it remembers.
+  std::optional<std::string> token;  ///< Absent: another arbiter tells what it has.
   KeyPlaces given;
   bool ended = false;
 

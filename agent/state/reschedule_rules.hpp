@@ -23,7 +23,7 @@ namespace dockherd::agent {
 /// The ids of the containers that this one replaces, the newest last, with commas between.
 inline constexpr const char* supersedes_label = "dockherd.supersedes";
 
-/// On a container that was rescheduled without its data: the host that has that.
+/// On a container that was rescheduled without its data: the host that has the data.
 inline constexpr const char* started_empty_label = "dockherd.started-empty";
 
 /// How many agents keep a container's specification besides its owner: two of them may be lost

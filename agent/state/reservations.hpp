@@ -1,4 +1,4 @@
-// What this host's containers are reserved (memory, CPUs, ports), kept up to date.
+// The memory, CPUs and ports that are reserved for this host's containers, kept up to date.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -16,9 +16,10 @@
 
 namespace dockherd::agent {
 
-/// Says whether this host can take one more container. The daemon's list does not tell
-/// what a container was reserved, so each is inspected once, one after the other; those created by
-/// this agent are known without. Lifecycle: start() spawns its loop into herd.tasks.
+/// Says whether this host can take one more container. The daemon's list does not show limits, so
+/// each container is inspected once, one after the other. Those that this agent has created are
+/// known without that.
+/// Lifecycle: start() spawns its loop into herd.tasks.
 class Reservations {
  public:
   Reservations(Herd& herd, docker_client::Docker& docker);
@@ -40,8 +41,7 @@ class Reservations {
   /// If the new container replaces an old one, what the old one has counts as free.
   std::optional<std::string> why_not(std::string_view name, const json& create_body) const;
 
-  /// Gives it the CPUs and GPUs of its own that it asks for. Its Reservation follows without a
-  /// wait.
+  /// Gives it the dedicated CPUs and GPUs that it asks for. Take the Hold before the next wait.
   void choose_processors(std::string_view name, json& create_body) const;
   void set_gpus(std::vector<std::string> gpus) { shares_.set_gpus(std::move(gpus)); }
   /// Why this host takes nothing at this hour.
@@ -78,8 +78,8 @@ class Reservations {
     const std::string owner_;
   };
 
-  /// What a user's containers here have been reserved, running or not. Nothing as long as some of
-  /// it is not known yet.
+  /// What is reserved for a user's containers on this host, running or not. Nothing as long as some
+  /// of them have not been inspected.
   std::optional<Resources> usage_of(const std::string& owner) const;
   /// The same for containers that are being created.
   Resources being_made_for(const std::string& owner) const;

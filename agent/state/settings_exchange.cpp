@@ -40,7 +40,7 @@ Result<void> SettingsExchange::merge(const config::HerdSettings& other) {
 }
 
 /// A notice has the sender's "sum", and may have "entries". One that is "last" gets no answer, so
-/// that two agents never go on for ever.
+/// that two agents do not answer each other for ever.
 Result<void> SettingsExchange::take(const NodeId& from, const std::string& notice) {
   if (store_ == nullptr) return {};
   if (herd_.nodes.find(from) == nullptr)

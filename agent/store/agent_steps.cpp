@@ -18,7 +18,7 @@ struct Gathering {
 asio::awaitable<void> gather_answer(std::shared_ptr<Gathering> all, std::string host,
                                     asio::awaitable<Result<json>> asking) {
   Result<json> answer = co_await std::move(asking);
-  // For a moment a host may have an agent that is gone beside its new one.
+  // For a moment a restarted agent is listed under both its old and its new id.
   if (answer || !all->answers.contains(host))
     all->answers.insert_or_assign(host, std::move(answer));
   --all->open;

@@ -14,7 +14,7 @@ namespace dockherd::agent {
 
 /// The agents that know this action, this one among them.
 std::vector<NodeId> working_agents(const Herd& herd);
-/// The names of those whose daemon is up.
+/// The hostnames of those agents whose daemon is up.
 std::set<std::string> working_hosts(const Herd& herd);
 
 asio::awaitable<Result<json>> ask_step(Herd& herd, NodeId node, std::string step, json body,

@@ -41,7 +41,7 @@ struct Record {
   bool is_sure = false;             ///< Enough hosts are known to have taken this version.
   bool is_void = false;             ///< No host needs this version or an older one any more.
   /// A host was replaced, and may still have an old copy. So a removal is not made void, but is
-  /// kept until that copy is old.
+  /// kept until that copy has expired.
   bool has_stray_copies = false;
 
   std::set<std::string> all_hosts() const;
@@ -52,8 +52,8 @@ struct Record {
                                std::chrono::seconds(now - written) > record_memory);
   }
 
-  /// A removal that hosts have missed which are a majority of their old copy. They would bring the
-  /// record back if the removal were forgotten as soon as others are.
+  /// A removal that was missed by a majority of the hosts of an old copy. If it were forgotten as
+  /// early as other removals, those hosts would bring the record back.
   bool is_lasting_removal(std::int64_t now) const {
     return body.is_null() && has_stray_copies && !is_void && hosts.size() < replicas_of_a_record &&
            std::chrono::seconds(now - written) < lasting_removal;
@@ -74,10 +74,10 @@ Result<Record> record_from(const json& value, std::string_view what);
 /// What one host holds.
 struct Replica {
   std::string key;
-  Stamp promised;  ///< It takes no version before this one.
+  Stamp promised;  ///< It accepts no version with an earlier stamp.
   Record record;
 
-  /// Both are false when a later writer has come first.
+  /// Both return false when a writer with a later stamp has come first.
   bool promise(const Stamp& term);
   bool take(Record version);
 };
@@ -104,7 +104,7 @@ struct RecordReading {
 RecordReading read_copies(const Record& expected, const std::map<std::string, Record>& by_host,
                           const std::set<std::string>& forgotten, std::int64_t now);
 
-/// Fills `hosts` up with the same ones of `present` on all agents.
+/// Adds hosts of `present` to `hosts` until there are three. All agents choose the same ones.
 std::vector<std::string> with_more_hosts(const std::string& key, std::vector<std::string> hosts,
                                          const std::set<std::string>& present);
 

@@ -14,7 +14,7 @@ constexpr const char* topic_records = "cards";
 constexpr std::size_t records_notice_bytes = 256u << 10;
 constexpr std::chrono::milliseconds between_notices{25};
 constexpr std::chrono::seconds records_look{2};
-/// Progress is told less often in a larger herd.
+/// In a larger herd, progress is announced less often.
 constexpr std::chrono::milliseconds news_delay{100}, news_delay_per_host{10};
 
 }  // namespace
@@ -81,7 +81,7 @@ asio::awaitable<void> RecordTable::tell_later() {
   co_await tell(std::exchange(untold_, {}), std::nullopt);
 }
 
-/// Without a peer: all. In pieces, as the bus drops a link that has too much unsent.
+/// Without a peer it tells all. Sends in pieces, as the bus drops a link with too much unsent.
 asio::awaitable<void> RecordTable::tell(std::set<std::string> keys, std::optional<NodeId> peer) {
   while (!keys.empty()) {
     std::string list;
@@ -142,7 +142,7 @@ asio::awaitable<void> RecordTable::keep() {
 void RecordTable::compare_copies() {
   for (const Record* copy : replicas_.records(2 * records_look)) {
     const auto known = known_.find(copy->key);
-    // Its writer has died before it could tell.
+    // Its writer died before announcing the outcome.
     if (known == known_.end() ? !copy->body.is_null() : copy->stamp > known->second.record->stamp)
       announce(*copy, true);
     if (known != known_.end() && known->second.record->is_void)

@@ -1,5 +1,5 @@
-// The newest version of every record, as agents tell each other. So each agent lists jobs without
-// asking.
+// The newest version of every record, as agents announce them to each other. So each agent can list
+// jobs without asking another.
 #pragma once
 
 #include <cstdint>
@@ -27,13 +27,13 @@ class RecordTable {
   Record last_of(const std::string& key) const;
   /// Those that exist and whose key begins so.
   std::vector<Version> all(const std::string& prefix = "") const;
-  /// The keys of versions that may or may not count, removals too.
+  /// The keys of versions, also removals, that are not known to have reached a majority.
   std::vector<std::string> in_doubt() const;
 
-  /// Takes a version and tells all agents. Unless it is urgent, a later one may be told instead.
+  /// Stores a version and announces it. Unless it is urgent, a later one may be sent instead.
   void announce(Record record, bool is_urgent);
-  /// How often this agent has met another. After that, others may have written what it does not
-  /// know.
+  /// How often a peer has joined. After that, others may have written versions that this agent does
+  /// not know.
   std::int64_t meetings() const { return meetings_; }
 
   Signal<> changed;

@@ -16,8 +16,8 @@
 
 namespace dockherd::agent {
 
-/// Gets a record's body, null when there is none; makes it null to remove the record. It may be
-/// called again with its own result.
+/// Gets a record's body, which is null when there is none, and sets it to null to remove the
+/// record. It may be called again with its own result.
 using RecordEdit = std::function<Result<void>(json& body)>;
 
 class RecordWriter {
@@ -32,14 +32,14 @@ class RecordWriter {
       std::string key, RecordEdit edit, bool is_urgent,
       std::vector<std::string> hosts = std::vector<std::string>());
 
-  /// This agent has written that version, and has met no other agent since it began to.
+  /// Whether this agent wrote that version, and no peer has joined since it began the write.
   bool leads(const Record& record) const;
-  /// The hosts that the next write gives it: others for those that stay away.
+  /// The record's hosts after the next write, which replaces those that have stayed away.
   std::vector<std::string> next_hosts(const Record& record, const std::set<std::string>& present);
   /// Why it cannot be written; empty when it can.
   std::string why_stuck(const Record& record, const std::set<std::string>& present) const;
 
-  /// The host does not come back, and is not waited for unless it does.
+  /// The host will not come back, so writes no longer wait for it, unless it does return.
   void forget(const std::string& host) { forgotten_.insert(host); }
   bool is_forgotten(const std::string& host) const { return forgotten_.contains(host); }
 

@@ -12,7 +12,7 @@ namespace {
 
 constexpr LocalKind stored_replicas{"dockherd.card", "dockherd-card-", true};
 
-/// The name of each volume of that record, up to its random end.
+/// The name of each volume of that record, without its random suffix.
 std::string volume_stem(std::string key) {
   std::replace(key.begin(), key.end(), '/', '-');
   return stored_replicas.prefix + key + "-";
@@ -85,7 +85,7 @@ asio::awaitable<Result<json>> Replicas::vote(bool takes, Record record) {
   co_return answer;
 }
 
-/// Changes that come during a write share the next one.
+/// Changes that arrive during a write are saved together by the next write.
 asio::awaitable<Result<void>> Replicas::save(std::shared_ptr<Held> held) {
   for (const std::int64_t wanted = ++held->changes; held->saved < wanted;) {
     if (!held->writing) {
@@ -145,7 +145,7 @@ asio::awaitable<void> Replicas::tidy() {
   co_await restore();
 }
 
-/// Looks for one volume, as a prune removes all.
+/// Checking one volume is enough, as a prune removes all of them.
 asio::awaitable<void> Replicas::restore() {
   auto all = held_;
   std::erase_if(all, [](const auto& each) { return each.second->is_dropped; });

@@ -20,14 +20,14 @@ class Replicas {
   /// Returns when the daemon has told what it has.
   asio::awaitable<void> load();
   bool empty() const { return held_.empty(); }
-  /// Those that have not changed for so long. Valid until the next wait.
+  /// The records that have not changed for that long. Valid until the next co_await.
   std::vector<const Record*> records(Duration unchanged = {}) const;
 
   /// The steps "promise" and "take". Answers {"yes", "promised", "card"} once the daemon has it.
   asio::awaitable<Result<json>> vote(bool takes, Record record);
   /// Removes the copy if it is no newer than this.
   void drop(const Record& record);
-  /// Writes again what a prune has removed, and forgets old removals.
+  /// Restores the volumes that a prune has removed, and forgets old removals.
   asio::awaitable<void> tidy();
 
  private:

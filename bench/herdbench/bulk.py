@@ -2,7 +2,7 @@
 daemons by a client without any overhead of its own."""
 
 from .bench import SLEEPER
-from .load import agent_target, daemon_target, verb
+from .load import agent_target, daemon_target, action_options
 from .report import Row, interleave, medians
 
 CONCURRENCY = (1, 2, 4, 8)  # At each daemon.
@@ -33,7 +33,7 @@ def measures(bench, hosts, agents, count, tried):
 
     def herd():
         bench.empty(hosts)
-        options = verb("create-container", body=SLEEPER, instances=count, start=True)
+        options = action_options("create-container", body=SLEEPER, instances=count, start=True)
         return bench.load.run("ask", [agent_target(agents[0])], *options, "--requests", 1,
                               "--warm-up", 0, net=hosts[0].net)["seconds"]
 

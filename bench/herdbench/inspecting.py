@@ -1,7 +1,7 @@
 """inspect through owner and non-owner, against the daemon's own socket; beside it, for what any
 agent in between costs at least, a program that hands bytes on and looks at none of them."""
 
-from .load import agent_target, daemon_target, verb
+from .load import agent_target, daemon_target, action_options
 from .report import Row, interleave, medians
 
 FORWARDER_PORT = 9999  # On the loopback of the owner's host.
@@ -12,7 +12,7 @@ def run(bench):
     identifier = bench.created(hosts[0], 1)[0]
     bench.until_known(agents, [identifier])
     requests = 400 if bench.quick else 2000
-    ask = verb("inspect-container", id=identifier)
+    ask = action_options("inspect-container", id=identifier)
     direct = ("--path", f"/containers/{identifier}/json")
 
     def measure(target, options, host, clients, figure):

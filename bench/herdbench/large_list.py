@@ -5,7 +5,7 @@ import time
 
 from herdlab.daemon import ask
 
-from .lists import EVERYTHING, VERB
+from .lists import EVERYTHING, LIST_ACTION
 from .pack import Pack
 from .report import Row, interleave, medians
 from .waiting import until
@@ -14,7 +14,7 @@ EACH = 200
 
 
 def run(bench):
-    measure(bench, VERB)
+    measure(bench, LIST_ACTION)
 
 
 def run_docker(bench):

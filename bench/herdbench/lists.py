@@ -2,11 +2,11 @@
 
 import time
 
-from .load import agent_target, daemon_target, verb
+from .load import agent_target, daemon_target, action_options
 from .report import Row, interleave, medians
 
 EVERYTHING = ("--path", "/containers/json?all=1")
-VERB = verb("list-containers", all=True, shape="flat")
+LIST_ACTION = action_options("list-containers", all=True, shape="flat")
 
 
 def run(bench):
@@ -42,7 +42,7 @@ def run_docker(bench):
     bench.empty(hosts)
 
 
-def compare(bench, hosts, agents, what, note="", options=VERB):
+def compare(bench, hosts, agents, what, note="", options=LIST_ACTION):
     """`options`: how an agent is asked."""
     requests = 60 if bench.quick else 200
 

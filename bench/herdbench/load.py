@@ -40,6 +40,6 @@ def daemon_target(host):
     return f"unix:{host.docker_socket}"
 
 
-def verb(action, **fields):
-    """Options that make http_load ask an agent for a verb."""
+def action_options(action, **fields):
+    """Options that make http_load ask an agent for an action."""
     return (*POST, "--body", json.dumps({"action": action, **fields}))

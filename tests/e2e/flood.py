@@ -21,7 +21,7 @@ class Answer:
         return self.reply.status in (429, 503)
 
 
-def verb(action, **fields):
+def action_call(action, **fields):
     return "POST", "/", json.dumps({"action": action, **fields})
 
 

@@ -86,10 +86,10 @@ class ForeignPeer:
         self._wrapper.stdin.write(line.encode() + b"\n")
         self._wrapper.stdin.flush()
 
-    def _request(self, verb, timeout_ms, **more):
+    def _request(self, action, timeout_ms, **more):
         identity = f"{self.name}-{next(self._asked)}"
         return identity, json.dumps({"dockherd": "request", "id": identity, "timeout": timeout_ms,
-                                     "body": verb, **more})
+                                     "body": action, **more})
 
     def replies(self, identity):
         found = []
@@ -99,21 +99,21 @@ class ForeignPeer:
                 found.append({**content, "from": event["name"]})
         return found
 
-    def _reply(self, identity, verb):
-        until(lambda: self.replies(identity), 90, what=f"a reply to {verb}")
+    def _reply(self, identity, action):
+        until(lambda: self.replies(identity), 90, what=f"a reply to {action}")
         return self.replies(identity)[0]
 
-    def whisper(self, agent_name, verb, timeout_ms=60_000, **more):
+    def whisper(self, agent_name, action, timeout_ms=60_000, **more):
         """Asks one agent; returns its reply: {"status", "body", "from", …}."""
-        identity, text = self._request(verb, timeout_ms, **more)
+        identity, text = self._request(action, timeout_ms, **more)
         self.command(f"WHISPER {self.uuid_of(agent_name)} {text}")
-        return self._reply(identity, verb)
+        return self._reply(identity, action)
 
-    def shout(self, group, verb, timeout_ms=60_000, **more):
+    def shout(self, group, action, timeout_ms=60_000, **more):
         """Asks a group; returns the first reply. See replies_by_request() for further ones."""
-        identity, text = self._request(verb, timeout_ms, **more)
+        identity, text = self._request(action, timeout_ms, **more)
         self.command(f"SHOUT {group} {text}")
-        return self._reply(identity, verb)
+        return self._reply(identity, action)
 
     def replies_by_request(self):
         """How many replies each request has had so far: identity -> number."""

@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from flood import allow_descriptors, offer, offer_for, verb
+from flood import allow_descriptors, offer, offer_for, action_call
 from herdlab import LoopbackHerd, processes, until
 from herdlab.lab import herd_is_whole
 
@@ -116,7 +116,7 @@ def test_ten_times_what_an_agent_answers_is_served_in_part_and_refused_in_part(c
     crowd.faults[2].write_text("slow:6000 /start\n")
     try:
         with Calm(crowd.agents):
-            answers = offer(*[(crowd.agents[2], *verb("start-container", id=own))] * OFFERED)
+            answers = offer(*[(crowd.agents[2], *action_call("start-container", id=own))] * OFFERED)
             assert crowd.agents[0].action("inspect-container", id=other).status == 200
     finally:
         crowd.faults[2].unlink()
@@ -133,7 +133,7 @@ def test_one_peer_is_given_so_much_and_what_is_more_is_refused_at_once(crowd):
         with Calm(crowd.agents):
             result = []
             flood = threading.Thread(target=lambda: result.extend(
-                offer(*[(crowd.agents[0], *verb("start-container", id=slow))] * asked)))
+                offer(*[(crowd.agents[0], *action_call("start-container", id=slow))] * asked)))
             flood.start()
             # Through the very agent that is asked so much, and of another host.
             while flood.is_alive():
@@ -151,7 +151,7 @@ def test_one_daemon_is_asked_so_much_and_what_is_more_is_refused_at_once(crowd):
     asked = DAEMON_CALLS + 128
     try:
         with Calm(crowd.agents):
-            answers = offer(*[(crowd.agents[1], *verb("start-container", id=slow))] * asked)
+            answers = offer(*[(crowd.agents[1], *action_call("start-container", id=slow))] * asked)
             assert crowd.agents[1].action("inspect-container", id=other).status == 200
     finally:
         crowd.faults[1].unlink()
@@ -162,10 +162,10 @@ def test_a_flood_of_all_kinds_leaves_memory_flat_and_the_herd_calm(crowd):
     target = crowd.agents[2]
     ids = [create_on(crowd, index) for index in (0, 2)]
     kinds = {
-        "list": verb("list-containers", all=True),
+        "list": action_call("list-containers", all=True),
         "docker list": ("GET", "/containers/json?all=1", ""),
-        "inspect of a peer's": verb("inspect-container", id=ids[0]),
-        "create": verb("create-container", image="busybox", start=False),
+        "inspect of a peer's": action_call("inspect-container", id=ids[0]),
+        "create": action_call("create-container", image="busybox", start=False),
         "own inspect": ("GET", f"/containers/{ids[1]}/json", "")}
     names = [name for name in kinds if name != "create"]
     turns = [0] * OFFERED

@@ -128,10 +128,10 @@ def test_a_list_that_cannot_be_had_is_said_to_be_missing(faulty, fault):
     until(lambda: others_answer(herd, others), 60)
     herd.faults.write_text(f"{fault} /images/json\n")
     with ThreadPoolExecutor(6) as pool:
-        verbs = [pool.submit(agent.action, "list-images", all=True, timeout_seconds=IN_TIME)
+        actions = [pool.submit(agent.action, "list-images", all=True, timeout_seconds=IN_TIME)
                  for agent in herd.agents]
         lists = [pool.submit(agent.get, "/images/json", timeout=IN_TIME) for agent in herd.agents]
-        for each in verbs:
+        for each in actions:
             reply = each.result()
             assert reply.status == 200, reply
             assert [entry["dockerInstance"] for entry in reply.json["missing"]] == ["node2"], reply
