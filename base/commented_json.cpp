@@ -68,7 +68,7 @@ void blank_last_commas(std::string& text) {
 }
 
 /// Spellings that can only mean one word of JSON. Both have the same length, so positions stay.
-constexpr std::pair<std::string_view, std::string_view> words[] = {
+constexpr std::pair<std::string_view, std::string_view> misspellings[] = {
     {"True", "true"}, {"TRUE", "true"}, {"False", "false"}, {"FALSE", "false"},
     {"None", "null"}, {"Null", "null"}, {"NULL", "null"}};
 
@@ -89,9 +89,9 @@ void respell(std::string& text) {
     } else {
       const std::size_t end = std::max(end_of_word(text, at), at + 1);
       const std::string_view found = std::string_view(text).substr(at, end - at);
-      const auto word =
-          std::ranges::find_if(words, [found](const auto& entry) { return entry.first == found; });
-      if (word != std::end(words)) text.replace(at, word->second.size(), word->second);
+      const auto word = std::ranges::find_if(
+          misspellings, [found](const auto& entry) { return entry.first == found; });
+      if (word != std::end(misspellings)) text.replace(at, word->second.size(), word->second);
       at = end;
     }
   }

@@ -40,7 +40,7 @@ template <typename Typed, typename Handle>
 void ActionRoutes::add(std::initializer_list<Scope> scopes, Handle handle) {
   for (const Scope scope : scopes) {
     routes_[{scope, Action(Typed()).index()}] = [handle](Action& action, ActionCall& call) {
-      return replying(handle(std::get<Typed>(std::move(action)), call));
+      return replying(handle(std::get<Typed>(action), call));
     };
   }
 }
@@ -51,57 +51,57 @@ ActionRoutes::ActionRoutes(Herd& herd, ActionExecutor& executor, Creator& creato
                            PeerWatcher& peers, NameClaims& claims, QuotaArbiter& quotas,
                            CreateKeys& keys) {
   const auto in_herd = {Scope::herd}, here = {Scope::local}, both = {Scope::herd, Scope::local};
-  add<CreateAction>(in_herd, [&](auto&& action, auto& call) {
+  add<CreateAction>(in_herd, [&](auto& action, auto& call) {
     return creator.create(std::move(action), call.caller, std::move(call.request));
   });
-  add<CreateOneAction>(here, [&](auto&& action, auto& call) {
+  add<CreateOneAction>(here, [&](auto& action, auto& call) {
     return executor.create_one(std::move(action), call.deadline);
   });
   add<ContainerAction>(in_herd,
-                       [&](auto&& action, auto&) { return containers.act(std::move(action)); });
-  add<ContainerAction>(here, [&](auto&& action, auto& call) {
+                       [&](auto& action, auto&) { return containers.act(std::move(action)); });
+  add<ContainerAction>(here, [&](auto& action, auto& call) {
     if (action.several) return not_for_one_host();
     if (call.deadline_given) return executor.act(std::move(action), call.deadline);
     return containers.act_at(herd.self(), herd.settings.hostname, std::move(action));
   });
-  add<ListAction>(in_herd, [&](auto&& action, auto&) { return hosts.list(std::move(action)); });
-  add<ListAction>(here, [&](auto&& action, auto& call) {
+  add<ListAction>(in_herd, [&](auto& action, auto&) { return hosts.list(std::move(action)); });
+  add<ListAction>(here, [&](auto& action, auto& call) {
     return executor.list(std::move(action), call.deadline);
   });
-  add<ListNodesAction>(in_herd, [&](auto&&, auto& call) { return hosts.list_nodes(call.caller); });
-  add<CordonAction>(in_herd, [&](auto&& action, auto&) { return hosts.set_schedulable(action); });
-  add<CordonAction>(here, [&](auto&& action, auto& call) {
+  add<ListNodesAction>(in_herd, [&](auto&, auto& call) { return hosts.list_nodes(call.caller); });
+  add<CordonAction>(in_herd, [&](auto& action, auto&) { return hosts.set_schedulable(action); });
+  add<CordonAction>(here, [&](auto& action, auto& call) {
     return hosts.set_own_schedulable(action.schedulable, call.deadline);
   });
-  add<ForgetAction>(in_herd, [&](auto&& action, auto&) { return hosts.forget(action); });
-  add<MoveAction>(in_herd, [&](auto&& action, auto&) { return moves.pass_on(std::move(action)); });
-  add<MoveAction>(here, [&](auto&& action, auto&) { return moves.serve_here(std::move(action)); });
-  add<WorkloadAction>(both, [&](auto&& action, auto& call) {
+  add<ForgetAction>(in_herd, [&](auto& action, auto&) { return hosts.forget(action); });
+  add<MoveAction>(in_herd, [&](auto& action, auto&) { return moves.pass_on(std::move(action)); });
+  add<MoveAction>(here, [&](auto& action, auto&) { return moves.serve_here(std::move(action)); });
+  add<WorkloadAction>(both, [&](auto& action, auto& call) {
     if (!action.operation.ends_with("-settings"))
       return json_reply_of(workloads.serve(std::move(action), call.caller));
     return replying(json_reply(settings.serve(action.operation, action.fields, call.caller)));
   });
-  add<WhoamiAction>(both, [&](auto&&, auto& call) {
+  add<WhoamiAction>(both, [&](auto&, auto& call) {
     return ActionReply(200,
                        encode_whoami(call.caller, users_of(herd).in_use(), herd.settings.hostname));
   });
   add<ListTemplatesAction>(
-      both, [&](auto&&, auto&) { return ActionReply(200, encode_templates(creator.templates())); });
+      both, [&](auto&, auto&) { return ActionReply(200, encode_templates(creator.templates())); });
 
-  add<NodeInfoAction>(here, [&](auto&&, auto&) { return ActionReply(200, executor.node_info()); });
+  add<NodeInfoAction>(here, [&](auto&, auto&) { return ActionReply(200, executor.node_info()); });
   add<HasImageAction>(
-      here, [&](auto&& action, auto& call) { return executor.has_image(action, call.deadline); });
-  add<RoomForAction>(here, [&](auto&& action, auto&) { return executor.room_for(action); });
-  add<ClaimNameAction>(here, [&](auto&& action, auto&) { return claims.decide(action); });
+      here, [&](auto& action, auto& call) { return executor.has_image(action, call.deadline); });
+  add<RoomForAction>(here, [&](auto& action, auto&) { return executor.room_for(action); });
+  add<ClaimNameAction>(here, [&](auto& action, auto&) { return claims.decide(action); });
   add<ClaimQuotaAction>(
-      here, [&](auto&& action, auto& call) { return quotas.decide(action, call.deadline); });
+      here, [&](auto& action, auto& call) { return quotas.decide(action, call.deadline); });
   add<UsageAction>(here,
-                   [&](auto&& action, auto& call) { return quotas.usage(action, call.deadline); });
+                   [&](auto& action, auto& call) { return quotas.usage(action, call.deadline); });
   add<ClaimKeyAction>(here,
-                      [&](auto&& action, auto& call) { return keys.decide(call.from, action); });
+                      [&](auto& action, auto& call) { return keys.decide(call.from, action); });
   add<FindKeyAction>(here,
-                     [&](auto&& action, auto& call) { return keys.find(action, call.deadline); });
-  add<StatusAction>(here, [&](auto&& action, auto& call) {
+                     [&](auto& action, auto& call) { return keys.find(action, call.deadline); });
+  add<StatusAction>(here, [&](auto& action, auto& call) {
     const auto taken =
         call.from == herd.self() ? Result<void>() : peers.take_status(call.from, action.status);
     return taken ? ActionReply(200, "{}") : http_api::error_reply(taken.error());
