@@ -79,7 +79,7 @@ def test_a_network_that_a_host_refuses_is_said_with_the_host_and_the_next_try_wo
     form.get_by_role("button", name="Create").click()
     row = page.row("shop")
     row.get_by_text("172.31.0.0/16").wait_for()
-    assert have(stores, "/networks/shop") == ALL
+    until(lambda: have(stores, "/networks/shop") == ALL, 30, "all hosts have the network")
     stores.hosts[0].docker("run", "-d", "--network", "shop", "--name", "web", "busybox", "sleep", "99")
     row.get_by_role("link", name="1", exact=True).wait_for()
     stores.hosts[0].docker("network", "disconnect", "shop", "web")
@@ -87,7 +87,7 @@ def test_a_network_that_a_host_refuses_is_said_with_the_host_and_the_next_try_wo
     page.button("Remove shop").click()
     page.get_by_role("dialog").get_by_role("button", name="Remove").click()
     row.wait_for(state="hidden")
-    assert have(stores, "/networks/shop") == []
+    until(lambda: have(stores, "/networks/shop") == [], 30, "no host has the network")
 
 
 def test_a_network_over_all_hosts_is_told_from_others_and_says_how_containers_are_found(stores, visit):
