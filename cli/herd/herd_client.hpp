@@ -76,6 +76,7 @@ class HerdTransfer {
   static std::size_t on_body(char* data, std::size_t size, std::size_t count, void* self);
   static int on_progress(void* self, curl_off_t, curl_off_t, curl_off_t, curl_off_t);
   void set_up();
+  bool is_overdue_by_ssh() const;
   void begin_at(std::size_t address);
   void finish(CURLcode result);
   int status() const;
@@ -149,9 +150,9 @@ class HerdClient {
 
 /// Makes `easy` connect to that host; both outlive the transfer.
 void point_to(CURL* easy, const HerdAddress& address);
-/// Limits the whole exchange; 0: no limit. A login by ssh may take long or ask for a password, so
-/// there it limits the silence after the login.
-void limit_time(CURL* easy, const HerdAddress& address, std::chrono::seconds limit);
+/// A clock that stands still during logins by ssh, which may take long or ask for a password. No
+/// transfer makes progress meanwhile, so limits for hosts that are reached by ssh use this clock.
+NodeProbe::Moment now_without_logins();
 /// Sets what is the same for every host of the target: TLS, timeouts, and the token, which is added
 /// to `headers`.
 curl_slist* introduce(CURL* easy, const HerdTarget& target, curl_slist* headers);

@@ -22,8 +22,15 @@ constexpr std::size_t most_body_bytes = 256u << 20;
 /// ssh has a limit of its own, and may ask for a password.
 constexpr long ssh_limit_ms = 300'000;
 
+std::chrono::steady_clock::duration& time_in_logins() {
+  thread_local std::chrono::steady_clock::duration total{};
+  return total;
+}
+
 curl_socket_t open_ssh(void* destination, curlsocktype /*purpose*/, curl_sockaddr* /*address*/) {
+  const auto begun = std::chrono::steady_clock::now();
   auto connection = connect_by_ssh(*static_cast<const SshDestination*>(destination));
+  time_in_logins() += std::chrono::steady_clock::now() - begun;
   if (connection) return connection->release();
   // Where ssh has run, it has printed the reason itself.
   if (connection.error().code != errc::not_sent) complain(connection.error());
@@ -48,11 +55,8 @@ void point_to(CURL* easy, const HerdAddress& address) {
   curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, address.ssh ? ssh_limit_ms : connect_limit_ms);
 }
 
-void limit_time(CURL* easy, const HerdAddress& address, std::chrono::seconds limit) {
-  const auto seconds = static_cast<long>(limit.count());
-  curl_easy_setopt(easy, CURLOPT_TIMEOUT, address.ssh ? 0L : seconds);
-  curl_easy_setopt(easy, CURLOPT_LOW_SPEED_LIMIT, 1L);
-  curl_easy_setopt(easy, CURLOPT_LOW_SPEED_TIME, address.ssh ? seconds : 0L);
+NodeProbe::Moment now_without_logins() {
+  return std::chrono::steady_clock::now() - time_in_logins();
 }
 
 curl_slist* introduce(CURL* easy, const HerdTarget& target, curl_slist* headers) {
@@ -126,15 +130,17 @@ void HerdTransfer::begin_at(std::size_t address) {
   address_ = address;
   ++tried_;
   reply_ = HerdReply();
-  begun_ = std::chrono::steady_clock::now();
+  begun_ = now_without_logins();
   const bool asks = request_.time_limit.count() > 0 && may_be_repeated();
   const bool last = tried_ >= client_.target_.addresses.size();
   waits_long_ = last || !asks;
-  limit_time(easy_, client_.target_.addresses[address], request_.time_limit);
-  if (!waits_long_) {
-    curl_easy_setopt(easy_, CURLOPT_LOW_SPEED_LIMIT, silence_bytes_per_second);
-    curl_easy_setopt(easy_, CURLOPT_LOW_SPEED_TIME, silence_limit_seconds);
-  }
+  // Curl's own limits would count the time of a login.
+  const bool by_ssh = client_.target_.addresses[address].ssh.has_value();
+  curl_easy_setopt(easy_, CURLOPT_TIMEOUT,
+                   by_ssh ? 0L : static_cast<long>(request_.time_limit.count()));
+  curl_easy_setopt(easy_, CURLOPT_LOW_SPEED_LIMIT, silence_bytes_per_second);
+  curl_easy_setopt(easy_, CURLOPT_LOW_SPEED_TIME,
+                   by_ssh || waits_long_ ? 0L : silence_limit_seconds);
   point_to(easy_, client_.target_.addresses[address]);
   curl_multi_add_handle(client_.multi_, easy_);
 }
@@ -155,8 +161,16 @@ std::size_t HerdTransfer::on_body(char* data, std::size_t size, std::size_t coun
 
 int HerdTransfer::on_progress(void* self, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
   const auto& transfer = *static_cast<HerdTransfer*>(self);
+  if (transfer.is_overdue_by_ssh()) return 1;
   if (!transfer.waits_long_) return 0;
   return transfer.client_.signs_.seems_dead(transfer.address_, transfer.begun_) ? 1 : 0;
+}
+
+bool HerdTransfer::is_overdue_by_ssh() const {
+  const std::chrono::seconds limit =
+      waits_long_ || answered() ? request_.time_limit : std::chrono::seconds(silence_limit_seconds);
+  return client_.target_.addresses[address_].ssh && limit.count() > 0 &&
+         now_without_logins() - begun_ > limit;
 }
 
 bool HerdTransfer::may_be_repeated() const {

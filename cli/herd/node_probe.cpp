@@ -15,8 +15,8 @@ namespace {
 constexpr std::chrono::seconds silence_limit{5};
 constexpr unsigned most_unanswered = 3;
 
-int on_progress(void*, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
-  return interrupted() ? 1 : 0;
+int on_progress(void* deadline, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
+  return interrupted() || now_without_logins() > *static_cast<NodeProbe::Moment*>(deadline) ? 1 : 0;
 }
 
 /// Whether no machine answers at that address, not even by refusing the connection.
@@ -36,25 +36,27 @@ bool answers(const HerdTarget& target, const HerdAddress& address) {
   curl_easy_setopt(easy.get(), CURLOPT_HTTPHEADER, headers.get());
   curl_easy_setopt(easy.get(), CURLOPT_REQUEST_TARGET, "/livez");
   curl_easy_setopt(easy.get(), CURLOPT_NOBODY, 1L);
-  limit_time(easy.get(), address, silence_limit);
+  NodeProbe::Moment deadline = now_without_logins() + silence_limit;
+  curl_easy_setopt(easy.get(), CURLOPT_XFERINFODATA, &deadline);
   curl_easy_setopt(easy.get(), CURLOPT_XFERINFOFUNCTION, &on_progress);
   curl_easy_setopt(easy.get(), CURLOPT_NOPROGRESS, 0L);
   point_to(easy.get(), address);
   const CURLcode result = curl_easy_perform(easy.get());
   if (result == CURLE_COULDNT_CONNECT) return !address.ssh && !is_unreachable(easy.get());
-  return result != CURLE_OPERATION_TIMEDOUT;
+  return interrupted() ||
+         (result != CURLE_OPERATION_TIMEDOUT && result != CURLE_ABORTED_BY_CALLBACK);
 }
 
 }  // namespace
 
 void NodeProbe::heard(std::size_t address) {
-  nodes_[address].heard = std::chrono::steady_clock::now();
+  nodes_[address].heard = now_without_logins();
   nodes_[address].unanswered = 0;
 }
 
 bool NodeProbe::seems_dead(std::size_t address, Moment waiting_since) {
   Node& node = nodes_[address];
-  const Moment now = std::chrono::steady_clock::now();
+  const Moment now = now_without_logins();
   if (now - std::max(node.heard, waiting_since) < silence_limit) return false;
   // For a request that began after the last probe, the host is probed again.
   if (node.unanswered >= most_unanswered && waiting_since <= node.asked) return true;
@@ -62,7 +64,7 @@ bool NodeProbe::seems_dead(std::size_t address, Moment waiting_since) {
     heard(address);
     return false;
   }
-  node.asked = std::chrono::steady_clock::now();
+  node.asked = now_without_logins();
   return ++node.unanswered >= most_unanswered;
 }
 
