@@ -38,6 +38,9 @@ TaskHost::TaskHost(Herd& herd, const Store& store, const TaskCreator& creator,
   herd.events.container_event.connect([this](const docker_client::DockerEvent& event) {
     if (const auto run = runs_.find(event.name); run != runs_.end()) run->second->note(event);
   });
+  herd.events.daemon_returned.connect([this] {
+    for (const auto& [name, run] : runs_) run->note_daemon_restart();
+  });
   leader.watch_records("tasks", [this] { follow_records(); });
   loop.add_for_host("leftovers", std::chrono::seconds(1), [this, &loop] {
     if (auto names = left_over(); !names.empty())

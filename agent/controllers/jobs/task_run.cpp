@@ -53,9 +53,15 @@ void TaskRun::note(const docker_client::DockerEvent& event) {
       number("signal") != SIGUSR2 && number("signal") != SIGHUP)
     exit_.was_signalled = true;
   if (event.action != "die") return;
-  exit_.was_seen = true;
+  exit_.was_seen = herd_.clock.now() >= daemon_settles_;
   exit_.code = number("exitCode");
   news_.wake();
+}
+
+/// A restarted dockerd stops the containers that it finds running, without a `kill` event, and may
+/// report their end after it has begun to answer. Such an end is not the task's failure.
+void TaskRun::note_daemon_restart() {
+  daemon_settles_ = herd_.clock.now() + std::chrono::seconds(15);
 }
 
 void TaskRun::cancel() {

@@ -27,6 +27,7 @@ class TaskRun {
   asio::awaitable<void> clean_up();
 
   void note(const docker_client::DockerEvent& event);
+  void note_daemon_restart();
   void cancel();
   /// Call this when the record no longer has the attempt.
   void drop();
@@ -63,6 +64,7 @@ class TaskRun {
   const bool waits_for_registry_;
   std::string id_;  // Once the container is known.
   TaskExit exit_;
+  TimePoint daemon_settles_{};  // Until then a restarted daemon may kill what the old one ran.
   std::optional<Outcome> outcome_;
   int refusals_ = 0;
   bool may_have_run_ = false, is_dropped_ = false, lacks_image_ = false;
