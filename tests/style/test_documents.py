@@ -1,6 +1,7 @@
 """Checks of the documents that need no herd. Each is shown to fail on a planted fault."""
 
 import pathlib
+import re
 
 import pytest
 
@@ -20,6 +21,13 @@ def for_users():
 
 def assert_none(findings):
     assert not findings, "\n" + "\n".join(findings)
+
+
+def test_the_readme_of_a_folder_names_its_headers() -> None:
+    headers = [path for path in project_files() if path.suffix == ".hpp" and path.parts[0] not in ("tests", "bench")]
+    assert len(headers) > 100
+    assert_none([f"{path.parent}/README.md does not name {path.stem}" for path in headers
+                 if not re.search(rf"\b{path.stem}\b", read(path.parent / "README.md"))])
 
 
 def test_every_block_of_commands_says_who_runs_it():
