@@ -2,14 +2,11 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/json_path.hpp"
-#include "engine_api/herd/host_answer.hpp"
 #include "engine_api/herd/node_view.hpp"
 
 namespace dockherd::engine_api {
@@ -48,17 +45,6 @@ std::string lost_list_entry(std::string_view known, const std::string& id,
 
 /// When one element of the list was created, in seconds since 1970; 0 when it does not say so.
 std::int64_t created_of(std::string_view entry);
-
-/// One host's list, newest first, as text.
-struct ListOfHost {
-  std::string hostname;
-  std::string_view entries;  ///< A JSON list; `null` is an empty one.
-};
-
-/// Merges the lists into one, newest first. What was created at the same time is in the order of
-/// the hosts. At most `limit` elements. A host whose text is no list is left out. Only the time of
-/// creation is read from an element: 10,000 elements of a kilobyte take some milliseconds.
-Merged merge_lists(std::span<const ListOfHost> lists, std::optional<std::size_t> limit);
 
 /// Whether a container stands for itself, or another one has or gets its place.
 enum class Standing { own, in_a_move, superseded };

@@ -8,6 +8,7 @@
 #include "base/parallel.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "engine_api/containers/container_view.hpp"
+#include "engine_api/containers/merge_containers.hpp"
 #include "engine_api/networks/herd_networks.hpp"
 
 namespace dockherd::engine_api {

@@ -10,6 +10,7 @@
 #include "base/object_text.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "engine_api/containers/container_view.hpp"
+#include "engine_api/containers/merge_containers.hpp"
 #include "engine_api/herd/named_things.hpp"
 #include "engine_api/images/merge_images.hpp"
 #include "engine_api/volumes/merge_volumes.hpp"

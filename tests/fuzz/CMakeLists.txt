@@ -29,6 +29,7 @@ set(pure
          docker_client/docker.cpp docker_client/docker_codec.cpp docker_client/docker_requests.cpp docker_client/docker_status.cpp
          docker_client/container_health.cpp docker_client/output_frames.cpp
          engine_api/containers/container_view.cpp
+         engine_api/containers/merge_containers.cpp
          engine_api/events/event_cache.cpp engine_api/events/event_cursor.cpp engine_api/events/event_log.cpp
          engine_api/events/event_merge.cpp engine_api/events/event_text.cpp
          engine_api/herd/access_table.cpp engine_api/herd/docker_error.cpp engine_api/herd/docker_routes.cpp

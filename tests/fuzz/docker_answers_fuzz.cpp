@@ -7,6 +7,7 @@
 #include "base/object_text.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "engine_api/containers/container_view.hpp"
+#include "engine_api/containers/merge_containers.hpp"
 #include "engine_api/herd/host_failures.hpp"
 #include "engine_api/herd/network_id.hpp"
 #include "engine_api/herd/owned_view.hpp"

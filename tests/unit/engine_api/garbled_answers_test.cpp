@@ -8,6 +8,7 @@
 #include "base/json_reader.hpp"
 #include "base/object_text.hpp"
 #include "engine_api/containers/container_view.hpp"
+#include "engine_api/containers/merge_containers.hpp"
 #include "engine_api/events/event_merge.hpp"
 #include "engine_api/events/event_text.hpp"
 #include "engine_api/images/merge_images.hpp"
