@@ -52,8 +52,8 @@ class NameServer final : public NamesPort {
 
   struct Reply {
     std::string message;    ///< Empty: none is sent.
-    bool is_early = false;  ///< It is a refusal, and the name or the asker may be heard of soon.
-    std::vector<std::string> servers = {};  ///< It is a refusal, and these may know better.
+    bool is_early = false;  ///< A refusal to hold back: the table may soon know name or asker.
+    std::vector<std::string> servers = {};  ///< For a refusal: name servers to ask instead.
   };
 
   asio::awaitable<void> open(NamedNetwork network);

@@ -34,7 +34,7 @@ using NameAskers = std::map<std::string, NameAsker>;  ///< By container id.
 
 /// What has changed; the rest is left out.
 struct NamesUpdate {
-  bool is_first = false;  ///< Of this agent.
+  bool is_first = false;  ///< The first update since the agent has started.
   std::optional<std::vector<NamedNetwork>> networks;
   std::optional<NameAskers> askers;
   std::map<NodeId, HostNames> hosts;

@@ -19,10 +19,10 @@ namespace {
 constexpr std::chrono::seconds last_claim_ends_in{6};
 constexpr std::chrono::milliseconds claim_address_again_after{200};
 constexpr std::chrono::seconds doubled_look{2};
-/// So many containers may have started without being in the directory yet. A range with less room
-/// is counted at the daemon.
+/// Up to this many containers may have started without being in the directory yet. When a range
+/// seems to have fewer addresses left, the daemon is asked which are in use.
 constexpr std::size_t starts_unheard_of = 128;
-/// At a time. Other starts may have claimed the first ones.
+/// Free addresses to try in one round, as other starts may have claimed the first ones.
 constexpr std::size_t most_addresses_tried = 256;
 
 Error address_in_use(const std::string& address, const std::string& by) {

@@ -69,7 +69,7 @@ Result<Specification> decode_specification(const std::string& text);
 /// to act: by the hash of id and agent, so that all agree without asking.
 std::vector<NodeId> holders_of(const std::string& container, const std::vector<NodeId>& agents);
 
-/// Whether the side with hosts `here` acts when it has lost those in `lost`. Names of hosts.
+/// Whether the hosts `here` are the larger side of a split from those `lost`. The store asks too.
 bool may_reschedule(const std::vector<std::string>& here, const std::vector<std::string>& lost);
 
 /// The ids in supersedes_label.

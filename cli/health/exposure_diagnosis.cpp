@@ -55,7 +55,7 @@ Findings check_firewalls(const json& nodes) {
     if (dropped.empty()) continue;
     const std::string program(halves_of(needs.program, ':').first);
     const bool may_be_meant = dropped.size() == 1 && needs.kinds.contains("ports");
-    // Unless all traffic goes through the tunnel, it has IPv6 inside, and ufw may drop all of that.
+    // A tunnel that carries only containers' networks uses IPv6 inside, which ufw may drop.
     const bool needs_ipv6 =
         program == "ufw" && needs.kinds.contains("inside") && member(node, "tunnel") != true;
     found.push_back(

@@ -8,7 +8,7 @@
 namespace dockherd::agent {
 
 /// The first holder of a specification may not have it, because it had no room or missed the
-/// notice. Then the next one acts, so much later.
+/// notice. Then the next holder acts after this delay.
 inline constexpr std::chrono::seconds holders_turn{10};
 
 struct OrphanState {

@@ -13,7 +13,7 @@ struct RollingUpdate {
   std::string id;
   MoveAction request;
   /// One for each container, as in list-moves. Its state is "waiting" until its dry run, then
-  /// "planned" until its turn. After that it is the host's, or "skipped".
+  /// "planned" until its turn. Then it is the state that its host reports, or "skipped".
   std::vector<json> rows;
   std::set<std::string> failed_images;
   bool is_cancelled = false;

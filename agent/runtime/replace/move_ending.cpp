@@ -250,7 +250,7 @@ asio::awaitable<Result<void>> EndOfMove::empty_old_volume(std::string name) {
     outcome_.remark = "another container on " + from_.name() + " has the old volume " + name;
     co_return Result<void>();
   }
-  // The move's choice of the home is newer than any record of it.
+  // The move has chosen the volume's home anew, so the marker of its old home goes, too.
   if (done) done = co_await from_.remove("/volumes/" + std::string(home_record_prefix) + name);
   if (done && !home.empty())
     done = co_await from_.post("/volumes/create", volume_like(*volume, record_.home));

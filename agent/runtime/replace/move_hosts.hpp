@@ -20,8 +20,8 @@ class MoveHosts {
   MoveHosts(Herd& herd, const Daemons& daemons, HostChooser& chooser)
       : herd_(herd), daemons_(daemons), chooser_(chooser) {}
 
-  /// For containers that go to one host together; each has room there by itself. The best first,
-  /// one to sixteen. `named`: only this host, unless it is empty.
+  /// One to sixteen hosts, the best first, for containers that go to one host together. Each of
+  /// them has room there by itself. `named`: only this host, unless it is empty.
   asio::awaitable<Result<std::vector<FittingHost>>> for_group(const std::vector<MovePlan>& plans,
                                                               std::string named,
                                                               const Arrivals& arrivals) const;

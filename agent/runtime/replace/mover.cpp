@@ -266,7 +266,7 @@ asio::awaitable<Result<void>> Mover::fetch_image(Move& move) {
 asio::awaitable<Result<std::shared_ptr<void>>> Mover::wait_for_quota(Move& move) {
   std::shared_ptr<void> turn;
   const trust::User* user = users_of(herd_).find(move.user.name);
-  // A controller gives no specification that needs more of a quota than the old container.
+  // A controller's specification is not checked: it never needs more quota than the old container.
   if (move.user.is_admin() || user == nullptr || user->quota.empty() ||
       !move.options.specification.is_null())
     co_return turn;
