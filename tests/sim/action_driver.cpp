@@ -43,9 +43,9 @@ int ActionDriver::send(SimHost& host, const std::string& operation, std::string 
   record->issued = time_.now();
   record->due = time_.now() + allowed + slack;
   if (host.frozen()) record->due += 10s;
-  network_.add_to_trace("verb " + std::to_string(number) + " " + request);
+  network_.add_to_trace("action " + std::to_string(number) + " " + request);
   if (network_.tracer) {
-    network_.tracer(std::to_string(time_.elapsed().count()) + " verb " + std::to_string(number) +
+    network_.tracer(std::to_string(time_.elapsed().count()) + " action " + std::to_string(number) +
                     " at " + host.hostname() + " " + request);
   }
   ActionRecord* kept = record.get();
@@ -83,7 +83,7 @@ void ActionDriver::finish(ActionRecord& record) {
 
 int ActionDriver::send_create(SimHost& host, int instances, bool start, bool raw) {
   json request;
-  const json labels{{"sim.verb", std::to_string(next_number_)}};
+  const json labels{{"sim.action", std::to_string(next_number_)}};
   if (raw) {
     request = {{"action", "create-raw-container"},
                {"body", {{"Image", "busybox:latest"}, {"Labels", labels}}}};
@@ -115,7 +115,7 @@ void ActionDriver::send_under_key(RandomSource& random) {
   const int number = next_number_;
   const json request{{"action", "create-container"},
                      {"image", "busybox:latest"},
-                     {"labels", {{"sim.verb", std::to_string(number)}}},
+                     {"labels", {{"sim.action", std::to_string(number)}}},
                      {"instances", instances},
                      {"start", start},
                      {"key", "key-" + std::to_string(number)}};

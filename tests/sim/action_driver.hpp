@@ -14,7 +14,7 @@ namespace dockherd::sim {
 
 /// What became of one action.
 struct ActionRecord {
-  int number = 0;  ///< From 1; label sim.verb of what it creates.
+  int number = 0;  ///< From 1; label sim.action of what it creates.
   std::string operation;
   std::string request;
   fakes::Host host = 0;
@@ -42,7 +42,7 @@ class ActionDriver {
   /// deadline.
   int send(SimHost& host, const std::string& operation, std::string request, Duration allowed,
            int asked = 0);
-  /// {"action":"create-container","image":…} with the label sim.verb. `instances` 0: without the
+  /// {"action":"create-container","image":…} with the label sim.action. `instances` 0: without the
   /// field.
   int send_create(SimHost& host, int instances, bool start, bool raw = false);
   /// Any action with any fields, to a random host that is alive. Nothing when none is.

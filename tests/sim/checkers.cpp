@@ -11,7 +11,7 @@ using namespace std::chrono_literals;
 namespace {
 
 std::string title(const ActionRecord& record) {
-  return "verb " + std::to_string(record.number) + " (" + record.operation + " at host" +
+  return "action " + std::to_string(record.number) + " (" + record.operation + " at host" +
          std::to_string(record.host) + ", " +
          std::to_string(record.issued.time_since_epoch() / 1ms) + " ms)";
 }

@@ -19,7 +19,7 @@ using Records = std::vector<ActionRecord>;
 /// Every action is answered exactly once, in time, and throws nothing.
 Complaints check_answers(const Records& records);
 
-/// Containers that daemons ever made, by label sim.verb.
+/// Containers that daemons ever made, by label sim.action.
 using MadeByAction = std::map<std::string, std::vector<MadeContainer>>;
 
 /// For each create: created + failed + unknown = asked; what was reported as created was created;

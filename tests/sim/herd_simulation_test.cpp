@@ -170,12 +170,12 @@ TEST(PlantedFault, a_cut_that_is_not_healed_is_seen) {
 
 TEST(PlantedFault, an_action_that_is_not_answered_is_seen) {
   EXPECT_THAT(run_seed(3, Plant::stand_still).complaints,
-              Contains("after healing: verbs are unanswered"));
+              Contains("after healing: actions are unanswered"));
 }
 
 TEST(PlantedFault, a_create_that_fails_on_a_calm_herd_is_seen) {
   EXPECT_THAT(run_seed(3, Plant::refusals).complaints,
-              Contains(AllOf(StartsWith("calm round 1: verb "),
+              Contains(AllOf(StartsWith("calm round 1: action "),
                              ContainsRegex("\\(create-.*container at .* on a calm herd"))));
 }
 

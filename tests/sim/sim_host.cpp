@@ -81,7 +81,7 @@ void SimHost::note_event(const fakes::ModelEvent& event) {
   if (action == "create") {
     MadeContainer made;
     made.id = id;
-    made.action = parsed->at("Actor").at("Attributes").value("sim.verb", "");
+    made.action = parsed->at("Actor").at("Attributes").value("sim.action", "");
     made.made = time_.now();
     made_.push_back(std::move(made));
   } else if (action == "destroy") {

@@ -25,7 +25,7 @@ enum class Ending {
 /// A container as its daemon once made it.
 struct MadeContainer {
   std::string id;
-  std::string action;  ///< Label sim.verb, empty when not created by an action of the simulation.
+  std::string action;  ///< Label sim.action, empty when not created by an action of the simulation.
   TimePoint made;
   TimePoint gone = TimePoint::max();
 };

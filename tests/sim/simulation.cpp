@@ -111,7 +111,7 @@ void Simulation::heal_and_wait() {
   if (settings_.plant == Plant::silence) make_silent_twins();
   const TimePoint healed = time_.now();
   // The slowest action is a bulk of ten containers over its rounds.
-  if (!wait_for_answers(settings_.until_quiet)) keep("after healing", {"verbs are unanswered"});
+  if (!wait_for_answers(settings_.until_quiet)) keep("after healing", {"actions are unanswered"});
   // An agent that was stopping when all was healed starts later, and then has to learn everything.
   const auto runs = [](const auto& host) { return host->alive() && !host->stopping(); };
   time_.run_until([&] { return std::all_of(hosts_.begin(), hosts_.end(), runs); },
@@ -222,7 +222,7 @@ Records Simulation::records_of(const std::vector<int>& numbers) const {
 void Simulation::complete_repeats() {
   if (!settings_.repeats) return;
   const std::vector<int> sent = actions_.repeat_all(any_host());
-  if (!wait_for_answers(60s)) keep("repeating", {"verbs are unanswered"});
+  if (!wait_for_answers(60s)) keep("repeating", {"actions are unanswered"});
   keep("repeating", check_completed(records_of(sent)));
   wait_for_views("repeating", 10s);
 }
