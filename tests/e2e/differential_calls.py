@@ -206,7 +206,8 @@ def attach_and_exec():
         Call("POST", "/containers/web/exec", {**says, **both}, keep="e1"),
         Call("GET", "/exec/{e1}/json"), Call("POST", "/exec/{e1}/start", {"Detach": False}),
         Call("GET", "/exec/{e1}/json", patient=True), Call("POST", "/exec/{e1}/start", {}),
-        Call("POST", "/exec/{e1}/resize?h=3&w=4"),
+        # The daemon words its refusal differently while containerd deletes the ended process.
+        Call("POST", "/exec/{e1}/resize?h=3&w=4", patient=True),
         Call("POST", "/containers/web/exec", {**says, **both}, keep="e2"),
         Call("POST", "/exec/{e2}/start", {"Detach": False}, upgrade),
         Call("POST", "/containers/web/exec", {**says, **both, "Tty": True}, keep="e3"),
