@@ -96,6 +96,7 @@ def test_work_and_a_schedule_go_on_without_the_leaders_host(work: WorkingHerd) -
     until(lambda: "away" in work.action("inspect-job", at=0, name="tick")["why"], 60, what="host1 is alone", interval=0.3)
     assert work.ask(at=0).action("run-job", name="alone", image="busybox").status == 503
     last = int(time.time()) // 60 + 1
+    until(lambda: time.time() >= last * 60, 61, what="the next minute begins", backoff=0)
     work.job(time.strftime("tick-%Y%m%d-%H%M", time.gmtime(last * 60)), state="done")
     for agent in work.agents:
         agent.kill()
