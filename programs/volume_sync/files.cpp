@@ -17,7 +17,7 @@ std::optional<Status> status_of(int folder, const std::string& name) {
   return status;
 }
 
-OwnedDescriptor open_ingress(int folder, const std::string& name, int flags) {
+OwnedDescriptor open_entry(int folder, const std::string& name, int flags) {
   // A file may have become a pipe since it was looked at.
   return OwnedDescriptor(
       checked(::openat(folder, name.c_str(), flags | O_NOFOLLOW | O_NONBLOCK, 0600), name));
@@ -45,7 +45,7 @@ void remove_entry(int folder, const std::string& name) {
   if (!status) return;
   const bool is_folder = S_ISDIR(status->st_mode);
   if (is_folder) {
-    const OwnedDescriptor inner = open_ingress(folder, name, O_DIRECTORY);
+    const OwnedDescriptor inner = open_entry(folder, name, O_DIRECTORY);
     for (const std::string& each : names_in(inner.get())) remove_entry(inner.get(), each);
   }
   checked(::unlinkat(folder, name.c_str(), is_folder ? AT_REMOVEDIR : 0), name);

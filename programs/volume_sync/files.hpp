@@ -26,7 +26,7 @@ using ExtendedAttributes = std::map<std::string, std::string>;
 
 /// Nothing when there is no such entry.
 std::optional<Status> status_of(int folder, const std::string& name);
-OwnedDescriptor open_ingress(int folder, const std::string& name, int flags);
+OwnedDescriptor open_entry(int folder, const std::string& name, int flags);
 std::set<std::string> names_in(int folder);
 /// With all that is in it. It need not exist.
 void remove_entry(int folder, const std::string& name);

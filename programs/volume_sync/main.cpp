@@ -32,14 +32,14 @@ void say_ok(std::uint64_t number) {
 
 void run(const std::vector<std::string>& words) {
   const bool syncs = words.front() == "sync";
-  const OwnedDescriptor root = open_ingress(AT_FDCWD, syncs ? "/" : words.at(1), O_DIRECTORY);
+  const OwnedDescriptor root = open_entry(AT_FDCWD, syncs ? "/" : words.at(1), O_DIRECTORY);
   if (syncs) {
     if (::syncfs(root.get()) != 0) throw std::system_error(errno, std::generic_category(), "sync");
     say_ok(0);
   } else if (words.front() == "count") {
     std::size_t entries = 0;
     for (const std::string& name : names_in(root.get()))
-      entries += names_in(open_ingress(root.get(), name, O_DIRECTORY).get()).size();
+      entries += names_in(open_entry(root.get(), name, O_DIRECTORY).get()).size();
     say_ok(entries);
   } else if (words.front() == "send") {
     Sender sender(root.get(), std::stoi(words.at(2)));

@@ -12,7 +12,7 @@ namespace {
 
 OwnedDescriptor enter_folder(int folder, const std::string& name) {
   if (!status_of(folder, name)) checked(::mkdirat(folder, name.c_str(), 0700), name);
-  return open_ingress(folder, name, O_DIRECTORY);
+  return open_entry(folder, name, O_DIRECTORY);
 }
 
 void write_block(int file) {
@@ -70,7 +70,7 @@ void receive_round(int root) {
     } else if (record == Record::folder) {
       entered.push_back(enter_folder(current, read_text()));
     } else if (record == Record::file) {
-      entered.push_back(open_ingress(current, read_text(), O_WRONLY | O_CREAT));
+      entered.push_back(open_entry(current, read_text(), O_WRONLY | O_CREAT));
     } else {
       const std::string name = read_text();
       remove_entry(current, name);
@@ -80,7 +80,7 @@ void receive_round(int root) {
     }
   }
   for (const std::string& name : names_in(root))
-    checked(::syncfs(open_ingress(root, name, O_DIRECTORY).get()), name);
+    checked(::syncfs(open_entry(root, name, O_DIRECTORY).get()), name);
 }
 
 }  // namespace dockherd::volume_sync

@@ -64,7 +64,7 @@ std::uint64_t measure(int folder) {
   for (const std::string& name : names_in(folder)) {
     try {
       const Status status = status_of(folder, name).value_or(Status());
-      if (S_ISDIR(status.st_mode)) bytes += measure(open_ingress(folder, name, O_DIRECTORY).get());
+      if (S_ISDIR(status.st_mode)) bytes += measure(open_entry(folder, name, O_DIRECTORY).get());
       if (S_ISREG(status.st_mode))
         bytes += static_cast<std::uint64_t>(std::min(status.st_size, bytes_on_disk(status))) /
                  std::max<nlink_t>(status.st_nlink, 1);
@@ -104,7 +104,7 @@ void Sender::send_entries(int folder, Sent& sent) {
   for (const std::string& name : names) {
     if (depth == 0) {
       first_names_.clear();
-      has_exact_times_ = has_exact_times(open_ingress(folder, name, O_DIRECTORY).get());
+      has_exact_times_ = has_exact_times(open_entry(folder, name, O_DIRECTORY).get());
     }
     try {
       send_entry(folder, name, sent.entries[name]);
@@ -160,7 +160,7 @@ void Sender::send_content(int folder, const std::string& name, const Status& sta
                    buffer_.substr(0, static_cast<std::size_t>(length)));
     return;
   }
-  const OwnedDescriptor entry = open_ingress(folder, name, is_folder ? O_DIRECTORY : O_RDONLY);
+  const OwnedDescriptor entry = open_entry(folder, name, is_folder ? O_DIRECTORY : O_RDONLY);
   Status opened{};
   checked(::fstat(entry.get(), &opened), name);
   if (!is_folder && !S_ISREG(opened.st_mode))
