@@ -23,11 +23,15 @@ asio::awaitable<Result<void>> DiskController::measure() {
   const TimePoint began = herd_.clock.now();
   const std::map<std::string, MonitoredContainer> monitored = monitored_.all();
   const std::set<std::string> warned = std::exchange(beyond_, {});
+  const HostDaemon own = own_containers_.daemon();
   std::optional<Result<VolumeSizes>> volumes;
   for (const auto& [id, container] : monitored) {
     const std::int64_t limit = container.policy.disk_bytes;
     if (limit == 0 || !container.runs || !loop_.is_free("disk/" + id)) continue;
-    const auto usage = co_await usage_of(id, volumes);
+    const auto inspection = co_await own.find("/containers/" + id + "/json?size=1");
+    // It may have been stopped while others were measured. The warning then says why, and stays.
+    if (inspection && member_at(*inspection, {"State", "Running"}) == false) continue;
+    const auto usage = co_await usage_of(inspection, volumes);
     if (!usage) {
       if (warned.contains(id)) beyond_.insert(id);
       monitored_.warn(id, "disk", "it cannot be measured: " + usage.error().message);
@@ -53,9 +57,8 @@ asio::awaitable<Result<void>> DiskController::measure() {
 
 /// `volumes` is read when it is first needed.
 asio::awaitable<Result<std::uint64_t>> DiskController::usage_of(
-    std::string id, std::optional<Result<VolumeSizes>>& volumes) {
+    const Result<json>& inspection, std::optional<Result<VolumeSizes>>& volumes) {
   const HostDaemon own = own_containers_.daemon();
-  const auto inspection = co_await own.find("/containers/" + id + "/json?size=1");
   if (!inspection) co_return inspection.error();
   std::uint64_t bytes = amount_at(*inspection, {"SizeRw"});
   std::set<std::string> names;

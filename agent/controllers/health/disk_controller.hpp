@@ -21,7 +21,7 @@ class DiskController {
 
  private:
   asio::awaitable<Result<void>> measure();
-  asio::awaitable<Result<std::uint64_t>> usage_of(std::string id,
+  asio::awaitable<Result<std::uint64_t>> usage_of(const Result<json>& inspection,
                                                   std::optional<Result<VolumeSizes>>& volumes);
   asio::awaitable<Result<void>> stop(std::string id, std::string usage);
 
