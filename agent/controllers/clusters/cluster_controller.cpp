@@ -265,21 +265,15 @@ asio::awaitable<Result<void>> ClusterController::carry_out(const Cluster& cluste
   co_return Result<void>();
 }
 
-bool ClusterController::is_idle(const Cluster& cluster, const ClusterPlan& plan) {
-  if (cluster.idle == 0 || !cluster.stopped.empty() || plan.nodes.size() < plan.placed.size())
-    return false;
-  if (cluster.observed_generation != cluster.generation && !plan.changes.empty())
-    return false;  // It is starting.
-  std::int64_t quiet = wall_seconds(herd_) - cluster.touched;
-  for (const auto& [name, node] : plan.nodes) {
-    if (node.state == "running") quiet = std::min(quiet, node.quiet);
-  }
+/// When a job of the cluster was last at work; 0 if none ever was.
+std::int64_t ClusterController::last_job_activity(const Cluster& cluster) {
+  std::int64_t last = 0;
   for (const auto& [name, entry] : book_.read()) {
     const JobProgress& job = entry.job->progress;
     if (entry.job->cluster_id == cluster.id && !job.is_cancelled)
-      quiet = job.ended == 0 ? 0 : std::min(quiet, wall_seconds(herd_) - job.ended);
+      last = std::max(last, job.ended == 0 ? wall_seconds(herd_) : job.ended);
   }
-  return quiet >= cluster.idle;
+  return last;
 }
 
 asio::awaitable<Result<void>> ClusterController::follow_clock(Cluster cluster,
@@ -292,7 +286,9 @@ asio::awaitable<Result<void>> ClusterController::follow_clock(Cluster cluster,
   }
   const bool expires = cluster.expires != 0 && left <= 0 && cluster.warned_of == cluster.expires;
   const bool warns = cluster.expires != cluster.warned_of && cluster.expires != 0 && left <= notice;
-  if (!expires && !warns && !is_idle(cluster, plan)) co_return Result<void>();
+  const bool stops =
+      cluster.idle != 0 && is_idle(cluster, plan, last_job_activity(cluster), wall_seconds(herd_));
+  if (!expires && !warns && !stops) co_return Result<void>();
   std::string event, text;
   const RecordEdit edit = editing(cluster, [&](Cluster& now) -> Result<void> {
     if (now.expires != cluster.expires || now.touched != cluster.touched)

@@ -189,6 +189,19 @@ std::vector<NodeChange> changes_due(const Cluster& cluster, const ClusterPlan& p
   return due;
 }
 
+bool is_idle(const Cluster& cluster, const ClusterPlan& plan, std::int64_t last_job_activity,
+             std::int64_t now) {
+  if (cluster.idle == 0 || !cluster.stopped.empty() || plan.nodes.size() < plan.placed.size())
+    return false;
+  if (cluster.observed_generation != cluster.generation && !plan.changes.empty())
+    return false;  // It is starting.
+  std::int64_t quiet = now - std::max(cluster.touched, last_job_activity);
+  for (const auto& [name, node] : plan.nodes) {
+    if (node.state == "running") quiet = std::min(quiet, node.quiet);
+  }
+  return quiet >= cluster.idle;
+}
+
 void take_inspection(SeenNode& node, const json& inspection, WallTime now) {
   constexpr std::chrono::seconds runs_again_for{3};
   const json& state = member_at(inspection, {"State"});

@@ -58,6 +58,11 @@ ClusterPlan plan_cluster(const Cluster& cluster, const ClusterView& view);
 /// and is still removed if it is not wanted.
 std::vector<NodeChange> changes_due(const Cluster& cluster, const ClusterPlan& plan);
 
+/// Whether the cluster is to be stopped: its owner, its members and its jobs have all done nothing
+/// for as long as it allows. Times are seconds since 1970.
+bool is_idle(const Cluster& cluster, const ClusterPlan& plan, std::int64_t last_job_activity,
+             std::int64_t now);
+
 /// Adds what a list of containers does not tell. A program that ends again and again runs for a
 /// moment each time, so a member counts as restarting until it has run for some seconds.
 void take_inspection(SeenNode& node, const json& inspection, WallTime now);

@@ -70,6 +70,21 @@ TEST(ClusterPlan, removes_a_node_that_turns_up_after_the_generation_was_fulfille
   EXPECT_TRUE(changes_due(cluster, plan).empty());
 }
 
+TEST(ClusterPlan, is_idle_when_owner_members_and_jobs_have_all_been_quiet) {
+  Cluster cluster;
+  cluster.idle = 60;
+  cluster.touched = 900;
+  ClusterPlan plan;
+  plan.placed["node-1"] = "a";
+  EXPECT_FALSE(is_idle(cluster, plan, 0, 1'000)) << "its member's host has not answered";
+  plan.nodes["node-1"] = {"node-1", "id", "a", "", "running", "Up", 60};
+  EXPECT_TRUE(is_idle(cluster, plan, 940, 1'000));
+  EXPECT_FALSE(is_idle(cluster, plan, 941, 1'000));
+  EXPECT_FALSE(is_idle(cluster, plan, 0, 959));
+  plan.nodes["node-1"].quiet = 59;
+  EXPECT_FALSE(is_idle(cluster, plan, 0, 1'000));
+}
+
 TEST(ClusterPlan, replaces_running_members_in_the_order_of_their_dependencies) {
   Cluster cluster;
   for (const char* service : {"db", "once", "web"})
