@@ -125,7 +125,7 @@ def test_hosts_are_shown_with_what_their_daemons_say_of_them(scene, visit):
         assert f"of {told['NCPU']}" in words, words
         assert told["ServerVersion"].split("+")[0] in words, words
         assert told["KernelVersion"] in words and told["OperatingSystem"] in words, words
-        assert "in the pool" in words, words
+        assert "schedulable" in words, words
 
 
 def test_events_of_all_hosts_appear_as_they_happen_and_can_be_told_apart(scene, visit):

@@ -21,6 +21,11 @@ export function shownState(container: { state: string; health: string }): string
   return container.state === "running" && container.health === "unhealthy" ? "unhealthy" : container.state;
 }
 
+/** The API's values for a host that works, in the words that people know from Kubernetes. */
+export function shownHostState({ state }: Host): string {
+  return state === "in the pool" ? "schedulable" : state === "out of the pool" ? "cordoned" : state;
+}
+
 /** What is wrong with a host, in one sentence; empty when all is well. `untold`: why it does not list its containers. */
 export function troubleOf(host: Host, untold = ""): string {
   if (isAway(host)) return host.error || `lost at ${formatClock(host.awaySince)}`;

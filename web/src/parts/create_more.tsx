@@ -2,7 +2,7 @@
 // or something in it is wrong.
 import { useState } from "preact/hooks";
 import { moreFields, type Restart } from "../herd/create_request";
-import { isAway } from "../herd/herd_state";
+import { isAway, shownHostState } from "../herd/herd_state";
 import { herd } from "../herd/live";
 import type { FormProps } from "./create_form";
 import { Field } from "./field";
@@ -25,7 +25,7 @@ function Hosts({ chosen }: { chosen: string }) {
       <option value="">Any: the herd spreads them</option>
       {hosts.map((host) => {
         const isOpen = host.state === "in the pool" && !isAway(host);
-        return <option key={host.name} value={host.name} disabled={!isOpen}>{isOpen ? host.name : `${host.name} (${host.state})`}</option>;
+        return <option key={host.name} value={host.name} disabled={!isOpen}>{isOpen ? host.name : `${host.name} (${shownHostState(host)})`}</option>;
       })}
       {chosen && !hosts.some((host) => host.name === chosen) && <option value={chosen}>{chosen}</option>}
     </>

@@ -2,7 +2,7 @@
 import { useMemo, useRef } from "preact/hooks";
 import { count } from "../format";
 import { groupContainers, groupings, HostLists, looksOf, looksText, type Group, type Grouping, type LookOf } from "../herd/grouping";
-import { isAway, shownState, troubleOf } from "../herd/herd_state";
+import { isAway, shownHostState, shownState, troubleOf } from "../herd/herd_state";
 import { herd, listProblem, loaded } from "../herd/live";
 import { matcher } from "../herd/search";
 import type { Container, Host } from "../herd/types";
@@ -65,7 +65,7 @@ const HostColumn = memo(({ host, containers, lookOf, named, matches, untold }: C
       <header>
         <h2>{host.name}</h2>
         <span class="host-count">{untold && containers.length === 0 ? "" : containers.length}</span>
-        {host.state === "out of the pool" && <p class="host-words">{host.state}</p>}
+        {host.state === "out of the pool" && <p class="host-words">{shownHostState(host)}</p>}
         {trouble && <p class="host-words bad">{trouble}</p>}
       </header>
       <div class={named ? "tiles named" : "tiles"}>

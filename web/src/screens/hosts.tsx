@@ -5,7 +5,7 @@ import { useMemo } from "preact/hooks";
 import { sendAction } from "../api/http";
 import { count, formatBytes, formatSpan, releaseOf } from "../format";
 import { openAddress, shownAddress } from "../herd/addresses";
-import { isAway, troubleOf } from "../herd/herd_state";
+import { isAway, shownHostState, troubleOf } from "../herd/herd_state";
 import { herd, loaded, refreshHosts } from "../herd/live";
 import type { Container, Host } from "../herd/types";
 import { sumUsage, type Usage } from "../herd/usage";
@@ -84,7 +84,7 @@ function HostRow({ host, containers, untold, usage }: HostRowProps) {
       <th role="rowheader" scope="row">
         <strong>{host.name}</strong> <span class="host-address">{shownAddress(host)}</span>
         {host.address && !openAddress(host) && <span class="host-state">its page and API are open on that machine alone</span>}
-        {/in the pool|out of the pool/.test(host.state) && <span class="host-state">{host.state}</span>}
+        {/in the pool|out of the pool/.test(host.state) && <span class="host-state">{shownHostState(host)}</span>}
         {trouble && <span class="host-state bad">{trouble}</span>}
         {host.warning && <span class="host-warning">{host.warning}</span>}
       </th>
