@@ -16,7 +16,7 @@
 #include "engine_api/herd/network_id.hpp"
 #include "engine_api/herd/owner_lookup.hpp"
 #include "engine_api/networks/merge_networks.hpp"
-#include "engine_api/networks/network_subnets.hpp"
+#include "engine_api/networks/subnet_checks.hpp"
 #include "placement/volume_home.hpp"
 #include "trust/call_policy.hpp"
 #include "trust/users.hpp"

@@ -6,7 +6,7 @@
 #include "base/json_fields.hpp"
 #include "base/json_path.hpp"
 #include "base/object_text.hpp"
-#include "engine_api/herd/network_id.hpp"
+#include "engine_api/networks/subnet_checks.hpp"
 
 namespace dockherd::engine_api {
 
@@ -40,13 +40,6 @@ const json* asked_pools(const json& body) {
 
 bool is_set(const json& body, std::string_view member) {
   return member_at(body, {member}) == true;
-}
-
-/// fd, and digits of the network's id.
-std::string made_ipv6_subnet(const std::string& name) {
-  const std::string id = herd_network_id(name);
-  return "fd" + id.substr(0, 2) + ":" + id.substr(2, 4) + ":" + id.substr(6, 4) + ":" +
-         id.substr(10, 4) + "::/64";
 }
 
 void take_address(AddressRoom& room, const std::string& text) {
@@ -217,7 +210,7 @@ Result<NetworkSpan> plan_span(const json& body, const std::vector<std::string>& 
   }
   const bool has_ipv6 = std::ranges::any_of(span.pools, is_ipv6);
   if (is_set(body, "EnableIPv6") && !has_ipv6) {
-    span.pools.push_back({{"Subnet", made_ipv6_subnet(name)}});
+    span.pools.push_back({{"Subnet", ipv6_subnet_for(name)}});
   }
   if (auto added = add_ranges(span, hosts, hosts.size()); !added) return added.error();
   if (chooses) {

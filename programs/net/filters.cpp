@@ -33,7 +33,7 @@ constexpr const char* forward_chain =
     "    type filter hook forward priority -10; policy accept;\n";
 
 /// Replaces all rules of dockherd's at once. Only sets keep what they have, if they are to.
-Result<void> set_rules(RuleBook& rules, Unnamed unnamed, const std::string& table) {
+Result<void> set_rules(NftTables& rules, Unnamed unnamed, const std::string& table) {
   const std::string empty =
       std::string("table inet dockherd {\n") + input_chain + "  }\n" + forward_chain + "  }\n}\n";
   const std::string before = unnamed == Unnamed::removed ? "delete table inet dockherd\n"
@@ -61,7 +61,7 @@ std::string rate_rules(const LimitRates& wanted, const char* hook, const char* s
 
 }  // namespace
 
-Result<void> take_only_from(RuleBook& rules, const TakeOnlyFrom& wanted) {
+Result<void> take_only_from(NftTables& rules, const TakeOnlyFrom& wanted) {
   const std::string port = std::to_string(wanted.port);
   const std::string hosts = joined(wanted.hosts);
   std::string table = "  set hosts {\n    type ipv4_addr\n";
@@ -75,7 +75,7 @@ Result<void> take_only_from(RuleBook& rules, const TakeOnlyFrom& wanted) {
   return set_rules(rules, wanted.unnamed, table);
 }
 
-Result<void> take_only_from_tunnel(RuleBook& rules, std::uint16_t port) {
+Result<void> take_only_from_tunnel(NftTables& rules, std::uint16_t port) {
   const std::string from = "    iifname \"" + std::string(tunnel_name) + "\" ";
   const std::string not_from = "    iifname != \"" + std::string(tunnel_name) + "\" ";
   const std::string number = std::to_string(port);
@@ -88,7 +88,7 @@ Result<void> take_only_from_tunnel(RuleBook& rules, std::uint16_t port) {
   return set_rules(rules, Unnamed::removed, table);
 }
 
-Result<void> close_to_bridges(RuleBook& rules, const CloseToBridges& wanted) {
+Result<void> close_to_bridges(NftTables& rules, const CloseToBridges& wanted) {
   std::string text;
   if (!wanted.bridges.empty() && !wanted.ports.empty()) {
     const std::string refused = "    iifname { " + joined(wanted.bridges) + " } tcp dport { " +
@@ -102,14 +102,14 @@ Result<void> close_to_bridges(RuleBook& rules, const CloseToBridges& wanted) {
   return rules.replace("inet dockherd_users", text);
 }
 
-Result<void> limit_rates(RuleBook& rules, const LimitRates& wanted) {
+Result<void> limit_rates(NftTables& rules, const LimitRates& wanted) {
   std::string text;
   if (!wanted.limits.empty())
     text += rate_rules(wanted, "prerouting", "saddr") + rate_rules(wanted, "postrouting", "daddr");
   return rules.replace("bridge dockherd_rates", text);
 }
 
-Result<void> keep_containers_out_of_mesh(RuleBook& rules, std::uint16_t vxlan_port) {
+Result<void> keep_containers_out_of_mesh(NftTables& rules, std::uint16_t vxlan_port) {
   const std::string tunnel = bridge_text(std::string(tunnel_name));
   std::string table = input_chain;
   table += "    iifname != " + tunnel + " udp dport " + std::to_string(vxlan_port) + " drop\n";

@@ -7,14 +7,14 @@
 
 #include "base/owned_descriptor.hpp"
 #include "programs/net/links.hpp"
-#include "programs/net/rule_book.hpp"
+#include "programs/net/nft_tables.hpp"
 
 namespace dockherd::net {
 
 class Mesh {
  public:
   /// The last request is kept in a file of that folder, unless it is empty.
-  Mesh(RuleBook& rules, std::string state_folder)
+  Mesh(NftTables& rules, std::string state_folder)
       : rules_(rules), file_(state_folder.empty() ? "" : std::move(state_folder) + "/mesh") {}
 
   /// Goes on with the tunnel that an earlier run of this program has left.
@@ -40,7 +40,7 @@ class Mesh {
 
   void probe(const std::vector<IpAddress>& hosts);
 
-  RuleBook& rules_;
+  NftTables& rules_;
   std::string file_;
   std::optional<SetMesh> wanted_;
   std::map<IpAddress, Probe> probes_;

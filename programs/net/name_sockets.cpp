@@ -31,7 +31,7 @@ Error no_bridge(const IpAddress& address) {
 
 /// Port 53 itself stays free, as a container may publish it. Docker's rules for such a container
 /// have the priority -100, and would get these questions, too.
-Result<void> lead_questions_to(RuleBook& rules, const IpAddress& address) {
+Result<void> lead_questions_to(NftTables& rules, const IpAddress& address) {
   const std::string add = "add rule inet dockherd_names prerouting ip daddr @gateways ";
   const std::string to = " dport 53 redirect to :" + std::to_string(names_port) + "\n";
   return rules.change(

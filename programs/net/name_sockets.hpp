@@ -8,15 +8,15 @@
 
 #include "base/owned_descriptor.hpp"
 #include "programs/net/links.hpp"
+#include "programs/net/nft_tables.hpp"
 #include "programs/net/requests.hpp"
-#include "programs/net/rule_book.hpp"
 
 namespace dockherd::net {
 
 class NameSockets {
  public:
   /// The addresses are noted in a file of that folder, unless it is empty.
-  NameSockets(RuleBook& rules, std::string state_folder)
+  NameSockets(NftTables& rules, std::string state_folder)
       : rules_(rules), state_folder_(std::move(state_folder)) {}
 
   /// After a boot Docker starts containers before the agent runs. So that their first look-ups wait
@@ -35,7 +35,7 @@ class NameSockets {
   Result<int> open(const BindNames& wanted);
   void save(Links& links) const;
 
-  RuleBook& rules_;
+  NftTables& rules_;
   std::string state_folder_;
   std::map<std::pair<IpAddress, bool>, OwnedDescriptor> sockets_;
 };

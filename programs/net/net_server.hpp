@@ -56,7 +56,7 @@ class NetServer {
   Links links_;
   OwnedDescriptor listener_;
   std::vector<OwnedDescriptor> clients_;
-  RuleBook rules_;
+  NftTables rules_;
   NameSockets names_;
   Redirects redirects_{rules_};
   PortGuard guard_{rules_};

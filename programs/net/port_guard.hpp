@@ -5,14 +5,14 @@
 #include <optional>
 #include <string>
 
+#include "programs/net/nft_tables.hpp"
 #include "programs/net/requests.hpp"
-#include "programs/net/rule_book.hpp"
 
 namespace dockherd::net {
 
 class PortGuard {
  public:
-  explicit PortGuard(RuleBook& rules) : rules_(rules) {}
+  explicit PortGuard(NftTables& rules) : rules_(rules) {}
 
   /// Fails when there are rules that cannot be copied.
   Result<void> set(const GuardPorts& wanted);
@@ -23,7 +23,7 @@ class PortGuard {
   /// `program`: "iptables" or "ip6tables". Returns whether there is a copy.
   Result<bool> copy_by(const std::string& program);
 
-  RuleBook& rules_;
+  NftTables& rules_;
   std::optional<GuardPorts> wanted_;
   std::map<std::string, std::string> copies_;  // By program, as last loaded.
   std::optional<std::string> disguise_;

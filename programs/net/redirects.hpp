@@ -9,14 +9,14 @@
 #include <vector>
 
 #include "programs/net/netlink.hpp"
+#include "programs/net/nft_tables.hpp"
 #include "programs/net/requests.hpp"
-#include "programs/net/rule_book.hpp"
 
 namespace dockherd::net {
 
 class Redirects {
  public:
-  explicit Redirects(RuleBook& rules) : rules_(rules) {}
+  explicit Redirects(NftTables& rules) : rules_(rules) {}
 
   /// Returns the ports that are in use: "tcp:80".
   Result<std::vector<std::string>> set(const RedirectPorts& wanted);
@@ -28,7 +28,7 @@ class Redirects {
  private:
   void note_udp_ports(const std::vector<Redirect>& ports);
 
-  RuleBook& rules_;
+  NftTables& rules_;
   std::set<std::pair<std::uint16_t, std::uint16_t>> udp_ports_;  // From and to.
   std::optional<std::string> table_;  // As it is set; nothing: this program has just started.
 };

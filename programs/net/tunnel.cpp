@@ -46,7 +46,7 @@ Result<void> make_tunnel(Links& links) {
   return {};
 }
 
-Result<std::string> open_tunnel(Links& links, RuleBook& rules, const OpenTunnel& wanted) {
+Result<std::string> open_tunnel(Links& links, NftTables& rules, const OpenTunnel& wanted) {
   if (auto made = make_tunnel(links); !made) return made.error();
   auto key = public_key();
   if (key && *key == "(none)") {

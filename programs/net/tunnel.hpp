@@ -5,8 +5,8 @@
 #include <string>
 
 #include "programs/net/links.hpp"
+#include "programs/net/nft_tables.hpp"
 #include "programs/net/requests.hpp"
-#include "programs/net/rule_book.hpp"
 
 namespace dockherd::net {
 
@@ -14,7 +14,7 @@ namespace dockherd::net {
 Result<void> make_tunnel(Links& links);
 
 /// Returns the public key. A tunnel that is there keeps its key.
-Result<std::string> open_tunnel(Links& links, RuleBook& rules, const OpenTunnel& wanted);
+Result<std::string> open_tunnel(Links& links, NftTables& rules, const OpenTunnel& wanted);
 
 Result<void> set_tunnel_hosts(const SetTunnelHosts& wanted);
 

@@ -1,4 +1,4 @@
-#include "engine_api/networks/network_subnets.hpp"
+#include "engine_api/networks/subnet_checks.hpp"
 
 #include <algorithm>
 #include <boost/asio/ip/network_v4.hpp>
@@ -46,6 +46,12 @@ std::optional<std::string> why_no_subnet(const json& body, const std::vector<Her
   return std::nullopt;
 }
 
+std::string ipv6_subnet_for(std::string_view network) {
+  const std::string id = herd_network_id(network);
+  return "fd" + id.substr(0, 2) + ":" + id.substr(2, 4) + ":" + id.substr(6, 4) + ":" +
+         id.substr(10, 4) + "::/64";
+}
+
 bool give_ipv6_subnet(json& body, const std::vector<HerdNode>& hosts) {
   const std::string name = find_text(body, "Name");
   if (member_at(body, {"EnableIPv6"}) != true || name.empty()) return false;
@@ -65,9 +71,7 @@ bool give_ipv6_subnet(json& body, const std::vector<HerdNode>& hosts) {
   for (const json& pool : *pools) {
     if (find_text(pool, "Subnet").find(':') != std::string::npos) return false;
   }
-  const std::string id = herd_network_id(name);
-  pools->push_back({{"Subnet", "fd" + id.substr(0, 2) + ":" + id.substr(2, 4) + ":" +
-                                   id.substr(6, 4) + ":" + id.substr(10, 4) + "::/64"}});
+  pools->push_back({{"Subnet", ipv6_subnet_for(name)}});
   return true;
 }
 

@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/json_reader.hpp"
@@ -14,6 +15,9 @@ namespace dockherd::engine_api {
 /// host would look for the others behind that bridge. A macvlan is meant to be in the hosts' own
 /// network.
 std::optional<std::string> why_no_subnet(const json& body, const std::vector<HerdNode>& hosts);
+
+/// A unique local subnet made of the network's name, so every agent chooses the same.
+std::string ipv6_subnet_for(std::string_view network);
 
 /// Docker before 27 creates no network with IPv6 unless it is told a subnet. When some daemons of
 /// `hosts` would choose one and older ones would refuse, the body gets a subnet made of the

@@ -11,7 +11,7 @@
 
 namespace dockherd::net {
 
-class RuleBook {
+class NftTables {
  public:
   /// Takes over the tables that an earlier run of this program has left.
   void adopt();

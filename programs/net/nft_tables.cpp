@@ -1,4 +1,4 @@
-#include "programs/net/rule_book.hpp"
+#include "programs/net/nft_tables.hpp"
 
 #include <arpa/inet.h>
 #include <linux/netfilter/nf_tables.h>
@@ -44,7 +44,7 @@ std::string removal_of(const std::string& table) {
 
 }  // namespace
 
-void RuleBook::adopt() {
+void NftTables::adopt() {
   const auto listed = run_program({"nft", "list", "tables"});
   if (!listed) return;
   for (const std::string_view line : split_at(*listed, "\n")) {
@@ -53,13 +53,14 @@ void RuleBook::adopt() {
   }
 }
 
-void RuleBook::remember(const std::string& table) {
+void NftTables::remember(const std::string& table) {
   tables_[table] = listing_of(table);
   if (tables_[table].empty()) tables_.erase(table);
 }
 
-Result<void> RuleBook::change(const std::string& table, const std::string& script) {
-  // A script may add to what is there, and what is listed afterwards counts as right.
+Result<void> NftTables::change(const std::string& table, const std::string& script) {
+  // A script may only add to the table, and the result is remembered. So a table that somebody may
+  // have flushed is restored first.
   const auto known = tables_.find(table);
   const bool may_be_lost = known != tables_.end() && ruleset_generation() != checked_;
   const std::string whole = may_be_lost ? removal_of(table) + known->second + script : script;
@@ -68,7 +69,7 @@ Result<void> RuleBook::change(const std::string& table, const std::string& scrip
   return {};
 }
 
-Result<void> RuleBook::replace(const std::string& table, const std::string& contents) {
+Result<void> NftTables::replace(const std::string& table, const std::string& contents) {
   if (contents.empty() && !tables_.contains(table)) return {};
   std::string script = removal_of(table);
   if (!contents.empty()) script += "table " + table + " {\n" + contents + "}\n";
@@ -77,7 +78,7 @@ Result<void> RuleBook::replace(const std::string& table, const std::string& cont
   return {};
 }
 
-bool RuleBook::heal() {
+bool NftTables::heal() {
   const auto generation = ruleset_generation();
   if (std::exchange(checked_, generation) == generation) return false;
   for (auto& [table, listing] : tables_) {

@@ -1,4 +1,4 @@
-#include "engine_api/networks/network_subnets.hpp"
+#include "engine_api/networks/subnet_checks.hpp"
 
 #include <gmock/gmock.h>
 
@@ -16,7 +16,7 @@ std::string subnet_for(json body, const std::vector<std::string>& versions) {
   return body["IPAM"]["Config"].back()["Subnet"];
 }
 
-TEST(NetworkSubnets, an_ipv6_network_gets_one_where_only_some_hosts_would_choose_it) {
+TEST(SubnetChecks, an_ipv6_network_gets_one_where_only_some_hosts_would_choose_it) {
   const json app{{"Name", "app"}, {"EnableIPv6", true}};
   const std::string subnet = subnet_for(app, {"1.41", "1.51"});
   EXPECT_THAT(subnet, testing::MatchesRegex("fd[0-9a-f]+:[0-9a-f]+:[0-9a-f]+:[0-9a-f]+::/64"));
@@ -26,7 +26,7 @@ TEST(NetworkSubnets, an_ipv6_network_gets_one_where_only_some_hosts_would_choose
   EXPECT_EQ(subnet_for(app, {"1.41", "1.41"}), "") << "the daemon says what is missing";
 }
 
-TEST(NetworkSubnets, what_was_asked_for_stays) {
+TEST(SubnetChecks, what_was_asked_for_stays) {
   const std::vector<std::string> mixed{"1.41", "1.51"};
   EXPECT_EQ(subnet_for({{"Name", "app"}}, mixed), "");
   EXPECT_EQ(subnet_for({{"Name", "app"}, {"EnableIPv6", false}}, mixed), "");
