@@ -56,7 +56,7 @@ class NameClaims {
 
   Herd& herd_;
   std::map<std::string, Claim> claims_;
-  // Tickets hold this weakly, as those of bulks that are cut off when the agent ends outlive it.
+  // Tickets hold a weak pointer to this: at shutdown, one may be destroyed after the claims.
   std::shared_ptr<NameClaims*> alive_ = std::make_shared<NameClaims*>(this);
 };
 

@@ -17,8 +17,8 @@ namespace dockherd::agent {
 inline constexpr std::uint16_t http_port = 80;
 inline constexpr std::uint16_t https_port = 443;
 
-/// For a firewall's rules, the address of a container that has none which means anything on this
-/// host. It is in Docker's default subnet, and given to no container.
+/// Rules in DOCKER-USER match a container's address. They are shown this one when the container is
+/// on another host and in no herd-wide network. It is the last one of Docker's default subnet.
 inline constexpr const char* stand_in_address = "172.17.255.254";
 
 struct IngressTarget {

@@ -25,8 +25,8 @@ struct NamedNetwork {
 
 struct HostNames {
   std::string hostname;
-  bool is_away = false;  ///< Its agent is.
-  bool is_gone = false;
+  bool is_away = false;  ///< Its agent does not answer; its containers may still run.
+  bool is_gone = false;  ///< The host is forgotten, and so are its names.
   NetworksNotice all;
 };
 
@@ -66,9 +66,9 @@ class NameTable {
   NetworkDirectory directory_;
   std::map<NodeId, Host> hosts_;
   std::vector<NamedNetwork> networks_;
-  NameAskers askers_;  // Those told, and the inherited ones.
+  NameAskers askers_;  // `told_askers_`, and for a while those of the previous agent.
   NameAskers told_askers_;
-  std::optional<TimePoint> askers_told_at_;  // First by this agent.
+  std::optional<TimePoint> askers_told_at_;  // When the present agent first told of askers.
   bool has_inherited_askers_ = false;
 };
 

@@ -43,7 +43,8 @@ Result<std::string> variable_value(std::string_view expression, const Variables&
   return is_set == (rest[0] == '+') ? interpolate(rest.substr(1), variables, unset) : value;
 }
 
-/// Takes a value in quotes off the front, up to the closing one. What is not to be replaced has $$.
+/// Takes a quoted value off the front, up to the closing quote. A literal $ is returned as $$, so
+/// that interpolate() keeps it.
 Result<std::string> take_quoted(std::string_view& text) {
   const char quote = text[0];
   std::string value;

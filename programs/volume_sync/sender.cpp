@@ -141,7 +141,7 @@ void Sender::send_entry(int folder, const std::string& name, Sent& sent) {
   if (has_more_names(*status)) first_names_[{status->st_dev, status->st_ino}] = path_of(name);
 }
 
-/// In every round: the first name may have become another file.
+/// Hard links are sent again in every round, because their target may have been replaced.
 bool Sender::send_as_link(const std::string& name, const Status& status) {
   const auto first = first_names_.find({status.st_dev, status.st_ino});
   if (!has_more_names(status) || first == first_names_.end()) return false;

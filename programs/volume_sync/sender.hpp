@@ -30,9 +30,9 @@ class Sender {
   };
   /// What the receiver has.
   struct Sent {
-    mode_t type = 0;  ///< 0: a further name of a file, or nothing.
+    mode_t type = 0;  ///< 0 for a hard link to a file sent earlier, and if nothing was sent.
     ino_t inode = 0;
-    std::int64_t changed = -1;  ///< Its ctime; -1: that might not show the next change.
+    std::int64_t changed = -1;  ///< Its ctime; -1 if that was too recent to rely on.
     std::vector<Block> blocks;  ///< By offset.
     std::map<std::string, Sent> entries;
   };

@@ -22,8 +22,8 @@ json log_config_of(const Job& job);
 /// What that output takes in the daemon's files, which have a JSON object for each line.
 std::int64_t size_at_daemon(std::string_view log);
 
-/// Whether a log of that size_at_daemon() has filled a file. The daemon does not say whether it has
-/// dropped one before.
+/// Whether the beginning of a log may be missing. The daemon does not say when it rotates a file
+/// away, so every log whose size_at_daemon() fills a file counts.
 bool may_be_cut(const Job& job, std::int64_t bytes_at_daemon);
 
 }  // namespace dockherd::agent
