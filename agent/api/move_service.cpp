@@ -61,8 +61,9 @@ asio::awaitable<void> MoveService::uncordoned(bool was_out) {
 
 asio::awaitable<void> MoveService::drain_before_stop(TimePoint deadline) {
   MoveAction drain;
-  drain.operation =
-      MoveOperation::drain;  // Without a subject only containers move, because the host comes back.
+  // The host comes back, so unused volumes and networks stay: a drain without a subject leaves
+  // them.
+  drain.operation = MoveOperation::drain;
   drain.eviction = Eviction::move;
   co_await set_schedulable(false);
   co_await begin(drain, trust::Principal());

@@ -245,7 +245,7 @@ asio::awaitable<Result<void>> HaproxyRelay::guard(const IngressPlan& plan,
   co_return Error(errc::declined, join(answer->words, " "));
 }
 
-/// A published port 80 is the container's; else browsers find names there.
+/// Ports 80 and 443 lead to the HTTP routes, unless a container has published them.
 asio::awaitable<Result<void>> HaproxyRelay::redirect(const IngressPlan& plan) {
   net::RedirectPorts request;
   datagram_ports_ = datagrams_.serve(plan.ports, plan.out_of_sight);

@@ -18,7 +18,8 @@ namespace {
 
 /// The headers of IP, UDP and VXLAN, and the container's Ethernet header.
 constexpr std::int64_t vxlan_in_ipv4 = 20 + 8 + 8 + 14, vxlan_in_ipv6 = vxlan_in_ipv4 + 20;
-/// As WireGuard counts them for its own default, which older versions of dockherd-net keep.
+/// WireGuard's headers over IPv6. Its default MTU of 1420 leaves as much, so a tunnel that an older
+/// dockherd-net has opened with that default fits, too.
 constexpr std::int64_t wireguard_headers = 80;
 
 }  // namespace

@@ -31,7 +31,7 @@ class AddressGuard {
 
   /// Reserves the address of a container that joins a network of this host, as long as the ticket
   /// lives. `endpoint` gets one if the daemon cannot choose it, and outlives the call. Fails with
-  /// docker_refused (403) when another container has it, or none is free. May be null.
+  /// docker_refused (403) when another container has it, or none is free. The ticket may be null.
   asio::awaitable<Result<Ticket>> before_connect(std::string network, json& endpoint,
                                                  std::string container);
   /// Does so for all networks of a container of this host, before it is started.

@@ -23,7 +23,7 @@ RecordTable::RecordTable(Herd& herd, Replicas& replicas) : herd_(herd), replicas
   herd.events.peer_needs_state.connect(std::bind_front(&RecordTable::met, this));
   herd.events.on_notice(
       topic_records, [this](const NodeId&, const std::string& body) { return take_notice(body); });
-  herd_.tasks.spawn("cards", keep());
+  herd_.tasks.spawn("records", keep());
 }
 
 RecordTable::Version RecordTable::find(const std::string& key) const {
@@ -69,7 +69,7 @@ void RecordTable::announce(Record record, bool is_urgent) {
   if (is_urgent) {
     herd_.bus.notify_all(topic_records, "[" + dump_json(record) + "]");
   } else {
-    if (untold_.empty()) herd_.tasks.spawn("cards", tell_later());
+    if (untold_.empty()) herd_.tasks.spawn("records", tell_later());
     untold_.insert(record.key);
   }
   learn(std::move(record));
@@ -119,7 +119,7 @@ void RecordTable::met(const NodeId& peer) {
   for (const auto& [key, known] : known_) {
     if (known.record->all_hosts().contains(herd_.settings.hostname)) keys.insert(key);
   }
-  if (!keys.empty()) herd_.tasks.spawn("cards", tell(std::move(keys), peer));
+  if (!keys.empty()) herd_.tasks.spawn("records", tell(std::move(keys), peer));
 }
 
 asio::awaitable<void> RecordTable::keep() {

@@ -90,7 +90,7 @@ asio::awaitable<Result<void>> Replicas::save(std::shared_ptr<Held> held) {
   for (const std::int64_t wanted = ++held->changes; held->saved < wanted;) {
     if (!held->writing) {
       held->writing = std::make_shared<SharedEnd>(herd_.tasks.executor());
-      herd_.tasks.spawn("card", write(held));
+      herd_.tasks.spawn("replica", write(held));
     }
     co_await SharedEnd::wait(held->writing);
     if (!held->written) co_return held->written;
@@ -123,7 +123,7 @@ void Replicas::drop(const Record& record) {
   held.copy.record = Record();
   held.is_dropped = true;
   if (!held.volume.empty()) held.outdated.push_back(std::exchange(held.volume, ""));
-  herd_.tasks.spawn("card", remove_outdated(found->second));
+  herd_.tasks.spawn("replica", remove_outdated(found->second));
 }
 
 asio::awaitable<void> Replicas::tidy() {
