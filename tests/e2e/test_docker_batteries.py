@@ -50,9 +50,10 @@ def herd_and_plain(lab):
 def said_by(lab, docker_host, script, name):
     """Each command of the script with its lines."""
     client = RecentClient(lab.directory, docker_host)
-    folder = lab.directory / name
-    folder.mkdir(exist_ok=True)
-    return commands_of(client.shell(HEAD + script, where=name, timeout=600))
+    (lab.directory / name).mkdir(exist_ok=True)
+    # Both sides run at once, so each has its own contexts and builders.
+    own_config = f"export DOCKER_CONFIG={lab.directory}/{name}_config\n"
+    return commands_of(client.shell(own_config + HEAD + script, where=name, timeout=600))
 
 
 def compare_script(lab, herd, host, name: str) -> tuple[list[str], set[str]]:
