@@ -266,12 +266,12 @@ asio::awaitable<Result<void>> ClusterController::carry_out(const Cluster& cluste
 }
 
 /// When a job of the cluster was last at work; 0 if none ever was.
-std::int64_t ClusterController::last_job_activity(const Cluster& cluster) {
+std::int64_t ClusterController::last_job_activity(const Cluster& cluster, std::int64_t now) {
   std::int64_t last = 0;
   for (const auto& [name, entry] : book_.read()) {
     const JobProgress& job = entry.job->progress;
     if (entry.job->cluster_id == cluster.id && !job.is_cancelled)
-      last = std::max(last, job.ended == 0 ? wall_seconds(herd_) : job.ended);
+      last = std::max(last, job.ended == 0 ? now : job.ended);
   }
   return last;
 }
@@ -286,25 +286,27 @@ asio::awaitable<Result<void>> ClusterController::follow_clock(Cluster cluster,
   }
   const bool expires = cluster.expires != 0 && left <= 0 && cluster.warned_of == cluster.expires;
   const bool warns = cluster.expires != cluster.warned_of && cluster.expires != 0 && left <= notice;
+  const std::int64_t now = wall_seconds(herd_);
+  // Most clusters have no idle limit, and reading all jobs for each of them would be slow.
   const bool stops =
-      cluster.idle != 0 && is_idle(cluster, plan, last_job_activity(cluster), wall_seconds(herd_));
+      cluster.idle != 0 && is_idle(cluster, plan, last_job_activity(cluster, now), now);
   if (!expires && !warns && !stops) co_return Result<void>();
   std::string event, text;
-  const RecordEdit edit = editing(cluster, [&](Cluster& now) -> Result<void> {
-    if (now.expires != cluster.expires || now.touched != cluster.touched)
+  const RecordEdit edit = editing(cluster, [&](Cluster& stored) -> Result<void> {
+    if (stored.expires != cluster.expires || stored.touched != cluster.touched)
       return conflict("its owner has been there");
     if (expires) {
-      now.deleted = wall_seconds(herd_);
+      stored.deleted = now;
       event = "cluster-expired";
       text = "has expired, and is deleted";
     } else if (warns) {
-      now.warned_of = now.expires;
+      stored.warned_of = stored.expires;
       event = "cluster-expires";
       text = "is deleted in " + duration_text(left) + " unless it is extended";
     } else {
-      now.stop("idle for " + duration_text(now.idle));
+      stored.stop("idle for " + duration_text(stored.idle));
       event = "cluster-idle";
-      text = "is stopped: " + now.stopped;
+      text = "is stopped: " + stored.stopped;
     }
     return {};
   });

@@ -36,7 +36,7 @@ class ClusterController {
   asio::awaitable<Result<void>> apply(Cluster cluster, std::vector<NodeChange> changes,
                                       std::set<std::string>& started);
   asio::awaitable<Result<void>> follow_clock(Cluster cluster, const ClusterPlan& plan);
-  std::int64_t last_job_activity(const Cluster& cluster);
+  std::int64_t last_job_activity(const Cluster& cluster, std::int64_t now);
 
   Herd& herd_;
   Store& store_;

@@ -81,6 +81,9 @@ TEST(ClusterPlan, is_idle_when_owner_members_and_jobs_have_all_been_quiet) {
   EXPECT_TRUE(is_idle(cluster, plan, 940, 1'000));
   EXPECT_FALSE(is_idle(cluster, plan, 941, 1'000));
   EXPECT_FALSE(is_idle(cluster, plan, 0, 959));
+  Cluster stopped = cluster;
+  stopped.stop("by its owner");
+  EXPECT_FALSE(is_idle(stopped, plan, 0, 1'000));
   plan.nodes["node-1"].quiet = 59;
   EXPECT_FALSE(is_idle(cluster, plan, 0, 1'000));
 }
