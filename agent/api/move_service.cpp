@@ -61,8 +61,8 @@ asio::awaitable<void> MoveService::uncordoned(bool was_out) {
 
 asio::awaitable<void> MoveService::drain_before_stop(TimePoint deadline) {
   MoveAction drain;
-  // The host comes back, so unused volumes and networks stay: a drain without a subject leaves
-  // them.
+  // The host comes back, so its unused volumes and networks are to stay.
+  // A drain without a subject does not touch them.
   drain.operation = MoveOperation::drain;
   drain.eviction = Eviction::move;
   co_await set_schedulable(false);

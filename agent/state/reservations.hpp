@@ -41,7 +41,7 @@ class Reservations {
   /// If the new container replaces an old one, what the old one has counts as free.
   std::optional<std::string> why_not(std::string_view name, const json& create_body) const;
 
-  /// Chooses its dedicated CPUs and GPUs. They stay free for others until the caller takes a Hold.
+  /// Chooses its dedicated CPUs and GPUs. Others can still take them until the caller has a Hold.
   void choose_processors(std::string_view name, json& create_body) const;
   void set_gpus(std::vector<std::string> gpus) { shares_.set_gpus(std::move(gpus)); }
   /// Why this host takes nothing at this hour.

@@ -59,8 +59,8 @@ void NftTables::remember(const std::string& table) {
 }
 
 Result<void> NftTables::change(const std::string& table, const std::string& script) {
-  // A script may only add to the table, and the result is remembered. So a table that somebody may
-  // have flushed is restored first.
+  // The script changes what is there, and the result is remembered as the whole table. So a table
+  // that somebody may have flushed is restored first.
   const auto known = tables_.find(table);
   const bool may_be_lost = known != tables_.end() && ruleset_generation() != checked_;
   const std::string whole = may_be_lost ? removal_of(table) + known->second + script : script;
