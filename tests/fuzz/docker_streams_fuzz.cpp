@@ -1,6 +1,7 @@
 // What a daemon says line by line, in the pieces in which it may arrive: events, and the progress
 // of pulls and builds. The first byte says which of these it is, and what the pieces are.
 #include "base/object_text.hpp"
+#include "base/words.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "engine_api/events/event_merge.hpp"
 #include "engine_api/events/event_text.hpp"
@@ -41,6 +42,19 @@ NodeView node() {
   return view;
 }
 
+/// Events are edited as text, by the names of members as a daemon writes them. The decoder also
+/// takes a name with escapes or in another case, so the two may differ for such a line.
+bool is_spelled_as_by_a_daemon(std::string_view line) {
+  const std::string lower = lower_case(line);
+  for (const std::string_view name : {"Actor", "Attributes"}) {
+    const std::string any_case = lower_case(name);
+    for (auto at = lower.find(any_case); at != lower.npos; at = lower.find(any_case, at + 1)) {
+      if (line.substr(at, name.size()) != name) return false;
+    }
+  }
+  return line.find("\\u") == line.npos;
+}
+
 /// The line as the herd tells it; empty when it does not.
 std::string check_event(const std::string& line) {
   std::string told = herd_event(line, node());
@@ -49,15 +63,13 @@ std::string check_event(const std::string& line) {
   if (told.empty()) return told;
   fuzz::require(told.find_first_of("\r\n") == told.npos || line.find_first_of("\r\n") != line.npos);
   const auto again = docker_client::decode_event(told);
-  // Members are found as they are written: one whose name is written with escapes is another.
-  const bool plain = line.find("\\u") == line.npos;
   if (!event) {
     fuzz::require(parse_json(told).has_value());
     return told;
   }
   fuzz::require(again && again->type == event->type && again->action == event->action);
   fuzz::require(again->time_nano == event->time_nano);
-  if (!plain) return told;
+  if (!is_spelled_as_by_a_daemon(line)) return told;
   fuzz::require(again->name == event->name && again->attributes.at("node.name") == "h\"1");
   return told;
 }
