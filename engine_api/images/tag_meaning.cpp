@@ -50,7 +50,7 @@ void add_version(const ObjectText& image, std::size_t index,
   version.hosts.push_back(index);
   const auto metadata = ObjectText::sliced(image.find("Metadata"));
   const auto tags = elements_of(image.find("RepoTags"));
-  // That time is of any tag of the image, and a move adds one of its own.
+  // LastTagTime changes with any tag of the image, also with the one that a move adds.
   if (!metadata || !tags ||
       image.find("RepoTags").find(moved_image_prefix) != std::string_view::npos)
     return;

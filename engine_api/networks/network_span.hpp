@@ -28,7 +28,7 @@ struct NetworkSpan {
   json pools = json::array();
   /// The host that has the gateway in `pools`; each of the others has one in its own range.
   std::string gateway_host;
-  /// By host, of all that had the network when this was written. They stay a lost host's.
+  /// The address range of each host that had the network then. A lost host keeps its range.
   std::map<std::string, Subnet> ranges;
   /// The MTU that the herd has chosen, which clients are not shown; 0: it has chosen none.
   std::int64_t mtu = 0;
@@ -42,9 +42,9 @@ std::optional<NetworkSpan> decode_span(std::string_view text);
 /// The span in the labels of a network; nothing when it has none.
 std::optional<NetworkSpan> span_in(std::string_view labels);
 
-/// Why a network of this body has to be host-local; empty: it need not. It ends there if its
-/// user says so, or if it cannot be connected: no bridge, a bridge with a name of its own, IPv6
-/// alone.
+/// Why a network of this body has to be host-local; empty: it need not. It is host-local when
+/// its label asks for that, or when it cannot be connected: it is no bridge, a bridge with a name
+/// of its own, or has only IPv6.
 std::string why_no_span(const json& body);
 
 /// Whether the body has an IPv4 subnet, so that none is chosen.

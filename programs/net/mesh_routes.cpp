@@ -76,7 +76,7 @@ class RelayChoice {
     return nullptr;
   }
 
-  /// Without the two hosts themselves, both have the same list.
+  /// Both ends choose the same relay: they have the same list, and go through it by the clock.
   const MeshHost* whose_turn_for(const MeshHost& host) const {
     std::vector<const MeshHost*> tried;
     for (const MeshHost& each : wanted_.hosts) {

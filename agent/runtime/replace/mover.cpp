@@ -285,7 +285,7 @@ asio::awaitable<Result<std::shared_ptr<void>>> Mover::wait_for_quota(Move& move)
 }
 
 /// Stops one copy of a service at a time: containers count as copies when they have the same owner
-/// and image. A controller that gives a specification decides that itself.
+/// and image. A cluster's members do not wait here: their controller sets the order.
 asio::awaitable<Result<std::vector<MovePlan>>> Mover::plan_when_its_turn(Move& move) {
   const HostDaemon own = daemons_.own();
   for (;;) {
