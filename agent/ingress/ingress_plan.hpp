@@ -17,8 +17,8 @@ namespace dockherd::agent {
 inline constexpr std::uint16_t http_port = 80;
 inline constexpr std::uint16_t https_port = 443;
 
-/// Rules in DOCKER-USER match a container's address. They are shown this one when the container is
-/// on another host and in no herd-wide network. It is the last, unused one of Docker's bridge.
+/// Rules in DOCKER-USER match a container's address. For a container on another host and in no
+/// herd-wide network they see this one: the default subnet's last, which Docker gives out last.
 inline constexpr const char* stand_in_address = "172.17.255.254";
 
 struct IngressTarget {

@@ -28,7 +28,7 @@ struct NetworkSpan {
   json pools = json::array();
   /// The host that has the gateway in `pools`; each of the others has one in its own range.
   std::string gateway_host;
-  /// The address range of each host that had the network then. A lost host keeps its range.
+  /// Each host's address range, as of when the label was written. A lost host keeps its range.
   std::map<std::string, Subnet> ranges;
   /// The MTU that the herd has chosen, which clients are not shown; 0: it has chosen none.
   std::int64_t mtu = 0;

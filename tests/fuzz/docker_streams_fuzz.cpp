@@ -46,7 +46,7 @@ NodeView node() {
 /// takes a name with escapes or in another case, so the two may differ for such a line.
 bool is_spelled_as_by_a_daemon(std::string_view line) {
   const std::string lower = lower_case(line);
-  for (const std::string_view name : {"Actor", "Attributes"}) {
+  for (const std::string_view name : {R"("Actor")", R"("Attributes")"}) {
     const std::string any_case = lower_case(name);
     for (auto at = lower.find(any_case); at != lower.npos; at = lower.find(any_case, at + 1)) {
       if (line.substr(at, name.size()) != name) return false;

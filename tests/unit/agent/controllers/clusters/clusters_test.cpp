@@ -84,6 +84,11 @@ TEST(ClusterPlan, is_idle_when_owner_members_and_jobs_have_all_been_quiet) {
   Cluster stopped = cluster;
   stopped.stop("by its owner");
   EXPECT_FALSE(is_idle(stopped, plan, 0, 1'000));
+  Cluster starting = cluster;
+  ++starting.generation;
+  ClusterPlan unfinished = plan;
+  unfinished.changes.push_back({"create-container", "node-2"});
+  EXPECT_FALSE(is_idle(starting, unfinished, 0, 1'000));
   plan.nodes["node-1"].quiet = 59;
   EXPECT_FALSE(is_idle(cluster, plan, 0, 1'000));
 }
