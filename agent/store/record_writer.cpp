@@ -10,6 +10,9 @@ namespace dockherd::agent {
 namespace {
 
 constexpr unsigned record_tries = 8;
+/// A host that stays away for so long is replaced, so that the next loss finds three replicas
+/// again.
+constexpr std::chrono::seconds longest_absence_of_a_replica{30};
 constexpr std::size_t most_record_bytes = 2u << 20;
 
 Result<RecordVote> vote_in(const Result<json>& answer, bool to_promise) {
@@ -47,12 +50,13 @@ bool RecordWriter::leads(const Record& record) const {
 std::vector<std::string> RecordWriter::next_hosts(const Record& record,
                                                   const std::set<std::string>& present) {
   const TimePoint now = herd_.clock.now();
+  const Duration patience =
+      std::min<Duration>(herd_.settings.lost_task_after, longest_absence_of_a_replica);
   std::vector<std::string> staying, away;
   for (const std::string& host : record.hosts) {
     if (present.contains(host)) away_since_.erase(host);
     const bool stays =
-        present.contains(host) ||
-        now - away_since_.try_emplace(host, now).first->second < herd_.settings.lost_task_after;
+        present.contains(host) || now - away_since_.try_emplace(host, now).first->second < patience;
     if (!is_forgotten(host)) (stays ? staying : away).push_back(host);
   }
   std::vector<std::string> hosts = with_more_hosts(record.key, std::move(staying), present);
