@@ -166,6 +166,7 @@ Result<void> Agent::build() {
   if (!tls) return tls.error();
   ports.upstream_tls = *std::move(tls);
   ports.settings = store;
+  ports.keys = config_.keys;
   node_ = std::make_unique<Node>(std::move(ports), node_settings());
   build_herd_api();
   return servers_->start(

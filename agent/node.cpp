@@ -37,6 +37,7 @@ void Node::start() {
   status.insecure = herd.settings.insecure;
   status.is_after_0_1 = true;
   status.knows_exposure = true;
+  status.runs_services = true;
   status.is_linking = parts_->networks.will_link();
   herd.nodes.put(herd.self(), std::move(status));
 
@@ -187,6 +188,10 @@ std::map<std::string, std::set<std::string>> Node::name_collisions() const {
 
 Store& Node::store() {
   return parts_->store;
+}
+
+engine_api::SwarmPort& Node::swarm() {
+  return parts_->swarm;
 }
 
 const bus::EventBus& Node::event_bus() const {

@@ -19,7 +19,8 @@
 
 namespace dockherd::engine_api {
 class DockerService;
-}
+class SwarmPort;
+}  // namespace dockherd::engine_api
 
 namespace dockherd::agent {
 
@@ -65,6 +66,7 @@ class Node final : public http_api::ActionApi, public herd_api::FiguresPort {
   const bus::EventBus& event_bus() const;
   /// For tests.
   Store& store();
+  engine_api::SwarmPort& swarm();
 
  private:
   std::unique_ptr<NodeAssembly> parts_;

@@ -2,6 +2,7 @@
 
 #include "agent/controllers/health/cpu_controller.hpp"
 #include "agent/state/api_versions.hpp"
+#include "base/service_names.hpp"
 #include "base/version.hpp"
 
 namespace dockherd::agent {
@@ -39,10 +40,22 @@ NodeAssembly::NodeAssembly(NodePorts node_ports, NodeSettings settings)
                              : target_for_agent(herd.nodes, address, target);
                 }),
       api(docker_herd, upstreams, ports.clock, api_tasks, api_settings(settings),
-          get_logger("engine_api"), ports.users, ports.caller) {
+          get_logger("engine_api"), ports.users, ports.caller, &swarm) {
   herd.events.address_unused.connect(
       [this](const std::string& address) { upstreams.break_off(address); });
   keep_cpus_apart(herd, daemons, reservations.shares(), loop);
+}
+
+asio::awaitable<Result<void>> NodeAssembly::provide_for(const json& body, TimePoint deadline) {
+  if (member_at(body, {"Labels"}).contains(service_task_label))
+    return task_secrets.provide_for(body);
+  return cluster_host.provide_for(body, deadline);
+}
+
+std::vector<std::string> NodeAssembly::images_needed() {
+  std::vector<std::string> needed = workloads.images_needed();
+  for (const std::string& image : services.images()) needed.push_back(image);
+  return needed;
 }
 
 }  // namespace dockherd::agent

@@ -14,17 +14,26 @@
 #include "agent/controllers/jobs/job_calendar.hpp"
 #include "agent/controllers/reschedule/rescheduler.hpp"
 #include "agent/controllers/reschedule/superseded_watcher.hpp"
+#include "agent/controllers/services/secret_controller.hpp"
+#include "agent/controllers/services/service_controller.hpp"
+#include "agent/controllers/services/task_runner.hpp"
 #include "agent/controllers/workloads/deletion.hpp"
 #include "agent/state/collision_watcher.hpp"
 #include "agent/state/peer_watcher.hpp"
+#include "agent/swarm/swarm_api.hpp"
+#include "agent/swarm/swarm_events.hpp"
 #include "engine_api/docker_service.hpp"
 
 namespace dockherd::agent {
 
-/// Three references lead to parts further down, and are not used before the node starts: `api`, and
-/// the two lambdas.
+/// Some references lead to parts further down, and are not used before the node starts: `api`,
+/// which has `swarm`, and the two lambdas.
 struct NodeAssembly {
   NodeAssembly(NodePorts node_ports, NodeSettings settings);
+
+  /// What a container needs on this host before it is created.
+  asio::awaitable<Result<void>> provide_for(const json& body, TimePoint deadline);
+  std::vector<std::string> images_needed();
 
   NodePorts ports;
 
@@ -46,17 +55,16 @@ struct NodeAssembly {
   AddressGuard addresses{herd, ports.docker, claims, networks};
 
   // This host's daemon, and Docker's API for the herd.
-  ActionExecutor executor{herd,
-                          ports.docker,
-                          api,
-                          docker_watcher,
-                          reservations,
-                          networks,
-                          ingress,
-                          addresses,
-                          [this](const json& body, TimePoint deadline) {
-                            return cluster_host.provide_for(body, deadline);
-                          }};
+  ActionExecutor executor{
+      herd,
+      ports.docker,
+      api,
+      docker_watcher,
+      reservations,
+      networks,
+      ingress,
+      addresses,
+      [this](const json& body, TimePoint deadline) { return provide_for(body, deadline); }};
   DockerHerd docker_herd{herd,
                          docker_watcher,
                          reservations,
@@ -67,7 +75,7 @@ struct NodeAssembly {
                          networks,
                          ingress,
                          addresses,
-                         [this] { return workloads.images_needed(); }};
+                         [this] { return images_needed(); }};
   TaskGroup api_tasks{ports.executor, herd.log};
   http::UpstreamPool upstreams;
   engine_api::ApiContext api;
@@ -99,7 +107,7 @@ struct NodeAssembly {
   Leader leader{herd, store, loop};
   DeletionController deletion{herd, store, leader, loop};
   Webhook webhook{herd, leader, loop};
-  HelperContainers helpers{herd, daemons, networks};
+  HelperContainers helpers{herd, daemons, networks, shared_fs_program()};
   WorkloadContainers workload_containers{herd};
   JobBook book{store};
   TaskCreator task_creator{herd, daemons, executor, chooser, quotas};
@@ -119,6 +127,21 @@ struct NodeAssembly {
   MemberReplacer member_replacer{herd, daemons, reservations, mover};
   ClusterActions clusters{herd, store, daemons, quotas, jobs};
 
+  // Controllers of services.
+  ServiceBook services{herd, store};
+  SwarmHosts swarm_hosts{herd, store, services, loop};
+  TaskTable service_tasks{herd};
+  ServiceController service_controller{herd,     store,       leader,       loop,
+                                       services, swarm_hosts, service_tasks};
+  SecretController secret_controller{herd, store, leader, loop, swarm_hosts, ports.keys};
+  HelperContainers task_helpers{herd, daemons, networks, task_helper_program()};
+  TaskSecrets task_secrets{herd, store, loop, services, task_helpers, ports.keys};
+  TaskOperations task_operations{
+      herd,   daemons,      executor,    ingress,      docker_api.host_finder(),
+      quotas, task_helpers, swarm_hosts, task_secrets, ports.keys};
+  TaskRunner task_runner{herd,         store, loop,       services, service_tasks, task_operations,
+                         task_secrets, mover, host_switch};
+
   // The JSON actions, by HTTP and by the bus.
   WorkloadService workloads{herd,      store,    helpers,      book,           jobs,
                             task_host, clusters, cluster_host, member_replacer};
@@ -127,6 +150,15 @@ struct NodeAssembly {
   ActionRoutes actions{herd,      executor,      creator,      containers, hosts,  moves,
                        workloads, herd_settings, peer_watcher, claims,     quotas, keys};
   BusHandlers handlers{herd, actions};
+
+  // Swarm mode's API.
+  ServiceReader service_reader{services, swarm_hosts, service_tasks};
+  RevisionBuilder revisions{herd, store, daemons, quotas, services};
+  ServiceWriter service_writer{herd, store, services, service_reader, revisions, ports.keys};
+  SecretCalls secret_calls{herd, store, services, ports.keys};
+  NodeCalls node_calls{herd, store, swarm_hosts, actions};
+  SwarmEvents swarm_events{herd, store, docker_api.event_streams()};
+  SwarmApi swarm{herd, store, services, service_reader, service_writer, secret_calls, node_calls};
 };
 
 }  // namespace dockherd::agent

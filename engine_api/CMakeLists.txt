@@ -6,4 +6,5 @@ dockherd_folder(engine_api/events WITH engine_api/herd LINKS dockherd_engine_api
 dockherd_folder(engine_api/containers WITH engine_api/images LINKS dockherd_engine_api_images dockherd_engine_api_networks
                 dockherd_engine_api_volumes)
 dockherd_folder(engine_api/system WITH engine_api/images LINKS dockherd_engine_api_containers)
-dockherd_folder(engine_api WITH engine_api/images LINKS dockherd_engine_api_events dockherd_engine_api_system)
+dockherd_folder(engine_api/swarm WITH engine_api/images LINKS dockherd_engine_api_images)
+dockherd_folder(engine_api WITH engine_api/images LINKS dockherd_engine_api_events dockherd_engine_api_swarm dockherd_engine_api_system)

@@ -12,6 +12,7 @@
 #include "engine_api/images/image_spread.hpp"
 #include "engine_api/images/missing_image.hpp"
 #include "engine_api/images/own_images.hpp"
+#include "engine_api/swarm/swarm_calls.hpp"
 #include "engine_api/volumes/volume_choice.hpp"
 
 namespace dockherd::engine_api {
@@ -19,33 +20,6 @@ namespace dockherd::engine_api {
 namespace {
 
 constexpr docker_client::ApiVersion oldest_spoken{1, 24};
-
-constexpr std::string_view swarm_advice =
-    "dockherd drives plain containers and has no swarm mode: use docker run, or the action "
-    "create-container with instances";
-
-/// Calls that would start a swarm.
-bool begins_swarm(const DockerRoute& route) {
-  return route.path == "/swarm/init" || route.path == "/swarm/join";
-}
-
-/// The error of a daemon that is in no swarm: clients and SDKs expect it and carry on.
-std::optional<std::string> without_swarm(const DockerRoute& route) {
-  if (route.path.starts_with("/plugins") || begins_swarm(route)) return std::nullopt;
-  const std::string advice = " (" + std::string(swarm_advice) + ")";
-  if (route.path == "/swarm/leave") return "This node is not part of a swarm" + advice;
-  return "This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" to "
-         "connect this node to swarm and try again." +
-         advice;
-}
-
-std::string not_offered_text(const DockerRoute& route) {
-  if (route.path.starts_with("/plugins")) {
-    return "dockherd does not manage plugins: install them on each host with its own docker "
-           "command";
-  }
-  return std::string(swarm_advice);
-}
 
 }  // namespace
 
@@ -178,12 +152,12 @@ asio::awaitable<void> DockerService::dispatch(ApiRequest& request) {
     case Call::no_plugin:
       co_return co_await answer_error(context_, request.exchange, 404,
                                       "plugin " + quote_json(request.route.name) + " not found");
-    case Call::not_offered: {
-      const auto usual = without_swarm(request.route);
-      std::string text = usual ? *usual : not_offered_text(request.route);
-      co_return co_await answer_error(context_, request.exchange, usual ? 503 : 501,
-                                      std::move(text));
-    }
+    case Call::swarm:
+      co_return co_await serve_swarm(context_, request);
+    case Call::not_offered:
+      co_return co_await answer_error(context_, request.exchange, 501,
+                                      "dockherd does not manage plugins: install them on each host "
+                                      "with its own docker command");
     case Call::image_send:
     case Call::image_chain:
     case Call::image_layers:
@@ -272,6 +246,7 @@ asio::awaitable<void> DockerService::dispatch_here(ApiRequest& request) {
         co_return co_await containers_.serve_here(request);
       }
       co_return co_await events_.serve_kept(request);
+    case Call::swarm:
     case Call::no_plugin:
     case Call::not_offered:
     case Call::unknown:

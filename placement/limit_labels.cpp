@@ -89,7 +89,8 @@ Result<void> check_limit_labels(const json& body) {
 
 bool is_herds_program(std::string_view path) {
   path.remove_prefix(path.rfind('/') + 1);
-  return path == "dockherd" || path == "dockherd-net" || path == "dockherd-files";
+  return path == "dockherd" || path == "dockherd-net" || path == "dockherd-files" ||
+         path == "dockherd-task";
 }
 
 }  // namespace dockherd::placement

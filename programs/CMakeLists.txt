@@ -15,3 +15,6 @@ dockherd_folder(programs/shared_fs LINKS dockherd_base fuse3 resolv EXCLUDE main
 dockherd_static_program(shared_fs dockherd-files fuse3 resolv -Wl,--wrap=dlopen)
 target_compile_definitions(dockherd_programs_shared_fs PUBLIC FUSE_USE_VERSION=312 _FILE_OFFSET_BITS=64)
 target_compile_definitions(dockherd-files PRIVATE FUSE_USE_VERSION=312)
+
+dockherd_folder(programs/task_helper LINKS dockherd_base EXCLUDE main.cpp)
+dockherd_static_program(task_helper dockherd-task)

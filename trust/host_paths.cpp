@@ -26,6 +26,8 @@ constexpr std::string_view of_docker[] = {"/run/docker.sock",
                                           "/var/run/dockherd-proxy.sock",
                                           "/run/dockherd-proxy",
                                           "/var/run/dockherd-proxy",
+                                          "/run/dockherd-secrets",
+                                          "/var/run/dockherd-secrets",
                                           "/run/dockherd-net.sock",
                                           "/var/run/dockherd-net.sock"};
 

@@ -62,6 +62,8 @@ Result<void> may_take_name(const UserBook& users, const std::string& caller,
   if (name.starts_with(home_record_prefix))
     return forbidden("names that begin with " + std::string(home_record_prefix) +
                      " are the herd's own");
+  if (name.starts_with("dockherd-ingress"))
+    return forbidden("names that begin with dockherd-ingress are the herd's own");
   const std::string_view after_one = halves_of(name, '.').second;
   for (const std::string_view owner :
        {halves_of(after_one, '.').second, name.starts_with("cluster-") ? after_one : ""}) {

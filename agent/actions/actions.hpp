@@ -191,6 +191,8 @@ struct CreateOneAction {
   /// It takes the place of a container of this host and has its settings, so the host need not have
   /// room and may be cordoned. Only for ActionExecutor::create_here().
   bool in_place = false;
+  /// Mounts that the agent adds once the user's rights are checked. Only for create_here(), too.
+  std::vector<json> agent_mounts;
 };
 
 /// Between agents only: what list-nodes and image errors ask of each host.

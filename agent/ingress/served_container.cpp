@@ -7,6 +7,8 @@
 #include "base/contains.hpp"
 #include "base/move_names.hpp"
 #include "base/object_text.hpp"
+#include "base/service_names.hpp"
+#include "base/split.hpp"
 #include "base/text.hpp"
 #include "engine_api/networks/asked.hpp"
 #include "engine_api/networks/published_ports.hpp"
@@ -61,6 +63,16 @@ void read_herds_ports(const json& served, std::vector<PublishedPort>& ports) {
     const auto host =
         host_port.is_string() ? parse_port(host_port.get<std::string>()) : std::nullopt;
     if (own && host) ports.push_back({*host, *own, false, false});
+  }
+}
+
+/// Those of a service, which the herd publishes, too: "8080:80/tcp,53:53/udp".
+void read_service_ports(std::string_view label, std::vector<PublishedPort>& ports) {
+  for (const std::string_view entry : split_at(label, ",")) {
+    const auto [numbers, protocol] = halves_of(entry, '/');
+    const auto host = parse_port(halves_of(numbers, ':').first);
+    const auto own = parse_port(halves_of(numbers, ':').second);
+    if (host && own) ports.push_back({*host, *own, protocol == "udp", false});
   }
 }
 
@@ -155,6 +167,10 @@ std::optional<ServedContainer> read_served(const docker_client::ContainerSummary
     const json* ports = engine_api::object_in(&known, "served");
     if (ports != nullptr) read_herds_ports(*ports, served.ports);
   }
+  const std::string name = container.names.empty() ? "" : container.names.front();
+  const std::string task = label_of(container, swarm_task_label);
+  if (is_service_task(name, task))
+    read_service_ports(label_of(container, service_ports_label), served.ports);
   if (served.ports.empty() && served.web.empty()) return std::nullopt;
   std::sort(served.ports.begin(), served.ports.end());
   served.ports.erase(std::unique(served.ports.begin(), served.ports.end()), served.ports.end());
@@ -167,8 +183,7 @@ std::optional<ServedContainer> read_served(const docker_client::ContainerSummary
   const std::string_view status = entry->find("Status");
   served.is_ready =
       status.find("(unhealthy)") == status.npos && status.find("(health: starting)") == status.npos;
-  if (!container.names.empty() && is_leaving(container.names.front(), container.id))
-    served.is_ready = false;
+  if (is_leaving(name, container.id) || is_starting_task(name, task)) served.is_ready = false;
   // A container that was created at a daemon may have any word. A mistyped one must not expose it.
   const std::string expose = label_of(container, engine_api::expose_label);
   if (!expose.empty() && expose != "public") served.exposure = Exposure::all_private;

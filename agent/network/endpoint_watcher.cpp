@@ -6,6 +6,7 @@
 #include "base/json_reader.hpp"
 #include "base/limits.hpp"
 #include "base/move_names.hpp"
+#include "base/service_names.hpp"
 #include "docker_client/container_health.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
@@ -26,7 +27,8 @@ std::vector<Endpoint> endpoints_in(const json& inspection,
   // A new container may not listen yet. It gets its name when it is ready.
   const bool is_on_the_move =
       is_leaving(name, find_text(inspection, "Id")) ||
-      serves_a_move(name, text_at(inspection, {"Config", "Labels", move_label}));
+      serves_a_move(name, text_at(inspection, {"Config", "Labels", move_label})) ||
+      is_starting_task(name, text_at(inspection, {"Config", "Labels", swarm_task_label}));
   for (const OwnNetwork& network : networks) {
     const auto settings = joined.find(network.name);
     if (settings == joined.end()) continue;

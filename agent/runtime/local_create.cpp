@@ -222,6 +222,7 @@ asio::awaitable<Result<DockerResponse>> ActionExecutor::create_with_volumes(
     if (!made) co_return made.error();
   }
   json body = action.body;
+  for (const json& mount : action.agent_mounts) body["HostConfig"]["Mounts"].push_back(mount);
   placement::give_cpu_weight(body, herd_.own_status().cpus);
   co_await inherit_superseded(docker_, body, deadline);
   co_await networks_.prepare(body);

@@ -2,6 +2,7 @@
 
 #include "base/move_names.hpp"
 #include "base/object_text.hpp"
+#include "base/service_names.hpp"
 #include "base/workload_names.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "placement/limit_labels.hpp"
@@ -36,7 +37,11 @@ asio::awaitable<Result<std::vector<OwnContainer>>> OwnContainers::list() const {
   if (!summaries) co_return summaries.error();
   std::vector<OwnContainer> containers;
   for (const auto& summary : *summaries) {
-    containers.push_back(own_container(summary, herd_.name_of(summary.id)));
+    OwnContainer& added =
+        containers.emplace_back(own_container(summary, herd_.name_of(summary.id)));
+    // Operators choose their labels, and must not get out of a drain by them.
+    if (summary.labels.contains(global_service_label) && herd_.is_admins(added.owner))
+      added.is_managed = false;
   }
   co_return containers;
 }

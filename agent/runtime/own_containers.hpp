@@ -10,8 +10,9 @@ struct OwnContainer {
   std::string id;
   std::string owner;
   bool runs = false;
-  bool is_managed =
-      false;  ///< Not a pinned container, a part of the agent, or a move's own container.
+  /// Not a pinned container, a global service's task, a part of the agent, or a move's own
+  /// container.
+  bool is_managed = false;
   bool is_task = false;  ///< Of a job.
 };
 

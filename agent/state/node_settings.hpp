@@ -19,6 +19,7 @@
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/herd_port.hpp"
 #include "http/upstream_pool.hpp"
+#include "trust/herd_key.hpp"
 #include "trust/user_book.hpp"
 
 namespace dockherd::agent {
@@ -41,6 +42,7 @@ struct NodePorts {
   IngressRelay* relay = nullptr;  ///< Null: each host serves its own published ports only.
   engine_api::NodeCaller* caller = nullptr;  ///< Null: daemons and agents are called by HTTP.
   http::UpstreamTls upstream_tls = {};
+  trust::HerdKeys keys = {};  ///< For secrets; empty in a herd without a key.
 };
 
 struct NodeSettings : config::NodeOptions {

@@ -35,6 +35,7 @@ std::string encode_status(const NodeStatus& status) {
                         {"insecure", status.insecure},
                         {"relays_builds", status.is_after_0_1},
                         {"knows_exposure", status.knows_exposure},
+                        {"runs_services", status.runs_services},
                         {"link_address", status.link_address},
                         {"is_linking", status.is_linking},
                         {"host_address", status.host_address},
@@ -67,6 +68,7 @@ Result<NodeStatus> decode_status(const std::string& text) {
   reader.read("insecure", status.insecure);
   reader.read("relays_builds", status.is_after_0_1);
   reader.read("knows_exposure", status.knows_exposure);
+  reader.read("runs_services", status.runs_services);
   reader.read("link_address", status.link_address);
   reader.read("is_linking", status.is_linking);
   reader.read("host_address", status.host_address);

@@ -5,6 +5,7 @@
 #include "base/contains.hpp"
 #include "base/json_path.hpp"
 #include "base/limits.hpp"
+#include "base/service_names.hpp"
 #include "base/text.hpp"
 #include "base/workload_names.hpp"
 #include "docker_client/api_version.hpp"
@@ -190,6 +191,7 @@ void HostFinder::leave_out_older(HostChoice& choice, const json& body) const {
   };
   const json& labels = member_at(body, {"Labels"});
   if (!find_text(labels, cluster_node_label).empty()) require(&HerdNode::is_after_0_1, "clusters");
+  if (!find_text(labels, service_task_label).empty()) require(&HerdNode::runs_services, "services");
   if (find_text(labels, expose_label) == "private")
     require(&HerdNode::knows_exposure, std::string(expose_label) + "=private");
   const auto needed = needed_version(body);

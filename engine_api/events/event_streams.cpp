@@ -338,6 +338,19 @@ void EventStreams::tell_of_node(EventStream& stream, std::string_view action,
   stream.wake();
 }
 
+void EventStreams::tell(const ObjectEvent& event) {
+  if (streams_.empty()) return;
+  const SharedEvent told =
+      EventCache::of_herd(object_event(event, context_.herd.self().view, context_.wall_nano()));
+  for (const auto& stream : streams_) {
+    const EventOrder& order = stream->order;
+    if (order.kept || stream->ended || is_past(*stream) || !order.query.wants_object_event(event))
+      continue;
+    stream->merge.push("", told, context_.clock.now());
+    stream->wake();
+  }
+}
+
 /// Sends one event for each container, so that filters by container and host work.
 void EventStreams::tell_of_collision(const NameCollision& collision, bool begins) {
   const std::string_view action = begins ? "name-collision" : "name-collision-end";

@@ -38,6 +38,9 @@ class EventStreams {
   /// Whether the time up to which events were asked for has passed.
   bool is_past(const EventStream& stream) const;
 
+  /// Sends the event to the listeners that want it.
+  void tell(const ObjectEvent& event);
+
   ApiContext& context() { return context_; }
   /// The number of listeners, for tests and figures.
   std::size_t size() const { return streams_.size(); }

@@ -67,6 +67,13 @@ std::string node_event(std::string_view action, const NodeView& node, std::int64
   return own_event("node", action, node.id, std::move(attributes), node, time_nano);
 }
 
+std::string object_event(const ObjectEvent& event, const NodeView& node, std::int64_t time_nano) {
+  ObjectText attributes;
+  attributes.set("name", quote_json(event.name));
+  for (const auto& [key, value] : event.attributes) attributes.set(key, quote_json(value));
+  return own_event(event.type, event.action, event.id, std::move(attributes), node, time_nano);
+}
+
 std::string collision_event(std::string_view action, const NodeView& node, std::string_view id,
                             std::string_view name, std::string_view others,
                             std::int64_t time_nano) {

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "engine_api/herd/event_query.hpp"
 #include "engine_api/herd/node_view.hpp"
 
 namespace dockherd::engine_api {
@@ -24,6 +25,9 @@ std::string node_event(std::string_view action, const NodeView& node, std::int64
 /// "name-collision-end".
 std::string collision_event(std::string_view action, const NodeView& node, std::string_view id,
                             std::string_view name, std::string_view others, std::int64_t time_nano);
+
+/// An event of the herd itself about a service, a secret or a config, as `node` has seen it.
+std::string object_event(const ObjectEvent& event, const NodeView& node, std::int64_t time_nano);
 
 /// How a client of API 1.52 or later gets events.
 struct EventFormat {

@@ -66,6 +66,7 @@ constexpr AccessEntry reach_table[] = {
     {Call::volume_remove, "*", none, own},
 
     {Call::volume_conflicts, "*", all, none},
+    {Call::swarm, "*", all, all},  // SwarmPort checks the caller's rights.
     {Call::no_plugin, "*", all, all},
     {Call::not_offered, "*", all, all},  // The answer says so.
     {Call::unknown, "*", all, all},

@@ -4,6 +4,7 @@
 
 #include "base/text.hpp"
 #include "engine_api/herd/docker_error.hpp"
+#include "engine_api/herd/swarm_port.hpp"
 #include "http_api/responses.hpp"
 
 namespace dockherd::engine_api {
@@ -25,6 +26,10 @@ std::string ApiRequest::target(std::string_view path, const Query& fields) const
   out += path;
   if (!fields.empty()) out += "?" + format_query(fields);
   return out;
+}
+
+bool ApiContext::is_swarm() const {
+  return swarm != nullptr && swarm->is_active();
 }
 
 std::string ApiRequest::passed_target() const {

@@ -27,12 +27,13 @@ struct ApiSettings {
 };
 
 class NodeCaller;
+class SwarmPort;
 
 /// Outlives every request.
 struct ApiContext {
   ApiContext(HerdPort& herd_port, http::UpstreamPool& pool, Clock& time, TaskGroup& group,
              ApiSettings api_settings, Logger logger, const trust::UserBook* book = nullptr,
-             NodeCaller* node_caller = nullptr)
+             NodeCaller* node_caller = nullptr, SwarmPort* services = nullptr)
       : herd(herd_port),
         upstreams(pool),
         clock(time),
@@ -41,7 +42,8 @@ struct ApiContext {
         log(std::move(logger)),
         users(book),
         turns(group.executor()),
-        caller(node_caller) {}
+        caller(node_caller),
+        swarm(services) {}
 
   HerdPort& herd;
   http::UpstreamPool& upstreams;
@@ -52,7 +54,9 @@ struct ApiContext {
   const trust::UserBook* users;  ///< Null when the herd has no users.
   Turns turns;                   ///< Splits long work into pieces.
   NodeCaller* caller;            ///< When set, call_node() uses it and not `upstreams`.
+  SwarmPort* swarm;              ///< Null: there are no services.
 
+  bool is_swarm() const;
   TimePoint task_deadline() const { return clock.now() + settings.task_timeout; }
   /// Calendar time, in nanoseconds since 1970.
   std::int64_t wall_nano() const {

@@ -59,8 +59,10 @@ enum class Call {
   volume_keep,
   volume_conflicts,
 
+  swarm,  ///< Swarm mode's calls: the herd's services.
+
   no_plugin,    ///< 404: "docker inspect NAME" tries plugins last.
-  not_offered,  ///< Swarm and the like: refused as by a daemon outside of a swarm.
+  not_offered,  ///< Calls that change plugins.
   unknown,      ///< Answered with 404, as dockerd does.
   wrong_method,
 };

@@ -5,6 +5,7 @@
 
 #include "base/split.hpp"
 #include "engine_api/herd/list_query.hpp"
+#include "trust/users.hpp"
 
 namespace dockherd::engine_api {
 
@@ -94,6 +95,25 @@ bool EventQuery::wants_collision_event(std::string_view action, const NodeView& 
   }
   return allows(filters, "type", "container") && allows(filters, "event", action) &&
          allows(filters, "scope", "swarm");
+}
+
+bool EventQuery::wants_object_event(const ObjectEvent& event) const {
+  if (!nodes_.empty()) return false;
+  for (const auto& [key, values] : filters_.items()) {
+    const auto wanted = values.items();
+    const auto names_it = [&event](const auto& value) {
+      return event.id.starts_with(value.key()) || event.name.starts_with(value.key());
+    };
+    // An operator's query has this filter.
+    const bool is_owners = key == "label" && values.size() == 1 &&
+                           values.contains(std::string(trust::owner_label) + "=" + event.owner);
+    const bool fits = key == event.type
+                          ? std::ranges::any_of(wanted, names_it)
+                          : is_owners || key == "type" || key == "event" || key == "scope";
+    if (!fits) return false;
+  }
+  return allows(filters_, "type", event.type) && allows(filters_, "event", event.action) &&
+         allows(filters_, "scope", "swarm");
 }
 
 Query EventQuery::for_daemon(const NodeView& node, std::optional<std::int64_t> since_nano) const {

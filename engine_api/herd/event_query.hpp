@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -24,6 +25,13 @@ std::string event_time_text(std::int64_t nanoseconds);
 /// overflows, whatever time a daemon gave the event.
 std::int64_t moment_after(std::int64_t nanoseconds);
 
+/// A change of a service, a secret or a config.
+struct ObjectEvent {
+  std::string type, action;  ///< "service", "update".
+  std::string id, name, owner;
+  std::map<std::string, std::string> attributes = {};  ///< Besides the name.
+};
+
 class EventQuery {
  public:
   /// What this program does not understand goes to the daemons unchanged. Their error says what is
@@ -37,6 +45,7 @@ class EventQuery {
   /// Whether the herd's own event about a container, that others have its name, is wanted.
   bool wants_collision_event(std::string_view action, const NodeView& node, std::string_view id,
                              std::string_view name) const;
+  bool wants_object_event(const ObjectEvent& event) const;
   /// In nanoseconds since 1970; nothing when the stream has no end.
   std::optional<std::int64_t> until() const { return until_; }
   bool has_since() const { return !query_value(query_, "since").value_or("").empty(); }

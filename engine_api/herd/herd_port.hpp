@@ -44,6 +44,7 @@ struct HerdNode {
   std::string docker_version;
   bool is_after_0_1 = false;    ///< Its agent knows BuildKit, chains of images and moves.
   bool knows_exposure = false;  ///< Its agent understands the label dockherd.expose.
+  bool runs_services = false;   ///< Its agent knows services.
   /// It has dockherd-net, which connects its networks with those of other hosts.
   bool links_networks = false;
   bool is_linking = false;       ///< Its agent has just started: links_networks is not known yet.

@@ -11,16 +11,26 @@ namespace {
 
 constexpr std::size_t block = 512;
 
+/// The id of a user or a group. One that has more than seven octal digits is written in binary, as
+/// GNU tar does.
+std::string id_field(std::uint32_t id) {
+  if (id < 1u << 21) return fmt::format("{:07o}", id);
+  std::string field("\x80\0\0\0", 4);
+  for (const int shift : {24, 16, 8, 0}) field += static_cast<char>(id >> shift);
+  return field;
+}
+
 /// A file of a POSIX archive (ustar), header and contents.
-std::string archived(const std::string& name, const std::string& contents) {
+std::string archived(const ArchivedFile& file) {
+  const std::string& contents = file.contents;
   std::string header(block, '\0');
   const auto put = [&header](std::size_t at, const std::string& text) {
     std::copy(text.begin(), text.end(), header.begin() + static_cast<std::ptrdiff_t>(at));
   };
-  put(0, name);
-  put(100, "0000755");
-  put(108, "0000000");
-  put(116, "0000000");
+  put(0, file.name);
+  put(100, fmt::format("{:07o}", file.mode & 07777));
+  put(108, id_field(file.user));
+  put(116, id_field(file.group));
   put(124, fmt::format("{:011o}", contents.size()));
   put(136, "00000000000");
   put(148, "        ");  // For the checksum, its own field counts as blanks.
@@ -37,10 +47,17 @@ std::string archived(const std::string& name, const std::string& contents) {
 
 }  // namespace
 
-std::string archive_of(const std::map<std::string, std::string>& files) {
+std::string archive_with(const std::vector<ArchivedFile>& files) {
   std::string archive;
-  for (const auto& [name, contents] : files) archive += archived(name, contents);
+  for (const ArchivedFile& file : files) archive += archived(file);
   return archive + std::string(2 * block, '\0');
+}
+
+std::string archive_of(const std::map<std::string, std::string>& files) {
+  std::vector<ArchivedFile> all;
+  all.reserve(files.size());
+  for (const auto& [name, contents] : files) all.push_back({name, contents});
+  return archive_with(all);
 }
 
 std::map<std::string, std::string_view> files_in(std::string_view archive) {

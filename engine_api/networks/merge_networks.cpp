@@ -11,6 +11,7 @@
 #include "engine_api/herd/named_things.hpp"
 #include "engine_api/herd/network_id.hpp"
 #include "engine_api/networks/network_span.hpp"
+#include "engine_api/networks/overlay_networks.hpp"
 
 namespace dockherd::engine_api {
 
@@ -76,7 +77,7 @@ std::string with_herd_ids(std::string_view list) {
     const auto object = ObjectText::sliced(element);
     const std::string name(object ? object->find("Name") : std::string_view());
     const bool first = seen.insert(name).second;
-    const std::string network = as_asked(element);
+    const std::string network = shown_as_overlay(as_asked(element));
     shown.push_back(first ? with_herd_network_id(network) : network);
   }
   return array_text(shown);
@@ -122,7 +123,8 @@ Merged merge_network_inspections(std::span<const HostAnswer> answers) {
   if (!status.is_null()) network->set("Status", dump_json(status));
   network->set("Nodes", strings_text(nodes));
   if (!ranges.keys().empty()) network->set("Ranges", ranges.text());
-  return merged_into(with_herd_network_id(as_asked(network->text())), std::move(left_out));
+  return merged_into(with_herd_network_id(shown_as_overlay(as_asked(network->text()))),
+                     std::move(left_out));
 }
 
 }  // namespace dockherd::engine_api

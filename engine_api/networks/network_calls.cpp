@@ -15,7 +15,9 @@
 #include "engine_api/herd/needed_version.hpp"
 #include "engine_api/herd/network_id.hpp"
 #include "engine_api/herd/owner_lookup.hpp"
+#include "engine_api/herd/swarm_port.hpp"
 #include "engine_api/networks/merge_networks.hpp"
+#include "engine_api/networks/overlay_networks.hpp"
 #include "engine_api/networks/subnet_checks.hpp"
 #include "placement/volume_home.hpp"
 #include "trust/call_policy.hpp"
@@ -33,6 +35,18 @@ constexpr std::size_t most_of_an_operator = 8;
 bool is_network_made_everywhere(const json& body) {
   const std::string scope = find_text(body, "Scope");
   return find_text(body, "Driver") != "overlay" && (scope.empty() || scope == "local");
+}
+
+Result<void> check_network_of_swarm(const json& body) {
+  return trust::check_network(overlay_as_bridge(body));
+}
+
+std::optional<std::string> why_no_overlay(const json& body, const SwarmPort& swarm) {
+  if (member_at(body, {"Ingress"}) == true)
+    return "a herd has no ingress network to configure: every host serves published ports";
+  if (asks_for_encryption(body) && !swarm.encrypts_networks())
+    return "networks are encrypted in a herd with a key, and this one has none";
+  return std::nullopt;
 }
 
 /// Why a host cannot remove the network, in dockerd's words; nothing when no container uses it
@@ -115,8 +129,10 @@ std::string with_ids(const std::string& networks, const std::vector<std::string>
 
 asio::awaitable<void> NetworkCalls::list(ApiRequest& request) {
   const std::vector<std::string> ids = take_ids(request.query);
+  const json kinds = context_.is_swarm() ? take_kind_filters(request.query) : json();
   const auto answers = co_await filtered_lists(context_, request, "");
   Merged merged = merge_networks(answers);
+  if (merged.status == 200 && !kinds.empty()) merged.body = with_kinds(merged.body, kinds);
   if (merged.status == 200 && !ids.empty()) merged.body = with_ids(merged.body, ids);
   if (merged.status == 200 && !request.only_of.empty()) {
     merged.body = only_owned(merged.body, request.only_of) + "\n";
@@ -125,6 +141,8 @@ asio::awaitable<void> NetworkCalls::list(ApiRequest& request) {
 }
 
 asio::awaitable<void> NetworkCalls::inspect(ApiRequest& request) {
+  // Services may join any network, so all are in the swarm's scope.
+  if (context_.is_swarm()) std::erase(request.query, Query::value_type("scope", "swarm"));
   NetworkSearch search = co_await find_network(context_, request.route.name, request.query);
   if (!request.only_of.empty() && !is_visible(search, request.only_of))
     co_return co_await answer_no_network(request);
@@ -169,9 +187,17 @@ asio::awaitable<bool> NetworkCalls::has_too_many(std::string owner) {
 }
 
 asio::awaitable<void> NetworkCalls::create(ApiRequest& request) {
-  auto wanted = co_await read_new_thing(context_, request, trust::check_network);
+  const bool is_swarm = context_.is_swarm();
+  const auto check = is_swarm ? check_network_of_swarm : trust::check_network;
+  auto wanted = co_await read_new_thing(context_, request, check);
   if (!wanted) co_return;
   json& body = wanted->body.value;
+  if (is_swarm && asks_for_overlay(body)) {
+    if (const auto why = why_no_overlay(body, *context_.swarm))
+      co_return co_await answer_error(context_, request.exchange, 400, *why);
+    body = overlay_as_bridge(std::move(body));
+    wanted->body.text = dump_json(body);
+  }
   const bool is_free = co_await may_make(request, find_text(body, "Name"));
   if (!is_free)
     co_return co_await answer_error(context_, request.exchange, 409,
@@ -219,10 +245,15 @@ asio::awaitable<void> NetworkCalls::create(ApiRequest& request) {
 }
 
 asio::awaitable<void> NetworkCalls::remove(ApiRequest& request) {
-  const NetworkSearch search = co_await find_network(context_, request.route.name, Query());
-  std::vector<HerdNode> holders = search.holders();
+  NetworkSearch search = co_await find_network(context_, request.route.name, Query());
   if (!request.only_of.empty() && !is_owned(search.answers, request.only_of))
     co_return co_await answer_no_network(request);
+  if (context_.is_swarm() && !search.name.empty()) {
+    if (auto released = co_await context_.swarm->release_network(search.name); !released)
+      co_return co_await answer_error(context_, request.exchange, released.error());
+    search = co_await find_network(context_, request.route.name, Query());
+  }
+  std::vector<HerdNode> holders = search.holders();
   const HostAnswer* silent = holders.empty() ? silent_host(search.answers) : nullptr;
   if (silent != nullptr)
     co_return co_await answer_error(context_, request.exchange, 503,

@@ -185,7 +185,7 @@ Merged merge_info(std::span<const NodeInfo> nodes, const HerdView& herd) {
   all.set("ID", quote_json(herd.id));
   all.set("Name", quote_json(herd.name));
   all.set("ServerVersion", quote_json(lowest_version(infos)));
-  all.set("Swarm", std::string(no_swarm));
+  all.set("Swarm", herd.swarm.empty() ? std::string(no_swarm) : herd.swarm);
   all.set_before("Plugins", "SystemStatus", node_rows(nodes));
   return merged_into(all.text(), std::move(left_out));
 }

@@ -29,6 +29,7 @@ struct HerdView {
   std::string name;                        ///< The herd's, or that of the host that was asked.
   std::string version;                     ///< dockherd's.
   std::vector<std::string> warnings = {};  ///< About the herd, before those of its hosts.
+  std::string swarm = {};                  ///< The member "Swarm" as JSON; empty: it is inactive.
 };
 
 /// Numbers are summed. Booleans, plugins and security options count only when all hosts have them.

@@ -8,6 +8,7 @@
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/create_on_all_hosts.hpp"
 #include "engine_api/herd/owned_view.hpp"
+#include "engine_api/herd/swarm_port.hpp"
 #include "engine_api/system/careful_prune.hpp"
 
 namespace dockherd::engine_api {
@@ -67,6 +68,13 @@ asio::awaitable<Merged> prune_networks(ApiContext& context, ApiRequest& request,
   };
   co_await for_each_index(context.tasks, "networks in use", nodes.size(), limits::hosts_at_once,
                           std::move(each));
+  const auto of_services =
+      context.swarm == nullptr ? std::set<std::string>() : context.swarm->networks_in_use();
+  for (PrunedHost& host : *hosts) {
+    if (!host.candidates) continue;
+    for (PruneCandidate& network : *host.candidates)
+      network.is_spared = of_services.contains(network.name);
+  }
   co_return co_await prune_carefully(context, request, std::move(*hosts), "NetworksDeleted",
                                      json::object(), deadline);
 }

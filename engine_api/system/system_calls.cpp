@@ -7,6 +7,7 @@
 #include "base/text.hpp"
 #include "docker_client/api_version.hpp"
 #include "docker_client/docker_codec.hpp"
+#include "engine_api/herd/swarm_port.hpp"
 #include "engine_api/system/merge_info.hpp"
 #include "engine_api/system/merge_prune.hpp"
 #include "engine_api/system/merge_version.hpp"
@@ -94,7 +95,7 @@ asio::awaitable<void> SystemCalls::ping(ApiRequest& request) {
   http::HeaderList headers = own_headers(context_.herd, "text/plain; charset=utf-8");
   // Docker commands before 23.0 read here which builder is the default.
   if (has_buildkit_by_default(context_.herd)) headers.emplace_back("Builder-Version", "2");
-  headers.emplace_back("Swarm", "inactive");
+  headers.emplace_back("Swarm", context_.is_swarm() ? "active/manager" : "inactive");
   headers.emplace_back("Cache-Control", "no-cache, no-store, must-revalidate");
   headers.emplace_back("Pragma", "no-cache");
   const bool head = request.exchange.method() == "HEAD";
@@ -154,6 +155,7 @@ asio::awaitable<void> SystemCalls::info(ApiRequest& request) {
   HerdView view = herd_view(context_);
   const trust::Principal& caller = request.exchange.caller().principal;
   view.warnings = collision_warnings(context_.herd, caller.role != trust::Role::operator_);
+  if (context_.is_swarm()) view.swarm = dump_json(context_.swarm->info());
   co_await answer_merged(context_, request.exchange, merge_info(infos, view));
 }
 

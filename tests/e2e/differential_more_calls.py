@@ -185,7 +185,7 @@ def odd_requests():
 
 
 def orchestration():
-    paths = (("GET", "/swarm"), ("POST", "/swarm/init"), ("POST", "/swarm/join"),
+    paths = (("GET", "/swarm"), ("POST", "/swarm/join"),
              ("POST", "/swarm/leave"), ("GET", "/swarm/unlockkey"), ("GET", "/services"),
              ("POST", "/services/create"), ("GET", "/services/x"), ("GET", "/nodes"),
              ("GET", "/nodes/x"), ("GET", "/secrets"), ("POST", "/secrets/create"),

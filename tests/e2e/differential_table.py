@@ -42,7 +42,7 @@ DIFFERENCES = [
     # What the herd does not do.
     Difference(V + r"/(swarm|services|nodes|secrets|configs|tasks|plugins)\b",
                r"/(status|body.*|headers/content-type)$",
-               "Swarm mode and plugins are a daemon's own; the herd says what to use"),
+               "the herd's refusals say what to do instead"),
     Difference(r"^\w+ /v(0\.\d+|1|1\.1\d)/", r"/(status|body.*|headers/.*)$",
                "the herd speaks 1.24 and later, and says so as JSON"),
 

@@ -19,7 +19,7 @@ MEANT = [
      "a port is shown once, at the host's address"),
     (r"Error when allocating new name: ", "", "who has the name is known before a daemon is asked"),
     (r"<host>: (error while removing)", r"\1", "an error of one host names it"),
-    (r" \(dockherd drives plain containers.*", "", "swarm's calls say what to use instead"),
+    (r" \(dockherd needs only.*", "", "swarm's calls say that no host has to join"),
 ]
 # Compose tells what it does at once in any order.
 PROGRESS = re.compile(r"^ ?(Container|Network|Volume) ")

@@ -1,4 +1,4 @@
-"""What one daemon's own mode is, the herd refuses clearly and never does by accident."""
+"""Plugins, and Swarm mode's calls before `docker swarm init`: the herd refuses them clearly."""
 
 import json
 
@@ -7,7 +7,7 @@ import pytest
 from herdlab.daemon import ask
 
 PATHS = [
-    ("GET", "/swarm"), ("POST", "/swarm/init"), ("POST", "/swarm/join"), ("POST", "/swarm/leave"),
+    ("GET", "/swarm"), ("POST", "/swarm/join"), ("POST", "/swarm/leave"),
     ("POST", "/swarm/update"), ("GET", "/swarm/unlockkey"), ("POST", "/swarm/unlock"),
     ("GET", "/services"), ("POST", "/services/create"), ("GET", "/services/x"),
     ("DELETE", "/services/x"), ("POST", "/services/x/update"), ("GET", "/services/x/logs"),
@@ -24,7 +24,7 @@ def test_swarm_mode_and_plugins_are_refused_in_docker_s_form(whole_herd, version
         reply = whole_herd[1].request(method, version + path, "{}" if method == "POST" else None,
                                       {"Content-Type": "application/json"})
         # What a daemon outside of a swarm says clients expect; what changes one is not offered.
-        expected = 501 if path in ("/swarm/init", "/swarm/join") or "/plugins" in path else 503
+        expected = 501 if path == "/swarm/join" or "/plugins" in path else 503
         assert reply.status == expected, (method, path, reply)
         assert reply.headers["Content-Type"] == "application/json"
         assert set(reply.json) == {"message"} and len(reply.json["message"]) > 20, reply
@@ -34,7 +34,7 @@ def test_swarm_mode_and_plugins_are_refused_in_docker_s_form(whole_herd, version
 
 
 @pytest.mark.parametrize("arguments", [
-    ("swarm", "init"), ("swarm", "leave"), ("service", "ls"), ("node", "ls"), ("secret", "ls"),
+    ("swarm", "leave"), ("service", "ls"), ("node", "ls"), ("secret", "ls"),
     ("config", "ls"), ("plugin", "disable", "x"), ("stack", "ls")])
 def test_the_docker_command_shows_the_refusal(docker, arguments):
     ended = docker(*arguments, check=False)

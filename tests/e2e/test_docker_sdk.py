@@ -200,10 +200,17 @@ def test_the_system_by_the_sdk(client, herd):
     assert set(client.df()) >= {"LayersSize", "Images", "Containers", "Volumes"}
 
 
-def test_swarm_mode_is_refused_in_docker_s_form(client):
-    with pytest.raises(docker.errors.APIError) as error:
-        client.swarm.init()
-    assert error.value.status_code == 501 and error.value.explanation
+def test_a_service_is_created_scaled_and_removed(client):
+    client.swarm.init()
+    try:
+        service = client.services.create("busybox", ["sleep", "60"], name="app", stop_grace_period=1,
+                                         mode=docker.types.ServiceMode("replicated", 0))
+        service.scale(1)
+        until(lambda: [task["Status"]["State"] for task in service.tasks()] == ["running"], 60)
+        assert [each.name for each in client.services.list()] == ["app"] and len(client.nodes.list()) == 3
+    finally:
+        client.swarm.leave(force=True)
+    until(lambda: not client.api.containers(all=True), 60)
 
 
 # dockerode ----------------------------------------------------------------------------------------

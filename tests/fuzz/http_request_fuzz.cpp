@@ -145,7 +145,7 @@ DockerRoute as_daemons_read(std::string_view method, const DockerRoute& route) {
 
 bool goes_to_daemons(Call call) {
   return call != Call::unknown && call != Call::wrong_method && call != Call::not_offered &&
-         call != Call::no_plugin;
+         call != Call::no_plugin && call != Call::swarm;
 }
 
 /// Whom a request is not refused to, a daemon must not do another call for.

@@ -8,10 +8,12 @@ from .tally import Row
 DOCUMENTS = "It compares today's programs with the documents of its release."
 NAMES_IN_LISTS = "Since 4737167 `docker ps` shows NAME, and HOST/NAME with --no-trunc; the status tells the host."
 AS_OUTSIDE_OF_A_SWARM = "Since 4737167 these calls are answered as a daemon outside of a swarm answers them."
+SWARM_INIT = "`docker swarm init` was refused, and now turns Swarm mode's API on."
 # Tests of a release that today's programs are meant to fail, each with the reason. A name stands for all its parameters.
 SINCE_4737167 = {
     "test_docker_build_spread.py::test_a_build_from_the_api_passes_its_own_lines_first": "A build now ends with Docker's own last line.",
     "test_docker_networks.py::test_a_volume_in_use_on_one_host_is_pruned_on_none": "The daemons now also have a record of the volume's home.",
+    "test_docker_sdk.py::test_swarm_mode_is_refused_in_docker_s_form": SWARM_INIT,
 }
 OUTDATED: dict[str, dict[str, str]] = {
     "3a5604a": {
@@ -31,6 +33,8 @@ OUTDATED: dict[str, dict[str, str]] = {
     },
     "4737167": {
         **SINCE_4737167,
+        "test_docker_refusals.py::test_swarm_mode_and_plugins_are_refused_in_docker_s_form": SWARM_INIT,
+        "test_docker_refusals.py::test_the_docker_command_shows_the_refusal": SWARM_INIT,
         "test_cli.py::test_the_documents_have_every_option": DOCUMENTS,
         "test_metrics.py::test_documents_and_agent_have_the_same_metrics": DOCUMENTS,
         "test_moving.py::test_what_cannot_move_is_named_and_stays": "A drain now moves containers that share a volume.",

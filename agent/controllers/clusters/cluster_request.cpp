@@ -47,7 +47,7 @@ std::map<std::string, std::string> volumes_of(const json& declared, const Worklo
   return names;
 }
 
-Result<void> check_needs(const std::map<std::string, Service>& services,
+Result<void> check_needs(const std::map<std::string, ClusterService>& services,
                          const std::map<std::string, Job>& jobs) {
   for (const auto& [name, service] : services) {
     for (const auto& [other, condition] : service.needs) {

@@ -13,7 +13,7 @@
 namespace dockherd::agent {
 
 struct ClusterRequest {
-  std::map<std::string, Service> services;
+  std::map<std::string, ClusterService> services;
   std::map<std::string, Job> jobs;                      ///< By their own names: "flood-measure".
   std::map<std::string, std::string> external_volumes;  ///< Their names, by those in the file.
   std::string share;

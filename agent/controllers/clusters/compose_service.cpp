@@ -40,14 +40,15 @@ std::map<std::string, std::string> pairs_in(Fields& fields, std::string_view key
   return pairs;
 }
 
-class ServiceReader {
+class ComposeServiceReader {
  public:
-  ServiceReader(const json& service, std::string where, std::vector<std::string>& unsupported)
+  ComposeServiceReader(const json& service, std::string where,
+                       std::vector<std::string>& unsupported)
       : fields_(service, where), where_(std::move(where)), unsupported_(unsupported) {
     note_unsupported(service, service_keys, where_, unsupported_);
   }
 
-  Result<Service> read(const std::map<std::string, std::string>& volumes) {
+  Result<ClusterService> read(const std::map<std::string, std::string>& volumes) {
     read_plain();
     read_ports();
     read_volumes(volumes);
@@ -204,7 +205,7 @@ class ServiceReader {
   std::vector<std::string>& unsupported_;
   std::deque<Fields> parts_;
   json body_, options_;  // Docker's, and the fields of an action.
-  Service service_;
+  ClusterService service_;
 };
 
 }  // namespace
@@ -243,10 +244,10 @@ std::optional<std::vector<std::string>> shell_words(std::string_view text) {
   return words;
 }
 
-Result<Service> read_service(const json& service, const std::string& where,
-                             const std::map<std::string, std::string>& volumes,
-                             std::vector<std::string>& unsupported) {
-  return ServiceReader(service, where, unsupported).read(volumes);
+Result<ClusterService> read_service(const json& service, const std::string& where,
+                                    const std::map<std::string, std::string>& volumes,
+                                    std::vector<std::string>& unsupported) {
+  return ComposeServiceReader(service, where, unsupported).read(volumes);
 }
 
 }  // namespace dockherd::agent

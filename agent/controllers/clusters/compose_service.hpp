@@ -20,8 +20,8 @@ void note_unsupported(const json& object, std::string_view known, const std::str
 std::optional<std::vector<std::string>> shell_words(std::string_view text);
 
 /// `volumes`: the names in the file, and what the hosts call them.
-Result<Service> read_service(const json& service, const std::string& where,
-                             const std::map<std::string, std::string>& volumes,
-                             std::vector<std::string>& unsupported);
+Result<ClusterService> read_service(const json& service, const std::string& where,
+                                    const std::map<std::string, std::string>& volumes,
+                                    std::vector<std::string>& unsupported);
 
 }  // namespace dockherd::agent

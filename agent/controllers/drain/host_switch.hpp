@@ -22,6 +22,8 @@ class HostSwitch {
   asio::awaitable<void> switch_off(bool stops_containers);
   /// Starts the managed containers that were stopped.
   asio::awaitable<void> switch_on();
+  /// Whether the managed containers are to stay stopped.
+  bool keeps_stopped() const { return wanted_ == Position::stopped; }
 
  private:
   enum class Position { unread, on, off, stopped };

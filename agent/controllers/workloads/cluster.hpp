@@ -28,16 +28,16 @@ inline std::string home_volume_of(const std::string& cluster_id) {
 }
 
 /// Equal members, which are called SERVICE-1, SERVICE-2…
-struct Service {
+struct ClusterService {
   json container;  ///< Docker's create body.
   std::int64_t replicas = 1;
   std::map<std::string, std::string> needs;  ///< Other services, with Compose's condition.
 };
-DOCKHERD_JSON_STRUCT(Service, container, replicas, needs)
+DOCKHERD_JSON_STRUCT(ClusterService, container, replicas, needs)
 
 /// What its owner has asked for.
 struct ClusterSpec : Workload {
-  std::map<std::string, Service> services;
+  std::map<std::string, ClusterService> services;
   bool is_of_a_file = false;
   json limits = json::object();  ///< See default_limits().
   std::string share;             ///< Where members have the shared files; empty: there are none.

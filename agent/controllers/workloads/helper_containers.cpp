@@ -17,15 +17,15 @@ namespace {
 constexpr std::chrono::milliseconds tool_look{50};
 constexpr std::chrono::seconds longest_tool_start{30};
 
-std::string_view tool_program() {
-  return {dockherd_shared_fs_begin, dockherd_shared_fs_end};
-}
-
 std::string short_hash(std::string_view text) {
   return hex_of(fnv1a(fnv1a_start, text)).substr(8);
 }
 
 }  // namespace
+
+EmbeddedProgram shared_fs_program() {
+  return {"dockherd-files", {dockherd_shared_fs_begin, dockherd_shared_fs_end}};
+}
 
 std::string HelperContainers::unique_name_for(const std::string& role,
                                               const std::string& id) const {
@@ -37,11 +37,10 @@ std::string HelperContainers::name_for(const std::string& role, const std::strin
 }
 
 asio::awaitable<Result<void>> HelperContainers::create(std::string name, json body) const {
-  static const std::string tag = "dockherd-files:" + short_hash(tool_program());
+  const std::string tag = program_.name + ":" + short_hash(program_.bytes);
   const HostDaemon own = daemons_.own();
   body["Image"] = tag;
-  body["Entrypoint"] =
-      json::array({body.contains("Cmd") ? "/dockherd-files" : "/never/dockherd-files"});
+  body["Entrypoint"] = json::array({(body.contains("Cmd") ? "/" : "/never/") + program_.name});
   body["Labels"][placement::pinned_label] = "";
   json& host_config = body["HostConfig"];
   host_config.emplace("NetworkMode", "none");
@@ -52,7 +51,7 @@ asio::awaitable<Result<void>> HelperContainers::create(std::string name, json bo
   if (auto done = co_await own.discard(name); !done) co_return done.error();
   auto made = co_await own.create_helper(name, body);
   if (made || made.error().docker_status != 404) co_return made;
-  if (auto done = co_await own.import_program(tag, "dockherd-files", tool_program()); !done)
+  if (auto done = co_await own.import_program(tag, program_.name, program_.bytes); !done)
     co_return done;
   co_return co_await own.create_helper(name, body);
 }

@@ -1,4 +1,4 @@
-// Helper containers. Their image has one file, dockherd-files, which is embedded in the agent.
+// Helper containers. Their image has one file, a program that is embedded in the agent.
 #pragma once
 
 #include <string>
@@ -7,10 +7,19 @@
 
 namespace dockherd::agent {
 
+struct EmbeddedProgram {
+  std::string name;
+  std::string_view bytes;
+};
+
+/// dockherd-files, for jobs and clusters.
+EmbeddedProgram shared_fs_program();
+
 class HelperContainers {
  public:
-  HelperContainers(Herd& herd, const Daemons& daemons, NetworkService& networks)
-      : herd_(herd), daemons_(daemons), networks_(networks) {}
+  HelperContainers(Herd& herd, const Daemons& daemons, NetworkService& networks,
+                   EmbeddedProgram program)
+      : herd_(herd), daemons_(daemons), networks_(networks), program_(std::move(program)) {}
 
   HostDaemon daemon() const { return daemons_.own(); }
 
@@ -39,6 +48,7 @@ class HelperContainers {
   Herd& herd_;
   const Daemons& daemons_;
   NetworkService& networks_;
+  EmbeddedProgram program_;
 };
 
 }  // namespace dockherd::agent

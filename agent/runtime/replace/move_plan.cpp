@@ -6,6 +6,7 @@
 #include "base/hex.hpp"
 #include "base/move_names.hpp"
 #include "base/object_text.hpp"
+#include "base/service_names.hpp"
 #include "base/workload_names.hpp"
 #include "docker_client/docker_status.hpp"
 #include "placement/create_rules.hpp"
@@ -90,7 +91,7 @@ std::string hosts_part(const MovePlan& plan) {
   for (const json& mount : member_at(plan.inspection, {"Mounts"})) {
     std::string source = find_text(mount, "Source");
     if (find_text(mount, "Type") == "bind" && source != "/etc/localtime" &&
-        source != "/etc/timezone")
+        source != "/etc/timezone" && !is_in_folder(source, task_secrets_folder))
       return source;
   }
   for (const char* devices : {"Devices", "DeviceRequests"}) {
@@ -109,6 +110,12 @@ std::string why_it_stays(MovePlan& plan, const MoveFacts& facts, const MoveOptio
     return "it is part of another move";
   if (is_task(plan.name, find_text(labels, task_label)))
     return "it is a task of a job, and ends where it runs";
+  if (const std::string task = find_text(labels, swarm_task_label);
+      is_service_task(plan.name, task)) {
+    if (plan.updates || plan.stays) return "it is a task of a service: update the service";
+    if (labels.contains(global_service_label)) return "it is a task of a global service";
+    if (is_starting_task(plan.name, task)) return "it is starting";
+  }
   // Moving it would make its outdated volumes the newest.
   if (plan.name.find(retired_mark) != plan.name.npos) return "it is superseded: remove it";
   for (const std::string& id : superseded_ids(find_text(labels, supersedes_label))) {

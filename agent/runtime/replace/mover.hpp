@@ -40,6 +40,8 @@ class Mover {
   std::vector<MoveStatus> list() const;
   /// Whether the container waits or moves; without an id, whether any does.
   bool is_busy(std::string_view id = {}) const;
+  /// Whether is_busy() knows of the moves that a previous agent has left.
+  bool has_recovered() const { return has_recovered_; }
 
   /// Cancels the moves that have not started.
   void cancel_waiting();

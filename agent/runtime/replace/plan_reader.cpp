@@ -4,6 +4,7 @@
 
 #include "agent/claims/user_rules.hpp"
 #include "agent/runtime/replace/update_body.hpp"
+#include "base/service_names.hpp"
 #include "base/text.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "trust/create_policy.hpp"
@@ -23,6 +24,16 @@ Result<void> check_for(const trust::Principal& user, const Herd& herd, const jso
       trust::check_create(body, rules == nullptr ? trust::Allowance() : rules->allow);
   if (!checked) return checked.error();
   return {};
+}
+
+/// The agent has added these mounts to a service's task, where its owner could not have.
+json without_task_secrets(json body) {
+  json* const mounts = find_member(made_object(body, "HostConfig"), "Mounts");
+  if (mounts == nullptr || !mounts->is_array()) return body;
+  std::erase_if(mounts->get_ref<json::array_t&>(), [](const json& mount) {
+    return find_text(mount, "Source").starts_with(std::string(task_secrets_folder) + "/");
+  });
+  return body;
 }
 
 }  // namespace
@@ -97,7 +108,8 @@ asio::awaitable<Result<MovePlan>> PlanReader::read_plan(const MoveStatus& move,
   auto plan = plan_move(std::move(facts), move.options);
   if (!plan || plan->is_current) co_return plan;
   if (is_specified) plan->specified_by = move.user;
-  if (auto may = check_for(move.user, herd_, plan->body); !may) co_return may.error();
+  if (auto may = check_for(move.user, herd_, without_task_secrets(plan->body)); !may)
+    co_return may.error();
   co_return plan;
 }
 

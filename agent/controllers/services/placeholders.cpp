@@ -1,0 +1,76 @@
+#include "agent/controllers/services/placeholders.hpp"
+
+#include <optional>
+
+#include "base/split.hpp"
+#include "base/text.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+/// Nothing for an expression that is not understood.
+std::optional<std::string> placeholder_value(std::string_view expression,
+                                             const TaskContext& context) {
+  const auto& [service, task, host] = context;
+  const TaskRevision& revision = service.revision_of(task);
+  if (const auto words = split_at(expression, " ");
+      words.size() == 3 && words[0] == "index" && words[1] == ".Service.Labels" &&
+      words[2].size() > 2 && words[2].starts_with('"') && words[2].ends_with('"')) {
+    const auto label =
+        revision.service_labels.find(std::string(words[2].substr(1, words[2].size() - 2)));
+    return label == revision.service_labels.end() ? "" : label->second;
+  }
+  if (expression == ".Service.ID") return revision.service_id;
+  if (expression == ".Service.Name") return service.name;
+  if (expression == ".Node.ID") return host.id;
+  if (expression == ".Node.Hostname") return host.name;
+  if (expression == ".Node.Platform.OS") return host.system;
+  if (expression == ".Node.Platform.Architecture") return host.architecture;
+  if (expression == ".Task.ID") return task.id;
+  if (expression == ".Task.Name") return service.name_of(task);
+  if (expression == ".Task.Slot") return task.slot == 0 ? host.id : std::to_string(task.slot);
+  return std::nullopt;
+}
+
+/// Fails with the text that is not understood.
+Result<std::string> expanded(std::string_view text, const TaskContext& context) {
+  std::string result;
+  for (std::size_t begin = 0; (begin = text.find("{{")) != text.npos;) {
+    const std::size_t end = text.find("}}", begin);
+    const auto value =
+        end == text.npos
+            ? std::nullopt
+            : placeholder_value(trimmed(text.substr(begin + 2, end - begin - 2)), context);
+    if (!value) return Error(errc::bad_request, shortened(text.substr(begin), 60));
+    result.append(text.substr(0, begin)).append(*value);
+    text.remove_prefix(end + 2);
+  }
+  return result.append(text);
+}
+
+}  // namespace
+
+Result<void> check_placeholders(std::string_view text, const std::string& place) {
+  if (text.find("{{") == text.npos) return {};
+  Service service;
+  service.revisions[""] = {};
+  const auto checked = expanded(text, {service, ServiceTask(), ServiceHost()});
+  if (checked) return {};
+  return bad_field(place, place + " has " + quote_json(checked.error().message) +
+                              ", and may have only placeholders as {{.Service.Name}}, "
+                              "{{.Node.Hostname}} and {{.Task.Slot}}");
+}
+
+std::string with_placeholders(std::string_view text, const TaskContext& context) {
+  auto result = expanded(text, context);
+  return result ? *std::move(result) : std::string(text);
+}
+
+bool differs_within_a_slot(std::string_view text) {
+  return text.find("{{") != text.npos &&
+         (text.find(".Node.") != text.npos || text.find(".Task.ID") != text.npos ||
+          text.find(".Task.Name") != text.npos);
+}
+
+}  // namespace dockherd::agent

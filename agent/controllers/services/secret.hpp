@@ -1,0 +1,26 @@
+// The record of a secret or a config. They differ only in who may read their data. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "agent/state/json_structs.hpp"
+
+namespace dockherd::agent {
+
+inline const std::string secrets_prefix = "secret/", configs_prefix = "config/";
+
+struct StoredFile {
+  std::string id, name, owner;
+  std::int64_t created = 0, updated = 0;  ///< Milliseconds since 1970.
+  std::int64_t index = 0;                 ///< Swarm's Version.Index.
+  std::int64_t version = 0;               ///< Grows when the data changes.
+  std::string last_change;                ///< See Service.
+  std::map<std::string, std::string> labels;
+  json sealed;  ///< The data; see trust::seal().
+};
+DOCKHERD_JSON_STRUCT(StoredFile, id, name, owner, created, updated, index, version, last_change,
+                     labels, sealed)
+
+}  // namespace dockherd::agent

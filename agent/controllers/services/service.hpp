@@ -1,0 +1,138 @@
+// The record of a service: what its owner has asked for, and which tasks the leader has assigned to
+// which hosts. How the tasks are doing is not stored: hosts report that. Pure.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "agent/state/json_structs.hpp"
+
+namespace dockherd::agent {
+
+inline const std::string services_prefix = "service/";
+
+/// Whether it is null, 0, or an empty text, list or object. Swarm's API leaves such members out.
+inline bool is_left_out(const json& value) {
+  return value.is_string() ? value.get_ref<const std::string&>().empty()
+                           : value.empty() || value == 0;
+}
+
+/// All that a task's container is created from. A change of it replaces the tasks.
+struct TaskRevision {
+  std::string service_id, owner;
+  bool is_global = false;
+  json task = json::object();  ///< Swarm's TaskSpec.
+  json ports = json::array();  ///< Swarm's PortConfigs, with the numbers that the herd has chosen.
+  std::map<std::string, std::string> service_labels;
+  std::map<std::string, std::string> networks;  ///< Their names, by id.
+  std::set<std::string> shared_volumes;         ///< Those that have the same data on all hosts.
+  std::map<std::string, std::int64_t> files;    ///< Versions of secrets and configs, by record key.
+
+  const json& container() const { return member_at(task, {"ContainerSpec"}); }
+  /// The same for revisions whose containers are the same.
+  std::string hash() const;
+};
+DOCKHERD_JSON_STRUCT(TaskRevision, service_id, owner, is_global, task, ports, service_labels,
+                     networks, shared_volumes, files)
+
+enum class DesiredState {
+  running,
+  ready,  ///< Its host fetches the image, while its predecessor still runs.
+  shutdown,
+};
+NLOHMANN_JSON_SERIALIZE_ENUM(DesiredState, {{DesiredState::running, "running"},
+                                            {DesiredState::ready, "ready"},
+                                            {DesiredState::shutdown, "shutdown"}})
+
+struct ServiceTask {
+  std::string id;
+  std::int64_t serial = 0;  ///< Grows with each task of services of this name.
+  std::int64_t slot = 0;    ///< From 1; 0 in a global service.
+  std::string revision;
+  std::string host;  ///< Empty: no host fits, and `error` says why.
+  DesiredState desired = DesiredState::running;
+  /// Another host that had its volumes last. It is not created while that one is away.
+  std::string data_on;
+  std::int64_t created = 0;
+
+  std::int64_t replaces = 0;        ///< The serial of its predecessor, until the update may go on.
+  bool starts_first = false;        ///< It starts while its predecessor runs.
+  bool has_failed = false;          ///< It has been counted as a failure of the update.
+  bool has_own_volumes = false;     ///< The same volumes on other hosts are other slots' data.
+  bool drains = false;              ///< Other tasks serve, so its clients get time to finish.
+  std::vector<std::string> avoids;  ///< Hosts that have rejected the slot's last tasks.
+
+  /// Swarm's word for how it has ended for good: "complete", "failed", "rejected" or "orphaned".
+  std::string outcome;
+  std::string error;
+  std::int64_t gone = 0;  ///< When its host had no container of it any more; then it is history.
+
+  bool is_wanted() const { return desired != DesiredState::shutdown; }
+  bool is_stopping() const { return !is_wanted() && gone == 0; }
+  bool operator==(const ServiceTask&) const = default;
+};
+/// Leaves out the members that have their default, as a record has thousands of tasks.
+void to_json(json& value, const ServiceTask& task);
+void from_json(const json& value, ServiceTask& task);
+
+struct ServiceUpdate {
+  std::string state;  ///< Swarm's UpdateState; empty: there has been none.
+  std::string message;
+  std::int64_t started = 0, completed = 0;
+  std::int64_t after_serial = 0;  ///< Tasks with a higher one belong to the update.
+  std::int64_t failures = 0;
+
+  bool is_rollback() const { return state.starts_with("rollback"); }
+  bool is_under_way() const { return state == "updating" || state == "rollback_started"; }
+  bool is_paused() const { return state.ends_with("paused"); }
+};
+DOCKHERD_JSON_STRUCT(ServiceUpdate, state, message, started, completed, after_serial, failures)
+
+/// It has no member "deleted", because agents of 0.2 would delete such a record as a cluster.
+struct Service {
+  std::string id, name, owner;
+  std::int64_t created = 0, updated = 0;
+  std::int64_t index = 0;    ///< Swarm's Version.Index: it counts the changes of `spec`.
+  std::string last_change;   ///< By it a writer recognizes its own change when it tries again.
+  json spec, previous_spec;  ///< Swarm's ServiceSpecs.
+  std::string revision, previous_revision;
+  std::map<std::string, TaskRevision> revisions;  ///< By hash: these two, and those of the tasks.
+  json sealed;           ///< The registry's credentials; see trust::seal().
+  std::string registry;  ///< They are sent to no other than this one.
+  ServiceUpdate update;
+  /// Its record stays until its tasks are gone. A new service of that name inherits the rest.
+  bool is_removed = false;
+
+  std::deque<ServiceTask> tasks;  ///< By serial.
+  std::int64_t last_serial = 0;
+  /// The host that has each volume of its tasks, by home_key().
+  std::map<std::string, std::string> homes;
+  std::set<std::string> used;  ///< The hosts of `tasks` and `homes`, which `forget` looks for.
+
+  const TaskRevision& revision_of(const ServiceTask& task) const {
+    return revisions.at(task.revision);
+  }
+  const TaskRevision& current() const { return revisions.at(revision); }
+  /// As in Swarm mode: "web.1.TASK", and with the node's id for the slot in a global service.
+  std::string name_of(const ServiceTask& task) const;
+};
+DOCKHERD_JSON_STRUCT(Service, id, name, owner, created, updated, index, last_change, spec,
+                     previous_spec, revision, previous_revision, revisions, sealed, registry,
+                     update, is_removed, tasks, last_serial, homes, used)
+
+/// The volume's name, and for a slot that has its own of that name also the slot: "rows#2".
+inline std::string home_key(const std::string& volume, const ServiceTask& task) {
+  return task.has_own_volumes && task.slot > 1 ? volume + "#" + std::to_string(task.slot) : volume;
+}
+
+/// "registry.example.org:5000", or "docker.io".
+std::string registry_of(const std::string& image);
+
+/// As struct_from(), and fails when a revision is missing.
+Result<Service> service_from(const json& body, std::string_view what);
+
+}  // namespace dockherd::agent

@@ -1,0 +1,112 @@
+#include "agent/controllers/services/service_changes.hpp"
+
+#include <algorithm>
+
+#include "agent/controllers/services/task_needs.hpp"
+#include "base/fnv1a.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+/// As in Swarm mode.
+constexpr std::uint64_t first_service_port = 30'000, service_ports = 2'768;
+
+void begin_update(Service& service, std::string state, std::string message, std::int64_t now) {
+  service.update = {std::move(state), std::move(message), now, 0, service.last_serial};
+  // Successors that have failed in an earlier update are tried again.
+  std::set<std::int64_t> wanted;
+  for (ServiceTask& task : service.tasks) {
+    if (task.is_wanted() && task.has_failed && wanted.contains(task.replaces)) {
+      task.desired = DesiredState::shutdown;
+      if (task.host.empty()) task.gone = now;
+    }
+    if (task.is_wanted()) wanted.insert(task.serial);
+  }
+}
+
+void use_revision(Service& service, TaskRevision revision) {
+  service.revision = revision.hash();
+  service.revisions[service.revision] = std::move(revision);
+}
+
+}  // namespace
+
+void set_spec(Service& service, json spec, TaskRevision revision, std::int64_t now) {
+  const bool is_same = revision.hash() == service.revision;
+  // Until an update is complete, a rollback leads to what was before it, also after a scale.
+  if (!is_same || !(service.update.is_under_way() || service.update.is_paused())) {
+    service.previous_spec = service.spec;
+    service.previous_revision = service.revision;
+  }
+  service.spec = std::move(spec);
+  use_revision(service, std::move(revision));
+  ++service.index;
+  service.updated = now;
+  const auto is_outdated = [&service](const ServiceTask& task) {
+    return task.is_wanted() && task.revision != service.revision;
+  };
+  // Scaling a service does not restart the update that is under way, or forget its failures.
+  if (is_same && service.update.is_under_way()) return;
+  service.update = {};
+  if (std::ranges::any_of(service.tasks, is_outdated))
+    begin_update(service, "updating", "update in progress", now);
+}
+
+Result<void> roll_back(Service& service, std::string message, std::int64_t now) {
+  if (service.previous_spec.is_null() || !service.revisions.contains(service.previous_revision))
+    return Error(errc::bad_request, "service " + service.name + " does not have a previous spec");
+  service.spec.swap(service.previous_spec);
+  service.revision.swap(service.previous_revision);
+  ++service.index;
+  service.updated = now;
+  begin_update(service, "rollback_started", std::move(message), now);
+  return {};
+}
+
+void follow_files(Service& service, const std::map<std::string, std::int64_t>& versions,
+                  std::int64_t now) {
+  TaskRevision revision = service.current();
+  for (auto& [key, version] : revision.files) {
+    if (const auto newest = versions.find(key); newest != versions.end())
+      version = std::max(version, newest->second);
+  }
+  if (revision.files == service.current().files) return;
+  use_revision(service, std::move(revision));
+  service.updated = now;
+  if (!service.update.is_under_way())
+    begin_update(service, "updating", "update in progress: a secret or a config has changed", now);
+}
+
+Result<json> ports_of(const json& spec, const json& before,
+                      const std::map<std::string, std::string>& taken) {
+  json ports = member_at(spec, {"EndpointSpec", "Ports"});
+  if (ports.is_null()) return json::array();
+  std::set<std::string> own;
+  for (const json& port : ports) own.insert(port_name(port));
+  const auto try_number = [&](json& port, std::uint64_t number) {
+    port["PublishedPort"] = number;
+    if (taken.contains(port_name(port)) || !own.insert(port_name(port)).second)
+      port["PublishedPort"] = 0;
+  };
+  // Services that are created at the same moment begin their search at different ports.
+  const std::uint64_t start = fnv1a(fnv1a_start, find_text(spec, "Name")) % service_ports;
+  for (json& port : ports) {
+    const auto is_open = [&port] { return amount_at(port, {"PublishedPort"}) == 0; };
+    if (const auto user = taken.find(port_name(port)); user != taken.end())
+      return bad_field("EndpointSpec.Ports", "port " + user->first + " is already in use by " +
+                                                 user->second + " as an ingress port");
+    if (!is_ingress_port(port)) continue;
+    for (const json& old : before) {
+      if (is_open() && is_ingress_port(old) &&
+          port_name(old, "TargetPort") == port_name(port, "TargetPort"))
+        try_number(port, amount_at(old, {"PublishedPort"}));
+    }
+    for (std::uint64_t tried = 0; is_open() && tried < service_ports; ++tried)
+      try_number(port, first_service_port + (start + tried) % service_ports);
+    if (is_open()) return Error(errc::declined, "all ports from 30000 to 32767 are in use");
+  }
+  return ports;
+}
+
+}  // namespace dockherd::agent

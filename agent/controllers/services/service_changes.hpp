@@ -1,0 +1,28 @@
+// The changes of a service's specification. Pure.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+
+#include "agent/controllers/services/service.hpp"
+
+namespace dockherd::agent {
+
+/// Gives the service a specification, and begins an update if that needs other tasks. `now` is in
+/// milliseconds since 1970.
+void set_spec(Service& service, json spec, TaskRevision revision, std::int64_t now);
+
+/// Goes back to the previous specification. Fails when there is none.
+Result<void> roll_back(Service& service, std::string message, std::int64_t now);
+
+/// Begins an update when a secret or a config has a later version than the tasks have.
+void follow_files(Service& service, const std::map<std::string, std::int64_t>& versions,
+                  std::int64_t now);
+
+/// The ports of a specification, with a number for each that every host is to serve. One that
+/// `before` has chosen is kept. `taken`: by port_name(), the services that have them.
+Result<json> ports_of(const json& spec, const json& before,
+                      const std::map<std::string, std::string>& taken);
+
+}  // namespace dockherd::agent

@@ -1,0 +1,49 @@
+// What a service's specification says about restarts, updates and placement, with Swarm mode's
+// defaults. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "agent/controllers/services/constraints.hpp"
+#include "base/clock.hpp"
+#include "base/json_path.hpp"
+
+namespace dockherd::agent {
+
+struct RestartPolicy {
+  std::string condition = "any";  ///< Or "on-failure", "none".
+  Duration delay = std::chrono::seconds(5);
+  std::uint64_t max_attempts = 0;  ///< 0: no limit.
+  Duration window{};               ///< Attempts count for so long; 0: for good.
+};
+
+struct UpdatePolicy {
+  std::uint64_t parallelism = 1;  ///< 0: all at once.
+  Duration delay{};
+  Duration monitor = std::chrono::seconds(5);
+  std::string failure_action = "pause";
+  double max_failure_ratio = 0;
+  std::string order;  ///< Empty: start-first where nothing forbids it.
+};
+
+struct ServiceSettings {
+  bool is_global = false;
+  std::size_t replicas = 0;
+  RestartPolicy restart;
+  Duration stop_grace = std::chrono::seconds(10);
+  UpdatePolicy update, rollback;
+  std::vector<Constraint> constraints;
+  std::vector<std::string> spread_over;                        ///< "node.labels.zone".
+  std::int64_t most_on_a_host = 0;                             ///< 0: no limit.
+  std::vector<std::pair<std::string, std::string>> platforms;  ///< System and architecture.
+};
+
+/// `spec` has passed read_service_spec().
+ServiceSettings settings_of(const json& spec);
+
+/// Where a container has the file of that name. `list`: "Secrets" or "Configs".
+std::string file_target(std::string_view list, const std::string& name);
+
+}  // namespace dockherd::agent

@@ -1,0 +1,124 @@
+#include "agent/controllers/services/spec_shapes.hpp"
+
+#include <limits>
+
+#include "base/json_path.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+// A shape is an example of a value. 0 stands for a whole number that is not negative, -1 for any
+// whole number, and 0.5 for any number. The member "*" stands for all members of a map.
+constexpr std::string_view container_shape = R"({
+  "Image": "", "Labels": {"*": ""}, "Command": [""], "Args": [""], "Hostname": "", "Env": [""],
+  "Dir": "", "User": "", "Groups": [""], "Init": false, "StopSignal": "", "TTY": false,
+  "OpenStdin": false, "ReadOnly": false, "StopGracePeriod": 0, "Hosts": [""], "Isolation": "",
+  "Sysctls": {"*": ""}, "CapabilityAdd": [""], "CapabilityDrop": [""], "OomScoreAdj": -1,
+  "Ulimits": [{"Name": "", "Soft": -1, "Hard": -1}],
+  "DNSConfig": {"Nameservers": [""], "Search": [""], "Options": [""]},
+  "Healthcheck": {"Test": [""], "Interval": 0, "Timeout": 0, "StartPeriod": 0, "StartInterval": 0,
+                  "Retries": 0},
+  "Privileges": {
+    "CredentialSpec": {"Config": "", "File": "", "Registry": ""},
+    "SELinuxContext": {"Disable": false, "User": "", "Role": "", "Type": "", "Level": ""},
+    "Seccomp": {"Mode": "", "Profile": ""}, "AppArmor": {"Mode": ""}, "NoNewPrivileges": false},
+  "Mounts": [{
+    "Type": "", "Source": "", "Target": "", "ReadOnly": false, "Consistency": "",
+    "BindOptions": {"Propagation": "", "NonRecursive": false, "CreateMountpoint": false,
+                    "ReadOnlyNonRecursive": false, "ReadOnlyForceRecursive": false},
+    "VolumeOptions": {"NoCopy": false, "Labels": {"*": ""}, "Subpath": "",
+                      "DriverConfig": {"Name": "", "Options": {"*": ""}}},
+    "TmpfsOptions": {"SizeBytes": 0, "Mode": 0, "Options": [[""]]}}],
+  "Secrets": [{"File": {"Name": "", "UID": "", "GID": "", "Mode": 0}, "SecretID": "",
+               "SecretName": ""}],
+  "Configs": [{"File": {"Name": "", "UID": "", "GID": "", "Mode": 0}, "ConfigID": "",
+               "ConfigName": ""}]})";
+
+constexpr std::string_view update_shape = R"({
+  "Parallelism": 0, "Delay": 0, "FailureAction": "", "Monitor": 0, "MaxFailureRatio": 0.5,
+  "Order": ""})";
+
+constexpr std::string_view service_shape = R"({
+  "Name": "", "Labels": {"*": ""},
+  "TaskTemplate": {
+    "Resources": {
+      "Limits": {"NanoCPUs": 0, "MemoryBytes": 0, "Pids": -1},
+      "Reservations": {"NanoCPUs": 0, "MemoryBytes": 0, "GenericResources": [{}]},
+      "SwapBytes": -1, "MemorySwappiness": -1},
+    "RestartPolicy": {"Condition": "", "Delay": 0, "MaxAttempts": 0, "Window": 0},
+    "Placement": {"Constraints": [""], "Preferences": [{"Spread": {"SpreadDescriptor": ""}}],
+                  "MaxReplicas": 0, "Platforms": [{"Architecture": "", "OS": ""}]},
+    "Networks": [{"Target": "", "Aliases": [""], "DriverOpts": {"*": ""}}],
+    "LogDriver": {"Name": "", "Options": {"*": ""}}, "ForceUpdate": 0, "Runtime": ""},
+  "Mode": {"Replicated": {"Replicas": 0}, "Global": {}, "ReplicatedJob": {}, "GlobalJob": {}},
+  "EndpointSpec": {"Mode": "", "Ports": [{"Name": "", "Protocol": "", "TargetPort": 0,
+                                          "PublishedPort": 0, "PublishMode": ""}]}})";
+
+constexpr std::string_view file_shape = R"({
+  "Name": "", "Labels": {"*": ""}, "Data": "", "Driver": {"Name": ""}, "Templating": {"Name": ""}})";
+
+constexpr std::string_view node_shape = R"({
+  "Name": "", "Labels": {"*": ""}, "Role": "", "Availability": ""})";
+
+/// What the value should have been; empty when it fits.
+std::string expected_by(const json& shape, const json& value) {
+  if (shape.is_number_float()) return value.is_number() ? "" : "a number";
+  if (!shape.is_number()) return value.type() == shape.type() ? "" : describe_type(shape);
+  const bool is_whole = value.is_number_integer() &&
+                        (!value.is_number_unsigned() ||
+                         value.get<std::uint64_t>() <=
+                             static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max()));
+  if (shape != 0) return is_whole ? "" : "a whole number";
+  return is_whole && value >= 0 ? "" : "a whole number that is not negative";
+}
+
+Result<json> shaped_as(const json& shape, const json& value, const std::string& place) {
+  if (const std::string expected = expected_by(shape, value); !expected.empty()) {
+    return bad_field(place, (place.empty() ? "the body" : place) + " must be " + expected +
+                                ", got " +
+                                (value.is_number() ? dump_json(value) : describe_type(value)));
+  }
+  if (!shape.is_structured()) return value;
+  json shaped = shape.is_array() ? json::array() : json::object();
+  const bool is_open = shape.is_array() || shape.contains("*");
+  for (const auto& [key, each] : (is_open ? value : shape).items()) {
+    const json& member = is_open ? each : member_at(value, {key});
+    if (member.is_null() && !shape.is_array()) continue;
+    std::string inner = place;
+    inner += shape.is_array() ? "[" + key + "]" : (place.empty() ? "" : ".") + key;
+    auto read = shaped_as(is_open ? shape.front() : each, member, inner);
+    if (!read) return read;
+    if (shape.is_array()) {
+      shaped.push_back(*std::move(read));
+    } else {
+      shaped[key] = *std::move(read);
+    }
+  }
+  return shaped;
+}
+
+json whole_service_shape() {
+  json shape = parse_json(service_shape).value();
+  shape["TaskTemplate"]["ContainerSpec"] = parse_json(container_shape).value();
+  shape["UpdateConfig"] = shape["RollbackConfig"] = parse_json(update_shape).value();
+  shape["Networks"] = shape["TaskTemplate"]["Networks"];  // Its place before API 1.25.
+  return shape;
+}
+
+}  // namespace
+
+Result<json> shaped_service_spec(const json& body) {
+  static const json shape = whole_service_shape();
+  return shaped_as(shape, body, "");
+}
+
+Result<json> shaped_file_spec(const json& body) {
+  return shaped_as(parse_json(file_shape).value(), body, "");
+}
+
+Result<json> shaped_node_spec(const json& body) {
+  return shaped_as(parse_json(node_shape).value(), body, "");
+}
+
+}  // namespace dockherd::agent

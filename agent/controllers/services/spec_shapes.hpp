@@ -1,0 +1,15 @@
+// Reads the bodies of Swarm mode's API as dockerd does: names in any case, and unknown members left
+// out. What is stored and shown has Docker's own spelling. Pure.
+#pragma once
+
+#include "base/json_reader.hpp"
+
+namespace dockherd::agent {
+
+/// An error names the member whose type is wrong.
+Result<json> shaped_service_spec(const json& body);
+/// For a secret or a config.
+Result<json> shaped_file_spec(const json& body);
+Result<json> shaped_node_spec(const json& body);
+
+}  // namespace dockherd::agent

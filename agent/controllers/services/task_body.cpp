@@ -1,0 +1,210 @@
+#include "agent/controllers/services/task_body.hpp"
+
+#include <algorithm>
+
+#include "agent/controllers/services/task_needs.hpp"
+#include "base/service_names.hpp"
+#include "base/split.hpp"
+#include "base/text.hpp"
+#include "trust/base64.hpp"
+#include "trust/ownership.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+using MemberNames = std::initializer_list<std::pair<const char*, const char*>>;
+
+/// Copies the members that say something, each from its first name to its second.
+void copy_members(const json& from, json& to, MemberNames names) {
+  for (const auto& [swarms, dockers] : names) {
+    const json& value = member_at(from, {swarms});
+    if (!is_left_out(value)) to[dockers] = value;
+  }
+}
+
+json security_options(const json& privileges) {
+  json options = json::array();
+  const json& selinux = member_at(privileges, {"SELinuxContext"});
+  if (member_at(selinux, {"Disable"}) == true) options.push_back("label=disable");
+  for (const auto& [part, option] : MemberNames{{"User", "label=user:"},
+                                                {"Role", "label=role:"},
+                                                {"Type", "label=type:"},
+                                                {"Level", "label=level:"}}) {
+    if (const std::string value = find_text(selinux, part); !value.empty())
+      options.push_back(option + value);
+  }
+  const std::string seccomp = text_at(privileges, {"Seccomp", "Mode"});
+  if (seccomp == "unconfined") options.push_back("seccomp=unconfined");
+  if (seccomp == "custom")
+    options.push_back("seccomp=" +
+                      trust::from_base64(text_at(privileges, {"Seccomp", "Profile"})).value_or(""));
+  if (text_at(privileges, {"AppArmor", "Mode"}) == "disabled")
+    options.push_back("apparmor=unconfined");
+  if (member_at(privileges, {"NoNewPrivileges"}) == true) options.push_back("no-new-privileges");
+  return options;
+}
+
+void add_limits(const json& resources, json& host_config) {
+  copy_members(member_at(resources, {"Limits"}), host_config,
+               {{"NanoCPUs", "NanoCpus"}, {"MemoryBytes", "Memory"}, {"Pids", "PidsLimit"}});
+  if (resources.contains("MemorySwappiness"))
+    host_config["MemorySwappiness"] = resources["MemorySwappiness"];
+  const std::uint64_t memory = amount_at(host_config, {"Memory"});
+  if (memory == 0 || !resources.contains("SwapBytes")) return;
+  host_config["MemorySwap"] =
+      resources["SwapBytes"] < 0 ? json(-1) : json(memory + amount_at(resources, {"SwapBytes"}));
+}
+
+json host_config_of(const TaskContext& context) {
+  const TaskRevision& revision = context.service.revision_of(context.task);
+  const json& container = revision.container();
+  json config = json::object();
+  copy_members(container, config,
+               {{"Groups", "GroupAdd"},
+                {"ReadOnly", "ReadonlyRootfs"},
+                {"Init", "Init"},
+                {"Sysctls", "Sysctls"},
+                {"CapabilityAdd", "CapAdd"},
+                {"CapabilityDrop", "CapDrop"},
+                {"Ulimits", "Ulimits"},
+                {"OomScoreAdj", "OomScoreAdj"}});
+  copy_members(member_at(container, {"DNSConfig"}), config,
+               {{"Nameservers", "Dns"}, {"Search", "DnsSearch"}, {"Options", "DnsOptions"}});
+  add_limits(member_at(revision.task, {"Resources"}), config);
+  if (json options = security_options(member_at(container, {"Privileges"})); !options.empty())
+    config["SecurityOpt"] = std::move(options);
+  if (const json& driver = member_at(revision.task, {"LogDriver"}); !driver.empty())
+    copy_members(driver, made_object(config, "LogConfig"),
+                 {{"Name", "Type"}, {"Options", "Config"}});
+  for (const std::string& line : strings_in(member_at(container, {"Hosts"}))) {
+    const auto words = split_at(line, " \t");
+    for (std::size_t i = 1; i < words.size(); ++i)
+      config["ExtraHosts"].push_back(std::string(words[i]).append(":").append(words.front()));
+  }
+  for (json mount : member_at(container, {"Mounts"})) {
+    mount["Source"] = with_placeholders(find_text(mount, "Source"), context);
+    config["Mounts"].push_back(std::move(mount));
+  }
+  return config;
+}
+
+json labels_of_task(const TaskContext& context) {
+  const auto& [service, task, host] = context;
+  const TaskRevision& revision = service.revision_of(task);
+  json labels = labels_in(member_at(revision.container(), {"Labels"}));
+  // Stack files have the labels for proxies under `deploy`, which are the service's.
+  for (const auto& [key, value] : revision.service_labels) {
+    if (key.starts_with("dockherd.")) labels.emplace(key, value);
+  }
+  for (const char* own : {global_service_label, service_ports_label}) labels.erase(own);
+  labels.update({{"com.docker.swarm.node.id", host.id},
+                 {"com.docker.swarm.service.id", revision.service_id},
+                 {"com.docker.swarm.task", ""},
+                 {"com.docker.swarm.task.name", service.name_of(task)},
+                 {swarm_service_label, service.name},
+                 {swarm_task_label, task.id},
+                 {service_task_label, std::to_string(task.serial)}});
+  if (revision.is_global) labels[global_service_label] = "";
+  return labels;
+}
+
+void add_ports(const TaskRevision& revision, json& body) {
+  std::vector<std::string> served;
+  for (const json& port : revision.ports) {
+    const std::string target = port_name(port, "TargetPort");
+    const std::uint64_t published = amount_at(port, {"PublishedPort"});
+    body["ExposedPorts"][target] = json::object();
+    if (is_ingress_port(port)) {
+      served.push_back(std::to_string(published) + ":" + target);
+    } else {
+      body["HostConfig"]["PortBindings"][target].push_back(
+          {{"HostPort", published == 0 ? "" : std::to_string(published)}});
+    }
+  }
+  if (!served.empty()) body["Labels"][service_ports_label] = join(served, ",");
+}
+
+void add_networks(const Service& service, const TaskRevision& revision, json& body) {
+  const std::vector<std::string> networks = networks_of(revision);
+  if (networks.empty()) return;
+  body["HostConfig"]["NetworkMode"] = networks.front();
+  for (const json& attachment : member_at(revision.task, {"Networks"})) {
+    const auto name = revision.networks.find(find_text(attachment, "Target"));
+    if (name == revision.networks.end()) continue;
+    json& endpoint = body["NetworkingConfig"]["EndpointsConfig"][name->second] = json::object();
+    if (name->second == "host" || name->second == "bridge" || name->second == "none") continue;
+    copy_members(attachment, endpoint, {{"DriverOpts", "DriverOpts"}});
+    std::vector<std::string> aliases = strings_in(member_at(attachment, {"Aliases"}));
+    aliases.push_back(service.name);
+    for (const std::string& alias : aliases) {
+      endpoint["Aliases"].push_back(alias);
+      endpoint["Aliases"].push_back("tasks." + alias);
+    }
+  }
+}
+
+}  // namespace
+
+std::vector<TaskFile> files_of(const TaskRevision& revision, const ServiceTask& task) {
+  std::vector<TaskFile> files;
+  for (const auto& [kind, prefix] : MemberNames{{"Secret", "secret/"}, {"Config", "config/"}}) {
+    const std::string list = std::string(kind) + "s";
+    for (const json& reference : member_at(revision.container(), {list})) {
+      const json& file = member_at(reference, {"File"});
+      TaskFile& added = files.emplace_back();
+      added.key = prefix + find_text(reference, std::string(kind) + "Name");
+      added.id = find_text(reference, std::string(kind) + "ID");
+      added.source = task.id + "/" + std::to_string(files.size());
+      added.target = file_target(list, find_text(file, "Name"));
+      if (file.contains("Mode"))
+        added.mode = static_cast<std::uint32_t>(amount_at(file, {"Mode"}) & 0777);
+      added.user = number_of<std::uint32_t>(find_text(file, "UID")).value_or(0);
+      added.group = number_of<std::uint32_t>(find_text(file, "GID")).value_or(0);
+    }
+  }
+  return files;
+}
+
+std::string ingress_network_of(const std::string& owner) {
+  return "dockherd-ingress" + (owner.empty() ? "" : "-" + owner);
+}
+
+std::vector<std::string> networks_of(const TaskRevision& revision) {
+  std::vector<std::string> names;
+  for (const json& attachment : member_at(revision.task, {"Networks"})) {
+    const auto name = revision.networks.find(find_text(attachment, "Target"));
+    if (name != revision.networks.end()) names.push_back(name->second);
+  }
+  if (names.empty() && std::any_of(revision.ports.begin(), revision.ports.end(), is_ingress_port))
+    names.push_back(ingress_network_of(revision.owner));
+  return names;
+}
+
+json service_task_body(const TaskContext& context, const ServiceSettings& settings) {
+  const TaskRevision& revision = context.service.revision_of(context.task);
+  const json& container = revision.container();
+  json body{{"Labels", labels_of_task(context)},
+            {"HostConfig", host_config_of(context)},
+            {"StopTimeout", std::chrono::ceil<std::chrono::seconds>(settings.stop_grace).count()}};
+  copy_members(container, body,
+               {{"Image", "Image"},
+                {"Command", "Entrypoint"},
+                {"Args", "Cmd"},
+                {"Dir", "WorkingDir"},
+                {"User", "User"},
+                {"StopSignal", "StopSignal"},
+                {"TTY", "Tty"},
+                {"OpenStdin", "OpenStdin"},
+                {"Healthcheck", "Healthcheck"}});
+  if (const std::string hostname = find_text(container, "Hostname"); !hostname.empty())
+    body["Hostname"] = with_placeholders(hostname, context);
+  for (const std::string& variable : strings_in(member_at(container, {"Env"})))
+    body["Env"].push_back(with_placeholders(variable, context));
+  add_ports(revision, body);
+  add_networks(context.service, revision, body);
+  if (!revision.owner.empty()) trust::set_owner(body, revision.owner);
+  return body;
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,35 @@
+// What a task takes of its host, and what ties it there. Pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "agent/controllers/services/service.hpp"
+#include "base/resources.hpp"
+
+namespace dockherd::agent {
+
+struct TaskNeeds {
+  Resources reserved;
+  std::vector<std::string> host_ports;  ///< "80/tcp".
+  /// Named volumes whose data is on one host. They may have placeholders; see volumes_of().
+  std::vector<std::string> volumes;
+  /// It writes to a volume or a folder, or has its host's network. So it does not run beside its
+  /// predecessor, unless start-first is asked for.
+  bool wants_to_be_alone = false;
+};
+
+TaskNeeds needs_of(const TaskRevision& revision);
+
+/// The names of a task's volumes.
+std::vector<std::string> volumes_of(const Service& service, const ServiceTask& task,
+                                    const TaskNeeds& needs);
+
+/// Whether one of Swarm's PortConfigs is served by every host, not published by the task's daemon.
+inline bool is_ingress_port(const json& port) {
+  return find_text(port, "PublishMode") != "host";
+}
+/// "8080/tcp".
+std::string port_name(const json& port, std::string_view member = "PublishedPort");
+
+}  // namespace dockherd::agent

@@ -1,0 +1,235 @@
+#include "agent/controllers/services/task_operations.hpp"
+
+#include <algorithm>
+
+#include "agent/controllers/services/task_scheduler.hpp"
+#include "agent/controllers/workloads/owners.hpp"
+#include "base/contains.hpp"
+#include "base/move_names.hpp"
+#include "base/service_names.hpp"
+#include "base/text.hpp"
+#include "engine_api/herd/host_failures.hpp"
+#include "engine_api/networks/herd_networks.hpp"
+#include "trust/sealed_data.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+/// A pull goes on meanwhile, and the task can be stopped between two waits.
+constexpr std::chrono::seconds longest_pull_wait{2};
+/// By then the ingresses and name servers of all hosts send no new clients to a leaving container.
+constexpr std::chrono::seconds clients_turn_away_in{1};
+constexpr std::chrono::milliseconds drain_helper_look{50};
+
+}  // namespace
+
+asio::awaitable<Result<void>> TaskOperations::carry_out(TaskOrder order, TaskRejection& rejection) {
+  const HostDaemon own = daemons_.own();
+  Result<void> done;
+  if (order.step == TaskStep::prepare) co_return co_await prepare(order);
+  if (order.step == TaskStep::create) done = co_await create(order, rejection);
+  if (order.step == TaskStep::start) done = co_await start(order);
+  if (order.step == TaskStep::publish)
+    done =
+        co_await own.tell(order.container.id, "rename?name=" + order.service->name_of(order.task));
+  if (order.step == TaskStep::stop_unhealthy) done = co_await stop(order);
+  if (order.step == TaskStep::shut_down) done = co_await shut_down(order);
+  using engine_api::ContainerChange;
+  ContainerChange change = ContainerChange::touched;
+  if (done && order.step == TaskStep::stop_unhealthy) change = ContainerChange::stopped;
+  if (done && order.step == TaskStep::shut_down) change = ContainerChange::removed;
+  if (!order.container.id.empty()) daemons_.hosts().changed(order.container.id, change);
+  co_await daemons_.hosts().own_list(true, herd_.clock.now() + herd_.settings.task_timeout);
+  co_return done;
+}
+
+Result<docker_client::Headers> TaskOperations::registry_headers(const TaskOrder& order) const {
+  const Service& service = *order.service;
+  const std::string image = find_text(service.revision_of(order.task).container(), "Image");
+  if (service.sealed.is_null() || registry_of(image) != service.registry)
+    return docker_client::Headers();
+  const auto credentials = trust::unseal(service.sealed, keys_);
+  if (!credentials)
+    return Error(errc::declined, "the registry's credentials: " + credentials.error().message);
+  return docker_client::Headers{{"X-Registry-Auth", *credentials}};
+}
+
+asio::awaitable<Result<void>> TaskOperations::prepare(const TaskOrder& order) {
+  if (auto checked = co_await secrets_.check(order.service, order.task); !checked)
+    co_return checked;
+  const std::string image = find_text(order.service->revision_of(order.task).container(), "Image");
+  const HostDaemon own = daemons_.own();
+  const auto known = co_await own.inspect_image(image);
+  if (!known) co_return known.error();
+  if (!known->is_null()) co_return Result<void>();
+  const auto headers = registry_headers(order);
+  if (!headers) co_return headers.error();
+  auto pulled =
+      co_await executor_.puller().pull(image, *headers, herd_.clock.now() + longest_pull_wait);
+  if (pulled) co_return pulled;
+  co_return Error(pulled.error().code, "No such image: " + image + ": " + pulled.error().message);
+}
+
+/// A host that has joined later lacks the networks.
+asio::awaitable<Result<void>> TaskOperations::bring_networks(const TaskRevision& revision) {
+  const HostDaemon own = daemons_.own();
+  const std::vector<std::string> networks = networks_of(revision);
+  std::vector<std::string> missing;
+  for (const std::string& name : networks) {
+    const auto network = co_await own.find("/networks/" + name);
+    if (!network) co_return network.error();
+    if (network->is_null()) missing.push_back(name);
+  }
+  if (missing.empty()) co_return Result<void>();
+  const std::vector here(1, own.node());
+  const auto failures = co_await engine_api::ensure_networks(daemons_.api(), here, missing);
+  if (failures.empty()) co_return Result<void>();
+  co_return Error(errc::declined, "its network cannot be created: " +
+                                      engine_api::failure_of(failures.front()).message);
+}
+
+/// Fails when the task would get an empty volume here, in place of one on another host.
+asio::awaitable<Result<engine_api::HostChoice>> TaskOperations::find_volumes(
+    const TaskOrder& order, TaskRejection& rejection) {
+  // Only a host that answers can say that it has the volumes.
+  const ServiceHosts hosts = order.task.data_on.empty() ? ServiceHosts() : hosts_.all();
+  if (const auto last = hosts.find(order.task.data_on);
+      last != hosts.end() &&
+      (last->second.presence == Presence::away || last->second.presence == Presence::lost)) {
+    rejection.is_of_data = true;
+    co_return Error(errc::declined, "its volumes were on " + last->first + ", which is away");
+  }
+  placement::CreateRules rules;
+  if (!order.task.has_own_volumes)
+    rules.volumes =
+        volumes_of(*order.service, order.task, needs_of(order.service->revision_of(order.task)));
+  if (rules.volumes.empty()) co_return engine_api::HostChoice();
+  const json body = json::object();
+  auto choice = co_await finder_.find(std::move(rules), body, "");
+  if (choice && contains(choice->eligible, daemons_.hosts().self().view.id)) co_return choice;
+  rejection.is_of_data = true;
+  if (!choice) co_return choice;
+  std::string why = "its volumes are elsewhere";
+  for (const placement::HostFacts& host : choice->facts) {
+    if (contains(choice->eligible, host.id)) rejection.only_on.push_back(host.name);
+  }
+  for (const auto& refusal : choice->refusals) {
+    if (refusal.host == herd_.settings.hostname) why = refusal.reason;
+  }
+  co_return Error(errc::declined, std::move(why));
+}
+
+json TaskOperations::body_for(const TaskOrder& order) {
+  const ServiceHosts hosts = hosts_.all();
+  json body = service_task_body({*order.service, order.task, hosts.at(herd_.settings.hostname)},
+                                order.settings);
+  // A move knows only the rules in a container's labels.
+  std::vector<std::string> allowed;
+  for (const auto& [name, host] : hosts) {
+    if (why_excluded(order.settings, host).empty()) allowed.push_back(name);
+  }
+  if (!allowed.empty() && allowed.size() < hosts.size())
+    body["Labels"]["com.docker.swarm.whitelists"] =
+        dump_json(json::array({"node==" + join(allowed, "|")}));
+  return body;
+}
+
+asio::awaitable<Result<void>> TaskOperations::create(const TaskOrder& order,
+                                                     TaskRejection& rejection) {
+  const Service& service = *order.service;
+  const TaskRevision& revision = service.revision_of(order.task);
+  if (std::any_of(revision.ports.begin(), revision.ports.end(), is_ingress_port) &&
+      !ingress_.is_open()) {
+    const std::string why = ingress_.failure();
+    co_return Error(errc::declined, "this host has no ingress for published ports (" +
+                                        (why.empty() ? "dockherd-net does not run" : why) +
+                                        "); mode=host needs none");
+  }
+  if (auto brought = co_await bring_networks(revision); !brought) co_return brought;
+  const auto choice = co_await find_volumes(order, rejection);
+  if (!choice) co_return choice.error();
+  auto headers = registry_headers(order);
+  CreateOneAction action;
+  action.name = service.name_of(order.task).append(order.task.starts_first ? starting_suffix : "");
+  action.body = body_for(order);
+  action.start = true;
+  if (headers) action.headers = *std::move(headers);
+  action.agent_mounts = TaskSecrets::mounts_of(files_of(revision, order.task));
+  const trust::Principal owner = principal_of(herd_, revision.owner);
+  if (!owner.name.empty()) action.user = owner;
+  const auto grant = co_await quotas_.claim(owner, action.body, 1);
+  if (!grant) co_return grant.error();
+  const auto id = co_await executor_.create_here(std::move(action));
+  if (!id) co_return id.error();
+  if (choice->rules.volumes.empty()) co_return Result<void>();
+  const auto warnings = co_await finder_.settle(*choice, herd_.settings.hostname);
+  herd_.warn_of(*id, revision.owner, "volumes", join(warnings, "; "));
+  co_return Result<void>();
+}
+
+asio::awaitable<Result<void>> TaskOperations::start(const TaskOrder& order) {
+  if (auto provided = co_await secrets_.provide(order.service, order.task); !provided)
+    co_return provided;
+  ContainerAction action;
+  action.operation = ContainerOperation::start;
+  action.ids.push_back(order.container.id);
+  const ActionReply reply =
+      co_await executor_.act(std::move(action), herd_.clock.now() + herd_.settings.longest_act);
+  if (reply.status < 400) co_return Result<void>();
+  co_return Error(errc::docker_refused, error_in(reply.body));
+}
+
+asio::awaitable<Result<void>> TaskOperations::stop(const TaskOrder& order) {
+  const HostDaemon own = daemons_.own();
+  const auto grace = std::chrono::ceil<std::chrono::seconds>(order.settings.stop_grace);
+  const auto stopped =
+      co_await own.tell(order.container.id, "stop?t=" + std::to_string(grace.count()));
+  if (!stopped && stopped.error().docker_status != 404) co_return stopped;
+  co_return Result<void>();
+}
+
+/// Takes the container out of names and ingress, and waits until no client is connected to it, for
+/// its grace period at most. Where that fails, it is stopped all the same.
+asio::awaitable<void> TaskOperations::let_clients_finish(const TaskOrder& order) {
+  const HostDaemon own = daemons_.own();
+  const TaskContainer& container = order.container;
+  if (!is_leaving(container.name, container.id)) {
+    co_await own.tell(container.id, "rename?name=" + leaving_name(container.name, container.id));
+    daemons_.hosts().changed(container.id, engine_api::ContainerChange::touched);
+  }
+  const std::string helper = helpers_.name_for("drain", container.id.substr(0, 12));
+  const auto longest = std::chrono::ceil<std::chrono::milliseconds>(order.settings.stop_grace);
+  json body;
+  body["Cmd"] = json::array({"drain", std::to_string(longest.count())});
+  body["HostConfig"]["NetworkMode"] = "container:" + container.id;
+  const TimePoint turned_away = herd_.clock.now() + clients_turn_away_in;
+  Result<void> done = co_await helpers_.create(helper, std::move(body));
+  co_await herd_.clock.sleep_until(turned_away);
+  if (done) done = co_await own.tell(helper, "start");
+  for (const TimePoint deadline = herd_.clock.now() + longest;
+       done && herd_.clock.now() < deadline;) {
+    const auto inspection = co_await own.inspect(helper);
+    if (!inspection || member_at(*inspection, {"State", "Running"}) != true) break;
+    co_await herd_.clock.sleep_for(drain_helper_look);
+  }
+  if (!done)
+    herd_.log->warn("a task's clients are not waited for name={} error={}", container.name,
+                    loggable(done.error().message, 256));
+}
+
+asio::awaitable<Result<void>> TaskOperations::shut_down(const TaskOrder& order) {
+  const HostDaemon own = daemons_.own();
+  const TaskContainer& container = order.container;
+  if (container.runs() && order.task.drains && !container.addresses.empty())
+    co_await let_clients_finish(order);
+  Result<void> done;
+  if (container.runs()) done = co_await stop(order);
+  // The helper goes first, so that it is found again when the agent ends in between.
+  if (done && order.task.drains)
+    done = co_await own.discard(helpers_.name_for("drain", container.id.substr(0, 12)));
+  if (done) done = co_await own.discard(container.id);
+  co_return done;
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,72 @@
+// Carries out the steps of task_plan on this host's daemon.
+#pragma once
+
+#include <memory>
+#include <optional>
+
+#include "agent/claims/quota_arbiter.hpp"
+#include "agent/controllers/services/swarm_hosts.hpp"
+#include "agent/controllers/services/task_plan.hpp"
+#include "agent/controllers/services/task_secrets.hpp"
+#include "agent/runtime/action_executor.hpp"
+#include "engine_api/containers/host_finder.hpp"
+
+namespace dockherd::agent {
+
+/// One step, with copies of all that it needs.
+struct TaskOrder {
+  TaskStep step = TaskStep::none;
+  std::shared_ptr<const Service> service;  ///< Null for a container whose task is not known.
+  ServiceTask task;
+  ServiceSettings settings;
+  TaskContainer container;
+};
+
+class TaskOperations {
+ public:
+  TaskOperations(Herd& herd, const Daemons& daemons, ActionExecutor& executor,
+                 IngressService& ingress, engine_api::HostFinder& finder, QuotaArbiter& quotas,
+                 const HelperContainers& helpers, SwarmHosts& hosts, TaskSecrets& secrets,
+                 const trust::HerdKeys& keys)
+      : herd_(herd),
+        daemons_(daemons),
+        executor_(executor),
+        ingress_(ingress),
+        finder_(finder),
+        quotas_(quotas),
+        helpers_(helpers),
+        hosts_(hosts),
+        secrets_(secrets),
+        keys_(keys) {}
+
+  /// When it returns, this agent's list of containers shows the outcome. Fails with image_pulling
+  /// while the image is on its way. `rejection` outlives the call, and is told when the task's
+  /// volumes are elsewhere.
+  asio::awaitable<Result<void>> carry_out(TaskOrder order, TaskRejection& rejection);
+
+ private:
+  Result<docker_client::Headers> registry_headers(const TaskOrder& order) const;
+  json body_for(const TaskOrder& order);
+  asio::awaitable<Result<void>> prepare(const TaskOrder& order);
+  asio::awaitable<Result<void>> bring_networks(const TaskRevision& revision);
+  asio::awaitable<Result<engine_api::HostChoice>> find_volumes(const TaskOrder& order,
+                                                               TaskRejection& rejection);
+  asio::awaitable<Result<void>> create(const TaskOrder& order, TaskRejection& rejection);
+  asio::awaitable<Result<void>> start(const TaskOrder& order);
+  asio::awaitable<Result<void>> stop(const TaskOrder& order);
+  asio::awaitable<void> let_clients_finish(const TaskOrder& order);
+  asio::awaitable<Result<void>> shut_down(const TaskOrder& order);
+
+  Herd& herd_;
+  const Daemons& daemons_;
+  ActionExecutor& executor_;
+  IngressService& ingress_;
+  engine_api::HostFinder& finder_;
+  QuotaArbiter& quotas_;
+  const HelperContainers& helpers_;
+  SwarmHosts& hosts_;
+  TaskSecrets& secrets_;
+  const trust::HerdKeys& keys_;
+};
+
+}  // namespace dockherd::agent

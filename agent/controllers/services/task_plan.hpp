@@ -1,0 +1,82 @@
+// What a host does next for one of its tasks, and what it reports of it. A task that ends is
+// restarted in its container, without the leader or the store. Pure.
+#pragma once
+
+#include <deque>
+#include <optional>
+#include <string>
+
+#include "agent/controllers/services/service.hpp"
+#include "agent/controllers/services/service_settings.hpp"
+#include "agent/controllers/services/task_report.hpp"
+#include "docker_client/docker_types.hpp"
+
+namespace dockherd::agent {
+
+struct TaskContainer {
+  std::string id, name, state;
+  std::string service, task;  ///< The service's name, and the task's id.
+  std::int64_t serial = 0;
+  docker_client::Health health = docker_client::Health::none;
+  std::int64_t exit_code = 0;
+  std::map<std::string, std::string> addresses;  ///< See TaskReport.
+  json ports = json::array();
+  bool is_arriving = false;  ///< A move is bringing it here.
+
+  bool runs() const { return state == "running" || state == "paused"; }
+};
+
+/// Nothing for a container that is no task's.
+std::optional<TaskContainer> task_container_of(const docker_client::ContainerSummary& listed);
+
+enum class TaskStep {
+  none,
+  prepare,  ///< Fetch its image, and see that its secrets are there.
+  create,   ///< And start it.
+  start,
+  publish,  ///< Give it its name, so that it gets clients.
+  stop_unhealthy,
+  shut_down,  ///< Stop and remove it.
+};
+
+struct TaskRejection {
+  std::string error;
+  bool is_certain = true;  ///< Otherwise the daemon has not answered, and may have done the step.
+  bool is_of_data = false;
+  std::vector<std::string> only_on = {};  ///< See TaskReport.
+};
+
+/// What an agent remembers of a task. It is lost when the agent ends.
+struct TaskMemory {
+  TaskReport report;
+  bool is_prepared = false, had_container = false, was_unhealthy = false;
+  std::optional<TaskRejection> rejection;  ///< Why the last step has failed.
+  std::optional<TimePoint> started, ready, restart_at;
+  std::deque<TimePoint> restarts;
+
+  /// To be called when a step has succeeded.
+  void note_done(TaskStep step, TimePoint now);
+};
+
+struct TaskSight {
+  const ServiceTask& task;
+  const RestartPolicy& restart;
+  std::string name;                          ///< That of its container.
+  const TaskContainer* container = nullptr;  ///< Null: this host has none.
+  std::string elsewhere = {};                ///< Another host that has a container of that name.
+  bool is_moving = false;
+  bool is_switched_off = false;  ///< The host's managed containers are to stay stopped.
+  /// Otherwise the record may be outdated, and containers are neither created nor removed.
+  bool is_sure = true;
+  TimePoint now = {};
+};
+
+struct TaskPlan {
+  TaskStep step = TaskStep::none;
+  std::optional<Duration> again = {};
+};
+
+/// Writes `memory.report`, too.
+TaskPlan plan_task(const TaskSight& sight, TaskMemory& memory);
+
+}  // namespace dockherd::agent

@@ -1,0 +1,48 @@
+// What a host says of one of its tasks. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "agent/state/json_structs.hpp"
+#include "base/clock.hpp"
+
+namespace dockherd::agent {
+
+struct TaskReport {
+  std::string service;  ///< Its name.
+  /// Swarm's TaskState: "preparing", "ready", "starting", "running", "complete", "failed",
+  /// "rejected" or "shutdown". Or "moved": another host has its container now.
+  std::string state;
+  std::string error;
+  std::int64_t since = 0;  ///< By the host's clock, for display only.
+  bool is_final = false;   ///< It has ended, and is not restarted.
+
+  std::string container;
+  std::int64_t exit_code = 0;
+  std::map<std::string, std::string> addresses;  ///< By network: "10.0.0.5/24".
+  json ports = json::array();  ///< Those that its daemon publishes, as Swarm's PortConfigs.
+
+  std::int64_t failures = 0;
+  std::int64_t first_failure_after = 0;  ///< For how many milliseconds it had been running.
+  std::string moved_to;
+  bool waits_for_data = false;       ///< It is rejected because its volumes are elsewhere.
+  std::vector<std::string> only_on;  ///< Then the hosts that could take it.
+
+  bool operator==(const TaskReport&) const = default;
+};
+DOCKHERD_JSON_STRUCT(TaskReport, service, state, error, since, is_final, container, exit_code,
+                     addresses, ports, failures, first_failure_after, moved_to, waits_for_data,
+                     only_on)
+
+/// A report as an agent has heard it.
+struct SeenTask {
+  const TaskReport* report = nullptr;  ///< Null: its host has not told, or is away.
+  Duration age{};                      ///< For how long it has been in that state.
+
+  bool is(std::string_view state) const { return report != nullptr && report->state == state; }
+};
+
+}  // namespace dockherd::agent

@@ -1,0 +1,173 @@
+#include "agent/controllers/services/task_runner.hpp"
+
+#include <algorithm>
+
+#include "agent/controllers/leader.hpp"
+#include "agent/controllers/services/swarm_ids.hpp"
+#include "agent/controllers/services/task_needs.hpp"
+#include "base/text.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr std::chrono::seconds step_tried_again_after{2}, waiting_look{1};
+constexpr std::chrono::milliseconds own_daemon_look{200};
+
+/// Steps that mostly wait have a higher limit. A daemon gets no faster with more of the others.
+std::size_t most_at_once(TaskStep step) {
+  return step == TaskStep::create || step == TaskStep::start ? 12 : 64;
+}
+
+}  // namespace
+
+TaskRunner::TaskRunner(Herd& herd, Store& store, ControlLoop& loop, ServiceBook& book,
+                       TaskTable& table, TaskOperations& operations, TaskSecrets& secrets,
+                       const Mover& mover, const HostSwitch& host_switch)
+    : herd_(herd),
+      store_(store),
+      loop_(loop),
+      book_(book),
+      table_(table),
+      operations_(operations),
+      secrets_(secrets),
+      mover_(mover),
+      host_switch_(host_switch),
+      controller_(loop.add("tasks of services", [this] { return reconcile(); })) {
+  controller_.woken_by(loop.key_freed);
+  book.changed.connect([this](const std::string&) { controller_.wake(); });
+  herd.events.container_listed.connect([this](const docker_client::ContainerSummary& listed) {
+    auto container = task_container_of(listed);
+    if (containers_.erase(listed.id) > 0 || container) controller_.wake();
+    if (container) containers_[listed.id] = *std::move(container);
+  });
+  herd.events.container_removed.connect([this](const std::string& id) {
+    if (containers_.erase(id) > 0) controller_.wake();
+  });
+}
+
+std::optional<Duration> TaskRunner::reconcile() {
+  if (book_.all().empty() && containers_.empty() && !has_reported_) return std::nullopt;
+  if (!herd_.own_status().daemon_up || herd_.stopping || herd_.may_be_off ||
+      !mover_.has_recovered() || herd_.clock.now() - herd_.started < records_known_after)
+    return own_daemon_look;
+  Round round;
+  std::set<std::string> present;
+  for (const auto& [id, container] : containers_) {
+    present.insert(container.task);
+    if (!container.is_arriving) round.containers[container.task] = &container;
+  }
+  for (const auto& [name, entry] : book_.all()) {
+    if (!entry.service->used.contains(herd_.settings.hostname)) continue;
+    for (const ServiceTask& task : entry.service->tasks) {
+      if (task.host == herd_.settings.hostname && task.gone == 0) tend(entry, task, round);
+    }
+  }
+  for (const auto& [task, container] : round.containers) {
+    if (round.reports.contains(task) || mover_.is_busy(container->id) || !is_surplus(*container))
+      continue;
+    TaskOrder order;
+    order.step = TaskStep::shut_down;
+    order.task.id = task;
+    order.task.drains = true;
+    order.container = *container;
+    if (!tasks_.contains(task)) tasks_[task] = std::make_shared<Running>();
+    begin(tasks_[task], std::move(order));
+  }
+  std::erase_if(tasks_, [&round](const auto& each) {
+    return !each.second->is_busy && !round.reports.contains(each.first);
+  });
+  for (const auto& [task, running] : tasks_) {
+    if (running->is_busy) present.insert(task);
+  }
+  if (secrets_.keep_only(present, round.with_files)) round.run_again(waiting_look);
+  table_.set_own(round.reports);
+  has_reported_ = true;
+  return round.again;
+}
+
+std::string TaskRunner::other_host_with(const std::string& name) const {
+  for (const ContainerLocation& found : herd_.directory.named(name).candidates) {
+    if (std::string host = herd_.hostname_of(found.node); host != herd_.settings.hostname)
+      return host;
+  }
+  return "";
+}
+
+void TaskRunner::tend(const ServiceBook::Entry& entry, const ServiceTask& task, Round& round) {
+  std::shared_ptr<Running>& running = tasks_[task.id];
+  if (running == nullptr) running = std::make_shared<Running>();
+  TaskReport& report = running->memory.report;
+  TaskSight sight{task, entry.settings.restart, entry.service->name_of(task)};
+  if (const auto found = round.containers.find(task.id); found != round.containers.end()) {
+    sight.container = found->second;
+    running->container = found->second->id;
+    if (!entry.service->revision_of(task).files.empty()) round.with_files.insert(task.id);
+  }
+  if (!running->is_busy) {
+    if (sight.container == nullptr) sight.elsewhere = other_host_with(sight.name);
+    sight.is_moving = !running->container.empty() && mover_.is_busy(running->container);
+    sight.is_switched_off = host_switch_.keeps_stopped();
+    sight.is_sure = entry.record->is_sure;
+    sight.now = herd_.clock.now();
+    const std::string before = report.state;
+    const TaskPlan plan = plan_task(sight, running->memory);
+    report.service = entry.service->name;
+    if (report.state != before) report.since = wall_milliseconds(herd_.clock);
+    if (plan.again) round.run_again(*plan.again);
+    if (plan.step != TaskStep::none)
+      begin(running, {plan.step, entry.service, task, entry.settings,
+                      sight.container == nullptr ? TaskContainer() : *sight.container});
+  }
+  round.reports[task.id] = report;
+}
+
+/// For a container whose task is not assigned to this host.
+bool TaskRunner::is_surplus(const TaskContainer& container) const {
+  const ServiceBook::Entry* const entry = book_.find(container.service);
+  if (entry == nullptr) {
+    const Record last = store_.last_of(services_prefix + container.service);
+    return last.is_sure && last.body.is_null();
+  }
+  const Service& service = *entry->service;
+  // With a higher serial it is this agent's version of the record that is outdated.
+  if (!entry->record->is_sure || container.serial > service.last_serial) return false;
+  const auto task = std::ranges::find(service.tasks, container.task, &ServiceTask::id);
+  if (task == service.tasks.end() || task->gone != 0) return true;
+  // It has moved here. If it has data, the leader must hear of that before it goes.
+  return !task->is_wanted() && needs_of(service.revision_of(*task)).volumes.empty();
+}
+
+void TaskRunner::begin(const std::shared_ptr<Running>& running, TaskOrder order) {
+  // Each step has a key of its own, so that a create that fails does not delay the shutdown.
+  const std::string key =
+      "task/" + order.task.id + "/" + std::to_string(static_cast<int>(order.step));
+  if (running->is_busy || !loop_.is_free(key) || under_way_[order.step] >= most_at_once(order.step))
+    return;
+  running->is_busy = true;
+  ++under_way_[order.step];
+  loop_.begin(key, take_step(running, std::move(order)), step_tried_again_after);
+}
+
+asio::awaitable<Result<void>> TaskRunner::take_step(std::shared_ptr<Running> running,
+                                                    TaskOrder order) {
+  const TaskStep step = order.step;
+  const std::string id = order.task.id;
+  TaskRejection rejection;
+  const Result<void> done = co_await operations_.carry_out(std::move(order), rejection);
+  --under_way_[step];
+  running->is_busy = false;
+  controller_.wake();
+  TaskMemory& memory = running->memory;
+  if (done) memory.note_done(step, herd_.clock.now());
+  if (done || done.error().code == errc::image_pulling) co_return Result<void>();
+  rejection.error = shortened(done.error().message, 300);
+  if (!memory.rejection || memory.rejection->error != rejection.error)
+    herd_.log->warn("a step of a task has failed task={} error={}", id,
+                    loggable(rejection.error, 300));
+  rejection.is_certain = nothing_was_changed(done.error().code) || step == TaskStep::prepare;
+  memory.rejection = std::move(rejection);
+  co_return done;
+}
+
+}  // namespace dockherd::agent

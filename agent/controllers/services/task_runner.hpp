@@ -1,0 +1,62 @@
+// Each host's work on services: keeps the tasks that the records assign to it running, removes all
+// others, and reports on them.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "agent/controllers/drain/host_switch.hpp"
+#include "agent/controllers/services/task_operations.hpp"
+#include "agent/controllers/services/task_table.hpp"
+#include "agent/runtime/replace/mover.hpp"
+
+namespace dockherd::agent {
+
+class TaskRunner {
+ public:
+  TaskRunner(Herd& herd, Store& store, ControlLoop& loop, ServiceBook& book, TaskTable& table,
+             TaskOperations& operations, TaskSecrets& secrets, const Mover& mover,
+             const HostSwitch& host_switch);
+
+ private:
+  struct Running {
+    TaskMemory memory;
+    std::string container;  // The last that it had; a move is known by it.
+    bool is_busy = false;   // A step is being carried out.
+  };
+  /// What one run of the controller collects.
+  struct Round {
+    std::map<std::string, const TaskContainer*> containers;  // By task.
+    TaskTable::Reports reports;
+    std::set<std::string> with_files;
+    std::optional<Duration> again;
+
+    void run_again(Duration delay) { again = std::min(again.value_or(delay), delay); }
+  };
+
+  std::optional<Duration> reconcile();
+  void tend(const ServiceBook::Entry& entry, const ServiceTask& task, Round& round);
+  std::string other_host_with(const std::string& name) const;
+  bool is_surplus(const TaskContainer& container) const;
+  void begin(const std::shared_ptr<Running>& running, TaskOrder order);
+  asio::awaitable<Result<void>> take_step(std::shared_ptr<Running> running, TaskOrder order);
+
+  Herd& herd_;
+  Store& store_;
+  ControlLoop& loop_;
+  ServiceBook& book_;
+  TaskTable& table_;
+  TaskOperations& operations_;
+  TaskSecrets& secrets_;
+  const Mover& mover_;
+  const HostSwitch& host_switch_;
+  ControlLoop::Controller& controller_;
+  std::map<std::string, TaskContainer> containers_;        // By id.
+  std::map<std::string, std::shared_ptr<Running>> tasks_;  // By id.
+  std::map<TaskStep, std::size_t> under_way_;
+  bool has_reported_ = false;
+};
+
+}  // namespace dockherd::agent

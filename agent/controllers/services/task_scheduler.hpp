@@ -1,0 +1,70 @@
+// Chooses the host of a task. The host then checks limits, ports and volumes itself, and may reject
+// the task. Pure.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "agent/controllers/services/service_settings.hpp"
+#include "agent/controllers/services/task_needs.hpp"
+
+namespace dockherd::agent {
+
+/// What the tasks of all services take of the hosts.
+struct TaskLedger {
+  struct OfHost {
+    Resources reserved;  ///< Its `containers` are all that the host has or is about to get.
+    std::map<std::string, std::int64_t> ports;
+  };
+
+  /// `amount` is 1, or -1 to take it back.
+  void count(const Service& service, const ServiceTask& task, const TaskNeeds& needs,
+             std::int64_t amount);
+  void count_all(const Service& service);
+
+  std::map<std::string, OfHost> hosts;
+  std::map<std::string, std::map<std::string, std::int64_t>> volumes;  ///< Users by name and host.
+  std::map<std::string, std::string> homes;  ///< Service::homes of all services.
+};
+
+/// Why the service's constraints or platforms exclude the host; empty: they do not.
+std::string why_excluded(const ServiceSettings& settings, const ServiceHost& host);
+
+/// For one service, whose tasks are in the ledger already. Borrows its arguments.
+class TaskScheduler {
+ public:
+  TaskScheduler(const Service& service, const ServiceSettings& settings, const ServiceHosts& hosts,
+                TaskLedger& ledger);
+
+  /// With `only_on`, one of those. An error says why no host fits.
+  Result<std::string> choose(const ServiceTask& task, const std::vector<std::string>& only_on);
+  /// See TaskLedger::count().
+  void count(const ServiceTask& task, std::int64_t amount);
+  /// A task that is being replaced still takes room, but does not count for spreading.
+  void set_replaced(const ServiceTask& task, bool is_replaced);
+
+  const TaskNeeds& needs(const ServiceTask& task);
+  bool has_data(const ServiceTask& task) { return !needs(task).volumes.empty(); }
+  /// The host that had its volumes last; empty when none is known.
+  std::string home_of(const ServiceTask& task);
+
+ private:
+  using Hosts = std::vector<const ServiceHost*>;
+
+  std::string why_not(const ServiceTask& task, const ServiceHost& host);
+  std::string host_of_data(const ServiceTask& task);
+  void keep_least_used(Hosts& hosts, const std::string& key) const;
+
+  const Service& service_;
+  const ServiceSettings& settings_;
+  const ServiceHosts& hosts_;
+  TaskLedger& ledger_;
+  std::map<std::string, TaskNeeds> needs_;         // By revision.
+  std::map<std::string, std::string> exclusions_;  // By host.
+  std::map<std::string, std::int64_t> tasks_on_, replaced_on_;
+  std::set<std::int64_t> replaced_;
+};
+
+}  // namespace dockherd::agent

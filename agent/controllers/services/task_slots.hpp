@@ -1,0 +1,65 @@
+// The wanted tasks of a service by slot, and the ways to change them. A slot has one task, and
+// during an update also its successor. Pure.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "agent/controllers/services/task_report.hpp"
+#include "agent/controllers/services/task_scheduler.hpp"
+
+namespace dockherd::agent {
+
+/// What the leader sees. Borrows the hosts.
+struct ServiceFacts {
+  const ServiceHosts& hosts;
+  std::function<SeenTask(const ServiceTask&)> seen;
+  std::int64_t now = 0;    ///< Milliseconds since 1970.
+  std::uint64_t seed = 0;  ///< For the ids of new tasks.
+};
+
+/// The number of a slot; in a global service 0 and the host.
+using SlotKey = std::pair<std::int64_t, std::string>;
+
+inline SlotKey slot_of(const ServiceTask& task) {
+  return {task.slot, task.slot == 0 ? task.host : ""};
+}
+
+/// Borrows its arguments. The service's tasks are in the ledger already.
+class TaskSlots {
+ public:
+  using Tasks = std::vector<ServiceTask*>;  ///< The predecessor comes first.
+
+  TaskSlots(Service& planned, const ServiceFacts& known, TaskLedger& ledger);
+
+  /// A task that is not in the service yet, and has no host.
+  ServiceTask new_task(const SlotKey& slot, const std::string& revision) const;
+  /// Gives it a host, or notes why there is none. With `only_on`, one of those.
+  bool place(ServiceTask& task, std::vector<std::string> only_on = {});
+  ServiceTask& add(ServiceTask task);
+  void stop(ServiceTask& task);
+  /// Changes a task's host or outcome, and keeps the counts right.
+  void change(ServiceTask& task, const std::function<void()>& edit);
+
+  /// Whether a container of the slot may still run on a host that is not lost.
+  bool has_stopping(const SlotKey& slot) const { return stopping_.contains(slot); }
+  Presence presence_of(const ServiceTask& task) const;
+  /// Whether it has an outdated revision, or a host that it may no longer be on.
+  bool is_due(const ServiceTask& task) const;
+  /// Asks for another plan after that time.
+  void plan_again(Duration delay) { again = std::min(again.value_or(delay), delay); }
+
+  Service& service;
+  const ServiceFacts& facts;
+  const ServiceSettings settings;
+  TaskScheduler scheduler;
+  std::map<SlotKey, Tasks> all;  ///< A slot stays when its last task is stopped.
+  std::optional<Duration> again;
+
+ private:
+  std::set<SlotKey> stopping_;
+};
+
+}  // namespace dockherd::agent

@@ -1,0 +1,168 @@
+#include "agent/swarm/revision_builder.hpp"
+
+#include <algorithm>
+
+#include "agent/controllers/services/secret.hpp"
+#include "agent/controllers/services/service_changes.hpp"
+#include "agent/controllers/services/task_body.hpp"
+#include "agent/controllers/services/task_needs.hpp"
+#include "agent/controllers/workloads/herd_networks.hpp"
+#include "agent/controllers/workloads/owners.hpp"
+#include "base/contains.hpp"
+#include "base/text.hpp"
+#include "docker_client/docker_requests.hpp"
+#include "engine_api/herd/network_id.hpp"
+#include "engine_api/herd/owned_view.hpp"
+#include "engine_api/networks/herd_networks.hpp"
+#include "placement/create_rules.hpp"
+#include "placement/volume_home.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+std::vector<std::string> warnings_about(const json& spec) {
+  std::vector<std::string> warnings;
+  const std::string name = find_text(spec, "Name");
+  if (text_at(spec, {"EndpointSpec", "Mode"}) == "vip" &&
+      !member_at(spec, {"TaskTemplate", "Networks"}).empty())
+    warnings.push_back(name +
+                       " has no virtual IP: its name resolves to its tasks, so clients must look "
+                       "it up again after an update");
+  for (const json& mount : member_at(spec, {"TaskTemplate", "ContainerSpec", "Mounts"})) {
+    if (find_text(mount, "Source").ends_with("/run/docker.sock"))
+      warnings.push_back(name +
+                         " gets its host's own daemon by docker.sock, which knows no services: for "
+                         "those call an agent");
+  }
+  return warnings;
+}
+
+}  // namespace
+
+asio::awaitable<Result<void>> RevisionBuilder::find_networks(BuiltRevision& built) {
+  const std::string owner = built.revision.owner;
+  json& task = built.spec["TaskTemplate"];
+  if (!task.contains("Networks")) co_return Result<void>();
+  for (json& attachment : task["Networks"]) {
+    const std::string target = find_text(attachment, "Target");
+    if (target.empty())
+      co_return bad_field("TaskTemplate.Networks",
+                          "TaskTemplate.Networks.Target must be the name or the id of a network");
+    const auto search =
+        co_await engine_api::find_network(daemons_.api(), target, engine_api::Query());
+    const bool is_predefined = engine_api::is_predefined_network(search.name);
+    if (search.name.empty() ||
+        !(is_predefined || herd_.is_admins(owner) || engine_api::is_owned(search.answers, owner)))
+      co_return Error(errc::not_found, "network " + shortened(target, 120) + " not found");
+    const json& ports = built.revision.ports;
+    if (is_predefined && task["Networks"].size() == 1 &&
+        std::any_of(ports.begin(), ports.end(), is_ingress_port))
+      co_return bad_field("EndpointSpec.Ports", "in the network " + search.name +
+                                                    " ports are published with mode=host only");
+    attachment["Target"] = engine_api::herd_network_id(search.name);
+    built.revision.networks[engine_api::herd_network_id(search.name)] = search.name;
+  }
+  co_return Result<void>();
+}
+
+asio::awaitable<void> RevisionBuilder::find_shared_volumes(TaskRevision& revision) {
+  const HostDaemon own = daemons_.own();
+  const std::vector<std::string> names = needs_of(revision).volumes;
+  for (const std::string& name : names) {
+    const auto volume = co_await own.find("/volumes/" + docker_client::url_encode(name));
+    if (volume && !volume->is_null() &&
+        placement::is_shared_volume(find_text(*volume, "Scope"), find_member(*volume, "Options")))
+      revision.shared_volumes.insert(name);
+  }
+}
+
+Result<void> RevisionBuilder::find_files(TaskRevision& revision) const {
+  for (const TaskFile& file : files_of(revision, ServiceTask())) {
+    const auto stored = store_.read<StoredFile>(file.key);
+    if (!stored || stored->id.empty() || stored->id != file.id ||
+        !(herd_.is_admins(revision.owner) || stored->owner == revision.owner))
+      return Error(errc::bad_request, shortened(file.key, 120) + " not found with the id " +
+                                          quote_json(shortened(file.id, 60)));
+    revision.files[file.key] = stored->version;
+  }
+  return {};
+}
+
+Result<json> RevisionBuilder::choose_ports(const Service& service, const json& spec) const {
+  std::map<std::string, std::string> taken;
+  for (const auto& [name, entry] : book_.all()) {
+    if (name == service.name || entry.service->is_removed) continue;
+    // The ingress gives a port to an admin's tasks in any case.
+    if (herd_.is_admins(service.owner) && !herd_.is_admins(entry.service->owner)) continue;
+    const bool may_know = herd_.is_admins(service.owner) || entry.service->owner == service.owner;
+    for (const json& port : entry.service->current().ports) {
+      if (is_ingress_port(port))
+        taken[port_name(port)] = may_know ? "service " + name : "another user's service";
+    }
+  }
+  return ports_of(spec, service.revision.empty() ? json() : service.current().ports, taken);
+}
+
+/// Refuses at once what every host would refuse.
+asio::awaitable<Result<void>> RevisionBuilder::check_rights(Service service,
+                                                            const BuiltRevision& built) {
+  const std::size_t before = settings_of(service.spec).replicas;
+  const ServiceSettings settings = settings_of(built.spec);
+  ServiceTask task;
+  task.slot = 1;
+  service.revisions[task.revision] = built.revision;
+  ServiceHost host;
+  host.name = herd_.settings.hostname;
+  const json body = service_task_body({service, task, host}, settings);
+  if (auto checked = check_container(herd_, service.owner, body); !checked) co_return checked;
+  // A quota counts limits, so a reservation must not keep more from others.
+  const trust::Quota quota = quota_of(herd_, service.owner);
+  const json& resources = member_at(built.revision.task, {"Resources"});
+  const auto exceeds = [&resources](const char* amount) {
+    return amount_at(resources, {"Reservations", amount}) >
+           amount_at(resources, {"Limits", amount});
+  };
+  if ((quota.memory_bytes && exceeds("MemoryBytes")) || (quota.nano_cpus && exceeds("NanoCPUs")))
+    co_return trust::forbidden("with your quota, reservations must not be above their limits");
+  json changed = body;
+  if (const auto rules = placement::read_create_rules(changed); rules && rules->has_own_rules())
+    co_return bad_field("TaskTemplate.Placement",
+                        "a service takes its constraints from TaskTemplate.Placement "
+                        "(--constraint), not from variables or labels");
+  if (settings.replicas <= before) co_return Result<void>();
+  const trust::Principal owner = principal_of(herd_, service.owner);
+  co_return co_await quotas_.would_grant(owner, body,
+                                         static_cast<std::uint32_t>(settings.replicas - before));
+}
+
+asio::awaitable<Result<BuiltRevision>> RevisionBuilder::build(Service service, json spec) {
+  BuiltRevision built;
+  built.warnings = warnings_about(spec);
+  // An update repeats no warning.
+  const std::vector<std::string> known = warnings_about(service.spec);
+  std::erase_if(built.warnings,
+                [&known](const std::string& each) { return contains(known, each); });
+  auto ports = choose_ports(service, spec);
+  if (!ports) co_return ports.error();
+  built.spec = std::move(spec);
+  TaskRevision& revision = built.revision;
+  revision.service_id = service.id;
+  revision.owner = service.owner;
+  revision.is_global = settings_of(built.spec).is_global;
+  revision.ports = *std::move(ports);
+  revision.service_labels = labels_in(member_at(built.spec, {"Labels"}));
+  if (auto found = co_await find_networks(built); !found) co_return found.error();
+  revision.task = built.spec["TaskTemplate"];
+  if (auto found = find_files(revision); !found) co_return found.error();
+  co_await find_shared_volumes(revision);
+  if (auto checked = co_await check_rights(service, built); !checked) co_return checked.error();
+  if (revision.networks.empty() && !networks_of(revision).empty()) {
+    const auto provided =
+        co_await provide_network(daemons_.api(), ingress_network_of(service.owner), service.owner);
+    if (!provided) co_return provided.error();
+  }
+  co_return built;
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,43 @@
+// Looks up what a service's specification refers to, and checks it by its owner's rights.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "agent/claims/quota_arbiter.hpp"
+#include "agent/controllers/services/service_book.hpp"
+#include "agent/state/host_daemon.hpp"
+
+namespace dockherd::agent {
+
+struct BuiltRevision {
+  json spec;  ///< With the ids of its networks.
+  TaskRevision revision;
+  std::vector<std::string> warnings;
+};
+
+class RevisionBuilder {
+ public:
+  RevisionBuilder(Herd& herd, Store& store, const Daemons& daemons, QuotaArbiter& quotas,
+                  ServiceBook& book)
+      : herd_(herd), store_(store), daemons_(daemons), quotas_(quotas), book_(book) {}
+
+  /// `service` is as it was before; a new one has its id, name and owner. `spec` has passed
+  /// read_service_spec(). Also creates the network that its published ports may need.
+  asio::awaitable<Result<BuiltRevision>> build(Service service, json spec);
+
+ private:
+  asio::awaitable<Result<void>> find_networks(BuiltRevision& built);
+  asio::awaitable<void> find_shared_volumes(TaskRevision& revision);
+  Result<void> find_files(TaskRevision& revision) const;
+  Result<json> choose_ports(const Service& service, const json& spec) const;
+  asio::awaitable<Result<void>> check_rights(Service service, const BuiltRevision& built);
+
+  Herd& herd_;
+  Store& store_;
+  const Daemons& daemons_;
+  QuotaArbiter& quotas_;
+  ServiceBook& book_;
+};
+
+}  // namespace dockherd::agent

@@ -1,0 +1,204 @@
+#include "agent/swarm/secret_calls.hpp"
+
+#include <algorithm>
+
+#include "agent/controllers/services/spec_shapes.hpp"
+#include "agent/controllers/services/swarm_ids.hpp"
+#include "agent/swarm/service_views.hpp"
+#include "agent/swarm/swarm_filters.hpp"
+#include "base/hex.hpp"
+#include "base/words.hpp"
+#include "trust/base64.hpp"
+#include "trust/sealed_data.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+/// As in Swarm mode.
+constexpr std::size_t most_secret_bytes = 500u << 10, most_config_bytes = 1'000u << 10,
+                      longest_file_name = 64;
+constexpr std::size_t most_file_label_bytes = 64u << 10;
+/// Every agent has all of them in memory.
+constexpr std::size_t most_stored_files = 2'000, most_files_of_an_operator = 100;
+
+/// "secret" or "config".
+std::string singular_of(const SwarmCall& call) {
+  return call.kind.substr(0, call.kind.size() - 1);
+}
+
+struct FileSpec {
+  std::string name;
+  std::map<std::string, std::string> labels;
+  std::string data;  ///< Empty: the body has none.
+};
+
+Result<FileSpec> read_file_spec(const SwarmCall& call) {
+  const auto spec = shaped_file_spec(call.body);
+  if (!spec) return spec.error();
+  for (const char* member : {"Driver", "Templating"}) {
+    if (!text_at(*spec, {member, "Name"}).empty())
+      return bad_field(member, std::string(member) + " must be left out: the herd has none");
+  }
+  auto data = trust::from_base64(find_text(*spec, "Data"));
+  if (!data) return bad_field("Data", "Data must be base64");
+  const std::size_t most = call.kind == "secrets" ? most_secret_bytes : most_config_bytes;
+  if (data->size() > most)
+    return bad_field("Data", "Data must have at most " + std::to_string(most) + " bytes");
+  if (dump_json(member_at(*spec, {"Labels"})).size() > most_file_label_bytes)
+    return bad_field("Labels", "Labels must have less than 64 KiB");
+  return FileSpec{find_text(*spec, "Name"), labels_in(member_at(*spec, {"Labels"})),
+                  *std::move(data)};
+}
+
+std::string_view text_in(const json& body, const char* member) {
+  const json& text = member_at(body, {member});
+  return text.is_string() ? std::string_view(text.get_ref<const std::string&>())
+                          : std::string_view();
+}
+
+}  // namespace
+
+json SecretCalls::view_of(const SwarmCall& call, const json& body) const {
+  const auto number = [&body](const char* member) {
+    return static_cast<std::int64_t>(amount_at(body, {member}));
+  };
+  json view =
+      swarm_object(find_text(body, "id"), number("index"), number("created"), number("updated"));
+  view["Spec"] = {{"Name", find_text(body, "name")},
+                  {"Labels", labels_in(member_at(body, {"labels"}))}};
+  // Viewers cannot read the files of containers, either.
+  if (call.kind == "secrets" || call.caller.role == trust::Role::viewer) return view;
+  if (const auto data = trust::unseal(member_at(body, {"sealed"}), keys_))
+    view["Spec"]["Data"] = trust::to_base64(*data);
+  return view;
+}
+
+Result<SwarmAnswer> SecretCalls::list(const SwarmCall& call) const {
+  const auto filters = SwarmFilters::read(call.query, {"id", "name", "names", "label"});
+  if (!filters) return filters.error();
+  json list = json::array();
+  for (const Store::Version& record : store_.all(singular_of(call) + "/")) {
+    const json& body = record->body;
+    if (call.sees(find_text(body, "owner")) && filters->equals("names", text_in(body, "name")) &&
+        filters->shows(text_in(body, "id"), text_in(body, "name"),
+                       labels_in(member_at(body, {"labels"}))))
+      list.push_back(view_of(call, body));
+  }
+  return SwarmAnswer{200, std::move(list)};
+}
+
+asio::awaitable<Result<SwarmAnswer>> SecretCalls::create(SwarmCall call) {
+  const std::string kind = singular_of(call);
+  if (kind == "secret" && keys_.empty())
+    co_return swarm_refusal(501,
+                            "secrets are encrypted with the herd's key, and this herd has none: "
+                            "see \"dockherd keygen\"");
+  const auto spec = read_file_spec(call);
+  if (!spec) co_return spec.error();
+  if (!is_plain_name(spec->name) || spec->name.size() > longest_file_name)
+    co_return bad_field("Name",
+                        "Name must be up to 64 letters, digits, \"-\", \"_\" and \".\", got " +
+                            quote_json(shortened(spec->name, 80)));
+  if (spec->data.empty()) co_return bad_field("Data", "Data must not be empty");
+  const auto all = store_.all(kind + "/");
+  const auto own = std::ranges::count_if(all, [&call](const Store::Version& each) {
+    return call.sees(find_text(each->body, "owner"));
+  });
+  if (all.size() >= most_stored_files ||
+      (!call.caller.is_admin() && static_cast<std::size_t>(own) >= most_files_of_an_operator))
+    co_return swarm_refusal(409, "there are too many " + call.kind + ": remove some first");
+  StoredFile file;
+  file.id = swarm_id_of(hex_of(herd_.random()));
+  file.name = spec->name;
+  file.owner = call.caller.name;
+  file.created = file.version = wall_milliseconds(herd_.clock);
+  file.index = 1;
+  file.labels = spec->labels;
+  file.sealed = trust::seal(spec->data, keys_);
+  const RecordEdit edit = [&](json& body) -> Result<void> {
+    if (body.is_null()) body = file;
+    if (find_text(body, "id") != file.id)
+      return swarm_refusal(409, kind + " " + file.name + " already exists");
+    return {};
+  };
+  if (auto written = co_await store_.change(kind + "/" + file.name, edit); !written)
+    co_return written.error();
+  const json answer{{"ID", file.id}};
+  co_return SwarmAnswer{201, answer};
+}
+
+/// Unlike in Swarm mode the data may change, too. The services that have it are updated then.
+asio::awaitable<Result<SwarmAnswer>> SecretCalls::update(SwarmCall call, Store::Version record) {
+  const auto spec = read_file_spec(call);
+  if (!spec) co_return spec.error();
+  const std::string token = hex_of(herd_.random());
+  const RecordEdit edit = [&](json& body) -> Result<void> {
+    if (find_text(body, "id") != find_text(record->body, "id"))
+      return Error(errc::not_found, record->key + " not found");
+    auto file = struct_from<StoredFile>(body, record->key);
+    if (!file) return file.error();
+    if (file->last_change == token) return {};
+    if (auto checked = call.check_version(file->index); !checked) return checked;
+    if (!spec->name.empty() && spec->name != file->name)
+      return bad_field("Name", "Name cannot be changed");
+    file->updated = wall_milliseconds(herd_.clock);
+    if (const auto data = trust::unseal(file->sealed, keys_);
+        !spec->data.empty() && (!data || *data != spec->data)) {
+      if (call.kind == "secrets" && keys_.empty())
+        return swarm_refusal(501, "this herd has no key to encrypt secrets with");
+      file->sealed = trust::seal(spec->data, keys_);
+      file->version = std::max(file->version + 1, file->updated);
+    }
+    file->labels = spec->labels;
+    ++file->index;
+    file->last_change = token;
+    body.update(*file);
+    return {};
+  };
+  if (auto written = co_await store_.change(record->key, edit); !written) co_return written.error();
+  co_return SwarmAnswer();
+}
+
+asio::awaitable<Result<SwarmAnswer>> SecretCalls::remove(SwarmCall call, Store::Version record) {
+  std::vector<std::string> users;
+  for (const auto& [name, entry] : book_.all()) {
+    const Service& service = *entry.service;
+    const auto needs_it = [&](const ServiceTask& task) {
+      return task.is_wanted() && service.revision_of(task).files.contains(record->key);
+    };
+    if (!service.is_removed && (service.current().files.contains(record->key) ||
+                                std::ranges::any_of(service.tasks, needs_it)))
+      users.push_back(call.sees(service.owner) ? name : "an admin's");
+  }
+  if (!users.empty())
+    co_return Error(errc::bad_request,
+                    singular_of(call) + " '" + find_text(record->body, "name") +
+                        "' is in use by the following service: " + shortened(join(users), 500));
+  const RecordEdit edit = [&record](json& body) {
+    if (find_text(body, "id") == find_text(record->body, "id")) body = json();
+    return Result<void>();
+  };
+  if (auto written = co_await store_.change(record->key, edit); !written) co_return written.error();
+  co_return SwarmAnswer{204};
+}
+
+asio::awaitable<Result<SwarmAnswer>> SecretCalls::serve(SwarmCall call) {
+  if (call.is("GET", false)) co_return list(call);
+  if (call.is("POST", false, "create")) co_return co_await create(std::move(call));
+  if (call.name.empty()) co_return no_such_page();
+  const std::vector<Store::Version> all = store_.all(singular_of(call) + "/");
+  const auto found =
+      find_object(all, singular_of(call), call.name, [&call](const Store::Version& each) {
+        return call.sees(find_text(each->body, "owner"))
+                   ? IdAndName(text_in(each->body, "id"), text_in(each->body, "name"))
+                   : IdAndName();
+      });
+  if (!found) co_return found.error();
+  if (call.is("GET", true)) co_return SwarmAnswer{200, view_of(call, (**found)->body)};
+  if (call.is("POST", true, "update")) co_return co_await update(std::move(call), **found);
+  if (call.is("DELETE", true)) co_return co_await remove(std::move(call), **found);
+  co_return no_such_page();
+}
+
+}  // namespace dockherd::agent

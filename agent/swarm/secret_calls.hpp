@@ -1,0 +1,31 @@
+// The calls below /secrets and /configs.
+#pragma once
+
+#include "agent/controllers/services/secret.hpp"
+#include "agent/controllers/services/service_book.hpp"
+#include "agent/swarm/swarm_call.hpp"
+#include "trust/herd_key.hpp"
+
+namespace dockherd::agent {
+
+class SecretCalls {
+ public:
+  SecretCalls(Herd& herd, Store& store, ServiceBook& book, const trust::HerdKeys& keys)
+      : herd_(herd), store_(store), book_(book), keys_(keys) {}
+
+  asio::awaitable<Result<SwarmAnswer>> serve(SwarmCall call);
+
+ private:
+  json view_of(const SwarmCall& call, const json& body) const;
+  Result<SwarmAnswer> list(const SwarmCall& call) const;
+  asio::awaitable<Result<SwarmAnswer>> create(SwarmCall call);
+  asio::awaitable<Result<SwarmAnswer>> update(SwarmCall call, Store::Version record);
+  asio::awaitable<Result<SwarmAnswer>> remove(SwarmCall call, Store::Version record);
+
+  Herd& herd_;
+  Store& store_;
+  ServiceBook& book_;
+  const trust::HerdKeys& keys_;
+};
+
+}  // namespace dockherd::agent

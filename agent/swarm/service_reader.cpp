@@ -1,0 +1,147 @@
+#include "agent/swarm/service_reader.hpp"
+
+#include "agent/controllers/services/service_spec.hpp"
+#include "agent/controllers/services/swarm_ids.hpp"
+#include "agent/swarm/swarm_filters.hpp"
+
+namespace dockherd::agent {
+
+Result<const ServiceBook::Entry*> ServiceReader::find_service(const SwarmCall& call,
+                                                              const std::string& reference) const {
+  const auto found = find_object(book_.all(), "service", reference, [&call](const auto& each) {
+    const Service& service = *each.second.service;
+    return service.is_removed || !call.sees(service.owner) ? IdAndName()
+                                                           : IdAndName(service.id, service.name);
+  });
+  if (!found) return found.error();
+  return &(*found)->second;
+}
+
+std::vector<ShownTask> ServiceReader::tasks_of(const Service& service,
+                                               const ServiceHosts& hosts) const {
+  std::vector<ShownTask> shown;
+  for (const ServiceTask* task : tasks_to_show(service))
+    shown.push_back({service, *task, table_.last_of(*task), hosts});
+  return shown;
+}
+
+Result<ShownTask> ServiceReader::find_task(const SwarmCall& call, const ServiceHosts& hosts) const {
+  // Also those that lists leave out: a client asks for each task whose log it gets.
+  std::vector<std::pair<const Service*, const ServiceTask*>> all;
+  for (const auto& [name, entry] : book_.all()) {
+    if (!call.sees(entry.service->owner)) continue;
+    for (const ServiceTask& task : entry.service->tasks) {
+      if (entry.service->revision_of(task).service_id == entry.service->id)
+        all.emplace_back(entry.service.get(), &task);
+    }
+  }
+  const auto found = find_object(all, "task", call.name, [](const auto& each) {
+    return IdAndName(each.second->id, each.second->id);
+  });
+  if (!found) return found.error();
+  const auto [service, task] = **found;
+  return ShownTask{*service, *task, table_.last_of(*task), hosts};
+}
+
+Result<SwarmAnswer> ServiceReader::list_services(const SwarmCall& call) {
+  const auto filters = SwarmFilters::read(call.query, {"id", "name", "label", "mode", "runtime"});
+  if (!filters) return filters.error();
+  const bool with_status = engine_api::query_flag(call.query, "status");
+  const ServiceHosts hosts = hosts_.all();
+  json list = json::array();
+  for (const auto& [name, entry] : book_.all()) {
+    const Service& service = *entry.service;
+    if (service.is_removed || !call.sees(service.owner) ||
+        !filters->equals("runtime", "container") ||
+        !filters->equals("mode", entry.settings.is_global ? "global" : "replicated") ||
+        !filters->shows(service.id, name, labels_in(member_at(service.spec, {"Labels"}))))
+      continue;
+    json& view = list.emplace_back(service_view(service));
+    if (with_status)
+      view["ServiceStatus"] = service_status(entry.settings, tasks_of(service, hosts));
+  }
+  return SwarmAnswer{200, std::move(list)};
+}
+
+Result<SwarmAnswer> ServiceReader::list_tasks(const SwarmCall& call) {
+  const auto filters = SwarmFilters::read(call.query, {"id", "name", "label", "service", "node",
+                                                       "desired-state", "_up-to-date", "runtime"});
+  if (!filters) return filters.error();
+  const ServiceHosts hosts = hosts_.all();
+  std::set<std::string> services, nodes;
+  for (const std::string& reference : filters->values("service")) {
+    const auto found = find_service(call, reference);
+    if (!found) return found.error();
+    services.insert((*found)->service->name);
+  }
+  for (const std::string& reference : filters->values("node")) {
+    const auto found = find_object(hosts, "node", reference, [](const auto& each) {
+      return IdAndName(each.second.id, each.first);
+    });
+    if (!found) return found.error();
+    nodes.insert((*found)->first);
+  }
+  json list = json::array();
+  for (const auto& [name, entry] : book_.all()) {
+    const Service& service = *entry.service;
+    if (!call.sees(service.owner) || (!services.empty() && !services.contains(name)) ||
+        !filters->equals("runtime", "container") ||
+        !filters->has_labels("label", labels_in(member_at(service.spec, {"Labels"}))))
+      continue;
+    for (const ShownTask& shown : tasks_of(service, hosts)) {
+      const ServiceTask& task = shown.task;
+      if ((nodes.empty() || nodes.contains(task.host)) && filters->begins("id", task.id) &&
+          (!filters->has("name") || filters->begins("name", service.name_of(task))) &&
+          filters->equals("desired-state", shown.desired_state()) &&
+          (!filters->has("_up-to-date") || task.revision == service.revision))
+        list.push_back(task_view(shown));
+    }
+  }
+  return SwarmAnswer{200, std::move(list)};
+}
+
+Result<SwarmAnswer> ServiceReader::serve(const SwarmCall& call) {
+  if (!call.action.empty()) return no_such_page();
+  if (call.name.empty()) return call.kind == "tasks" ? list_tasks(call) : list_services(call);
+  if (call.kind == "tasks") {
+    const ServiceHosts hosts = hosts_.all();
+    const auto task = find_task(call, hosts);
+    if (!task) return task.error();
+    return SwarmAnswer{200, task_view(*task)};
+  }
+  const auto found = find_service(call, call.name);
+  if (!found) return found.error();
+  json view = service_view(*(*found)->service);
+  if (engine_api::query_flag(call.query, "insertDefaults"))
+    view["Spec"] = spec_with_defaults(view["Spec"]);
+  return SwarmAnswer{200, std::move(view)};
+}
+
+Result<std::vector<engine_api::TaskLog>> ServiceReader::logs_for(const SwarmCall& call) {
+  const ServiceHosts hosts = hosts_.all();
+  std::vector<ShownTask> tasks;
+  if (call.kind == "tasks") {
+    const auto task = find_task(call, hosts);
+    if (!task) return task.error();
+    tasks.push_back(*task);
+  } else {
+    const auto found = call.kind == "services" ? find_service(call, call.name) : no_such_page();
+    if (!found) return found.error();
+    tasks = tasks_of(*(*found)->service, hosts);
+  }
+  std::vector<engine_api::TaskLog> logs;
+  for (const auto& [service, task, report, unused] : tasks) {
+    if (report == nullptr || report->container.empty() || task.gone != 0 ||
+        task.outcome == "orphaned")
+      continue;
+    logs.push_back(
+        {task.host, report->container,
+         "com.docker.swarm.node.id=" + node_id_of(task.host) +
+             ",com.docker.swarm.service.id=" + service.id + ",com.docker.swarm.task.id=" + task.id,
+         member_at(service.revision_of(task).container(), {"TTY"}) == true,
+         report->state == "running" || report->state == "starting" || report->failures > 0});
+  }
+  return logs;
+}
+
+}  // namespace dockherd::agent

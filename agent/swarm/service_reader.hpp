@@ -1,0 +1,36 @@
+// The calls that read services and tasks. They are answered from this agent's memory.
+#pragma once
+
+#include <vector>
+
+#include "agent/controllers/services/swarm_hosts.hpp"
+#include "agent/controllers/services/task_table.hpp"
+#include "agent/swarm/service_views.hpp"
+#include "agent/swarm/swarm_call.hpp"
+
+namespace dockherd::agent {
+
+class ServiceReader {
+ public:
+  ServiceReader(ServiceBook& book, SwarmHosts& hosts, TaskTable& table)
+      : book_(book), hosts_(hosts), table_(table) {}
+
+  /// For a GET below /services or /tasks.
+  Result<SwarmAnswer> serve(const SwarmCall& call);
+  Result<std::vector<engine_api::TaskLog>> logs_for(const SwarmCall& call);
+  /// Valid until the agent next waits.
+  Result<const ServiceBook::Entry*> find_service(const SwarmCall& call,
+                                                 const std::string& reference) const;
+
+ private:
+  std::vector<ShownTask> tasks_of(const Service& service, const ServiceHosts& hosts) const;
+  Result<ShownTask> find_task(const SwarmCall& call, const ServiceHosts& hosts) const;
+  Result<SwarmAnswer> list_services(const SwarmCall& call);
+  Result<SwarmAnswer> list_tasks(const SwarmCall& call);
+
+  ServiceBook& book_;
+  SwarmHosts& hosts_;
+  TaskTable& table_;
+};
+
+}  // namespace dockherd::agent

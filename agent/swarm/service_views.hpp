@@ -1,0 +1,39 @@
+// Services and tasks as Swarm mode's API shows them. Pure.
+#pragma once
+
+#include <string>
+
+#include "agent/controllers/services/service.hpp"
+#include "agent/controllers/services/service_host.hpp"
+#include "agent/controllers/services/service_settings.hpp"
+#include "agent/controllers/services/task_report.hpp"
+
+namespace dockherd::agent {
+
+/// A task with what is known of it. Borrows all.
+struct ShownTask {
+  const Service& service;
+  const ServiceTask& task;
+  const TaskReport* report;  ///< The last one, or null.
+  const ServiceHosts& hosts;
+
+  std::string state() const;
+  std::string desired_state() const;
+  std::string error() const;
+  bool is_on_lost_host() const;
+};
+
+/// The members that all objects have.
+json swarm_object(const std::string& id, std::int64_t index, std::int64_t created,
+                  std::int64_t updated);
+
+json service_view(const Service& service);
+json task_view(const ShownTask& shown);
+/// The member ServiceStatus.
+json service_status(const ServiceSettings& settings, const std::vector<ShownTask>& tasks);
+
+/// Without those of slots that were scaled away, and of an earlier service of that name: clients
+/// expect them to vanish.
+std::vector<const ServiceTask*> tasks_to_show(const Service& service);
+
+}  // namespace dockherd::agent

@@ -1,0 +1,155 @@
+#include "agent/swarm/service_writer.hpp"
+
+#include "agent/controllers/services/service_changes.hpp"
+#include "agent/controllers/services/service_spec.hpp"
+#include "agent/controllers/services/swarm_ids.hpp"
+#include "base/hex.hpp"
+#include "trust/sealed_data.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr std::size_t most_services = 5'000, most_services_of_an_operator = 200;
+/// "{}" in base64, which clients send when they have no credentials for the registry.
+constexpr std::string_view no_credentials = "e30=";
+
+json with_warnings(json answer, const std::vector<std::string>& warnings) {
+  answer["Warnings"] = warnings.empty() ? json() : json(warnings);
+  return answer;
+}
+
+}  // namespace
+
+/// `change` gets an empty service when there is no record.
+asio::awaitable<Result<void>> ServiceWriter::write(std::string name, Change change) {
+  const std::string token = hex_of(herd_.random()), key = services_prefix + name;
+  const RecordEdit edit = [&](json& body) -> Result<void> {
+    Result<Service> service = body.is_null() ? Service() : service_from(body, key);
+    if (!service) return service.error();
+    if (service->last_change == token) return {};
+    if (auto changed = change(*service); !changed) return changed;
+    service->last_change = token;
+    if (body.is_null()) body = json::object();
+    body.update(*service);
+    return {};
+  };
+  co_return co_await store_.change(key, edit);
+}
+
+Result<void> ServiceWriter::check_count(const trust::Principal& caller) const {
+  std::size_t own = 0;
+  for (const auto& [name, entry] : book_.all())
+    own += entry.service->owner == caller.name ? 1u : 0u;
+  if (!caller.is_admin() && own >= most_services_of_an_operator)
+    return swarm_refusal(
+        403, "you have " + std::to_string(own) + " services, as many as an operator may have");
+  if (book_.all().size() >= most_services)
+    return swarm_refusal(
+        409, "the herd has " + std::to_string(most_services) + " services, which is the limit");
+  return {};
+}
+
+/// Null when there are none to keep.
+json ServiceWriter::sealed_credentials(const SwarmCall& call,
+                                       std::vector<std::string>& warnings) const {
+  if (call.registry_auth.empty() || call.registry_auth == no_credentials) return {};
+  if (!keys_.empty()) return trust::seal(call.registry_auth, keys_);
+  warnings.emplace_back(
+      "the registry's credentials are not kept, as a herd without a key cannot encrypt them: pull "
+      "the image through the herd first");
+  return {};
+}
+
+asio::awaitable<Result<SwarmAnswer>> ServiceWriter::create(SwarmCall call) {
+  auto spec = read_service_spec(call.body);
+  if (!spec) co_return spec.error();
+  if (auto counted = check_count(call.caller); !counted) co_return counted.error();
+  Service fresh;
+  fresh.id = swarm_id_of(hex_of(herd_.random()));
+  fresh.name = find_text(*spec, "Name");
+  if (fresh.name.empty()) (*spec)["Name"] = fresh.name = "service_" + fresh.id.substr(0, 8);
+  fresh.owner = call.caller.name;
+  const Error taken = swarm_refusal(409, "service " + fresh.name + " already exists");
+  if (const auto* known = book_.find(fresh.name); known != nullptr && !known->service->is_removed)
+    co_return taken;
+  auto built = co_await builder_.build(fresh, *std::move(spec));
+  if (!built) co_return built.error();
+  fresh.sealed = sealed_credentials(call, built->warnings);
+  fresh.registry = registry_of(find_text(built->revision.container(), "Image"));
+  fresh.created = wall_milliseconds(herd_.clock);
+  const Change change = [&](Service& service) -> Result<void> {
+    if (!service.id.empty() && !service.is_removed) return taken;
+    Service removed = std::exchange(service, fresh);
+    service.tasks = std::move(removed.tasks);
+    for (ServiceTask& task : service.tasks) task.desired = DesiredState::shutdown;
+    service.revisions = std::move(removed.revisions);
+    service.used = std::move(removed.used);
+    service.homes = std::move(removed.homes);
+    // From the clock, so that it is above those of containers that a forgotten host brings back.
+    service.last_serial = std::max(removed.last_serial, fresh.created * 10);
+    set_spec(service, built->spec, built->revision, fresh.created);
+    return {};
+  };
+  if (auto written = co_await write(fresh.name, change); !written) co_return written.error();
+  co_return SwarmAnswer{201, with_warnings({{"ID", fresh.id}}, built->warnings)};
+}
+
+asio::awaitable<Result<SwarmAnswer>> ServiceWriter::update(SwarmCall call, Service before) {
+  const bool rolls_back = engine_api::query_value(call.query, "rollback") == "previous";
+  // What a rollback leads to is checked again: its ports may be taken, and its secrets gone.
+  if (rolls_back && before.previous_spec.is_null())
+    co_return Error(errc::bad_request, "service " + before.name + " does not have a previous spec");
+  auto spec = read_service_spec(rolls_back ? before.previous_spec : call.body);
+  if (!spec) co_return spec.error();
+  if (find_text(*spec, "Name").empty()) (*spec)["Name"] = before.name;
+  if ((*spec)["Name"] != before.name)
+    co_return swarm_refusal(501, "renaming services is not supported");
+  if (settings_of(*spec).is_global != before.current().is_global)
+    co_return swarm_refusal(501, "service mode change is not allowed");
+  auto built = co_await builder_.build(before, *std::move(spec));
+  if (!built) co_return built.error();
+  const json credentials = sealed_credentials(call, built->warnings);
+  const Change change = [&](Service& service) -> Result<void> {
+    if (service.id != before.id || service.is_removed)
+      return Error(errc::not_found, "service " + before.name + " not found");
+    if (auto checked = call.check_version(service.index); !checked) return checked;
+    if (!credentials.is_null()) {
+      service.sealed = credentials;
+      service.registry = registry_of(find_text(built->revision.container(), "Image"));
+    }
+    const std::int64_t now = wall_milliseconds(herd_.clock);
+    if (rolls_back) return roll_back(service, "manually requested rollback", now);
+    set_spec(service, built->spec, built->revision, now);
+    return {};
+  };
+  if (auto written = co_await write(before.name, change); !written) co_return written.error();
+  co_return SwarmAnswer{200, with_warnings(json::object(), built->warnings)};
+}
+
+asio::awaitable<Result<void>> ServiceWriter::remove(std::string name, std::string id) {
+  bool was_there = false;
+  const Change change = [&](Service& service) -> Result<void> {
+    if (service.id != id) return Error(errc::not_found, "service " + name + " not found");
+    service.is_removed = was_there = true;
+    service.sealed = json();
+    return {};
+  };
+  auto written = co_await write(name, change);
+  // A second try may find that the first has counted, and that the record is gone by now.
+  if (!written && was_there && written.error().code == errc::not_found) co_return Result<void>();
+  co_return written;
+}
+
+asio::awaitable<Result<SwarmAnswer>> ServiceWriter::serve(SwarmCall call) {
+  if (call.is("POST", false, "create")) co_return co_await create(std::move(call));
+  if (!call.is("POST", true, "update") && !call.is("DELETE", true)) co_return no_such_page();
+  const auto found = reader_.find_service(call, call.name);
+  if (!found) co_return found.error();
+  Service service = *(*found)->service;
+  if (call.method == "POST") co_return co_await update(std::move(call), std::move(service));
+  if (auto removed = co_await remove(service.name, service.id); !removed) co_return removed.error();
+  co_return SwarmAnswer();
+}
+
+}  // namespace dockherd::agent

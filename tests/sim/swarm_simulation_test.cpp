@@ -1,0 +1,252 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <boost/asio/co_spawn.hpp>
+
+#include "base/json_path.hpp"
+#include "base/service_names.hpp"
+#include "engine_api/herd/swarm_port.hpp"
+#include "tests/sim/seeds.hpp"
+#include "tests/sim/wired_herd.hpp"
+
+namespace dockherd::sim {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+asio::awaitable<void> call_swarm(agent::Node& node, engine_api::SwarmRequest request,
+                                 std::shared_ptr<json> outcome) {
+  const auto answer = co_await node.swarm().call(std::move(request));
+  *outcome = answer ? json{{"body", answer->body}} : json{{"error", answer.error().message}};
+}
+
+/// Services are changed through Swarm mode's API. The label `release` tells their specifications
+/// apart, and grows with each.
+class SwarmSimulation {
+ public:
+  explicit SwarmSimulation(std::uint64_t seed, int hosts = 0) : world(seed) {
+    for (int left = hosts == 0 ? world.random.between(3, 5) : hosts; left > 0; --left)
+      world.add_host();
+    world.time.run_for(5s);
+    call(world.any_host(), {"POST", "/swarm/init"});
+  }
+
+  /// {"body"} or {"error"}.
+  json call(SimHost& host, engine_api::SwarmRequest request) {
+    const auto outcome = std::make_shared<json>();
+    asio::co_spawn(host.process().executor(),
+                   call_swarm(host.process().node(), std::move(request), outcome),
+                   [](const std::exception_ptr& failure) {
+                     if (failure) std::rethrow_exception(failure);
+                   });
+    world.time.touch_all();
+    world.time.run_until([&] { return !outcome->is_null(); }, world.time.now() + 200s);
+    return *outcome;
+  }
+
+  /// Creates or updates it. Without replicas it is global. Returns whether the herd has said yes.
+  bool deploy(SimHost& host, const std::string& name, int replicas, json spec = json::object()) {
+    spec["Name"] = name;
+    spec["Mode"] = replicas == 0 ? json{{"Global", json::object()}}
+                                 : json{{"Replicated", {{"Replicas", replicas}}}};
+    spec["TaskTemplate"]["ContainerSpec"].update(
+        {{"Image", "busybox"}, {"Labels", {{"release", std::to_string(++releases_)}}}});
+    const json known = call(host, {"GET", "/services/" + name});
+    const std::string version = std::to_string(amount_at(known, {"body", "Version", "Index"}));
+    const bool is_taken =
+        call(host, known.contains("body")
+                       ? engine_api::SwarmRequest{"POST",
+                                                  "/services/" + name + "/update",
+                                                  {{"version", version}},
+                                                  spec}
+                       : engine_api::SwarmRequest{"POST", "/services/create", {}, spec})
+            .contains("body");
+    if (is_taken) promised_[name] = releases_;
+    return is_taken;
+  }
+
+  struct Copy {
+    std::string host, name;
+    int release = 0;
+
+    bool serves() const {
+      return !name.ends_with(starting_suffix) && name.find("-leaving-") == name.npos;
+    }
+  };
+
+  /// The running containers of a service, on the hosts that have power.
+  std::vector<Copy> copies_of(const std::string& service) const {
+    std::vector<Copy> copies;
+    for (const auto& host : world.hosts) {
+      if (world.gone_for_good.contains(host->hostname())) continue;
+      for (const auto& [id, each] : host->daemon().containers()) {
+        if (each.name.starts_with(service + ".") && each.state == fakes::ContainerState::running)
+          copies.push_back({host->hostname(), each.name, std::stoi(each.labels.at("release"))});
+      }
+    }
+    return copies;
+  }
+
+  void make_trouble(int steps) {
+    world.loss = world.random.chance(0.5) ? 0.02 : 0;
+    const std::vector<std::string> names{"web", "api", "each"};
+    for (int step = 0; step < steps; ++step) {
+      SimHost& host = world.any_host();
+      const std::string name = world.random.pick(names);
+      if (host.alive() && step % 9 == 8) {
+        call(host, {"DELETE", "/services/" + name});
+        promised_.erase(name);
+      } else if (host.alive()) {
+        const json policy{{"Parallelism", world.random.between(1, 2)},
+                          {"FailureAction", "continue"},
+                          {"Order", name == "api" ? "stop-first" : "start-first"}};
+        deploy(host, name, name == "each" ? 0 : world.random.between(1, 5),
+               {{"UpdateConfig", policy}});
+      }
+      world.time.run_for(world.random.between(0s, 3s));
+      if (world.random.chance(0.5)) world.break_something();
+      if (world.random.chance(0.1)) world.split();
+      if (world.random.chance(0.3)) end_a_container();
+      world.time.run_for(world.random.between(0s, 6s));
+      if (world.random.chance(0.4)) world.heal();
+    }
+    world.loss = 0;
+    world.heal();
+    world.time.run_for(150s);
+  }
+
+  /// Each service has a specification that is not older than the last one taken, and exactly its
+  /// copies. The daemons have nothing else.
+  std::set<std::string> complaints() {
+    std::set<std::string> all;
+    std::map<std::string, int> missing = promised_;
+    std::size_t wanted_containers = 0, containers = 0;
+    const json listed = call(*world.hosts.front(), {"GET", "/services"});
+    for (const json& service : listed.at("body")) {
+      const json& spec = service["Spec"];
+      const std::string name = spec["Name"];
+      const int release =
+          std::stoi(text_at(spec, {"TaskTemplate", "ContainerSpec", "Labels", "release"}));
+      if (release >= missing[name]) missing.erase(name);
+      const std::size_t wanted = spec["Mode"].contains("Global")
+                                     ? world.hosts.size()
+                                     : amount_at(spec, {"Mode", "Replicated", "Replicas"});
+      wanted_containers += wanted;
+      const std::vector<Copy> copies = copies_of(name);
+      const auto is_right = [release](const Copy& copy) {
+        return copy.serves() && copy.release == release;
+      };
+      if (copies.size() != wanted || !std::ranges::all_of(copies, is_right))
+        all.insert(fmt::format("{} has {} copies: {}", name, copies.size(), service.dump()));
+    }
+    for (const auto& [name, release] : missing)
+      all.insert(fmt::format("{} has lost release {}", name, release));
+    for (const auto& host : world.hosts) containers += host->daemon().containers().size();
+    if (containers != wanted_containers)
+      all.insert(fmt::format("{} containers for {} tasks", containers, wanted_containers));
+    return all;
+  }
+
+  WiredHerd world;
+
+ private:
+  void end_a_container() {
+    fakes::DaemonModel& daemon = world.any_host().daemon();
+    if (daemon.containers().empty()) return;
+    const std::string id = daemon.containers().begin()->first;
+    world.random.chance(0.5) ? daemon.exit(id, 1, {}) : daemon.remove(id, {});
+    world.time.touch_all();
+  }
+
+  int releases_ = 0;
+  std::map<std::string, int>
+      promised_;  // The last release of each service that the herd has taken.
+};
+
+TEST(Swarm, services_end_as_they_were_asked_for_many_seeds) {
+  std::size_t containers = 0;
+  const auto seeds = seeds_to_run(4, 1);
+  for (const std::uint64_t seed : seeds) {
+    SwarmSimulation simulation(seed);
+    simulation.make_trouble(20);
+    EXPECT_THAT(simulation.complaints(), testing::IsEmpty()) << "seed " << seed;
+    for (const auto& host : simulation.world.hosts) containers += host->made().size();
+  }
+  EXPECT_GE(containers, 5 * seeds.size());
+}
+
+TEST(Swarm, the_checker_complains_of_a_missing_copy) {
+  SwarmSimulation simulation(1);
+  simulation.deploy(simulation.world.any_host(), "each", 0);
+  simulation.world.time.run_for(10s);
+  EXPECT_THAT(simulation.complaints(), testing::IsEmpty());
+  SimHost& host = *simulation.world.hosts.back();
+  host.end_agent(Ending::killed);
+  host.daemon().remove(std::string(host.daemon().containers().begin()->first), {});
+  EXPECT_THAT(simulation.complaints(), testing::SizeIs(2));
+}
+
+TEST(Swarm, an_update_keeps_its_bounds_and_goes_on_when_the_leader_restarts) {
+  for (const bool starts_first : {true, false}) {
+    SwarmSimulation simulation(2, 3);
+    WiredHerd& world = simulation.world;
+    const json spec{{"UpdateConfig",
+                     {{"Parallelism", 2}, {"Order", starts_first ? "start-first" : "stop-first"}}}};
+    simulation.deploy(world.any_host(), "web", 6, spec);
+    world.time.run_for(10s);
+    simulation.deploy(world.any_host(), "web", 6, spec);
+    std::ptrdiff_t fewest = 6, most = 6, updated = 0;
+    for (int look = 0; look < 1'200; ++look) {
+      if (look == 70) world.hosts.front()->end_agent(Ending::killed);
+      if (look == 80) world.heal();
+      world.time.run_for(50ms);
+      const auto copies = simulation.copies_of("web");
+      const auto serving = std::ranges::count_if(copies, &SwarmSimulation::Copy::serves);
+      const auto now_updated = std::ranges::count(copies, 2, &SwarmSimulation::Copy::release);
+      EXPECT_GE(now_updated, std::exchange(updated, now_updated));
+      fewest = std::min(fewest, serving);
+      most = std::max(most, starts_first ? serving : std::ssize(copies));
+    }
+    EXPECT_EQ(fewest, starts_first ? 6 : 4);
+    EXPECT_LE(most, starts_first ? 8 : 6);
+    EXPECT_THAT(simulation.complaints(), testing::IsEmpty());
+  }
+}
+
+TEST(Swarm, takes_changes_after_three_of_five_hosts_are_lost_a_minute_apart) {
+  SwarmSimulation simulation(3, 5);
+  WiredHerd& world = simulation.world;
+  SimHost& last = *world.hosts.back();
+  ASSERT_TRUE(simulation.deploy(last, "web", 5));
+  for (std::size_t lost = 0; lost < 3; ++lost) {
+    world.time.run_for(60s);
+    world.gone_for_good.insert(world.hosts[lost]->hostname());
+    world.hosts[lost]->end_agent(Ending::power_off);
+  }
+  world.time.run_for(20s);
+  EXPECT_THAT(simulation.copies_of("web"), testing::SizeIs(5));
+  EXPECT_TRUE(simulation.deploy(last, "web", 2));
+  world.time.run_for(60s);
+  EXPECT_THAT(simulation.copies_of("web"), testing::SizeIs(2));
+}
+
+TEST(Swarm, a_task_is_restarted_while_its_record_has_no_quorum) {
+  SwarmSimulation simulation(4, 3);
+  WiredHerd& world = simulation.world;
+  simulation.deploy(world.any_host(), "each", 0);
+  world.time.run_for(10s);
+  SimHost& alone = *world.hosts.back();
+  world.split({alone.hostname()});
+  world.time.run_for(10s);
+  alone.daemon().exit(alone.daemon().containers().begin()->first, 1, {});
+  world.time.touch_all();
+  EXPECT_THAT(simulation.copies_of("each"), testing::SizeIs(2));
+  world.time.run_for(10s);
+  EXPECT_THAT(simulation.copies_of("each"), testing::SizeIs(3));
+  EXPECT_FALSE(simulation.deploy(alone, "each", 0));
+}
+
+}  // namespace
+
+}  // namespace dockherd::sim

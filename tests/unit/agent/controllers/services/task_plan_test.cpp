@@ -1,0 +1,96 @@
+#include "agent/controllers/services/task_plan.hpp"
+
+#include <gtest/gtest.h>
+
+namespace dockherd::agent {
+namespace {
+
+using namespace std::chrono_literals;
+
+class TaskPlanTest : public testing::Test {
+ protected:
+  TaskPlanTest() {
+    container.id = "c1";
+    container.name = sight.name;
+  }
+
+  /// The container is in that state now; empty: there is none.
+  TaskStep step_when(const char* state, Duration later = {}) {
+    container.state = state;
+    sight.container = container.state.empty() ? nullptr : &container;
+    sight.now += later;
+    return plan_task(sight, memory).step;
+  }
+
+  ServiceTask task;
+  RestartPolicy restart;
+  TaskContainer container;
+  TaskSight sight{task, restart, "web.1.id"};
+  TaskMemory memory;
+};
+
+TEST_F(TaskPlanTest, fetches_the_image_and_creates_when_the_record_says_so) {
+  task.desired = DesiredState::ready;
+  EXPECT_EQ(step_when(""), TaskStep::prepare);
+  memory.note_done(TaskStep::prepare, sight.now);
+  EXPECT_EQ(step_when(""), TaskStep::none);
+  EXPECT_EQ(memory.report.state, "ready");
+  task.desired = DesiredState::running;
+  sight.is_sure = false;
+  EXPECT_EQ(step_when(""), TaskStep::none);
+  sight.is_sure = true;
+  EXPECT_EQ(step_when(""), TaskStep::create);
+}
+
+TEST_F(TaskPlanTest, restarts_after_its_delay_as_often_as_it_may) {
+  restart.max_attempts = 1;
+  container.exit_code = 3;
+  step_when("running");
+  EXPECT_EQ(step_when("exited", 7s), TaskStep::none);
+  EXPECT_EQ(memory.report.first_failure_after, 7'000);
+  EXPECT_EQ(step_when("exited", 5s), TaskStep::start);
+  memory.note_done(TaskStep::start, sight.now);
+  step_when("exited");
+  EXPECT_EQ(step_when("exited", 1h), TaskStep::none);
+  EXPECT_TRUE(memory.report.is_final);
+  EXPECT_EQ(memory.report.error, "task: non-zero exit (3)");
+}
+
+TEST_F(TaskPlanTest, starts_at_once_after_a_boot_also_without_the_store) {
+  sight.is_sure = false;
+  container.exit_code = 255;
+  EXPECT_EQ(step_when("exited"), TaskStep::start);
+  EXPECT_EQ(memory.report.failures, 0);
+}
+
+TEST_F(TaskPlanTest, does_not_run_a_completed_task_again) {
+  restart.condition = "on-failure";
+  step_when("running");
+  EXPECT_EQ(step_when("exited"), TaskStep::none);
+  EXPECT_EQ(step_when("", 1h), TaskStep::none);
+  EXPECT_EQ(memory.report.state, "complete");
+}
+
+TEST_F(TaskPlanTest, gives_a_successor_its_name_when_it_is_ready) {
+  container.name += "-starting";
+  EXPECT_EQ(step_when("running"), TaskStep::none);
+  EXPECT_EQ(step_when("running", 2s), TaskStep::publish);
+  container.health = docker_client::Health::starting;
+  EXPECT_EQ(step_when("running", 1h), TaskStep::none);
+  container.health = docker_client::Health::unhealthy;
+  EXPECT_EQ(step_when("running"), TaskStep::stop_unhealthy);
+}
+
+TEST_F(TaskPlanTest, leaves_a_moving_container_alone_and_tells_where_it_went) {
+  task.desired = DesiredState::shutdown;
+  sight.is_moving = true;
+  EXPECT_EQ(step_when("exited"), TaskStep::none);
+  sight.is_moving = false;
+  EXPECT_EQ(step_when("exited"), TaskStep::shut_down);
+  sight.elsewhere = "b";
+  EXPECT_EQ(step_when(""), TaskStep::none);
+  EXPECT_EQ(memory.report.moved_to, "b");
+}
+
+}  // namespace
+}  // namespace dockherd::agent
