@@ -40,7 +40,7 @@ set(pure
          engine_api/images/progress_lines.cpp engine_api/images/tar_filter.cpp
          engine_api/networks/address_ranges.cpp engine_api/networks/asked.cpp engine_api/networks/borrowed_address.cpp
          engine_api/networks/merge_networks.cpp engine_api/networks/network_span.cpp
-         engine_api/networks/published_ports.cpp engine_api/networks/served_names.cpp
+         engine_api/networks/overlay_networks.cpp engine_api/networks/published_ports.cpp engine_api/networks/served_names.cpp
          engine_api/networks/subnet_checks.cpp
          engine_api/system/merge_info.cpp engine_api/system/merge_prune.cpp engine_api/system/merge_version.cpp
          engine_api/system/node_rows.cpp
