@@ -5,6 +5,7 @@
 #include "agent/controllers/services/spec_shapes.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/swarm/service_views.hpp"
+#include "agent/swarm/split_guard.hpp"
 #include "agent/swarm/swarm_filters.hpp"
 #include "base/hex.hpp"
 #include "base/words.hpp"
@@ -108,6 +109,8 @@ asio::awaitable<Result<SwarmAnswer>> SecretCalls::create(SwarmCall call) {
   if (all.size() >= most_stored_files ||
       (!call.caller.is_admin() && static_cast<std::size_t>(own) >= most_files_of_an_operator))
     co_return swarm_refusal(409, "there are too many " + call.kind + ": remove some first");
+  if (auto may = may_create_record(herd_, store_, kind + "/" + spec->name); !may)
+    co_return may.error();
   StoredFile file;
   file.id = swarm_id_of(hex_of(herd_.random()));
   file.name = spec->name;

@@ -3,6 +3,7 @@
 #include "agent/controllers/services/service_changes.hpp"
 #include "agent/controllers/services/service_spec.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
+#include "agent/swarm/split_guard.hpp"
 #include "base/hex.hpp"
 #include "trust/sealed_data.hpp"
 
@@ -73,6 +74,8 @@ asio::awaitable<Result<SwarmAnswer>> ServiceWriter::create(SwarmCall call) {
   const Error taken = swarm_refusal(409, "service " + fresh.name + " already exists");
   if (const auto* known = book_.find(fresh.name); known != nullptr && !known->service->is_removed)
     co_return taken;
+  if (auto may = may_create_record(herd_, store_, services_prefix + fresh.name); !may)
+    co_return may.error();
   auto built = co_await builder_.build(fresh, *std::move(spec));
   if (!built) co_return built.error();
   fresh.sealed = sealed_credentials(call, built->warnings);

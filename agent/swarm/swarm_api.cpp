@@ -5,6 +5,7 @@
 #include "agent/controllers/leader.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/controllers/services/task_body.hpp"
+#include "agent/swarm/split_guard.hpp"
 #include "base/contains.hpp"
 #include "base/hex.hpp"
 
@@ -78,6 +79,7 @@ json SwarmApi::info() {
 }
 
 asio::awaitable<Result<SwarmAnswer>> SwarmApi::init() {
+  if (auto may = may_create_record(herd_, store_, swarm_key); !may) co_return may.error();
   SwarmRecord swarm;
   swarm.id = swarm_id_of(hex_of(herd_.random()));
   swarm.created = wall_milliseconds(herd_.clock);

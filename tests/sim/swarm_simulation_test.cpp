@@ -245,6 +245,7 @@ TEST(Swarm, a_task_is_restarted_while_its_record_has_no_quorum) {
   world.time.run_for(10s);
   EXPECT_THAT(simulation.copies_of("each"), testing::SizeIs(3));
   EXPECT_FALSE(simulation.deploy(alone, "each", 0));
+  EXPECT_FALSE(simulation.deploy(alone, "new", 1));
 }
 
 }  // namespace

@@ -11,7 +11,8 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr std::chrono::seconds step_tried_again_after{2}, waiting_look{1};
+constexpr std::chrono::seconds step_tried_again_after{2}, waiting_look{1},
+    record_arrives_within{30};
 constexpr std::chrono::milliseconds own_daemon_look{200};
 
 /// Steps that mostly wait have a higher limit. A daemon gets no faster with more of the others.
@@ -42,6 +43,7 @@ TaskRunner::TaskRunner(Herd& herd, Store& store, ControlLoop& loop, ServiceBook&
     if (container) containers_[listed.id] = *std::move(container);
   });
   herd.events.container_removed.connect([this](const std::string& id) {
+    ahead_since_.erase(id);
     if (containers_.erase(id) > 0) controller_.wake();
   });
 }
@@ -64,7 +66,8 @@ std::optional<Duration> TaskRunner::reconcile() {
     }
   }
   for (const auto& [task, container] : round.containers) {
-    if (round.reports.contains(task) || mover_.is_busy(container->id) || !is_surplus(*container))
+    if (round.reports.contains(task) || mover_.is_busy(container->id) ||
+        !is_surplus(*container, round))
       continue;
     TaskOrder order;
     order.step = TaskStep::shut_down;
@@ -123,15 +126,24 @@ void TaskRunner::tend(const ServiceBook::Entry& entry, const ServiceTask& task, 
 }
 
 /// For a container whose task is not assigned to this host.
-bool TaskRunner::is_surplus(const TaskContainer& container) const {
+bool TaskRunner::is_surplus(const TaskContainer& container, Round& round) {
   const ServiceBook::Entry* const entry = book_.find(container.service);
   if (entry == nullptr) {
     const Record last = store_.last_of(services_prefix + container.service);
     return last.is_sure && last.body.is_null();
   }
   const Service& service = *entry->service;
-  // With a higher serial it is this agent's version of the record that is outdated.
-  if (!entry->record->is_sure || container.serial > service.last_serial) return false;
+  if (!entry->record->is_sure) return false;
+  if (container.serial > service.last_serial) {
+    // This agent's version of the record may be outdated, but not for long while a quorum of its
+    // hosts is there. Then the container is of a service that the other side of a split has
+    // created.
+    const TimePoint now = herd_.clock.now();
+    TimePoint& since = ahead_since_.try_emplace(container.id, now).first->second;
+    if (!store_.why_stuck(*entry->record, working_hosts(herd_)).empty()) since = now;
+    round.run_again(waiting_look);
+    return now - since >= record_arrives_within;
+  }
   const auto task = std::ranges::find(service.tasks, container.task, &ServiceTask::id);
   if (task == service.tasks.end() || task->gone != 0) return true;
   // It has moved here. If it has data, the leader must hear of that before it goes.

@@ -39,7 +39,7 @@ class TaskRunner {
   std::optional<Duration> reconcile();
   void tend(const ServiceBook::Entry& entry, const ServiceTask& task, Round& round);
   std::string other_host_with(const std::string& name) const;
-  bool is_surplus(const TaskContainer& container) const;
+  bool is_surplus(const TaskContainer& container, Round& round);
   void begin(const std::shared_ptr<Running>& running, TaskOrder order);
   asio::awaitable<Result<void>> take_step(std::shared_ptr<Running> running, TaskOrder order);
 
@@ -56,6 +56,7 @@ class TaskRunner {
   std::map<std::string, TaskContainer> containers_;        // By id.
   std::map<std::string, std::shared_ptr<Running>> tasks_;  // By id.
   std::map<TaskStep, std::size_t> under_way_;
+  std::map<std::string, TimePoint> ahead_since_;  // Containers that their record does not know yet.
   bool has_reported_ = false;
 };
 

@@ -1,0 +1,18 @@
+#include "agent/swarm/split_guard.hpp"
+
+#include "agent/state/reschedule_rules.hpp"
+#include "base/text.hpp"
+
+namespace dockherd::agent {
+
+Result<void> may_create_record(const Herd& herd, const Store& store, const std::string& key) {
+  std::vector<std::string> here, lost;
+  for (const auto& [node, status] : herd.nodes.nodes()) here.push_back(status.hostname);
+  for (const LostNode& host : herd.nodes.lost(herd.clock.now())) lost.push_back(host.hostname);
+  if (store.find(key) != nullptr || may_reschedule(here, lost)) return {};
+  return Error(errc::declined, "too many hosts are lost to create " + key + ": " +
+                                   shortened(join(lost), 200) +
+                                   " (\"dockherd forget\" those that are gone for good)");
+}
+
+}  // namespace dockherd::agent
