@@ -14,8 +14,10 @@ EVERYWHERE = (*LIBRARIES, "tests", "bench")
 # What meets real sockets may ask the real clock: it is not part of a simulation.
 SHELLS = ("bus/zmq_transport.cpp", "bus/peer_link.hpp", "bus/beacon_discovery.cpp",
           "bus/gossip_discovery.cpp", "agent/agent.cpp", "programs/net/net_server.cpp")
+# Programs of their own that block in calls of the file system. They have no event loop, and no simulation runs them.
+FILE_PROGRAMS = ("programs/shared_fs/", "programs/volume_sync/")
 
-# (pattern in code without comments, folders where it is banned, what to use, files exempt)
+# (pattern in code without comments, folders where it is banned, what to use, files and folders exempt)
 BANNED = (
     (r"\bdetached\b", EVERYWHERE, "a TaskGroup: an exception in a detached coroutine vanishes", ()),
     (r"\bstd::(cout|cerr|clog)\b|(?<![:\w])f?printf\s*\(|\bstd::f?printf\b",
@@ -29,10 +31,10 @@ BANNED = (
     (r"\.dump\((?=\)|-?\d)(?![^;\n]*::replace\))", PRODUCT, "dump_json(): dump() throws on bad UTF-8",
      ("base/json_reader.cpp",)),
     (r"\bstd::(thread|jthread|async|mutex|recursive_mutex|shared_mutex|condition_variable)\b",
-     PRODUCT, "the one io_context; a thread pool for long computations", ("base/spdlog_library.cpp",)),
+     PRODUCT, "the one io_context; a thread pool for long computations", ("base/spdlog_library.cpp", *FILE_PROGRAMS)),
     (r"(?<!clock\.)(?<!clock_\.)(?<!clock->)\bsleep_(for|until)\b(?=\s*\()|\bstd::this_thread\b|(?<![\w:.>])u?sleep\s*\(",
      ("bus", "docker_client", "placement", "http", "http_api", "engine_api", "herd_api", "programs", "agent"),
-     "Clock::sleep_for (base/clock.hpp)", ()),
+     "Clock::sleep_for (base/clock.hpp)", FILE_PROGRAMS),
     (r"(?<![\w.>])(::|std::)?(system|popen|vfork)\s*\(", PRODUCT,
      "a library call: a shell is never needed", ()),
     (r"(?<![\w.>])(::|std::)?s?rand\s*\(", EVERYWHERE,
@@ -40,7 +42,7 @@ BANNED = (
     (r"\b(io|ioc|io_|io_context|io_context_|context|context_)\.stop\s*\(\s*\)", PRODUCT,
      "closing the task groups: stop() abandons what is under way", ()),
     (r"\b(steady|system|high_resolution)_clock::now\s*\(", ("trust", "bus", "placement", "engine_api", "herd_api", "programs", "agent"),
-     "the Clock port (base/clock.hpp), so that time can be virtual", SHELLS),
+     "the Clock port (base/clock.hpp), so that time can be virtual", SHELLS + FILE_PROGRAMS),
 )
 
 WEAK_NAME = re.compile(r"\b(?:class|struct)\s+\w*(?:Manager|Helper|Util|Utils|Impl)\b")
@@ -73,7 +75,7 @@ def banned_calls(path, text):
     code = code_only(text)
     found = []
     for pattern, folders, instead, exempt in BANNED:
-        if folder not in folders or str(path) in exempt:
+        if folder not in folders or str(path).startswith(exempt):
             continue
         for match in re.finditer(pattern, code):
             found.append(f"{path}:{line_of(code, match.start())}: {match.group().strip()!r} is "
