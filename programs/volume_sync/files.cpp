@@ -17,6 +17,12 @@ std::optional<Status> status_of(int folder, const std::string& name) {
   return status;
 }
 
+Status status_of(int entry) {
+  Status status{};
+  checked(::fstat(entry, &status), "stat");
+  return status;
+}
+
 OwnedDescriptor open_entry(int folder, const std::string& name, int flags) {
   // A file may have become a pipe since it was looked at.
   return OwnedDescriptor(
@@ -49,6 +55,31 @@ void remove_entry(int folder, const std::string& name) {
     for (const std::string& each : names_in(inner.get())) remove_entry(inner.get(), each);
   }
   checked(::unlinkat(folder, name.c_str(), is_folder ? AT_REMOVEDIR : 0), name);
+}
+
+OwnedDescriptor enter_folder(int folder, const std::string& name) {
+  if (!status_of(folder, name)) checked(::mkdirat(folder, name.c_str(), 0700), name);
+  return open_entry(folder, name, O_DIRECTORY);
+}
+
+std::string read_file(int folder, const std::string& name) {
+  std::string text;
+  if (!status_of(folder, name)) return text;
+  const OwnedDescriptor file = open_entry(folder, name, O_RDONLY);
+  std::array<char, PATH_MAX> piece;
+  while (const ssize_t size = checked(::read(file.get(), piece.data(), piece.size()), name))
+    text.append(piece.data(), static_cast<std::size_t>(size));
+  return text;
+}
+
+void replace_file(int folder, const std::string& name, const std::string& text) {
+  const std::string next = name + ".new";
+  const OwnedDescriptor file = open_entry(folder, next, O_WRONLY | O_CREAT | O_TRUNC);
+  if (checked(::write(file.get(), text.data(), text.size()), name) != std::ssize(text))
+    throw std::system_error(ENOSPC, std::generic_category(), name);
+  checked(::fsync(file.get()), name);
+  checked(::renameat(folder, next.c_str(), folder, name.c_str()), name);
+  checked(::fsync(folder), name);
 }
 
 ExtendedAttributes extended_attributes(int file) {

@@ -1,23 +1,19 @@
 #include "programs/volume_sync/receiver.hpp"
 
 #include <fcntl.h>
-#include <array>
 #include <vector>
-
-#include "programs/volume_sync/records.hpp"
 
 namespace dockherd::volume_sync {
 
 namespace {
 
-OwnedDescriptor enter_folder(int folder, const std::string& name) {
-  if (!status_of(folder, name)) checked(::mkdirat(folder, name.c_str(), 0700), name);
-  return open_entry(folder, name, O_DIRECTORY);
-}
+/// With more entries than this the whole file system is synced, which also writes the files of all
+/// other containers.
+constexpr std::size_t most_synced_one_by_one = 200;
 
-void write_block(int file) {
-  auto offset = read_value<off_t>();
-  const std::string block = read_text();
+void write_block(RecordReader& input, int file) {
+  auto offset = input.value<off_t>();
+  const std::string block = input.text();
   for (std::string_view rest = block; !rest.empty();) {
     const ssize_t written =
         checked(::pwrite(file, rest.data(), rest.size(), offset), "writing a file");
@@ -26,61 +22,78 @@ void write_block(int file) {
   }
 }
 
-/// In this order: a new owner clears capabilities and the set-id bits.
-void finish_entry(int entry) {
-  const auto status = read_value<Status>();
-  ExtendedAttributes attributes;
-  for (auto count = read_value<std::size_t>(); count > 0; --count) {
-    const std::string name = read_text();
-    attributes[name] = read_text();
-  }
-  if (S_ISREG(status.st_mode)) checked(::ftruncate(entry, status.st_size), "setting a size");
-  checked(::fchown(entry, status.st_uid, status.st_gid), "setting an owner");
-  set_extended_attributes(entry, attributes);
-  checked(::fchmod(entry, status.st_mode & ALLPERMS), "setting a mode");
-  checked(::futimens(entry, std::array{status.st_atim, status.st_mtim}.data()), "setting a time");
+void set_owner(int folder, const char* name, const Metadata& metadata) {
+  checked(::fchownat(folder, name, static_cast<uid_t>(metadata.user),
+                     static_cast<gid_t>(metadata.group), AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH),
+          "setting an owner");
 }
 
-void make_special(int folder, const std::string& name) {
-  const auto status = read_value<Status>();
-  const std::string target = read_text();
+/// In this order: a new owner clears capabilities and the set-id bits.
+void finish_entry(RecordReader& input, int entry) {
+  const auto metadata = input.value<Metadata>();
+  const auto mode = static_cast<mode_t>(metadata.mode);
+  if (S_ISREG(mode)) checked(::ftruncate(entry, metadata.size), "setting a size");
+  set_owner(entry, "", metadata);
+  set_extended_attributes(entry, input.attributes());
+  checked(::fchmod(entry, mode & ALLPERMS), "setting a mode");
+  checked(::futimens(entry, metadata.times.data()), "setting a time");
+}
+
+void make_special(RecordReader& input, int folder, const std::string& name) {
+  const auto metadata = input.value<Metadata>();
+  const auto mode = static_cast<mode_t>(metadata.mode);
+  const std::string target = input.text();
   const char* path = name.c_str();
-  const bool is_link = S_ISLNK(status.st_mode);
-  checked(is_link ? ::symlinkat(target.c_str(), folder, path)
-                  : ::mknodat(folder, path, status.st_mode, status.st_rdev),
+  checked(S_ISLNK(mode) ? ::symlinkat(target.c_str(), folder, path)
+                        : ::mknodat(folder, path, mode, static_cast<dev_t>(metadata.device)),
           name);
-  checked(::fchownat(folder, path, status.st_uid, status.st_gid, AT_SYMLINK_NOFOLLOW), name);
-  if (!is_link) checked(::fchmodat(folder, path, status.st_mode & ALLPERMS, 0), name);
-  checked(::utimensat(folder, path, std::array{status.st_atim, status.st_mtim}.data(),
-                      AT_SYMLINK_NOFOLLOW),
-          name);
+  set_owner(folder, path, metadata);
+  if (!S_ISLNK(mode)) checked(::fchmodat(folder, path, mode & ALLPERMS, 0), name);
+  checked(::utimensat(folder, path, metadata.times.data(), AT_SYMLINK_NOFOLLOW), name);
+}
+
+void change_name(RecordReader& input, Record record, int root, int folder) {
+  const std::string name = input.text();
+  if (record == Record::rename) {
+    const std::string next = input.text();
+    if (status_of(folder, name))
+      checked(::renameat(folder, name.c_str(), folder, next.c_str()), name);
+    return;
+  }
+  remove_entry(folder, name);
+  if (record == Record::special) make_special(input, folder, name);
+  if (record == Record::link)
+    checked(::linkat(root, input.text().c_str(), folder, name.c_str(), 0), name);
 }
 
 }  // namespace
 
-void receive_round(int root) {
-  std::vector<OwnedDescriptor> entered;
-  for (auto record = read_value<Record>(); record != Record::end; record = read_value<Record>()) {
+void receive_pass(RecordReader& input, int root) {
+  std::vector<OwnedDescriptor> entered, changed;
+  for (auto record = input.value<Record>(); record != Record::end; record = input.value<Record>()) {
     const int current = entered.empty() ? root : entered.back().get();
     if (record == Record::block) {
-      write_block(current);
+      write_block(input, current);
     } else if (record == Record::leave && !entered.empty()) {
-      finish_entry(current);
+      finish_entry(input, current);
+      if (changed.size() <= most_synced_one_by_one) changed.push_back(std::move(entered.back()));
       entered.pop_back();
     } else if (record == Record::folder) {
-      entered.push_back(enter_folder(current, read_text()));
+      entered.push_back(enter_folder(current, input.text()));
     } else if (record == Record::file) {
-      entered.push_back(open_entry(current, read_text(), O_WRONLY | O_CREAT));
+      entered.push_back(open_entry(current, input.text(), O_WRONLY | O_CREAT));
     } else {
-      const std::string name = read_text();
-      remove_entry(current, name);
-      if (record == Record::special) make_special(current, name);
-      if (record == Record::link)
-        checked(::linkat(root, read_text().c_str(), current, name.c_str(), 0), name);
+      change_name(input, record, root, current);
     }
   }
-  for (const std::string& name : names_in(root))
-    checked(::syncfs(open_entry(root, name, O_DIRECTORY).get()), name);
+  if (changed.size() > most_synced_one_by_one) {
+    for (const std::string& name : names_in(root))
+      checked(::syncfs(open_entry(root, name, O_DIRECTORY).get()), name);
+    return;
+  }
+  for (const OwnedDescriptor& entry : changed) checked(::fsync(entry.get()), "syncing");
+  // The root of a move's volumes is no folder on a disk.
+  if (::fsync(root) < 0 && errno != EINVAL && errno != EROFS) checked(-1, "syncing");
 }
 
 }  // namespace dockherd::volume_sync

@@ -1,61 +1,79 @@
-// Sends a folder in rounds, each with what has changed since the one before.
+// Sends volumes in passes, each with what has changed since the one before.
 #pragma once
 
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
-#include "programs/volume_sync/records.hpp"
+#include "programs/volume_sync/inventory.hpp"
 
 namespace dockherd::volume_sync {
 
-/// The bytes that a first round will about have.
+/// The bytes that a first pass will about have.
 std::uint64_t measure(int folder);
 
-/// Keeps 24 bytes for each block of 64 KiB, and about 200 for each entry.
+/// Open folders, by the names that the receiver has for them.
+using Volumes = std::map<std::string, OwnedDescriptor>;
+/// Each folder in `root`.
+Volumes volumes_in(int root);
+
+/// What the writers of the volumes do during a pass.
+enum class Writers {
+  run,  ///< Entries may change and vanish while they are read.
+  frozen,
+  stopped,
+};
+
+struct PassSummary {
+  bool has_changes = false;
+  bool met_a_writer = false;  ///< An entry has changed after the pass began.
+  std::uint64_t size = 0, entries = 0;
+};
+
 class Sender {
  public:
-  /// Each folder in `root` is a mount of its own. A file that has changed within `settles_in`
-  /// seconds is read again in the next round.
-  Sender(int root, std::int64_t settles_in) : root_(root), settles_in_(settles_in) {}
+  /// A file that has changed within `settles_in` seconds is read again in the next pass.
+  Sender(RecordWriter& output, std::int64_t settles_in);
 
-  /// Returns the bytes sent. Until the last round, entries may change and vanish while they are
-  /// read.
-  std::uint64_t send_round(bool is_last);
+  PassSummary send_pass(const Volumes& volumes, Writers writers);
+
+  /// What the receiver has, in the form that take_inventory() reads.
+  void tell_inventory(RecordWriter& output) const;
+  void take_inventory(RecordReader& input);
 
  private:
-  struct Block {
-    off_t offset = 0;
-    std::pair<std::uint64_t, std::uint64_t> hash;
-  };
-  /// What the receiver has.
-  struct Sent {
-    mode_t type = 0;  ///< 0 for a hard link to a file sent earlier, and if nothing was sent.
-    ino_t inode = 0;
-    std::int64_t changed = -1;  ///< Its ctime; -1 if that was too recent to rely on.
-    std::vector<Block> blocks;  ///< By offset.
-    std::map<std::string, Sent> entries;
+  struct FirstName {
+    std::string path;
+    bool is_new = false;  ///< The receiver creates it in this pass, so its links are lost.
   };
 
-  void send_entries(int folder, Sent& sent);
-  void send_entry(int folder, const std::string& name, Sent& sent);
-  void send_content(int folder, const std::string& name, const Status& status, Sent& sent);
-  void send_blocks(int file, const Status& status, Sent& sent);
-  bool send_as_link(const std::string& name, const Status& status);
-  /// Has the receiver enter the folders of the path first.
+  void send_entries(int folder, Inventory& sent);
+  void send_removals(int folder, const std::set<std::string>& names, Inventory& sent);
+  void send_entry(int folder, const std::string& name, Inventory& sent);
+  bool send_as_link(const std::string& name, const Status& status, Inventory& sent);
+  void send_special(int folder, const std::string& name, const Status& status, Inventory& sent);
+  void send_opened(int entry, const std::string& name, Inventory& sent);
+  bool is_as_it_was(const Status& status, const Inventory& sent) const;
+  Quiet quiet_of(const Status& status) const;
+  void note_writer(const Status& status);
+  /// Has the receiver enter the path first.
   RecordWriter& output();
   std::string path_of(const std::string& name) const;
 
-  int root_;
+  RecordWriter& output_;
   std::int64_t settles_in_;
-  bool is_last_ = false;
-  bool has_exact_times_ = false;  // The current mount.
-  RecordWriter output_;
-  Sent sent_;
-  std::vector<std::string> path_;
+  Hashing hashing_;
+  Inventory sent_;
+
+  // Of the pass under way.
+  Writers writers_ = Writers::run;
+  std::int64_t began_ = 0;
+  PassSummary summary_;
+  bool has_exact_times_ = false;  // The current volume.
+  std::vector<std::pair<Record, std::string>> path_;
   std::size_t entered_ = 0;  // How much of the path the receiver has entered.
-  std::map<std::pair<dev_t, ino_t>, std::string> first_names_;
-  std::string buffer_ = std::string(block_size, '\0');
+  std::map<std::pair<dev_t, ino_t>, FirstName> first_names_;
 };
 
 }  // namespace dockherd::volume_sync

@@ -119,7 +119,7 @@ def test_only_changed_blocks_are_sent_and_holes_stay(copy: Copy) -> None:
         file.truncate(1000 * BLOCK)
         assert 100 * BLOCK < copy.round() < 101 * BLOCK
         os.pwrite(file.fileno(), b"changed", 50 * BLOCK)
-    assert BLOCK < copy.finish() < 2 * BLOCK
+    assert 4096 < copy.finish() < 2 * 4096
     assert (copy.new / "rows").stat().st_blocks * 512 < 110 * BLOCK
 
 

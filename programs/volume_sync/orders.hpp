@@ -1,0 +1,38 @@
+// The orders by which an agent keeps standby copies and backups. README.md lists them.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "programs/volume_sync/sender.hpp"
+#include "programs/volume_sync/standby_copy.hpp"
+
+namespace dockherd::volume_sync {
+
+class Orders {
+ public:
+  explicit Orders(std::int64_t settles_in) : sender_(output_, settles_in) {}
+
+  /// Returns the number of bytes that it has written to standard output, and words NAME=VALUE.
+  std::string carry_out(const std::string& line);
+
+ private:
+  using Words = std::vector<std::string>;
+
+  std::string on_sender(const std::string& order, const Words& words);
+  std::string on_copy(const std::string& order, const Words& words);
+  std::string on_folders(const std::string& order, const Words& words);
+  std::string send_frozen(const Words& words);
+  Volumes open_volumes() const;
+
+  RecordWriter output_{stdout};
+  Sender sender_;
+  OwnedDescriptor root_;  // Of the daemon's volumes.
+  std::string mark_;
+  Words volumes_, variables_;
+  std::optional<StandbyCopy> copy_;
+};
+
+}  // namespace dockherd::volume_sync

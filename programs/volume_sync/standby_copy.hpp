@@ -1,0 +1,58 @@
+// A standby's copy of some volumes, in a folder of its own. It is always the volumes at one moment:
+// the passes of a round go into a journal, and are applied only when the round is whole and synced.
+//
+//   volumes/NAME   the copy of each volume
+//   journal/N      the passes that are not applied yet
+//   state          see CopyState; replacing it is the commit
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "programs/volume_sync/records.hpp"
+
+namespace dockherd::volume_sync {
+
+struct CopyState {
+  std::int64_t epoch = 0;   ///< Grows each time that the volumes get another host.
+  std::int64_t moment = 0;  ///< Milliseconds since 1970 by that host's clock. 0: no round is whole.
+  std::int64_t taken = 0;   ///< The same moment by this host's clock.
+  std::int64_t size = 0;
+  std::int64_t last_pass = 0;  ///< Later ones in the journal are of a round that has broken off.
+  std::string volumes;         ///< With commas between.
+  bool is_closed = false;      ///< Its volumes are being taken into use.
+
+  /// "epoch=1 moment=…".
+  std::string text() const;
+};
+
+class StandbyCopy {
+ public:
+  explicit StandbyCopy(const std::string& folder);
+
+  const CopyState& state() const { return state_; }
+
+  /// Drops a round that has broken off, and tells what the copy has.
+  void begin_rounds(RecordWriter& inventory);
+  void receive(std::FILE* input);
+  /// Takes epoch, moment, taken, size and volumes.
+  void commit(CopyState round);
+
+  /// Completes the copy. No round changes it as long as this object lives, but they are committed.
+  void hold();
+  /// Completes the copy, and refuses all further rounds.
+  void close();
+
+ private:
+  void read_state();
+  void write_state(CopyState state);
+  void apply_journal();
+  void drop_round();
+  void check_room() const;
+
+  OwnedDescriptor folder_, volumes_, journal_;
+  CopyState state_;
+  std::int64_t passes_ = 0;  // Of the round under way.
+};
+
+}  // namespace dockherd::volume_sync
