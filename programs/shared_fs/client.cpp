@@ -2,6 +2,7 @@
 
 #include <poll.h>
 #include <resolv.h>
+#include <sys/random.h>
 #include <cstring>
 #include <optional>
 
@@ -18,8 +19,8 @@ std::optional<Reply> exchange(int socket, CallHead head, std::string_view path,
   head.path_bytes = std::ssize(path);
   head.data_bytes = std::ssize(data);
   ReplyHead answer{};
-  if (!send_all(socket, bytes_of(head).append(path).append(data), waits) ||
-      !receive_all(socket, &answer, sizeof answer, waits))
+  if (!send_all(socket, bytes_of(head).append(path), waits, !data.empty()) ||
+      !send_all(socket, data, waits) || !receive_all(socket, &answer, sizeof answer, waits))
     return std::nullopt;
   if (answer.data_bytes < 0 || answer.data_bytes > most_reply_bytes || answer.result < -EHWPOISON)
     return std::nullopt;
@@ -28,21 +29,36 @@ std::optional<Reply> exchange(int socket, CallHead head, std::string_view path,
   return reply;
 }
 
-OwnedDescriptor connect_to(std::uint32_t address, const std::string& secret) {
+}  // namespace
+
+Client::Client(std::string server, std::string secret)
+    : server_(std::move(server)), secret_(std::move(secret)) {
+  while (id_ == 0) checked(static_cast<int>(::getrandom(&id_, sizeof id_, 0)), "getrandom");
+}
+
+OwnedDescriptor Client::connect() {
   OwnedDescriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0));
-  const sockaddr_in server{AF_INET, htons(port), {address}, {}};
+  const sockaddr_in server{AF_INET, htons(port), {address_}, {}};
   tune(socket.get());
   int seconds = 0;
   const bool is_begun =
       ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&server), sizeof server) == 0 ||
       errno == EINPROGRESS;
-  if (is_begun && exchange(socket.get(), CallHead(), "", secret,
+  if (is_begun && exchange(socket.get(), {Call::hello, {id_}, 0, 0, 0, 0}, "", secret_,
                            [&seconds] { return ++seconds < seconds_to_connect; }))
     return socket;
   return OwnedDescriptor();
 }
 
-}  // namespace
+OwnedDescriptor Client::connect_for_notices(bool& is_known) {
+  OwnedDescriptor socket = connect();
+  if (!socket.is_open()) return socket;
+  int seconds = 0;
+  const auto reply = exchange(socket.get(), {Call::watch, {}, 0, 0, 0, 0}, "", "",
+                              [&seconds] { return ++seconds < seconds_to_connect; });
+  is_known = !reply || reply->result == 0;
+  return reply && is_known ? std::move(socket) : OwnedDescriptor();
+}
 
 /// Not by getaddrinfo(), which loads libraries.
 void Client::look_up() {
@@ -61,14 +77,23 @@ void Client::look_up() {
 Reply Client::call(CallHead head, std::string_view path, std::string_view data,
                    const Patience& waits) {
   thread_local OwnedDescriptor socket;
+  thread_local std::uint32_t connected_to = 0;
   do {
     pollfd closed{socket.get(), POLLIN, 0};
     if (address_ == 0) look_up();
-    if (!socket.is_open() || ::poll(&closed, 1, 0) != 0) socket = connect_to(address_, secret_);
+    if (!socket.is_open() || connected_to != address_ || ::poll(&closed, 1, 0) != 0) {
+      connected_to = address_;
+      socket = connect();
+    }
     if (socket.is_open()) {
-      if (auto reply = exchange(socket.get(), head, path, data, waits)) return *std::move(reply);
+      // The files may have got another home, while this one is silent.
+      const Patience stays = [this, &waits, asked = connected_to] {
+        look_up();
+        return address_ == asked && waits();
+      };
+      if (auto reply = exchange(socket.get(), head, path, data, stays)) return *std::move(reply);
       socket = OwnedDescriptor();
-      if (head.call > Call::sync) break;
+      if (!only_reads(head.call)) break;
     }
     ::poll(nullptr, 0, milliseconds_between_tries);
     look_up();

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/owned_descriptor.hpp"
 #include "programs/shared_fs/protocol.hpp"
 
 namespace dockherd::shared_fs {
@@ -18,16 +19,20 @@ struct Reply {
 
 class Client {
  public:
-  Client(std::string server, std::string secret)
-      : server_(std::move(server)), secret_(std::move(secret)) {}
+  Client(std::string server, std::string secret);
 
   /// Ends with EIO when `waits` says so, or when a change may or may not have been created.
   Reply call(CallHead head, std::string_view path, std::string_view data, const Patience& waits);
+  /// A connection for notices. Not open when there is none; `is_known` is then cleared if that is
+  /// because the server is of an older release.
+  OwnedDescriptor connect_for_notices(bool& is_known);
 
  private:
+  OwnedDescriptor connect();
   void look_up();
 
   const std::string server_, secret_;
+  std::int64_t id_ = 0;
   std::atomic<std::uint32_t> address_ = 0;  // The last that was found: names need the agent.
 };
 

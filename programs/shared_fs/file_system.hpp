@@ -1,14 +1,11 @@
-// Shows the server's files by FUSE, as the folder "files" of a mount. Without the mount that folder
-// is not there, so no container starts with an empty one.
+// Answers the kernel's requests to a mount.
 #pragma once
 
-#include <string>
-
-#include "programs/shared_fs/client.hpp"
+#include <fuse3/fuse_lowlevel.h>
 
 namespace dockherd::shared_fs {
 
-/// Mounts at FOLDER/mount until SIGTERM.
-void mount_files(const std::string& folder, Client& client);
+/// Their user data is a MountedFiles.
+fuse_lowlevel_ops operations();
 
 }  // namespace dockherd::shared_fs

@@ -64,8 +64,10 @@ std::int64_t handle_of(int descriptor, bool is_for_writing) {
   return static_cast<std::int64_t>(identity) | (is_for_writing ? writing_bit : 0);
 }
 
-OwnedDescriptor open_by_handle(const char* path, std::int64_t handle, int flags) {
-  static std::map<std::int64_t, std::string> renamed;  // Of this connection's process.
+OwnedDescriptor open_by_handle(const char* path, std::int64_t handle, int flags,
+                               std::string& found) {
+  thread_local std::map<std::int64_t, std::string> renamed;  // Of this connection.
+  found = path;
   const bool is_for_writing = (handle & writing_bit) != 0;
   const auto open_at = [&](const char* where) {
     OwnedDescriptor file(::open(where, flags | O_NOFOLLOW));
@@ -84,6 +86,7 @@ OwnedDescriptor open_by_handle(const char* path, std::int64_t handle, int flags)
     std::string& now = renamed[handle];
     if (!is_file_of(now, handle)) now = search_for(path, handle);
     file = open_at(now.c_str());
+    found = now;
   }
   if (!file.is_open()) errno = ESTALE;
   return file;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 
 #include "base/owned_descriptor.hpp"
 
@@ -14,6 +15,8 @@ std::int64_t handle_of(int descriptor, bool is_for_writing);
 /// Opens the handle's file, or with the handle 0 whatever has that path. A file that is open for
 /// writing is looked for when it has been renamed. Not so for readers: the kernel of their host has
 /// one cache for the old and the new file of a path. Not open, with errno, when it is not found.
-OwnedDescriptor open_by_handle(const char* path, std::int64_t handle, int flags);
+/// `found` is set to its path.
+OwnedDescriptor open_by_handle(const char* path, std::int64_t handle, int flags,
+                               std::string& found);
 
 }  // namespace dockherd::shared_fs

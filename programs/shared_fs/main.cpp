@@ -6,7 +6,7 @@
 #include <cstdio>
 #include <vector>
 
-#include "programs/shared_fs/file_system.hpp"
+#include "programs/shared_fs/mount.hpp"
 #include "programs/shared_fs/server.hpp"
 
 /// libfuse could load modules, which a static program cannot.

@@ -20,9 +20,10 @@ bool is_ready(int socket, short event, const Patience& waits) {
 
 }  // namespace
 
-bool send_all(int socket, std::string_view bytes, const Patience& waits) {
+bool send_all(int socket, std::string_view bytes, const Patience& waits, bool has_more) {
   while (!bytes.empty()) {
-    const ssize_t sent = ::send(socket, bytes.data(), bytes.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
+    const ssize_t sent = ::send(socket, bytes.data(), bytes.size(),
+                                MSG_NOSIGNAL | MSG_DONTWAIT | (has_more ? MSG_MORE : 0));
     if (sent < 0 && (errno != EAGAIN || !is_ready(socket, POLLOUT, waits))) return false;
     if (sent > 0) bytes.remove_prefix(static_cast<std::size_t>(sent));
   }

@@ -1,4 +1,4 @@
-// Serves one folder, with a process for each connection. The folder becomes its root, so no path
+// Serves one folder, with a thread for each connection. The folder becomes its root, so no path
 // leads out of it.
 #pragma once
 
