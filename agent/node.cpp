@@ -54,6 +54,9 @@ void Node::start() {
   parts_->networks.start();
   parts_->addresses.start();
   parts_->ingress.start();
+  parts_->primaries.start();
+  parts_->copies.start();
+  parts_->restorer.start();
   parts_->mover.start();
   parts_->host_switch.start();
   parts_->loop.start();
@@ -163,6 +166,7 @@ herd_api::NodeFigures Node::figures() const {
   figures.rescheduled = herd.counters.rescheduled;
   for (const auto& [id, warnings] : herd.warnings)
     figures.data_warnings += warnings.by_kind.count("data");
+  figures.volumes = parts_->volume_list.own_figures();
   return figures;
 }
 

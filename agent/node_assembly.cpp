@@ -46,10 +46,14 @@ NodeAssembly::NodeAssembly(NodePorts node_ports, NodeSettings settings)
   keep_cpus_apart(herd, daemons, reservations.shares(), loop);
 }
 
-asio::awaitable<Result<void>> NodeAssembly::provide_for(const json& body, TimePoint deadline) {
+asio::awaitable<Result<void>> NodeAssembly::provide_for(const CreateOneAction& action,
+                                                        TimePoint deadline) {
+  const json& body = action.body;
+  if (auto admitted = co_await volumes.admit(action.name, body, deadline); !admitted)
+    co_return admitted;
   if (member_at(body, {"Labels"}).contains(service_task_label))
-    return task_secrets.provide_for(body);
-  return cluster_host.provide_for(body, deadline);
+    co_return co_await task_secrets.provide_for(body);
+  co_return co_await cluster_host.provide_for(body, deadline);
 }
 
 std::string NodeAssembly::task_named(const std::string& name) {
@@ -60,6 +64,7 @@ std::string NodeAssembly::task_named(const std::string& name) {
 std::vector<std::string> NodeAssembly::images_needed() {
   std::vector<std::string> needed = workloads.images_needed();
   for (const std::string& image : services.images()) needed.push_back(image);
+  for (const std::string& image : volumes.images()) needed.push_back(image);
   return needed;
 }
 

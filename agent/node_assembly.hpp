@@ -5,6 +5,7 @@
 #include "agent/api/action_routes.hpp"
 #include "agent/api/bus_handlers.hpp"
 #include "agent/api/docker_herd.hpp"
+#include "agent/api/volume_service.hpp"
 #include "agent/controllers/clusters/cluster_controller.hpp"
 #include "agent/controllers/drain/rebalancer.hpp"
 #include "agent/controllers/health/bandwidth_controller.hpp"
@@ -17,6 +18,7 @@
 #include "agent/controllers/services/secret_controller.hpp"
 #include "agent/controllers/services/service_controller.hpp"
 #include "agent/controllers/services/task_runner.hpp"
+#include "agent/controllers/standby/retirement.hpp"
 #include "agent/controllers/workloads/deletion.hpp"
 #include "agent/state/collision_watcher.hpp"
 #include "agent/state/peer_watcher.hpp"
@@ -27,12 +29,12 @@
 namespace dockherd::agent {
 
 /// Some references lead to parts further down, and are not used before the node starts: `api`,
-/// which has `swarm`, and the lambdas.
+/// which has `swarm`, the mover's `handover`, and the lambdas.
 struct NodeAssembly {
   NodeAssembly(NodePorts node_ports, NodeSettings settings);
 
   /// What a container needs on this host before it is created.
-  asio::awaitable<Result<void>> provide_for(const json& body, TimePoint deadline);
+  asio::awaitable<Result<void>> provide_for(const CreateOneAction& action, TimePoint deadline);
   std::vector<std::string> images_needed();
   std::string task_named(const std::string& name);
 
@@ -57,15 +59,9 @@ struct NodeAssembly {
 
   // This host's daemon, and Docker's API for the herd.
   ActionExecutor executor{
-      herd,
-      ports.docker,
-      api,
-      docker_watcher,
-      reservations,
-      networks,
-      ingress,
-      addresses,
-      [this](const json& body, TimePoint deadline) { return provide_for(body, deadline); }};
+      herd,           ports.docker, api,
+      docker_watcher, reservations, networks,
+      ingress,        addresses,    std::bind_front(&NodeAssembly::provide_for, this)};
   DockerHerd docker_herd{herd,
                          docker_watcher,
                          reservations,
@@ -85,12 +81,13 @@ struct NodeAssembly {
 
   // Store and runtime.
   Store store{herd, daemons};
+  VolumeBook volumes{herd, store};
   HostChooser chooser{herd, docker_api.host_finder()};
   Creator creator{herd, executor, claims, quotas, keys, chooser};
   ContainerService containers{herd, executor, docker_api.owner_inspection()};
   OwnContainers own_containers{herd, daemons, executor};
   ImageMemory images{herd, ports.docker};
-  Mover mover{herd, daemons, executor, chooser, quotas, images};
+  Mover mover{herd, daemons, executor, chooser, quotas, images, handover};
 
   // Controllers of containers and hosts.
   ControlLoop loop{herd};
@@ -123,7 +120,7 @@ struct NodeAssembly {
                            daemons,  own_containers,
                            helpers,  workload_containers,
                            networks, executor.puller(),
-                           loop};
+                           volumes,  loop};
   ClusterController cluster_controller{herd,   store, daemons, creator, containers,
                                        leader, loop,  webhook, book,    jobs};
   MemberReplacer member_replacer{herd, daemons, reservations, mover};
@@ -133,21 +130,43 @@ struct NodeAssembly {
   ServiceBook services{herd, store};
   SwarmHosts swarm_hosts{herd, store, services, loop};
   TaskTable service_tasks{herd};
-  ServiceController service_controller{herd,     store,       leader,       loop,
-                                       services, swarm_hosts, service_tasks};
+  ServiceController service_controller{herd,     store,       leader,        loop,
+                                       services, swarm_hosts, service_tasks, volumes};
   SecretController secret_controller{herd, store, leader, loop, swarm_hosts, ports.keys};
   HelperContainers task_helpers{herd, daemons, networks, task_helper_program()};
   TaskSecrets task_secrets{herd, store, loop, services, task_helpers, ports.keys};
   TaskOperations task_operations{
       herd,   daemons,      executor,    ingress,      docker_api.host_finder(),
-      quotas, task_helpers, swarm_hosts, task_secrets, ports.keys};
-  TaskRunner task_runner{herd,         store, loop,       services, service_tasks, task_operations,
-                         task_secrets, mover, host_switch};
+      quotas, task_helpers, swarm_hosts, task_secrets, ports.keys,
+      volumes};
+  TaskRunner task_runner{herd,         store, loop,        services, service_tasks, task_operations,
+                         task_secrets, mover, host_switch, volumes};
 
   // Controllers of certificates.
   CertificateBook certificates{herd, store, loop, ingress, ports.keys};
   CertificateController certificate_controller{herd,         store,   loop,      swarm_hosts,
                                                certificates, webhook, ports.keys};
+
+  // Controllers of standbys and backups.
+  MountedVolumes mounted{herd, daemons};
+  VolumeTools volume_tools{herd, daemons, networks, ports.volume_tools};
+  PrimaryGuard primaries{herd,           store,   volumes,      daemons,
+                         own_containers, mounted, volume_tools, loop};
+  GroupFinder volume_groups{herd, store, volumes, mounted, primaries, loop};
+  StandbyChooser standby_chooser{herd,        daemons, volumes,          services,
+                                 swarm_hosts, chooser, executor.images()};
+  Replicator replicator{herd,         store,     volumes,         daemons, mounted,
+                        volume_tools, primaries, standby_chooser, webhook, loop};
+  CopyHolder copies{herd, store, volumes, daemons, mounted, volume_tools, loop};
+  Failover failover{herd, store, volumes, leader, swarm_hosts, webhook, loop};
+  Takeover takeover{herd,           store,  volumes,   daemons, executor,
+                    own_containers, claims, primaries, copies,  loop};
+  Retirement retirement{herd, volumes, daemons, mounted, volume_tools, copies, webhook, loop};
+  Handover handover{herd, volumes, daemons, primaries, volume_groups, replicator, mover, loop};
+  Restic restic{herd, store, volume_tools, ports.keys};
+  Backups volume_backups{herd,       volumes, daemons, primaries, volume_groups,
+                         replicator, copies,  restic,  webhook,   loop};
+  Restorer restorer{herd, volumes, daemons, mounted, volume_tools, primaries, restic};
 
   // The JSON actions, by HTTP and by the bus.
   WorkloadService workloads{herd,      store,    helpers,      book,           jobs,
@@ -155,8 +174,13 @@ struct NodeAssembly {
   MoveService moves{herd, daemons, own_containers, mover, updates, host_switch, workloads};
   HostService hosts{herd, executor, moves};
   RouteService routes{herd, ingress, certificates, certificate_controller};
-  ActionRoutes actions{herd,          executor,     creator, containers, hosts, moves, workloads,
-                       herd_settings, peer_watcher, claims,  quotas,     keys,  routes};
+  VolumeList volume_list{herd,       store,  volumes,  daemons,       primaries,
+                         replicator, copies, takeover, volume_backups};
+  VolumeService volume_service{herd,     store,    volumes,        daemons,  volume_list, copies,
+                               failover, handover, volume_backups, restorer, restic};
+  ActionRoutes actions{herd,   executor,  creator,       containers,    hosts,
+                       moves,  workloads, herd_settings, peer_watcher,  claims,
+                       quotas, keys,      routes,        volume_service};
   BusHandlers handlers{herd, actions};
 
   // Swarm mode's API.

@@ -42,6 +42,17 @@ inline bool is_superseded(std::string_view name, std::string_view id) {
   return name.ends_with(std::string(retired_mark).append(id.substr(0, 12)));
 }
 
+/// In the name of a container that a failover has replaced, and that has files of its own.
+inline constexpr std::string_view before_failover_mark = "-before-failover-";
+
+inline std::string name_before_failover(std::string_view name, std::string_view id) {
+  return std::string(name).append(before_failover_mark).append(id.substr(0, 12));
+}
+
+inline bool is_from_before_failover(std::string_view name, std::string_view id) {
+  return name.ends_with(name_before_failover("", id));
+}
+
 /// Before the tag of an image that a move had to make or to rename.
 inline constexpr const char* moved_image_prefix = "dockherd-moved:";
 

@@ -10,6 +10,7 @@
 #include "engine_api/herd/herd_calls.hpp"
 #include "herd_api/ingress_metrics.hpp"
 #include "herd_api/process_figures.hpp"
+#include "herd_api/volume_metrics.hpp"
 #include "http_api/responses.hpp"
 #include "trust/users_file.hpp"
 
@@ -87,6 +88,7 @@ asio::awaitable<void> MetricsCalls::answer(http_api::Exchange& exchange) {
   add_request_metrics(text, context_.requests);
   add_process_metrics(text, read_process_figures(started_));
   if (ingress) add_ingress_metrics(text, *std::move(ingress), only_of);
+  add_volume_metrics(text, context_.figures.figures().volumes, only_of);
   add_container_metrics(text, readings, only_of);
   http::HeaderList headers{{"Content-Type", std::string(metrics_type)},
                            {"Cache-Control", "no-store"}};

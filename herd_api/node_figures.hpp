@@ -13,6 +13,22 @@
 
 namespace dockherd::herd_api {
 
+/// Volumes that are copied together, on their primary.
+struct VolumeFigures {
+  struct Standby {
+    std::string host;
+    double age = -1, frozen = 0;  ///< Seconds; an age of -1 is not known.
+    std::uint64_t sent = 0;
+    bool is_current = false;
+  };
+
+  std::string name, owner;
+  std::int64_t wanted_standbys = 0;
+  std::vector<Standby> standbys;
+  bool has_backups = false, has_backup_failed = false, is_backup_overdue = false;
+  std::int64_t last_backup = 0;  ///< Seconds since 1970.
+};
+
 /// Counters are since the start of the agent.
 struct NodeFigures {
   Duration uptime{};
@@ -39,6 +55,7 @@ struct NodeFigures {
   std::uint64_t rescheduled = 0;
 
   std::size_t data_warnings = 0;  ///< Containers of this host with a warning of the kind "data".
+  std::vector<VolumeFigures> volumes;
 };
 
 /// The requests of this host's clients to an HTTP route.

@@ -42,6 +42,9 @@ class VolumeUsers {
     const auto add = [place](Places& places) {
       if (places.empty() || places.back() != place) places.push_back(place);
     };
+    // Its data has another name now.
+    if (!container.names.empty() && is_from_before_failover(container.names.front(), container.id))
+      return;
     for (const std::string& volume : container.volumes) {
       const auto found = users_.find(volume);
       if (found == users_.end()) continue;

@@ -90,7 +90,7 @@ Result<void> check_limit_labels(const json& body) {
 bool is_herds_program(std::string_view path) {
   path.remove_prefix(path.rfind('/') + 1);
   return path == "dockherd" || path == "dockherd-net" || path == "dockherd-files" ||
-         path == "dockherd-task";
+         path == "dockherd-task" || path == "dockherd-carrier";
 }
 
 }  // namespace dockherd::placement

@@ -62,8 +62,10 @@ Result<void> may_take_name(const UserBook& users, const std::string& caller,
   if (name.starts_with(home_record_prefix))
     return forbidden("names that begin with " + std::string(home_record_prefix) +
                      " are the herd's own");
-  if (name.starts_with("dockherd-ingress"))
-    return forbidden("names that begin with dockherd-ingress are the herd's own");
+  for (const std::string own : {"dockherd-ingress", "dockherd-storage-"}) {
+    if (name.starts_with(own))
+      return forbidden("names that begin with " + own + " are the herd's own");
+  }
   const std::string_view after_one = halves_of(name, '.').second;
   for (const std::string_view owner :
        {halves_of(after_one, '.').second, name.starts_with("cluster-") ? after_one : ""}) {

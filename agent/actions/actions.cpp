@@ -151,6 +151,13 @@ constexpr std::array client_table{
     ActionEntry{"list-routes", decode_work},
     ActionEntry{"renew-certificate", decode_work},
     ActionEntry{"set-acme-credentials", decode_work},
+    ActionEntry{"list-volumes", decode_work},
+    ActionEntry{"label-volume", decode_work},
+    ActionEntry{"failover", decode_work},
+    ActionEntry{"backup-volume", decode_work},
+    ActionEntry{"list-snapshots", decode_work},
+    ActionEntry{"restore-volume", decode_work},
+    ActionEntry{"wait-volume", decode_work},
     ActionEntry{"list-settings", decode_work},
     ActionEntry{"change-settings", decode_work},
 };

@@ -3,6 +3,7 @@
 #include "agent/actions/action_audit.hpp"
 #include "agent/actions/key_labels.hpp"
 #include "agent/actions/own_answers.hpp"
+#include "agent/api/volume_service.hpp"
 #include "agent/claims/user_rules.hpp"
 #include "http_api/responses.hpp"
 
@@ -49,7 +50,7 @@ ActionRoutes::ActionRoutes(Herd& herd, ActionExecutor& executor, Creator& creato
                            ContainerService& containers, HostService& hosts, MoveService& moves,
                            WorkloadService& workloads, SettingsExchange& settings,
                            PeerWatcher& peers, NameClaims& claims, QuotaArbiter& quotas,
-                           CreateKeys& keys, RouteService& routes) {
+                           CreateKeys& keys, RouteService& routes, VolumeService& volumes) {
   const auto in_herd = {Scope::herd}, here = {Scope::local}, both = {Scope::herd, Scope::local};
   add<CreateAction>(in_herd, [&](auto& action, auto& call) {
     return creator.create(std::move(action), call.caller, std::move(call.request));
@@ -79,6 +80,8 @@ ActionRoutes::ActionRoutes(Herd& herd, ActionExecutor& executor, Creator& creato
   add<WorkloadAction>(both, [&](auto& action, auto& call) {
     if (RouteService::serves(action))
       return json_reply_of(routes.serve(std::move(action), call.caller));
+    if (VolumeService::serves(action))
+      return json_reply_of(volumes.serve(std::move(action), call.caller));
     if (!action.operation.ends_with("-settings"))
       return json_reply_of(workloads.serve(std::move(action), call.caller));
     return replying(json_reply(settings.serve(action.operation, action.fields, call.caller)));

@@ -23,6 +23,8 @@ struct ActionCall {
   bool deadline_given = false;
 };
 
+class VolumeService;
+
 class ActionRoutes {
  public:
   /// An action is for the whole herd, or says "local" on the bus and is for this host alone.
@@ -31,7 +33,8 @@ class ActionRoutes {
   ActionRoutes(Herd& herd, ActionExecutor& executor, Creator& creator, ContainerService& containers,
                HostService& hosts, MoveService& moves, WorkloadService& workloads,
                SettingsExchange& settings, PeerWatcher& peers, NameClaims& claims,
-               QuotaArbiter& quotas, CreateKeys& keys, RouteService& routes);
+               QuotaArbiter& quotas, CreateKeys& keys, RouteService& routes,
+               VolumeService& volumes);
 
   /// `request` is an action as a client sent it. `key` comes from the header Idempotency-Key, and
   /// is used when the action has none. Always answers.

@@ -52,6 +52,9 @@ class DockerHerd final : public engine_api::HerdPort {
   asio::awaitable<void> wait_for_ports(std::string container) override {
     return ingress_.wait_for(std::move(container));
   }
+  asio::awaitable<void> wait_for_thaw(std::string container) override {
+    return herd_.freezes.before_exec(std::move(container));
+  }
   void changed(const std::string& id, engine_api::ContainerChange change) override;
   void renamed(const engine_api::FoundContainer& container, const std::string& name) override;
   void removed(const engine_api::FoundContainer& container) override;

@@ -165,9 +165,10 @@ asio::awaitable<void> MoveService::add_the_rest(const MoveAction& action,
     failed.state = MoveState::failed;
     failed.error = error.message;
   };
-  std::vector<WorkloadData> immovable;
-  if (!action.options.force) immovable = workloads_.data_here();
-  const auto data = co_await data_without_containers(herd_, daemons_, std::move(immovable));
+  std::vector<WorkloadData> of_workloads = workloads_.data_here();
+  if (action.options.force)
+    std::erase_if(of_workloads, [](const WorkloadData& each) { return !each.advice.empty(); });
+  const auto data = co_await data_without_containers(herd_, daemons_, std::move(of_workloads));
   if (data) requests.insert(requests.end(), data->begin(), data->end());
   if (!data) fail("its volumes", data.error());
   if (action.dry_run) co_return;

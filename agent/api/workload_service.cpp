@@ -110,8 +110,7 @@ std::vector<WorkloadData> WorkloadService::data_here() {
   for (const auto& record : store_.all(clusters_prefix)) {
     const auto cluster = body_of<Cluster>(*record);
     if (!cluster || cluster->deleted != 0 || cluster->home != own) continue;
-    data.push_back({home_volume_of(cluster->id), "the files of the cluster " + cluster->name,
-                    "copy them by dockherd scp, and delete the cluster"});
+    data.push_back({home_volume_of(cluster->id), "the files of the cluster " + cluster->name, ""});
   }
   for (const auto& [name, entry] : book_.read()) {
     const Job& job = *entry.job;

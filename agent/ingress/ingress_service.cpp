@@ -78,6 +78,10 @@ IngressService::IngressService(Herd& herd, docker_client::Docker& docker,
   herd.events.peer_needs_state.connect(std::bind_front(&IngressService::tell_everything, this));
   herd.events.checksums_due.connect(std::bind_front(&IngressService::tell_everything, this));
   herd.events.peer_departed.connect([this](const DepartedPeer&) { wake(); });
+  herd.events.containers_replaced.connect([this](const std::set<std::string>& containers) {
+    replaced_ = containers;
+    wake();
+  });
   herd.events.on_notice(topic_served, std::bind_front(&IngressService::take, this));
 }
 
@@ -114,6 +118,7 @@ asio::awaitable<void> IngressService::wait_for_wake() {
 void IngressService::make_plan() {
   planned_ = herd_.clock.now();
   table_.update(herd_.nodes, planned_);
+  table_.drop(replaced_);
   const auto is_linked = [this](const std::string& name) { return networks_.is_connected(name); };
   plan_ = plan_ingress(table_, herd_.self(), is_linked, relay_->own_port(), &routes_);
   if (const auto own = table_.hosts().find(herd_.self()); own != table_.hosts().end()) {

@@ -76,7 +76,8 @@ class IngressService {
   IngressRelay* relay_;
   const trust::HerdKeys& keys_;
   ServedTable table_;
-  IngressPlan plan_;  // The latest plan.
+  std::set<std::string> replaced_;  // See HerdEvents::containers_replaced.
+  IngressPlan plan_;                // The latest plan.
   RouteViews routes_;
   /// This host's containers with routes and an owner, whose rights may change.
   std::map<std::string, docker_client::ContainerSummary> owned_;

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include <set>
 #include "agent/ingress/served_notice.hpp"
 #include "agent/state/node_table.hpp"
 #include "base/clock.hpp"
@@ -34,6 +35,12 @@ class ServedTable {
   /// Takes over where the hosts are and which agents are away. Hosts that are gone for good, or are
   /// back as another agent, are forgotten.
   void update(const NodeTable& nodes, TimePoint now);
+
+  void drop(const std::set<std::string>& containers) {
+    for (auto& [node, host] : hosts_) {
+      for (const std::string& id : containers) host.containers.erase(id);
+    }
+  }
 
   /// The other hosts as text, and taking that over after a start, as of agents that are away.
   std::string memory(const NodeId& self) const;

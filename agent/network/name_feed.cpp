@@ -30,13 +30,19 @@ NamesUpdate NameFeed::next_update() {
     if (status.daemon_up && (id != herd_.self() || linker_.has_read()))
       told_hosts_[id].hostname = status.hostname;
   }
+  std::string replaced;
+  for (const std::string& container : directory_.replaced()) replaced += container.substr(0, 12);
   for (auto& [id, told] : told_hosts_) {
     const bool is_gone = !directory_.has(id) && herd_.nodes.find(id) == nullptr;
-    std::string sum = directory_.sum(id);
+    std::string sum = directory_.sum(id) + replaced;
     if (!is_gone && told.sum == sum && told.is_away == directory_.is_away(id)) continue;
     told.sum = std::move(sum);
     told.is_away = directory_.is_away(id);
-    update.hosts[id] = {told.hostname, told.is_away, is_gone, directory_.snapshot(id)};
+    NetworksNotice names = directory_.snapshot(id);
+    std::erase_if(names.endpoints, [this](const Endpoint& each) {
+      return directory_.replaced().contains(each.container);
+    });
+    update.hosts[id] = {told.hostname, told.is_away, is_gone, std::move(names)};
   }
   for (const auto& [id, names] : update.hosts)
     if (names.is_gone) told_hosts_.erase(id);

@@ -233,6 +233,12 @@ std::map<std::string, NetworkDirectory::Forwarding> NetworkDirectory::forwarding
     const std::string& address = each->first.second;
     Forwarding& forwarding = all[address];
     for (const Holder& holder : each->second) forwarding.targets.push_back(endpoint_of(holder));
+    std::erase_if(forwarding.targets,
+                  [this](const Endpoint& one) { return replaced_.contains(one.container); });
+    if (forwarding.targets.empty()) {
+      all.erase(address);
+      continue;
+    }
     const auto is_no_task = [&](const Endpoint& one) { return one.virtual_address != address; };
     forwarding.is_virtual = !std::ranges::all_of(forwarding.targets, is_no_task);
     if (forwarding.is_virtual) std::erase_if(forwarding.targets, is_no_task);

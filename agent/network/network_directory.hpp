@@ -24,6 +24,12 @@ class NetworkDirectory {
   bool is_away(const NodeId& node) const {
     return nodes_.contains(node) && nodes_.at(node).is_away;
   }
+  /// See HerdEvents::containers_replaced.
+  void set_replaced(std::set<std::string> containers) {
+    replaced_ = std::move(containers);
+    ++changes_;
+  }
+  const std::set<std::string>& replaced() const { return replaced_; }
   bool has(const NodeId& node) const { return nodes_.contains(node); }
 
   /// All that the host has, with the sum.
@@ -97,6 +103,7 @@ class NetworkDirectory {
   std::map<Place, std::set<Holder>> by_name_;
   std::map<Place, std::set<Holder>> by_address_;
   std::map<Place, std::set<Holder>> by_lasting_address_;
+  std::set<std::string> replaced_;
   std::uint64_t changes_ = 0;
   std::set<Place> shared_;  // Those of by_address_ that have several holders.
   std::map<std::string, std::multiset<std::uint32_t>, std::less<>> by_container_;  // Its networks.

@@ -44,6 +44,10 @@ NetworkService::NetworkService(Herd& herd, docker_client::Docker& docker, LinkPo
   HerdEvents& events = herd.events;
   events.container_listed.connect(std::bind_front(&EndpointWatcher::listed, &endpoints_));
   events.container_removed.connect(std::bind_front(&EndpointWatcher::removed, &endpoints_));
+  events.containers_replaced.connect([this](const std::set<std::string>& containers) {
+    directory_.set_replaced(containers);
+    feed_.wake();
+  });
   events.networks_changed.connect([this] { linker_.wake(); });
   events.daemon_returned.connect([this] { linker_.daemon_came_back(); });
   events.peer_link_changed.connect([this] { linker_.wake(); });

@@ -23,8 +23,8 @@ namespace dockherd::agent {
 class ActionExecutor {
  public:
   /// Called before each create, to provide what the container needs on this host.
-  using Provider =
-      std::function<asio::awaitable<Result<void>>(const json& body, TimePoint deadline)>;
+  using Provider = std::function<asio::awaitable<Result<void>>(const CreateOneAction& action,
+                                                               TimePoint deadline)>;
 
   /// `api` need not be constructed yet.
   ActionExecutor(Herd& herd, docker_client::Docker& docker, engine_api::ApiContext& api,

@@ -140,7 +140,7 @@ asio::awaitable<ActionReply> ActionExecutor::create_one(CreateOneAction action,
     co_return failure(room.error());
   if (auto labels = placement::check_limit_labels(action.body); !labels)
     co_return failure(labels.error());
-  if (auto provided = co_await provide_(action.body, known_by); !provided)
+  if (auto provided = co_await provide_(action, known_by); !provided)
     co_return failure(Error(errc::declined, provided.error().message));
   auto checked = co_await guard_.check(std::move(action), deadline);
   if (!checked) co_return failure(checked.error());

@@ -1,6 +1,6 @@
 #include "agent/runtime/local_data.hpp"
 
-#include "base/hex.hpp"
+#include "agent/runtime/volume_group.hpp"
 #include "base/json_path.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
@@ -26,8 +26,7 @@ boost::asio::awaitable<LocalData> local_data_of(docker_client::Docker& docker, j
     const json volume = docker_client::json_in(response);
     if (placement::is_shared_volume(find_text(volume, "Scope"), find_member(volume, "Options")))
       continue;
-    constexpr std::size_t anonymous_digits = 64;
-    const bool is_anonymous = name.size() == anonymous_digits && is_hex(name);
+    const bool is_anonymous = is_anonymous_volume(name);
     if (!is_anonymous) data.named_volumes.push_back(name);
     data.things.push_back(is_anonymous ? "the volume at " + find_text(mount, "Destination")
                                        : "the volume " + name);

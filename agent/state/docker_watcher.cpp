@@ -127,7 +127,7 @@ TimePoint DockerWatcher::call_deadline() const {
 }
 
 asio::awaitable<void> DockerWatcher::follow() {
-  const std::vector<std::string> types{"container", "image", "network"};
+  const std::vector<std::string> types{"container", "image", "network", "volume"};
   Backoff retry(first_retry, last_retry);
   for (;;) {
     bool opened = false;
@@ -305,6 +305,8 @@ void DockerWatcher::note_surroundings(const docker_client::DockerEvent& event) {
     if (container != event.attributes.end() && table_.has(container->second)) {
       touch(container->second);
     }
+  } else if (event.type == "volume") {
+    if (event.action == "destroy") herd_.events.volume_removed.emit(event.id);
   } else if (event.action == "tag" || event.action == "untag") {
     freshness_.all_changed();
     wake();

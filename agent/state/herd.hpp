@@ -11,6 +11,7 @@
 
 #include "agent/state/container_directory.hpp"
 #include "agent/state/former_hosts.hpp"
+#include "agent/state/freeze_gate.hpp"
 #include "agent/state/herd_events.hpp"
 #include "agent/state/name_collisions.hpp"
 #include "agent/state/node_settings.hpp"
@@ -174,6 +175,7 @@ struct Herd {
   std::string settings_sum;  ///< Of the herd-wide settings; empty: this host takes none.
   std::vector<std::string> listed_hosts;  ///< By the cluster file, or by `dockherd host add`.
   HerdEvents events;
+  FreezeGate freezes{clock};
   /// Counts the moments after which this host may have missed a build or a pull: when it meets a
   /// peer, and when it is uncordoned.
   std::uint64_t returns = 0;

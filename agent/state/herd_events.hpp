@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 
 #include "agent/state/name_collisions.hpp"
@@ -25,6 +26,7 @@ struct HerdEvents {
   Signal<const std::string&> container_updated;  ///< Its limits or its restart policy; by id.
   Signal<const std::string&> container_removed;
   Signal<const docker_client::DockerEvent&> container_event;
+  Signal<const std::string&> volume_removed;  ///< By name.
   Signal<> networks_changed;
   Signal<> daemon_returned;
 
@@ -46,6 +48,9 @@ struct HerdEvents {
   // The directory of all containers.
   Signal<const std::string&> name_seen;
   Signal<const CollisionChange&> name_collision;
+  /// The ids of all containers that a failover has replaced. Their host may return with them
+  /// running, and they must get no clients until it has stopped them.
+  Signal<const std::set<std::string>&> containers_replaced;
 
   /// The handler of each topic of notices. Other topics come from newer agents, and are ignored.
   using NoticeHandler = std::function<Result<void>(const NodeId& from, const std::string& body)>;

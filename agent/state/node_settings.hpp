@@ -27,6 +27,7 @@ namespace dockherd::agent {
 class IngressRelay;
 class LinkPort;
 class NamesPort;
+class VolumeToolPort;
 
 /// Everything through which a node reaches the outside. All outlive the node.
 struct NodePorts {
@@ -41,6 +42,7 @@ struct NodePorts {
   LinkPort* links = nullptr;                  ///< Null: networks are host-local.
   IngressRelay* relay = nullptr;  ///< Null: each host serves its own published ports only.
   engine_api::NodeCaller* caller = nullptr;  ///< Null: daemons and agents are called by HTTP.
+  VolumeToolPort* volume_tools = nullptr;    ///< Null: helpers are attached to by HTTP.
   http::UpstreamTls upstream_tls = {};
   trust::HerdKeys keys = {};  ///< For secrets; empty in a herd without a key.
 };

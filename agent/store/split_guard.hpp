@@ -8,6 +8,10 @@
 
 namespace dockherd::agent {
 
+/// Whether this agent is on the larger side of a split, or there is none. Adds the others to
+/// `lost`.
+bool is_on_larger_side(const Herd& herd, const Store& store, std::vector<std::string>& lost);
+
 /// Passes when the record exists, as its own hosts decide then.
 Result<void> may_create_record(const Herd& herd, const Store& store, const std::string& key);
 

@@ -204,6 +204,7 @@ asio::awaitable<void> ContainerCalls::pass_to_daemon(ApiRequest& request, std::s
     if (!claimed) co_return co_await answer_error(context_, request.exchange, claimed.error());
     addresses = std::move(*claimed);
   }
+  if (request.route.call == Call::container_exec) co_await context_.herd.wait_for_thaw(id);
   const bool hijack = may_be_hijacked(request.route.call);
   http_api::RelayOrder order(context_.settings.daemon,
                              passed_head(request.exchange, std::move(target), hijack));

@@ -69,6 +69,7 @@ asio::awaitable<void> ContainerCalls::pass_checked_body(ApiRequest& request, std
   NodeCall call("POST", std::move(target));
   call.body = dump_json(body->value);
   const HerdNode self = context_.herd.self();
+  if (is_exec) co_await context_.herd.wait_for_thaw(id);
   HostAnswer answer =
       co_await call_host(context_, self, std::move(call), change_deadline(context_));
   if (is_exec && answer.status == 201) remember_exec(answer.body, self.view.id);

@@ -195,6 +195,8 @@ class HerdPort {
   /// To be called when another host's container runs, before its client hears of it: waits until
   /// this host answers on its ports.
   virtual asio::awaitable<void> wait_for_ports(std::string container) = 0;
+  /// Before an exec in a container of this host: waits while it is frozen for a standby copy.
+  virtual asio::awaitable<void> wait_for_thaw(std::string container) = 0;
 
   /// The host of the last removed container of that name; empty: there was none. Nothing when this
   /// agent has started recently and may not know.

@@ -11,6 +11,7 @@
 #include "engine_api/system/careful_prune.hpp"
 #include "engine_api/volumes/merge_volumes.hpp"
 #include "engine_api/volumes/volume_contents.hpp"
+#include "placement/volume_policy.hpp"
 
 namespace dockherd::engine_api {
 
@@ -74,8 +75,10 @@ void spare_volumes(std::vector<PrunedHost>& hosts, bool spares_own) {
   for (PrunedHost& host : hosts) {
     for (PruneCandidate& volume : *host.candidates) {
       const std::string& home = homes[volume.name].host;
-      volume.is_spared =
-          is_own_volume(volume.name) ? spares_own : !home.empty() && !present.contains(home);
+      const bool is_kept = find_member(volume.labels, placement::kept_label) != nullptr;
+      volume.is_spared = is_own_volume(volume.name) || is_kept
+                             ? spares_own
+                             : !home.empty() && !present.contains(home);
     }
   }
 }

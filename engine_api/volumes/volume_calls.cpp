@@ -21,6 +21,7 @@
 #include "engine_api/volumes/volume_contents.hpp"
 #include "placement/create_rules.hpp"
 #include "placement/volume_home.hpp"
+#include "placement/volume_policy.hpp"
 #include "trust/call_policy.hpp"
 
 namespace dockherd::engine_api {
@@ -219,6 +220,8 @@ asio::awaitable<void> VolumeCalls::create(ApiRequest& request) {
   auto wanted = co_await read_new_thing(context_, request, trust::check_volume);
   if (!wanted) co_return;
   json& body = wanted->body.value;
+  if (auto policy = placement::read_volume_policy(labels_in(member_at(body, {"Labels"}))); !policy)
+    co_return co_await answer_error(context_, request.exchange, policy.error());
   const bool is_free = co_await may_make(request, find_text(body, "Name"));
   if (!is_free)
     co_return co_await answer_error(context_, request.exchange, 409,

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <ctime>
 
-#include "base/json_reader.hpp"
+#include "base/json_path.hpp"
 #include "docker_client/docker_status.hpp"
 #include "tests/fakes/daemon_call.hpp"
 
@@ -72,6 +72,21 @@ bool has_label(const ModelContainer& container, const std::string& wanted) {
   return equals == std::string::npos || found->second == wanted.substr(equals + 1);
 }
 
+/// Only the volumes of HostConfig.Mounts.
+ordered_json mounts_of(const ModelContainer& container) {
+  ordered_json mounts = ordered_json::array();
+  if (container.body.find("\"Mounts\"") == std::string::npos) return mounts;
+  const json body = json_or_null(container.body);
+  for (const json& mount : member_at(body, {"HostConfig", "Mounts"})) {
+    if (find_text(mount, "Type") == "volume")
+      mounts.push_back({{"Type", "volume"},
+                        {"Name", find_text(mount, "Source")},
+                        {"Destination", find_text(mount, "Target")},
+                        {"RW", member_at(mount, {"ReadOnly"}) != true}});
+  }
+  return mounts;
+}
+
 bool passes(const ModelContainer& container, const json& filters) {
   const auto labels = filter_values(filters, "label");
   return any_matches(filter_values(filters, "id"),
@@ -81,6 +96,10 @@ bool passes(const ModelContainer& container, const json& filters) {
          any_matches(
              filter_values(filters, "status"),
              [&](const std::string& status) { return status == state_name(container.state); }) &&
+         any_matches(filter_values(filters, "volume"),
+                     [&](const std::string& name) {
+                       return mounts_of(container).dump().find(quote_json(name)) != name.npos;
+                     }) &&
          std::all_of(labels.begin(), labels.end(),
                      [&](const std::string& label) { return has_label(container, label); });
 }
@@ -99,7 +118,7 @@ ordered_json list_entry(const ModelContainer& container, WallTime now) {
   entry["Status"] = status_of(container, now);
   entry["HostConfig"]["NetworkMode"] = container.network_mode;
   entry["NetworkSettings"]["Networks"] = container.endpoints;
-  entry["Mounts"] = ordered_json::array();
+  entry["Mounts"] = mounts_of(container);
   return entry;
 }
 
@@ -194,7 +213,7 @@ DockerResponse DaemonModel::inspect(const ModelContainer& found) const {
   answer["RestartCount"] = 0;
   answer["Driver"] = "overlay2";
   answer["Platform"] = "linux";
-  answer["Mounts"] = ordered_json::array();
+  answer["Mounts"] = mounts_of(found);
   ordered_json config = body.is_object() ? body : ordered_json::object();
   ordered_json host = ordered_json::object();
   if (config.contains("HostConfig") && config["HostConfig"].is_object()) {

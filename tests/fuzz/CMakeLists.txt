@@ -14,10 +14,10 @@ set(pure
          agent/network/dns_message.cpp agent/network/network_directory.cpp agent/network/networks_notice.cpp
          programs/net/request_decoder.cpp programs/net/requests.cpp
          agent/actions/workload_actions.cpp agent/controllers/workloads/cluster.cpp agent/controllers/workloads/fields.cpp
-         agent/controllers/jobs/job.cpp agent/controllers/jobs/job_fields.cpp agent/controllers/jobs/schedule.cpp agent/controllers/jobs/task_container.cpp agent/controllers/jobs/task_set.cpp
+         agent/controllers/jobs/job.cpp agent/controllers/jobs/job_fields.cpp agent/controllers/jobs/task_container.cpp agent/controllers/jobs/task_set.cpp
          agent/controllers/jobs/task_log.cpp
          agent/controllers/clusters/cluster_plan.cpp agent/controllers/clusters/cluster_request.cpp agent/controllers/clusters/compose_service.cpp
-         base/durations.cpp placement/hours.cpp
+         base/durations.cpp placement/hours.cpp placement/schedule.cpp placement/volume_policy.cpp
          agent/projects/colocation.cpp agent/projects/compose_container.cpp agent/projects/compose_deploy.cpp
          agent/projects/compose_mounts.cpp agent/projects/compose_networks.cpp agent/projects/local_mounts.cpp
          agent/projects/project_names.cpp agent/projects/project_specs.cpp

@@ -31,7 +31,7 @@ std::string node_name(const Cluster& cluster, const WorkloadContainer& container
 ClusterHost::ClusterHost(Herd& herd, const Store& store, const Daemons& daemons,
                          const OwnContainers& own_containers, const HelperContainers& helpers,
                          const WorkloadContainers& containers, const NetworkService& networks,
-                         ImagePuller& puller, ControlLoop& loop)
+                         ImagePuller& puller, const VolumeBook& volumes, ControlLoop& loop)
     : herd_(herd),
       store_(store),
       daemons_(daemons),
@@ -40,6 +40,7 @@ ClusterHost::ClusterHost(Herd& herd, const Store& store, const Daemons& daemons,
       containers_(containers),
       networks_(networks),
       puller_(puller),
+      volumes_(volumes),
       idle_(herd, daemons, containers) {
   loop.add_for_host("cluster files", std::chrono::seconds(1), [this] { reconcile(); });
 }
@@ -113,7 +114,7 @@ asio::awaitable<void> ClusterHost::carry_out(Cluster cluster,
       (network->is_null() || text_at(*network, {"Labels", trust::owner_label}) != cluster.owner))
     outcome = co_await provide_network(daemons_.api(), cluster.network(), cluster.owner);
   if (outcome && !cluster.share.empty()) {
-    const auto is_new = co_await provide_files(helpers_, cluster);
+    const auto is_new = co_await provide_files(helpers_, volumes_, cluster);
     if (!is_new) outcome = Error(errc::declined, "no shared files: " + is_new.error().message);
     if (is_new && (*is_new || !provision->has_succeeded)) co_await revive(cluster, *is_new);
   }

@@ -12,6 +12,7 @@
 #include "agent/controllers/workloads/helper_containers.hpp"
 #include "agent/controllers/workloads/workload_containers.hpp"
 #include "agent/runtime/own_containers.hpp"
+#include "agent/runtime/volume_book.hpp"
 #include "agent/store/store.hpp"
 
 namespace dockherd::agent {
@@ -21,7 +22,7 @@ class ClusterHost {
   ClusterHost(Herd& herd, const Store& store, const Daemons& daemons,
               const OwnContainers& own_containers, const HelperContainers& helpers,
               const WorkloadContainers& containers, const NetworkService& networks,
-              ImagePuller& puller, ControlLoop& loop);
+              ImagePuller& puller, const VolumeBook& volumes, ControlLoop& loop);
 
   /// Before any create. Does nothing unless the container is in a cluster.
   asio::awaitable<Result<void>> provide_for(const json& body, TimePoint deadline);
@@ -57,6 +58,7 @@ class ClusterHost {
   const WorkloadContainers& containers_;
   const NetworkService& networks_;
   ImagePuller& puller_;
+  const VolumeBook& volumes_;
   IdleMeter idle_;
   std::map<std::string, std::shared_ptr<Provision>> provisions_;  // By the cluster's id.
 };

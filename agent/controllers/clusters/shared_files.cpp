@@ -89,7 +89,7 @@ json storage_volume(const std::string& name, const std::string& storage,
 }
 
 asio::awaitable<Result<bool>> provide_files(const HelperContainers& helpers,
-                                            const Cluster& cluster) {
+                                            const VolumeBook& volumes, const Cluster& cluster) {
   const HostDaemon own = helpers.daemon();
   const std::string mounts = shared_files_folder + ("/" + cluster.id),
                     folder = "/" + cluster.name + "-" + cluster.id;
@@ -108,7 +108,9 @@ asio::awaitable<Result<bool>> provide_files(const HelperContainers& helpers,
     if (auto done = co_await own.post("/volumes/create", volume); !done) co_return done.error();
   }
   if (!cluster.storage.empty()) co_return false;
-  if (cluster.home == own.name()) {
+  // Files that have a standby may have failed over. Then the cluster's record is about to say so.
+  const std::vector files(1, home_volume_of(cluster.id));
+  if (cluster.home == own.name() && !volumes.obstacle_to(files)) {
     if (auto done = co_await keep_running(helpers, files_server(cluster), server_body(cluster));
         !done)
       co_return done.error();

@@ -6,6 +6,7 @@
 
 #include "agent/controllers/workloads/cluster.hpp"
 #include "agent/controllers/workloads/helper_containers.hpp"
+#include "agent/runtime/volume_book.hpp"
 
 namespace dockherd::agent {
 
@@ -14,7 +15,7 @@ json storage_volume(const std::string& name, const std::string& storage, const s
 
 /// Returns whether the files were mounted again: then containers that ran before have lost them.
 asio::awaitable<Result<bool>> provide_files(const HelperContainers& helpers,
-                                            const Cluster& cluster);
+                                            const VolumeBook& volumes, const Cluster& cluster);
 /// Unmounts them.
 asio::awaitable<Result<void>> withdraw_files(const HelperContainers& helpers,
                                              std::string cluster_id);

@@ -3,9 +3,9 @@
 #include "agent/controllers/jobs/job_calendar.hpp"
 #include "agent/controllers/jobs/job_fields.hpp"
 #include "agent/controllers/jobs/job_request.hpp"
-#include "agent/controllers/jobs/schedule.hpp"
 #include "agent/controllers/workloads/deletion.hpp"
 #include "agent/controllers/workloads/owners.hpp"
+#include "placement/schedule.hpp"
 
 namespace dockherd::agent {
 
@@ -33,7 +33,8 @@ json JobActions::row(const Record& record, const Job& job, const trust::Principa
     why = std::move(stuck);
   json shown = row_of(job, caller);
   shown.update(job.summary());
-  const auto schedule = job.progress.is_cancelled ? std::nullopt : Schedule::of(job.schedule);
+  const auto schedule =
+      job.progress.is_cancelled ? std::nullopt : placement::Schedule::of(job.schedule);
   shown.update({{"why", why},
                 {"image", find_text(job.container, "Image")},
                 {"cluster", job.cluster},

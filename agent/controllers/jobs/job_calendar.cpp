@@ -3,10 +3,10 @@
 #include <fmt/chrono.h>
 #include <utility>
 
-#include "agent/controllers/jobs/schedule.hpp"
 #include "agent/controllers/workloads/editing.hpp"
 #include "agent/controllers/workloads/shared_time.hpp"
 #include "base/hex.hpp"
+#include "placement/schedule.hpp"
 
 namespace dockherd::agent {
 
@@ -18,7 +18,7 @@ constexpr std::chrono::milliseconds calendar_interval{250};
 
 /// The last time that is due; 0: none.
 std::int64_t time_due(const Job& job, std::int64_t now) {
-  const auto schedule = Schedule::of(job.schedule);
+  const auto schedule = placement::Schedule::of(job.schedule);
   if (!schedule || job.progress.is_cancelled) return 0;
   std::int64_t due = 0;
   for (std::int64_t next = std::max(job.fired, now - catches_up_seconds);

@@ -1,8 +1,8 @@
 #include "agent/controllers/jobs/job_fields.hpp"
 
-#include "agent/controllers/jobs/schedule.hpp"
 #include "agent/controllers/jobs/task_log.hpp"
 #include "base/quantity.hpp"
+#include "placement/schedule.hpp"
 
 namespace dockherd::agent {
 
@@ -39,7 +39,7 @@ Job read_job(Fields& fields, json container) {
   }
   job.schedule = fields.text("schedule");
   fields.expect(
-      !fields.has("schedule") || Schedule::of(job.schedule), "schedule",
+      !fields.has("schedule") || placement::Schedule::of(job.schedule), "schedule",
       R"(cron's five fields in UTC, as "30 2 * * mon-fri", or @hourly, @daily, @weekly, @monthly)");
   return job;
 }

@@ -17,14 +17,16 @@ constexpr std::chrono::milliseconds hosts_look{250};
 }  // namespace
 
 ServiceController::ServiceController(Herd& herd, Store& store, Leader& leader, ControlLoop& loop,
-                                     ServiceBook& book, SwarmHosts& hosts, TaskTable& tasks)
+                                     ServiceBook& book, SwarmHosts& hosts, TaskTable& tasks,
+                                     VolumeBook& volumes)
     : herd_(herd),
       store_(store),
       leader_(leader),
       loop_(loop),
       book_(book),
       hosts_(hosts),
-      tasks_(tasks) {
+      tasks_(tasks),
+      volumes_(volumes) {
   ControlLoop::Controller& controller =
       loop.add("services", [this] { return reconcile(); }).woken_by(loop.key_freed);
   const auto plan_soon = [this, &controller](const std::string& name) {
@@ -35,6 +37,24 @@ ServiceController::ServiceController(Herd& herd, Store& store, Leader& leader, C
   };
   book.changed.connect(plan_soon);
   tasks.changed.connect(plan_soon);
+  volumes.changed.connect([this, &controller] {
+    if (!read_primaries()) return;
+    planned_until_.clear();
+    controller.wake();
+  });
+}
+
+bool ServiceController::read_primaries() {
+  std::map<std::string, TaskLedger::Primary> now;
+  for (const auto& [key, group] : volumes_.all()) {
+    if (!group->guards || !group->moving_to.empty()) continue;
+    TaskLedger::Primary primary{group->primary, {}};
+    for (const FormerHost& former : group->former) {
+      if (former.was_primary && group->record->is_sure) primary.former.insert(former.host);
+    }
+    for (const auto& [name, volume] : group->volumes) now[name] = primary;
+  }
+  return std::exchange(primaries_, now) != now;
 }
 
 ServiceController::FileVersions ServiceController::file_versions() const {
@@ -50,6 +70,7 @@ ServiceController::FileVersions ServiceController::file_versions() const {
 
 TaskLedger ServiceController::ledger() const {
   TaskLedger ledger;
+  ledger.primaries = primaries_;
   for (const auto& [node, status] : herd_.nodes.nodes()) {
     ledger.hosts[status.hostname].reserved.containers =
         static_cast<std::int64_t>(herd_.directory.count(node)) -

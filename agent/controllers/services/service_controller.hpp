@@ -10,13 +10,14 @@
 #include "agent/controllers/services/swarm_hosts.hpp"
 #include "agent/controllers/services/task_scheduler.hpp"
 #include "agent/controllers/services/task_table.hpp"
+#include "agent/runtime/volume_book.hpp"
 
 namespace dockherd::agent {
 
 class ServiceController {
  public:
   ServiceController(Herd& herd, Store& store, Leader& leader, ControlLoop& loop, ServiceBook& book,
-                    SwarmHosts& hosts, TaskTable& tasks);
+                    SwarmHosts& hosts, TaskTable& tasks, VolumeBook& volumes);
 
  private:
   using FileVersions = std::map<std::string, std::int64_t>;
@@ -24,6 +25,8 @@ class ServiceController {
   std::optional<Duration> reconcile();
   FileVersions file_versions() const;
   TaskLedger ledger() const;
+  /// Returns whether any has changed.
+  bool read_primaries();
   void plan(const ServiceBook::Entry& entry, TaskLedger& ledger);
   asio::awaitable<Result<void>> write(Store::Version from, std::string name, json body);
 
@@ -34,9 +37,11 @@ class ServiceController {
   ServiceBook& book_;
   SwarmHosts& hosts_;
   TaskTable& tasks_;
+  const VolumeBook& volumes_;
   // What the last plans were made for.
   ServiceHosts known_hosts_;
   FileVersions known_files_;
+  std::map<std::string, TaskLedger::Primary> primaries_;
   std::map<std::string, TimePoint> planned_until_;  // By name; a service that is missing is due.
   /// By name, the services whose last plan has looked at that one.
   std::map<std::string, std::set<std::string>> dependents_;

@@ -130,6 +130,8 @@ bool is_lost(TaskSlots& slots, const ServiceTask& task) {
   const Presence presence = slots.presence_of(task);
   const bool is_current = task.revision == slots.service.revision;
   // What has completed is not repeated.
+  if (slots.scheduler.has_lost_its_data(task) && !(is_current && task.outcome == "complete"))
+    return true;
   if (presence != Presence::lost)
     return presence == Presence::forgotten && !(is_current && task.outcome == "complete");
   return task.slot != 0 && (task.outcome.empty() || !is_current) &&
@@ -140,8 +142,9 @@ bool is_lost(TaskSlots& slots, const ServiceTask& task) {
 void give_up(TaskSlots& slots, ServiceTask& task) {
   slots.stop(task);
   task.outcome = "orphaned";
-  task.error = "its host is lost";
-  task.drains = true;  // It gets clients again when its host returns.
+  const bool has_failed_over = slots.scheduler.has_lost_its_data(task);
+  task.error = has_failed_over ? "its volume has failed over" : "its host is lost";
+  task.drains = !has_failed_over;  // It gets clients again when its host returns.
   const TaskSlots::Tasks& rest = slots.all.at(slot_of(task));
   if (!rest.empty() && rest.front()->has_failed && rest.front()->serial > task.serial)
     slots.stop(*rest.front());

@@ -11,6 +11,7 @@
 #include "base/split.hpp"
 #include "base/text.hpp"
 #include "base/words.hpp"
+#include "placement/volume_policy.hpp"
 
 namespace dockherd::agent {
 
@@ -178,6 +179,27 @@ void check_task_spec(SpecCheck& check, json& task) {
   }
 }
 
+/// The labels of a volume, where a mount gives them.
+void check_volume_policies(SpecCheck& check, const json& spec) {
+  const ServiceSettings settings = settings_of(spec);
+  const bool has_one_on_each_host =
+      settings.is_global || (settings.most_on_a_host == 1 && settings.replicas > 1);
+  for (const json& mount : member_at(spec, {"TaskTemplate", "ContainerSpec", "Mounts"})) {
+    const json& options = member_at(mount, {"VolumeOptions"});
+    const auto policy = placement::read_volume_policy(labels_in(member_at(options, {"Labels"})));
+    if (!policy) return check.take(policy.error());
+    if (!policy->asks_for_anything()) continue;
+    const std::string source = find_text(mount, "Source"),
+                      driver = text_at(options, {"DriverConfig", "Name"}),
+                      where = "a volume with a standby or a backup";
+    check.expect(!source.empty() && (driver.empty() || driver == "local") &&
+                     member_at(options, {"DriverConfig", "Options"}).empty(),
+                 where, "one with a name, and without a driver or options of its own");
+    check.expect(!has_one_on_each_host || source.find("{{") != source.npos, where,
+                 "on one host, and this service has its own " + source + " on each");
+  }
+}
+
 }  // namespace
 
 Result<json> read_service_spec(const json& body) {
@@ -201,6 +223,7 @@ Result<json> read_service_spec(const json& body) {
   check_expansion(check, *spec);
   check_mode(check, *spec);
   check_ports(check, *spec);
+  if (check.verdict) check_volume_policies(check, *spec);
   if (!check.verdict) return check.verdict.error();
   return spec;
 }

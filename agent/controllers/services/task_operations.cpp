@@ -121,6 +121,17 @@ asio::awaitable<Result<engine_api::HostChoice>> TaskOperations::find_volumes(
     rules.volumes = volumes_of(*order.service, order.task, needs);
     std::erase_if(rules.volumes, [](const std::string& each) { return each.starts_with('/'); });
     rules.folders = needs.folders;
+    if (const auto obstacle = volumes_.obstacle_to(rules.volumes)) {
+      rejection.is_of_data = true;
+      if (!obstacle->primary.empty()) rejection.only_on.push_back(obstacle->primary);
+      co_return Error(errc::declined, obstacle->why);
+    }
+    // Their record has decided, and a failover must not wait for hosts that are silent.
+    const auto is_guarded = [this](const std::string& each) {
+      const GroupVersion group = volumes_.with_volume(each);
+      return group != nullptr && group->guards;
+    };
+    std::erase_if(rules.volumes, is_guarded);
   }
   if (rules.volumes.empty() && rules.folders.empty()) co_return engine_api::HostChoice();
   const json body = json::object();

@@ -9,6 +9,7 @@
 #include "agent/controllers/services/task_plan.hpp"
 #include "agent/controllers/services/task_secrets.hpp"
 #include "agent/runtime/action_executor.hpp"
+#include "agent/runtime/volume_book.hpp"
 #include "engine_api/containers/host_finder.hpp"
 
 namespace dockherd::agent {
@@ -27,7 +28,7 @@ class TaskOperations {
   TaskOperations(Herd& herd, const Daemons& daemons, ActionExecutor& executor,
                  IngressService& ingress, engine_api::HostFinder& finder, QuotaArbiter& quotas,
                  const HelperContainers& helpers, SwarmHosts& hosts, TaskSecrets& secrets,
-                 const trust::HerdKeys& keys)
+                 const trust::HerdKeys& keys, const VolumeBook& volumes)
       : herd_(herd),
         daemons_(daemons),
         executor_(executor),
@@ -37,7 +38,8 @@ class TaskOperations {
         helpers_(helpers),
         hosts_(hosts),
         secrets_(secrets),
-        keys_(keys) {}
+        keys_(keys),
+        volumes_(volumes) {}
 
   /// When it returns, this agent's list of containers shows the outcome. Fails with image_pulling
   /// while the image is on its way. `rejection` outlives the call, and is told when the task's
@@ -68,6 +70,7 @@ class TaskOperations {
   SwarmHosts& hosts_;
   TaskSecrets& secrets_;
   const trust::HerdKeys& keys_;
+  const VolumeBook& volumes_;
 };
 
 }  // namespace dockherd::agent

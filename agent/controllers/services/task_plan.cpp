@@ -12,7 +12,7 @@ namespace {
 
 /// A successor without a health check counts as ready when it has run for so long.
 constexpr std::chrono::seconds ready_without_check{2};
-constexpr std::chrono::milliseconds shortest_restart_delay{100}, move_look{250};
+constexpr std::chrono::milliseconds shortest_restart_delay{100}, move_look{250}, volume_look{100};
 
 TaskPlan reported(TaskMemory& memory, std::string state, std::string error = "",
                   TaskPlan plan = {}) {
@@ -84,6 +84,10 @@ TaskPlan plan_stopped(const TaskSight& sight, TaskMemory& memory) {
     return reported(memory, "rejected", "its host is switched off",
                     {TaskStep::none, std::chrono::seconds(1)});
   }
+  if (!sight.waits_for_volume.empty()) {
+    memory.started.reset();  // It was stopped for that, and has not failed.
+    return reported(memory, "starting", sight.waits_for_volume, {TaskStep::none, volume_look});
+  }
   if (container.state == "created") return trying(memory, TaskStep::start, "starting");
   if (!memory.restart_at) {
     const std::string code = std::to_string(container.exit_code);
@@ -107,6 +111,8 @@ TaskPlan plan_without_container(const TaskSight& sight, TaskMemory& memory) {
   if (memory.report.is_final) return {};
   if (!memory.is_prepared) return trying(memory, TaskStep::prepare, "preparing");
   if (sight.task.desired == DesiredState::ready) return reported(memory, "ready");
+  if (!sight.waits_for_volume.empty())
+    return reported(memory, "preparing", sight.waits_for_volume, {TaskStep::none, volume_look});
   return trying(memory, sight.is_sure ? TaskStep::create : TaskStep::none, "preparing");
 }
 

@@ -70,6 +70,7 @@ struct TaskSight {
   bool is_sure = true;
   TimePoint now = {};
   bool is_job = false;
+  std::string waits_for_volume = {};  ///< Why it must not start yet, although its data is here.
 };
 
 struct TaskPlan {

@@ -33,7 +33,7 @@ std::pair<TaskStep, std::string> queue_of(const TaskOrder& order) {
 
 TaskRunner::TaskRunner(Herd& herd, Store& store, ControlLoop& loop, ServiceBook& book,
                        TaskTable& table, TaskOperations& operations, TaskSecrets& secrets,
-                       const Mover& mover, const HostSwitch& host_switch)
+                       const Mover& mover, const HostSwitch& host_switch, const VolumeBook& volumes)
     : herd_(herd),
       store_(store),
       loop_(loop),
@@ -43,6 +43,7 @@ TaskRunner::TaskRunner(Herd& herd, Store& store, ControlLoop& loop, ServiceBook&
       secrets_(secrets),
       mover_(mover),
       host_switch_(host_switch),
+      volumes_(volumes),
       controller_(loop.add("tasks of services", [this] { return reconcile(); })) {
   controller_.woken_by(loop.key_freed);
   book.changed.connect([this](const std::string&) { controller_.wake(); });
@@ -109,6 +110,14 @@ std::string TaskRunner::other_host_with(const std::string& name) const {
   return "";
 }
 
+/// A task whose volumes are on another host is rejected when it is to be created.
+std::string TaskRunner::wait_for_volume(const Service& service, const TaskSight& sight) const {
+  if (volumes_.is_idle() || (sight.container != nullptr && sight.container->runs())) return "";
+  const TaskNeeds needs = needs_of(service.revision_of(sight.task));
+  const auto obstacle = volumes_.obstacle_to(volumes_of(service, sight.task, needs));
+  return obstacle && (obstacle->primary.empty() || sight.container != nullptr) ? obstacle->why : "";
+}
+
 void TaskRunner::tend(const ServiceBook::Entry& entry, const ServiceTask& task, Round& round) {
   std::shared_ptr<Running>& running = tasks_[task.id];
   if (running == nullptr) running = std::make_shared<Running>();
@@ -126,6 +135,7 @@ void TaskRunner::tend(const ServiceBook::Entry& entry, const ServiceTask& task, 
     sight.is_sure = entry.record->is_sure;
     sight.is_job = entry.settings.is_job;
     sight.now = herd_.clock.now();
+    sight.waits_for_volume = wait_for_volume(*entry.service, sight);
     const std::string before = report.state;
     const TaskPlan plan = plan_task(sight, running->memory);
     report.service = entry.service->name;

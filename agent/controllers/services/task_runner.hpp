@@ -18,7 +18,7 @@ class TaskRunner {
  public:
   TaskRunner(Herd& herd, Store& store, ControlLoop& loop, ServiceBook& book, TaskTable& table,
              TaskOperations& operations, TaskSecrets& secrets, const Mover& mover,
-             const HostSwitch& host_switch);
+             const HostSwitch& host_switch, const VolumeBook& volumes);
 
  private:
   struct Running {
@@ -38,6 +38,7 @@ class TaskRunner {
 
   std::optional<Duration> reconcile();
   void tend(const ServiceBook::Entry& entry, const ServiceTask& task, Round& round);
+  std::string wait_for_volume(const Service& service, const TaskSight& sight) const;
   std::string other_host_with(const std::string& name) const;
   bool is_surplus(const TaskContainer& container, Round& round);
   void begin(const std::shared_ptr<Running>& running, TaskOrder order);
@@ -52,6 +53,7 @@ class TaskRunner {
   TaskSecrets& secrets_;
   const Mover& mover_;
   const HostSwitch& host_switch_;
+  const VolumeBook& volumes_;
   ControlLoop::Controller& controller_;
   std::map<std::string, TaskContainer> containers_;        // By id.
   std::map<std::string, std::shared_ptr<Running>> tasks_;  // By id.

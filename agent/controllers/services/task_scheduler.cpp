@@ -126,9 +126,24 @@ std::string TaskScheduler::why_not(const ServiceTask& task, const ServiceHost& h
   return contains(task.avoids, host.name) ? "it has rejected the task" : "";
 }
 
+const TaskLedger::Primary* TaskScheduler::primary_of(const ServiceTask& task) {
+  if (ledger_.primaries.empty() || task.has_own_volumes) return nullptr;
+  for (const std::string& volume : volumes_of(service_, task, needs(task))) {
+    if (const auto found = ledger_.primaries.find(volume); found != ledger_.primaries.end())
+      return &found->second;
+  }
+  return nullptr;
+}
+
+bool TaskScheduler::has_lost_its_data(const ServiceTask& task) {
+  const TaskLedger::Primary* const primary = primary_of(task);
+  return primary != nullptr && primary->former.contains(task.host);
+}
+
 /// Empty when the task may be tried anywhere.
 std::string TaskScheduler::host_of_data(const ServiceTask& task) {
   if (!has_data(task)) return "";
+  if (const TaskLedger::Primary* const primary = primary_of(task)) return primary->host;
   for (const std::string& volume : volumes_of(service_, task, needs(task))) {
     const auto users = ledger_.volumes.find(volume);
     if (!task.has_own_volumes && users != ledger_.volumes.end() && !users->second.empty())
@@ -145,6 +160,7 @@ std::string TaskScheduler::host_of_data(const ServiceTask& task) {
 }
 
 std::string TaskScheduler::home_of(const ServiceTask& task) {
+  if (const TaskLedger::Primary* const primary = primary_of(task)) return primary->host;
   for (const std::string& volume : volumes_of(service_, task, needs(task))) {
     for (const auto* homes : {&service_.homes, &std::as_const(ledger_.homes)}) {
       const auto home = homes->find(home_key(volume, task));

@@ -27,6 +27,15 @@ struct TaskLedger {
   std::map<std::string, OfHost> hosts;
   std::map<std::string, std::map<std::string, std::int64_t>> volumes;  ///< Users by name and host.
   std::map<std::string, std::string> homes;  ///< Service::homes of all services.
+
+  /// Where a volume with a standby is. That overrules all of the above.
+  struct Primary {
+    std::string host;
+    std::set<std::string> former;  ///< The hosts that it has failed over from.
+
+    bool operator==(const Primary&) const = default;
+  };
+  std::map<std::string, Primary> primaries;  ///< By volume.
 };
 
 /// Why the service's constraints or platforms exclude the host; empty: they do not.
@@ -49,11 +58,14 @@ class TaskScheduler {
   bool has_data(const ServiceTask& task) { return !needs(task).volumes.empty(); }
   /// The host that had its volumes last; empty when none is known.
   std::string home_of(const ServiceTask& task);
+  /// Whether its volumes have failed over to another host.
+  bool has_lost_its_data(const ServiceTask& task);
 
  private:
   using Hosts = std::vector<const ServiceHost*>;
 
   std::string why_not(const ServiceTask& task, const ServiceHost& host);
+  const TaskLedger::Primary* primary_of(const ServiceTask& task);
   std::string host_of_data(const ServiceTask& task);
   void keep_least_used(Hosts& hosts, const std::string& key) const;
 

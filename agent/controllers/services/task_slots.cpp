@@ -108,7 +108,7 @@ void TaskSlots::stop(ServiceTask& task) {
   task.avoids.clear();
   if (task.host.empty() || presence_of(task) == Presence::forgotten) {
     task.gone = facts.now;
-  } else if (presence_of(task) != Presence::lost) {
+  } else if (presence_of(task) != Presence::lost && !scheduler.has_lost_its_data(task)) {
     stopping_.insert(slot_of(task));
   }
 }

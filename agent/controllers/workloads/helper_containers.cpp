@@ -44,8 +44,8 @@ asio::awaitable<Result<void>> HelperContainers::create(std::string name, json bo
   body["Labels"][placement::pinned_label] = "";
   json& host_config = body["HostConfig"];
   host_config.emplace("NetworkMode", "none");
-  host_config["LogConfig"] = {{"Type", "json-file"}, {"Config", {{"max-size", "1m"}}}};
-  host_config["ReadonlyRootfs"] = true;
+  host_config.emplace("LogConfig", json{{"Type", "json-file"}, {"Config", {{"max-size", "1m"}}}});
+  host_config.emplace("ReadonlyRootfs", true);
   host_config["SecurityOpt"].push_back("label=disable");
   co_await networks_.prepare(body);
   if (auto done = co_await own.discard(name); !done) co_return done.error();

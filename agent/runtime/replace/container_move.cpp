@@ -5,12 +5,12 @@
 
 #include "agent/network/lasting_addresses.hpp"
 #include "agent/runtime/replace/plan_reader.hpp"
+#include "agent/runtime/replace/same_image.hpp"
 #include "agent/state/reschedule_rules.hpp"
 #include "base/move_names.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/images/architecture.hpp"
-#include "engine_api/images/build_progress.hpp"
 #include "placement/volume_home.hpp"
 
 namespace dockherd::agent {
@@ -20,27 +20,11 @@ namespace {
 constexpr std::chrono::minutes longest_until_healthy{10};
 constexpr std::chrono::milliseconds successor_look{200};
 
-/// Compares layers, because ids differ between image stores. Settings need not match: the container
-/// has its own copy of them.
-bool have_same_files(const json& one, const json& other) {
-  return !one.is_null() &&
-         member_at(one, {"RootFS", "Layers"}) == member_at(other, {"RootFS", "Layers"});
-}
-
-bool is_same_build(const json& one, const json& other) {
-  return have_same_files(one, other) && find_text(one, "Created") == find_text(other, "Created");
-}
-
 /// Whether it has exited as it would after SIGTERM or SIGKILL.
 bool seems_stopped(const json& state) {
   const json& code = member_at(state, {"ExitCode"});
   return find_text(state, "Status") == "exited" && member_at(state, {"OOMKilled"}) != true &&
          (code == 0 || code == 128 + SIGTERM || code == 128 + SIGKILL);
-}
-
-std::string repo_and_tag(const std::string& image) {
-  const engine_api::TaggedName parts = engine_api::split_tag(image);
-  return "repo=" + parts.repository + "&tag=" + parts.tag;
 }
 
 }  // namespace
@@ -90,8 +74,7 @@ asio::awaitable<Result<void>> ContainerMove::check_unchanged() {
   const auto users = co_await from_.find("/containers/json?all=1&filters=" +
                                          docker_client::url_encode(dump_json(filters)));
   if (!users) co_return users.error();
-  const std::size_t itself_and_volume_sync = 2;
-  if (users->size() > itself_and_volume_sync + record_.companions.size())
+  if (users->size() > 1 + volumes_.helpers() + record_.companions.size())
     co_return Error(errc::declined, "another container has its volume now");
   co_return Result<void>();
 }
@@ -144,7 +127,6 @@ asio::awaitable<Result<void>> ContainerMove::hand_over(std::vector<ContainerMove
   co_return done;
 }
 
-/// The image keeps its name, unless that name now means another image.
 asio::awaitable<Result<void>> ContainerMove::bring_image() {
   const std::string& id = plan_.image_id;
   const auto used = co_await from_.inspect_image(id);
@@ -154,23 +136,11 @@ asio::awaitable<Result<void>> ContainerMove::bring_image() {
   if (!architecture.empty() &&
       architecture != engine_api::image_architecture(to_.node().facts.architecture))
     platform_ = engine_api::platform_of(*used);
-  const auto there = co_await to_.inspect_image(image_);
-  if (!there) co_return there.error();
-  if (plan_.updates ? is_same_build(*there, *used) : have_same_files(*there, *used))
-    co_return Result<void>();
-  const auto here = co_await from_.inspect_image(engine_api::with_tag(image_));
-  bool is_a_tag = here && find_text(*here, "Id") == id && image_.find("sha256:") == image_.npos;
-  if (is_a_tag && there->is_null()) {
-    // A copy under this tag would be tagged last, and so become what the tag means in the herd.
-    const json newer = co_await executor_.images().replacement_of(image_);
-    is_a_tag = newer.is_null();
-  }
-  if (!is_a_tag || !there->is_null()) {
-    image_ = moved_image_prefix + id.substr(id.find(':') + 1, 12);
-    auto tagged = co_await from_.post("/images/" + id + "/tag?" + repo_and_tag(image_));
-    if (!tagged) co_return tagged;
-  }
-  co_return co_await send_image();
+  const auto name =
+      co_await bring_image_to(to_, from_, executor_.images(), image_, *used, plan_.updates);
+  if (!name) co_return name.error();
+  image_ = *name;
+  co_return Result<void>();
 }
 
 /// See image_memory.hpp. The new host may still have the image; otherwise the container's files are
@@ -181,16 +151,12 @@ asio::awaitable<Result<void>> ContainerMove::replace_lost_image() {
   const auto there = co_await to_.inspect_image(id);
   if (!there) co_return there.error();
   if (!there->is_null()) {
-    image_ = moved_image_prefix + id.substr(id.find(':') + 1, 12);
+    image_ = moved_image_name(id);
     co_return co_await to_.post("/images/" + id + "/tag?" + repo_and_tag(image_));
   }
   image_ = record_.committed_image();
   const engine_api::FoundContainer old{from_.node(), plan_.id, plan_.id};
   co_return co_await transfer_as_image(api_, old, to_.node(), image_, progress_.bytes);
-}
-
-asio::awaitable<Result<void>> ContainerMove::send_image() {
-  return transfer_image(api_, from_.node(), {to_.node()}, image_);
 }
 
 json ContainerMove::successors_body() const {
@@ -275,9 +241,10 @@ asio::awaitable<Result<void>> ContainerMove::copy_files() {
     done = co_await transfer_as_image(api_, old, to_.node(), image_, progress_.bytes);
   } else if (changes->needs_commit) {
     image_ = record_.committed_image();
+    const std::vector targets(1, to_.node());
     done =
         co_await from_.post("/commit?pause=0&container=" + plan_.id + "&" + repo_and_tag(image_));
-    if (done) done = co_await send_image();
+    if (done) done = co_await transfer_image(api_, from_.node(), targets, image_);
   }
   if (changes->needs_commit || !plan_.copied_volumes.empty()) {
     if (done) done = co_await to_.discard(successor_);

@@ -16,7 +16,8 @@ inline constexpr std::chrono::seconds runs_for{2};
 class ContainerMove {
  public:
   ContainerMove(Herd& herd, ActionExecutor& executor, const HostDaemon& from, const HostDaemon& to,
-                const MovePlan& plan, const MoveRecord& record, MoveProgress& progress)
+                const MovePlan& plan, const MoveRecord& record, MoveProgress& progress,
+                StandbyPort& standbys)
       : herd_(herd),
         executor_(executor),
         from_(from),
@@ -25,7 +26,7 @@ class ContainerMove {
         record_(record),
         progress_(progress),
         api_(from.api()),
-        volumes_(from, to, record, progress) {}
+        volumes_(from, to, record, progress, standbys) {}
 
   /// After a failure another host may be tried.
   asio::awaitable<Result<void>> prepare();
@@ -39,7 +40,6 @@ class ContainerMove {
  private:
   asio::awaitable<Result<void>> bring_image();
   asio::awaitable<Result<void>> replace_lost_image();
-  asio::awaitable<Result<void>> send_image();
   json successors_body() const;
   asio::awaitable<Result<void>> create_beside();
   asio::awaitable<Result<void>> create_successor(bool with_volumes);

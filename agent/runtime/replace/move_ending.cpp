@@ -27,9 +27,11 @@ asio::awaitable<Result<void>> stop_for_good(const HostDaemon& host, std::string 
 /// One attempt to finish or roll back a move.
 class EndOfMove {
  public:
-  EndOfMove(Herd& herd, const Daemons& daemons, MoveRecord& record, bool has_failed)
+  EndOfMove(Herd& herd, const Daemons& daemons, StandbyPort& standbys, MoveRecord& record,
+            bool has_failed)
       : herd_(herd),
         daemons_(daemons),
+        standbys_(standbys),
         records_(daemons, stored_moves),
         record_(record),
         has_failed_(has_failed),
@@ -69,6 +71,7 @@ class EndOfMove {
 
   Herd& herd_;
   const Daemons& daemons_;
+  StandbyPort& standbys_;
   LocalStore records_;
   MoveRecord& record_;
   bool has_failed_;
@@ -201,8 +204,8 @@ asio::awaitable<void> EndOfMove::find_successor(Member& member) {
 /// Creates that mount the volumes are refused while a volume sync container exists. When only
 /// volumes move, the one on the new host therefore stays until the old volume is gone.
 asio::awaitable<Result<void>> EndOfMove::finish() {
-  Result<void> done;
-  if (!members_.empty()) done = co_await remove_volume_sync(*to_, record_);
+  auto done = co_await standbys_.finish_move(record_);
+  if (done && !members_.empty()) done = co_await remove_volume_sync(*to_, record_);
   for (const Member& member : members_) {
     if (done && !member.old.id.empty()) done = co_await remove_old(member);
   }
@@ -376,9 +379,9 @@ asio::awaitable<Result<void>> EndOfMove::retire(const HostDaemon& host, std::str
 
 }  // namespace
 
-asio::awaitable<MoveOutcome> end_move(Herd& herd, const Daemons& daemons, MoveRecord& record,
-                                      bool has_failed) {
-  EndOfMove end(herd, daemons, record, has_failed);
+asio::awaitable<MoveOutcome> end_move(Herd& herd, const Daemons& daemons, StandbyPort& standbys,
+                                      MoveRecord& record, bool has_failed) {
+  EndOfMove end(herd, daemons, standbys, record, has_failed);
   co_return co_await end.run();
 }
 

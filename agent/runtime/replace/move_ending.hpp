@@ -3,6 +3,7 @@
 #pragma once
 
 #include "agent/runtime/replace/move_record.hpp"
+#include "agent/runtime/replace/standby_port.hpp"
 #include "agent/state/host_daemon.hpp"
 
 namespace dockherd::agent {
@@ -14,7 +15,7 @@ struct MoveOutcome {
 };
 
 /// `has_failed`: see ending_of(). `record` is kept up to date, and outlives the call.
-asio::awaitable<MoveOutcome> end_move(Herd& herd, const Daemons& daemons, MoveRecord& record,
-                                      bool has_failed);
+asio::awaitable<MoveOutcome> end_move(Herd& herd, const Daemons& daemons, StandbyPort& standbys,
+                                      MoveRecord& record, bool has_failed);
 
 }  // namespace dockherd::agent

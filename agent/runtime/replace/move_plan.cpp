@@ -119,6 +119,7 @@ std::string why_it_stays(MovePlan& plan, const MoveFacts& facts, const MoveOptio
   }
   // Moving it would make its outdated volumes the newest.
   if (plan.name.find(retired_mark) != plan.name.npos) return "it is superseded: remove it";
+  if (is_from_before_failover(plan.name, plan.id)) return "a failover has replaced it: remove it";
   for (const std::string& id : superseded_ids(find_text(labels, supersedes_label))) {
     if (facts.lost.contains(id)) return "it stands in for a container of a lost host";
   }
@@ -241,8 +242,15 @@ Result<MovePlan> with_specification(MovePlan plan, const MoveFacts& facts,
   return plan;
 }
 
-/// The new container mounts the copies of anonymous volumes by their names, as it does when Compose
-/// recreates it.
+}  // namespace
+
+std::vector<std::string> MovePlan::copied_volume_names() const {
+  std::vector<std::string> names;
+  names.reserve(copied_volumes.size());
+  for (const json& volume : copied_volumes) names.push_back(find_text(volume, "Name"));
+  return names;
+}
+
 void name_anonymous_volumes(json& host_config, const json& inspection) {
   for (const json& mount : member_at(inspection, {"Mounts"})) {
     if (find_text(mount, "Type") != "volume") continue;
@@ -265,8 +273,6 @@ void name_anonymous_volumes(json& host_config, const json& inspection) {
       binds.push_back(bind.append(point).append(member_at(mount, {"RW"}) == false ? ":ro" : ""));
   }
 }
-
-}  // namespace
 
 Result<FileChanges> read_changes(std::string_view list, const json& inspection) {
   FileChanges changes;

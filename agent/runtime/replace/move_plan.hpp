@@ -59,11 +59,16 @@ struct MovePlan {
       sharers;  ///< The ids of containers that mount a copied volume, and go along.
   std::vector<json> other_volumes;  ///< Their contents are not on this host's daemon.
 
+  std::vector<std::string> copied_volume_names() const;
   bool starts_first() const { return runs && stops_because.empty(); }
 };
 
 /// Whether the contents of a volume, by its inspection, are files of its own daemon.
 bool is_plain_volume(const json& volume);
+
+/// Makes a HostConfig mount the container's anonymous volumes by their names, as Compose does when
+/// it recreates a container.
+void name_anonymous_volumes(json& host_config, const json& inspection);
 
 /// The name of the image that an update is to use.
 std::string image_wanted(const json& origin, const MoveOptions& options);

@@ -24,6 +24,7 @@ struct MoveStatus {
   std::string id, name, owner, from, to;
   std::string image;                     ///< Of an update.
   bool is_volume = false;                ///< One that no container mounts. Its id is "volume:NAME".
+  bool is_served = false;                ///< A volume with a cluster's shared files.
   std::shared_ptr<VolumeSizing> sizing;  ///< For a volume: the shared measurement of sizes.
   MoveOptions options;
   trust::Principal user;  ///< Who has asked for it.

@@ -182,6 +182,7 @@ asio::awaitable<Result<void>> Mover::carry_out(std::shared_ptr<Move> move) {
       ++arrivals[other->to];
   }
   rank_hosts(*hosts, herd_, arrivals);
+  prefer_standbys(*hosts, plans->front().copied_volume_names());
   bool tries_next = true;
   for (std::size_t i = 0; tries_next && i < std::min(hosts->size(), most_hosts_tried); ++i)
     tries_next = co_await try_host(move, *plans, (*hosts)[i].node);
@@ -322,11 +323,11 @@ asio::awaitable<bool> Mover::try_host(std::shared_ptr<Move> move,
   MoveRecord record = new_record(herd_, plans, to.name());
   std::list<ContainerMove> steps;
   std::vector<ContainerMove*> group;
-  group.push_back(
-      &steps.emplace_back(herd_, executor_, from, to, plans.front(), record, move->progress));
+  group.push_back(&steps.emplace_back(herd_, executor_, from, to, plans.front(), record,
+                                      move->progress, standbys_));
   for (std::size_t i = 1; i < plans.size(); ++i)
     group.push_back(&steps.emplace_back(herd_, executor_, from, to, plans[i],
-                                        record.companions[i - 1], move->progress));
+                                        record.companions[i - 1], move->progress, standbys_));
   move->to = to.name();
   for (const auto& companion : move->companions) companion->to = to.name();
   move->arriving_name = record.arriving_name();
@@ -350,6 +351,7 @@ asio::awaitable<bool> Mover::try_host(std::shared_ptr<Move> move,
 }
 
 asio::awaitable<Result<void>> Mover::carry_volume(std::shared_ptr<Move> move) {
+  if (move->is_served) co_return co_await carry_served_volume(*move);
   const auto plan = co_await plan_unused_volume(herd_, daemons_, *move);
   if (!plan) co_return plan.error();
   if (plan->is_current) {
@@ -357,7 +359,8 @@ asio::awaitable<Result<void>> Mover::carry_volume(std::shared_ptr<Move> move) {
     co_return Result<void>();
   }
   const std::vector plans(1, *plan);
-  const std::vector<FittingHost> hosts = hosts_.for_volume(move->options.to);
+  std::vector<FittingHost> hosts = hosts_.for_volume(move->options.to);
+  prefer_standbys(hosts, plan->copied_volume_names());
   if (hosts.empty()) co_return Error(errc::declined, "no other host is schedulable");
   bool tries_next = true;
   for (std::size_t i = 0; tries_next && i < std::min(hosts.size(), most_hosts_tried); ++i) {
@@ -365,11 +368,32 @@ asio::awaitable<Result<void>> Mover::carry_volume(std::shared_ptr<Move> move) {
     MoveRecord record = new_record(herd_, plans, to.name());
     move->to = to.name();
     auto done = co_await records_.write(record.volume_name(), stored_form_of(record));
-    if (done) done = co_await copy_unused_volume(from, to, *plan, record, move->progress);
+    if (done)
+      done = co_await copy_unused_volume(from, to, *plan, record, move->progress, standbys_);
     record.was_handed_over = done.has_value();
     tries_next = co_await end_try(move, std::move(record), done, !done);
   }
   co_return Result<void>();
+}
+
+asio::awaitable<Result<void>> Mover::carry_served_volume(Move& move) {
+  const std::string volume = move.id.substr(move.id.find(':') + 1);
+  std::vector<FittingHost> hosts = hosts_.for_volume(move.options.to);
+  std::erase_if(hosts, [](const FittingHost& host) { return !host.node.runs_services; });
+  if (hosts.empty()) co_return Error(errc::declined, "no other host can take them");
+  prefer_standbys(hosts, {volume});
+  move.to = hosts.front().node.view.name;
+  auto done = co_await standbys_.switch_over(volume, move.to, move.progress);
+  if (done) note(move, {MoveEnding::finish, true, ""});
+  co_return done;
+}
+
+void Mover::prefer_standbys(std::vector<FittingHost>& hosts,
+                            const std::vector<std::string>& volumes) const {
+  const std::set<std::string> standbys = standbys_.hosts_with_copy(volumes);
+  std::ranges::stable_sort(hosts, {}, [&standbys](const FittingHost& host) {
+    return std::pair(!host.is_preferred, !standbys.contains(host.node.view.name));
+  });
 }
 
 /// True when the next host is to be tried.
@@ -379,7 +403,7 @@ asio::awaitable<bool> Mover::end_try(std::shared_ptr<Move> move, MoveRecord reco
   move->progress.step = done ? "removing the old one" : "rolling back";
   // A call that broke off says nothing about the new container.
   const bool has_failed = !done && done.error().code == errc::declined;
-  const MoveOutcome outcome = co_await end_move(herd_, daemons_, record, has_failed);
+  const MoveOutcome outcome = co_await end_move(herd_, daemons_, standbys_, record, has_failed);
   const bool tries_next = is_refused && outcome.ending == MoveEnding::roll_back;
   if (!tries_next) note(*move, outcome);
   if (!outcome.is_over) herd_.tasks.spawn("end of a move", end_later(move, record));
@@ -407,7 +431,7 @@ asio::awaitable<void> Mover::resume(std::shared_ptr<Move> move, MoveRecord recor
 asio::awaitable<void> Mover::end_later(std::shared_ptr<Move> move, MoveRecord record) {
   for (;;) {
     const bool was_decided = record.is_rolled_back;
-    const MoveOutcome outcome = co_await end_move(herd_, daemons_, record, false);
+    const MoveOutcome outcome = co_await end_move(herd_, daemons_, standbys_, record, false);
     if (!was_decided) {
       note(*move, outcome);
     } else if (outcome.is_over && !outcome.remark.empty()) {

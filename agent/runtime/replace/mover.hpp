@@ -17,11 +17,12 @@ namespace dockherd::agent {
 class Mover {
  public:
   Mover(Herd& herd, const Daemons& daemons, ActionExecutor& executor, HostChooser& chooser,
-        QuotaArbiter& quotas, const ImageMemory& images)
+        QuotaArbiter& quotas, const ImageMemory& images, StandbyPort& standbys)
       : herd_(herd),
         daemons_(daemons),
         executor_(executor),
         quotas_(quotas),
+        standbys_(standbys),
         plans_(herd, daemons, executor.images(), images),
         hosts_(herd, daemons, chooser),
         records_(daemons, stored_moves) {}
@@ -72,6 +73,9 @@ class Mover {
   asio::awaitable<bool> try_host(std::shared_ptr<Move> move, const std::vector<MovePlan>& plans,
                                  engine_api::HerdNode host);
   asio::awaitable<Result<void>> carry_volume(std::shared_ptr<Move> move);
+  asio::awaitable<Result<void>> carry_served_volume(Move& move);
+  void prefer_standbys(std::vector<FittingHost>& hosts,
+                       const std::vector<std::string>& volumes) const;
   asio::awaitable<bool> end_try(std::shared_ptr<Move> move, MoveRecord record, Result<void> done,
                                 bool is_refused);
   asio::awaitable<void> resume(std::shared_ptr<Move> move, MoveRecord record);
@@ -82,6 +86,7 @@ class Mover {
   const Daemons& daemons_;
   ActionExecutor& executor_;
   QuotaArbiter& quotas_;
+  StandbyPort& standbys_;
   PlanReader plans_;
   MoveHosts hosts_;
   LocalStore records_;

@@ -1,7 +1,7 @@
 #include "agent/runtime/replace/unused_volumes.hpp"
 
 #include "agent/runtime/replace/volume_copy.hpp"
-#include "base/hex.hpp"
+#include "agent/runtime/volume_group.hpp"
 #include "base/own_volumes.hpp"
 #include "base/with_deadline.hpp"
 #include "docker_client/docker_requests.hpp"
@@ -17,7 +17,6 @@ constexpr std::chrono::seconds longest_sizing{20};
 /// Before Docker 23 a daemon refuses to count while it counts for another client.
 constexpr int most_sizings = 30;
 constexpr std::chrono::seconds size_again_after{1};
-constexpr std::size_t anonymous_digits = 64;
 
 asio::awaitable<Result<json>> containers_with(const HostDaemon& host, const std::string& volume) {
   const json filters{{"volume", json::array({volume})}};
@@ -56,7 +55,7 @@ MoveStatus new_volume_move(const Herd& herd, const std::string& volume) {
 }
 
 asio::awaitable<Result<std::vector<MoveStatus>>> data_without_containers(
-    Herd& herd, const Daemons& daemons, std::vector<WorkloadData> immovable) {
+    Herd& herd, const Daemons& daemons, std::vector<WorkloadData> of_workloads) {
   const HostDaemon own = daemons.own();
   const auto list = co_await own.volumes_where("dangling", "true");
   if (!list) co_return list.error();
@@ -64,8 +63,7 @@ asio::awaitable<Result<std::vector<MoveStatus>>> data_without_containers(
   std::shared_ptr<VolumeSizing> sizing;
   for (const json& volume : *list) {
     const std::string name = find_text(volume, "Name");
-    const bool is_anonymous = name.size() == anonymous_digits && is_hex(name);
-    if (is_anonymous || is_own_volume(name) || !is_plain_volume(volume)) continue;
+    if (is_anonymous_volume(name) || is_own_volume(name) || !is_plain_volume(volume)) continue;
     if (!sizing) {
       sizing = std::make_shared<VolumeSizing>(std::make_shared<SharedEnd>(herd.tasks.executor()));
       herd.tasks.spawn("sizes of volumes", find_sizes(herd, daemons, sizing));
@@ -78,11 +76,13 @@ asio::awaitable<Result<std::vector<MoveStatus>>> data_without_containers(
     move.sizing = sizing;
     if (sizing->sizes) move.progress.total_bytes = (*sizing->sizes)[name];
   }
-  for (const WorkloadData& data : immovable) {
+  for (const WorkloadData& data : of_workloads) {
     const auto volume = co_await own.find("/volumes/" + data.volume);
     if (volume && volume->is_null()) continue;
     MoveStatus& move = moves.emplace_back(new_volume_move(herd, data.volume));
     move.name = data.what;
+    move.is_served = data.advice.empty();
+    if (move.is_served) continue;
     move.state = MoveState::failed;
     move.error = "they stay on " + own.name() + ": " + data.advice + " (--force leaves them)";
   }
@@ -140,17 +140,16 @@ asio::awaitable<Result<MovePlan>> plan_unused_volume(Herd& herd, const Daemons& 
 
 asio::awaitable<Result<void>> copy_unused_volume(const HostDaemon& from, const HostDaemon& to,
                                                  const MovePlan& plan, const MoveRecord& record,
-                                                 MoveProgress& progress) {
+                                                 MoveProgress& progress, StandbyPort& standbys) {
   progress.step = "copying the volume";
-  VolumeCopy copy(from, to, record, progress);
+  VolumeCopy copy(from, to, record, progress, standbys);
   auto done = co_await copy.prepare(plan);
   if (done) done = co_await copy.copy_rest();
   if (done) done = co_await check_copies(to, record);
   if (!done) co_return done;
   const auto users = co_await containers_with(from, record.volumes.front());
   if (!users) co_return users.error();
-  // The one that is allowed is the volume sync container.
-  if (users->size() > 1) co_return Error(errc::declined, "a container mounts it now");
+  if (users->size() > copy.helpers()) co_return Error(errc::declined, "a container mounts it now");
   co_return done;
 }
 

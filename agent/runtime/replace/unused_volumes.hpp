@@ -8,6 +8,7 @@
 #include "agent/runtime/replace/move_plan.hpp"
 #include "agent/runtime/replace/move_record.hpp"
 #include "agent/runtime/replace/move_status.hpp"
+#include "agent/runtime/replace/standby_port.hpp"
 #include "agent/state/host_daemon.hpp"
 #include "base/shared_end.hpp"
 
@@ -29,13 +30,13 @@ MoveStatus new_volume_move(const Herd& herd, const std::string& volume);
 struct WorkloadData {
   std::string volume;
   std::string what;    ///< "the results of the job sim".
-  std::string advice;  ///< How to save it.
+  std::string advice;  ///< How to save it; empty: it can move.
 };
 
-/// A move for each named volume that has data or its home here, and a failed one for each of
-/// `immovable` that exists. Changes nothing.
+/// A move for each named volume that has data or its home here, and one for each of
+/// `of_workloads` that exists: a failed one unless it can move. Changes nothing.
 asio::awaitable<Result<std::vector<MoveStatus>>> data_without_containers(
-    Herd& herd, const Daemons& daemons, std::vector<WorkloadData> immovable);
+    Herd& herd, const Daemons& daemons, std::vector<WorkloadData> of_workloads);
 
 /// The plan `is_current` when there is nothing to move. Fails when the volume has data, and the
 /// contents that count are another host's. Hosts that do not know the volume get an empty one that
@@ -47,6 +48,6 @@ asio::awaitable<Result<MovePlan>> plan_unused_volume(Herd& herd, const Daemons& 
 /// The arguments outlive the call.
 asio::awaitable<Result<void>> copy_unused_volume(const HostDaemon& from, const HostDaemon& to,
                                                  const MovePlan& plan, const MoveRecord& record,
-                                                 MoveProgress& progress);
+                                                 MoveProgress& progress, StandbyPort& standbys);
 
 }  // namespace dockherd::agent

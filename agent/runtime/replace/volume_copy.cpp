@@ -1,6 +1,5 @@
 #include "agent/runtime/replace/volume_copy.hpp"
 
-#include "base/run_both.hpp"
 #include "placement/volume_home.hpp"
 
 namespace dockherd::agent {
@@ -65,6 +64,9 @@ asio::awaitable<Result<void>> VolumeCopy::prepare(const MovePlan& plan) {
     if (done) done = co_await make_volume(to_, volume_like(volume, ""));
   }
   if (!done || record_.volumes.empty()) co_return done;
+  const auto has_copy = co_await standbys_.begin_move(record_);
+  if (!has_copy) co_return has_copy.error();
+  uses_standby_ = *has_copy;
   json host_config = member_at(plan.body, {"HostConfig"});
   if (plan.copies_all_attributes) host_config["Privileged"] = true;
   done = co_await import_volume_sync(to_, record_);
@@ -72,6 +74,7 @@ asio::awaitable<Result<void>> VolumeCopy::prepare(const MovePlan& plan) {
     if (done) done = co_await remove_if_empty(volume, host_config);
     if (done) done = co_await make_volume(to_, volume_like(volume, record_.home));
   }
+  if (uses_standby_) co_return done;
   if (done) done = co_await receiver_.start(record_, "receive", record_.volumes, host_config);
   if (done) done = co_await check_copies(to_, record_);
   if (done) done = co_await import_volume_sync(from_, record_);
@@ -89,34 +92,25 @@ asio::awaitable<Result<void>> VolumeCopy::copy_ahead() {
     const std::uint64_t before = progress_.bytes;
     auto done = co_await copy_round("r");
     const std::uint64_t sent = progress_.bytes - before;
-    if (!done || sent < short_round_bytes || sent > last / 4 * 3) co_return done;
+    // A standby's round has passes of its own.
+    if (!done || uses_standby_ || sent < short_round_bytes || sent > last / 4 * 3) co_return done;
     last = sent;
   }
 }
 
 asio::awaitable<Result<void>> VolumeCopy::copy_round(std::string_view order) {
   if (progress_.bytes == 0) progress_.copying_since = from_.api().clock.now();
+  if (uses_standby_) co_return co_await standbys_.update_copy(record_, progress_);
   auto done = co_await sender_.write(order);
-  receiver_.expect_answer(false);
-  if (done) co_await until_both_end(send(done), receive(done));
+  if (done) done = co_await sender_.pass_to(receiver_, progress_.bytes);
   co_return done;
 }
 
-asio::awaitable<void> VolumeCopy::send(Result<void>& done) {
-  const auto sent = co_await sender_.pass_round_to(receiver_, progress_.bytes);
-  receiver_.expect_answer(true);
-  if (!sent) fail(done, sent.error());
-}
-
-asio::awaitable<void> VolumeCopy::receive(Result<void>& done) {
-  const auto received = co_await receiver_.answer();
-  if (!received) fail(done, received.error());
-}
-
-void VolumeCopy::fail(Result<void>& done, const Error& error) {
-  if (done) done = error;
-  sender_.close();
-  receiver_.close();
+asio::awaitable<Result<void>> VolumeCopy::copy_rest() {
+  auto done = co_await copy_round("l");
+  if (done && uses_standby_) done = co_await check_copies(to_, record_);
+  if (done && uses_standby_) done = co_await standbys_.use_copy(record_);
+  co_return done;
 }
 
 asio::awaitable<Result<void>> check_copies(const HostDaemon& to, const MoveRecord& record) {

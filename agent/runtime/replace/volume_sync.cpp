@@ -1,6 +1,8 @@
 #include "agent/runtime/replace/volume_sync.hpp"
 
-#include "base/object_text.hpp"
+#include "base/json_path.hpp"
+#include "base/run_both.hpp"
+#include "base/split.hpp"
 
 extern "C" const char dockherd_volume_sync_begin[], dockherd_volume_sync_end[];
 
@@ -8,15 +10,17 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr const char* seconds_until_settled = "30";
 /// A sender says nothing while it reads blocks that have not changed.
 constexpr std::chrono::hours longest_sync_silence{1};
 
 }  // namespace
 
+std::string_view volume_sync_program() {
+  return {dockherd_volume_sync_begin, dockherd_volume_sync_end};
+}
+
 asio::awaitable<Result<void>> import_volume_sync(const HostDaemon& host, const MoveRecord& record) {
-  return host.import_program(record.volume_sync_image(), "carrier",
-                             {dockherd_volume_sync_begin, dockherd_volume_sync_end});
+  return host.import_program(record.volume_sync_image(), "carrier", volume_sync_program());
 }
 
 asio::awaitable<Result<void>> remove_volume_sync(const HostDaemon& host, const MoveRecord& record) {
@@ -71,12 +75,16 @@ asio::awaitable<Result<void>> VolumeSync::start(const MoveRecord& record, std::s
   if (member_at(host_config, {"Privileged"}) == true)
     body["HostConfig"]["CapAdd"] = json::array({"SYS_ADMIN"});
   auto done = co_await host_.create_helper(name, std::move(body));
-  if (!done) co_return done;
-  auto streams = co_await attach_to(host_.api(), host_.node(), name);
+  if (done) done = co_await attach_and_start(name);
+  co_return done;
+}
+
+asio::awaitable<Result<void>> VolumeSync::attach_and_start(std::string container) {
+  auto streams = co_await attach_to(host_.api(), host_.node(), container);
   if (!streams) co_return streams.error();
   streams_ = *std::move(streams);
   expect_answer(true);
-  co_return co_await host_.tell(name, "start");
+  co_return co_await host_.tell(container, "start");
 }
 
 Error VolumeSync::broken() const {
@@ -105,7 +113,9 @@ asio::awaitable<Result<void>> VolumeSync::read_some() {
   if (frames_.broken() || said_.size() > limits::refusal_bytes) co_return broken();
   if (!said_.ends_with('\n')) co_return Result<void>();
   said_.pop_back();
-  if (said_.starts_with("ok ")) number_ = integer_of(said_.substr(3));
+  const auto [verdict, rest] = halves_of(said_, ' ');
+  if (verdict == "ok") number_ = number_of<std::uint64_t>(halves_of(rest, ' ').first);
+  words_ = halves_of(rest, ' ').second;
   if (!number_) co_return of_host(host_.name(), Error(errc::declined, said_));
   said_.clear();
   co_return Result<void>();
@@ -118,19 +128,46 @@ asio::awaitable<Result<std::uint64_t>> VolumeSync::answer() {
   co_return *std::exchange(number_, std::nullopt);
 }
 
-/// The line with the round's length may overtake its last bytes.
-asio::awaitable<Result<void>> VolumeSync::pass_round_to(VolumeSync& receiver,
-                                                        std::uint64_t& bytes) {
+/// The line with the output's length may overtake its last bytes.
+asio::awaitable<Result<std::string>> VolumeSync::output() {
+  while (number_ != output_.size()) {
+    if (auto read = co_await read_some(); !read) co_return read.error();
+  }
+  number_.reset();
+  co_return std::exchange(output_, std::string());
+}
+
+asio::awaitable<Result<void>> VolumeSync::pass_to(VolumeSync& receiver, std::uint64_t& bytes) {
   Result<void> done;
-  for (std::uint64_t passed = 0; done && number_ != passed; output_.clear()) {
+  receiver.expect_answer(false);
+  co_await until_both_end(send_to(receiver, bytes, done), receiver.receive_from(*this, done));
+  co_return done;
+}
+
+asio::awaitable<void> VolumeSync::send_to(VolumeSync& receiver, std::uint64_t& bytes,
+                                          Result<void>& done) {
+  Result<void> sent;
+  for (std::uint64_t passed = 0; sent && number_ != passed; output_.clear()) {
     expect_answer(true);
-    done = co_await read_some();
-    if (done && !output_.empty()) done = co_await receiver.write(output_);
+    sent = co_await read_some();
+    if (sent && !output_.empty()) sent = co_await receiver.write(output_);
     passed += output_.size();
     bytes += output_.size();
   }
   number_.reset();
-  co_return done;
+  receiver.expect_answer(true);
+  if (!sent) fail_with(receiver, done, sent.error());
+}
+
+asio::awaitable<void> VolumeSync::receive_from(VolumeSync& sender, Result<void>& done) {
+  const auto received = co_await answer();
+  if (!received) fail_with(sender, done, received.error());
+}
+
+void VolumeSync::fail_with(VolumeSync& other, Result<void>& done, const Error& error) {
+  if (done) done = error;
+  close();
+  other.close();
 }
 
 }  // namespace dockherd::agent

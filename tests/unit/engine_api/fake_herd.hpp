@@ -40,6 +40,7 @@ class FakeHerd final : public HerdPort {
   bool is_linked(const std::string& network) const override { return linked.contains(network); }
   bool serves_all_ports() const override { return false; }
   asio::awaitable<void> wait_for_ports(std::string) override { co_return; }
+  asio::awaitable<void> wait_for_thaw(std::string) override { co_return; }
 
   void changed(const std::string& id, ContainerChange change) override;
   void renamed(const FoundContainer& container, const std::string& name) override;

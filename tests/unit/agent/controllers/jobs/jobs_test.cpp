@@ -3,11 +3,11 @@
 
 #include "agent/controllers/jobs/job_fields.hpp"
 #include "agent/controllers/jobs/queue.hpp"
-#include "agent/controllers/jobs/schedule.hpp"
 #include "agent/controllers/jobs/task_container.hpp"
 #include "agent/controllers/jobs/task_log.hpp"
 #include "agent/controllers/workloads/shared_time.hpp"
 #include "agent/store/record.hpp"
+#include "placement/schedule.hpp"
 
 namespace dockherd::agent {
 
@@ -30,9 +30,9 @@ TEST(Schedule, finds_the_next_time_as_cron_does) {
                                                         {"0 0 13 * MON", 4 * day},
                                                         {"0 0 29 feb *", 789 * day}};
   for (const auto& [text, next] : cases)
-    EXPECT_EQ(Schedule::of(text).value().next_after(0), next) << text;
+    EXPECT_EQ(placement::Schedule::of(text).value().next_after(0), next) << text;
   for (const char* wrong : {"* * * *", "60 * * * *", "*/0 * * * *", "0 0 30 2 *", "@reboot"})
-    EXPECT_FALSE(Schedule::of(wrong)) << wrong;
+    EXPECT_FALSE(placement::Schedule::of(wrong)) << wrong;
 }
 
 QueuedJob queued(const std::string& owner, const json& action) {

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string_view>
 
-namespace dockherd::agent {
+namespace dockherd::placement {
 
 class Schedule {
  public:
@@ -22,4 +22,4 @@ class Schedule {
   bool takes_either_day_ = false;  // Days of both the month and the week are named.
 };
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::placement

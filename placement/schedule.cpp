@@ -1,4 +1,4 @@
-#include "agent/controllers/jobs/schedule.hpp"
+#include "placement/schedule.hpp"
 
 #include <algorithm>
 #include <ctime>
@@ -7,7 +7,7 @@
 #include "base/words.hpp"
 #include "placement/hours.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::placement {
 
 namespace {
 
@@ -25,7 +25,7 @@ constexpr std::int64_t seconds_a_day = 86'400;
 constexpr std::int64_t longest_gap = seconds_a_day * 366 * 8;
 
 std::int64_t cron_value(std::string_view word, std::size_t field) {
-  if (field == cron_weekday && digits_of(word) < 0) return placement::weekday_of(word);
+  if (field == cron_weekday && digits_of(word) < 0) return weekday_of(word);
   const auto months = split_at("jan feb mar apr may jun jul aug sep oct nov dec", " ");
   const auto month =
       std::ranges::find_if(months, [word](std::string_view name) { return same_word(word, name); });
@@ -86,4 +86,4 @@ std::int64_t Schedule::next_after(std::int64_t time) const {
   return 0;
 }
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::placement

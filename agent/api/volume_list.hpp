@@ -1,0 +1,55 @@
+// Gathers what all hosts know of volumes, their standbys and their backups.
+#pragma once
+
+#include <map>
+#include <string>
+#include "agent/api/volume_rows.hpp"
+#include "agent/controllers/standby/backups.hpp"
+#include "agent/controllers/standby/takeover.hpp"
+#include "herd_api/node_figures.hpp"
+
+namespace dockherd::agent {
+
+class VolumeList {
+ public:
+  VolumeList(Herd& herd, const Store& store, const VolumeBook& book, const Daemons& daemons,
+             const PrimaryGuard& guard, const Replicator& replicator, const CopyHolder& copies,
+             const Takeover& takeover, const Backups& backups)
+      : herd_(herd),
+        store_(store),
+        book_(book),
+        daemons_(daemons),
+        guard_(guard),
+        replicator_(replicator),
+        copies_(copies),
+        takeover_(takeover),
+        backups_(backups) {}
+
+  /// {"volumes", "missing"}, as far as the caller may see them. `only`: one volume, by Docker's
+  /// name. The daemons walk all files for the sizes, so those of the last `sizes_for` will do;
+  /// nothing: they are not asked.
+  asio::awaitable<json> list(trust::Principal caller, std::string only,
+                             std::optional<Duration> sizes_for);
+
+  HostVolumeStatus own_status() const;
+  std::vector<herd_api::VolumeFigures> own_figures() const;
+
+ private:
+  asio::awaitable<void> measure(Duration sizes_for);
+  asio::awaitable<std::map<std::string, CopyReport>> ask_standbys(GroupVersion group);
+  void add_clusters(std::map<std::string, json>& rows) const;
+
+  Herd& herd_;
+  const Store& store_;
+  const VolumeBook& book_;
+  const Daemons& daemons_;
+  const PrimaryGuard& guard_;
+  const Replicator& replicator_;
+  const CopyHolder& copies_;
+  const Takeover& takeover_;
+  const Backups& backups_;
+  std::map<std::string, engine_api::VolumeUsages> usages_;  // By host.
+  std::optional<TimePoint> measured_;
+};
+
+}  // namespace dockherd::agent

@@ -1,0 +1,248 @@
+#include "agent/controllers/standby/copy_holder.hpp"
+
+#include "agent/controllers/leader.hpp"
+#include "agent/controllers/standby/volume_places.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr LocalKind stored_copies{"dockherd.copy-of", "dockherd-storage-standby-", true};
+constexpr std::chrono::seconds copies_look{1}, report_holds_for{15}, leftover_after{30};
+
+std::string copy_volume_of(const std::string& group_id) {
+  return stored_copies.prefix + group_id;
+}
+
+}  // namespace
+
+CopyHolder::CopyHolder(Herd& herd, const Store& store, VolumeBook& book, const Daemons& daemons,
+                       const MountedVolumes& mounted, VolumeTools& tools, ControlLoop& loop)
+    : herd_(herd),
+      store_(store),
+      book_(book),
+      daemons_(daemons),
+      mounted_(mounted),
+      tools_(tools),
+      loop_(loop),
+      controller_(loop.add("copies of others", [this] { return reconcile(); })),
+      notes_(daemons, stored_copies),
+      changing_(herd.tasks.executor()) {
+  controller_.woken_by(book.changed);
+  herd.events.volume_removed.connect([this](const std::string& name) {
+    // Only a leftover is removed by hand.
+    std::erase_if(copies_, [&](const auto& each) {
+      const GroupVersion group = book_.find(each.second.key);
+      return name == copy_volume_of(each.first) && (group == nullptr || group->id != each.first);
+    });
+  });
+}
+
+void CopyHolder::start() {
+  herd_.tasks.spawn("copies of others", load());
+}
+
+asio::awaitable<void> CopyHolder::load() {
+  const auto entries = co_await notes_.load();
+  for (const LocalEntry& entry : *entries) {
+    if (auto note = struct_from<CopyNote>(json_or_null(entry.text), entry.name))
+      copies_.emplace(note->id, *note);
+  }
+  controller_.wake();
+}
+
+bool CopyHolder::is_needed(const VolumeGroup& group) const {
+  const std::string& self = herd_.settings.hostname;
+  const auto hold = holds_.find(group.id);
+  return group.standby_on(self) || group.former_on(self) || group.moving_to == self ||
+         (group.primary == self && group.is_promoting) ||
+         (hold != holds_.end() && !hold->second.expired());
+}
+
+std::optional<Duration> CopyHolder::reconcile() {
+  if (copies_.empty()) return std::nullopt;
+  if (!herd_.own_status().daemon_up || herd_.clock.now() - herd_.started < records_known_after)
+    return copies_look;
+  for (const auto& [id, note] : copies_) {
+    const GroupVersion group = book_.find(note.key);
+    const Record last = group == nullptr ? store_.last_of(note.key) : Record();
+    if (group != nullptr && group->id == id && !is_needed(*group))
+      loop_.begin("copy/" + id, remove_if_confirmed(group), copies_look);
+    if (last.is_sure && last.body.is_null() && last.stamp.term >= note.term)
+      loop_.begin("copy/" + id, remove(id), copies_look);
+  }
+  return copies_look;
+}
+
+std::vector<CopyNote> CopyHolder::leftovers() const {
+  std::vector<CopyNote> notes;
+  for (const auto& [id, note] : copies_) {
+    const GroupVersion group = book_.find(note.key);
+    if ((group == nullptr || group->id != id) && loop_.is_free("copy/" + id) &&
+        herd_.clock.now() - herd_.started > leftover_after)
+      notes.push_back(note);
+  }
+  return notes;
+}
+
+std::shared_ptr<void> CopyHolder::hold(const std::string& group_id) {
+  std::shared_ptr<void> hold = holds_[group_id].lock();
+  if (!hold) holds_[group_id] = hold = std::make_shared<int>();
+  return hold;
+}
+
+std::shared_ptr<void> CopyHolder::end_at_promotion(const std::string& group_id,
+                                                   std::function<void()> end) {
+  const auto reader = std::make_shared<std::function<void()>>(std::move(end));
+  readers_[group_id] = reader;
+  return reader;
+}
+
+/// This agent's version of the record may be outdated.
+asio::awaitable<Result<void>> CopyHolder::remove_if_confirmed(GroupVersion group) {
+  const KeyedMutex::Lock lock = co_await changing_.lock(group->id);
+  const VolumeBook::Edit confirm = [this](VolumeGroup& now) -> Result<void> {
+    if (is_needed(now)) return Error(errc::declined, "the copy is needed");
+    return {};
+  };
+  auto done = co_await book_.change(group, confirm);
+  if (done) done = co_await remove(group->id);
+  co_return done;
+}
+
+asio::awaitable<Result<void>> CopyHolder::stop_receiver(std::string group_id) {
+  const HostDaemon own = daemons_.own();
+  reports_.erase(group_id);
+  co_return co_await own.remove("/containers/" + tools_.receiver_of(group_id) + "?force=1");
+}
+
+asio::awaitable<Result<void>> CopyHolder::remove(std::string group_id) {
+  auto done = co_await stop_receiver(group_id);
+  if (done) done = co_await notes_.remove(copy_volume_of(group_id));
+  if (done) copies_.erase(group_id);
+  co_return done;
+}
+
+asio::awaitable<Result<void>> CopyHolder::provide(GroupVersion group) {
+  const CopyNote note{group->key(), group->id, group->names(), group->record->stamp.term};
+  copies_.emplace(group->id, note);
+  controller_.wake();
+  co_return co_await notes_.write(group->copy_volume(), note);
+}
+
+asio::awaitable<Result<void>> CopyHolder::create_anew(GroupVersion group) {
+  const KeyedMutex::Lock lock = co_await changing_.lock(group->id);
+  auto done = co_await remove(group->id);
+  if (done) done = co_await provide(group);
+  co_return done;
+}
+
+asio::awaitable<Result<std::string>> CopyHolder::receive(GroupVersion group, std::int64_t epoch,
+                                                         std::string users) {
+  const KeyedMutex::Lock lock = co_await changing_.lock(group->id);
+  group = book_.find(group->key());
+  const std::string& self = herd_.settings.hostname;
+  if (group == nullptr || group->epoch != epoch || group->is_promoting ||
+      (!group->standby_on(self) && group->primary != self))
+    co_return Error(errc::declined, "it is no standby of that volume");
+  if (group->former_on(self))
+    co_return Error(errc::declined, "it has yet to put its data from before the failover aside");
+  const auto own_users = co_await tools_.user_range();
+  if (!own_users) co_return own_users;
+  if (*own_users != users)
+    co_return Error(errc::declined, "its daemon has another userns-remap than the volume's host");
+  Result<void> done;
+  for (const auto& [name, volume] : group->volumes) {
+    if (done && group->primary != self)
+      done = co_await check_place(daemons_.own(), name, volume.labels);
+  }
+  reports_.erase(group->id);
+  if (done) done = co_await provide(group);
+  if (done) done = co_await tools_.create_receiver(*group);
+  if (!done) co_return done.error();
+  co_return tools_.receiver_of(group->id);
+}
+
+asio::awaitable<Result<CopyReport>> CopyHolder::report(GroupVersion group, bool is_fresh) {
+  const TimePoint now = herd_.clock.now();
+  if (const auto known = reports_.find(group->id);
+      !is_fresh && known != reports_.end() && now - known->second.first < report_holds_for) {
+    CopyReport report = known->second.second;
+    report.age += std::chrono::duration<double>(now - known->second.first).count();
+    co_return report;
+  }
+  CopyReport report;
+  const HostDaemon own = daemons_.own();
+  const auto volume = co_await own.find("/volumes/" + group->copy_volume());
+  if (!volume) co_return volume.error();
+  if (auto done = co_await mounted_.catch_up(); !done) co_return done.error();
+  report.has_containers =
+      std::ranges::any_of(mounted_.of(volume_names(*group)), std::not_fn(&Mounter::is_on_the_move));
+  if (volume->is_null()) co_return report;
+  const auto tool = co_await tools_.on_volumes();
+  if (!tool) co_return tool.error();
+  const auto state =
+      co_await (*tool)->ask("copy-open " + volumes_mount + "/" + data_path(group->copy_volume()));
+  if (!state) co_return state.error();
+  if (state->number("moment") != 0) {
+    report.moment = {state->number("epoch"), state->number("moment")};
+    report.age = static_cast<double>(state->number("now") - state->number("taken")) / 1'000;
+    report.size = state->number("size");
+    const std::string volumes = state->text("volumes");
+    for (const std::string_view name : split_at(volumes, ",")) report.volumes.emplace(name);
+  }
+  report.is_closed = state->number("is_closed") != 0;
+  reports_[group->id] = {herd_.clock.now(), report};
+  co_return report;
+}
+
+/// All volumes are marked before the copy is closed, so a closed one without them has been used up.
+asio::awaitable<Result<void>> CopyHolder::mark_volumes(VolumeTool& tool, GroupVersion group,
+                                                       std::string mark, std::int64_t when,
+                                                       bool is_closed) {
+  const HostDaemon own = daemons_.own();
+  VolumePlaces places(own, tool);
+  for (const auto& [name, volume] : group->volumes) {
+    const auto found = co_await tool.ask("mark-of " + name);
+    if (!found) co_return found.error();
+    if (found->text("mark") == mark) continue;
+    if (is_closed) co_return Error(errc::declined, "its copy of " + name + " has been used up");
+    if (std::ranges::any_of(mounted_.of({name}), &Mounter::runs))
+      co_return Error(errc::declined, "a container runs here on another volume " + name);
+    if (when != 0) {
+      if (auto may = co_await check_place(own, name, volume.labels); !may) co_return may;
+      const auto emptied =
+          co_await places.empty(name, volume.labels, home_label_for(herd_, own.name()),
+                                kept_name(name, own.name(), when));
+      if (!emptied) co_return emptied.error();
+    }
+    const std::string order = std::string("mark ").append(name).append(" ").append(mark);
+    if (auto done = co_await tool.tell(order); !done) co_return done;
+  }
+  co_return Result<void>();
+}
+
+asio::awaitable<Result<void>> CopyHolder::promote(GroupVersion group, std::int64_t epoch,
+                                                  std::int64_t when) {
+  const KeyedMutex::Lock lock = co_await changing_.lock(group->id);
+  if (const auto end_reader = readers_[group->id].lock()) (*end_reader)();
+  if (auto done = co_await stop_receiver(group->id); !done) co_return done;
+  const auto tool = co_await tools_.on_volumes();
+  if (!tool) co_return tool.error();
+  const auto state =
+      co_await (*tool)->ask("copy-open " + volumes_mount + "/" + data_path(group->copy_volume()));
+  if (!state) co_return state.error();
+  if (state->number("moment") == 0) co_return Error(errc::declined, "it has no whole copy");
+  auto done = co_await mark_volumes(**tool, group, group->mark(epoch), when,
+                                    state->number("is_closed") != 0);
+  if (done) done = co_await (*tool)->tell("copy-close");
+  const std::string copied = state->text("volumes");
+  for (const std::string_view each : split_at(copied, ",")) {
+    const std::string name(each);
+    if (done && group->volumes.contains(name))
+      done = co_await (*tool)->tell("move " + copy_path(*group, name) + " " + data_path(name));
+  }
+  co_return done;
+}
+
+}  // namespace dockherd::agent

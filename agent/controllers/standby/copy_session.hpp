@@ -1,0 +1,50 @@
+// A sender on this host and a receiver on a standby, which know what the standby has.
+#pragma once
+
+#include <functional>
+#include "agent/controllers/standby/mounted_volumes.hpp"
+#include "agent/controllers/standby/volume_tools.hpp"
+#include "agent/runtime/volume_book.hpp"
+#include "base/keyed_mutex.hpp"
+
+namespace dockherd::agent {
+
+struct RoundFigures {
+  TimePoint taken{};        ///< The moment that the copy shows.
+  std::int64_t moment = 0;  ///< See CopyMoment.
+  std::int64_t size = 0;
+  std::chrono::microseconds frozen{};
+};
+
+/// What a round needs of the primary.
+struct RoundContext {
+  Herd& herd;
+  const MountedVolumes& mounted;
+  KeyedMutex& freezing;
+  std::function<std::int64_t()> next_moment;
+};
+
+/// Lifecycle: open() once, then send() and commit() in turn. It is of no use after a failure.
+class CopySession {
+ public:
+  /// Returns how old the standby's copy is, and its moment; nothing when it has no whole one.
+  asio::awaitable<Result<std::optional<RoundFigures>>> open(Herd& herd, VolumeTools& tools,
+                                                            HostDaemon standby, GroupVersion group);
+  /// Sends all changes up to one moment. `bytes` grows meanwhile.
+  asio::awaitable<Result<RoundFigures>> send(const RoundContext& context, GroupVersion group,
+                                             std::uint64_t& bytes);
+  asio::awaitable<Result<void>> commit(const KnownGroup& group, RoundFigures round, TimePoint now);
+
+  /// Whether its sender has failed while the containers may have been frozen.
+  bool may_have_frozen() const { return is_freezing_; }
+  void close();
+
+ private:
+  asio::awaitable<Result<ToolAnswer>> pass(std::string order, std::uint64_t& bytes);
+  asio::awaitable<Result<bool>> send_while_running(std::uint64_t& bytes, RoundFigures& round);
+
+  Tool sender_, receiver_;
+  bool is_freezing_ = false, is_closed_ = false;
+};
+
+}  // namespace dockherd::agent

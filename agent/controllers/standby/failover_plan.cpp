@@ -1,0 +1,117 @@
+#include "agent/controllers/standby/failover_plan.hpp"
+
+#include <algorithm>
+#include "base/text.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+Error no_failover(const VolumeGroup& group, const std::string& why) {
+  return {errc::declined, "the volume " + group.names() + " cannot fail over: " + why};
+}
+
+/// A closed copy is the target's of a move, which has begun to put it into its volumes.
+bool is_usable(const VolumeGroup& group, const std::string& host, const CopyReport& copy) {
+  return group.standby_on(host) != nullptr && copy.moment != CopyMoment() &&
+         (!copy.is_closed || host == group.moving_to);
+}
+
+bool may_be_newer(const StandbyHost& standby, const FailoverFacts& facts, CopyMoment chosen) {
+  const auto report = facts.reports.find(standby.host);
+  if (report != facts.reports.end()) return report->second.moment > chosen;
+  return standby.at_most == CopyMoment() || standby.at_most > chosen;
+}
+
+Result<void> check_automatic(const VolumeGroup& group, const FailoverChoice& choice) {
+  if (!group.moving_to.empty()) return no_failover(group, "it was moving to " + group.moving_to);
+  if (group.standby_on(choice.host)->is_late)
+    return no_failover(group, "its copy on " + choice.host + " had fallen behind");
+  for (const auto& [name, volume] : group.volumes) {
+    if (!choice.copy.volumes.contains(name))
+      return no_failover(group, "its copy on " + choice.host + " lacks " + name);
+  }
+  return {};
+}
+
+void add_former(VolumeGroup& group, FormerHost former) {
+  for (const auto& [name, volume] : group.volumes) former.volumes.insert(name);
+  former.has_stopped = !former.was_primary;
+  group.former.push_back(std::move(former));
+}
+
+}  // namespace
+
+Result<FailoverChoice> choose_copy(const VolumeGroup& group, const FailoverFacts& facts) {
+  FailoverChoice choice;
+  for (const auto& [host, copy] : facts.reports) {
+    if (host == group.moving_to && copy.has_containers && !facts.is_automatic)
+      return FailoverChoice{host, copy, true};
+    if (is_usable(group, host, copy) && (facts.wanted.empty() || host == facts.wanted) &&
+        copy.moment > choice.copy.moment)
+      choice = {host, copy};
+  }
+  std::vector<std::string> silent;
+  for (const StandbyHost& standby : group.standbys) {
+    if (standby.host == choice.host || !may_be_newer(standby, facts, choice.copy.moment)) continue;
+    choice.passed_over.insert(standby.host);
+    if (!facts.reports.contains(standby.host) && !facts.forgotten.contains(standby.host))
+      silent.push_back(standby.host);
+  }
+  if (choice.host.empty() && !facts.wanted.empty())
+    return no_failover(group, facts.wanted + " has no whole copy, or does not answer");
+  if (choice.host.empty())
+    return no_failover(group, silent.empty() ? "it has no whole copy"
+                                             : "its standby " + join(silent) + " does not answer");
+  if (!group.moving_to.empty() && !facts.reports.contains(group.moving_to))
+    silent.push_back(group.moving_to);
+  if (!silent.empty() && facts.wanted.empty())
+    return no_failover(group,
+                       join(silent) + " may have a newer copy, and does not answer. To take " +
+                           "the one on " + choice.host + " all the same: --to " + choice.host);
+  if (auto may = facts.is_automatic ? check_automatic(group, choice) : Result<void>(); !may)
+    return may.error();
+  return choice;
+}
+
+void fail_over(VolumeGroup& group, const FailoverChoice& choice, bool is_copied, std::int64_t now) {
+  // Until now one could have dropped its data, trusting in the primary that is lost.
+  for (FormerHost& former : group.former) former.is_copied = false;
+  FormerHost old{group.primary, now, {}, {}, true, group.is_promoting, is_copied};
+  for (GroupContainer& container : group.containers) {
+    old.containers.push_back(container.id);
+    if (!container.body.is_null() && !choice.has_moved &&
+        std::ranges::count(group.to_start, container.name, &GroupContainer::name) == 0)
+      group.to_start.push_back(container);
+  }
+  add_former(group, std::move(old));
+  std::set<std::string> others = choice.passed_over;
+  if (!group.moving_to.empty() && group.moving_to != choice.host) others.insert(group.moving_to);
+  for (const std::string& host : others)
+    add_former(group,
+               {host, now, {}, {}, host == group.moving_to, group.standby_on(host) != nullptr});
+  std::erase_if(group.standbys, [&](const auto& each) { return group.former_on(each.host); });
+  // Its files are where its copy begins.
+  if (is_copied && group.policy().standbys > 0) group.standbys.push_back({group.primary});
+  group.give_to(choice.host);
+  group.is_promoting = !choice.has_moved;
+  group.needs_home = true;
+}
+
+std::vector<std::string> failover_notes(const VolumeGroup& group, const FailoverChoice& choice) {
+  std::vector<std::string> notes;
+  if (choice.has_moved) return notes;
+  for (const auto& [name, volume] : group.volumes) {
+    if (!choice.copy.volumes.contains(name))
+      notes.push_back("the volume " + name + " is not in the copy, and starts empty");
+  }
+  for (const GroupContainer& container : group.containers) {
+    for (const std::string& folder : container.folders)
+      notes.push_back(container.name + " mounts " + folder + " of its host, which is not copied");
+  }
+  for (const std::string& host : choice.passed_over)
+    notes.push_back(host + " may have a newer copy, which it will keep under another name");
+  return notes;
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,46 @@
+// Which copy takes over, and what the record says then. Pure.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include "agent/runtime/volume_group.hpp"
+
+namespace dockherd::agent {
+
+/// What a host says of its copy.
+struct CopyReport {
+  CopyMoment moment{};  ///< Zeros: it has no whole one.
+  double age = 0;       ///< Seconds.
+  std::int64_t size = 0;
+  std::set<std::string> volumes;
+  bool is_closed = false;       ///< A move or a failover has begun to use it.
+  bool has_containers = false;  ///< With their names, on the group's volumes.
+};
+DOCKHERD_JSON_STRUCT(CopyReport, moment, age, size, volumes, is_closed, has_containers)
+
+struct FailoverFacts {
+  std::map<std::string, CopyReport> reports;  ///< Of the hosts that have answered.
+  std::set<std::string> forgotten = {};
+  std::string wanted = {};  ///< The host that a user has named, whatever the others have.
+  bool is_automatic = false;
+};
+
+struct FailoverChoice {
+  std::string host;
+  CopyReport copy = {};
+  bool has_moved = false;  ///< A move has brought all data and the containers there already.
+  /// Hosts whose copies may be newer. They keep them under other names.
+  std::set<std::string> passed_over = {};
+};
+
+/// The newest copy. Fails when a host that has not answered may have a newer one.
+Result<FailoverChoice> choose_copy(const VolumeGroup& group, const FailoverFacts& facts);
+
+/// `is_copied`: the old primary has stopped its containers, and has sent all their changes.
+void fail_over(VolumeGroup& group, const FailoverChoice& choice, bool is_copied, std::int64_t now);
+
+/// What the new host will not have, in sentences.
+std::vector<std::string> failover_notes(const VolumeGroup& group, const FailoverChoice& choice);
+
+}  // namespace dockherd::agent

@@ -1,0 +1,269 @@
+#include "agent/controllers/standby/primary_guard.hpp"
+
+#include "agent/controllers/leader.hpp"
+#include "base/contains.hpp"
+#include "base/text.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr LocalKind stored_primary_notes{"dockherd.primary", "dockherd-storage-primary-", true};
+constexpr std::chrono::milliseconds guard_look{250};
+/// The store wants each record written more often than every five minutes.
+constexpr std::chrono::minutes renewal_without_lease{4};
+/// By then agents that are there have told of their records.
+constexpr std::chrono::seconds records_told_within{10};
+
+}  // namespace
+
+PrimaryGuard::PrimaryGuard(Herd& herd, Store& store, VolumeBook& book, const Daemons& daemons,
+                           const OwnContainers& containers, MountedVolumes& mounted,
+                           VolumeTools& tools, ControlLoop& loop)
+    : freezing(herd.tasks.executor()),
+      herd_(herd),
+      store_(store),
+      book_(book),
+      daemons_(daemons),
+      containers_(containers),
+      mounted_(mounted),
+      tools_(tools),
+      loop_(loop),
+      controller_(loop.add("primary volumes", [this] { return reconcile(); })),
+      notes_(daemons, stored_primary_notes),
+      storing_(herd.tasks.executor()) {
+  controller_.woken_by(book.changed).woken_by(loop.key_freed);
+  herd.events.volume_removed.connect(std::bind_front(&PrimaryGuard::note_removal, this));
+  // The daemon may have another disk now.
+  herd.events.daemon_returned.connect([this] {
+    for (const auto& [id, entry] : guarded_) entry->checked = 0;
+    controller_.wake();
+  });
+}
+
+void PrimaryGuard::start() {
+  herd_.tasks.spawn("primary volumes", load());
+}
+
+asio::awaitable<void> PrimaryGuard::load() {
+  const auto entries = co_await notes_.load();
+  for (const LocalEntry& stored : *entries) {
+    const auto note = struct_from<PrimaryNote>(json_or_null(stored.text), stored.name);
+    if (!note) continue;
+    Entry& entry = guarded_[note->id];
+    if (!entry) entry = std::make_shared<Guarded>();
+    // An agent may end between writing a note and removing the one before.
+    if (stored.name < entry->stored_as) {
+      co_await notes_.remove(stored.name);
+      continue;
+    }
+    if (!entry->stored_as.empty()) co_await notes_.remove(entry->stored_as);
+    entry->note = entry->stored = *note;
+    entry->stored_as = stored.name;
+    entry->needs_thaw = true;
+    entry->lease.inherit(herd_.clock.now(), std::chrono::seconds(note->failover_after));
+  }
+  is_loaded_ = true;
+  controller_.wake();
+}
+
+void PrimaryGuard::note_removal(const std::string& volume) {
+  for (const auto& [id, entry] : guarded_) {
+    if (!entry->note.volumes.contains(volume)) continue;
+    entry->removed.insert(volume);
+    entry->needs_check = true;
+    controller_.wake();
+  }
+  // Labels that switch all off must not hold for the next volume of that name.
+  const auto labels = book_.labels_set_for(volume);
+  const auto policy = placement::read_volume_policy(labels);
+  if (!labels.empty() && !book_.with_volume(volume) && policy && !policy->asks_for_anything())
+    loop_.begin(volume_labels_prefix + volume, drop_labels(volume));
+}
+
+std::optional<Duration> PrimaryGuard::reconcile() {
+  if (!is_loaded_) return std::nullopt;
+  const TimePoint now = herd_.clock.now();
+  for (const auto& [key, group] : book_.all()) {
+    if (group->primary != herd_.settings.hostname || guarded_.contains(group->id)) continue;
+    const Entry entry = guarded_[group->id] = std::make_shared<Guarded>();
+    entry->note = {key, group->id, group->epoch, 0, volume_names(*group), group->record->hosts, {}};
+    entry->needs_thaw = group->renewals > 0 && !group->needs_home;
+    entry->lease.inherit(now, std::chrono::seconds(group->failover_after));
+  }
+  held_.clear();
+  for (const auto& [id, entry] : guarded_) {
+    GroupVersion group = book_.find(entry->note.key);
+    if (is_over(*entry, group)) {
+      loop_.begin("primary/" + id, drop(entry));
+      continue;
+    }
+    if (group != nullptr && (group->id != id || group->epoch < entry->note.epoch)) group = nullptr;
+    tend(entry, group);
+  }
+  book_.set_held(held_);
+  return guarded_.empty() ? std::nullopt : std::optional<Duration>(guard_look);
+}
+
+/// Whether this host is known not to be the primary any more.
+bool PrimaryGuard::is_over(Guarded& guarded, const GroupVersion& group) const {
+  const std::string& self = herd_.settings.hostname;
+  if (group != nullptr && group->id == guarded.note.id) {
+    const FormerHost* const former = group->former_on(self);
+    return group->record->is_sure && group->epoch > guarded.note.epoch && group->primary != self &&
+           (former == nullptr || former->has_stopped);
+  }
+  // This agent has written that version, or has been told of all that happened since.
+  if (guarded.confirmed != 0 && store_.last_of(guarded.note.key).is_sure) return true;
+  const std::set<std::string> present = working_hosts(herd_);
+  const auto there = std::ranges::count_if(guarded.note.hosts, [&](const std::string& host) {
+    return present.contains(host) || store_.is_forgotten(host);
+  });
+  if (2 * there <= std::ssize(guarded.note.hosts)) guarded.hosts_there_since.reset();
+  if (2 * there <= std::ssize(guarded.note.hosts)) return false;
+  guarded.hosts_there_since = guarded.hosts_there_since.value_or(herd_.clock.now());
+  return herd_.clock.now() - *guarded.hosts_there_since > records_told_within;
+}
+
+/// With fewer than three hosts no side of a split can be told from a host that is lost.
+Duration PrimaryGuard::lease_wanted(const KnownGroup& group) const {
+  const bool has_one =
+      group.wanted.fails_over_itself && group.record->hosts.size() >= replicas_of_a_record;
+  return has_one ? Duration(group.wanted.failover_after) : Duration();
+}
+
+/// `group` is null while only an outdated record is known, or none.
+void PrimaryGuard::tend(const Entry& entry, const GroupVersion& group) {
+  const TimePoint now = herd_.clock.now();
+  Guarded& guarded = *entry;
+  const std::string id = guarded.note.id;
+  const bool is_up = herd_.own_status().daemon_up && !herd_.stopping;
+  if (is_up && guarded.needs_thaw) loop_.begin("thaw/" + id, thaw(entry));
+  if (is_up && guarded.lease.has_ended(now) &&
+      std::ranges::any_of(mounted_.of(guarded.note.volumes), &Mounter::runs))
+    loop_.begin("stop/" + id, stop_all(entry, guarded.lease.grace()));
+  if (group == nullptr) {
+    for (const std::string& volume : guarded.note.volumes)
+      held_[volume] = "the volume " + volume + " has a standby, and may have failed over: " +
+                      "this host has yet to hear from " + join(guarded.note.hosts);
+    return;
+  }
+  if (group->primary != herd_.settings.hostname) return;
+  guarded.note.volumes = volume_names(*group);
+  guarded.note.hosts = group->record->hosts;
+  if (guarded.is_in_doubt && guarded.suspension.expired() && loop_.is_free("primary/" + id)) {
+    guarded.is_in_doubt = false;
+    guarded.confirmed = 0;
+  }
+  const Duration lease = lease_wanted(*group);
+  const bool is_due =
+      guarded.confirmed != group->epoch || lease != std::chrono::seconds(group->failover_after) ||
+      guarded.lease.has_ended(now) ||
+      now - guarded.renewed >=
+          (lease == Duration() ? Duration(renewal_without_lease) : Lease::renewal_interval(lease));
+  // An agent that has not met the others yet would make its own replica the newest.
+  const bool has_met = herd_.nodes.nodes().size() > 1 || now - herd_.started >= records_known_after;
+  if (is_due && has_met) loop_.begin("primary/" + id, renew(entry, group));
+  const bool has_unmarked = std::ranges::any_of(group->volumes, [&guarded](const auto& each) {
+    return !each.second.is_marked && !guarded.lost.contains(each.first);
+  });
+  const bool needs_check = guarded.checked != group->epoch || guarded.needs_check || has_unmarked ||
+                           (!guarded.lost.empty() && !group->guards);
+  if (is_up && needs_check && is_confirmed(*group) && !group->is_promoting)
+    loop_.begin("check/" + id, check(entry, group), std::chrono::seconds(1));
+  if (is_up && (group->guards || !guarded.stored_as.empty()) && guarded.note != guarded.stored)
+    loop_.begin("note/" + id, store_note(entry), std::chrono::seconds(5));
+  const auto obstacle = obstacle_of(guarded, *group);
+  book_.set_obstacle(*group,
+                     group->guards || !guarded.suspension.expired() ? obstacle : std::nullopt);
+  if (is_up && !obstacle && !guarded.note.stopped.empty())
+    loop_.begin("stop/" + id, start_again(entry));
+}
+
+std::optional<VolumeObstacle> PrimaryGuard::obstacle_of(const Guarded& guarded,
+                                                        const KnownGroup& group) const {
+  const std::string subject = "the volume " + group.names(), &self = herd_.settings.hostname;
+  if (const auto why = guarded.suspension.lock()) return VolumeObstacle{subject + " " + *why};
+  if (guarded.lease.has_ended(herd_.clock.now()))
+    return VolumeObstacle{subject + " may fail over, as " + self +
+                          " does not reach the hosts of its record: " + join(guarded.note.hosts)};
+  if (guarded.confirmed != group.epoch || guarded.is_in_doubt)
+    return VolumeObstacle{subject + " has a standby, and may have failed over: " + self +
+                              " has yet to hear from " + join(guarded.note.hosts),
+                          true};
+  if (group.is_promoting) return VolumeObstacle{subject + " is failing over to " + self, true};
+  if (!guarded.lost.empty()) {
+    const std::string name = *guarded.lost.begin();
+    return VolumeObstacle{"the volume " + name + " is gone from " + self +
+                          ", or is another one now. Start on its copy by: dockherd failover " +
+                          name + "; or give that up by: dockherd volume label " + name +
+                          " dockherd.standby=0"};
+  }
+  if (guarded.checked != group.epoch) return VolumeObstacle{subject + " is being checked", true};
+  return std::nullopt;
+}
+
+const PrimaryGuard::Guarded* PrimaryGuard::find(const VolumeGroup& group) const {
+  const auto found = guarded_.find(group.id);
+  return found == guarded_.end() ? nullptr : found->second.get();
+}
+
+bool PrimaryGuard::is_confirmed(const KnownGroup& group) const {
+  const Guarded* const guarded = find(group);
+  return guarded != nullptr && group.primary == herd_.settings.hostname &&
+         guarded->confirmed == group.epoch;
+}
+
+bool PrimaryGuard::may_describe(const KnownGroup& group) const {
+  if (!is_confirmed(group) || group.is_promoting || !group.moving_to.empty()) return false;
+  return find(group)->checked == group.epoch;
+}
+
+bool PrimaryGuard::has_lost_volumes(const VolumeGroup& group) const {
+  return find(group) != nullptr && !find(group)->lost.empty();
+}
+
+std::string PrimaryGuard::why_not_ready(const KnownGroup& group) const {
+  const Guarded* const known = find(group);
+  if (known == nullptr || group.primary != herd_.settings.hostname)
+    return "the volume " + group.names() + " is on " + group.primary;
+  Guarded guarded = *known;
+  guarded.suspension.reset();
+  if (const auto obstacle = obstacle_of(guarded, group)) return obstacle->why;
+  const bool are_marked =
+      std::ranges::all_of(group.volumes, [](const auto& each) { return each.second.is_marked; });
+  return are_marked && !group.volumes.empty() && !guarded.needs_thaw
+             ? ""
+             : "the volume " + group.names() + " is being checked";
+}
+
+bool PrimaryGuard::has_stopped(const std::string& container) const {
+  return std::ranges::any_of(guarded_, [&container](const auto& each) {
+    return contains(each.second->note.stopped, container);
+  });
+}
+
+std::shared_ptr<void> PrimaryGuard::suspend(const KnownGroup& group, std::string why) {
+  if (find(group) == nullptr || is_suspended(group)) return nullptr;
+  Guarded& guarded = *guarded_.at(group.id);
+  const auto suspension = std::make_shared<std::string>(std::move(why));
+  guarded.suspension = suspension;
+  book_.set_obstacle(group, obstacle_of(guarded, group));
+  return suspension;
+}
+
+bool PrimaryGuard::is_suspended(const KnownGroup& group) const {
+  return find(group) != nullptr && !find(group)->suspension.expired();
+}
+
+void PrimaryGuard::doubt(const KnownGroup& group) {
+  if (find(group) != nullptr) guarded_.at(group.id)->is_in_doubt = true;
+}
+
+void PrimaryGuard::check_again(const KnownGroup& group) {
+  if (find(group) == nullptr) return;
+  guarded_.at(group.id)->needs_thaw = guarded_.at(group.id)->needs_check = true;
+  controller_.wake();
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,113 @@
+// Decides whether this host may use the volumes of which it is the primary. It confirms that with
+// the record's hosts, checks that the volumes are still the same, and stops the containers when its
+// lease ends.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include "agent/controllers/control_loop.hpp"
+#include "agent/controllers/standby/lease.hpp"
+#include "agent/controllers/standby/mounted_volumes.hpp"
+#include "agent/controllers/standby/volume_tools.hpp"
+#include "agent/runtime/own_containers.hpp"
+#include "agent/runtime/volume_book.hpp"
+#include "agent/store/local_store.hpp"
+
+namespace dockherd::agent {
+
+/// Kept on this host, so that an agent that starts while it is cut off knows what to guard.
+struct PrimaryNote {
+  std::string key, id;
+  std::int64_t epoch = 0, failover_after = 0;
+  std::set<std::string> volumes;
+  std::vector<std::string> hosts;    ///< Those of the record.
+  std::vector<std::string> stopped;  ///< Containers that are to be started again.
+
+  bool operator==(const PrimaryNote&) const = default;
+};
+DOCKHERD_JSON_STRUCT(PrimaryNote, key, id, epoch, failover_after, volumes, hosts, stopped)
+
+class PrimaryGuard {
+ public:
+  PrimaryGuard(Herd& herd, Store& store, VolumeBook& book, const Daemons& daemons,
+               const OwnContainers& containers, MountedVolumes& mounted, VolumeTools& tools,
+               ControlLoop& loop);
+  void start();
+
+  bool is_loaded() const { return is_loaded_; }
+  bool awaits_record_of(const std::string& volume) const { return held_.contains(volume); }
+  /// The record's hosts have said so since this agent's start.
+  bool is_confirmed(const KnownGroup& group) const;
+  /// The record may be changed to what this host has.
+  bool may_describe(const KnownGroup& group) const;
+  /// Its volumes can be copied.
+  bool is_ready(const KnownGroup& group) const { return why_not_ready(group).empty(); }
+  std::string why_not_ready(const KnownGroup& group) const;
+  bool has_lost_volumes(const VolumeGroup& group) const;
+  /// Whether it has stopped the container, and will start it again.
+  bool has_stopped(const std::string& container) const;
+
+  /// As long as the result lives, no container of the group is started. Null: that is so already.
+  std::shared_ptr<void> suspend(const KnownGroup& group, std::string why);
+  bool is_suspended(const KnownGroup& group) const;
+  /// With their own grace periods. They run again when nothing is in their way.
+  asio::awaitable<Result<void>> stop_containers(GroupVersion group);
+  /// Nothing starts until the record's hosts have confirmed this host again, after the suspension.
+  void doubt(const KnownGroup& group);
+  /// After a round has failed: the containers may still be frozen, or a volume gone.
+  void check_again(const KnownGroup& group);
+
+  /// Two freezes of one group must not overlap. By its key.
+  KeyedMutex freezing;
+
+ private:
+  struct Guarded {
+    PrimaryNote note, stored;
+    std::string stored_as;
+    Lease lease;
+    std::int64_t confirmed = 0, checked = 0;  // Epochs.
+    TimePoint renewed{};
+    std::optional<TimePoint> hosts_there_since;
+    bool is_in_doubt = false, needs_thaw = false, needs_check = false;
+    std::set<std::string> lost, removed;  // Volumes; the second by the daemon's events.
+    std::weak_ptr<std::string> suspension;
+  };
+  using Entry = std::shared_ptr<Guarded>;
+
+  asio::awaitable<void> load();
+  std::optional<Duration> reconcile();
+  bool is_over(Guarded& guarded, const GroupVersion& group) const;
+  void tend(const Entry& entry, const GroupVersion& group);
+  Duration lease_wanted(const KnownGroup& group) const;
+  const Guarded* find(const VolumeGroup& group) const;
+  std::optional<VolumeObstacle> obstacle_of(const Guarded& guarded, const KnownGroup& group) const;
+  void note_removal(const std::string& volume);
+
+  asio::awaitable<Result<void>> store_note(Entry entry);
+  asio::awaitable<Result<void>> drop(Entry entry);
+  asio::awaitable<Result<void>> renew(Entry entry, GroupVersion group);
+  asio::awaitable<Result<void>> thaw(Entry entry);
+  asio::awaitable<Result<void>> check(Entry entry, GroupVersion group);
+  asio::awaitable<Result<void>> stop_all(Entry entry, std::optional<std::chrono::seconds> grace);
+  asio::awaitable<Result<void>> start_again(Entry entry);
+  asio::awaitable<Result<void>> drop_labels(std::string volume);
+
+  Herd& herd_;
+  Store& store_;
+  VolumeBook& book_;
+  const Daemons& daemons_;
+  const OwnContainers& containers_;
+  MountedVolumes& mounted_;
+  VolumeTools& tools_;
+  ControlLoop& loop_;
+  ControlLoop::Controller& controller_;
+  LocalStore notes_;
+  KeyedMutex storing_;
+  std::map<std::string, Entry> guarded_;  // By the group's id.
+  std::map<std::string, std::string> held_;
+  bool is_loaded_ = false;
+};
+
+}  // namespace dockherd::agent

@@ -1,0 +1,195 @@
+// The part of PrimaryGuard that waits: for the store, the daemon and the helpers.
+#include <fmt/format.h>
+
+#include "agent/controllers/standby/primary_guard.hpp"
+#include "base/contains.hpp"
+#include "base/parallel.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr std::size_t stopped_at_once = 32;
+
+asio::awaitable<void> stop_mounter(HostDaemon own, std::string id, std::string call,
+                                   std::shared_ptr<Result<void>> outcome) {
+  const auto stopped = co_await own.tell(id, call);
+  if (!stopped && stopped.error().docker_status != 404) *outcome = stopped;
+}
+
+}  // namespace
+
+asio::awaitable<Result<void>> PrimaryGuard::store_note(Entry entry) {
+  const KeyedMutex::Lock lock = co_await storing_.lock(entry->note.id);
+  const PrimaryNote note = entry->note;
+  if (note == entry->stored) co_return Result<void>();
+  const std::int64_t last = digits_of(entry->stored_as.substr(entry->stored_as.rfind('-') + 1));
+  const std::string name = fmt::format("dockherd-storage-primary-{}-{:012}", note.id, last + 1);
+  // A write that has failed may have left a volume of that name, with an older note.
+  auto done = co_await notes_.remove(name);
+  if (done) done = co_await notes_.write(name, note);
+  if (!done) co_return done;
+  entry->stored = note;
+  const std::string before = std::exchange(entry->stored_as, name);
+  if (!before.empty()) co_await notes_.remove(before);
+  co_return done;
+}
+
+asio::awaitable<Result<void>> PrimaryGuard::drop(Entry entry) {
+  const KeyedMutex::Lock lock = co_await storing_.lock(entry->note.id);
+  if (!entry->stored_as.empty()) {
+    if (auto removed = co_await notes_.remove(entry->stored_as); !removed) co_return removed;
+  }
+  entry->stored = entry->note;
+  guarded_.erase(entry->note.id);
+  co_return Result<void>();
+}
+
+asio::awaitable<Result<void>> PrimaryGuard::renew(Entry entry, GroupVersion group) {
+  const auto lease = std::chrono::duration_cast<std::chrono::seconds>(lease_wanted(*group));
+  PrimaryNote& note = entry->note;
+  if (lease.count() > 0) note.failover_after = lease.count();
+  note.epoch = group->epoch;
+  if (group->guards && herd_.own_status().daemon_up) {
+    if (!entry->stored_as.empty()) {
+      const bool was_pruned = co_await notes_.is_missing(entry->stored_as);
+      if (was_pruned) entry->stored = PrimaryNote();
+    }
+    co_await store_note(entry);  // A full disk must not end the lease.
+  }
+  const TimePoint began = herd_.clock.now();
+  entry->lease.attempt(began, lease);
+  const VolumeBook::Edit edit = [lease](VolumeGroup& now) {
+    ++now.renewals;
+    now.failover_after = lease.count();
+    return Result<void>();
+  };
+  if (auto done = co_await book_.change(group, edit); !done) co_return done;
+  entry->lease.renewed(began, lease);
+  entry->renewed = began;
+  entry->confirmed = group->epoch;
+  note.failover_after = lease.count();
+  co_return Result<void>();
+}
+
+/// A sender that was killed has not thawed the containers.
+asio::awaitable<Result<void>> PrimaryGuard::thaw(Entry entry) {
+  const KeyedMutex::Lock lock = co_await freezing.lock(entry->note.key);
+  auto done = co_await mounted_.catch_up();
+  const std::string writers = join(mounted_.writers_of(entry->note.volumes), " ");
+  if (done && !writers.empty()) {
+    const auto tool = co_await tools_.on_volumes();
+    if (!tool) co_return tool.error();
+    done = co_await (*tool)->tell("thaw " + cgroups_mount + " " + writers);
+  }
+  if (done) entry->needs_thaw = false;
+  co_return done;
+}
+
+/// Marks new volumes, and finds those that have lost their mark. A volume that somebody has removed
+/// leaves the group. One that is gone without a word stays, and so does its copy.
+asio::awaitable<Result<void>> PrimaryGuard::check(Entry entry, GroupVersion group) {
+  const std::set<std::string> removed = entry->removed;
+  const auto tool = co_await tools_.on_volumes();
+  if (!tool) co_return tool.error();
+  const HostDaemon own = daemons_.own();
+  const std::string mark = group->mark(group->epoch);
+  std::set<std::string> lost, gone, marked;
+  for (const auto& [name, volume] : group->volumes) {
+    const auto found = co_await (*tool)->ask("mark-of " + name);
+    if (!found) co_return found.error();
+    if (found->text("mark") == mark) {
+      if (!volume.is_marked) marked.insert(name);
+      continue;
+    }
+    const auto there = co_await own.find("/volumes/" + name);
+    if (!there) co_return there.error();
+    const bool may_mark = !volume.is_marked || !group->guards;
+    if (removed.contains(name) || (there->is_null() && !group->guards)) {
+      gone.insert(name);
+    } else if (there->is_null() || !may_mark) {
+      lost.insert(name);
+    } else {
+      const std::string order = fmt::format("mark {} {}", name, mark);
+      if (auto done = co_await (*tool)->tell(order); !done) co_return done;
+      marked.insert(name);
+    }
+  }
+  // A volume that only goes along with others may be removed with its container at any time.
+  if (std::ranges::all_of(lost, [&group](const std::string& each) {
+        return group->volumes.at(each).policy.empty();
+      }))
+    gone.merge(lost);
+  const VolumeBook::Edit edit = [&](VolumeGroup& now) {
+    std::erase_if(now.volumes, [&gone](const auto& each) { return gone.contains(each.first); });
+    for (auto& [name, volume] : now.volumes) volume.is_marked |= marked.contains(name);
+    if (now.volumes.empty()) now.standbys.clear();
+    return Result<void>();
+  };
+  for (const std::string& name : gone) co_await drop_labels(name);
+  if (!gone.empty() || !marked.empty()) {
+    if (auto done = co_await book_.change(group, edit); !done) co_return done;
+  }
+  if (lost != entry->lost && !lost.empty())
+    herd_.log->error("a volume with a standby is gone name={}", *lost.begin());
+  entry->lost = std::move(lost);
+  for (const std::string& name : removed) entry->removed.erase(name);
+  entry->needs_check = !entry->removed.empty();
+  entry->checked = group->epoch;
+  co_return Result<void>();
+}
+
+asio::awaitable<Result<void>> PrimaryGuard::drop_labels(std::string volume) {
+  if (book_.labels_set_for(volume).empty()) co_return Result<void>();
+  const RecordEdit edit = [](json& body) {
+    body = json();
+    return Result<void>();
+  };
+  co_return co_await store_.change(volume_labels_prefix + volume, edit);
+}
+
+asio::awaitable<Result<void>> PrimaryGuard::stop_containers(GroupVersion group) {
+  if (auto done = co_await mounted_.catch_up(); !done) co_return done;
+  if (!guarded_.contains(group->id)) co_return Error(errc::declined, why_not_ready(*group));
+  co_return co_await stop_all(guarded_.at(group->id), std::nullopt);
+}
+
+asio::awaitable<Result<void>> PrimaryGuard::stop_all(Entry entry,
+                                                     std::optional<std::chrono::seconds> grace) {
+  std::vector<std::string> ids;
+  for (const Mounter& mounter : mounted_.of(entry->note.volumes)) {
+    if (!mounter.runs()) continue;
+    ids.push_back(mounter.id);
+    // The others have controllers of their own.
+    if (mounter.service.empty() && !mounter.is_herds_own && !mounter.is_of_a_job &&
+        !contains(entry->note.stopped, mounter.id))
+      entry->note.stopped.push_back(mounter.id);
+    if (grace)
+      herd_.log->warn("cut off, stopping a container whose volume may fail over name={}",
+                      mounter.name);
+  }
+  co_await store_note(entry);
+  const auto outcome = std::make_shared<Result<void>>();
+  const IndexedTask stop = [own = daemons_.own(), ids, outcome, grace](std::size_t index) {
+    return stop_mounter(own, ids[index], grace ? fmt::format("stop?t={}", grace->count()) : "stop",
+                        outcome);
+  };
+  co_await for_each_index(herd_.tasks, "stopping writers", ids.size(), stopped_at_once, stop);
+  for (const std::string& id : ids)
+    daemons_.hosts().changed(id, engine_api::ContainerChange::touched);
+  if (*outcome) *outcome = co_await mounted_.catch_up();
+  co_return *outcome;
+}
+
+asio::awaitable<Result<void>> PrimaryGuard::start_again(Entry entry) {
+  const std::string id = entry->note.stopped.front();
+  const auto started = co_await containers_.act_on(id, ContainerOperation::start);
+  if (!started && !herd_.own_status().daemon_up) co_return started;
+  if (!started)
+    herd_.log->warn("a container is not started again name={} error={}", herd_.name_of(id),
+                    loggable(started.error().message, 256));
+  std::erase(entry->note.stopped, id);
+  co_return co_await store_note(entry);
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,89 @@
+// Keeps the standbys of this host's volumes: chooses them, and sends each a round at its interval.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include "agent/controllers/standby/copy_session.hpp"
+#include "agent/controllers/standby/primary_guard.hpp"
+#include "agent/controllers/standby/standby_chooser.hpp"
+#include "agent/controllers/standby/standby_plan.hpp"
+#include "agent/controllers/workloads/webhook.hpp"
+
+namespace dockherd::agent {
+
+/// What a primary says of one of its standbys.
+struct StandbyReport {
+  double age = -1;  ///< Seconds; -1: it has no whole copy, or has not been reached yet.
+  std::int64_t size = 0;
+  std::uint64_t rounds = 0, sent = 0;  ///< Since this agent's start.
+  std::uint64_t last_sent = 0;         ///< In the round under way, or else in the last.
+  double frozen = 0;                   ///< Seconds, in the last round that had changes.
+  std::string error, warning;
+};
+DOCKHERD_JSON_STRUCT(StandbyReport, age, size, rounds, sent, last_sent, frozen, error, warning)
+
+class Replicator {
+ public:
+  Replicator(Herd& herd, const Store& store, VolumeBook& book, const Daemons& daemons,
+             const MountedVolumes& mounted, VolumeTools& tools, PrimaryGuard& guard,
+             StandbyChooser& chooser, Webhook& webhook, ControlLoop& loop);
+
+  /// A round now, whose moment is after this call. `host` may be this one, for a backup; end its
+  /// session afterwards.
+  asio::awaitable<Result<void>> round(std::string key, std::string host, std::uint64_t& bytes);
+  void end_session(const KnownGroup& group, const std::string& host);
+  /// The host is a standby, and stays one as long as the result lives.
+  asio::awaitable<Result<std::shared_ptr<void>>> need_standby(GroupVersion group, std::string host);
+
+  StandbyReport report(const KnownGroup& group, const std::string& host) const;
+  /// Why it has fewer standbys than it asks for; else empty.
+  std::string shortage(const KnownGroup& group) const;
+
+ private:
+  struct Copy {
+    std::shared_ptr<CopySession> session;
+    TimePoint known_since{}, due{}, prepare_due{};
+    std::optional<TimePoint> taken, failing_since;
+    StandbyReport report;
+    bool may_have_limit = false;  // StandbyHost::at_most may be set in the record.
+    std::vector<std::string> prepared_for;
+    std::weak_ptr<void> need;
+  };
+  struct Replication {
+    std::int64_t epoch = 0, last_moment = 0;
+    std::map<std::string, std::shared_ptr<Copy>> copies;
+    std::map<std::string, TimePoint> avoided;  // Hosts that have failed as a standby, and when.
+    std::string shortage;
+  };
+
+  std::optional<Duration> reconcile();
+  std::shared_ptr<Replication> replication_of(const KnownGroup& group);
+  std::shared_ptr<Copy> copy_of(const KnownGroup& group, const std::string& host);
+  void tend(const GroupVersion& group);
+  StandbySight sight_of(const KnownGroup& group, const StandbyHost& standby);
+  asio::awaitable<Result<void>> change_standbys(GroupVersion group,
+                                                std::vector<StandbySight> sights);
+  void tell_changes(const KnownGroup& group, const std::vector<StandbySight>& sights);
+  asio::awaitable<Result<void>> scheduled_round(std::string key, std::string host);
+  asio::awaitable<Result<void>> send_round(GroupVersion group, std::string host, Copy& copy,
+                                           std::uint64_t& bytes);
+  asio::awaitable<Result<void>> set_limit(GroupVersion group, std::string host, CopyMoment limit);
+  asio::awaitable<Result<void>> prepare(GroupVersion group, std::string host);
+  std::int64_t next_moment(Replication& replication, const KnownGroup& group) const;
+
+  Herd& herd_;
+  const Store& store_;
+  VolumeBook& book_;
+  const Daemons& daemons_;
+  const MountedVolumes& mounted_;
+  VolumeTools& tools_;
+  PrimaryGuard& guard_;
+  StandbyChooser& chooser_;
+  Webhook& webhook_;
+  ControlLoop& loop_;
+  KeyedMutex rounds_;
+  std::map<std::string, std::shared_ptr<Replication>> replications_;  // By the group's id.
+};
+
+}  // namespace dockherd::agent

@@ -1,0 +1,142 @@
+// The part of Replicator that sends rounds.
+#include "agent/controllers/standby/replicator.hpp"
+#include "agent/controllers/standby/volume_steps.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+/// A prune at the standby's daemon may have taken an image.
+constexpr std::chrono::minutes prepared_again_after{10};
+
+}  // namespace
+
+/// Later than all moments before, also when the clock has been set back.
+std::int64_t Replicator::next_moment(Replication& replication, const KnownGroup& group) const {
+  std::int64_t& last = replication.last_moment;
+  for (const StandbyHost& standby : group.standbys) {
+    if (standby.at_most.first == group.epoch) last = std::max(last, standby.at_most.second);
+  }
+  const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
+      herd_.clock.wall_now().time_since_epoch());
+  last = std::max<std::int64_t>(last + 1, now.count());
+  return last;
+}
+
+asio::awaitable<Result<void>> Replicator::set_limit(GroupVersion group, std::string host,
+                                                    CopyMoment limit) {
+  const VolumeBook::Edit edit = [&](VolumeGroup& next) {
+    if (StandbyHost* const standby = next.standby_on(host)) standby->at_most = limit;
+    return Result<void>();
+  };
+  co_return co_await book_.change(group, edit);
+}
+
+asio::awaitable<Result<void>> Replicator::send_round(GroupVersion group, std::string host,
+                                                     Copy& copy, std::uint64_t& bytes) {
+  const auto replication = replication_of(*group);
+  const auto node = working_host(daemons_, host);
+  if (!node) co_return Error(errc::not_sent, host + " is away");
+  if (!copy.session) {
+    const auto session = std::make_shared<CopySession>();
+    const auto there = co_await session->open(herd_, tools_, daemons_.of(*node), group);
+    if (!there) co_return there.error();
+    copy.session = session;
+    copy.taken.reset();
+    if (*there) {
+      copy.taken = (*there)->taken;
+      replication->last_moment = std::max(replication->last_moment, (*there)->moment);
+    }
+  }
+  const std::shared_ptr<CopySession> session = copy.session;
+  const RoundContext context{herd_, mounted_, guard_.freezing,
+                             [&] { return next_moment(*replication, *group); }};
+  const std::uint64_t before = bytes;
+  const auto round = co_await session->send(context, group, bytes);
+  copy.report.sent += bytes - before;
+  if (!round && session->may_have_frozen()) guard_.check_again(*group);
+  if (!round) co_return round.error();
+  const StandbyHost* const standby = group->standby_on(host);
+  if (copy.may_have_limit || (standby != nullptr && standby->at_most != CopyMoment())) {
+    if (auto done = co_await set_limit(group, host, CopyMoment()); !done) co_return done;
+    copy.may_have_limit = false;
+  }
+  if (auto done = co_await session->commit(*group, *round, herd_.clock.now()); !done)
+    co_return done;
+  copy.taken = round->taken;
+  copy.report.size = round->size;
+  copy.report.last_sent = bytes - before;
+  ++copy.report.rounds;
+  if (round->frozen.count() > 0)
+    copy.report.frozen = std::chrono::duration<double>(round->frozen).count();
+  co_return Result<void>();
+}
+
+asio::awaitable<Result<void>> Replicator::round(std::string key, std::string host,
+                                                std::uint64_t& bytes) {
+  const KeyedMutex::Lock lock = co_await rounds_.lock(key + " " + host);
+  const GroupVersion group = book_.find(key);
+  if (group == nullptr) co_return Error(errc::not_found, "the volume has no record any more");
+  if (!guard_.is_ready(*group)) co_return Error(errc::declined, guard_.why_not_ready(*group));
+  const auto copy = copy_of(*group, host);
+  const TimePoint began = herd_.clock.now();
+  const Result<void> done = co_await send_round(group, host, *copy, bytes);
+  const std::string error = done ? "" : done.error().message;
+  if (std::exchange(copy->report.error, error) != error && !done)
+    herd_.log->warn("a round has failed volume={} standby={} error={}", group->names(), host,
+                    loggable(error, 512));
+  if (done) {
+    copy->failing_since.reset();
+    // Up to a tenth sooner, so that freezes do not keep meeting a health check of that interval.
+    const Duration interval = group->wanted.interval;
+    copy->due = began + interval - interval * static_cast<int>(herd_.random() % 100) / 1'000;
+    co_return done;
+  }
+  copy->session = nullptr;
+  // What fails on this host would fail with any other standby, too.
+  if (error.starts_with(host + ": ") || error.starts_with(host + " "))
+    copy->failing_since = copy->failing_since.value_or(began);
+  const GroupVersion now = book_.find(key);
+  const StandbyHost* const standby = now == nullptr ? nullptr : now->standby_on(host);
+  if (standby != nullptr && standby->at_most == CopyMoment() && now->standbys.size() > 1 &&
+      now->epoch == group->epoch) {
+    copy->may_have_limit = true;
+    const CopyMoment limit(group->epoch, next_moment(*replication_of(*group), *group));
+    co_await set_limit(group, host, limit);
+  }
+  co_return done;
+}
+
+asio::awaitable<Result<void>> Replicator::scheduled_round(std::string key, std::string host) {
+  std::uint64_t bytes = 0;
+  const GroupVersion group = book_.find(key);
+  if (group == nullptr || !guard_.is_ready(*group)) co_return Result<void>();
+  const auto copy = copy_of(*group, host);
+  // A first copy shows how far it is.
+  std::uint64_t& counted = copy->taken ? bytes : copy->report.last_sent;
+  counted = 0;
+  co_return co_await round(key, host, counted);
+}
+
+void Replicator::end_session(const KnownGroup& group, const std::string& host) {
+  const auto replication = replication_of(group);
+  const auto copy = replication->copies.find(host);
+  if (copy == replication->copies.end()) return;
+  if (copy->second->session) copy->second->session->close();
+  copy->second->session = nullptr;
+  if (host == group.primary) replication->copies.erase(copy);
+}
+
+asio::awaitable<Result<void>> Replicator::prepare(GroupVersion group, std::string host) {
+  const auto copy = copy_of(*group, host);
+  auto done = co_await chooser_.prepare(group, host);
+  copy->report.warning = done ? "" : done.error().message;
+  if (!done) co_return done;
+  copy->prepare_due = herd_.clock.now() + prepared_again_after;
+  copy->prepared_for.clear();
+  for (const GroupContainer& container : group->containers)
+    copy->prepared_for.push_back(container.id);
+  co_return done;
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,110 @@
+#include "agent/controllers/standby/restic.hpp"
+
+#include "agent/controllers/services/secret.hpp"
+#include "base/backoff.hpp"
+#include "base/text.hpp"
+#include "base/with_deadline.hpp"
+#include "trust/sealed_data.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr std::chrono::hours longest_restic_run{48};
+/// restic repeats a call to a repository that does not answer for a quarter of an hour.
+constexpr std::chrono::minutes longest_restic_look{2};
+/// A lock whose restic has been killed is stale after half an hour.
+constexpr std::chrono::minutes longest_lock_wait{35};
+constexpr std::int64_t program_not_found = 127;
+
+/// The lines from restic's last "Fatal:" on, or else its last ones.
+std::string restic_complaint(std::string_view output) {
+  if (const std::size_t fatal = output.rfind("Fatal: "); fatal != output.npos && fatal < 200)
+    output.remove_prefix(fatal);
+  std::vector<std::string> lines;
+  for (const std::string_view line : split_at(output, "\n")) lines.emplace_back(trimmed(line));
+  return shortened(join(lines, " "), 700);
+}
+
+}  // namespace
+
+Result<Repository> Restic::repository_of(const std::string& secret) const {
+  const auto stored = store_.read<StoredFile>(secrets_prefix + secret);
+  if (!stored) return stored.error();
+  if (stored->id.empty())
+    return Error(errc::declined, "there is no secret " + secret +
+                                     " with the lines RESTIC_REPOSITORY=… and RESTIC_PASSWORD=…");
+  if (!herd_.is_admins(stored->owner))
+    return Error(errc::declined, "the secret " + secret + " must be an admin's");
+  const auto text = trust::unseal(stored->sealed, keys_);
+  if (!text) return Error(errc::declined, "the secret " + secret + ": " + text.error().message);
+  return read_repository(*text, secret);
+}
+
+asio::awaitable<Result<void>> Restic::open(std::string secret, std::string volume) {
+  const auto repository = repository_of(secret);
+  if (!repository) co_return repository.error();
+  repository_ = *repository;
+  const auto tool = co_await tools_.with_host_programs(volume, repository_.folder);
+  if (!tool) co_return tool.error();
+  tool_ = *tool;
+  // By its input, as `docker inspect` would show variables.
+  auto variables = repository_.variables;
+  variables["RESTIC_CACHE_DIR"] = (volume.empty() ? "/tmp" : copy_mount) + "/cache";
+  Result<void> done;
+  for (const auto& [name, value] : variables) {
+    const std::string order = std::string("variable ").append(name).append("=").append(value);
+    if (done) done = co_await tool_->tell(order);
+  }
+  co_return done;
+}
+
+asio::awaitable<Result<ToolAnswer>> Restic::run_once(std::string command) {
+  const bool only_looks = command.find(" --no-lock") != command.npos;
+  const TimePoint deadline =
+      herd_.clock.now() + (only_looks ? Duration(longest_restic_look) : longest_restic_run);
+  auto answer = co_await with_deadline(herd_.clock, tool_->ask("run " + command), deadline);
+  if (!answer) co_return Error(errc::timeout, "restic does not end: does the repository answer?");
+  co_return *std::move(answer);
+}
+
+asio::awaitable<Result<std::string>> Restic::run(std::string command) {
+  const std::string& host = herd_.settings.hostname;
+  Backoff backoff(std::chrono::seconds(2), std::chrono::minutes(2));
+  for (const TimePoint deadline = herd_.clock.now() + longest_lock_wait;;) {
+    auto answer = co_await run_once(command);
+    if (!answer) co_return answer.error();
+    const std::int64_t code = answer->number("exit");
+    if (code == 0) co_return std::move(answer->output);
+    if (code == program_not_found && answer->output.empty())
+      co_return Error(errc::declined,
+                      "restic is not installed on " + host + ": apt install restic");
+    // Only newer ones have an exit code for that.
+    const bool is_locked = answer->output.find("already locked") != std::string::npos;
+    if (!is_locked || herd_.clock.now() > deadline)
+      co_return Error(errc::docker_refused,
+                      "restic: " + restic_complaint(repository_.without_secrets(answer->output)));
+    co_await herd_.clock.sleep_for(backoff.next() +
+                                   std::chrono::milliseconds(herd_.random() % 2'000));
+    co_await run_once("restic unlock");  // It removes stale locks only.
+  }
+}
+
+/// `init` refuses a repository that exists, so a wrong password does no harm.
+asio::awaitable<Result<void>> Restic::create_repository_if_missing() {
+  const auto there = co_await run("restic cat config --no-lock");
+  if (there) co_return Result<void>();
+  if (there.error().code != errc::docker_refused) co_return there.error();
+  const auto created = co_await run("restic init");
+  if (!created) co_return there.error();
+  herd_.log->info("a repository for backups was created");
+  co_return Result<void>();
+}
+
+asio::awaitable<Result<std::vector<Snapshot>>> Restic::snapshots() {
+  const auto output = co_await run("restic snapshots --json --no-lock");
+  if (!output) co_return output.error();
+  co_return read_snapshots(*output);
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,39 @@
+// Runs this host's restic on the repository that a secret names.
+#pragma once
+
+#include <string>
+#include "agent/controllers/standby/backup_plan.hpp"
+#include "agent/controllers/standby/volume_tools.hpp"
+#include "agent/store/store.hpp"
+
+namespace dockherd::agent {
+
+/// Lifecycle: open() once.
+class Restic {
+ public:
+  Restic(Herd& herd, const Store& store, VolumeTools& tools, const trust::HerdKeys& keys)
+      : herd_(herd), store_(store), tools_(tools), keys_(keys) {}
+
+  /// restic runs as root with the host's programs, so the secret must be an admin's.
+  Result<Repository> repository_of(const std::string& secret) const;
+
+  /// `volume` is at copy_mount, unless it is empty.
+  asio::awaitable<Result<void>> open(std::string secret, std::string volume);
+  VolumeTool& tool() { return *tool_; }
+  /// Returns its output. Waits for a while when another restic has locked the repository.
+  asio::awaitable<Result<std::string>> run(std::string command);
+  asio::awaitable<Result<void>> create_repository_if_missing();
+  asio::awaitable<Result<std::vector<Snapshot>>> snapshots();
+
+ private:
+  asio::awaitable<Result<ToolAnswer>> run_once(std::string command);
+
+  Herd& herd_;
+  const Store& store_;
+  VolumeTools& tools_;
+  const trust::HerdKeys& keys_;
+  Repository repository_;
+  Tool tool_;
+};
+
+}  // namespace dockherd::agent

@@ -1,0 +1,187 @@
+#include "agent/controllers/standby/restore.hpp"
+
+#include "agent/controllers/standby/failover_plan.hpp"
+#include "agent/controllers/standby/volume_steps.hpp"
+#include "base/hex.hpp"
+#include "base/own_volumes.hpp"
+#include "trust/ownership.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr LocalKind stored_downloads{"dockherd.restore", "dockherd-storage-restore-", true};
+constexpr std::chrono::seconds downloads_removed_after{10};
+
+std::set<std::string> targets_of(const RestoreOrder& order) {
+  std::set<std::string> targets;
+  for (const auto& [name, target] : order.names) targets.insert(target);
+  return targets;
+}
+
+}  // namespace
+
+Restorer::Restorer(Herd& herd, VolumeBook& book, const Daemons& daemons,
+                   const MountedVolumes& mounted, VolumeTools& tools, PrimaryGuard& guard,
+                   const Restic& restic)
+    : herd_(herd),
+      book_(book),
+      daemons_(daemons),
+      mounted_(mounted),
+      tools_(tools),
+      guard_(guard),
+      restic_(restic),
+      downloads_(daemons, stored_downloads) {}
+
+void Restorer::start() {
+  herd_.tasks.spawn("restores that were left", remove_downloads());
+}
+
+/// Those of an agent that has ended. Their helpers are gone a moment later.
+asio::awaitable<void> Restorer::remove_downloads() {
+  const auto entries = co_await downloads_.load();
+  for (const LocalEntry& entry : *entries) {
+    if (json_or_null(entry.text) == herd_.self().hex()) continue;
+    co_await herd_.clock.sleep_until(herd_.started + downloads_removed_after);
+    co_await downloads_.remove(entry.name);
+  }
+}
+
+Result<GroupVersion> Restorer::check(const RestoreOrder& order) const {
+  const std::set<std::string> targets = targets_of(order);
+  for (const Mounter& mounter : mounted_.of(targets)) {
+    if (!mounter.runs()) continue;
+    return Error(errc::declined, mounter.name + " runs on the volume: " +
+                                     (mounter.service.empty() ? "stop it first"
+                                                              : "first docker service scale " +
+                                                                    mounter.service + "=0") +
+                                     ", or restore it beside that by --as NAME");
+  }
+  GroupVersion group;
+  for (const std::string& name : targets) {
+    const GroupVersion its = book_.with_volume(name);
+    if (its != nullptr && group != nullptr && its != group)
+      return Error(errc::declined,
+                   "the snapshot's volumes belong to different containers now: "
+                   "restore each by --as");
+    if (its != nullptr) group = its;
+  }
+  if (group == nullptr) return group;
+  const std::string& self = herd_.settings.hostname;
+  if (group->primary != self && working_host(daemons_, group->primary))
+    return Error(errc::declined, "the volume " + group->names() + " is on " + group->primary +
+                                     ": restore it there, or by --as NAME");
+  if (group->former_on(self) || !group->moving_to.empty() ||
+      (group->primary == self && group->is_promoting))
+    return Error(errc::declined, "the volume " + group->names() + " is moving or failing over");
+  // The next round would overwrite the only copy, which is newer than any snapshot.
+  if (guard_.has_lost_volumes(*group) && !group->standbys.empty())
+    return Error(errc::declined, guard_.why_not_ready(*group));
+  return group;
+}
+
+asio::awaitable<Result<void>> Restorer::download(const RestoreOrder& order, std::string folder) {
+  Restic restic = restic_;
+  if (auto done = co_await restic.open(order.secret, folder); !done) co_return done;
+  std::string command =
+      "restic restore " + order.snapshot.id + " --target=" + copy_mount + "/files";
+  for (const auto& [name, target] : order.names)
+    command.append(" --include=").append(snapshot_folder).append(name);
+  if (const auto output = co_await restic.run(command); !output) co_return output.error();
+  co_return co_await restic.tool().tell("sync " + copy_mount);
+}
+
+/// A volume that exists keeps its labels and its mark. Returns whether it had anything.
+asio::awaitable<Result<bool>> Restorer::install_volume(VolumeTool& tool, std::string from,
+                                                       std::string name, std::string owner,
+                                                       std::int64_t when) {
+  const HostDaemon own = daemons_.own();
+  placement::VolumeLabels labels;
+  if (!owner.empty()) labels[std::string(trust::owner_label)] = owner;
+  if (const GroupVersion group = book_.with_volume(name)) labels = group->volumes.at(name).labels;
+  if (auto may = co_await check_place(own, name, labels); !may) co_return may.error();
+  labels[std::string(placement::home_label)] = home_label_for(herd_, own.name());
+  const json body{{"Name", name}, {"Labels", labels}};
+  if (auto done = co_await own.post("/volumes/create", body); !done) co_return done.error();
+  VolumePlaces places(own, tool);
+  auto had_any = co_await places.keep(data_path(name), name, owner_in_labels(labels),
+                                      kept_name(name, own.name(), when));
+  if (!had_any) co_return had_any;
+  if (auto done = co_await tool.tell("move " + from + " " + data_path(name)); !done)
+    co_return done.error();
+  co_return had_any;
+}
+
+/// As a failover, but all standbys keep their copies aside, which are newer than the snapshot.
+asio::awaitable<Result<void>> Restorer::take_over(VolumeTool& tool, GroupVersion group,
+                                                  std::int64_t when) {
+  const HostDaemon own = daemons_.own();
+  for (const auto& [name, volume] : group->volumes) {
+    const json body{{"Name", name}, {"Labels", volume.labels}};
+    auto done = co_await own.post("/volumes/create", body);
+    if (done) done = co_await tool.tell("mark " + name + " " + group->mark(group->epoch + 1));
+    if (!done) co_return done;
+  }
+  const VolumeBook::Edit edit = [&](VolumeGroup& next) {
+    FailoverChoice choice{own.name()};
+    for (const StandbyHost& standby : next.standbys) choice.passed_over.insert(standby.host);
+    fail_over(next, choice, false, when);
+    next.is_promoting = false;
+    return Result<void>();
+  };
+  co_return co_await book_.change(group, edit);
+}
+
+asio::awaitable<Result<json>> Restorer::install(const RestoreOrder& order, std::string folder) {
+  const auto tool = co_await tools_.on_volumes();
+  if (!tool) co_return tool.error();
+  if (auto done = co_await mounted_.catch_up(); !done) co_return done.error();
+  const auto group = check(order);
+  if (!group) co_return group.error();
+  const bool is_own = *group != nullptr && (*group)->primary == herd_.settings.hostname;
+  std::shared_ptr<void> suspension, no_round;
+  if (is_own) {
+    suspension = guard_.suspend(**group, "is being restored");
+    if (!suspension) co_return Error(errc::busy, "the volume " + (*group)->names() + " is busy");
+    no_round = co_await guard_.freezing.lock((*group)->key());
+  }
+  const std::int64_t when = wall_seconds(herd_);
+  json kept = json::array();
+  for (const auto& [name, target] : order.names) {
+    const std::string from =
+        data_path(folder).append("/files").append(snapshot_folder).append(name);
+    const auto had_any = co_await install_volume(**tool, from, target, order.owner, when);
+    if (!had_any) co_return had_any.error();
+    if (*had_any) kept.push_back(kept_name(target, herd_.settings.hostname, when));
+  }
+  Result<void> done;
+  if (*group != nullptr && !is_own) done = co_await take_over(**tool, *group, when);
+  for (const std::string& name : targets_of(order)) {
+    if (done && *group == nullptr && !is_own_volume(name))
+      done = co_await announce_home(daemons_, name);
+  }
+  if (!done) co_return done.error();
+  const json result{{"kept", kept}};
+  co_return result;
+}
+
+asio::awaitable<Result<json>> Restorer::restore(RestoreOrder order, MoveProgress& progress) {
+  if (auto done = co_await mounted_.catch_up(); !done) co_return done.error();
+  if (const auto group = check(order); !group) co_return group.error();
+  const std::string folder = stored_downloads.prefix + hex_of(herd_.random());
+  auto done = co_await downloads_.write(folder, herd_.self().hex());
+  progress.step = "restic restores " + order.snapshot.id.substr(0, 8);
+  if (done) done = co_await download(order, folder);
+  Result<json> result = json();
+  if (done) result = co_await install(order, folder);
+  if (!done) result = done.error();
+  // Docker removes the helper that has it a moment after its end.
+  for (int tries = 0; tries < 20; ++tries) {
+    if (const auto removed = co_await downloads_.remove(folder); removed) break;
+    co_await herd_.clock.sleep_for(std::chrono::milliseconds(250));
+  }
+  if (result) herd_.log->info("restored snapshot={}", order.snapshot.id.substr(0, 8));
+  co_return result;
+}
+
+}  // namespace dockherd::agent

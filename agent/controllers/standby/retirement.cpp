@@ -1,0 +1,197 @@
+#include "agent/controllers/standby/retirement.hpp"
+
+#include "agent/runtime/replace/container_move.hpp"
+#include "agent/runtime/replace/plan_reader.hpp"
+#include "base/move_names.hpp"
+#include "base/own_volumes.hpp"
+#include "base/text.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr std::chrono::milliseconds retirement_look{250};
+
+}  // namespace
+
+Retirement::Retirement(Herd& herd, VolumeBook& book, const Daemons& daemons,
+                       const MountedVolumes& mounted, VolumeTools& tools, CopyHolder& copies,
+                       Webhook& webhook, ControlLoop& loop)
+    : herd_(herd),
+      book_(book),
+      daemons_(daemons),
+      mounted_(mounted),
+      tools_(tools),
+      copies_(copies),
+      webhook_(webhook),
+      loop_(loop) {
+  loop.add("retirement", [this] { return reconcile(); }).woken_by(book.changed);
+}
+
+std::optional<Duration> Retirement::reconcile() {
+  std::optional<Duration> again;
+  for (const auto& [key, group] : book_.all()) {
+    const FormerHost* const former = group->former_on(herd_.settings.hostname);
+    if (former == nullptr) continue;
+    again = retirement_look;
+    if (!herd_.own_status().daemon_up || !group->record->is_sure) continue;
+    // These are replaced whatever has happened since, so this needs no confirmation.
+    for (const std::string& id : former->containers) {
+      const auto mounter = mounted_.all().find(id);
+      if (mounter != mounted_.all().end() && mounter->second.runs())
+        loop_.begin("kill/" + id, kill(id));
+    }
+    const std::string operation = "retirement/" + group->id;
+    if (!former->has_stopped) {
+      loop_.begin(operation, remove_containers(group, *former), std::chrono::seconds(1));
+    } else if (!former->is_copied || !group->is_promoting) {
+      loop_.begin(operation, put_data_aside(group, *former), std::chrono::seconds(2));
+    }
+  }
+  return again;
+}
+
+/// Without a grace period, in which it would still take writes that are lost.
+asio::awaitable<Result<void>> Retirement::kill(std::string container) {
+  const HostDaemon own = daemons_.own();
+  auto done = co_await own.tell(container, "stop?t=0");
+  if (!done && done.error().docker_status == 404) co_return Result<void>();
+  // Docker refuses this for one that is removed when it stops.
+  if (done) co_await own.tell(container, "update", never_restarting());
+  daemons_.hosts().changed(container, engine_api::ContainerChange::touched);
+  co_return done;
+}
+
+/// This agent's version of the record may be outdated.
+asio::awaitable<Result<void>> Retirement::confirm(GroupVersion group, FormerHost former) {
+  const VolumeBook::Edit edit = [&former](VolumeGroup& now) -> Result<void> {
+    const FormerHost* const still = now.former_on(former.host);
+    if (still != nullptr && *still == former) return {};
+    return Error(errc::declined, "the record has changed");
+  };
+  co_return co_await book_.change(group, edit);
+}
+
+/// One that has files of its own outside of volumes stays, under another name.
+asio::awaitable<Result<void>> Retirement::remove_container(Mounter mounter) {
+  const HostDaemon own = daemons_.own();
+  if (auto done = co_await kill(mounter.id); !done) co_return done;
+  const auto inspection = co_await own.inspect(mounter.id);
+  if (!inspection) co_return inspection.error();
+  if (inspection->is_null()) co_return Result<void>();
+  Result<FileChanges> changes = FileChanges();
+  if (mounter.service.empty() && !mounter.is_herds_own)
+    changes = co_await changes_of(own, *inspection);
+  Result<void> done;
+  if (changes && changes->data.empty()) {
+    done = co_await own.remove("/containers/" + mounter.id + "?force=1");
+    if (done) daemons_.hosts().changed(mounter.id, engine_api::ContainerChange::removed);
+  } else {
+    done = co_await own.tell(mounter.id,
+                             "rename?name=" + name_before_failover(mounter.name, mounter.id));
+    daemons_.hosts().changed(mounter.id, engine_api::ContainerChange::touched);
+  }
+  co_return done;
+}
+
+asio::awaitable<Result<void>> Retirement::remove_containers(GroupVersion group, FormerHost former) {
+  auto done = co_await confirm(group, former);
+  if (done) done = co_await mounted_.catch_up();
+  const std::vector<Mounter> mounters = mounted_.of(former.volumes);
+  for (const Mounter& mounter : mounters) {
+    if (done && mounter.runs()) done = co_await kill(mounter.id);
+  }
+  for (const Mounter& mounter : mounters) {
+    if (done) done = co_await remove_container(mounter);
+  }
+  if (done) done = co_await mounted_.catch_up();
+  const VolumeBook::Edit edit = [&former](VolumeGroup& next) {
+    for (FormerHost& each : next.former) each.has_stopped |= each.host == former.host;
+    return Result<void>();
+  };
+  if (done) done = co_await book_.change(group, edit);
+  co_return done;
+}
+
+/// The new primary has all of the files, so they may be overwritten. As the beginning of a copy
+/// they save sending them again.
+asio::awaitable<Result<void>> Retirement::turn_into_copy(VolumeTool& tool, GroupVersion group,
+                                                         FormerHost former) {
+  auto done = co_await copies_.create_anew(group);
+  if (done)
+    done = co_await tool.tell("copy-open " + volumes_mount + "/" + data_path(group->copy_volume()));
+  const HostDaemon own = daemons_.own();
+  for (const std::string& name : former.volumes) {
+    const auto there = co_await own.find("/volumes/" + name);
+    if (!there) co_return there.error();
+    if (done && !there->is_null())
+      done = co_await tool.tell("move " + data_path(name) + " " + copy_path(*group, name));
+  }
+  co_return done;
+}
+
+asio::awaitable<Result<void>> Retirement::keep_data(VolumeTool& tool, GroupVersion group,
+                                                    FormerHost former,
+                                                    std::vector<std::string>& kept) {
+  const HostDaemon own = daemons_.own();
+  VolumePlaces places(own, tool);
+  for (const std::string& name : former.volumes) {
+    const bool is_known = group->volumes.contains(name);
+    const auto labels = is_known ? group->volumes.at(name).labels : placement::VolumeLabels();
+    const std::string new_name = kept_name(name, own.name(), former.since);
+    if (former.has_copy) {
+      const auto had_any = co_await places.keep(copy_path(*group, name), name,
+                                                owner_in_labels(labels), new_name + "-copy");
+      if (!had_any) co_return had_any.error();
+      if (*had_any) kept.push_back(new_name + "-copy");
+    }
+    if (!former.was_primary) continue;
+    // The empty volume tells where the data is, also while that host is away.
+    const auto had_any =
+        co_await places.empty(name, labels, home_label_for(herd_, group->primary), new_name);
+    if (!had_any) co_return had_any.error();
+    if (*had_any) kept.push_back(new_name);
+    if (!is_known || is_anonymous_volume(name) || is_own_volume(name))
+      co_await own.remove("/volumes/" + name);
+  }
+  co_return Result<void>();
+}
+
+asio::awaitable<Result<void>> Retirement::put_data_aside(GroupVersion group, FormerHost former) {
+  if (auto done = co_await confirm(group, former); !done) co_return done;
+  const auto tool = co_await tools_.on_volumes();
+  if (!tool) co_return tool.error();
+  Result<void> done;
+  if (former.has_copy) {
+    const HostDaemon own = daemons_.own();
+    const auto copy = co_await own.find("/volumes/" + group->copy_volume());
+    if (!copy) co_return copy.error();
+    done = co_await copies_.stop_receiver(group->id);
+    if (done && !copy->is_null())
+      done = co_await (*tool)->tell("copy-open " + volumes_mount + "/" +
+                                    data_path(group->copy_volume()));
+    if (done && !copy->is_null()) done = co_await (*tool)->tell("copy-close");
+  }
+  if (done && former.is_copied) done = co_await turn_into_copy(**tool, group, former);
+  std::vector<std::string> kept;
+  if (done) done = co_await keep_data(**tool, group, former, kept);
+  if (done && former.has_copy) done = co_await copies_.remove(group->id);
+  if (!kept.empty()) {
+    const std::string text =
+        former.host + " keeps its data from before a failover as " + join(kept);
+    herd_.log->warn("{}", text);
+    const json details{{"volumes", former.volumes}, {"host", former.host}, {"kept", kept}};
+    webhook_.tell("volume-kept", text, details);
+  }
+  const VolumeBook::Edit edit = [&former](VolumeGroup& next) {
+    std::erase_if(next.former, [&former](const auto& each) { return each.host == former.host; });
+    return Result<void>();
+  };
+  if (done) done = co_await book_.change(group, edit);
+  if (!done)
+    herd_.log->warn("data from before a failover is not put aside yet error={}",
+                    loggable(done.error().message, 512));
+  co_return done;
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,59 @@
+#include "agent/controllers/standby/volume_operations.hpp"
+
+#include "agent/controllers/standby/volume_steps.hpp"
+#include "base/hex.hpp"
+#include "base/with_deadline.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr std::chrono::seconds longest_look{1};
+constexpr std::chrono::minutes result_kept_for{10};
+
+}  // namespace
+
+json VolumeOperations::begin(Work work) {
+  // Whoever knows it may read the result.
+  const std::string id = hex_of(herd_.random()) + hex_of(herd_.random());
+  const auto operation = std::make_shared<Operation>(
+      Operation{std::move(work), {}, std::make_shared<SharedEnd>(herd_.tasks.executor())});
+  operations_[id] = operation;
+  herd_.tasks.spawn("operation on a volume", run(id, operation));
+  return {{"host", herd_.settings.hostname}, {"operation", id}};
+}
+
+asio::awaitable<void> VolumeOperations::run(std::string id, std::shared_ptr<Operation> operation) {
+  operation->outcome = co_await operation->work(operation->progress);
+  operation->end->come();
+  co_await herd_.clock.sleep_for(result_kept_for);
+  operations_.erase(id);
+}
+
+asio::awaitable<Result<json>> VolumeOperations::look_at(std::string id) {
+  if (!operations_.contains(id))
+    co_return Error(errc::not_found, "it knows no such operation: its agent may have restarted");
+  const std::shared_ptr<Operation> operation = operations_[id];
+  co_await with_deadline(herd_.clock, SharedEnd::wait(operation->end),
+                         herd_.clock.now() + longest_look);
+  const std::optional<Result<json>>& outcome = operation->outcome;
+  if (outcome && !*outcome) co_return Error(errc::declined, outcome->error().message);
+  const json answer{{"done", outcome.has_value()},
+                    {"step", operation->progress.step},
+                    {"bytes", operation->progress.bytes},
+                    {"result", outcome ? **outcome : json()}};
+  co_return answer;
+}
+
+asio::awaitable<Result<json>> result_of_operation(Herd& herd, Result<json> begun) {
+  if (!begun) co_return begun;
+  const json question{{"id", find_text(*begun, "operation")}};
+  for (;;) {
+    const auto answer = co_await ask_about_volume(herd, find_text(*begun, "host"), "wait", question,
+                                                  longest_volume_step);
+    if (!answer) co_return answer;
+    if (member_at(*answer, {"done"}) == true) co_return member_at(*answer, {"result"});
+  }
+}
+
+}  // namespace dockherd::agent

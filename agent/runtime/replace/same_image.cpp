@@ -1,0 +1,61 @@
+#include "agent/runtime/replace/same_image.hpp"
+
+#include "agent/runtime/transfers.hpp"
+#include "base/json_path.hpp"
+#include "base/move_names.hpp"
+#include "engine_api/images/build_progress.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+/// Compares layers, because ids differ between image stores. Settings need not match: the container
+/// has its own copy of them.
+bool have_same_files(const json& one, const json& other) {
+  return !one.is_null() &&
+         member_at(one, {"RootFS", "Layers"}) == member_at(other, {"RootFS", "Layers"});
+}
+
+bool is_same_build(const json& one, const json& other) {
+  return have_same_files(one, other) && find_text(one, "Created") == find_text(other, "Created");
+}
+
+}  // namespace
+
+std::string moved_image_name(const std::string& id) {
+  return moved_image_prefix + id.substr(id.find(':') + 1, 12);
+}
+
+std::string repo_and_tag(const std::string& image) {
+  const engine_api::TaggedName parts = engine_api::split_tag(image);
+  return "repo=" + parts.repository + "&tag=" + parts.tag;
+}
+
+asio::awaitable<Result<std::string>> bring_image_to(const HostDaemon& to, const HostDaemon& from,
+                                                    ImageCheck& images, std::string name,
+                                                    const json& used, bool compares_builds) {
+  const std::string id = find_text(used, "Id");
+  const auto there = co_await to.inspect_image(name);
+  if (!there) co_return there.error();
+  if (compares_builds ? is_same_build(*there, used) : have_same_files(*there, used)) co_return name;
+  const auto here = co_await from.inspect_image(engine_api::with_tag(name));
+  bool is_a_tag = here && find_text(*here, "Id") == id && name.find("sha256:") == name.npos;
+  if (is_a_tag && there->is_null()) {
+    // A copy under this tag would be tagged last, and so become what the tag means in the herd.
+    const json newer = co_await images.replacement_of(name);
+    is_a_tag = newer.is_null();
+  }
+  if (!is_a_tag || !there->is_null()) {
+    name = moved_image_name(id);
+    if (const auto moved = co_await to.inspect_image(name); moved && is_same_build(*moved, used))
+      co_return name;
+    auto tagged = co_await from.post("/images/" + id + "/tag?" + repo_and_tag(name));
+    if (!tagged) co_return tagged.error();
+  }
+  const std::vector targets(1, to.node());
+  if (auto sent = co_await transfer_image(from.api(), from.node(), targets, name); !sent)
+    co_return sent.error();
+  co_return name;
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,20 @@
+// Gives another host the very image that a container runs on, whatever its tag means by now.
+#pragma once
+
+#include "agent/runtime/image_check.hpp"
+#include "agent/state/host_daemon.hpp"
+
+namespace dockherd::agent {
+
+/// The name that an image gets when its own means another by now.
+std::string moved_image_name(const std::string& id);
+/// "repo=…&tag=…".
+std::string repo_and_tag(const std::string& image);
+
+/// Returns the name that `to` has for it: `name`, or moved_image_name(). `used` is its inspection
+/// on `from`, which is this host. With `compares_builds` the same files are not enough.
+asio::awaitable<Result<std::string>> bring_image_to(const HostDaemon& to, const HostDaemon& from,
+                                                    ImageCheck& images, std::string name,
+                                                    const json& used, bool compares_builds);
+
+}  // namespace dockherd::agent

@@ -1,0 +1,89 @@
+#include "agent/controllers/standby/failover_plan.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace dockherd::agent {
+namespace {
+
+using testing::HasSubstr;
+
+VolumeGroup group_on_a() {
+  VolumeGroup group;
+  group.primary = "a";
+  group.volumes["db"] = {{}, {}, {{"dockherd.standby", "2"}}, true};
+  group.standbys = {{"b", true}, {"c", true}};
+  group.containers.push_back({"id", "db", "pg", "sha256:1", "", json::object(), true, {}});
+  return group;
+}
+
+CopyReport copy_at(std::int64_t epoch, std::int64_t moment) {
+  return {{epoch, moment}, 0, 0, {"db"}};
+}
+
+std::string chosen(const VolumeGroup& group, const FailoverFacts& facts) {
+  const auto choice = choose_copy(group, facts);
+  return choice ? choice->host : choice.error().message;
+}
+
+TEST(FailoverPlan, takes_the_newest_copy_whatever_the_clocks_of_earlier_primaries_said) {
+  EXPECT_EQ(chosen(group_on_a(), {{{"b", copy_at(1, 5)}, {"c", copy_at(1, 6)}}}), "c");
+  EXPECT_EQ(chosen(group_on_a(), {{{"b", copy_at(2, 5)}, {"c", copy_at(1, 6)}}}), "b");
+  EXPECT_THAT(chosen(group_on_a(), {{{"b", {}}, {"c", {}}}}), HasSubstr("no whole copy"));
+}
+
+TEST(FailoverPlan, waits_for_a_silent_standby_unless_it_is_known_to_be_older) {
+  VolumeGroup group = group_on_a();
+  FailoverFacts facts{{{"b", copy_at(1, 5)}}};
+  EXPECT_THAT(chosen(group, facts), HasSubstr("c may have a newer copy"));
+  group.standbys[1].at_most = {1, 6};
+  EXPECT_THAT(chosen(group, facts), HasSubstr("--to b"));
+  group.standbys[1].at_most = {1, 4};
+  EXPECT_EQ(chosen(group, facts), "b");
+}
+
+TEST(FailoverPlan, a_copy_that_the_user_passes_over_is_kept) {
+  VolumeGroup group = group_on_a();
+  const auto choice = choose_copy(group, {{{"b", copy_at(1, 5)}}, {}, "b"});
+  ASSERT_TRUE(choice);
+  fail_over(group, *choice, false, 7);
+  EXPECT_EQ(group.primary, "b");
+  EXPECT_EQ(group.epoch, 2);
+  EXPECT_THAT(group.standbys, testing::IsEmpty());
+  EXPECT_TRUE(group.former_on("a")->was_primary && !group.former_on("a")->has_stopped);
+  EXPECT_TRUE(group.former_on("c")->has_copy && !group.former_on("c")->was_primary);
+  EXPECT_EQ(group.to_start.size(), 1u);
+}
+
+TEST(FailoverPlan, nothing_fails_over_by_itself_to_a_copy_that_is_late_or_incomplete) {
+  VolumeGroup group = group_on_a();
+  const FailoverFacts facts{{{"b", copy_at(1, 6)}, {"c", copy_at(1, 5)}}, {}, "", true};
+  EXPECT_EQ(chosen(group, facts), "b");
+  group.volumes["wal"];
+  EXPECT_THAT(chosen(group, facts), HasSubstr("lacks wal"));
+  group.standbys[0].is_late = true;
+  EXPECT_THAT(chosen(group, facts), HasSubstr("fallen behind"));
+}
+
+TEST(FailoverPlan, a_move_that_has_arrived_is_taken_as_it_is) {
+  VolumeGroup group = group_on_a();
+  group.moving_to = "d";
+  FailoverFacts facts{{{"b", copy_at(1, 6)}, {"c", copy_at(1, 5)}}};
+  EXPECT_THAT(chosen(group, facts), HasSubstr("d may have a newer copy"));
+  facts.reports["d"].has_containers = true;
+  fail_over(group, *choose_copy(group, facts), false, 7);
+  EXPECT_EQ(group.primary, "d");
+  EXPECT_TRUE(!group.is_promoting && group.to_start.empty());
+}
+
+TEST(FailoverPlan, a_host_that_has_handed_all_over_keeps_it_when_its_successor_is_lost) {
+  VolumeGroup group = group_on_a();
+  fail_over(group, {"b"}, true, 7);
+  EXPECT_TRUE(group.former_on("a")->is_copied && group.standby_on("a"));
+  fail_over(group, {"c"}, false, 8);
+  EXPECT_FALSE(group.former_on("a")->is_copied);
+  EXPECT_TRUE(group.former_on("b")->has_copy);
+}
+
+}  // namespace
+}  // namespace dockherd::agent
