@@ -171,8 +171,15 @@ constexpr CommandEntry commands[] = {
      "dockherd network create shop\n"
      "dockherd network rm shop\n",
      &make_network_command},
-    {"volume", herd_group, "Chooses which host's contents of a volume stay.",
-     "dockherd volume keep host1/rows\n", &make_volume_command},
+    {"volume", herd_group, "Lists volumes with their standbys; backs them up and restores them.",
+     "dockherd volume ls\n"
+     "dockherd volume label db dockherd.standby=1 dockherd.backup=@daily\n"
+     "dockherd volume restore db --as db-yesterday\n",
+     &make_volume_command},
+    {"failover", herd_group, "Starts a volume's containers on its standby copy.",
+     "dockherd failover db --dry-run\n"
+     "dockherd failover db\n",
+     &make_failover_command},
     {"templates", herd_group, "Lists the templates that containers can be created from.",
      "dockherd templates\n", &make_templates_command},
     {"events", herd_group, "Prints the events of all hosts.",

@@ -31,7 +31,6 @@ CommandMaker make_cordon_command;
 CommandMaker make_forget_command;
 CommandMaker make_images_command;
 CommandMaker make_network_command;
-CommandMaker make_volume_command;
 CommandMaker make_templates_command;
 CommandMaker make_events_command;
 CommandMaker make_top_command;

@@ -13,6 +13,7 @@
 #include "cli/health/own_files.hpp"
 #include "cli/health/own_machine.hpp"
 #include "cli/health/own_network.hpp"
+#include "cli/health/volume_diagnosis.hpp"
 #include "cli/herd/herd_command.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
@@ -62,14 +63,17 @@ std::string table_of(const Findings& findings) {
 }
 
 /// Agents of older versions, and operators, are not told of conflicts.
-Findings check_volumes(HerdClient& herd) {
+Findings check_volumes(HerdClient& herd, const json& warnings) {
   HerdRequest request;
   request.target = "/system/volume-conflicts";
   request.time_limit = volumes_limit;
   const auto reply = herd.call(request);
   const auto conflicts = reply ? answer_of(*reply) : reply.error();
-  const auto warnings = herd.action(json{{"action", "list-warnings"}});
-  return check_data(conflicts ? *conflicts : json(), warnings ? *warnings : json());
+  Findings found = check_data(conflicts ? *conflicts : json(), warnings);
+  const auto volumes = herd.action(json{{"action", "list-volumes"}, {"sizes", false}});
+  std::ranges::move(check_standbys(volumes ? *volumes : json(), warnings),
+                    std::back_inserter(found));
+  return found;
 }
 
 Findings check_published(HerdClient& herd, const json& nodes) {
@@ -80,12 +84,11 @@ Findings check_published(HerdClient& herd, const json& nodes) {
 }
 
 /// Agents of older versions do not know the action.
-Findings check_ingress(HerdClient& herd) {
+Findings check_ingress(HerdClient& herd, const json& warnings) {
   const auto routes = herd.action(json{{"action", "list-routes"}});
   if (!routes) return {};
   Findings found = check_routes(*routes, now_nano() / 1'000'000'000);
-  if (const auto warnings = herd.action(json{{"action", "list-warnings"}}))
-    std::ranges::move(check_route_warnings(*warnings), std::back_inserter(found));
+  std::ranges::move(check_route_warnings(warnings), std::back_inserter(found));
   return found;
 }
 
@@ -191,10 +194,12 @@ Findings DoctorCommand::check_nodes(HerdClient& herd) const {
   const OwnKeys keys = own_keys(conf_);
   const bool is_only_a_client =
       keys && keys->empty() && !nodes.empty() && member(nodes[0], "tunnel") == true;
-  for (const Findings& more :
-       {check_firewalls(nodes), check_published(herd, nodes), check_ingress(herd),
-        check_volumes(herd), is_only_a_client ? Findings() : check_running_agent(conf_, views),
-        check_own_network(nodes, own_cluster_file(conf_), keys)}) {
+  const auto listed = herd.action(json{{"action", "list-warnings"}});
+  const json warnings = listed ? *listed : json();
+  for (const Findings& more : {check_firewalls(nodes), check_published(herd, nodes),
+                               check_ingress(herd, warnings), check_volumes(herd, warnings),
+                               is_only_a_client ? Findings() : check_running_agent(conf_, views),
+                               check_own_network(nodes, own_cluster_file(conf_), keys)}) {
     found.insert(found.end(), more.begin(), more.end());
   }
   return found;

@@ -22,7 +22,7 @@ constexpr std::size_t most_json_bytes = 256u << 20;
 
 bool only_asks(const std::string& action) {
   return action.starts_with("list-") || action.starts_with("inspect-") ||
-         action.starts_with("job-") || action == "whoami";
+         action.starts_with("job-") || action == "whoami" || action == "wait-volume";
 }
 
 Result<json> parsed(const HerdReply& reply) {

@@ -16,5 +16,7 @@ std::unique_ptr<Command> make_restore_command();
 std::unique_ptr<Command> make_ssh_command();
 std::unique_ptr<Command> make_scp_command();
 std::unique_ptr<Command> make_job_command();
+std::unique_ptr<Command> make_volume_command();
+std::unique_ptr<Command> make_failover_command();
 
 }  // namespace dockherd::cli

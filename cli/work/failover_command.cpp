@@ -1,0 +1,116 @@
+// `dockherd failover`: starts a volume's containers on its standby copy.
+#include <CLI/CLI.hpp>
+#include <chrono>
+#include <cmath>
+
+#include "base/durations.hpp"
+#include "cli/output/complaint.hpp"
+#include "cli/output/json_access.hpp"
+#include "cli/output/listing.hpp"
+#include "cli/output/terminal.hpp"
+#include "cli/work/action_commands.hpp"
+#include "cli/work/volume_operation.hpp"
+#include "cli/work/work_commands.hpp"
+
+namespace dockherd::cli {
+namespace {
+
+/// A takeover that has a problem for so long needs the user.
+constexpr std::chrono::seconds takeover_patience{45};
+
+std::string seconds_in_words(double seconds) {
+  return duration_text(std::max<std::int64_t>(std::llround(std::ceil(seconds)), 0));
+}
+
+void tell_failover(const json& plan) {
+  const std::string from = text_member(plan, "from"), to = text_member(plan, "to");
+  const json& containers = list_member(plan, "containers");
+  remark(printable(names_text(member(plan, "volumes")) + ": from " + from + " to " + to +
+                   (containers.empty() ? "" : ", with " + names_text(containers))));
+  if (member(plan, "loses") != true) {
+    remark("nothing is lost: " +
+           (plan.contains("age") ? "a move has brought it all there"
+                                 : from + " stops the containers, and sends the last changes"));
+  } else {
+    const double age = number_member(plan, "age");
+    remark("the copy is " + seconds_in_words(age) + " old, and all that was written since is lost" +
+           (plan.contains("away")
+                ? ": about " + seconds_in_words(age - number_member(plan, "away")) +
+                      " of writes, if " + from + " has been off since it was last heard of"
+                : ""));
+    if (plan.contains("away"))
+      remark("if " + from + " is only cut off, its containers may still take writes there");
+    remark(from + " will keep its data under another name");
+  }
+  for (const json& note : list_member(plan, "notes")) remark(printable(value_text(note)));
+}
+
+class FailoverCommand final : public HerdCommand {
+ protected:
+  void declare_own(CLI::App& app) override {
+    app.add_option("NAME", name_,
+                   "a volume, a container or a service that mounts it, or cluster/NAME")
+        ->required();
+    app.add_option("--to", to_, "that host's copy, also when another may be newer")
+        ->type_name("HOST");
+    app.add_flag("--force", is_forced_,
+                 "take the copy as it is, although the volume's host is there");
+    app.add_flag("--dry-run", is_dry_run_, "only say what would be lost");
+    app.add_flag("-y,--yes", yes_, "do not ask first; needed without a terminal");
+  }
+
+  int ask(HerdClient& herd) override {
+    json request{{"action", "failover"}, {"name", name_}, {"to", to_}, {"force", is_forced_}};
+    // Without a question there is no need to look first.
+    if (is_dry_run_ || !yes_) {
+      request["dry_run"] = true;
+      const auto plan = herd.action(request);
+      if (!plan) return complain_of_work(plan.error());
+      tell_failover(*plan);
+      if (is_dry_run_) return exit_code::done;
+      if (const auto code = ask_first("Fail over?", false)) return *code;
+      request.erase("dry_run");
+      request.update(
+          {{"from", member(*plan, "from")}, {"lossless", member(*plan, "loses") != true}});
+    }
+    const auto answer = herd.action(request);
+    if (!answer) return complain_of_work(answer.error());
+    if (yes_) tell_failover(*answer);
+    if (answer->contains("operation")) {
+      if (const auto done = follow_operation(herd, *answer); !done)
+        return complain_of_work(done.error());
+    }
+    return wait_for_takeover(herd, *answer);
+  }
+
+ private:
+  static int wait_for_takeover(HerdClient& herd, const json& failover) {
+    const std::string to = text_member(failover, "to");
+    const json question{
+        {"action", "list-volumes"}, {"name", failover.at("volumes").at(0)}, {"sizes", false}};
+    const auto deadline = std::chrono::steady_clock::now() + takeover_patience;
+    return follow(herd, question, [&](const json& answer) -> std::optional<int> {
+      const json& rows = list_member(answer, "volumes");
+      const json row = rows.empty() ? json() : rows.front();
+      if (text_member(row, "host") == to && text_member(row, "state") == "available") {
+        print(printable(text_member(row, "name") + " is on " + to) + "\n");
+        return exit_code::done;
+      }
+      if (std::chrono::steady_clock::now() < deadline) return std::nullopt;
+      return complain(printable(to + " has not taken over yet, and goes on trying: " +
+                                names_text(member(row, "problems"))),
+                      exit_code::failed);
+    });
+  }
+
+  std::string name_, to_;
+  bool is_forced_ = false, is_dry_run_ = false, yes_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_failover_command() {
+  return std::make_unique<FailoverCommand>();
+}
+
+}  // namespace dockherd::cli
