@@ -13,7 +13,8 @@ SCREENS = {"herd": "job", "herd?by=image": "job", "containers": "job", "containe
            "logs?q=name:shop": "1 line", "container/shop": "Environment",
            "container/shop?tab=logs": "1 line", "container/shop?tab=console": "leaves the console",
            "container/shop?tab=inspect": "HostConfig", "create?template=test": "container on 1 host.",
-           "hosts": "Round trips", "images": "all 3 hosts", "networks": "bridge", "volumes": re.compile(r"^\d+ volume"),
+           "hosts": "Round trips", "images": "all 3 hosts", "networks": "bridge", "standbys": "No volume has a standby",
+           "volumes": re.compile(r"^\d+ volume"),
            "events": "die"}
 TOO_WIDE = Function("""() => [...document.querySelectorAll("html, #main, .screen-body")]
     .filter(each => each.scrollWidth > each.clientWidth).map(each => each.outerHTML.slice(0, 80))""")

@@ -27,6 +27,7 @@ import { LogsScreen } from "./screens/logs";
 import { NetworksScreen } from "./screens/networks";
 import { ServicesScreen } from "./screens/services";
 import { SignIn } from "./screens/sign_in";
+import { StandbysScreen } from "./screens/standbys";
 import { VolumesScreen } from "./screens/volumes";
 import { caller, signInAsked } from "./session";
 
@@ -44,6 +45,7 @@ const screens: Record<Screen, FunctionComponent> = {
   hosts: HostsScreen,
   images: ImagesScreen,
   volumes: VolumesScreen,
+  standbys: StandbysScreen,
   networks: NetworksScreen,
   events: EventsScreen,
   logs: LogsScreen,

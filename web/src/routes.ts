@@ -1,6 +1,6 @@
 // Where in the page somebody is, as the address's fragment has it: #/containers?q=web. Pure.
 
-export const screens = ["herd", "containers", "container", "create", "services", "routes", "deploy", "clusters", "jobs", "job", "hosts", "images", "volumes", "networks", "events", "logs"] as const;
+export const screens = ["herd", "containers", "container", "create", "services", "routes", "deploy", "clusters", "jobs", "job", "hosts", "images", "volumes", "standbys", "networks", "events", "logs"] as const;
 export type Screen = (typeof screens)[number];
 
 export interface Route {

@@ -15,7 +15,7 @@ export function LostHosts() {
       <Icon name="warning" />
       <p>
         <strong>{names} {lost.length === 1 ? "is" : "are"} lost.</strong> Services move to other hosts, unless their volumes are there.{" "}
-        <a href={writeRoute("hosts")}>See the hosts</a>
+        <a href={writeRoute("hosts")}>See the hosts</a>, or the <a href={writeRoute("standbys")}>standbys of their volumes</a>
       </p>
     </div>
   );

@@ -18,6 +18,7 @@ const places: { screen: Screen; label: string; icon: IconName }[] = [
   { screen: "hosts", label: "Hosts", icon: "hosts" },
   { screen: "images", label: "Images", icon: "images" },
   { screen: "volumes", label: "Volumes", icon: "volumes" },
+  { screen: "standbys", label: "Standbys", icon: "standbys" },
   { screen: "networks", label: "Networks", icon: "networks" },
   { screen: "events", label: "Events", icon: "events" },
 ];
@@ -29,7 +30,7 @@ function placeOf(screen: Screen, isNarrow: boolean): Screen {
   if (screen === "container" || screen === "logs") return "containers";
   if (screen === "deploy" || (isNarrow && ["routes", "clusters", "jobs", "job"].includes(screen))) return "services";
   if (screen === "job") return "jobs";
-  return isNarrow && (screen === "volumes" || screen === "networks") ? "images" : screen;
+  return isNarrow && ["volumes", "standbys", "networks"].includes(screen) ? "images" : screen;
 }
 
 function Place({ screen, label, icon, isNarrow }: { screen: Screen; label: string; icon: IconName; isNarrow: boolean }) {

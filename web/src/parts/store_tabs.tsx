@@ -3,7 +3,7 @@ import { route } from "../navigation";
 import { writeRoute } from "../routes";
 
 const work = [["services", "Services"], ["routes", "Routes"], ["jobs", "Jobs"], ["clusters", "Clusters"]] as const;
-const stores = [["images", "Images"], ["volumes", "Volumes"], ["networks", "Networks"]] as const;
+const stores = [["images", "Images"], ["volumes", "Volumes"], ["standbys", "Standbys"], ["networks", "Networks"]] as const;
 
 export function StoreTabs() {
   const isWork = work.some(([screen]) => screen === route.value.screen);
