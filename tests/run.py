@@ -146,7 +146,7 @@ def step(part: str, rows: Callable[..., Rows], *arguments: object, **keywords: o
 
 
 OLD_DOCKER = {"DOCKHERD_LAB_DAEMON": "installed", "DOCKHERD_TEST_CLIENTS": "installed"}
-SLOW_WEB_TESTS = ("tests/web/test_routes.py", "tests/web/test_stores.py", "tests/web/test_work.py")
+SLOW_WEB_TESTS = ("tests/web/test_routes.py", "tests/web/test_standbys.py", "tests/web/test_stores.py", "tests/web/test_work.py")
 # The steps of each list run in their order. Most tests on real daemons wait much, so three lists run at once:
 # IDLE from the start, and MAIN and BESIDE after FIRST.
 FIRST = [
@@ -188,6 +188,7 @@ ON_REQUEST = [
     step("long/sim", simulation, "long-sim-sanitized", "sanitize", range(1, 11)),
     step("long/mistakes", planted_mistakes),
     step("long/upgrades", on_hosts, "long-upgrades", "tests/long/test_upgrades.py", limit=7200),
+    step("long/databases", on_hosts, "long-databases", "tests/long/test_databases.py", limit=3600),
     step("long/servers", on_hosts, "long-servers", "tests/package", "-m", "long", limit=3600),
     step("long/virtual-machines", on_hosts, "long-virtual-machines", "tests/long/test_virtual_machines.py", limit=7200, needs="qemu"),
     step("long/arm64", on_hosts, "long-arm64", "tests/long/test_arm64.py", limit=7200, needs="qemu"),

@@ -88,8 +88,8 @@ class WorkingHerd:
             return cluster
         return until(reached, 61, what=f"{name} is {state}", interval=0.3)
 
-    def told(self, event: str) -> Any:
-        return until(lambda: [each for each in self.listener.heard if isinstance(each, dict) and each["event"] == event], 60,
+    def told(self, event: str, seconds: float = 60) -> Any:
+        return until(lambda: [each for each in self.listener.heard if isinstance(each, dict) and each["event"] == event], seconds,
                      what=f"the webhook hears {event}", interval=0.2)[-1]
 
     def everywhere(self, *arguments: str) -> list[str]:

@@ -52,14 +52,19 @@ class SimCaller final : public engine_api::NodeCaller {
                                   own_.process().clock().wall_now());
     auto& volumes = world_.volumes[host.hostname()];
     const std::string name = target.substr(target.rfind('/') + 1);
+    if (request.method == "DELETE" && world_.on_volume_removed)
+      world_.on_volume_removed(host, name);
     if (request.method == "DELETE") return {volumes.erase(name) > 0 ? 204 : 404, ""};
     if (request.method == "POST") {
-      const json volume = json::parse(request.body);
+      json volume = json::parse(request.body);
+      volume.emplace("Driver", "local");
       if (world_.on_volume) world_.on_volume(host, volume);
       volumes.emplace(volume.at("Name"), volume);
       return {201, request.body};
     }
-    if (target.starts_with("/volumes/")) return {volumes.contains(name) ? 200 : 404, "{}"};
+    if (target.starts_with("/volumes/"))
+      return volumes.contains(name) ? fakes::DockerResponse{200, volumes[name].dump()}
+                                    : fakes::DockerResponse{404, "{}"};
     json list = json::array();
     for (const auto& [each, volume] : volumes) list.push_back(volume);
     return {200, json{{"Volumes", list}}.dump()};
@@ -96,6 +101,7 @@ void WiredHerd::add_host(const std::function<void(agent::NodeSettings&)>& change
         ports.caller = caller.get();
         ports.links = &links.at(added.number() - 1u);
         ports.relay = &relay;
+        if (change_ports) change_ports(added, ports);
       };
   added.change_settings = [change_settings, &added](agent::NodeSettings& settings) {
     settings.link_address = "10.0.0." + std::to_string(added.number());

@@ -21,7 +21,10 @@ struct WiredHerd {
   double loss = 0;                                             ///< Of calls, and again of answers.
   std::map<std::string, std::map<std::string, json>> volumes;  ///< By host and name.
   std::function<void(const SimHost&, const json& volume)>
-      on_volume;                ///< Sees each one that is created.
+      on_volume;  ///< Sees each one that is created.
+  std::function<void(const SimHost&, const std::string& volume)> on_volume_removed;
+  /// Is given the ports of each agent of hosts that are added from now on.
+  std::function<void(SimHost&, agent::NodePorts&)> change_ports;
   std::deque<KeptLinks> links;  ///< In the order of the hosts.
   WillingRelay relay;
   std::vector<std::unique_ptr<SimHost>> hosts;

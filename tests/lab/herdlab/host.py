@@ -9,6 +9,7 @@ from typing import Any
 from . import processes
 from .agent import Agent
 from .daemon import Dockerd, ask, daemon_of
+from .keeper import thaw_below
 from .polling import until
 
 # Runs as the child of tini, which is process 1 of the host. $1: state directory, $2: host name.
@@ -102,7 +103,12 @@ class Host:
             return
         outer = processes.parent_of(init)
         processes.send_signal(init, signal.SIGKILL)
-        until(lambda: not processes.is_running(init), 30, what=f"{self.name} goes off")
+
+        def is_off() -> bool:
+            thaw_below(f"{self.lab.directory.name}-h{self.number}")
+            return not processes.is_running(init)
+
+        until(is_off, 30, what=f"{self.name} goes off")
         if outer:
             until(lambda: not processes.is_running(outer), 30, what=f"{self.name} goes off")
         self._init_file.unlink(missing_ok=True)

@@ -43,6 +43,13 @@ def thaw(cgroup, files):
                 pathlib.Path(cgroup, file).write_text(word, encoding="ascii")
 
 
+def thaw_below(name):
+    """All that dockerd has below its --cgroup-parent."""
+    for top in (path for pattern in (name, f"freezer/{name}") for path in pathlib.Path("/sys/fs/cgroup").glob(pattern)):
+        for directory, _, files in os.walk(top):
+            thaw(directory, files)
+
+
 def remove_cgroups(name, seconds=PATIENCE):
     """Removes what dockerd left below its --cgroup-parent, under cgroup v1 and v2."""
     root = pathlib.Path("/sys/fs/cgroup")

@@ -12,7 +12,7 @@ from .debian import bootstrap, mirror
 
 SUITE = os.environ.get("DOCKHERD_LAB_SUITE", "trixie")
 PACKAGES = ("ca-certificates", "iproute2", "iptables", "procps", "kmod", "docker.io", "docker-cli",
-            "docker-buildx", "docker-compose")
+            "docker-buildx", "docker-compose", "restic")
 MACHINE = "/machine"  # Where that system has this machine's files.
 # $1: the system, $2: a folder that is to be seen there at its own path, $3: where to work. What follows is run.
 ENTER = f"""

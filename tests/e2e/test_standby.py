@@ -1,0 +1,132 @@
+"""Standby copies and failover on real daemons. test_standby_faults has faults at each step."""
+
+import json
+import pathlib
+
+import pytest
+
+from herdlab import until
+from herdlab.polling import throughout
+from standby_herd import WRITER, Standbys, read_volume, running, standby_hosts, standbys  # noqa: F401
+
+PROJECT = f"""
+services:
+  db:
+    image: busybox
+    command: [sh, -c, {json.dumps(WRITER.replace("$", "$$"))}]
+    volumes: ["rows:/a", "log:/b"]
+    healthcheck: {{test: test -e /a/rows, interval: 1s}}
+volumes:
+  log:
+  rows:
+    labels: {{LABELS}}
+"""
+
+
+def deploy(herd: Standbys, folder: pathlib.Path, labels: str, check: bool = True) -> str:
+    (folder / "compose.yaml").write_text(PROJECT.replace("LABELS", labels))
+    return herd.dockherd("up", "-f", folder / "compose.yaml", "-p", "shop", check=check).err
+
+
+def task_of(herd: Standbys) -> str:
+    return until(lambda: herd.docker("ps", "-q", "--filter", "name=shop_db", "--filter", "status=running").text, 60, what="the task runs", interval=0.3)
+
+
+@pytest.mark.old_docker
+def test_a_container_starts_on_a_copy_of_one_moment_and_its_old_host_keeps_its_data(standbys: Standbys) -> None:  # noqa: F811
+    old = standbys.hosts["host1"]
+    standbys.docker("network", "create", "back", user="bob")
+    standbys.write("db", "--restart", "always", "--network", "back", user="bob")
+    rows = until(lambda: standbys.rows("db"))
+    (host,) = standbys.current("db")
+    assert "db" not in standbys.volumes("dora") and "has a standby: see" in standbys.dockherd("failover", "-y", "db", user="dora", check=False).err
+    assert standbys.dockherd("volume", "ls", "--format", "{{.Name}} {{.Host}} {{.Standby}}", user="bob").lines[1].startswith(f"db-log host1 {host} (")
+    assert f'dockherd_standby_age_seconds{{volume="db, db-log",standby="{host}"}}' in standbys.herd.ask("mona", 0)("GET", "/metrics").text
+    refusal = standbys.docker("run", "-v", "db:/a", "-e", f"constraint:node=={host}", "busybox", "true", check=False).err
+    assert "the volume db has a standby, and is on host1" in refusal
+
+    standbys.off("host1")
+    assert "its host host1 does not answer" in standbys.dockherd("doctor", check=False).out
+    assert "all that was written since is lost" in standbys.dockherd("failover", "db", "--dry-run", user="bob").err
+    assert "add --yes" in standbys.dockherd("failover", "db", user="bob", check=False).err and running(standbys.hosts[host]) == []
+    assert standbys.dockherd("failover", "-y", "db", user="bob").out == f"db is on {host}\n"
+    assert until(lambda: standbys.starts("db")[1:])[0][0] >= rows
+    assert standbys.herd.told("volume-failover")["host"] == host
+    assert standbys.current("db") == [({"host2", "host3"} - {host}).pop()]
+
+    standbys.repair()
+    kept = standbys.kept("db")
+    assert (kept["host"], kept["owner"]) == ("host1", "bob") and running(old) == []
+    assert read_volume(old, kept["name"], "rows").count("row") >= standbys.starts("db")[1][0]
+    standbys.docker("volume", "prune", "-f", *standbys.docker_command().named_volumes_too())
+    assert f"docker volume rm {kept['name']}" in standbys.dockherd("doctor", check=False).out
+    # Without a running container, a new one still goes to the data.
+    standbys.docker("rm", "-f", "db")
+    assert len(standbys.docker("run", "--rm", "-v", "db:/a", "busybox", "cat", "/a/starts").lines) == 2
+
+
+def test_a_service_gets_its_standby_from_a_changed_file_and_fails_over_by_itself(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+    assert 'did you mean "dockherd.standby.interval"' in deploy(standbys, tmp_path, "dockherd.standby.intervall: 1s", check=False)
+    deploy(standbys, tmp_path, "")
+    deploy(standbys, tmp_path, "dockherd.standby: 1, dockherd.standby.interval: 1s, dockherd.failover: auto, dockherd.failover.after: 20s")
+    (host,) = standbys.current("shop_rows")
+    old = standbys.hosts[standbys.volume("shop_rows")["host"]]
+    # A round is no `docker pause`, which would make it unhealthy.
+    throughout(lambda: "(healthy)" in old.docker("ps", "--filter", "name=shop_db"), 2, interval=0.3)
+    rows = standbys.rows(task_of(standbys))
+    standbys.current("shop_rows")
+
+    old.cut()
+    standbys.until_lost(old.name)
+    until(lambda: running(standbys.hosts[host]) or not running(old), 60, what="the host that is cut off stops its task", interval=0.3)
+    assert running(standbys.hosts[host]) == []
+    assert standbys.herd.told("volume-failover")["automatic"] and running(old) == []
+    assert until(lambda: standbys.starts(task_of(standbys))[2:])[0][0] >= rows
+
+    standbys.repair()
+    assert standbys.kept("shop_rows")["host"] == old.name and "shop_db" not in old.docker("ps", "-a")
+    standbys.dockherd("down", "shop", "--volumes")
+
+
+def test_a_planned_failover_and_a_move_send_only_what_is_new(standbys: Standbys) -> None:  # noqa: F811
+    standbys.write("db", **{"dockherd.standby": "0"})
+    standbys.docker("exec", "db", "dd", "if=/dev/urandom", "of=/a/large", "bs=1M", "count=20")
+    digest = standbys.docker("exec", "db", "md5sum", "/a/large").text
+    assert "dockherd.standby=1" in standbys.dockherd("volume", "label", "db", "dockherd.standby=1").lines
+    standbys.current("db")
+
+    sent, rows = sum(each.sent() for each in standbys.herd.hosts), standbys.rows("db")
+    assert "nothing is lost" in standbys.dockherd("failover", "-y", "db").err
+    assert until(lambda: standbys.starts("db")[1:])[0][0] >= rows and running(standbys.hosts["host1"]) == []
+    assert standbys.current("db") == ["host1"] and list(standbys.volumes()) == ["db", "db-log"]
+
+    rows = standbys.rows("db")
+    standbys.dockherd("move", "db")
+    assert running(standbys.hosts["host1"]) == ["db"] and standbys.starts("db")[2][0] >= rows
+    # The new standby's first copy may have begun. Each of three whole copies would be as much again.
+    assert sum(each.sent() for each in standbys.herd.hosts) - sent < 40 << 20
+    assert standbys.docker("exec", "db", "md5sum", "/a/large").text == digest
+    assert standbys.current("db") != ["host1"] and standbys.volume("db")["host"] == "host1"
+
+
+def test_a_cluster_s_files_fail_over_and_move(standbys: Standbys) -> None:  # noqa: F811
+    standbys.herd.action("create-cluster", "bob", 0, name="lab", image="busybox", share="/files", host="host3")
+    standbys.herd.cluster("lab", "ready")
+
+    def note(text: str) -> list[str]:
+        return standbys.docker("exec", "node-1.lab.bob", "sh", "-c", f"echo {text} >> /files/notes; cat /files/notes", user="bob").lines
+
+    note("one")
+    standbys.dockherd("cordon", "host3")
+    try:
+        standbys.dockherd("drain", "host1", "--wait")
+        assert standbys.volume("cluster/lab.bob")["host"] == "host2" and note("two") == ["one", "two"]
+    finally:
+        standbys.dockherd("uncordon", "host1")
+    standbys.dockherd("volume", "label", "cluster/lab", "dockherd.standby=1", "dockherd.standby.interval=1s", user="bob")
+    assert standbys.current("cluster/lab.bob") == ["host1"]
+    standbys.dockherd("uncordon", "host3")
+    standbys.off("host2")
+    standbys.dockherd("failover", "-y", "cluster/lab", user="bob")
+    assert note("three") == ["one", "two", "three"]
+    assert standbys.herd.cluster("lab", "ready")["home"] == "host1"

@@ -1,0 +1,179 @@
+"""Each fault at each step of a round and of a failover, on real daemons. The simulation has more of them, and in the usual run."""
+
+import contextlib
+import pathlib
+import time
+from collections.abc import Callable
+
+import pytest
+
+from herdlab import throughout, until
+from herdlab.host import Host
+from standby_herd import Standbys, read_volume, running, standby_hosts, standbys  # noqa: F401
+
+pytestmark = pytest.mark.long
+
+# Keeps a large file changing, so that finding its changes takes a while.
+BUSY = "while :; do dd if=/dev/urandom of=/a/large bs=4k count=1 conv=notrunc 2> /dev/null; usleep 100000; done"
+
+
+def copy_on(host: Host) -> pathlib.Path:
+    return until(lambda: next((host.directory / "data" / "volumes").glob("dockherd-storage-standby-*/_data"), None), 30)
+
+
+def journal_of(host: Host) -> tuple[int, int]:
+    """Its bytes that are not committed, and those that are."""
+    sizes, copy = [0, 0], copy_on(host)
+    last = int((copy / "state").read_text().partition("last_pass=")[2].split()[0])
+    for each in (copy / "journal").iterdir():
+        with contextlib.suppress(FileNotFoundError):
+            sizes[int(each.name) <= last] += each.stat().st_size
+    return sizes[0], sizes[1]
+
+
+def is_frozen(host: Host, container: str) -> bool:
+    top, below = pathlib.Path("/sys/fs/cgroup"), f"{host.lab.directory.name}-h{host.number}/{container}"
+    files = (top / "freezer" / below / "freezer.state", top / below / "cgroup.freeze")
+    return any(each.exists() and each.read_text() in ("FROZEN\n", "1\n") for each in files)
+
+
+def kill_helpers(herd: Standbys, host: Host) -> None:
+    host.run("pkill", "-KILL", "-f", "dockherd-carrier obey", check=False)
+
+
+FAULTS: dict[str, Callable[[Standbys, Host], object]] = {
+    "agent": lambda herd, host: herd.herd.agents[host.number - 1].kill(),
+    "helper": kill_helpers,
+    "daemon": lambda herd, host: host.crash_dockerd(),
+    "cable": lambda herd, host: host.cut(),
+    "power": lambda herd, host: host.off(),
+}
+
+
+@pytest.mark.parametrize("step", ["sending", "frozen", "applying"])
+@pytest.mark.parametrize("side", ["primary", "standby"])
+@pytest.mark.parametrize("fault", FAULTS)
+def test_a_round_that_breaks_off_leaves_one_moment(standbys: Standbys, step: str, side: str, fault: str) -> None:  # noqa: F811
+    standbys.write("db", "--restart", "always")
+    standbys.docker("exec", "db", "dd", "if=/dev/zero", "of=/a/large", "bs=1M", "count=40")
+    standbys.docker("exec", "-d", "db", "sh", "-c", BUSY)
+    rows, container = standbys.rows("db"), standbys.docker("inspect", "-f", "{{.Id}}", "db").text
+    primary, standby = standbys.hosts["host1"], standbys.hosts[standbys.current("db")[0]]
+    if step != "frozen":
+        standbys.docker("exec", "-d", "db", "dd", "if=/dev/urandom", "of=/a/new", "bs=1M", "count=30")
+    reached = {"sending": lambda: journal_of(standby)[0] > 1 << 20, "applying": lambda: journal_of(standby)[1] > 1 << 20,
+               "frozen": lambda: is_frozen(primary, container)}
+    until(reached[step], 30, what=step, interval=0.001, backoff=0)
+    FAULTS[fault](standbys, primary if side == "primary" else standby)
+
+    if (side, fault) != ("primary", "power"):
+        if fault != "helper":  # The agent must thaw what a killed sender has left.
+            until(lambda: not is_frozen(primary, container), 15, what="it thaws without any agent")
+        standbys.repair()
+        standby = standbys.hosts[standbys.current("db")[0]]
+        written = standbys.rows("db")
+        until(lambda: standbys.rows("db") > written, what="the writer goes on")
+        primary.off()
+    standbys.until_lost("host1")
+    standbys.dockherd("failover", "-y", "db")
+    assert until(lambda: standbys.starts("db")[1:])[-1][0] >= rows and running(standby) == ["db"]
+
+
+@pytest.mark.parametrize("step", ["decided", "closed", "promoted", "returned"])
+@pytest.mark.parametrize("fault", ["agent", "helper", "daemon", "power"])
+def test_a_failover_goes_on_after_a_fault(standbys: Standbys, step: str, fault: str) -> None:  # noqa: F811
+    standbys.write("db", "--restart", "always")
+    rows = until(lambda: standbys.rows("db"))
+    old, new = standbys.hosts["host1"], standbys.hosts[standbys.current("db")[0]]
+    copy, volumes = copy_on(new), new.directory / "data" / "volumes"
+    standbys.off("host1")
+    standbys.herd.action("failover", "root", 4 - new.number, name="db")
+    reached = {"decided": lambda: True, "closed": lambda: not copy.exists() or "is_closed=1" in (copy / "state").read_text(),
+               "promoted": (volumes / "db-log" / "_data" / "rows").exists, "returned": lambda: running(new)}
+    until(reached[step], 30, what=step, interval=0.001, backoff=0)
+    if step == "returned":
+        old.on()
+        standbys.herd.agents[0].start()
+        until(lambda: any((old.directory / "data" / "volumes").glob("db-from-*")), 60, what="it puts its data aside", interval=0.001, backoff=0)
+    FAULTS[fault](standbys, old if step == "returned" else new)
+
+    standbys.repair()
+    until(lambda: not standbys.volume("db")["former"] and running(new) == ["db"], 90, what="the failover is over", interval=0.3)
+    assert until(lambda: standbys.starts("db")[1:])[0][0] >= rows and running(old) == []
+    assert all(read_volume(old, standbys.kept(name)["name"], "rows").count("row") >= rows - 1 for name in ("db", "db-log"))
+    standbys.current("db")
+
+
+def test_a_standby_with_a_full_disk_is_told_of_and_made_anew_elsewhere(standbys: Standbys) -> None:  # noqa: F811
+    standbys.write("db")
+    full = standbys.hosts[standbys.current("db")[0]]
+    other = ({"host2", "host3"} - {full.name}).pop()
+    standbys.dockherd("cordon", other)
+    inside = ["nsenter", "-t", full.run("pidof", "dockerd").stdout.strip(), "-m"]
+    full.run(*inside, "mount", "-t", "tmpfs", "-o", "size=25m", "small", copy_on(full))
+    try:
+        kill_helpers(standbys, full)
+        time.sleep(1)
+        standbys.current("db")
+        standbys.docker("exec", "db", "dd", "if=/dev/urandom", "of=/a/large", "bs=1M", "count=30")
+        assert "No space left" in standbys.herd.told("standby-late")["text"]
+        assert "No space left" in " ".join(standbys.dockherd("doctor", "--format", "{{.Text}}", check=False).lines)
+        assert 'dockherd_standbys_missing{volume="db, db-log"} 1' in standbys.herd.ask("mona", 0)("GET", "/metrics").text
+        assert standbys.volume("db")["standbys"][0]["age"] > 10
+        standbys.dockherd("uncordon", other)
+        assert standbys.current("db") == [other]
+    finally:
+        full.run(*inside, "umount", "--lazy", copy_on(full))
+
+
+def test_execs_do_not_meet_the_freeze(standbys: Standbys) -> None:  # noqa: F811
+    standbys.write("db")
+    standbys.docker("exec", "db", "dd", "if=/dev/zero", "of=/a/large", "bs=1M", "count=200")
+    standbys.docker("exec", "-d", "db", "sh", "-c", BUSY)
+    standbys.current("db")
+    last = standbys.volume("db")["standbys"][0]["rounds"] + 8
+    for _ in range(2_000):
+        standbys.docker("exec", "db", "true")
+        if standbys.volume("db")["standbys"][0]["rounds"] > last:
+            return
+    pytest.fail("the execs have held up the rounds")
+
+
+def test_a_container_that_asks_for_rescheduling_does_not_start_empty(standbys: Standbys) -> None:  # noqa: F811
+    standbys.write("db", "-e", "reschedule:on-node-failure")
+    rows = until(lambda: standbys.rows("db"))
+    standbys.current("db")
+    standbys.off("host1")
+    throughout(lambda: not running(standbys.hosts["host2"]) + running(standbys.hosts["host3"]), 12)
+    standbys.dockherd("failover", "-y", "db")
+    assert until(lambda: standbys.starts("db")[1:])[0][0] >= rows
+
+
+def test_of_two_standbys_the_newer_one_takes_over(standbys: Standbys) -> None:  # noqa: F811
+    standbys.write("db", **{"dockherd.standby": "2"})
+    standbys.current("db", 2)
+    standbys.off("host2")
+    standbys.docker("exec", "db", "touch", "/a/later")
+    until(lambda: next(standbys.hosts["host3"].directory.glob("data/volumes/*/_data/volumes/db/later"), None), 30)
+    standbys.hosts["host1"].off()
+    standbys.hosts["host2"].on()
+    standbys.herd.agents[1].start()
+    standbys.until_lost("host1")
+    until(lambda: standbys.dockherd("failover", "-y", "db", check=False).out == "db is on host3\n", 30, interval=1)
+    standbys.docker("exec", "db", "ls", "/a/later")
+
+
+def test_a_container_that_its_daemon_starts_again_gets_no_clients(standbys: Standbys) -> None:  # noqa: F811
+    standbys.docker("network", "create", "back")
+    standbys.write("db", "--restart", "always", "--network", "back")
+    standbys.docker("exec", "db", "sh", "-c", "echo mine > /own-file")
+    standbys.docker("run", "-d", "--name", "client", "--network", "back", "-e", "constraint:node==host3", "busybox", "sleep", "600")
+    standbys.current("db")
+    standbys.off("host1")
+    standbys.dockherd("failover", "-y", "db")
+    address = standbys.docker("inspect", "-f", "{{.NetworkSettings.Networks.back.IPAddress}}", "db").text
+    standbys.docker("exec", "-d", "client", "sh", "-c", "while :; do nslookup -type=a db. | grep '^Address: ' >> /seen; done")
+    standbys.repair()
+    standbys.kept("db")
+    assert set(standbys.docker("exec", "client", "cat", "/seen").lines) == {f"Address: {address}"}
+    assert standbys.hosts["host1"].docker("ps", "-a", "--filter", "name=db-before-failover", "--format", "{{.State}}") == "exited"
