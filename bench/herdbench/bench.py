@@ -59,16 +59,16 @@ class Bench:
         if self._lab is None:
             self._lab = Lab(binaries=self.binaries)
             self._lab.up(3)
-            self._agents = self._lab.start_agents(conf={"limits": UNLIMITED, **self.key()})
+            self._agents = self._lab.start_agents(conf={"limits": UNLIMITED, **self.key(self._lab)})
             herd_is_whole(self._agents)
             processes.prefer(processes.marked_pids(self._lab.directory), self.nice)
         return self._lab.hosts, self._agents
 
-    def key(self):
+    def key(self, lab):
         """What conf.json has of a key, if there is to be one."""
         if not self.options.key:
             return {}
-        file = pathlib.Path(self._lab.directory) / "herd.key"
+        file = pathlib.Path(lab.directory) / "herd.key"
         subprocess.run([self.program("dockherd"), "keygen", file], check=True, capture_output=True)
         return {"key": str(file)}
 

@@ -1,4 +1,4 @@
-"""A cluster with Debian's sshd and Jupyter, used through another host, which is also the home of its files."""
+"""A cluster with Debian's sshd and Jupyter, used through another host."""
 
 import contextlib
 import json
@@ -12,7 +12,6 @@ from working_herd import TOKENS, working_herd
 
 from .bench import Bench
 from .jobs import report_medians, timed
-from .report import Row
 
 
 def run_cell(kernel: websocket.WebSocket) -> None:
@@ -42,6 +41,3 @@ def run(bench: Bench) -> None:
             run_cell(kernel)
             report_medians(bench, lambda: {("ssh into a node, and out", 1): ssh("true"),
                                            ("a cell in the workspace", 1): timed(lambda: run_cell(kernel))})
-        for what, script in (("writing", "dd if=/dev/zero of=/files/big bs=1000000 count=200"), ("reading", "cat /files/big > /dev/null")):
-            bench.report.add(Row(f"shared files, {what} 200 MB", 200 / ssh(script), unit="MB/s"))
-        bench.report.add(Row("shared files, one of 1,000 new ones", ssh("for n in $(seq 1000); do echo x > /files/$n; done"), unit="ms"))
