@@ -90,6 +90,17 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The certificate of {{ $labels.name }} ends within a week"
+      - alert: DockherdStandbyMissing
+        expr: dockherd_standbys_missing{job="dockherd"} > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The volume {{ $labels.volume }} lacks a current standby"
+      - alert: DockherdBackupOverdue
+        expr: dockherd_backup_overdue{job="dockherd"} == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "The backup of the volume {{ $labels.volume }} is overdue"
       - alert: DockherdRouteHasNoContainer
         expr: max without (instance) (dockherd_route_ready_containers{job="dockherd"}) == 0
         for: 5m
