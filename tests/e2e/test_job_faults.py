@@ -75,6 +75,7 @@ def test_prunes_lose_nothing_and_repeat_nothing(work: WorkingHerd) -> None:
     work.everywhere("volume", "rm", "dockherd-card-forged")
 
 
+@pytest.mark.long  # The simulation loses the leader, too: each_task_runs_once_for_many_seeds.
 def test_work_and_a_schedule_go_on_without_the_leaders_host(work: WorkingHerd) -> None:
     work.run("tick", "true", schedule="* * * * *", host="host3")
     first = work.job("tick")["created"] // 60 + 1

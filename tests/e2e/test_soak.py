@@ -33,6 +33,7 @@ def young_herd(breakable_herd):
         agent.environment = None
 
 
+@pytest.mark.long  # test_faults.py has each of these faults by itself.
 def test_after_a_minute_of_coming_going_and_breaking_all_is_as_before(young_herd):
     herd = young_herd
     soak = Soak(herd.hosts, herd.agents, seed=1)
