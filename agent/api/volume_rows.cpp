@@ -1,6 +1,7 @@
 #include "agent/api/volume_rows.hpp"
 
 #include "agent/controllers/standby/backup_plan.hpp"
+#include "agent/controllers/standby/volume_places.hpp"
 #include "base/durations.hpp"
 #include "base/object_text.hpp"
 #include "base/own_volumes.hpp"
@@ -90,6 +91,14 @@ void add_group_problems(const std::string& name, const GroupSight& sight, json& 
     problems.push_back(problem);
   if (group.wanted.fails_over_itself && group.record->hosts.size() < replicas_of_a_record)
     problems.push_back("it does not fail over by itself, as that needs three hosts");
+  for (const auto& [volume, known] : group.volumes) {
+    const auto own = placement::read_volume_policy(known.policy);
+    if (own && !own->backup.empty() &&
+        (own->backup != group.wanted.backup || own->secret != group.wanted.secret))
+      problems.push_back("the backup labels of " + volume +
+                         " do not hold, as it is backed up with " + group.names() +
+                         ": give all the same schedule and secret");
+  }
   for (const GroupContainer& container : group.containers) {
     if (group.wanted.standbys > 0 && !container.folders.empty())
       problems.push_back(container.name + " mounts " + join(container.folders) +
@@ -144,8 +153,8 @@ void add_group_to_row(json& row, const std::string& volume, const GroupSight& si
   const KnownGroup& group = sight.group;
   if (row.is_null()) row = empty_volume_row(volume);
   const auto& labels = group.volumes.at(volume).labels;
-  if (labels.contains(std::string(trust::owner_label)))
-    row["owner"] = labels.at(std::string(trust::owner_label));
+  // Not the owner of a namesake on another host. A cluster's files have the cluster's.
+  if (!is_own_volume(volume)) row["owner"] = owner_in_labels(labels);
   json problems = json::array(), former = json::array(), containers = json::array();
   add_group_problems(row["name"], sight, problems);
   for (const StandbyHost& standby : group.standbys) {

@@ -20,6 +20,13 @@ Result<Snapshot> snapshot_called(const std::vector<Snapshot>& snapshots, const s
     if (wanted.empty() || wanted == "latest") found = {each};
     if (!wanted.empty() && each.id.starts_with(wanted)) found.push_back(each);
   }
+  const auto is_another_s = [&found](const Snapshot& each) {
+    return each.herd != found.front().herd || each.owner != found.front().owner;
+  };
+  if ((wanted.empty() || wanted == "latest") && std::ranges::any_of(snapshots, is_another_s))
+    return Error(errc::ambiguous, "several herds or users have snapshots of " +
+                                      shortened(volume, 120) +
+                                      ": name one of dockherd volume snapshots");
   if (found.size() == 1) return found.front();
   if (found.empty())
     return Error(errc::not_found, "the repository has no snapshot " +
@@ -98,6 +105,11 @@ asio::awaitable<Result<std::string>> VolumeService::place_restore(RestoreOrder& 
       if (auto may = trust::may_take_name(users_of(herd_), caller.name, target); !may)
         co_return may.error();
     }
+    // An anonymous volume has no owner's label, so its containers' owner counts.
+    const GroupVersion group = book_.with_volume(target);
+    if (!caller.is_admin() && group != nullptr && !is_own_volume(target) &&
+        group->owner != caller.name)
+      co_return trust::forbidden("the volume " + target + " is not yours");
     if (row.is_null() || is_anonymous_volume(target)) continue;
     if (!caller.is_admin() && row["owner"] != caller.name)
       co_return trust::forbidden("the volume " + target + " is not yours");

@@ -46,13 +46,13 @@ class Volumes:
         def standby() -> Any:
             return next(iter(self.action("list-volumes", name="rows", sizes=False)["volumes"][0]["standbys"]), {"rounds": 0})
         before = standby()["rounds"]
-        until(lambda: time.sleep(0.3) or standby()["rounds"] > before, 600, "a round ends")
+        until(lambda: standby()["rounds"] > before, 600, "a round ends", interval=0.3)
         return standby()
 
     def remove(self) -> None:
         self.first.docker("rm", "-f", "db")
         self.first.docker("volume", "rm", "rows")
-        until(lambda: time.sleep(0.2) or not any(host.containers() for host in self.hosts.values()), 60, "the standby is gone")
+        until(lambda: not any(host.containers() for host in self.hosts.values()), 60, "the standby is gone", interval=0.2)
 
 
 def cpu_seconds(host: Host) -> float:
@@ -101,8 +101,8 @@ def measure_postgresql(bench: Bench, herd: Volumes) -> None:
     herd.first.daemon.load(package_image("postgresql:latest", *database.packages))
     herd.first.docker("run", "-d", "--name", "db", "--init", "-e", f"SCALE={1 if bench.quick else 20}", "-v", "rows:/data", "postgresql",
                       "sh", "-ec", database.server.replace("128MB", "1GB"))
-    until(lambda: time.sleep(0.5) or "accept connections" in herd.first.run("docker", "-H", f"unix://{herd.first.docker_socket}", "logs", "db").stderr,
-          120, "PostgreSQL answers")
+    until(lambda: "accept connections" in herd.first.run("docker", "-H", f"unix://{herd.first.docker_socket}", "logs", "db").stderr,
+          120, "PostgreSQL answers", interval=0.5)
     herd.first.docker("exec", "db", "sh", "-c", database.prepare)
 
     def pgbench() -> float:
@@ -128,12 +128,12 @@ def measure_postgresql(bench: Bench, herd: Volumes) -> None:
     bench.report.add(Row("freeze in that round", after["frozen"], unit="s", note=f"{after['size'] / 1e6:.0f} MB"))
 
     new = herd.hosts[after["host"]]
-    until(lambda: time.sleep(0.2) or herd.action("list-volumes", name="rows", sizes=False)["missing"], 60, "its host is lost")
+    until(lambda: herd.action("list-volumes", name="rows", sizes=False)["missing"], 60, "its host is lost", interval=0.2)
     decided = time.monotonic()
     herd.action("failover", name="rows")
-    until(lambda: time.sleep(0.02) or any(each["Names"] == ["/db"] and each["State"] == "running" for each in new.containers()), 60, "it runs")
+    until(lambda: any(each["Names"] == ["/db"] and each["State"] == "running" for each in new.containers()), 60, "it runs", interval=0.02)
     bench.report.add(Row("from a failover's decision until the container runs", time.monotonic() - decided, unit="s", target=5))
-    until(lambda: time.sleep(0.1) or new.docker("exec", "db", "sh", "-c", database.count, check=False), 300, "it answers")
+    until(lambda: new.docker("exec", "db", "sh", "-c", database.count, check=False), 300, "it answers", interval=0.1)
     bench.report.add(Row("until PostgreSQL has recovered and answers", time.monotonic() - decided, unit="s"))
 
 

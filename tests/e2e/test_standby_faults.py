@@ -149,6 +149,26 @@ def test_a_container_that_asks_for_rescheduling_does_not_start_empty(standbys: S
     assert until(lambda: standbys.starts("db")[1:])[0][0] >= rows
 
 
+def test_writes_of_a_container_that_is_started_during_a_handover_are_kept(standbys: Standbys) -> None:  # noqa: F811
+    standbys.write("db")
+    old, new = standbys.hosts["host1"], standbys.hosts[standbys.current("db")[0]]
+    standbys.herd.action("failover", "root", 0, name="db")
+    until(lambda: not running(old), 30, interval=0.001, backoff=0)
+    old.docker("start", "db")
+    assert standbys.kept("db")["host"] == "host1"
+    until(lambda: running(new) == ["db"] and not running(old), 60)
+
+
+def test_an_operator_s_namesake_does_not_make_an_admin_s_volume_theirs(standbys: Standbys) -> None:  # noqa: F811
+    standbys.docker("run", "-d", "--name", "db", "--init", "-e", "constraint:node==host1", "-v", "db:/a", "busybox", "sleep", "600")
+    standbys.dockherd("volume", "label", "db", "dockherd.standby=1", "dockherd.standby.interval=1s")
+    standbys.current("db")
+    standbys.off("host1")
+    standbys.hosts["host3"].docker("volume", "create", "--label", "dockherd.owner=bob", "db")
+    assert "there is no volume" in standbys.dockherd("volume", "label", "db", "dockherd.standby=0", user="bob", check=False).err
+    standbys.hosts["host3"].docker("volume", "rm", "db")
+
+
 def test_of_two_standbys_the_newer_one_takes_over(standbys: Standbys) -> None:  # noqa: F811
     standbys.write("db", **{"dockherd.standby": "2"})
     standbys.current("db", 2)

@@ -29,6 +29,16 @@ std::string owner_tag(const VolumeGroup& group) {
   return "owner=" + group.owner;
 }
 
+/// A rule holds for the snapshots of just these volumes, so it takes none that also has another.
+/// Anonymous ones get new names, and do not count.
+std::string group_tag(const VolumeGroup& group) {
+  std::vector<std::string> names;
+  for (const auto& [name, volume] : group.volumes) {
+    if (!is_anonymous_volume(name)) names.push_back(name);
+  }
+  return "volumes=" + join(names, "+");
+}
+
 }  // namespace
 
 std::int64_t backup_due(const VolumeGroup& group, const placement::VolumePolicy& policy) {
@@ -124,7 +134,7 @@ std::string snapshot_in(std::string_view output) {
 std::string backup_command(const VolumeGroup& group, const std::string& herd, bool is_scheduled) {
   std::string command =
       "restic backup --json --quiet" + restic_host(herd) + " --tag=" + owner_tag(group);
-  if (is_scheduled) command += " --tag=scheduled";
+  if (is_scheduled) command += " --tag=scheduled," + group_tag(group);
   for (const auto& [name, volume] : group.volumes)
     command.append(" --tag=volume=").append(name).append(" ").append(snapshot_folder).append(name);
   return command;
@@ -137,7 +147,8 @@ std::string forget_command(const VolumeGroup& group, const std::string& herd) {
   });
   if (keep.empty() || labelled == group.volumes.end()) return "";
   std::string command = "restic forget --quiet --prune --group-by=host" + restic_host(herd) +
-                        " --tag=scheduled," + owner_tag(group) + ",volume=" + labelled->first;
+                        " --tag=scheduled," + owner_tag(group) + ",volume=" + labelled->first +
+                        "," + group_tag(group);
   for (const auto& [period, count] : keep)
     command.append(" --keep-").append(period).append("=").append(std::to_string(count));
   return command;

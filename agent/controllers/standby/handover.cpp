@@ -158,8 +158,13 @@ asio::awaitable<Result<void>> Handover::switch_over(std::string volume, std::str
   const auto need = co_await replicator_.need_standby(group, to);
   if (!need) co_return need.error();
   progress.step = "copying while its containers run";
+  const std::int64_t began = wall_seconds(herd_);
   auto done = co_await replicator_.round(group->key(), to, progress.bytes);
   if (!done) co_return done;
+  // Retirement knows a start during the handover by its second, which must not be an earlier
+  // start's.
+  while (wall_seconds(herd_) == began) co_await herd_.clock.sleep_for(successor_look_interval);
+  const std::int64_t since = wall_seconds(herd_);
   const auto suspension = guard_.suspend(*group, "is being handed over to " + to);
   if (!suspension) co_return Error(errc::busy, "the volume " + group->names() + " is busy");
   progress.step = "stopping its containers";
@@ -171,7 +176,7 @@ asio::awaitable<Result<void>> Handover::switch_over(std::string volume, std::str
   const VolumeBook::Edit edit = [&](VolumeGroup& next) -> Result<void> {
     if (volume_names(next) != volume_names(*group) || !next.standby_on(to))
       return Error(errc::declined, "its containers have other volumes now");
-    fail_over(next, {to}, true, wall_seconds(herd_));
+    fail_over(next, {to}, true, since);
     return {};
   };
   if (!done) co_return done;

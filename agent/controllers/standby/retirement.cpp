@@ -5,12 +5,25 @@
 #include "base/move_names.hpp"
 #include "base/own_volumes.hpp"
 #include "base/text.hpp"
+#include "docker_client/docker_status.hpp"
 
 namespace dockherd::agent {
 
 namespace {
 
 constexpr std::chrono::milliseconds retirement_look{250};
+
+asio::awaitable<Result<bool>> has_any_started(HostDaemon own, std::vector<Mounter> mounters,
+                                              std::int64_t since) {
+  for (const Mounter& mounter : mounters) {
+    const auto inspection = co_await own.inspect(mounter.id);
+    if (!inspection) co_return inspection.error();
+    const WallTime started =
+        docker_client::parse_docker_time(text_at(*inspection, {"State", "StartedAt"}));
+    if (started.time_since_epoch() >= std::chrono::seconds(since)) co_return true;
+  }
+  co_return false;
+}
 
 }  // namespace
 
@@ -100,6 +113,16 @@ asio::awaitable<Result<void>> Retirement::remove_containers(GroupVersion group, 
   const std::vector<Mounter> mounters = mounted_.of(former.volumes);
   for (const Mounter& mounter : mounters) {
     if (done && mounter.runs()) done = co_await kill(mounter.id);
+  }
+  // One that was started during a handover may have written what the new primary lacks.
+  if (done && former.is_copied) {
+    const auto has_started = co_await has_any_started(daemons_.own(), mounters, former.since);
+    if (!has_started) co_return has_started.error();
+    const VolumeBook::Edit keep = [&former](VolumeGroup& next) {
+      for (FormerHost& each : next.former) each.is_copied &= each.host != former.host;
+      return Result<void>();
+    };
+    if (*has_started) co_return co_await book_.change(group, keep);
   }
   for (const Mounter& mounter : mounters) {
     if (done) done = co_await remove_container(mounter);

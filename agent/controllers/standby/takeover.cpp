@@ -90,12 +90,22 @@ asio::awaitable<Result<void>> Takeover::promote(GroupVersion group) {
   co_return done;
 }
 
-/// Returns its id, or that of the container which has its name here already.
+/// Returns its id, also when an earlier try has created it.
 asio::awaitable<Result<std::string>> Takeover::create(GroupContainer container) {
   const HostDaemon own = daemons_.own();
   const auto there = co_await own.inspect(container.name);
   if (!there) co_return there.error();
-  if (!there->is_null()) co_return find_text(*there, "Id");
+  // Docker also takes a name such as "db" for the first digits of an id.
+  if (find_text(*there, "Name") == "/" + container.name) {
+    const auto is_copied = [this](const json& mount) {
+      return book_.with_volume(find_text(mount, "Name")) != nullptr;
+    };
+    if (text_at(*there, {"Config", "Labels", trust::owner_label}) ==
+            text_at(container.body, {"Labels", trust::owner_label}) &&
+        std::ranges::any_of(member_at(*there, {"Mounts"}), is_copied))
+      co_return find_text(*there, "Id");
+    co_return Error(errc::declined, "another container has its name: rename or remove that one");
+  }
   const auto ticket = co_await claims_.claim(container.name, NameClaims::LostHosts::give_names);
   if (!ticket) co_return ticket.error();
   CreateOneAction action;

@@ -42,6 +42,11 @@ asio::awaitable<Result<bool>> VolumePlaces::keep(std::string path, std::string v
     json body{{"Name", kept}, {"Labels", {{placement::kept_label, volume}}}};
     if (!owner.empty()) trust::set_owner(body, owner);
     done = co_await own_.post("/volumes/create", std::move(body));
+    // That also succeeds for a volume which exists.
+    if (done) {
+      const placement::VolumeLabels labels{{std::string(trust::owner_label), owner}};
+      done = co_await check_place(own_, kept, labels);
+    }
   }
   // An empty volume may have lost its folder in a crash, and gets it back by this.
   if (done && (has_any || path.ends_with("/_data")))
