@@ -92,7 +92,8 @@ std::optional<Duration> PrimaryGuard::reconcile() {
     entry->lease.inherit(now, std::chrono::seconds(group->failover_after));
   }
   held_.clear();
-  for (const auto& [id, entry] : guarded_) {
+  const auto all = guarded_;  // An operation runs until it first waits, and drop() may never wait.
+  for (const auto& [id, entry] : all) {
     GroupVersion group = book_.find(entry->note.key);
     if (is_over(*entry, group)) {
       loop_.begin("primary/" + id, drop(entry));

@@ -8,6 +8,7 @@ namespace dockherd::agent {
 
 namespace {
 
+constexpr std::chrono::seconds turns_into_copy_within{60};
 constexpr std::chrono::milliseconds replication_look{250};
 constexpr std::chrono::minutes avoided_for{10};
 
@@ -88,6 +89,11 @@ StandbySight Replicator::sight_of(const KnownGroup& group, const StandbyHost& st
   const TimePoint now = herd_.clock.now();
   const auto copy = copy_of(group, standby.host);
   StandbySight sight{standby};
+  // After a handover it refuses rounds until it has turned its volumes into a copy.
+  if (const FormerHost* const former = group.former_on(standby.host);
+      former != nullptr && former->is_copied &&
+      wall_seconds(herd_) - former->since < turns_into_copy_within.count())
+    copy->failing_since.reset();
   if (copy->session || copy->taken) sight.standby.is_whole = copy->taken.has_value();
   // A first copy may take hours, and is late only when it fails.
   const bool may_be_late = sight.standby.is_whole || copy->failing_since;
