@@ -35,7 +35,7 @@ new=/var/cache/dockherd/new/${package##*/}
 cat >"$new"
 )sh" + (installs_docker ? docker_script() : apt_function) +
          R"sh(
-get --no-install-recommends --no-upgrade ca-certificates haproxy lego openssl
+get --no-install-recommends --no-upgrade ca-certificates haproxy lego openssl restic
 get --no-install-recommends --allow-downgrades "$new"
 rm -f /var/cache/dockherd/*.deb
 mv "$new" "$package"
