@@ -14,6 +14,12 @@ std::string copy_volume_of(const std::string& group_id) {
   return stored_copies.prefix + group_id;
 }
 
+asio::awaitable<Result<void>> with_lock_of(KeyedMutex& mutex, std::string key,
+                                           asio::awaitable<Result<void>> operation) {
+  const KeyedMutex::Lock lock = co_await mutex.lock(std::move(key));
+  co_return co_await std::move(operation);
+}
+
 }  // namespace
 
 CopyHolder::CopyHolder(Herd& herd, const Store& store, VolumeBook& book, const Daemons& daemons,
@@ -69,7 +75,7 @@ std::optional<Duration> CopyHolder::reconcile() {
     if (group != nullptr && group->id == id && !is_needed(*group))
       loop_.begin("copy/" + id, remove_if_confirmed(group), copies_look);
     if (last.is_sure && last.body.is_null() && last.stamp.term >= note.term)
-      loop_.begin("copy/" + id, remove(id), copies_look);
+      loop_.begin("copy/" + id, with_lock_of(changing_, id, remove(id)), copies_look);
   }
   return copies_look;
 }
