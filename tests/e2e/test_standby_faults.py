@@ -151,12 +151,14 @@ def test_a_container_that_asks_for_rescheduling_does_not_start_empty(standbys: S
 
 def test_writes_of_a_container_that_is_started_during_a_handover_are_kept(standbys: Standbys) -> None:  # noqa: F811
     standbys.write("db")
+    # It ignores the signal, and so holds the handover up.
+    standbys.docker("run", "-d", "--name", "slow", "--stop-timeout", "5", "-v", "db:/a", "busybox", "sleep", "600")
     old, new = standbys.hosts["host1"], standbys.hosts[standbys.current("db")[0]]
     standbys.herd.action("failover", "root", 0, name="db")
-    until(lambda: not running(old), 30, interval=0.001, backoff=0)
+    until(lambda: running(old) == ["slow"], 30)
     old.docker("start", "db")
     assert standbys.kept("db")["host"] == "host1"
-    until(lambda: running(new) == ["db"] and not running(old), 60)
+    until(lambda: sorted(running(new)) == ["db", "slow"] and not running(old), 60)
 
 
 def test_an_operator_s_namesake_does_not_make_an_admin_s_volume_theirs(standbys: Standbys) -> None:  # noqa: F811

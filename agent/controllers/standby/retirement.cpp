@@ -13,14 +13,18 @@ namespace {
 
 constexpr std::chrono::milliseconds retirement_look{250};
 
+bool has_started_since(const json& inspection, std::int64_t since) {
+  const WallTime started =
+      docker_client::parse_docker_time(text_at(inspection, {"State", "StartedAt"}));
+  return started.time_since_epoch() >= std::chrono::seconds(since);
+}
+
 asio::awaitable<Result<bool>> has_any_started(HostDaemon own, std::vector<Mounter> mounters,
                                               std::int64_t since) {
   for (const Mounter& mounter : mounters) {
     const auto inspection = co_await own.inspect(mounter.id);
     if (!inspection) co_return inspection.error();
-    const WallTime started =
-        docker_client::parse_docker_time(text_at(*inspection, {"State", "StartedAt"}));
-    if (started.time_since_epoch() >= std::chrono::seconds(since)) co_return true;
+    if (has_started_since(*inspection, since)) co_return true;
   }
   co_return false;
 }
@@ -92,12 +96,19 @@ asio::awaitable<Result<void>> Retirement::remove_container(Mounter mounter) {
   const auto inspection = co_await own.inspect(mounter.id);
   if (!inspection) co_return inspection.error();
   if (inspection->is_null()) co_return Result<void>();
+  for (const auto& [volume, writes] : mounter.volumes) {
+    const GroupVersion group = book_.with_volume(volume);
+    const FormerHost* const former = group ? group->former_on(own.name()) : nullptr;
+    if (former != nullptr && former->is_copied && has_started_since(*inspection, former->since))
+      co_return Error(errc::busy, "a container has just been started");
+  }
   Result<FileChanges> changes = FileChanges();
   if (mounter.service.empty() && !mounter.is_herds_own)
     changes = co_await changes_of(own, *inspection);
   Result<void> done;
   if (changes && changes->data.empty()) {
-    done = co_await own.remove("/containers/" + mounter.id + "?force=1");
+    // Without force, so that this fails if it has been started since.
+    done = co_await own.remove("/containers/" + mounter.id);
     if (done) daemons_.hosts().changed(mounter.id, engine_api::ContainerChange::removed);
   } else {
     done = co_await own.tell(mounter.id,
