@@ -68,7 +68,7 @@ std::int64_t tell_entries(const std::string& path, std::string& reply,
   return std::ssize(reply) > most_reply_bytes ? -1 : 0;
 }
 
-std::int64_t tell_space(std::string& reply) {
+std::int64_t answer_space(std::string& reply) {
   struct statvfs is {};
   if (::statvfs("/", &is) < 0) return -1;
   reply =
@@ -83,7 +83,7 @@ int give_to_caller(int made, const char* path, const CallHead& head) {
   return ::lchown(path, head.user, is.st_gid == 0 ? head.group : is.st_gid);
 }
 
-std::int64_t open_file(const char* path, const CallHead& head) {
+std::int64_t answer_open(const char* path, const CallHead& head) {
   const std::int64_t how = head.numbers[0];
   OwnedDescriptor file;
   if ((how & creates) != 0) {
@@ -130,9 +130,9 @@ std::int64_t carry_out(const CallHead& head, const char* path, const std::string
     case Call::list:
       return tell_entries(path, reply);
     case Call::space:
-      return tell_space(reply);
+      return answer_space(reply);
     case Call::open:
-      return open_file(path, head);
+      return answer_open(path, head);
     case Call::read:
     case Call::write:
     case Call::sync:
