@@ -52,11 +52,13 @@ def run(bench: Bench) -> None:
             return statistics.median(each[0] for each in pairs), statistics.median(each[1] for each in pairs)
 
         tcp = f"nc {server} 9 -e dd of=/dev/null bs=1M 2> /dev/null"
-        for what, script in ((f"writing {MEGABYTES} MB", f"dd if=/dev/zero of=/files/large-$N bs=1M count={MEGABYTES}"),
-                             ("reading them", "dd if=/files/large-$N bs=128k"),
-                             ("writing them in blocks of 64 KB", f"dd if=/dev/zero of=/files/small-$N bs=64k count={MEGABYTES * 16}")):
+        for what, target, script in (
+                (f"writing {MEGABYTES} MB", 0.7, f"dd if=/dev/zero of=/files/large-$N bs=1M count={MEGABYTES}"),
+                ("reading them", 0.7, "dd if=/files/large-$N bs=128k"),
+                # Each write waits for its round trip, so that other hosts see it at once.
+                ("writing them in blocks of 64 KB", None, f"dd if=/dev/zero of=/files/small-$N bs=64k count={MEGABYTES * 16}")):
             ours, other = compare(script, tcp)
-            bench.report.add(Row(f"shared files, {what}", MEGABYTES / ours, MEGABYTES / other, "MB/s", 0.7, True, "TCP"))
+            bench.report.add(Row(f"shared files, {what}", MEGABYTES / ours, MEGABYTES / other, "MB/s", target, True, "TCP"))
         for what, script in WORK.items():
             bench.report.add(Row(f"{what}, the first time", timed(script.format("/files")), timed(script.format("/sshfs")), "s", 1, False, "sshfs"))
             ours, other = compare(script.format("/files"), script.format("/sshfs"), pause=0 if bench.quick else 2.5)

@@ -13,6 +13,7 @@ namespace dockherd::shared_fs {
 namespace {
 
 constexpr int seconds_to_connect = 3, milliseconds_between_tries = 200;
+constexpr std::size_t most_idle_connections = 16;
 
 std::optional<Reply> exchange(int socket, CallHead head, std::string_view path,
                               std::string_view data, const Patience& waits) {
@@ -74,10 +75,23 @@ void Client::look_up() {
   address_ = address;
 }
 
+Client::Connection Client::take_idle() {
+  const std::scoped_lock lock(idle_mutex_);
+  if (idle_.empty()) return {OwnedDescriptor()};
+  Connection last = std::move(idle_.back());
+  idle_.pop_back();
+  return last;
+}
+
+void Client::put_back(Connection connection) {
+  const std::scoped_lock lock(idle_mutex_);
+  if (idle_.size() < most_idle_connections) idle_.push_back(std::move(connection));
+}
+
 Reply Client::call(CallHead head, std::string_view path, std::string_view data,
                    const Patience& waits) {
-  thread_local OwnedDescriptor socket;
-  thread_local std::uint32_t connected_to = 0;
+  Connection connection = take_idle();
+  auto& [socket, connected_to] = connection;
   do {
     pollfd closed{socket.get(), POLLIN, 0};
     if (address_ == 0) look_up();
@@ -87,11 +101,14 @@ Reply Client::call(CallHead head, std::string_view path, std::string_view data,
     }
     if (socket.is_open()) {
       // The files may have got another home, while this one is silent.
-      const Patience stays = [this, &waits, asked = connected_to] {
+      const Patience stays = [this, &waits, asked = connection.address] {
         look_up();
         return address_ == asked && waits();
       };
-      if (auto reply = exchange(socket.get(), head, path, data, stays)) return *std::move(reply);
+      if (auto reply = exchange(socket.get(), head, path, data, stays)) {
+        put_back(std::move(connection));
+        return *std::move(reply);
+      }
       socket = OwnedDescriptor();
       if (!only_reads(head.call)) break;
     }

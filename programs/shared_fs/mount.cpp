@@ -51,10 +51,12 @@ void raise_read_ahead(const std::string& point) {
   if (::stat(point.c_str(), &status) < 0) return;  // It returns when the mount has been set up.
   const std::string setting = "/sys/class/bdi/" + std::to_string(major(status.st_dev)) + ":" +
                               std::to_string(minor(status.st_dev)) + "/read_ahead_kb";
-  if (::access(setting.c_str(), W_OK) < 0)
-    ::mount(nullptr, "/sys", nullptr, MS_REMOUNT | MS_BIND | MS_NOSUID | MS_NODEV | MS_NOEXEC,
-            nullptr);
+  constexpr unsigned long remount = MS_REMOUNT | MS_NOSUID | MS_NODEV | MS_NOEXEC;
+  // Without MS_BIND, as the file system of the container's network namespace is read-only, too.
+  const bool is_opened = ::access(setting.c_str(), W_OK) < 0 &&
+                         ::mount(nullptr, "/sys", nullptr, remount, nullptr) == 0;
   std::ofstream(setting) << read_ahead_kib;
+  if (is_opened) ::mount(nullptr, "/sys", nullptr, remount | MS_BIND | MS_RDONLY, nullptr);
 }
 
 }  // namespace
@@ -68,6 +70,9 @@ void mount_files(const std::string& folder, Client& client) {
   ::sigemptyset(&endings);
   for (const int each : {SIGTERM, SIGCHLD}) ::sigaddset(&endings, each);
   ::sigprocmask(SIG_BLOCK, &endings, nullptr);
+  struct sigaction only_at_its_end {};
+  only_at_its_end.sa_flags = SA_NOCLDSTOP;
+  ::sigaction(SIGCHLD, &only_at_its_end, nullptr);
   const int device = checked(::open("/dev/fuse", O_RDWR), "/dev/fuse");
   const std::string options =
       "fd=" + std::to_string(device) +

@@ -12,6 +12,7 @@ from typing import NamedTuple
 import pytest
 
 from herdlab import Lab, until
+from herdlab.host import Host
 
 pytestmark = pytest.mark.sanitized
 
@@ -19,7 +20,7 @@ pytestmark = pytest.mark.sanitized
 class Share(NamedTuple):
     one: pathlib.Path
     other: pathlib.Path
-    address: str
+    host: Host
 
 
 @pytest.fixture(scope="module")
@@ -33,7 +34,7 @@ def share() -> Iterator[Share]:
             host.spawn(lab.program("dockherd-files-checked"), job, f"/run/{name}", "home", log=log, more_environment={"SECRET": "sesame"})
             until(lambda: log.read_text() == "ready\n", 30, what=f"{name} is ready")
         inside = pathlib.Path(f"/proc/{host.init}", "root", "run")
-        yield Share(inside / "one/mount/files", inside / "other/mount/files", host.address)
+        yield Share(inside / "one/mount/files", inside / "other/mount/files", host)
         assert [(host.directory / f"{name}.log").read_text() for name in ("home", "one", "other")] == ["ready\n"] * 3
 
 
@@ -87,6 +88,28 @@ def test_a_file_that_is_replaced_by_a_shorter_one_does_not_just_end(share: Share
             reader.read(100)
 
 
+def test_a_file_that_is_removed_while_it_is_open_goes_when_it_is_closed(share: Share) -> None:
+    folder = share.one / "temporary"
+    folder.mkdir()
+    with open(folder / "file", "w+b", buffering=0) as file:
+        file.write(b"before ")
+        (folder / "file").unlink()
+        file.write(b"after")
+        assert os.pread(file.fileno(), 20, 0) == b"before after" and not (share.other / "temporary/file").exists()
+    until(lambda: not os.listdir(share.other / "temporary"))
+
+
+def test_a_mount_that_hangs_holds_no_change_up_for_ever_and_does_not_use_its_old_cache(share: Share) -> None:
+    (share.one / "leased").write_text("old")
+    assert (share.other / "leased").read_text() == "old"
+    share.host.run("pkill", "-STOP", "-f", "mount /run/other")
+    try:
+        (share.one / "leased").write_text("newer")
+    finally:
+        share.host.run("pkill", "-CONT", "-f", "mount /run/other")
+    assert (share.other / "leased").read_text() == "newer"
+
+
 @pytest.mark.parametrize("mode", ["ab", "wb"])
 def test_a_writer_goes_on_in_its_file_when_another_host_renames_it(share: Share, mode: str) -> None:
     log, archive = share.one / f"{mode}.log", share.one / f"{mode}.archive"
@@ -107,6 +130,6 @@ def test_a_writer_goes_on_in_its_file_when_another_host_renames_it(share: Share,
 
 @pytest.mark.parametrize("secret, path, result", [(b"sesame", b"/", 0), (b"sesame", b"/../../etc", -errno.ENOENT), (b"other", b"/", None)])
 def test_the_server_wants_its_secret_and_stays_in_its_folder(share: Share, secret: bytes, path: bytes, result: int | None) -> None:
-    with socket.create_connection((share.address, 7490), 30) as connection:
+    with socket.create_connection((share.host.address, 7490), 30) as connection:
         connection.sendall(struct.pack("<q40xqq", 1, len(path), len(secret)) + path + secret)
         assert connection.recv(8) == (b"" if result is None else struct.pack("<q", result))
