@@ -1,6 +1,7 @@
 #include "agent/node_assembly.hpp"
 
 #include "agent/controllers/health/cpu_controller.hpp"
+#include "agent/controllers/workloads/owners.hpp"
 #include "agent/state/api_versions.hpp"
 #include "base/service_names.hpp"
 #include "base/version.hpp"
@@ -54,6 +55,14 @@ asio::awaitable<Result<void>> NodeAssembly::provide_for(const CreateOneAction& a
   if (member_at(body, {"Labels"}).contains(service_task_label))
     co_return co_await task_secrets.provide_for(body);
   co_return co_await cluster_host.provide_for(body, deadline);
+}
+
+/// An obstacle that passes does not count: a move starts its container before the record follows.
+/// Nor does another host's volume, as this container has a namesake of it.
+Result<void> NodeAssembly::may_start(const std::string& container) const {
+  const auto obstacle = volumes.obstacle_to(mounted.volumes_of(container));
+  if (!obstacle || obstacle->passes || !obstacle->primary.empty()) return {};
+  return conflict(obstacle->why);
 }
 
 std::string NodeAssembly::task_named(const std::string& name) {

@@ -35,6 +35,7 @@ struct NodeAssembly {
 
   /// What a container needs on this host before it is created.
   asio::awaitable<Result<void>> provide_for(const CreateOneAction& action, TimePoint deadline);
+  Result<void> may_start(const std::string& container) const;
   std::vector<std::string> images_needed();
   std::string task_named(const std::string& name);
 
@@ -58,10 +59,16 @@ struct NodeAssembly {
   AddressGuard addresses{herd, ports.docker, claims, networks};
 
   // This host's daemon, and Docker's API for the herd.
-  ActionExecutor executor{
-      herd,           ports.docker, api,
-      docker_watcher, reservations, networks,
-      ingress,        addresses,    std::bind_front(&NodeAssembly::provide_for, this)};
+  ActionExecutor executor{herd,
+                          ports.docker,
+                          api,
+                          docker_watcher,
+                          reservations,
+                          networks,
+                          ingress,
+                          addresses,
+                          std::bind_front(&NodeAssembly::provide_for, this),
+                          std::bind_front(&NodeAssembly::may_start, this)};
   DockerHerd docker_herd{herd,
                          docker_watcher,
                          reservations,
@@ -166,7 +173,8 @@ struct NodeAssembly {
   Restic restic{herd, store, volume_tools, ports.keys};
   Backups volume_backups{herd,       volumes, daemons, primaries, volume_groups,
                          replicator, copies,  restic,  webhook,   loop};
-  Restorer restorer{herd, volumes, daemons, mounted, volume_tools, primaries, restic};
+  Restorer restorer{herd,      volumes,       daemons,        mounted, volume_tools,
+                    primaries, volume_groups, own_containers, restic};
 
   // The JSON actions, by HTTP and by the bus.
   WorkloadService workloads{herd,      store,    helpers,      book,           jobs,

@@ -71,7 +71,7 @@ class DockerHerd final : public engine_api::HerdPort {
   }
   std::vector<std::string> images_needed() const override { return images_needed_(); }
   asio::awaitable<Result<Tickets>> claim_addresses_of(std::string container) override {
-    return addresses_.before_start(std::move(container));
+    return executor_.before_start(std::move(container));
   }
   asio::awaitable<Result<engine_api::RepeatedCreate>> begin_once(std::string key,
                                                                  std::string request,

@@ -3,6 +3,7 @@
 #include "agent/controllers/standby/cluster_files.hpp"
 #include "agent/controllers/standby/volume_steps.hpp"
 #include "agent/controllers/workloads/owners.hpp"
+#include "base/parallel.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/host_failures.hpp"
 
@@ -11,6 +12,7 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::chrono::seconds longest_measuring{5};
+constexpr std::size_t groups_asked_at_once = 64;
 
 json hosts_missing_in(const std::vector<engine_api::HostAnswer>& lists,
                       const std::vector<engine_api::LostHost>& lost) {
@@ -59,7 +61,7 @@ std::vector<herd_api::VolumeFigures> VolumeList::own_figures() const {
     for (const StandbyHost& standby : group->standbys) {
       const StandbyReport report = replicator_.report(*group, standby.host);
       figures.standbys.push_back({standby.host, report.age, report.frozen, report.sent,
-                                  standby.is_whole && !standby.is_late});
+                                  standby.is_whole && !standby.is_late && !report.lacks_images});
     }
     figures.has_backups = !group->wanted.backup.empty();
     figures.last_backup = group->backup.succeeded;
@@ -81,19 +83,27 @@ asio::awaitable<void> VolumeList::measure(Duration sizes_for) {
   }
 }
 
-asio::awaitable<std::map<std::string, CopyReport>> VolumeList::ask_standbys(GroupVersion group) {
+asio::awaitable<void> VolumeList::ask_standbys(GroupVersion group,
+                                               std::shared_ptr<CopiesByGroup> all) {
   std::set<std::string> hosts;
   for (const StandbyHost& standby : group->standbys) hosts.insert(standby.host);
   json question = reference_to(*group);
   question["operation"] = "copy";
   const auto answers =
       co_await ask_hosts(herd_, hosts, volume_step, std::move(question), longest_measuring);
-  std::map<std::string, CopyReport> copies;
   for (const auto& [host, answer] : answers) {
     if (auto copy = struct_from<CopyReport>(answer ? *answer : json(), "a copy"))
-      copies[host] = *copy;
+      (*all)[group->key()][host] = *copy;
   }
-  co_return copies;
+}
+
+asio::awaitable<VolumeList::CopiesByGroup> VolumeList::copies_of(std::vector<GroupVersion> groups) {
+  const auto all = std::make_shared<CopiesByGroup>();
+  const IndexedTask ask = [this, groups, all](std::size_t index) {
+    return ask_standbys(groups[index], all);
+  };
+  co_await for_each_index(herd_.tasks, "asking standbys", groups.size(), groups_asked_at_once, ask);
+  co_return *all;
 }
 
 void VolumeList::add_clusters(std::map<std::string, json>& rows) const {
@@ -127,14 +137,20 @@ asio::awaitable<json> VolumeList::list(trust::Principal caller, std::string only
     for (const CopyNote& copy : statuses[host].leftovers)
       rows[host + "/" + copy.id] = leftover_row(host, copy);
   }
-  const std::map<std::string, GroupVersion> groups = book_.all();
-  for (const auto& [key, group] : groups) {
+  std::vector<GroupVersion> groups, unanswered;
+  for (const auto& [key, group] : book_.all()) {
     if (!only.empty() && !group->volumes.contains(only)) continue;
+    groups.push_back(group);
+    if (!statuses[group->primary].groups.contains(key)) unanswered.push_back(group);
+  }
+  CopiesByGroup copies = co_await copies_of(std::move(unanswered));
+  for (const GroupVersion& group : groups) {
+    const std::string& key = group->key();
     GroupSight sight{*group, std::nullopt};
     sight.now = wall_seconds(herd_);
     if (statuses[group->primary].groups.contains(key))
       sight.status = statuses[group->primary].groups[key];
-    if (!sight.status) sight.copies = co_await ask_standbys(group);
+    sight.copies = std::move(copies[key]);
     for (const FormerHost& former : group->former) {
       if (store_.is_forgotten(former.host)) sight.forgotten.insert(former.host);
     }

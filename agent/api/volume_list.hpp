@@ -35,8 +35,11 @@ class VolumeList {
   std::vector<herd_api::VolumeFigures> own_figures() const;
 
  private:
+  using CopiesByGroup = std::map<std::string, std::map<std::string, CopyReport>>;  // Then by host.
+
   asio::awaitable<void> measure(Duration sizes_for);
-  asio::awaitable<std::map<std::string, CopyReport>> ask_standbys(GroupVersion group);
+  asio::awaitable<void> ask_standbys(GroupVersion group, std::shared_ptr<CopiesByGroup> all);
+  asio::awaitable<CopiesByGroup> copies_of(std::vector<GroupVersion> groups);
   void add_clusters(std::map<std::string, json>& rows) const;
 
   Herd& herd_;

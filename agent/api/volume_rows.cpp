@@ -41,11 +41,11 @@ json standby_row(const StandbyHost& standby, const GroupSight& sight, json& prob
     report.size = copy->second.size;
   }
   const bool has_copy = report.age >= 0 || standby.is_whole;
-  const char* const state = !sight.status && report.age >= 0 ? "waiting"
-                            : standby.is_late                ? "late"
-                            : !has_copy                      ? "copying"
-                            : report.age < 0                 ? "unknown"
-                                                             : "current";
+  const char* const state = !sight.status && report.age >= 0   ? "waiting"
+                            : standby.is_late                  ? "late"
+                            : !has_copy || report.lacks_images ? "copying"
+                            : report.age < 0                   ? "unknown"
+                                                               : "current";
   const std::string subject = "its standby on " + standby.host;
   if (standby.is_late && sight.status) {
     const std::string age = report.age < 0 ? "" : " by " + duration_text(std::llround(report.age));
@@ -55,6 +55,7 @@ json standby_row(const StandbyHost& standby, const GroupSight& sight, json& prob
   if (!report.warning.empty()) problems.push_back(subject + ": " + report.warning);
   json row = report;
   row.erase("warning");
+  row.erase("lacks_images");
   row.update({{"host", standby.host}, {"state", state}});
   if (report.age < 0) row["age"] = nullptr;
   return row;

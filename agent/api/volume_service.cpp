@@ -191,10 +191,9 @@ asio::awaitable<Result<json>> VolumeService::serve(WorkloadAction action, trust:
   if (operation == "restore-volume") co_return co_await restore(std::move(fields), caller);
   Fields given(fields);
   if (operation == "wait-volume") {
-    const std::string host = given.text("host");
-    const json question{{"id", given.text("operation")}};
+    const std::string host = given.text("host"), id = given.text("operation");
     if (!given.verdict()) co_return given.verdict().error();
-    co_return co_await ask_about_volume(herd_, host, "wait", question, longest_volume_step);
+    co_return co_await look_at_operation(herd_, host, id);
   }
   const std::string name = given.text("name");
   std::optional<Duration> sizes_for = std::chrono::seconds(given.number("sizes_age", 0, 86'400, 0));

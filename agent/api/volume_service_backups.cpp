@@ -10,34 +10,6 @@
 
 namespace dockherd::agent {
 
-namespace {
-
-/// `wanted`: the first digits of an id; empty or "latest": the last one.
-Result<Snapshot> snapshot_called(const std::vector<Snapshot>& snapshots, const std::string& wanted,
-                                 const std::string& volume) {
-  std::vector<Snapshot> found;
-  for (const Snapshot& each : snapshots) {
-    if (wanted.empty() || wanted == "latest") found = {each};
-    if (!wanted.empty() && each.id.starts_with(wanted)) found.push_back(each);
-  }
-  const auto is_another_s = [&found](const Snapshot& each) {
-    return each.herd != found.front().herd || each.owner != found.front().owner;
-  };
-  if ((wanted.empty() || wanted == "latest") && std::ranges::any_of(snapshots, is_another_s))
-    return Error(errc::ambiguous, "several herds or users have snapshots of " +
-                                      shortened(volume, 120) +
-                                      ": name one of dockherd volume snapshots");
-  if (found.size() == 1) return found.front();
-  if (found.empty())
-    return Error(errc::not_found, "the repository has no snapshot " +
-                                      (snapshots.empty() ? "" : shortened(wanted, 70) + " ") +
-                                      "of " + shortened(volume, 120) +
-                                      ": see dockherd volume snapshots");
-  return Error(errc::ambiguous, "several snapshots begin with " + wanted);
-}
-
-}  // namespace
-
 Result<std::string> VolumeService::secret_for(const json& fields, const std::string& volume) const {
   Fields given(fields);
   const std::string named = given.text("secret");
@@ -152,6 +124,8 @@ asio::awaitable<Result<json>> VolumeService::restore(json fields, trust::Princip
                                           ": restore it there, or under another name by --as");
   }
   json answer{{"snapshot", *snapshot}, {"volumes", order.names}, {"to", host}, {"from", *home}};
+  answer["notes"] = restore_notes(order.names.at(volume), *home, is_home_there,
+                                  book_.with_volume(order.names.at(volume)).get());
   if (is_dry_run) co_return answer;
   const auto begun = co_await ask_about_volume(herd_, host, "restore", order, longest_volume_step);
   if (!begun) co_return begun;

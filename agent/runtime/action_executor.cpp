@@ -74,9 +74,14 @@ asio::awaitable<Result<DockerResponse>> ActionExecutor::call_for(const Container
   co_return Error(errc::internal, "an action without a call");
 }
 
+asio::awaitable<Result<AddressGuard::Tickets>> ActionExecutor::before_start(std::string container) {
+  if (auto may = may_start_(container); !may) co_return may.error();
+  co_return co_await addresses_.before_start(std::move(container));
+}
+
 asio::awaitable<Result<DockerResponse>> ActionExecutor::start(docker_client::DockerRequest request,
                                                               std::string container) {
-  const auto addresses = co_await addresses_.before_start(std::move(container));
+  const auto addresses = co_await before_start(std::move(container));
   if (!addresses) {
     co_return DockerResponse(addresses.error().docker_status,
                              dump_json(json{{"message", addresses.error().message}}));

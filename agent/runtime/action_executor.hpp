@@ -25,11 +25,14 @@ class ActionExecutor {
   /// Called before each create, to provide what the container needs on this host.
   using Provider = std::function<asio::awaitable<Result<void>>(const CreateOneAction& action,
                                                                TimePoint deadline)>;
+  /// Called before each start or restart, with the container's id. An error refuses it.
+  using StartCheck = std::function<Result<void>(const std::string& id)>;
 
   /// `api` need not be constructed yet.
   ActionExecutor(Herd& herd, docker_client::Docker& docker, engine_api::ApiContext& api,
                  DockerWatcher& watcher, Reservations& reservations, NetworkService& networks,
-                 IngressService& ingress, AddressGuard& addresses, Provider provide)
+                 IngressService& ingress, AddressGuard& addresses, Provider provide,
+                 StartCheck may_start)
       : herd_(herd),
         docker_(docker),
         watcher_(watcher),
@@ -40,7 +43,8 @@ class ActionExecutor {
         guard_(herd, docker),
         puller_(herd, docker, api),
         images_(herd, docker, api),
-        provide_(std::move(provide)) {}
+        provide_(std::move(provide)),
+        may_start_(std::move(may_start)) {}
 
   ImagePuller& puller() { return puller_; }
   ImageCheck& images() { return images_; }
@@ -55,6 +59,10 @@ class ActionExecutor {
   asio::awaitable<ActionReply> create_one(CreateOneAction action, TimePoint deadline);
   /// The same for controllers. Returns the container's id.
   asio::awaitable<Result<std::string>> create_here(CreateOneAction action);
+
+  /// Fails while its volumes must not be used here, or when another host's container has an address
+  /// that was set for it.
+  asio::awaitable<Result<AddressGuard::Tickets>> before_start(std::string container);
 
   /// Waits until the daemon has answered or failed once since this host's start: before that, the
   /// host does not know its containers. False when `deadline` comes first.
@@ -71,7 +79,7 @@ class ActionExecutor {
  private:
   asio::awaitable<Result<docker_client::DockerResponse>> call_for(const ContainerAction& action,
                                                                   TimePoint deadline);
-  /// Starts or restarts a container, unless another host's has an address that was set for it.
+  /// Starts or restarts a container.
   asio::awaitable<Result<docker_client::DockerResponse>> start(docker_client::DockerRequest request,
                                                                std::string container);
   asio::awaitable<void> until_daemon_is_given_up();
@@ -125,6 +133,7 @@ class ActionExecutor {
   ImagePuller puller_;
   ImageCheck images_;
   Provider provide_;
+  StartCheck may_start_;
 };
 
 }  // namespace dockherd::agent

@@ -67,11 +67,12 @@ struct FormerHost {
   bool has_copy = false;     ///< A standby's, which may be newer than the one that was chosen.
   bool is_copied = false;    ///< The new primary has all of its data.
   bool has_stopped = false;  ///< Its containers are gone.
+  std::int64_t epoch = 0;    ///< The one that began with that failover.
 
   bool operator==(const FormerHost&) const = default;
 };
 DOCKHERD_JSON_STRUCT(FormerHost, host, since, volumes, containers, was_primary, has_copy, is_copied,
-                     has_stopped)
+                     has_stopped, epoch)
 
 /// Times are seconds since 1970.
 struct BackupStatus {

@@ -16,9 +16,14 @@ std::string standbys_text(const json& volume) {
     std::string detail = state;
     if (member(standby, "age").is_number())
       detail = duration_text(std::llround(number_member(standby, "age"))) + " old" +
-               (state == "late" ? ", late" : "");
+               (state == "late"      ? ", late"
+                : state == "copying" ? ", copying images"
+                                     : "");
     texts.push_back(text_member(standby, "host") + " (" + detail + ")");
   }
+  const std::string wanted = text_member(member(volume, "labels"), "dockherd.standby");
+  if (texts.empty() && !wanted.empty() && wanted != "0")
+    return member(volume, "in_use") == true ? "none yet" : "when it is mounted";
   return join(texts);
 }
 

@@ -207,10 +207,10 @@ class VolumeCommand final : public HerdCommand {
     remark(printable("snapshot " + text_member(snapshot, "id").substr(0, 8) + " of " +
                      snapshot_time(snapshot) + " goes into " + names_text(targets) + " on " +
                      text_member(*plan, "to")));
+    for (const json& note : list_member(*plan, "notes")) remark(printable(value_text(note)));
     if (is_dry_run_) return exit_code::done;
     // Nobody misses a volume that is new.
-    if (const auto code = ask_first("Restore it? What is there now is kept under another name.",
-                                    yes_ || text_member(*plan, "from").empty()))
+    if (const auto code = ask_first("Restore it?", yes_ || text_member(*plan, "from").empty()))
       return *code;
     request_.erase("dry_run");
     request_.update({{"snapshot", member(snapshot, "id")}, {"to", member(*plan, "to")}});

@@ -111,12 +111,12 @@ class Standbys:
         if users := [name for name in self.docker("ps", "-a", "--format", "{{.Names}}").lines if "dockherd-" not in name]:
             self.docker("rm", "-f", *users)
         if names := list(self.volumes()):
-            self.docker("volume", "rm", *names)
+            self.docker("volume", "rm", "-f", *names)  # One that has just been removed may still be listed.
 
         def is_clean() -> bool:
             left = self.herd.everywhere("ps", "-a", "--format", "{{.Names}}:{{.State}}")
             left += [name for name in self.herd.everywhere("volume", "ls", "-q") if "dockherd-storage" in name]
-            assert not left, left
+            assert not left + list(self.volumes()), (left, self.volumes())
             return True
         until(is_clean, 30, what="no helper and no copy is left", interval=0.3)
 

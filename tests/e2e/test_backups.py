@@ -7,7 +7,7 @@ import subprocess
 import pytest
 
 from herdlab import until
-from standby_herd import Standbys, read_volume, running, standby_hosts, standbys  # noqa: F401
+from standby_herd import WRITER, Standbys, read_volume, running, standby_hosts, standbys  # noqa: F401
 from working_herd import working_herd
 
 PASSWORD = "se$ame and more"
@@ -30,22 +30,85 @@ def test_a_backup_is_of_one_moment_and_is_restored_when_its_host_is_lost(standby
     standbys.write("db", user="bob", **{"dockherd.standby": "0", "dockherd.backup": "@yearly"})
     assert "there is no secret dockherd-backup" in standbys.dockherd("volume", "backup", "db", check=False).err
     give_repository(standbys, tmp_path / "repository")
+    assert standbys.dockherd("volume", "snapshots", "-q").lines == []
     assert "there is no volume" in standbys.dockherd("volume", "backup", "db", user="dora", check=False).err
     standbys.docker("exec", "db", "sh", "-c", "chown 70:71 /a; chmod 750 /a")
     snapshot = standbys.dockherd("volume", "backup", "db", user="bob").text
     rows = restic(tmp_path / "repository", "dump", snapshot, "/dockherd/volumes/db/rows").count("row")
     assert standbys.dockherd("volume", "snapshots", "-q", user="dora").lines == []
-    assert "db runs on the volume: stop it first" in standbys.dockherd("volume", "restore", "-y", "db", user="bob", check=False).err
 
     standbys.off("host1")
     assert standbys.dockherd("volume", "restore", "-y", "db", "--to", "host2", user="bob").lines == ["db", "db-log"]
-    assert until(lambda: standbys.starts("db")[1:], 60, interval=0.3)[0][0] == rows and running(standbys.hosts["host2"]) == ["db"]
+    assert running(standbys.hosts["host2"]) == ["db"] and until(lambda: standbys.starts("db")[1:])[0][0] == rows
     assert standbys.docker("exec", "db", "stat", "-c", "%u:%g %a", "/a").text == "70:71 750"
     standbys.repair()
     assert standbys.kept("db")["host"] == "host1"
 
 
-@pytest.mark.long  # The test above has backup and restore; unit tests have the schedule and the rule.
+@pytest.mark.long  # The first test has backup and restore.
+@pytest.mark.parametrize("standby", ["0", "1"])
+def test_a_restore_stops_and_starts_the_containers(standbys: Standbys, tmp_path: pathlib.Path, standby: str) -> None:  # noqa: F811
+    give_repository(standbys, tmp_path / "repository")
+    standbys.write("db", **{"dockherd.standby": standby})
+    (tmp_path / "repository").rmdir()
+    assert "has no folder" in standbys.dockherd("volume", "backup", "db", check=False).err
+    (tmp_path / "repository").mkdir()
+    snapshot = standbys.dockherd("volume", "backup", "db").text
+    rows = restic(tmp_path / "repository", "dump", snapshot, "/dockherd/volumes/db/rows").count("row")
+    standbys.docker("run", "-d", "--rm", "--name", "passing", "-v", "db:/a", "busybox", "sleep", "600")
+    assert "passing runs on the volume: stop it first" in standbys.dockherd("volume", "restore", "-y", "db", check=False).err
+    standbys.docker("rm", "-f", "passing")
+
+    assert "stopping its containers" in standbys.dockherd("volume", "restore", "-y", "db").err
+    assert running(standbys.hosts["host1"]) == ["db"] and until(lambda: standbys.starts("db")[1:])[0][0] == rows
+    assert read_volume(standbys.hosts["host1"], standbys.kept("db")["name"], "rows").count("row") > rows
+
+
+@pytest.mark.long  # The first test has backup and restore.
+def test_a_restore_that_breaks_off_starts_nothing_and_spares_the_standby(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+    give_repository(standbys, tmp_path / "repository")
+    standbys.write("db")
+    standbys.dockherd("volume", "backup", "db")
+    rows, first = standbys.rows("db"), standbys.hosts["host1"]
+    standbys.current("db")
+    # The second volume's folder cannot be renamed while it is a mount point.
+    inside, folder = ["nsenter", "-t", first.run("pidof", "dockerd").stdout.strip(), "-m"], first.directory / "data/volumes/db-log/_data"
+    first.run(*inside, "mount", "--bind", folder, folder)
+    try:
+        assert "the restore broke off at db-log" in standbys.dockherd("volume", "restore", "-y", "db", check=False).err
+    finally:
+        first.run(*inside, "umount", "--lazy", folder)
+    until(lambda: standbys.volume("db")["state"] == "unavailable", 30, interval=0.3)
+    assert running(first) == [] and "dockherd failover db" in standbys.docker("start", "db", check=False).err
+    standbys.dockherd("failover", "-y", "db")
+    standbys.docker("start", "db")
+    assert until(lambda: standbys.starts("db")[1:])[0][0] >= rows
+
+
+@pytest.mark.long  # The first test has backup and restore.
+def test_a_restore_into_a_service_s_volume_starts_its_task_again(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+    give_repository(standbys, tmp_path / "repository")
+    standbys.docker("service", "create", "-q", "--name", "db", "--mount", "src=db,dst=/a", "--mount", "src=log,dst=/b", "busybox", "sh", "-c", WRITER)
+    snapshot = standbys.dockherd("volume", "backup", "db").text
+    rows = restic(tmp_path / "repository", "dump", snapshot, "/dockherd/volumes/db/rows").count("row")
+    standbys.dockherd("volume", "restore", "-y", "db")
+    assert until(lambda: standbys.starts(standbys.docker("ps", "-q", "--filter", "name=db.1").text)[1:], 60, interval=0.3)[0][0] == rows
+    standbys.docker("service", "rm", "db")
+    until(lambda: not standbys.docker("ps", "-aq", "--filter", "name=db.1").text, 30, interval=0.3)
+
+
+@pytest.mark.long  # The first test has what operators see.
+def test_an_operator_cannot_restore_into_another_s_anonymous_volume(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+    give_repository(standbys, tmp_path / "repository")
+    standbys.write("db", "-v", "/c")
+    standbys.current("db")
+    anonymous = max(standbys.volume("db")["group"], key=len)
+    standbys.write("mine", user="bob", **{"dockherd.standby": "0"})
+    standbys.dockherd("volume", "backup", "mine", user="bob")
+    assert f"{anonymous} is not yours" in standbys.dockherd("volume", "restore", "-y", "mine", "--as", anonymous, user="bob", check=False).err
+
+
+@pytest.mark.long  # The first test has backup and restore; unit tests have the schedule and the rule.
 def test_backups_follow_their_schedule_and_rule_and_a_new_herd_restores_them(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
     repository = tmp_path / "repository"
     give_repository(standbys, repository)

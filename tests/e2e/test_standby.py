@@ -117,6 +117,8 @@ def test_a_cluster_s_files_fail_over_and_move(standbys: Standbys) -> None:  # no
         return standbys.docker("exec", "node-1.lab.bob", "sh", "-c", f"echo {text} >> /files/notes; cat /files/notes", user="bob").lines
 
     note("one")
+    device = standbys.docker("exec", "node-1.lab.bob", "grep", " /files ", "/proc/self/mountinfo", user="bob").text.split()[2]
+    assert pathlib.Path(f"/sys/class/bdi/{device}/read_ahead_kb").read_text() == "4096\n"
     standbys.dockherd("cordon", "host3")
     try:
         standbys.dockherd("drain", "host1", "--wait")

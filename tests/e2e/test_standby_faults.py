@@ -10,6 +10,7 @@ import pytest
 from herdlab import throughout, until
 from herdlab.host import Host
 from standby_herd import Standbys, read_volume, running, standby_hosts, standbys  # noqa: F401
+from working_herd import working_herd
 
 pytestmark = pytest.mark.long
 
@@ -156,9 +157,113 @@ def test_writes_of_a_container_that_is_started_during_a_handover_are_kept(standb
     old, new = standbys.hosts["host1"], standbys.hosts[standbys.current("db")[0]]
     standbys.herd.action("failover", "root", 0, name="db")
     until(lambda: running(old) == ["slow"], 30)
+    assert "is being handed over to" in standbys.docker("start", "db", check=False).err
+    assert "is being handed over to" in standbys.dockherd("restart", "db", check=False).err
     old.docker("start", "db")
     assert standbys.kept("db")["host"] == "host1"
     until(lambda: sorted(running(new)) == ["db", "slow"] and not running(old), 60)
+
+
+def test_a_standby_gets_an_image_that_no_registry_has_and_its_loss_is_told(standbys: Standbys) -> None:  # noqa: F811
+    first = standbys.hosts["host1"]
+    first.docker("run", "--name", "mould", "busybox", "dd", "if=/dev/urandom", "of=/large", "bs=1M", "count=100")
+    first.docker("commit", "mould", "own:1")
+    standbys.docker("run", "-d", "--name", "db", "--init", "-e", "constraint:node==~host1", "-v", "db:/a", "own:1", "sleep", "600")
+    standbys.dockherd("volume", "label", "db", "dockherd.standby=1", "dockherd.standby.interval=1s")
+    standby = standbys.hosts[standbys.current("db")[0]]
+    standbys.off("host1")
+    assert "lacks the image" not in standbys.dockherd("failover", "db", "--dry-run").err
+    standby.docker("rmi", "own:1")
+    assert f"{standby.name} lacks the image own:1" in standbys.dockherd("failover", "db", "--dry-run").err
+
+
+@pytest.mark.parametrize("wait", [0, 0.3, 1])
+def test_a_handover_is_taken_back_when_the_new_host_is_lost(standbys: Standbys, wait: float) -> None:  # noqa: F811
+    standbys.write("db")
+    old, new = standbys.hosts["host1"], standbys.hosts[standbys.current("db")[0]]
+    rows = standbys.rows("db")
+    standbys.herd.action("failover", "root", 0, name="db")
+    until(lambda: standbys.volume("db")["host"] == new.name, 30, interval=0.01, backoff=0)
+    time.sleep(wait)
+    standbys.off(new.name)
+    until(lambda: standbys.dockherd("failover", "-y", "db", check=False).out == "db is on host1\n", 30, interval=1)
+    assert until(lambda: standbys.starts("db")[1:])[0][0] >= rows and running(old) == ["db"]
+
+
+def test_a_container_whose_name_begins_another_s_id_is_started_all_the_same(standbys: Standbys) -> None:  # noqa: F811
+    standbys.dockherd("cordon", "host3")
+    name = standbys.hosts["host2"].docker("create", "busybox")[:4]
+    standbys.write(name)
+    standbys.current(name)
+    standbys.dockherd("uncordon", "host3")
+    standbys.off("host1")
+    standbys.dockherd("failover", "-y", name)
+    assert running(standbys.hosts["host2"]) == [name]
+
+
+def test_old_data_does_not_go_into_another_user_s_volume_of_that_name(standbys: Standbys) -> None:  # noqa: F811
+    standbys.write("db")
+    standbys.current("db")
+    old, names = standbys.hosts["host1"], []
+    old.cut()
+    standbys.until_lost("host1")
+    began = int(time.time())
+    standbys.herd.action("failover", "root", standbys.asked, name="db")
+    for second in range(began, int(time.time()) + 1):
+        names.append(time.strftime("db-from-host1-%Y%m%d-%H%M%S", time.gmtime(second)))
+        old.docker("volume", "create", "--label", "dockherd.owner=bob", names[-1])
+    standbys.repair()
+    until(lambda: "another user's volume db-from-host1" in standbys.herd.agents[0].log_text(), 30)
+    assert not any(old.directory.glob("data/volumes/db-from-*/_data/*"))
+    old.docker("volume", "rm", *names)
+    assert "row" in read_volume(old, standbys.kept("db")["name"], "rows")
+
+
+def test_volumes_that_a_dying_daemon_has_left_without_labels_hold_no_failover_up(standbys: Standbys) -> None:  # noqa: F811
+    standbys.write("db")
+    old, new = standbys.hosts["host1"], standbys.hosts[standbys.current("db")[0]]
+    old.cut()
+    standbys.until_lost("host1")
+    new.docker("volume", "create", "db")
+    began = int(time.time())
+    standbys.herd.action("failover", "root", standbys.asked, name="db")
+    for second in range(began, int(time.time()) + 1):
+        old.docker("volume", "create", time.strftime("db-from-host1-%Y%m%d-%H%M%S", time.gmtime(second)))
+    until(lambda: running(new) == ["db"], 30)
+    standbys.repair()
+    assert standbys.kept("db")["owner"] == "root"
+
+
+def test_the_copies_of_a_lost_host_s_many_volumes_are_listed_without_a_helper_for_each(standbys: Standbys) -> None:  # noqa: F811
+    names = [f"db{number}" for number in range(12)]
+    for name in names:
+        standbys.hosts["host1"].docker("run", "-d", "--init", "--mount", f"src={name},dst=/a,volume-label=dockherd.standby=1", "busybox", "sleep", "600")
+
+    def states() -> list[str]:
+        return [each["state"] for row in standbys.volumes().values() for each in row["standbys"]]
+    until(lambda: states() == ["current"] * len(names), 120, interval=1)
+    standbys.off("host1")
+
+    def helpers() -> int:
+        return sum(agent.log_text().count("name=dockherd-volumes-tool-") for agent in standbys.herd.agents[1:])
+    before = helpers()
+    until(lambda: states() == ["waiting"] * len(names), 30)
+    assert 0 < helpers() - before < len(names) / 2
+
+
+def test_in_a_herd_of_two_the_dead_host_is_forgotten_first(tmp_path: pathlib.Path) -> None:
+    with working_herd(2) as herd:
+        pair = Standbys(herd, tmp_path)
+        pair.write("db")
+        rows = until(lambda: pair.rows("db"))
+        pair.current("db")
+        pair.off("host1")
+        assert "dockherd forget" in pair.dockherd("failover", "-y", "db", check=False).err
+        pair.dockherd("forget", "host1")
+        pair.dockherd("failover", "-y", "db")
+        assert until(lambda: pair.starts("db")[1:])[0][0] >= rows
+        pair.repair()
+        assert pair.kept("db")["host"] == "host1" and running(pair.hosts["host1"]) == []
 
 
 def test_an_operator_s_namesake_does_not_make_an_admin_s_volume_theirs(standbys: Standbys) -> None:  # noqa: F811

@@ -58,10 +58,10 @@ def test_it_starts_whole_and_has_all_rows_from_before_the_copy(standbys: Standby
     standbys.docker("run", "-d", "--name", "db", "--init", "-e", "constraint:node==~host1", "-v", "rows:/data", name, "sh", "-ec", database.server)
     until(lambda: standbys.docker("exec", "db", "sh", "-c", database.prepare).code == 0, 120, interval=0.5)
     for _ in range(cuts):
-        standbys.current("rows")
+        standbys.current("rows", seconds=300)  # A new standby needs the image.
         primary = standbys.hosts[standbys.volume("rows")["host"]]
         load = Load(primary, database, rows_in(standbys, database) + 1)
-        until(lambda: load.acknowledged, 30, what="it takes rows")
+        _, copied = until(lambda: load.acknowledged, 30, what="it takes rows")[-1]
         standbys.current("rows")
         time.sleep(chance.uniform(0, 2 * INTERVAL))
         cut = time.monotonic()
@@ -69,7 +69,7 @@ def test_it_starts_whole_and_has_all_rows_from_before_the_copy(standbys: Standby
 
         decided = time.monotonic()
         moment = decided - standbys.herd.action("failover", "root", standbys.asked, name="rows")["age"]
-        assert rows_in(standbys, database) >= load.last_before(moment) > 0
+        assert rows_in(standbys, database) >= max(load.last_before(moment), copied)
         print(f"{name}: the copy was {cut - moment:.1f} s old; it answered {time.monotonic() - decided:.1f} s after the decision")
         standbys.docker("exec", "db", "sh", "-c", database.check)
         standbys.repair()

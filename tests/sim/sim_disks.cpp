@@ -106,7 +106,9 @@ class SimDisks::SimTool final : public agent::VolumeTool {
       return std::nullopt;
     if (words[0] == "copy-commit") {
       state() = {digits_of(words[1]), digits_of(words[2]), now, words[5]};
-      disks_.on_commit(host_.hostname(), disk().folders[copy_ + "/volumes/" + words[5]] = round_);
+      Writes& files = disk().folders[copy_ + "/volumes/" + words[5]];
+      if (round_) files = *round_;
+      disks_.on_commit(host_.hostname(), files);
     }
     if (words[0] == "copy-close" && !std::exchange(state().is_closed, true))
       disks_.on_close(host_.hostname(), disk().folders[copy_ + "/volumes/" + state().volumes]);
@@ -125,7 +127,8 @@ class SimDisks::SimTool final : public agent::VolumeTool {
   const int agent_;  // The run of its host's agent, through which it is attached to.
   bool has_ended_ = false;
   std::string mark_, volume_, copy_;
-  Writes sent_, round_;
+  Writes sent_;
+  std::optional<Writes> round_;
 };
 
 class SimDisks::Port final : public agent::VolumeToolPort {

@@ -146,6 +146,7 @@ class StandbySimulation {
     return checker.complaints;
   }
 
+  std::string primary;  ///< By the replica that was written last.
   StandbyChecker checker;
   WiredHerd world;
   SimDisks disks{world};
@@ -156,8 +157,10 @@ class StandbySimulation {
       const json replica = json_or_null(text);
       if (!find_text(replica, "key").starts_with(agent::volume_groups_prefix)) continue;
       if (const auto group =
-              agent::struct_from<agent::VolumeGroup>(member_at(replica, {"card", "body"}), ""))
+              agent::struct_from<agent::VolumeGroup>(member_at(replica, {"card", "body"}), "")) {
         checker.note_record(*group, world.time.now());
+        primary = group->primary;
+      }
     }
   }
 
@@ -252,6 +255,29 @@ TEST(Standby, the_only_copy_is_not_overwritten_from_a_new_disk) {
   ASSERT_EQ(simulation.writers().size(), 1u);
   EXPECT_TRUE(
       simulation.disks.of[simulation.writers().begin()->first].folders["rows/_data"].contains(1));
+}
+
+TEST(Standby, a_handover_can_be_taken_back_whenever_the_new_host_is_lost) {
+  for (const Duration delay : {0ms, 200ms, 500ms, 1'000ms}) {
+    StandbySimulation simulation(1, false, 1);
+    const std::string first = simulation.writers().begin()->first;
+    SimHost& old = simulation.world.host(first);
+    SimHost& next = simulation.world.host(simulation.row()["standbys"][0]["host"]);
+    const Writes written = simulation.disks.of[first].folders["rows/_data"];
+    const auto is_handed_over = [&] { return simulation.primary == next.hostname(); };
+    simulation.world.send(old, {{"action", "failover"}, {"name", "db"}});
+    ASSERT_TRUE(simulation.world.time.run_until(is_handed_over, simulation.world.time.now() + 30s));
+    simulation.world.time.run_for(delay);
+    simulation.power_off(next);
+    simulation.run_for(20s);
+    const json answer = simulation.world.ask(old, {{"action", "failover"}, {"name", "rows"}});
+    simulation.run_for(10s);
+    ASSERT_TRUE(simulation.writers().contains(first)) << answer;
+    EXPECT_THAT(simulation.disks.of[first].folders["rows/_data"], testing::IsSupersetOf(written));
+    simulation.heal();
+    simulation.run_for(40s);
+    EXPECT_THAT(simulation.complaints(1), testing::IsEmpty());
+  }
 }
 
 TEST(StandbyChecker, finds_two_writers_where_an_agent_stays_dead) {

@@ -126,9 +126,63 @@ std::vector<Snapshot> read_snapshots(std::string_view output) {
   return snapshots;
 }
 
+Result<Snapshot> snapshot_called(const std::vector<Snapshot>& snapshots, const std::string& wanted,
+                                 const std::string& volume) {
+  std::vector<Snapshot> found;
+  for (const Snapshot& each : snapshots) {
+    if (wanted.empty() || wanted == "latest") found = {each};
+    if (!wanted.empty() && each.id.starts_with(wanted)) found.push_back(each);
+  }
+  const auto is_another_s = [&found](const Snapshot& each) {
+    return each.herd != found.front().herd || each.owner != found.front().owner;
+  };
+  if ((wanted.empty() || wanted == "latest") && std::ranges::any_of(snapshots, is_another_s))
+    return Error(errc::ambiguous, "several herds or users have snapshots of " +
+                                      shortened(volume, 120) +
+                                      ": name one of dockherd volume snapshots");
+  if (found.size() == 1) return found.front();
+  if (found.empty())
+    return Error(errc::not_found, "the repository has no snapshot " +
+                                      (snapshots.empty() ? "" : shortened(wanted, 70) + " ") +
+                                      "of " + shortened(volume, 120) +
+                                      ": see dockherd volume snapshots");
+  return Error(errc::ambiguous, "several snapshots begin with " + wanted);
+}
+
 std::string snapshot_in(std::string_view output) {
   const auto lines = split_at(output, "\n");
   return lines.empty() ? "" : find_text(json_or_null(lines.back()), "snapshot_id").substr(0, 8);
+}
+
+std::vector<std::string> restore_notes(const std::string& volume, const std::string& host,
+                                       bool is_host_there, const VolumeGroup* group) {
+  if (host.empty()) return {};
+  if (is_host_there)
+    return {"the volume " + volume +
+            " exists: its containers are stopped for a moment, and what it has is kept under "
+            "another name"};
+  std::vector<std::string> notes{"the volume " + volume + " is on " + host +
+                                 ", which does not answer"};
+  if (group != nullptr && std::ranges::any_of(group->standbys, &StandbyHost::is_whole))
+    notes.push_back(
+        "its standby's copy is probably newer, and will be kept under another name. To start on "
+        "that instead: dockherd failover " +
+        volume);
+  return notes;
+}
+
+std::string restic_complaint(std::string_view output) {
+  // With --json, restic 0.18 puts it into an object.
+  std::string text;
+  for (const std::string_view line : split_at(output, "\n")) {
+    const json object = json_or_null(line);
+    text += (object.contains("message") ? find_text(object, "message") : std::string(line)) + "\n";
+  }
+  if (const std::size_t fatal = text.rfind("Fatal: "); fatal != text.npos && fatal < 200)
+    text.erase(0, fatal);
+  std::vector<std::string> lines;
+  for (const std::string_view line : split_at(text, "\n")) lines.emplace_back(trimmed(line));
+  return shortened(join(lines, " "), 700);
 }
 
 std::string backup_command(const VolumeGroup& group, const std::string& herd, bool is_scheduled) {

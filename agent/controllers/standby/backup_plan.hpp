@@ -39,8 +39,19 @@ DOCKHERD_JSON_STRUCT(Snapshot, id, time, herd, owner, volumes, is_scheduled)
 
 /// Of `restic snapshots --json`: those that a herd has made, oldest first.
 std::vector<Snapshot> read_snapshots(std::string_view output);
+/// `wanted`: the first digits of an id; empty or "latest": the last one. `volume` is for errors.
+Result<Snapshot> snapshot_called(const std::vector<Snapshot>& snapshots, const std::string& wanted,
+                                 const std::string& volume);
 /// The id in the output of `restic backup --json`.
 std::string snapshot_in(std::string_view output);
+
+/// What a user must know before a restore into `volume`, in sentences. `host` has that volume, or
+/// is empty; `group` may be null.
+std::vector<std::string> restore_notes(const std::string& volume, const std::string& host,
+                                       bool is_host_there, const VolumeGroup* group);
+
+/// Why restic has failed, in one line.
+std::string restic_complaint(std::string_view output);
 
 std::string backup_command(const VolumeGroup& group, const std::string& herd, bool is_scheduled);
 /// Only of scheduled snapshots. Empty when all are kept.

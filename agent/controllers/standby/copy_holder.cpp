@@ -2,6 +2,7 @@
 
 #include "agent/controllers/leader.hpp"
 #include "agent/controllers/standby/volume_places.hpp"
+#include "agent/runtime/replace/same_image.hpp"
 
 namespace dockherd::agent {
 
@@ -20,6 +21,18 @@ asio::awaitable<Result<void>> with_lock_of(KeyedMutex& mutex, std::string key,
   co_return co_await std::move(operation);
 }
 
+asio::awaitable<std::set<std::string>> images_missing_on(HostDaemon host, GroupVersion group) {
+  std::set<std::string> missing;
+  for (const GroupContainer& container : group->containers) {
+    if (container.image.empty()) continue;
+    auto image = co_await host.inspect_image(container.image);
+    if (image && image->is_null())
+      image = co_await host.inspect_image(moved_image_name(container.image_id));
+    if (image && image->is_null()) missing.insert(container.image);
+  }
+  co_return missing;
+}
+
 }  // namespace
 
 CopyHolder::CopyHolder(Herd& herd, const Store& store, VolumeBook& book, const Daemons& daemons,
@@ -33,7 +46,8 @@ CopyHolder::CopyHolder(Herd& herd, const Store& store, VolumeBook& book, const D
       loop_(loop),
       controller_(loop.add("copies of others", [this] { return reconcile(); })),
       notes_(daemons, stored_copies),
-      changing_(herd.tasks.executor()) {
+      changing_(herd.tasks.executor()),
+      reading_(herd.tasks.executor()) {
   controller_.woken_by(book.changed);
   herd.events.volume_removed.connect([this](const std::string& name) {
     // Only a leftover is removed by hand.
@@ -169,6 +183,23 @@ asio::awaitable<Result<std::string>> CopyHolder::receive(GroupVersion group, std
   co_return tools_.receiver_of(group->id);
 }
 
+/// When a host is lost, all of its volumes are asked for at once. Those calls share one helper.
+asio::awaitable<Result<ToolAnswer>> CopyHolder::read_state(GroupVersion group) {
+  std::shared_ptr<Tool> shared = state_reader_.lock();
+  if (!shared) state_reader_ = shared = std::make_shared<Tool>();
+  const KeyedMutex::Lock lock = co_await reading_.lock("");
+  Tool& tool = *shared;
+  if (!tool) {
+    const auto started = co_await tools_.on_volumes();
+    if (!started) co_return started.error();
+    tool = *started;
+  }
+  auto state =
+      co_await tool->ask("copy-open " + volumes_mount + "/" + data_path(group->copy_volume()));
+  if (!state) tool = nullptr;
+  co_return state;
+}
+
 asio::awaitable<Result<CopyReport>> CopyHolder::report(GroupVersion group, bool is_fresh) {
   const TimePoint now = herd_.clock.now();
   if (const auto known = reports_.find(group->id);
@@ -185,10 +216,7 @@ asio::awaitable<Result<CopyReport>> CopyHolder::report(GroupVersion group, bool 
   report.has_containers =
       std::ranges::any_of(mounted_.of(volume_names(*group)), std::not_fn(&Mounter::is_on_the_move));
   if (volume->is_null()) co_return report;
-  const auto tool = co_await tools_.on_volumes();
-  if (!tool) co_return tool.error();
-  const auto state =
-      co_await (*tool)->ask("copy-open " + volumes_mount + "/" + data_path(group->copy_volume()));
+  const auto state = co_await read_state(group);
   if (!state) co_return state.error();
   if (state->number("moment") != 0) {
     report.moment = {state->number("epoch"), state->number("moment")};
@@ -198,6 +226,7 @@ asio::awaitable<Result<CopyReport>> CopyHolder::report(GroupVersion group, bool 
     for (const std::string_view name : split_at(volumes, ",")) report.volumes.emplace(name);
   }
   report.is_closed = state->number("is_closed") != 0;
+  if (is_fresh) report.missing_images = co_await images_missing_on(own, group);
   reports_[group->id] = {herd_.clock.now(), report};
   co_return report;
 }
@@ -216,7 +245,9 @@ asio::awaitable<Result<void>> CopyHolder::mark_volumes(VolumeTool& tool, GroupVe
     if (std::ranges::any_of(mounted_.of({name}), &Mounter::runs))
       co_return Error(errc::declined, "a container runs here on another volume " + name);
     if (when != 0) {
-      if (auto may = co_await check_place(own, name, volume.labels); !may) co_return may;
+      auto may = co_await places.remove_if_half_created(name);
+      if (may) may = co_await check_place(own, name, volume.labels);
+      if (!may) co_return may;
       const auto emptied =
           co_await places.empty(name, volume.labels, home_label_for(herd_, own.name()),
                                 kept_name(name, own.name(), when));

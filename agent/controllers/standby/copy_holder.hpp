@@ -52,6 +52,7 @@ class CopyHolder {
   asio::awaitable<void> load();
   std::optional<Duration> reconcile();
   bool is_needed(const VolumeGroup& group) const;
+  asio::awaitable<Result<ToolAnswer>> read_state(GroupVersion group);
   asio::awaitable<Result<void>> provide(GroupVersion group);
   asio::awaitable<Result<void>> remove_if_confirmed(GroupVersion group);
   asio::awaitable<Result<void>> mark_volumes(VolumeTool& tool, GroupVersion group, std::string mark,
@@ -67,6 +68,8 @@ class CopyHolder {
   ControlLoop::Controller& controller_;
   LocalStore notes_;
   KeyedMutex changing_;
+  KeyedMutex reading_;
+  std::weak_ptr<Tool> state_reader_;
   // By the group's id.
   std::map<std::string, CopyNote> copies_;
   std::map<std::string, std::pair<TimePoint, CopyReport>> reports_;

@@ -118,8 +118,13 @@ asio::awaitable<Result<FailoverChoice>> Failover::choose(GroupVersion group, std
 asio::awaitable<Result<void>> Failover::carry_out(GroupVersion group, FailoverChoice choice,
                                                   bool is_automatic) {
   const VolumeBook::Edit edit = [&](VolumeGroup& next) -> Result<void> {
-    if (next.standbys != group->standbys || next.moving_to != group->moving_to ||
-        (is_automatic && next.renewals != group->renewals))
+    // Whether a copy is late matters only to the herd's own choice.
+    const auto is_the_same = [is_automatic](const StandbyHost& now, const StandbyHost& before) {
+      return now.host == before.host && now.at_most == before.at_most &&
+             (!is_automatic || now.is_late == before.is_late);
+    };
+    if (!std::ranges::equal(next.standbys, group->standbys, is_the_same) ||
+        next.moving_to != group->moving_to || (is_automatic && next.renewals != group->renewals))
       return Error(errc::declined, group->primary + " has changed the volume's record meanwhile");
     fail_over(next, choice, false, wall_seconds(herd_));
     return {};

@@ -13,7 +13,7 @@ Error no_failover(const VolumeGroup& group, const std::string& why) {
 
 /// A closed copy is the target's of a move, which has begun to put it into its volumes.
 bool is_usable(const VolumeGroup& group, const std::string& host, const CopyReport& copy) {
-  return group.standby_on(host) != nullptr && copy.moment != CopyMoment() &&
+  return group.standby_on(host) && !group.former_on(host) && copy.moment != CopyMoment() &&
          (!copy.is_closed || host == group.moving_to);
 }
 
@@ -31,10 +31,15 @@ Result<void> check_automatic(const VolumeGroup& group, const FailoverChoice& cho
     if (!choice.copy.volumes.contains(name))
       return no_failover(group, "its copy on " + choice.host + " lacks " + name);
   }
+  if (!choice.copy.missing_images.empty())
+    return no_failover(group,
+                       choice.host + " lacks the image " + *choice.copy.missing_images.begin());
   return {};
 }
 
 void add_former(VolumeGroup& group, FormerHost former) {
+  if (group.former_on(former.host)) return;
+  former.epoch = group.epoch + 1;
   for (const auto& [name, volume] : group.volumes) former.volumes.insert(name);
   former.has_stopped = !former.was_primary;
   group.former.push_back(std::move(former));
@@ -45,6 +50,11 @@ void add_former(VolumeGroup& group, FormerHost former) {
 Result<FailoverChoice> choose_copy(const VolumeGroup& group, const FailoverFacts& facts) {
   FailoverChoice choice;
   for (const auto& [host, copy] : facts.reports) {
+    if (const FormerHost* const former = group.former_on(host);
+        former != nullptr && former->is_copied && (facts.wanted.empty() || facts.wanted == host))
+      return no_failover(group, host +
+                                    " has just handed it over, and is turning its data into a "
+                                    "copy. Try again in a moment");
     if (host == group.moving_to && copy.has_containers && !facts.is_automatic)
       return FailoverChoice{host, copy, true};
     if (is_usable(group, host, copy) && (facts.wanted.empty() || host == facts.wanted) &&
@@ -76,7 +86,8 @@ Result<FailoverChoice> choose_copy(const VolumeGroup& group, const FailoverFacts
 
 void fail_over(VolumeGroup& group, const FailoverChoice& choice, bool is_copied, std::int64_t now) {
   // Until now one could have dropped its data, trusting in the primary that is lost.
-  for (FormerHost& former : group.former) former.is_copied = false;
+  // It may have begun to turn that into a copy.
+  for (FormerHost& former : group.former) former.has_copy |= std::exchange(former.is_copied, false);
   FormerHost old{group.primary, now, {}, {}, true, group.is_promoting, is_copied};
   for (GroupContainer& container : group.containers) {
     old.containers.push_back(container.id);
@@ -109,6 +120,9 @@ std::vector<std::string> failover_notes(const VolumeGroup& group, const Failover
     for (const std::string& folder : container.folders)
       notes.push_back(container.name + " mounts " + folder + " of its host, which is not copied");
   }
+  for (const std::string& image : choice.copy.missing_images)
+    notes.push_back(choice.host + " lacks the image " + image +
+                    ": its containers start only if another host or a registry has it");
   for (const std::string& host : choice.passed_over)
     notes.push_back(host + " may have a newer copy, which it will keep under another name");
   return notes;

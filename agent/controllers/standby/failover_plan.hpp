@@ -14,10 +14,12 @@ struct CopyReport {
   double age = 0;       ///< Seconds.
   std::int64_t size = 0;
   std::set<std::string> volumes;
-  bool is_closed = false;       ///< A move or a failover has begun to use it.
-  bool has_containers = false;  ///< With their names, on the group's volumes.
+  bool is_closed = false;                     ///< A move or a failover has begun to use it.
+  bool has_containers = false;                ///< With their names, on the group's volumes.
+  std::set<std::string> missing_images = {};  ///< Of the group's containers.
 };
-DOCKHERD_JSON_STRUCT(CopyReport, moment, age, size, volumes, is_closed, has_containers)
+DOCKHERD_JSON_STRUCT(CopyReport, moment, age, size, volumes, is_closed, has_containers,
+                     missing_images)
 
 struct FailoverFacts {
   std::map<std::string, CopyReport> reports;  ///< Of the hosts that have answered.

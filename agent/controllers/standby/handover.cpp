@@ -161,6 +161,8 @@ asio::awaitable<Result<void>> Handover::switch_over(std::string volume, std::str
   const std::int64_t began = wall_seconds(herd_);
   auto done = co_await replicator_.round(group->key(), to, progress.bytes);
   if (!done) co_return done;
+  if (replicator_.report(*group, to).lacks_images) progress.step = "copying the images";
+  if (done = co_await replicator_.prepare(group, to); !done) co_return of_host(to, done.error());
   // Retirement knows a start during the handover by its second, which must not be an earlier
   // start's.
   while (wall_seconds(herd_) == began) co_await herd_.clock.sleep_for(successor_look_interval);

@@ -99,6 +99,14 @@ std::vector<Mounter> MountedVolumes::of(const std::set<std::string>& volumes) co
   return found;
 }
 
+std::vector<std::string> MountedVolumes::volumes_of(const std::string& container) const {
+  std::vector<std::string> names;
+  if (const auto mounter = mounters_.find(container); mounter != mounters_.end()) {
+    for (const auto& [name, writes] : mounter->second.volumes) names.push_back(name);
+  }
+  return names;
+}
+
 std::vector<std::string> MountedVolumes::writers_of(const std::set<std::string>& volumes) const {
   std::vector<std::string> ids;
   const auto is_written = [&volumes](const auto& each) {

@@ -31,6 +31,8 @@ class MountedVolumes {
   const std::map<std::string, Mounter>& all() const { return mounters_; }
   /// Those that mount any of the volumes, oldest first.
   std::vector<Mounter> of(const std::set<std::string>& volumes) const;
+  /// Empty when it is not among them.
+  std::vector<std::string> volumes_of(const std::string& container) const;
   /// The ids of those that have to be frozen for a round.
   std::vector<std::string> writers_of(const std::set<std::string>& volumes) const;
   /// Waits until this shows what the daemon has now.

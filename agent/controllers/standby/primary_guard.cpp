@@ -253,12 +253,23 @@ std::shared_ptr<void> PrimaryGuard::suspend(const KnownGroup& group, std::string
   return suspension;
 }
 
+void PrimaryGuard::resume(const KnownGroup& group, std::shared_ptr<void> suspension) {
+  suspension.reset();
+  const Guarded* const guarded = find(group);
+  if (guarded != nullptr)
+    book_.set_obstacle(group, group.guards ? obstacle_of(*guarded, group) : std::nullopt);
+}
+
 bool PrimaryGuard::is_suspended(const KnownGroup& group) const {
   return find(group) != nullptr && !find(group)->suspension.expired();
 }
 
 void PrimaryGuard::doubt(const KnownGroup& group) {
   if (find(group) != nullptr) guarded_.at(group.id)->is_in_doubt = true;
+}
+
+void PrimaryGuard::doubt_volumes(const KnownGroup& group) {
+  if (find(group) != nullptr) guarded_.at(group.id)->checked = 0;
 }
 
 void PrimaryGuard::check_again(const KnownGroup& group) {

@@ -51,9 +51,15 @@ class PrimaryGuard {
 
   /// As long as the result lives, no container of the group is started. Null: that is so already.
   std::shared_ptr<void> suspend(const KnownGroup& group, std::string why);
+  /// Ends a suspension at once; otherwise the next look at the group does.
+  void resume(const KnownGroup& group, std::shared_ptr<void> suspension);
   bool is_suspended(const KnownGroup& group) const;
   /// With their own grace periods. They run again when nothing is in their way.
   asio::awaitable<Result<void>> stop_containers(GroupVersion group);
+  /// The ids of those that it has stopped. It will not start them again.
+  asio::awaitable<std::vector<std::string>> give_up_stopped(GroupVersion group);
+  /// Nothing starts until its volumes' marks have been checked.
+  void doubt_volumes(const KnownGroup& group);
   /// Nothing starts until the record's hosts have confirmed this host again, after the suspension.
   void doubt(const KnownGroup& group);
   /// After a round has failed: the containers may still be frozen, or a volume gone.

@@ -154,6 +154,15 @@ asio::awaitable<Result<void>> PrimaryGuard::stop_containers(GroupVersion group) 
   co_return co_await stop_all(guarded_.at(group->id), std::nullopt);
 }
 
+asio::awaitable<std::vector<std::string>> PrimaryGuard::give_up_stopped(GroupVersion group) {
+  if (!guarded_.contains(group->id)) co_return std::vector<std::string>();
+  const Entry entry = guarded_.at(group->id);
+  std::vector<std::string> stopped;
+  stopped.swap(entry->note.stopped);
+  co_await store_note(entry);
+  co_return stopped;
+}
+
 asio::awaitable<Result<void>> PrimaryGuard::stop_all(Entry entry,
                                                      std::optional<std::chrono::seconds> grace) {
   std::vector<std::string> ids;

@@ -1,5 +1,6 @@
 #include "agent/controllers/standby/replicator.hpp"
 
+#include <fmt/format.h>
 #include "agent/controllers/standby/volume_steps.hpp"
 #include "base/contains.hpp"
 #include "base/text.hpp"
@@ -17,6 +18,13 @@ std::vector<std::string> needs_of_containers(const VolumeGroup& group) {
   needs.reserve(group.containers.size());
   for (const GroupContainer& container : group.containers) needs.push_back(container.id);
   return needs;
+}
+
+/// After a handover the old host refuses rounds until it has turned its volumes into a copy.
+bool is_turning_into_copy(const VolumeGroup& group, const std::string& host, std::int64_t now) {
+  const FormerHost* const former = group.former_on(host);
+  return former != nullptr && former->is_copied &&
+         now - former->since < turns_into_copy_within.count();
 }
 
 }  // namespace
@@ -84,16 +92,17 @@ std::shared_ptr<Replicator::Copy> Replicator::copy_of(const KnownGroup& group,
   return copy;
 }
 
+bool Replicator::lacks_images(const VolumeGroup& group, const Copy& copy) {
+  return std::ranges::any_of(group.containers, [&copy](const GroupContainer& each) {
+    return !each.image.empty() && !copy.images.contains(each.image_id);
+  });
+}
+
 /// The standby as the record should have it.
 StandbySight Replicator::sight_of(const KnownGroup& group, const StandbyHost& standby) {
   const TimePoint now = herd_.clock.now();
   const auto copy = copy_of(group, standby.host);
   StandbySight sight{standby};
-  // After a handover it refuses rounds until it has turned its volumes into a copy.
-  if (const FormerHost* const former = group.former_on(standby.host);
-      former != nullptr && former->is_copied &&
-      wall_seconds(herd_) - former->since < turns_into_copy_within.count())
-    copy->failing_since.reset();
   if (copy->session || copy->taken) sight.standby.is_whole = copy->taken.has_value();
   // A first copy may take hours, and is late only when it fails.
   const bool may_be_late = sight.standby.is_whole || copy->failing_since;
@@ -106,6 +115,7 @@ StandbySight Replicator::sight_of(const KnownGroup& group, const StandbyHost& st
       (copy->failing_since && now - *copy->failing_since > herd_.settings.lost_task_after);
   sight.is_forgotten = !node && store_.is_forgotten(standby.host);
   sight.is_needed = !copy->need.expired() || group.moving_to == standby.host;
+  sight.lacks_images = lacks_images(group, *copy);
   return sight;
 }
 
@@ -119,7 +129,8 @@ void Replicator::tend(const GroupVersion& group) {
     has_changed |= sights.emplace_back(sight_of(*group, standby)).standby != standby;
     const auto copy = copy_of(*group, standby.host);
     const std::string pair = group->id + "/" + standby.host;
-    if (sends && now >= copy->due && group->moving_to != standby.host)
+    if (sends && now >= copy->due && group->moving_to != standby.host &&
+        !is_turning_into_copy(*group, standby.host, wall_seconds(herd_)))
       loop_.begin("round/" + pair, scheduled_round(group->key(), standby.host),
                   std::max<Duration>(group->wanted.interval / 4, std::chrono::seconds(1)));
     if (sends && copy->session &&
@@ -170,9 +181,10 @@ asio::awaitable<Result<void>> Replicator::change_standbys(GroupVersion group,
     tell_changes(*group, sights);
   }
   if (added.size() == plan.missing || !guard_.is_ready(*group)) co_return Result<void>();
-  const std::string why = "the volume " + group->names() +
-                          " lacks a standby: no other host is up, takes containers, and has the "
-                          "same architecture and an agent that knows standbys";
+  const std::string why = fmt::format(
+      "the volume {} lacks {} of its {} standbys: no further host is up, takes containers, and has "
+      "the same architecture and an agent that knows standbys",
+      group->names(), plan.missing - added.size(), group->wanted.standbys);
   if (std::exchange(replication->shortage, why).empty()) {
     herd_.log->warn("{}", why);
     const json details{{"volumes", volume_names(*group)}, {"host", group->primary}};
@@ -214,6 +226,7 @@ StandbyReport Replicator::report(const KnownGroup& group, const std::string& hos
   if (replication == replications_.end() || !replication->second->copies.contains(host)) return {};
   const Copy& copy = *replication->second->copies.at(host);
   StandbyReport report = copy.report;
+  report.lacks_images = lacks_images(group, copy);
   if (copy.taken)
     report.age = std::chrono::duration<double>(herd_.clock.now() - *copy.taken).count();
   return report;

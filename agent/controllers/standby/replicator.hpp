@@ -20,8 +20,10 @@ struct StandbyReport {
   std::uint64_t last_sent = 0;         ///< In the round under way, or else in the last.
   double frozen = 0;                   ///< Seconds, in the last round that had changes.
   std::string error, warning;
+  bool lacks_images = false;  ///< Also while that is not known yet.
 };
-DOCKHERD_JSON_STRUCT(StandbyReport, age, size, rounds, sent, last_sent, frozen, error, warning)
+DOCKHERD_JSON_STRUCT(StandbyReport, age, size, rounds, sent, last_sent, frozen, error, warning,
+                     lacks_images)
 
 class Replicator {
  public:
@@ -33,6 +35,8 @@ class Replicator {
   /// session afterwards.
   asio::awaitable<Result<void>> round(std::string key, std::string host, std::uint64_t& bytes);
   void end_session(const KnownGroup& group, const std::string& host);
+  /// Gives a standby the images. Fails also when the containers could not start there.
+  asio::awaitable<Result<void>> prepare(GroupVersion group, std::string host);
   /// The host is a standby, and stays one as long as the result lives.
   asio::awaitable<Result<std::shared_ptr<void>>> need_standby(GroupVersion group, std::string host);
 
@@ -46,8 +50,9 @@ class Replicator {
     TimePoint known_since{}, due{}, prepare_due{};
     std::optional<TimePoint> taken, failing_since;
     StandbyReport report;
-    bool may_have_limit = false;  // StandbyHost::at_most may be set in the record.
-    std::vector<std::string> prepared_for;
+    bool may_have_limit = false;            // StandbyHost::at_most may be set in the record.
+    std::vector<std::string> prepared_for;  // The ids of containers.
+    std::set<std::string> images;           // The ids of those that it has been given.
     std::weak_ptr<void> need;
   };
   struct Replication {
@@ -57,6 +62,7 @@ class Replicator {
     std::string shortage;
   };
 
+  static bool lacks_images(const VolumeGroup& group, const Copy& copy);
   std::optional<Duration> reconcile();
   std::shared_ptr<Replication> replication_of(const KnownGroup& group);
   std::shared_ptr<Copy> copy_of(const KnownGroup& group, const std::string& host);
@@ -69,7 +75,6 @@ class Replicator {
   asio::awaitable<Result<void>> send_round(GroupVersion group, std::string host, Copy& copy,
                                            std::uint64_t& bytes);
   asio::awaitable<Result<void>> set_limit(GroupVersion group, std::string host, CopyMoment limit);
-  asio::awaitable<Result<void>> prepare(GroupVersion group, std::string host);
   std::int64_t next_moment(Replication& replication, const KnownGroup& group) const;
 
   Herd& herd_;

@@ -129,7 +129,13 @@ void Replicator::end_session(const KnownGroup& group, const std::string& host) {
 
 asio::awaitable<Result<void>> Replicator::prepare(GroupVersion group, std::string host) {
   const auto copy = copy_of(*group, host);
-  auto done = co_await chooser_.prepare(group, host);
+  auto done = co_await chooser_.bring_images(group, host);
+  if (done) {
+    copy->images.clear();
+    for (const GroupContainer& container : group->containers)
+      copy->images.insert(container.image_id);
+    done = co_await chooser_.check(group, host);
+  }
   copy->report.warning = done ? "" : done.error().message;
   if (!done) co_return done;
   copy->prepare_due = herd_.clock.now() + prepared_again_after;

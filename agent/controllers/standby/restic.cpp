@@ -17,15 +17,6 @@ constexpr std::chrono::minutes longest_restic_look{2};
 constexpr std::chrono::minutes longest_lock_wait{35};
 constexpr std::int64_t program_not_found = 127;
 
-/// The lines from restic's last "Fatal:" on, or else its last ones.
-std::string restic_complaint(std::string_view output) {
-  if (const std::size_t fatal = output.rfind("Fatal: "); fatal != output.npos && fatal < 200)
-    output.remove_prefix(fatal);
-  std::vector<std::string> lines;
-  for (const std::string_view line : split_at(output, "\n")) lines.emplace_back(trimmed(line));
-  return shortened(join(lines, " "), 700);
-}
-
 }  // namespace
 
 Result<Repository> Restic::repository_of(const std::string& secret) const {
@@ -46,6 +37,11 @@ asio::awaitable<Result<void>> Restic::open(std::string secret, std::string volum
   if (!repository) co_return repository.error();
   repository_ = *repository;
   const auto tool = co_await tools_.with_host_programs(volume, repository_.folder);
+  // It is not created: the storage that is to be mounted there may be missing.
+  if (!tool && tool.error().message.find("bind source path does not exist") != std::string::npos)
+    co_return Error(errc::declined, herd_.settings.hostname + " has no folder " +
+                                        repository_.folder +
+                                        " for the repository: create or mount it on each host");
   if (!tool) co_return tool.error();
   tool_ = *tool;
   // By its input, as `docker inspect` would show variables.
@@ -103,6 +99,11 @@ asio::awaitable<Result<void>> Restic::create_repository_if_missing() {
 
 asio::awaitable<Result<std::vector<Snapshot>>> Restic::snapshots() {
   const auto output = co_await run("restic snapshots --json --no-lock");
+  // The first backup creates it. Older ones say no more than that its config cannot be opened.
+  if (!output &&
+      (output.error().message.find("repository does not exist") != std::string::npos ||
+       output.error().message.find("/repository/config: no such file") != std::string::npos))
+    co_return std::vector<Snapshot>();
   if (!output) co_return output.error();
   co_return read_snapshots(*output);
 }

@@ -11,7 +11,8 @@ namespace dockherd::agent {
 namespace {
 
 constexpr LocalKind stored_downloads{"dockherd.restore", "dockherd-storage-restore-", true};
-constexpr std::chrono::seconds downloads_removed_after{10};
+constexpr std::chrono::seconds downloads_removed_after{10}, containers_start_within{120};
+constexpr std::chrono::milliseconds restore_look{250};
 
 std::set<std::string> targets_of(const RestoreOrder& order) {
   std::set<std::string> targets;
@@ -19,17 +20,30 @@ std::set<std::string> targets_of(const RestoreOrder& order) {
   return targets;
 }
 
+/// An empty mark removes them.
+asio::awaitable<Result<void>> set_marks(VolumeTool& tool, std::set<std::string> volumes,
+                                        std::string mark) {
+  for (const std::string& name : volumes) {
+    std::string order = "mark " + name;
+    if (!mark.empty()) order.append(" ").append(mark);
+    if (auto done = co_await tool.tell(std::move(order)); !done) co_return done;
+  }
+  co_return Result<void>();
+}
+
 }  // namespace
 
 Restorer::Restorer(Herd& herd, VolumeBook& book, const Daemons& daemons,
                    const MountedVolumes& mounted, VolumeTools& tools, PrimaryGuard& guard,
-                   const Restic& restic)
+                   GroupFinder& finder, const OwnContainers& containers, const Restic& restic)
     : herd_(herd),
       book_(book),
       daemons_(daemons),
       mounted_(mounted),
       tools_(tools),
       guard_(guard),
+      finder_(finder),
+      containers_(containers),
       restic_(restic),
       downloads_(daemons, stored_downloads) {}
 
@@ -48,15 +62,7 @@ asio::awaitable<void> Restorer::remove_downloads() {
 }
 
 Result<GroupVersion> Restorer::check(const RestoreOrder& order) const {
-  const std::set<std::string> targets = targets_of(order);
-  for (const Mounter& mounter : mounted_.of(targets)) {
-    if (!mounter.runs()) continue;
-    return Error(errc::declined, mounter.name + " runs on the volume: " +
-                                     (mounter.service.empty() ? "stop it first"
-                                                              : "first docker service scale " +
-                                                                    mounter.service + "=0") +
-                                     ", or restore it beside that by --as NAME");
-  }
+  std::set<std::string> targets = targets_of(order);
   GroupVersion group;
   for (const std::string& name : targets) {
     const GroupVersion its = book_.with_volume(name);
@@ -66,8 +72,19 @@ Result<GroupVersion> Restorer::check(const RestoreOrder& order) const {
                    "restore each by --as");
     if (its != nullptr) group = its;
   }
-  if (group == nullptr) return group;
   const std::string& self = herd_.settings.hostname;
+  if (group != nullptr) targets.merge(volume_names(*group));
+  // One with --rm, or a job's task, is not in the record, and could not be started again.
+  for (const Mounter& mounter : mounted_.of(targets)) {
+    if (mounter.runs() &&
+        (group == nullptr || group->primary != self ||
+         std::ranges::count(group->containers, mounter.id, &GroupContainer::id) == 0))
+      return Error(
+          errc::declined,
+          mounter.name +
+              " runs on the volume: stop it first, or restore it beside that by --as NAME");
+  }
+  if (group == nullptr) return group;
   if (group->primary != self && working_host(daemons_, group->primary))
     return Error(errc::declined, "the volume " + group->names() + " is on " + group->primary +
                                      ": restore it there, or by --as NAME");
@@ -78,6 +95,19 @@ Result<GroupVersion> Restorer::check(const RestoreOrder& order) const {
   if (guard_.has_lost_volumes(*group) && !group->standbys.empty())
     return Error(errc::declined, guard_.why_not_ready(*group));
   return group;
+}
+
+/// The guard stops and starts the containers of volumes that have a record.
+asio::awaitable<Result<std::shared_ptr<void>>> Restorer::pin_if_in_use(const RestoreOrder& order) {
+  if (auto done = co_await mounted_.catch_up(); !done) co_return done.error();
+  for (const std::string& name : targets_of(order)) {
+    const std::set<std::string> volume{name};
+    if (std::ranges::none_of(mounted_.of(volume), &Mounter::runs)) continue;
+    const auto pinned = co_await finder_.pin(name);
+    if (!pinned) co_return pinned.error();
+    co_return pinned->pin;
+  }
+  co_return std::shared_ptr<void>();
 }
 
 asio::awaitable<Result<void>> Restorer::download(const RestoreOrder& order, std::string folder) {
@@ -129,56 +159,108 @@ asio::awaitable<Result<void>> Restorer::take_over(VolumeTool& tool, GroupVersion
     next.is_promoting = false;
     return Result<void>();
   };
-  co_return co_await book_.change(group, edit);
+  if (auto done = co_await book_.change(group, edit); !done) co_return done;
+  for (const TimePoint deadline = herd_.clock.now() + containers_start_within;;) {
+    const GroupVersion now = book_.find(group->key());
+    if (now == nullptr || (now->epoch > group->epoch && now->to_start.empty()))
+      co_return Result<void>();
+    if (herd_.clock.now() > deadline)
+      co_return Error(
+          errc::timeout,
+          "it is restored, but its containers have not started yet: see dockherd volume ls");
+    co_await herd_.clock.sleep_for(restore_look);
+  }
 }
 
-asio::awaitable<Result<json>> Restorer::install(const RestoreOrder& order, std::string folder) {
+/// Returns {"kept"}.
+asio::awaitable<Result<json>> Restorer::exchange(VolumeTool& tool, const RestoreOrder& order,
+                                                 std::string folder, std::int64_t when) {
+  json result{{"kept", json::array()}};
+  for (const auto& [name, target] : order.names) {
+    const std::string from =
+        data_path(folder).append("/files").append(snapshot_folder).append(name);
+    const auto had_any = co_await install_volume(tool, from, target, order.owner, when);
+    if (!had_any)
+      co_return Error(errc::declined, "the restore broke off at " + target + ": " +
+                                          had_any.error().message +
+                                          ". What it has replaced is kept: see dockherd volume ls");
+    if (*had_any) result["kept"].push_back(kept_name(target, herd_.settings.hostname, when));
+  }
+  co_return result;
+}
+
+/// If this breaks off, the volumes may be empty or of two moments. Then the containers stay
+/// stopped, and the missing marks keep rounds from overwriting the standby's copy.
+asio::awaitable<Result<json>> Restorer::exchange_in_group(VolumeTool& tool,
+                                                          const RestoreOrder& order,
+                                                          std::string folder, GroupVersion group,
+                                                          MoveProgress& progress) {
+  auto suspension = guard_.suspend(*group, "is being restored");
+  if (!suspension) co_return Error(errc::busy, "the volume " + group->names() + " is busy");
+  std::shared_ptr<void> no_round = co_await guard_.freezing.lock(group->key());
+  if (std::ranges::any_of(mounted_.of(volume_names(*group)), &Mounter::runs))
+    progress.step = "stopping its containers";
+  auto done = co_await guard_.stop_containers(group);
+  const std::vector<std::string> stopped = co_await guard_.give_up_stopped(group);
+  Result<json> result = json();
+  if (done) {
+    done = co_await set_marks(tool, volume_names(*group), "");
+    if (done) result = co_await exchange(tool, order, std::move(folder), wall_seconds(herd_));
+    if (done && result)
+      done = co_await set_marks(tool, volume_names(*group), group->mark(group->epoch));
+    if (!done || !result) guard_.doubt_volumes(*group);
+    if (!done) co_return done.error();
+    if (!result) co_return result;
+  }
+  no_round = nullptr;
+  guard_.resume(*group, std::move(suspension));
+  for (const std::string& id : stopped) {
+    const auto started = co_await containers_.act_on(id, ContainerOperation::start);
+    if (done && !started)
+      done = Error(errc::declined, "it is restored, but " + herd_.name_of(id) +
+                                       " does not start: " + started.error().message);
+  }
+  if (!done) co_return done.error();
+  co_return result;
+}
+
+asio::awaitable<Result<json>> Restorer::install(const RestoreOrder& order, std::string folder,
+                                                MoveProgress& progress) {
   const auto tool = co_await tools_.on_volumes();
   if (!tool) co_return tool.error();
   if (auto done = co_await mounted_.catch_up(); !done) co_return done.error();
   const auto group = check(order);
   if (!group) co_return group.error();
-  const bool is_own = *group != nullptr && (*group)->primary == herd_.settings.hostname;
-  std::shared_ptr<void> suspension, no_round;
-  if (is_own) {
-    suspension = guard_.suspend(**group, "is being restored");
-    if (!suspension) co_return Error(errc::busy, "the volume " + (*group)->names() + " is busy");
-    no_round = co_await guard_.freezing.lock((*group)->key());
-  }
+  if (*group != nullptr && (*group)->primary == herd_.settings.hostname)
+    co_return co_await exchange_in_group(**tool, order, std::move(folder), *group, progress);
   const std::int64_t when = wall_seconds(herd_);
-  json kept = json::array();
-  for (const auto& [name, target] : order.names) {
-    const std::string from =
-        data_path(folder).append("/files").append(snapshot_folder).append(name);
-    const auto had_any = co_await install_volume(**tool, from, target, order.owner, when);
-    if (!had_any) co_return had_any.error();
-    if (*had_any) kept.push_back(kept_name(target, herd_.settings.hostname, when));
-  }
+  auto result = co_await exchange(**tool, order, std::move(folder), when);
+  if (!result) co_return result;
   Result<void> done;
-  if (*group != nullptr && !is_own) done = co_await take_over(**tool, *group, when);
+  if (*group != nullptr) done = co_await take_over(**tool, *group, when);
   for (const std::string& name : targets_of(order)) {
     if (done && *group == nullptr && !is_own_volume(name))
       done = co_await announce_home(daemons_, name);
   }
   if (!done) co_return done.error();
-  const json result{{"kept", kept}};
   co_return result;
 }
 
 asio::awaitable<Result<json>> Restorer::restore(RestoreOrder order, MoveProgress& progress) {
-  if (auto done = co_await mounted_.catch_up(); !done) co_return done.error();
+  const auto pin = co_await pin_if_in_use(order);
+  if (!pin) co_return pin.error();
   if (const auto group = check(order); !group) co_return group.error();
   const std::string folder = stored_downloads.prefix + hex_of(herd_.random());
   auto done = co_await downloads_.write(folder, herd_.self().hex());
   progress.step = "restic restores " + order.snapshot.id.substr(0, 8);
   if (done) done = co_await download(order, folder);
   Result<json> result = json();
-  if (done) result = co_await install(order, folder);
+  if (done) result = co_await install(order, folder, progress);
   if (!done) result = done.error();
   // Docker removes the helper that has it a moment after its end.
   for (int tries = 0; tries < 20; ++tries) {
     if (const auto removed = co_await downloads_.remove(folder); removed) break;
-    co_await herd_.clock.sleep_for(std::chrono::milliseconds(250));
+    co_await herd_.clock.sleep_for(restore_look);
   }
   if (result) herd_.log->info("restored snapshot={}", order.snapshot.id.substr(0, 8));
   co_return result;

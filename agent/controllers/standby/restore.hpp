@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include "agent/controllers/standby/group_finder.hpp"
 #include "agent/controllers/standby/primary_guard.hpp"
 #include "agent/controllers/standby/restic.hpp"
 #include "agent/controllers/standby/volume_operations.hpp"
@@ -20,20 +21,30 @@ DOCKHERD_JSON_STRUCT(RestoreOrder, secret, snapshot, names, owner)
 class Restorer {
  public:
   Restorer(Herd& herd, VolumeBook& book, const Daemons& daemons, const MountedVolumes& mounted,
-           VolumeTools& tools, PrimaryGuard& guard, const Restic& restic);
+           VolumeTools& tools, PrimaryGuard& guard, GroupFinder& finder,
+           const OwnContainers& containers, const Restic& restic);
   void start();
 
-  /// Returns {"kept"}. Volumes whose primary is away fail over to this host.
+  /// Returns {"kept"}. Containers that run on the volumes are stopped for the exchange, and started
+  /// again. Volumes whose primary is away fail over to this host.
   asio::awaitable<Result<json>> restore(RestoreOrder order, MoveProgress& progress);
 
  private:
   /// The group of the volumes; null: they have none.
   Result<GroupVersion> check(const RestoreOrder& order) const;
   asio::awaitable<Result<void>> download(const RestoreOrder& order, std::string folder);
-  asio::awaitable<Result<json>> install(const RestoreOrder& order, std::string folder);
+  asio::awaitable<Result<json>> install(const RestoreOrder& order, std::string folder,
+                                        MoveProgress& progress);
   asio::awaitable<Result<bool>> install_volume(VolumeTool& tool, std::string from, std::string name,
                                                std::string owner, std::int64_t when);
   asio::awaitable<Result<void>> take_over(VolumeTool& tool, GroupVersion group, std::int64_t when);
+  /// Null when no container runs on the volumes.
+  asio::awaitable<Result<std::shared_ptr<void>>> pin_if_in_use(const RestoreOrder& order);
+  asio::awaitable<Result<json>> exchange(VolumeTool& tool, const RestoreOrder& order,
+                                         std::string folder, std::int64_t when);
+  asio::awaitable<Result<json>> exchange_in_group(VolumeTool& tool, const RestoreOrder& order,
+                                                  std::string folder, GroupVersion group,
+                                                  MoveProgress& progress);
   asio::awaitable<void> remove_downloads();
 
   Herd& herd_;
@@ -42,6 +53,8 @@ class Restorer {
   const MountedVolumes& mounted_;
   VolumeTools& tools_;
   PrimaryGuard& guard_;
+  GroupFinder& finder_;
+  const OwnContainers& containers_;
   const Restic& restic_;
   LocalStore downloads_;
 };

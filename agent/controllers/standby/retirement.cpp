@@ -1,5 +1,7 @@
 #include "agent/controllers/standby/retirement.hpp"
 
+#include <fmt/format.h>
+#include "agent/controllers/standby/volume_steps.hpp"
 #include "agent/runtime/replace/container_move.hpp"
 #include "agent/runtime/replace/plan_reader.hpp"
 #include "base/move_names.hpp"
@@ -61,7 +63,8 @@ std::optional<Duration> Retirement::reconcile() {
     const std::string operation = "retirement/" + group->id;
     if (!former->has_stopped) {
       loop_.begin(operation, remove_containers(group, *former), std::chrono::seconds(1));
-    } else if (!former->is_copied || !group->is_promoting) {
+    } else if (!former->is_copied || !group->is_promoting ||
+               (group->standby_on(former->host) && !working_host(daemons_, group->primary))) {
       loop_.begin(operation, put_data_aside(group, *former), std::chrono::seconds(2));
     }
   }
@@ -147,21 +150,38 @@ asio::awaitable<Result<void>> Retirement::remove_containers(GroupVersion group, 
   co_return done;
 }
 
-/// The new primary has all of the files, so they may be overwritten. As the beginning of a copy
-/// they save sending them again.
+/// The files are those with which the new primary began, so they are a whole copy: older than its
+/// first round, and newer than all before. The copy's mark tells a repetition not to empty it.
 asio::awaitable<Result<void>> Retirement::turn_into_copy(VolumeTool& tool, GroupVersion group,
                                                          FormerHost former) {
-  auto done = co_await copies_.create_anew(group);
-  if (done)
-    done = co_await tool.tell("copy-open " + volumes_mount + "/" + data_path(group->copy_volume()));
-  const HostDaemon own = daemons_.own();
-  for (const std::string& name : former.volumes) {
-    const auto there = co_await own.find("/volumes/" + name);
-    if (!there) co_return there.error();
-    if (done && !there->is_null())
-      done = co_await tool.tell("move " + data_path(name) + " " + copy_path(*group, name));
+  const std::string copy = group->copy_volume(), mark = group->mark(former.epoch);
+  const auto found = co_await tool.ask("mark-of " + copy);
+  if (!found) co_return found.error();
+  if (found->text("mark") != mark) {
+    auto done = co_await copies_.create_anew(group);
+    if (done) done = co_await tool.tell("mark " + copy + " " + mark);
+    if (!done) co_return done;
   }
-  co_return done;
+  const auto state = co_await tool.ask("copy-open " + volumes_mount + "/" + data_path(copy));
+  if (!state) co_return state.error();
+  if (state->number("moment") != 0) co_return Result<void>();
+  bool is_whole = true;
+  for (const std::string& name : former.volumes) {
+    const auto own = co_await tool.ask("mark-of " + name);
+    if (!own) co_return own.error();
+    // Otherwise it is gone, or is another one now.
+    if (own->text("mark") != group->mark(former.epoch - 1)) {
+      is_whole = false;
+      continue;
+    }
+    const std::string order = "move " + data_path(name) + " " + copy_path(*group, name);
+    if (auto done = co_await tool.tell(order); !done) co_return done;
+  }
+  if (!is_whole) co_return Result<void>();
+  const std::vector names(former.volumes.begin(), former.volumes.end());
+  const std::int64_t age = std::max<std::int64_t>(wall_seconds(herd_) - former.since, 0) * 1'000;
+  co_return co_await tool.tell(
+      fmt::format("copy-commit {} 1 {} 0 {}", former.epoch, age, join(names, ",")));
 }
 
 asio::awaitable<Result<void>> Retirement::keep_data(VolumeTool& tool, GroupVersion group,

@@ -55,7 +55,7 @@ asio::awaitable<std::vector<std::string>> StandbyChooser::candidates(GroupVersio
   co_return hosts;
 }
 
-asio::awaitable<Result<void>> StandbyChooser::prepare(GroupVersion group, std::string host) {
+asio::awaitable<Result<void>> StandbyChooser::bring_images(GroupVersion group, std::string host) {
   const auto node = working_host(daemons_, host);
   if (!node) co_return Error(errc::not_sent, host + " is away");
   const HostDaemon own = daemons_.own(), standby = daemons_.of(*node);
@@ -63,13 +63,23 @@ asio::awaitable<Result<void>> StandbyChooser::prepare(GroupVersion group, std::s
     if (container.image.empty()) continue;
     const auto used = co_await own.inspect_image(container.image_id);
     if (!used) co_return used.error();
-    if (used->is_null()) continue;  // The failover pulls it.
+    if (used->is_null()) {
+      const auto there = co_await standby.inspect_image(container.image);
+      if (!there) co_return there.error();
+      if (!there->is_null()) continue;
+      co_return Error(errc::declined, "it lacks the image " + container.image + ", which " +
+                                          own.name() + " has no more: docker pull it");
+    }
     const auto brought =
         co_await bring_image_to(standby, own, images_, container.image, *used, false);
     if (!brought)
       co_return Error(errc::declined,
                       "it lacks the image " + container.image + ": " + brought.error().message);
   }
+  co_return Result<void>();
+}
+
+asio::awaitable<Result<void>> StandbyChooser::check(GroupVersion group, std::string host) {
   auto refused = co_await refusals(group);
   if (!refused[host].empty()) co_return Error(errc::declined, refused[host]);
   co_return Result<void>();

@@ -27,8 +27,9 @@ class StandbyChooser {
   /// The hosts that could become a standby, best first: those that the containers' rules allow, and
   /// then those with the fewest copies.
   asio::awaitable<std::vector<std::string>> candidates(GroupVersion group);
-  /// Brings the images. Fails also when the containers could not start there.
-  asio::awaitable<Result<void>> prepare(GroupVersion group, std::string host);
+  asio::awaitable<Result<void>> bring_images(GroupVersion group, std::string host);
+  /// Fails when the containers could not start there.
+  asio::awaitable<Result<void>> check(GroupVersion group, std::string host);
 
  private:
   /// By host, why its containers may not go there. Their networks are created on the others.

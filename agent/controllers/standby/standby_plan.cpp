@@ -14,7 +14,7 @@ constexpr std::size_t most_spare_standbys = 3;
 StandbyPlan plan_standbys(const std::vector<StandbySight>& standbys, std::size_t wanted) {
   const auto is_good = [](const StandbySight& each) {
     return each.standby.is_whole && !each.standby.is_late && !each.is_given_up &&
-           !each.is_forgotten;
+           !each.is_forgotten && !each.lacks_images;
   };
   const bool has_enough = std::ranges::count_if(standbys, is_good) >= static_cast<int>(wanted);
   StandbyPlan plan;

@@ -14,6 +14,7 @@ struct StandbySight {
   bool is_given_up = false;
   bool is_forgotten = false;
   bool is_needed = false;  ///< The volumes are about to move there.
+  bool lacks_images = false;
 };
 
 struct StandbyPlan {
@@ -23,7 +24,8 @@ struct StandbyPlan {
   std::vector<std::string> replaceable;
 };
 
-/// A whole copy is dropped only when as many others as are wanted are whole and up to date.
+/// A whole copy is dropped only when as many others as are wanted are whole and up to date, and
+/// have the images.
 StandbyPlan plan_standbys(const std::vector<StandbySight>& standbys, std::size_t wanted);
 
 /// Whether a copy of that age has fallen behind.

@@ -8,7 +8,7 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr std::chrono::seconds longest_look{1};
+constexpr std::chrono::seconds longest_look{1}, longest_absence{15};
 constexpr std::chrono::minutes result_kept_for{10};
 
 }  // namespace
@@ -45,12 +45,22 @@ asio::awaitable<Result<json>> VolumeOperations::look_at(std::string id) {
   co_return answer;
 }
 
+asio::awaitable<Result<json>> look_at_operation(Herd& herd, std::string host, std::string id) {
+  const json question{{"id", std::move(id)}};
+  for (const TimePoint deadline = herd.clock.now() + longest_absence;;) {
+    auto answer = co_await ask_about_volume(herd, host, "wait", question, longest_absence);
+    const bool is_lost = !answer && (answer.error().code == errc::peer_lost ||
+                                     answer.error().code == errc::not_sent);
+    if (!is_lost || herd.clock.now() > deadline) co_return answer;
+    co_await herd.clock.sleep_for(longest_look);
+  }
+}
+
 asio::awaitable<Result<json>> result_of_operation(Herd& herd, Result<json> begun) {
   if (!begun) co_return begun;
-  const json question{{"id", find_text(*begun, "operation")}};
   for (;;) {
-    const auto answer = co_await ask_about_volume(herd, find_text(*begun, "host"), "wait", question,
-                                                  longest_volume_step);
+    const auto answer =
+        co_await look_at_operation(herd, find_text(*begun, "host"), find_text(*begun, "operation"));
     if (!answer) co_return answer;
     if (member_at(*answer, {"done"}) == true) co_return member_at(*answer, {"result"});
   }

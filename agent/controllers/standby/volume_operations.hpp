@@ -36,6 +36,8 @@ class VolumeOperations {
   std::map<std::string, std::shared_ptr<Operation>> operations_;
 };
 
+/// look_at() on any host. The operation goes on while that host is lost for a moment, so this does.
+asio::awaitable<Result<json>> look_at_operation(Herd& herd, std::string host, std::string id);
 /// Waits for the result of an operation of any host. `begun`: what begin() has returned.
 asio::awaitable<Result<json>> result_of_operation(Herd& herd, Result<json> begun);
 

@@ -32,6 +32,20 @@ std::string owner_in_labels(const placement::VolumeLabels& labels) {
   return owner == labels.end() ? "" : owner->second;
 }
 
+asio::awaitable<Result<void>> VolumePlaces::remove_if_half_created(std::string volume) {
+  const auto there = co_await own_.find("/volumes/" + volume);
+  if (!there) co_return there.error();
+  if (there->is_null() || !is_plain_volume(*there) || !member_at(*there, {"Labels"}).empty())
+    co_return Result<void>();
+  const auto contents = co_await tool_.ask("is-empty " + data_path(volume));
+  if (!contents) co_return contents.error();
+  if (contents->number("is_empty") == 0) co_return Result<void>();
+  // Docker refuses while a container mounts it, and then it is somebody's.
+  const auto removed = co_await own_.remove("/volumes/" + volume);
+  if (!removed && removed.error().docker_status == 0) co_return removed;
+  co_return Result<void>();
+}
+
 asio::awaitable<Result<bool>> VolumePlaces::keep(std::string path, std::string volume,
                                                  std::string owner, std::string kept) {
   const auto contents = co_await tool_.ask("is-empty " + path);
@@ -41,7 +55,8 @@ asio::awaitable<Result<bool>> VolumePlaces::keep(std::string path, std::string v
   if (has_any) {
     json body{{"Name", kept}, {"Labels", {{placement::kept_label, volume}}}};
     if (!owner.empty()) trust::set_owner(body, owner);
-    done = co_await own_.post("/volumes/create", std::move(body));
+    done = co_await remove_if_half_created(kept);
+    if (done) done = co_await own_.post("/volumes/create", std::move(body));
     // That also succeeds for a volume which exists.
     if (done) {
       const placement::VolumeLabels labels{{std::string(trust::owner_label), owner}};

@@ -23,6 +23,9 @@ class VolumePlaces {
   /// container mounts keeps its labels. Returns whether it had anything.
   asio::awaitable<Result<bool>> empty(std::string volume, placement::VolumeLabels labels,
                                       std::string home, std::string kept);
+  /// A daemon that dies while it creates a volume leaves it empty and without its labels. It would
+  /// count as another user's.
+  asio::awaitable<Result<void>> remove_if_half_created(std::string volume);
 
  private:
   HostDaemon own_;

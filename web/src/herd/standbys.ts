@@ -66,7 +66,8 @@ export function volumeFacts(row: VolumeRow): (string | false)[] {
 }
 
 export function standbyText({ state, age }: Standby): string {
-  return age === null ? state : `${formatSpan(age)} old${state === "late" ? ", late" : ""}`;
+  if (age === null) return state;
+  return `${formatSpan(age)} old${state === "late" ? ", late" : ""}${state === "copying" ? ", copying images" : ""}`;
 }
 
 export function backupText({ state, last, next }: Backup): string {

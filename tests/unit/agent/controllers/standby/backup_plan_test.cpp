@@ -35,6 +35,40 @@ TEST(BackupPlan, forgets_only_this_volume_s_scheduled_snapshots) {
             "--tag=scheduled,owner=ann,volume=db,volumes=cache+db --keep-daily=2");
 }
 
+TEST(BackupPlan, latest_is_refused_when_it_could_be_another_herd_s_or_user_s) {
+  const auto called = [](const Snapshot& last, const std::string& wanted) {
+    const auto found = snapshot_called({{"a1", "", "ours", "ann", {}}, last}, wanted, "db");
+    return found ? found->id : found.error().message;
+  };
+  EXPECT_EQ(called({"a2", "", "ours", "ann", {}}, "latest"), "a2");
+  EXPECT_THAT(called({"a2", "", "theirs", "ann", {}}, "latest"),
+              testing::HasSubstr("several herds"));
+  EXPECT_THAT(called({"a2", "", "ours", "bob", {}}, ""), testing::HasSubstr("several herds"));
+  EXPECT_EQ(called({"a2", "", "theirs", "ann", {}}, "a1"), "a1");
+  EXPECT_EQ(called({"a2", "", "ours", "ann", {}}, "a"), "several snapshots begin with a");
+  EXPECT_THAT(called({"a2", "", "ours", "ann", {}}, "b"),
+              testing::HasSubstr("no snapshot b of db"));
+}
+
+TEST(BackupPlan, restic_s_complaint_is_plain_text_in_old_and_new_versions) {
+  EXPECT_EQ(restic_complaint("open repository\nFatal: no config\nIs it there?\n"),
+            "Fatal: no config Is it there?");
+  EXPECT_EQ(restic_complaint(
+                R"({"message_type":"exit_error","message":"Fatal: no config\nIs it there?"})"),
+            "Fatal: no config Is it there?");
+}
+
+TEST(BackupPlan, a_restore_says_what_it_replaces_and_when_a_failover_would_lose_less) {
+  VolumeGroup group = backed_up_daily();
+  EXPECT_THAT(restore_notes("db", "", false, nullptr), testing::IsEmpty());
+  EXPECT_THAT(restore_notes("db", "a", true, nullptr),
+              testing::ElementsAre(testing::HasSubstr("db exists")));
+  EXPECT_EQ(restore_notes("db", "a", false, &group).size(), 1u);
+  group.standbys = {{"b", true}};
+  EXPECT_THAT(restore_notes("db", "a", false, &group).back(),
+              testing::EndsWith("dockherd failover db"));
+}
+
 TEST(BackupPlan, reads_the_secret_as_people_save_it) {
   const auto repository = read_repository(
       "\xEF\xBB\xBF# ours\r\nexport RESTIC_REPOSITORY=/mnt/backups\r\nRESTIC_PASSWORD='pa$s "

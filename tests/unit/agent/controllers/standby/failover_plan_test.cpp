@@ -65,6 +65,28 @@ TEST(FailoverPlan, nothing_fails_over_by_itself_to_a_copy_that_is_late_or_incomp
   EXPECT_THAT(chosen(group, facts), HasSubstr("fallen behind"));
 }
 
+TEST(FailoverPlan, a_missing_image_is_told_to_the_user_and_keeps_the_herd_from_failing_over) {
+  FailoverFacts facts{{{"b", copy_at(1, 6)}, {"c", copy_at(1, 5)}}};
+  facts.reports["b"].missing_images = {"pg"};
+  EXPECT_THAT(failover_notes(group_on_a(), *choose_copy(group_on_a(), facts)),
+              testing::ElementsAre(HasSubstr("b lacks the image pg")));
+  facts.is_automatic = true;
+  EXPECT_THAT(chosen(group_on_a(), facts), HasSubstr("cannot fail over: b lacks the image pg"));
+}
+
+TEST(FailoverPlan, an_older_copy_is_not_chosen_while_the_old_host_turns_its_data_into_one) {
+  VolumeGroup group = group_on_a();
+  fail_over(group, {"b"}, true, 7);
+  FailoverFacts facts{{{"a", {}}, {"c", copy_at(1, 5)}}};
+  EXPECT_THAT(chosen(group, facts), HasSubstr("a has just handed it over"));
+  facts.reports["a"] = copy_at(group.former_on("a")->epoch, 1);
+  facts.wanted = "c";
+  EXPECT_EQ(chosen(group, facts), "c");
+  group.former.clear();
+  facts.wanted.clear();
+  EXPECT_EQ(chosen(group, facts), "a");
+}
+
 TEST(FailoverPlan, a_move_that_has_arrived_is_taken_as_it_is) {
   VolumeGroup group = group_on_a();
   group.moving_to = "d";
@@ -80,7 +102,9 @@ TEST(FailoverPlan, a_host_that_has_handed_all_over_keeps_it_when_its_successor_i
   VolumeGroup group = group_on_a();
   fail_over(group, {"b"}, true, 7);
   EXPECT_TRUE(group.former_on("a")->is_copied && group.standby_on("a"));
-  fail_over(group, {"c"}, false, 8);
+  fail_over(group, {"c", {}, false, {"a"}}, false, 8);
+  EXPECT_EQ(group.former.size(), 2u);
+  EXPECT_TRUE(group.former_on("a")->has_copy);
   EXPECT_FALSE(group.former_on("a")->is_copied);
   EXPECT_TRUE(group.former_on("b")->has_copy);
 }

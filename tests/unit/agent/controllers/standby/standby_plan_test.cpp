@@ -18,6 +18,8 @@ TEST(StandbyPlan, a_lost_standby_keeps_its_copy_until_another_is_whole) {
   const StandbyPlan copying = plan_standbys({lost, {{"b"}}}, 1);
   EXPECT_EQ(copying.missing, 0u);
   EXPECT_THAT(copying.dropped, IsEmpty());
+  EXPECT_THAT(plan_standbys({lost, {.standby = {"b", true}, .lacks_images = true}}, 1).dropped,
+              IsEmpty());
   EXPECT_THAT(plan_standbys({lost, {{"b", true}}}, 1).dropped, ElementsAre("a"));
 }
 
