@@ -26,3 +26,14 @@ def one_docker(herd, tmp_path):
     """The same with one docker command only, where others can make no difference."""
     herd.strip()
     return Cli(herd[1], tmp_path)
+
+
+# A file stays on one lab, so one of these that began last would leave the other labs idle.
+SLOWEST_FILES = ("test_moving_faults.py", "test_linked_networks.py", "test_services.py", "test_up.py", "test_pages.py", "test_standby.py",
+                 "test_docker_streams.py", "test_docker_faults.py", "test_moving.py", "test_updates.py", "test_slow_daemons.py",
+                 "test_service_faults.py", "test_routes.py", "test_mixed_docker.py")
+
+
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    places = {name: place for place, name in enumerate(SLOWEST_FILES)}
+    items.sort(key=lambda item: places.get(item.path.name, len(places)))

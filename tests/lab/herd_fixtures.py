@@ -6,6 +6,7 @@ from herd import Herd
 from herdlab import Lab
 from herdlab.debian import mirror
 from registries import Registry
+from working_herd import WorkingHerd
 
 needs_old_docker = pytest.mark.skipif(mirror()[1] != "bookworm", reason="the daemon `installed` is an old one on Debian 12 only")
 
@@ -67,6 +68,7 @@ def pytest_runtest_makereport(item, call):
     outcome = yield
     report = outcome.get_result()
     if report.when == "call" and report.failed:
-        herds = [found for found in item.funcargs.values() if isinstance(found, Herd)]
+        given = [getattr(each, "herd", each) for each in item.funcargs.values()]
+        herds = [each for each in given if isinstance(each, (Herd, WorkingHerd))]
         for agent in herds[0].agents if herds else []:
             report.sections.append((f"log of {agent.name}", agent.log_text()[-2500:]))
