@@ -49,6 +49,9 @@ class Volumes:
         until(lambda: standby()["rounds"] > before, 600, "a round ends", interval=0.3)
         return standby()
 
+    def is_current(self) -> bool:
+        return [each["state"] for each in self.action("list-volumes", name="rows", sizes=False)["volumes"][0]["standbys"]] == ["current"]
+
     def remove(self) -> None:
         self.first.docker("rm", "-f", "db")
         self.first.docker("volume", "rm", "rows")
@@ -74,7 +77,7 @@ def measure_freeze(bench: Bench, herd: Volumes, files: int, pages: int) -> None:
     time.sleep(max(settled - time.monotonic(), 0))
     herd.next_round()
     frozen = [herd.next_round()["frozen"] for _ in range(bench.rounds)]
-    what = f"{files * pages * PAGE / 2**30:.2g} GB in {files:,} files"
+    what = f"{files * pages * PAGE / 2**30:.2g} GB in {files:,} file{'s' * (files > 1)}"
     bench.report.add(Row(f"freeze, {what}", statistics.median(frozen), unit="s", target=0.5 if files * pages == 131_072 else None,
                          note=f"at most {max(frozen):.3f}"))
     if files == 1_024:
@@ -109,13 +112,14 @@ def measure_postgresql(bench: Bench, herd: Volumes) -> None:
         return float(re.findall(r"tps = ([\d.]+)", herd.first.docker("exec", "db", "sh", "-c", f"{POSTGRES}pgbench -c 4 -T {seconds}", timeout=120))[0])
 
     rates: tuple[list[float], list[float]] = ([], [])
-    for _ in range(min(bench.rounds, 2)):
-        herd.label(0, "30s")
-        rates[0].append(pgbench())
-        herd.label(1, "1s" if bench.quick else "30s")
-        herd.next_round()
-        rates[1].append(pgbench())
-    bench.report.add(Row("pgbench with a standby", statistics.mean(rates[1]), statistics.mean(rates[0]), "tps", 0.9, True, "without", f"{rates}"))
+    # Without, with, with, without, and so on, so that a drift of the machine counts for both. The last is with a standby.
+    for standbys in reversed([(1, 0, 0, 1)[turn % 4] for turn in range(2 * min(bench.rounds, 1 if bench.quick else 5))]):
+        herd.label(standbys, "1s" if bench.quick else "30s")
+        if standbys:
+            until(herd.is_current, 600, "the standby has its copy and the image", interval=0.5)
+        rates[standbys].append(pgbench())
+    bench.report.add(Row("pgbench with a standby", statistics.mean(rates[1]), statistics.mean(rates[0]), "tps", 0.9, True, "without",
+                         f"each run: {[[round(rate) for rate in each] for each in rates]}"))
 
     herd.first.docker("exec", "-d", "db", "sh", "-c", database.load)
     standby = herd.next_round()

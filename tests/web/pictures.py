@@ -66,6 +66,13 @@ def certificates(page: Page) -> None:
     page.sees("certificate until")
 
 
+def copies(page: Page) -> None:
+    page.forgive("401")
+    page.set_viewport_size({"width": 1440, "height": 660})
+    page.get_by_text("s old").nth(1).wait_for()
+    page.get_by_text("there is no secret").wait_for(state="hidden")
+
+
 # File -> (screen, colour scheme, what makes it ready).
 PICTURES = {
     "herd": ("herd", "light", whole_herd),
@@ -76,8 +83,9 @@ PICTURES = {
     "hosts": ("hosts", "dark", round_trips),
     "services": ("services", "light", projects),
     "routes": ("routes", "light", certificates),
+    "standbys": ("standbys", "light", copies),
 }
-OF_PROJECTS = ("services", "routes")  # These are of a herd with a key, users and an ACME authority.
+OF_PROJECTS = ("services", "routes", "standbys")  # These are of a herd with a key, users and an ACME authority.
 
 
 def take(browser, node, name, token=None):

@@ -64,8 +64,12 @@ services:
     labels: {{dockherd.http: shop.example.org/api, dockherd.http.strip-prefix: "true"}}
     deploy: {{replicas: 2}}
   worker: {{<<: *server, image: "{IMAGES["worker"]}", deploy: {{mode: global}}}}
-  db: {{<<: *server, image: "{IMAGES["postgres"]}", volumes: ["orders:/var/lib/postgresql/data"]}}
-volumes: {{orders: }}
+  db:
+    image: {IMAGES["postgres"]}
+    command: [sh, -c, "dd if=/dev/urandom of=/var/lib/postgresql/data/rows bs=1M count=48; exec sleep 100000"]
+    init: true
+    volumes: ["orders:/var/lib/postgresql/data"]
+volumes: {{orders: {{labels: {{dockherd.standby: 2, dockherd.backup: "@daily"}}}}}}
 """
 
 
@@ -77,6 +81,9 @@ def deploy(routed: "RoutedHerd", folder: pathlib.Path) -> None:
         routed.pebble.point(name, routed.hosts[0].address)
     (folder / "shop.yaml").write_text(PROJECT)
     routed.dockherd()("up", folder / "shop.yaml")
+    (folder / "restic").write_text("RESTIC_REPOSITORY=/mnt/backups\nRESTIC_PASSWORD=for the picture\n")
+    routed.docker("swarm", "init")
+    routed.docker("secret", "create", "dockherd-backup", folder / "restic")
     for name in ("shop.example.org", "www.example.org"):
         routed.everywhere(f"https://{name}/")
 
