@@ -26,6 +26,7 @@ def test_a_failover_says_what_it_loses_and_starts_the_container_on_the_copy(visi
         page.sees("Nothing is lost")
         page.button("Back").click()
 
+        page.forgive("status of 50[24]")  # The host is asked before all know that it is lost.
         standbys.off("host1")
         card.get_by_text("its host host1 does not answer").wait_for()
         assert page.breaches() == []
