@@ -97,7 +97,7 @@ Result<GroupVersion> Restorer::check(const RestoreOrder& order) const {
   return group;
 }
 
-/// The guard stops and starts the containers of volumes that have a record.
+/// The guard can stop only the containers of volumes that have a record.
 asio::awaitable<Result<std::shared_ptr<void>>> Restorer::pin_if_in_use(const RestoreOrder& order) {
   if (auto done = co_await mounted_.catch_up(); !done) co_return done.error();
   for (const std::string& name : targets_of(order)) {
