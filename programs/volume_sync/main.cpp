@@ -90,6 +90,9 @@ int main(int count, char** arguments) {
   static std::array<char, 256u << 10> input, output;
   std::setvbuf(stdin, input.data(), _IOFBF, input.size());
   std::setvbuf(stdout, output.data(), _IOFBF, output.size());
+  // Larger pipes save most switches between this program and Docker's. It works without them, too.
+  ::fcntl(STDIN_FILENO, F_SETPIPE_SZ, static_cast<int>(input.size()));
+  ::fcntl(STDOUT_FILENO, F_SETPIPE_SZ, static_cast<int>(output.size()));
   try {
     dockherd::volume_sync::run({arguments + 1, arguments + count});
   } catch (const std::exception& failure) {

@@ -3,6 +3,8 @@
 #include <fcntl.h>
 #include <vector>
 
+#include "programs/volume_sync/write_out.hpp"
+
 namespace dockherd::volume_sync {
 
 namespace {
@@ -11,7 +13,7 @@ namespace {
 /// other containers.
 constexpr std::size_t most_synced_one_by_one = 200;
 
-void write_block(RecordReader& input, int file) {
+void write_block(RecordReader& input, int file, WriteBehind& behind) {
   auto offset = input.value<off_t>();
   const std::string block = input.text();
   for (std::string_view rest = block; !rest.empty();) {
@@ -20,6 +22,7 @@ void write_block(RecordReader& input, int file) {
     rest.remove_prefix(static_cast<std::size_t>(written));
     offset += written;
   }
+  behind.wrote(file, block.size());
 }
 
 void set_owner(int folder, const char* name, const Metadata& metadata) {
@@ -70,10 +73,11 @@ void change_name(RecordReader& input, Record record, int root, int folder) {
 
 void receive_pass(RecordReader& input, int root) {
   std::vector<OwnedDescriptor> entered, changed;
+  WriteBehind behind;
   for (auto record = input.value<Record>(); record != Record::end; record = input.value<Record>()) {
     const int current = entered.empty() ? root : entered.back().get();
     if (record == Record::block) {
-      write_block(input, current);
+      write_block(input, current, behind);
     } else if (record == Record::leave && !entered.empty()) {
       finish_entry(input, current);
       if (changed.size() <= most_synced_one_by_one) changed.push_back(std::move(entered.back()));

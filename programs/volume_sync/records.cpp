@@ -46,7 +46,9 @@ std::uint64_t RecordWriter::flush() {
 
 void RecordReader::read_bytes(void* bytes, std::size_t size) {
   if (std::fread(bytes, 1, size, stream_) != size) throw std::runtime_error("the input has ended");
+  if (copy_ == nullptr) return;
   write_to(copy_, bytes, size);
+  behind_.wrote(::fileno(copy_), size);
 }
 
 std::string RecordReader::text() {

@@ -11,6 +11,7 @@
 #include <type_traits>
 
 #include "programs/volume_sync/files.hpp"
+#include "programs/volume_sync/write_out.hpp"
 
 namespace dockherd::volume_sync {
 
@@ -95,6 +96,7 @@ class RecordReader {
 
   std::FILE* stream_;
   std::FILE* copy_;
+  WriteBehind behind_;
 };
 
 }  // namespace dockherd::volume_sync

@@ -8,6 +8,8 @@
 #include <algorithm>
 #include <thread>
 
+#include "programs/volume_sync/write_out.hpp"
+
 namespace dockherd::volume_sync {
 
 namespace {
@@ -60,14 +62,6 @@ std::uint64_t hash_of_metadata(const Status& status, const ExtendedAttributes& t
   std::uint64_t hash = hash_of({reinterpret_cast<const char*>(&metadata), sizeof metadata}, 0);
   for (const auto& [name, value] : texts) hash = hash_of(value, hash_of(name, hash));
   return hash;
-}
-
-/// A write to a mapped page changes the file's time only if the page was clean.
-void clean_pages(int file) {
-  checked(::sync_file_range(
-              file, 0, 0,
-              SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER),
-          "flush");
 }
 
 }  // namespace
@@ -270,7 +264,8 @@ void Sender::send_opened(int entry, const std::string& name, Inventory& sent) {
   if (S_ISDIR(status.st_mode)) {
     send_entries(entry, sent);
   } else {
-    if (writers_ == Writers::run && has_exact_times_) clean_pages(entry);
+    // A write to a mapped page changes the file's time only if the page was clean.
+    if (writers_ == Writers::run && has_exact_times_) write_out(entry, status);
     compare_blocks(entry, status, hashing_, sent.chunks,
                    [this](off_t offset, std::string_view bytes) {
                      output().write(Record::block, offset, bytes);

@@ -4,6 +4,7 @@
 #include <sys/file.h>
 #include <sys/statvfs.h>
 #include <memory>
+#include <vector>
 
 #include "base/split.hpp"
 #include "programs/volume_sync/receiver.hpp"
@@ -16,14 +17,22 @@ namespace {
 /// A file of a few bytes takes a block on the disk, and about a thirtieth of that in the journal.
 constexpr off_t spare_bytes = 16 << 20, small_file_factor = 32, most_for_small_files = 256 << 20;
 
-using Stream = std::unique_ptr<std::FILE, int (*)(std::FILE*)>;
+/// With a large buffer: most records are smaller than two blocks of the disk.
+class JournalFile {
+ public:
+  JournalFile(OwnedDescriptor file, const char* mode)
+      : stream_(::fdopen(file.get(), mode), std::fclose) {
+    if (stream_ == nullptr) checked(-1, "the journal");
+    file.release();
+    std::setvbuf(get(), buffer_.data(), _IOFBF, buffer_.size());
+  }
 
-Stream stream_of(OwnedDescriptor file, const char* mode) {
-  Stream stream(::fdopen(file.get(), mode), std::fclose);
-  if (stream == nullptr) checked(-1, "the journal");
-  file.release();
-  return stream;
-}
+  std::FILE* get() const { return stream_.get(); }
+
+ private:
+  std::vector<char> buffer_ = std::vector<char>(256u << 10);
+  std::unique_ptr<std::FILE, int (*)(std::FILE*)> stream_;
+};
 
 std::set<std::int64_t> passes_in(int journal) {
   std::set<std::int64_t> passes;
@@ -76,7 +85,7 @@ void StandbyCopy::apply_journal() {
   for (const std::int64_t pass : passes_in(journal_.get())) {
     if (pass > state_.last_pass) break;
     const std::string name = std::to_string(pass);
-    const Stream stream = stream_of(open_entry(journal_.get(), name, O_RDONLY), "r");
+    const JournalFile stream(open_entry(journal_.get(), name, O_RDONLY), "r");
     RecordReader input(stream.get());
     receive_pass(input, volumes_.get());
     remove_entry(journal_.get(), name);
@@ -124,8 +133,7 @@ void StandbyCopy::receive(std::FILE* input) {
   }
   try {
     const std::string name = std::to_string(state_.last_pass + ++passes_);
-    const Stream stream =
-        stream_of(open_entry(journal_.get(), name, O_WRONLY | O_CREAT | O_TRUNC), "w");
+    const JournalFile stream(open_entry(journal_.get(), name, O_WRONLY | O_CREAT | O_TRUNC), "w");
     RecordReader(input, stream.get()).skip_pass();
     checked(std::fflush(stream.get()), "the journal");
     if (std::ftell(stream.get()) == sizeof(Record)) {
