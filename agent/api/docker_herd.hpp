@@ -70,7 +70,7 @@ class DockerHerd final : public engine_api::HerdPort {
     return own != nullptr && own->has_gateway;
   }
   std::vector<std::string> images_needed() const override { return images_needed_(); }
-  asio::awaitable<Result<Tickets>> claim_addresses_of(std::string container) override {
+  asio::awaitable<Result<Tickets>> before_start(std::string container) override {
     return executor_.before_start(std::move(container));
   }
   asio::awaitable<Result<engine_api::RepeatedCreate>> begin_once(std::string key,

@@ -200,7 +200,7 @@ asio::awaitable<void> ContainerCalls::pass_to_daemon(ApiRequest& request, std::s
   const bool starts = request.route.rest == "/start" || request.route.rest == "/restart";
   HerdPort::Tickets addresses;
   if (starts && !id.empty()) {
-    auto claimed = co_await context_.herd.claim_addresses_of(id);
+    auto claimed = co_await context_.herd.before_start(id);
     if (!claimed) co_return co_await answer_error(context_, request.exchange, claimed.error());
     addresses = std::move(*claimed);
   }

@@ -217,8 +217,9 @@ class HerdPort {
   /// call. Fails with docker_refused (403).
   virtual asio::awaitable<Result<std::shared_ptr<NameTicket>>> claim_address(
       std::string network, json& endpoint, std::string container) = 0;
-  /// The same for all addresses of a container of this host, before it is started.
-  virtual asio::awaitable<Result<Tickets>> claim_addresses_of(std::string container) = 0;
+  /// Claims all addresses of a container of this host. Fails when its volumes are not to be used
+  /// now.
+  virtual asio::awaitable<Result<Tickets>> before_start(std::string container) = 0;
 
   /// Begins a create that a client may repeat without creating a second container. `request` is the
   /// text by which a repeat is recognized. Fails with docker_refused: 409 while another request

@@ -179,7 +179,7 @@ asio::awaitable<TaskRun::Step> TaskRun::create() {
 
 asio::awaitable<TaskRun::Step> TaskRun::start() {
   if (exit_.was_cancelled || is_dropped_) co_return Outcome{TaskEnd::returned};
-  const auto addresses = co_await own_.api().herd.claim_addresses_of(id_);
+  const auto addresses = co_await own_.api().herd.before_start(id_);
   if (!addresses) co_return refused(addresses.error());
   const auto started = co_await own_.tell(id_, "start");
   for (const auto& address : *addresses)

@@ -268,8 +268,7 @@ asio::awaitable<Result<void>> ContainerMove::start_successor() {
   // On another host that host's agent claims the addresses. A fixed address is still claimed for
   // the old container.
   Result<engine_api::HerdPort::Tickets> addresses = engine_api::HerdPort::Tickets();
-  if (plan_.stays && plan_.starts_first())
-    addresses = co_await api_.herd.claim_addresses_of(successor_);
+  if (plan_.stays && plan_.starts_first()) addresses = co_await api_.herd.before_start(successor_);
   if (!addresses) co_return Error(errc::declined, addresses.error().message);
   auto done = co_await to_.tell(successor_, "start");
   if (done) AddressGuard::used(*addresses);

@@ -123,7 +123,7 @@ asio::awaitable<Result<std::shared_ptr<HerdPort::NameTicket>>> FakeHerd::claim_a
   co_return std::shared_ptr<NameTicket>();
 }
 
-asio::awaitable<Result<HerdPort::Tickets>> FakeHerd::claim_addresses_of(std::string) {
+asio::awaitable<Result<HerdPort::Tickets>> FakeHerd::before_start(std::string) {
   co_return Tickets();
 }
 

@@ -51,7 +51,7 @@ class FakeHerd final : public HerdPort {
       std::string network, json& endpoint, std::string container) override;
   bool serves_names(const std::string&) const override { return true; }
   std::vector<std::string> images_needed() const override { return {}; }
-  asio::awaitable<Result<Tickets>> claim_addresses_of(std::string container) override;
+  asio::awaitable<Result<Tickets>> before_start(std::string container) override;
   asio::awaitable<Result<RepeatedCreate>> begin_once(std::string key, std::string request,
                                                      trust::Principal caller) override;
   asio::awaitable<CreateAnswer> create(CreateOrder order) override;
