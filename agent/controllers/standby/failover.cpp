@@ -108,9 +108,11 @@ asio::awaitable<Result<FailoverChoice>> Failover::choose(GroupVersion group, std
   for (const std::string& host : hosts) {
     const auto answer = answers.find(host);
     if (answer == answers.end() && store_.is_forgotten(host)) facts.forgotten.insert(host);
-    if (answer == answers.end() || !answer->second) continue;
-    if (auto report = struct_from<CopyReport>(*answer->second, "a copy"))
-      facts.reports[host] = *report;
+    if (answer == answers.end()) continue;
+    const auto report = answer->second ? struct_from<CopyReport>(*answer->second, "a copy")
+                                       : answer->second.error();
+    if (report) facts.reports[host] = *report;
+    if (!report) facts.errors[host] = report.error().message;
   }
   co_return choose_copy(*group, facts);
 }

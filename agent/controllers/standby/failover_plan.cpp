@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include "base/text.hpp"
+#include "placement/create_rules.hpp"
 
 namespace dockherd::agent {
 
@@ -21,6 +22,15 @@ bool may_be_newer(const StandbyHost& standby, const FailoverFacts& facts, CopyMo
   const auto report = facts.reports.find(standby.host);
   if (report != facts.reports.end()) return report->second.moment > chosen;
   return standby.at_most == CopyMoment() || standby.at_most > chosen;
+}
+
+/// "b, c (its error)".
+std::string with_errors(std::vector<std::string> hosts, const FailoverFacts& facts) {
+  for (std::string& host : hosts) {
+    if (const auto error = facts.errors.find(host); error != facts.errors.end())
+      host += " (" + error->second + ")";
+  }
+  return join(hosts);
 }
 
 Result<void> check_automatic(const VolumeGroup& group, const FailoverChoice& choice) {
@@ -69,16 +79,19 @@ Result<FailoverChoice> choose_copy(const VolumeGroup& group, const FailoverFacts
       silent.push_back(standby.host);
   }
   if (choice.host.empty() && !facts.wanted.empty())
-    return no_failover(group, facts.wanted + " has no whole copy, or does not answer");
+    return no_failover(
+        group, with_errors({facts.wanted}, facts) + " has no whole copy, or does not answer");
   if (choice.host.empty())
-    return no_failover(group, silent.empty() ? "it has no whole copy"
-                                             : "its standby " + join(silent) + " does not answer");
+    return no_failover(
+        group, silent.empty() ? "it has no whole copy"
+                              : "its standby " + with_errors(silent, facts) + " does not answer");
   if (!group.moving_to.empty() && !facts.reports.contains(group.moving_to))
     silent.push_back(group.moving_to);
   if (!silent.empty() && facts.wanted.empty())
-    return no_failover(group,
-                       join(silent) + " may have a newer copy, and does not answer. To take " +
-                           "the one on " + choice.host + " all the same: --to " + choice.host);
+    return no_failover(group, with_errors(silent, facts) +
+                                  " may have a newer copy, and does not answer. To take " +
+                                  "the one on " + choice.host + " all the same: --to " +
+                                  choice.host);
   if (auto may = facts.is_automatic ? check_automatic(group, choice) : Result<void>(); !may)
     return may.error();
   return choice;
@@ -119,6 +132,14 @@ std::vector<std::string> failover_notes(const VolumeGroup& group, const Failover
   for (const GroupContainer& container : group.containers) {
     for (const std::string& folder : container.folders)
       notes.push_back(container.name + " mounts " + folder + " of its host, which is not copied");
+    json body = container.body;
+    const auto rules = placement::read_create_rules(body);
+    if (!rules) continue;
+    for (const placement::RuleExpression& rule : rules->constraints) {
+      if (!rule.is_soft())
+        notes.push_back(container.name + " starts on " + choice.host +
+                        " whatever its constraints say: " + rule.text());
+    }
   }
   for (const std::string& image : choice.copy.missing_images)
     notes.push_back(choice.host + " lacks the image " + image +

@@ -26,6 +26,7 @@ struct FailoverFacts {
   std::set<std::string> forgotten = {};
   std::string wanted = {};  ///< The host that a user has named, whatever the others have.
   bool is_automatic = false;
+  std::map<std::string, std::string> errors = {};  ///< Of hosts that are there, and have no report.
 };
 
 struct FailoverChoice {

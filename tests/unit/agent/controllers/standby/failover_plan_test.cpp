@@ -42,6 +42,19 @@ TEST(FailoverPlan, waits_for_a_silent_standby_unless_it_is_known_to_be_older) {
   EXPECT_EQ(chosen(group, facts), "b");
 }
 
+TEST(FailoverPlan, says_why_a_standby_has_not_told_of_its_copy) {
+  FailoverFacts facts;
+  facts.errors["c"] = "its daemon is down";
+  EXPECT_THAT(chosen(group_on_a(), facts), HasSubstr("b, c (its daemon is down) does not answer"));
+}
+
+TEST(FailoverPlan, tells_that_hard_constraints_are_not_checked) {
+  VolumeGroup group = group_on_a();
+  group.containers[0].body["Env"] = {"constraint:node==a", "constraint:disk==~ssd"};
+  EXPECT_THAT(failover_notes(group, {"b", copy_at(1, 5)}),
+              testing::ElementsAre("db starts on b whatever its constraints say: node==a"));
+}
+
 TEST(FailoverPlan, a_copy_that_the_user_passes_over_is_kept) {
   VolumeGroup group = group_on_a();
   const auto choice = choose_copy(group, {{{"b", copy_at(1, 5)}}, {}, "b"});
