@@ -56,8 +56,10 @@ asio::awaitable<Result<json>> VolumeService::list_snapshots(json fields, trust::
   const auto secret = secret_for(fields, volume);
   if (!secret) co_return secret.error();
   const auto all = co_await snapshots(volume, *secret, caller);
-  if (!all) co_return all.error();
-  const json answer{{"snapshots", *all}};
+  if (!all && all.error().message != no_repository) co_return all.error();
+  json answer{{"snapshots", json::array()}, {"notes", json::array()}};
+  if (all) answer["snapshots"] = *all;
+  if (!all) answer["notes"].push_back(no_repository);
   co_return answer;
 }
 

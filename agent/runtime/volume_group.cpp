@@ -24,7 +24,8 @@ std::string VolumeGroup::names() const {
 }
 
 bool VolumeGroup::is_guarded() const {
-  return !standbys.empty() || !former.empty() || is_promoting || policy().standbys > 0;
+  return !standbys.empty() || !former.empty() || is_promoting || is_restoring ||
+         policy().standbys > 0;
 }
 
 const StandbyHost* VolumeGroup::standby_on(const std::string& host) const {
@@ -48,6 +49,7 @@ void VolumeGroup::give_to(const std::string& host) {
   failover_after = 0;
   moving_to.clear();
   move.clear();
+  is_restoring = false;
   std::erase_if(standbys, [&host](const StandbyHost& each) { return each.host == host; });
   for (auto& [name, volume] : volumes) volume.is_marked = false;
 }

@@ -106,6 +106,8 @@ struct VolumeGroup {
   std::vector<GroupContainer> to_start;
 
   std::string moving_to, move;  ///< While a move is under way: its target, and its id.
+  /// A restore is replacing volumes that have no standby, or has broken off while it did.
+  bool is_restoring = false;
   BackupStatus backup;
   std::set<std::string> used;  ///< All hosts above, which `forget` looks for.
 
@@ -129,7 +131,7 @@ struct VolumeGroup {
 };
 DOCKHERD_JSON_STRUCT(VolumeGroup, id, owner, primary, epoch, renewals, failover_after, volumes,
                      containers, standbys, former, is_promoting, needs_home, to_start, moving_to,
-                     move, backup, used)
+                     move, is_restoring, backup, used)
 
 /// Whether Docker has made the name up.
 bool is_anonymous_volume(std::string_view name);

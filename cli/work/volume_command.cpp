@@ -194,6 +194,7 @@ class VolumeCommand final : public HerdCommand {
            {"Herd", text_member(snapshot, "herd")},
            {"Kind", member(snapshot, "is_scheduled") == true ? "scheduled" : "manual"},
            {"Owner", text_member(snapshot, "owner")}});
+    for (const json& note : list_member(*answer, "notes")) remark(printable(value_text(note)));
     return show(listing, flags_);
   }
 

@@ -7,6 +7,7 @@ import subprocess
 import pytest
 
 from herdlab import until
+from herdlab.polling import throughout
 from standby_herd import WRITER, Standbys, read_volume, running, standby_hosts, standbys  # noqa: F401
 from working_herd import working_herd
 
@@ -25,12 +26,25 @@ def restic(folder: pathlib.Path, *arguments: str) -> str:
                           check=True, capture_output=True, text=True).stdout
 
 
+def break_a_restore(herd: Standbys, volume: str, second: str) -> None:
+    """The second volume's folder cannot be renamed while it is a mount point."""
+    host = herd.hosts[herd.volume(volume)["host"]]
+    inside, folder = ["nsenter", "-t", host.run("pidof", "dockerd").stdout.strip(), "-m"], host.directory / f"data/volumes/{second}/_data"
+    host.run(*inside, "mount", "--bind", folder, folder)
+    try:
+        assert f"the restore broke off at {second}" in herd.dockherd("volume", "restore", "-y", volume, check=False).err
+    finally:
+        host.run(*inside, "umount", "--lazy", folder)
+    until(lambda: herd.volume(volume)["state"] == "unavailable", 30, interval=0.3)
+
+
 @pytest.mark.old_docker
 def test_a_backup_is_of_one_moment_and_is_restored_when_its_host_is_lost(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
     standbys.write("db", user="bob", **{"dockherd.standby": "0", "dockherd.backup": "@yearly"})
     assert "there is no secret dockherd-backup" in standbys.dockherd("volume", "backup", "db", check=False).err
     give_repository(standbys, tmp_path / "repository")
-    assert standbys.dockherd("volume", "snapshots", "-q").lines == []
+    listed = standbys.dockherd("volume", "snapshots", "-q")
+    assert listed.lines == [] and "there is no repository" in listed.err
     assert "there is no volume" in standbys.dockherd("volume", "backup", "db", user="dora", check=False).err
     standbys.docker("exec", "db", "sh", "-c", "chown 70:71 /a; chmod 750 /a")
     snapshot = standbys.dockherd("volume", "backup", "db", user="bob").text
@@ -71,14 +85,7 @@ def test_a_restore_that_breaks_off_starts_nothing_and_spares_the_standby(standby
     standbys.dockherd("volume", "backup", "db")
     rows, first = standbys.rows("db"), standbys.hosts["host1"]
     standbys.current("db")
-    # The second volume's folder cannot be renamed while it is a mount point.
-    inside, folder = ["nsenter", "-t", first.run("pidof", "dockerd").stdout.strip(), "-m"], first.directory / "data/volumes/db-log/_data"
-    first.run(*inside, "mount", "--bind", folder, folder)
-    try:
-        assert "the restore broke off at db-log" in standbys.dockherd("volume", "restore", "-y", "db", check=False).err
-    finally:
-        first.run(*inside, "umount", "--lazy", folder)
-    until(lambda: standbys.volume("db")["state"] == "unavailable", 30, interval=0.3)
+    break_a_restore(standbys, "db", "db-log")
     assert running(first) == [] and "dockherd failover db" in standbys.docker("start", "db", check=False).err
     standbys.dockherd("failover", "-y", "db")
     standbys.docker("start", "db")
@@ -86,11 +93,17 @@ def test_a_restore_that_breaks_off_starts_nothing_and_spares_the_standby(standby
 
 
 @pytest.mark.long  # The first test has backup and restore.
-def test_a_restore_into_a_service_s_volume_starts_its_task_again(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+def test_a_service_s_task_starts_again_only_after_a_whole_restore(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
     give_repository(standbys, tmp_path / "repository")
     standbys.docker("service", "create", "-q", "--name", "db", "--mount", "src=db,dst=/a", "--mount", "src=log,dst=/b", "busybox", "sh", "-c", WRITER)
     snapshot = standbys.dockherd("volume", "backup", "db").text
     rows = restic(tmp_path / "repository", "dump", snapshot, "/dockherd/volumes/db/rows").count("row")
+    break_a_restore(standbys, "db", "log")
+    agent = next(each for each in standbys.herd.agents if each.name == standbys.volume("db")["host"])
+    agent.kill()
+    agent.start()
+    until(lambda: "a restore has broken off" in standbys.dockherd("volume", "ls").err, 30, interval=0.3)
+    throughout(lambda: not any(map(running, standbys.herd.hosts)), 15, what="no task runs", interval=0.3)
     standbys.dockherd("volume", "restore", "-y", "db")
     assert until(lambda: standbys.starts(standbys.docker("ps", "-q", "--filter", "name=db.1").text)[1:], 60, interval=0.3)[0][0] == rows
     standbys.docker("service", "rm", "db")

@@ -188,7 +188,8 @@ asio::awaitable<Result<ToolAnswer>> CopyHolder::read_state(GroupVersion group) {
   std::shared_ptr<Tool> shared = state_reader_.lock();
   if (!shared) state_reader_ = shared = std::make_shared<Tool>();
   const KeyedMutex::Lock lock = co_await reading_.lock("");
-  Tool& tool = *shared;
+  // A call that is cancelled must not leave its answer to the next one.
+  Tool tool = std::exchange(*shared, nullptr);
   if (!tool) {
     const auto started = co_await tools_.on_volumes();
     if (!started) co_return started.error();
@@ -196,7 +197,7 @@ asio::awaitable<Result<ToolAnswer>> CopyHolder::read_state(GroupVersion group) {
   }
   auto state =
       co_await tool->ask("copy-open " + volumes_mount + "/" + data_path(group->copy_volume()));
-  if (!state) tool = nullptr;
+  if (state) *shared = std::move(tool);
   co_return state;
 }
 
@@ -253,8 +254,7 @@ asio::awaitable<Result<void>> CopyHolder::mark_volumes(VolumeTool& tool, GroupVe
                                 kept_name(name, own.name(), when));
       if (!emptied) co_return emptied.error();
     }
-    const std::string order = std::string("mark ").append(name).append(" ").append(mark);
-    if (auto done = co_await tool.tell(order); !done) co_return done;
+    if (auto done = co_await tool.mark(name, mark); !done) co_return done;
   }
   co_return Result<void>();
 }

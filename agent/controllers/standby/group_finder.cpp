@@ -103,8 +103,8 @@ asio::awaitable<Result<void>> GroupFinder::look_at_volume(std::string name,
   const auto policy = placement::read_volume_policy(labels);
   if (policy) volume.policy = std::move(labels);
   if (!policy) seen.complaints[name] = "the volume " + name + ": " + policy.error().message;
-  const bool is_wanted =
-      pinned_->contains(name) || placement::read_volume_policy(volume.policy)->asks_for_anything();
+  const bool is_wanted = pinned_->contains(name) || (is_own && group->is_restoring) ||
+                         placement::read_volume_policy(volume.policy)->asks_for_anything();
   std::string why_not;
   if (group != nullptr && !is_own) why_not = "the herd keeps the one on " + group->primary;
   if (!is_own && !is_plain_volume(*inspection)) why_not = "it has a driver or options of its own";

@@ -193,6 +193,9 @@ std::optional<VolumeObstacle> PrimaryGuard::obstacle_of(const Guarded& guarded,
                               " has yet to hear from " + join(guarded.note.hosts),
                           true};
   if (group.is_promoting) return VolumeObstacle{subject + " is failing over to " + self, true};
+  if (group.is_restoring)
+    return VolumeObstacle{
+        subject + " is not whole, as a restore has broken off: restore it again, or remove it"};
   if (!guarded.lost.empty()) {
     const std::string name = *guarded.lost.begin();
     return VolumeObstacle{"the volume " + name + " is gone from " + self +

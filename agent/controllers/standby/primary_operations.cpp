@@ -110,13 +110,12 @@ asio::awaitable<Result<void>> PrimaryGuard::check(Entry entry, GroupVersion grou
     } else if (there->is_null() || !may_mark) {
       lost.insert(name);
     } else {
-      const std::string order = fmt::format("mark {} {}", name, mark);
-      if (auto done = co_await (*tool)->tell(order); !done) co_return done;
+      if (auto done = co_await (*tool)->mark(name, mark); !done) co_return done;
       marked.insert(name);
     }
   }
   // A volume that only goes along with others may be removed with its container at any time.
-  if (std::ranges::all_of(lost, [&group](const std::string& each) {
+  if (!group->is_restoring && std::ranges::all_of(lost, [&group](const std::string& each) {
         return group->volumes.at(each).policy.empty();
       }))
     gone.merge(lost);

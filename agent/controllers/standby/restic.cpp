@@ -99,11 +99,11 @@ asio::awaitable<Result<void>> Restic::create_repository_if_missing() {
 
 asio::awaitable<Result<std::vector<Snapshot>>> Restic::snapshots() {
   const auto output = co_await run("restic snapshots --json --no-lock");
-  // The first backup creates it. Older ones say no more than that its config cannot be opened.
+  // Older ones say no more than that its config cannot be opened.
   if (!output &&
       (output.error().message.find("repository does not exist") != std::string::npos ||
        output.error().message.find("/repository/config: no such file") != std::string::npos))
-    co_return std::vector<Snapshot>();
+    co_return Error(errc::not_found, no_repository);
   if (!output) co_return output.error();
   co_return read_snapshots(*output);
 }

@@ -8,6 +8,9 @@
 
 namespace dockherd::agent {
 
+inline const std::string no_repository =
+    "there is no repository at the secret's RESTIC_REPOSITORY: the first backup creates it";
+
 /// Lifecycle: open() once.
 class Restic {
  public:

@@ -24,9 +24,7 @@ std::set<std::string> targets_of(const RestoreOrder& order) {
 asio::awaitable<Result<void>> set_marks(VolumeTool& tool, std::set<std::string> volumes,
                                         std::string mark) {
   for (const std::string& name : volumes) {
-    std::string order = "mark " + name;
-    if (!mark.empty()) order.append(" ").append(mark);
-    if (auto done = co_await tool.tell(std::move(order)); !done) co_return done;
+    if (auto done = co_await tool.mark(name, mark); !done) co_return done;
   }
   co_return Result<void>();
 }
@@ -149,7 +147,7 @@ asio::awaitable<Result<void>> Restorer::take_over(VolumeTool& tool, GroupVersion
   for (const auto& [name, volume] : group->volumes) {
     const json body{{"Name", name}, {"Labels", volume.labels}};
     auto done = co_await own.post("/volumes/create", body);
-    if (done) done = co_await tool.tell("mark " + name + " " + group->mark(group->epoch + 1));
+    if (done) done = co_await tool.mark(name, group->mark(group->epoch + 1));
     if (!done) co_return done;
   }
   const VolumeBook::Edit edit = [&](VolumeGroup& next) {
@@ -189,8 +187,31 @@ asio::awaitable<Result<json>> Restorer::exchange(VolumeTool& tool, const Restore
   co_return result;
 }
 
-/// If this breaks off, the volumes may be empty or of two moments. Then the containers stay
-/// stopped, and the missing marks keep rounds from overwriting the standby's copy.
+asio::awaitable<Result<void>> Restorer::note_restoring(GroupVersion group, bool is_restoring) {
+  if (!group->standbys.empty()) co_return Result<void>();
+  const VolumeBook::Edit edit = [is_restoring](VolumeGroup& next) {
+    next.is_restoring = is_restoring;
+    return Result<void>();
+  };
+  co_return co_await book_.change(group, edit);
+}
+
+/// If this breaks off, the volumes may be empty or of two moments. Then their missing marks keep
+/// containers from starting, and rounds from overwriting the standby's copy.
+asio::awaitable<Result<json>> Restorer::exchange_unmarked(VolumeTool& tool,
+                                                          const RestoreOrder& order,
+                                                          std::string folder, GroupVersion group) {
+  Result<json> result = json();
+  auto done = co_await set_marks(tool, volume_names(*group), "");
+  if (done) result = co_await exchange(tool, order, std::move(folder), wall_seconds(herd_));
+  if (done && result)
+    done = co_await set_marks(tool, volume_names(*group), group->mark(group->epoch));
+  if (done && result) done = co_await note_restoring(group, false);
+  if (!done) result = done.error();
+  if (!result || guard_.has_lost_volumes(*group)) guard_.doubt_volumes(*group);
+  co_return result;
+}
+
 asio::awaitable<Result<json>> Restorer::exchange_in_group(VolumeTool& tool,
                                                           const RestoreOrder& order,
                                                           std::string folder, GroupVersion group,
@@ -202,18 +223,12 @@ asio::awaitable<Result<json>> Restorer::exchange_in_group(VolumeTool& tool,
     progress.step = "stopping its containers";
   auto done = co_await guard_.stop_containers(group);
   const std::vector<std::string> stopped = co_await guard_.give_up_stopped(group);
+  if (done) done = co_await note_restoring(group, true);
   Result<json> result = json();
-  if (done) {
-    done = co_await set_marks(tool, volume_names(*group), "");
-    if (done) result = co_await exchange(tool, order, std::move(folder), wall_seconds(herd_));
-    if (done && result)
-      done = co_await set_marks(tool, volume_names(*group), group->mark(group->epoch));
-    if (!done || !result) guard_.doubt_volumes(*group);
-    if (!done) co_return done.error();
-    if (!result) co_return result;
-  }
+  if (done) result = co_await exchange_unmarked(tool, order, std::move(folder), group);
+  if (!result) co_return result;
   no_round = nullptr;
-  guard_.resume(*group, std::move(suspension));
+  if (const GroupVersion now = book_.find(group->key())) guard_.resume(*now, std::move(suspension));
   for (const std::string& id : stopped) {
     const auto started = co_await containers_.act_on(id, ContainerOperation::start);
     if (done && !started)

@@ -42,6 +42,9 @@ class Restorer {
   asio::awaitable<Result<std::shared_ptr<void>>> pin_if_in_use(const RestoreOrder& order);
   asio::awaitable<Result<json>> exchange(VolumeTool& tool, const RestoreOrder& order,
                                          std::string folder, std::int64_t when);
+  asio::awaitable<Result<void>> note_restoring(GroupVersion group, bool is_restoring);
+  asio::awaitable<Result<json>> exchange_unmarked(VolumeTool& tool, const RestoreOrder& order,
+                                                  std::string folder, GroupVersion group);
   asio::awaitable<Result<json>> exchange_in_group(VolumeTool& tool, const RestoreOrder& order,
                                                   std::string folder, GroupVersion group,
                                                   MoveProgress& progress);

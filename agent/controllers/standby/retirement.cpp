@@ -159,7 +159,7 @@ asio::awaitable<Result<void>> Retirement::turn_into_copy(VolumeTool& tool, Group
   if (!found) co_return found.error();
   if (found->text("mark") != mark) {
     auto done = co_await copies_.create_anew(group);
-    if (done) done = co_await tool.tell("mark " + copy + " " + mark);
+    if (done) done = co_await tool.mark(copy, mark);
     if (!done) co_return done;
   }
   const auto state = co_await tool.ask("copy-open " + volumes_mount + "/" + data_path(copy));

@@ -80,7 +80,7 @@ asio::awaitable<Result<bool>> VolumePlaces::empty(std::string volume,
     const std::string owner = text_at(*there, {"Labels", trust::owner_label});
     had_any = co_await keep(data_path(volume), volume, owner, kept);
     if (!had_any) co_return had_any;
-    if (auto done = co_await tool_.tell("mark " + volume); !done) co_return done.error();
+    if (auto done = co_await tool_.mark(volume, ""); !done) co_return done.error();
     // Docker refuses while a container mounts it, and 20.10 also after a power cut.
     const auto removed = co_await own_.remove("/volumes/" + volume);
     if (!removed && removed.error().docker_status == 0) co_return removed.error();

@@ -41,6 +41,10 @@ class VolumeTool {
     if (!answer) co_return answer.error();
     co_return Result<void>();
   }
+  /// An empty text removes the mark.
+  asio::awaitable<Result<void>> mark(const std::string& volume, const std::string& text) {
+    return tell("mark " + volume + (text.empty() ? "" : " " + text));
+  }
 };
 using Tool = std::shared_ptr<VolumeTool>;
 
