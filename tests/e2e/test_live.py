@@ -3,6 +3,7 @@
 import json
 import socket
 import threading
+import time
 
 import pytest
 from herd import SLEEP
@@ -86,9 +87,10 @@ def test_a_reader_goes_on_at_another_node_when_his_own_dies(breakable_herd):
 
 def test_the_recent_past_comes_first(herd):
     run(herd.hosts[2], "lately")
+    began = time.time_ns()
     with Reader(herd[0]) as reader:
         until(lambda: "lately" in reader.started(), 30)
-        assert len(reader.events) <= 200
+        assert sum(event["timeNano"] < began for event in reader.events) <= 200
         run(herd.hosts[1], "now")
         until(lambda: "now" in reader.started(), 30)
 
