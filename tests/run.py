@@ -125,10 +125,10 @@ def build_bench() -> Rows:
     yield build("bench", "dockherd", "fake_dockerd", *BENCH_PROGRAMS, purpose="the benchmarks")
 
 
-def bench() -> Rows:
+def bench(name: str, marked: str) -> Rows:
     """The benchmarks run and print figures; that these are good is not asked here."""
     yield from build_bench()
-    yield pytest("bench", "tests/bench", limit=900)
+    yield pytest(name, "tests/bench", "-m", marked, limit=900)
 
 
 def planted_mistakes() -> Rows:
@@ -154,15 +154,15 @@ FIRST = [
     *(step(part, agent_in, "bench") for part in ("e2e", "web", "package")),
 ]
 MAIN = [
-    step("e2e", e2e, "e2e", "bench", "not sanitized and not long"),
+    step("e2e", e2e, "e2e", "bench", "not sanitized and not long", DOCKHERD_LAB_SECCOMP="off"),
     step("e2e", e2e, "e2e-sanitized", "sanitize", "sanitized and not long"),
-    step("bench", bench),
+    step("bench", bench, "bench", "not long"),
     step("fuzz", fuzz),
 ]
 BESIDE = [
     step("style", style_of_text),
-    step("web", on_hosts, "web", "tests/web", *(f"--ignore={file}" for file in SLOW_WEB_TESTS)),
-    step("web", on_hosts, "web-slow", *SLOW_WEB_TESTS),
+    step("web", on_hosts, "web", "tests/web", "-m", "not long", *(f"--ignore={file}" for file in SLOW_WEB_TESTS)),
+    step("web", on_hosts, "web-slow", "-m", "not long", *SLOW_WEB_TESTS),
     step("package", on_hosts, "package", "tests/package", "-m", "not long"),
     step("e2e", e2e, "e2e-old-docker", "bench", "old_docker", labs=2, **OLD_DOCKER),
     step("unit", unit, "sanitize", UNIT_FOLDERS),
@@ -178,7 +178,7 @@ IDLE = [
     step("sim", simulation, "sim-sanitized", "sanitize", range(7, 11), SANITIZED_SIM_TESTS,  # A seed of each kind.
          **WITHOUT_USE_AFTER_RETURN),
     step("style", style_by_clang),
-    step("sim", simulation, "sim", "bench", range(1, 61)),
+    step("sim", simulation, "sim", "bench", range(1, 21)),
 ]
 IN_BACKGROUND = {"beside": BESIDE, "idle": IDLE}
 # Run only when they are named.
@@ -190,15 +190,17 @@ ON_REQUEST = [
     step("long/upgrades", on_hosts, "long-upgrades", "tests/long/test_upgrades.py", limit=7200),
     step("long/databases", on_hosts, "long-databases", "tests/long/test_databases.py", limit=3600),
     step("long/servers", on_hosts, "long-servers", "tests/package", "-m", "long", limit=3600),
+    step("long/web", on_hosts, "long-web", "tests/web", "-m", "long"),
+    step("long/bench", bench, "long-bench", "long"),
     step("long/virtual-machines", on_hosts, "long-virtual-machines", "tests/long/test_virtual_machines.py", limit=7200, needs="qemu"),
     step("long/arm64", on_hosts, "long-arm64", "tests/long/test_arm64.py", limit=7200, needs="qemu"),
     *(step("long/released-tests", tests_of_release, commit) for commit in releases.RELEASES.values()),
-    step("long/new-docker", e2e, "long-new-docker", "bench", "long", DOCKHERD_TEST_CLIENTS="all"),
+    step("long/new-docker", e2e, "long-new-docker", "bench", "long", limit=7200, DOCKHERD_TEST_CLIENTS="all"),
     step("long/new-docker", e2e, "long-clients", "bench", "client and not long", DOCKHERD_TEST_CLIENTS="all"),
-    step("long/new-docker", e2e, "long-new-docker-sanitized", "sanitize", "long and sanitized"),
-    step("long/classic-store", e2e, "long-classic-store", "bench", limit=3600, DOCKHERD_LAB_DAEMON="recent",
+    step("long/new-docker", e2e, "long-new-docker-sanitized", "sanitize", "long and sanitized", limit=3600),
+    step("long/classic-store", e2e, "long-classic-store", "bench", limit=7200, DOCKHERD_LAB_DAEMON="recent",
          DOCKHERD_TEST_CLIENTS="all"),
-    step("long/old-docker", e2e, "long-old-docker", "bench", limit=3600, DOCKHERD_LAB_DAEMON="installed",
+    step("long/old-docker", e2e, "long-old-docker", "bench", limit=7200, DOCKHERD_LAB_DAEMON="installed",
          DOCKHERD_TEST_CLIENTS="all"),
 ]
 

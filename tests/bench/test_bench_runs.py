@@ -83,6 +83,7 @@ def test_the_herd_benchmark_prints_a_table_and_writes_json(tmp_path):
         assert row["ours"] > 0
 
 
+@pytest.mark.long  # The herd's benchmark above has the table and the report.
 @as_root
 def test_the_docker_api_benchmark_measures_calls_lists_and_streams_of_all_kinds(tmp_path):
     out = tmp_path / "docker_api.json"
@@ -99,6 +100,7 @@ def test_the_docker_api_benchmark_measures_calls_lists_and_streams_of_all_kinds(
         assert row["ours"] > 0 or row["unit"] == "% of a core", row
 
 
+@pytest.mark.long  # test_routes has requests through deploys.
 @as_root
 def test_the_benchmark_of_https_gets_only_good_answers_under_load(tmp_path: pathlib.Path) -> None:
     """It is also the only test in which a host is so busy that it leaves out rules."""
@@ -110,6 +112,7 @@ def test_the_benchmark_of_https_gets_only_good_answers_under_load(tmp_path: path
     assert {row["reference_name"] for row in report["rows"]} == {"", "HAProxy set up by hand", "Debian's Caddy"}
 
 
+@pytest.mark.long  # The herd's benchmark above has the table and the report.
 @as_root
 def test_the_page_benchmark_opens_it_and_watches_its_frames(tmp_path):
     out = tmp_path / "page.json"

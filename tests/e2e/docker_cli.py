@@ -72,6 +72,7 @@ class Cli:
             "HOME": str(directory),
             "LANG": "C.UTF-8",
             "TERM": "xterm",
+            "GOGC": "400",  # It starts sooner with fewer garbage collections.
             "DOCKER_HOST": f"tcp://{agent.address}:{agent.port}",
             "DOCKER_CONFIG": str(directory),
             "DOCKER_BUILDKIT": "0",

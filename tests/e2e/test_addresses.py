@@ -20,6 +20,7 @@ def test_an_agent_starts_with_a_single_address_and_on_an_interface_by_name() -> 
         herd_is_whole([hosts[0].agent(cluster=seeds).start(), hosts[1].agent(cluster=seeds + "bus: {bind: eth0}\n").start()])
 
 
+@pytest.mark.long  # The first test has an agent with a single address.
 def test_an_address_that_changes_is_followed() -> None:
     with Lab() as lab:
         moved = lab.up(2, daemon="fake")[1]

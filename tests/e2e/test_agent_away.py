@@ -35,6 +35,7 @@ def test_through_a_restart(herd: LinkedHerd, application: Application) -> None:
     application.goes_on()
 
 
+@pytest.mark.long  # The test above has an agent that is away.
 def test_through_a_kill_and_a_start_while_the_other_agent_is_dead(herd: LinkedHerd, application: Application) -> None:
     for agent in herd.agents:
         agent.kill()

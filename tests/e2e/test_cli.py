@@ -238,6 +238,7 @@ def key_in(outcome):
     return re.search(r"--key (\w+) ", outcome.err).group(1)
 
 
+@pytest.mark.long  # test_once has a create that is repeated at another node.
 def test_a_create_whose_node_dies_goes_on_at_another(slow_nodes, tmp_path):
     first, second = slow_nodes.agents
     dockherd = asking(first, tmp_path)

@@ -116,7 +116,6 @@ def test_wait_says_how_each_has_ended(dockherd, herd):
     assert late.code == 1 and "done has exited (3)" in late.err
 
 
-@pytest.mark.old_docker
 def test_wait_and_exec_when_the_container_s_agent_dies(breakable_herd, tmp_path):
     herd = breakable_herd
     herd.create_on(2, "job", start=True)
@@ -149,6 +148,7 @@ def test_an_exec_fails_when_its_output_was_cut_although_the_program_has_succeede
     assert cut.code == 125 and cut.text == "begun" and cut.err, cut
 
 
+@pytest.mark.long  # The test above has output that is cut.
 def test_a_docker_exec_through_another_node_fails_when_its_output_was_cut(breakable_herd: Herd, tmp_path: pathlib.Path) -> None:
     herd = breakable_herd
     herd.create_on(2, "db", start=True)

@@ -74,6 +74,7 @@ def test_a_cluster_from_its_creation_to_its_deletion(work: WorkingHerd, bob: Cli
     assert [name for name in work.everywhere("volume", "ls", "-q") if "card" not in name] == []
 
 
+@pytest.mark.long  # The first test has the same by actions.
 def test_the_command_line_has_dockers_habits(work: WorkingHerd, bob: Cli) -> None:
     assert bob("whoami").text.startswith("bob (operator) at host") and json.loads(bob("whoami", "--format", "json").out)["name"] == "bob"
     bob("cluster", "create", "one", "--image", "busybox", "-n", 2, "--wait", "--", "sh", "-c", "trap exit TERM; echo I am $DOCKHERD_NODE; sleep 600 & wait")
@@ -93,6 +94,7 @@ def test_the_command_line_has_dockers_habits(work: WorkingHerd, bob: Cli) -> Non
     assert bob("job", "rm", "a", "b").lines == ["a", "b"] and bob("cluster", "rm", "one", "two").lines == ["one", "two"]
 
 
+@pytest.mark.long  # test_shared_files has a hang, and test_standby a home that is lost.
 def test_shared_files_outlast_a_home_that_hangs_and_boots(work: WorkingHerd, bob: Cli) -> None:
     work.action("create-cluster", at=1, name="lab", image="busybox", nodes=2, share="/files", host="host3")
     assert work.cluster("lab", "ready")["home"] == "host2"
@@ -109,6 +111,7 @@ def test_shared_files_outlast_a_home_that_hangs_and_boots(work: WorkingHerd, bob
     assert bob("cluster", "start", "lab", "--wait").text == "lab: ready, 2 of 2 nodes run"
 
 
+@pytest.mark.long  # The first test has shared files.
 def test_the_herds_own_storage_is_used_where_there_is_one(work: WorkingHerd, bob: Cli) -> None:
     storage = work.hosts[2].directory / "storage"
     with work.settings(2, sharedFiles=str(storage)):
@@ -134,6 +137,7 @@ def test_ssh_and_scp_need_no_port(work: WorkingHerd, bob: Cli, tmp_path: pathlib
     assert back.stdout == (tmp_path / "data").read_bytes()
 
 
+@pytest.mark.long  # The simulation has clusters that expire.
 def test_an_idle_cluster_stops_and_a_forgotten_one_expires(work: WorkingHerd, bob: Cli) -> None:
     work.action("create-cluster", name="busy", image="busybox", idle="4s", cpus=0.2, cmd="while :; do :; done")
     work.cluster("busy", "ready")

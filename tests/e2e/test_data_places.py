@@ -59,7 +59,6 @@ def test_doctor_tells_of_two_contents_and_one_command_chooses(moving: Moving) ->
     assert not any(host.docker("volume", "ls", "-q") for host in moving.herd.hosts)
 
 
-@pytest.mark.old_docker
 @pytest.mark.long  # The usual run has it on the old Docker.
 def test_a_drain_takes_along_shared_volumes_unused_ones_and_networks(moving: Moving) -> None:
     moving.run("writer", "-v", "shared:/d", script="while :; do echo line >> /d/log; sleep 0.1; done")
@@ -79,6 +78,7 @@ def test_a_drain_takes_along_shared_volumes_unused_ones_and_networks(moving: Mov
     assert read(moving, "unused") == ("kept", "")
 
 
+@pytest.mark.long  # The test of two contents has the command that chooses.
 def test_an_empty_start_is_told_until_somebody_chooses(moving: Moving) -> None:
     def run(name: str, policy: str, *options: str) -> str:
         return moving.docker("run", "-d", "--name", name, "-e", "constraint:node==~host1", "-e", f"reschedule:{policy}", "--network", "none",
@@ -133,6 +133,7 @@ def test_a_folder_that_only_a_lost_host_may_have_is_not_silently_empty(moving: M
     assert "the folder /etc/docker/written-away is new and empty; host1 did not answer" in read(moving, "/etc/docker/written-away")[1]
 
 
+@pytest.mark.long  # test_service_faults has a drain with a volume.
 def test_a_drain_leaves_an_empty_volume_whose_data_is_elsewhere(moving: Moving) -> None:
     moving.docker("volume", "create", "--label", "dockherd.home=host1", "rows")
     moving.new.docker("create", "-v", "rows:/d", "busybox")

@@ -90,6 +90,7 @@ def test_a_seed_that_was_down_is_found_when_it_comes(network, start):
     all_see(agents)
 
 
+@pytest.mark.long  # The tests above have hosts that come back.
 def test_a_seed_that_goes_and_comes_back_is_found_again(network, start):
     hosts = network.hosts[:4]
     agents = start(hosts, gossip(hosts[:1]))
@@ -152,6 +153,7 @@ def test_pairs_that_never_saw_each_other_become_one_herd(network, start, way):
     all_see(agents)
 
 
+@pytest.mark.long  # The tests above have hosts that come back.
 @pytest.mark.parametrize("way", ["beacon", "gossip"])
 def test_all_hosts_but_one_may_come_back_with_new_addresses(network, start, way):
     hosts = network.hosts[:4]

@@ -61,6 +61,7 @@ def test_containers_are_spread_over_the_hosts(one_docker, herd):
     assert herd.counts() == [3, 3, 3]
 
 
+@pytest.mark.long  # The simulation has creates on several nodes at once.
 def test_creates_at_once_on_several_nodes_are_spread_too(one_docker, herd):
     body = json.dumps({"Image": "busybox", "Cmd": ["sleep", "3600"]})
     with ThreadPoolExecutor(12) as pool:
@@ -128,6 +129,7 @@ def test_the_name_of_a_failed_create_is_free(one_docker, herd):
 
 # Constraints --------------------------------------------------------------------------------------
 
+@pytest.mark.long  # Unit tests have each rule, and the next test has several together.
 @pytest.mark.parametrize("rule, hosts", [
     ("constraint:node==host2", {"host2"}),
     ("constraint:node!=host1", {"host2", "host3"}),
@@ -232,6 +234,7 @@ def test_an_image_that_no_host_has_is_docker_s_404(one_docker):
     assert reply.status == 404 and "No such image: absent:v1" in reply.json["message"], reply
 
 
+@pytest.mark.long  # The test below has one such option.
 @pytest.mark.parametrize("arguments", [
     ("--network", "container:there"), ("--volumes-from", "there"), ("--volumes-from", "there:ro"),
     ("--link", "there:alias"), ("--pid", "container:there"), ("--network", "container:host3/there")])

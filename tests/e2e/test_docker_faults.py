@@ -173,6 +173,7 @@ def test_a_stream_survives_a_cable_that_was_out_for_a_moment(docker, breakable_h
         assert lines == [f"tick {number}" for number in range(1, len(lines) + 1)], "none is missing"
 
 
+@pytest.mark.long  # The test of calls for a host that is cut off has a cable that stays out.
 def test_a_stream_over_a_cable_that_stays_out_ends_also_while_something_is_on_its_way(
         docker, breakable_herd):
     herd = breakable_herd
@@ -265,6 +266,7 @@ def test_the_stream_of_events_tells_of_hosts_that_die_and_return(docker, breakab
 
 # Many at once -------------------------------------------------------------------------------------
 
+@pytest.mark.long  # test_docker_streams has two hundred clients.
 def test_two_hundred_followers_of_another_host_s_logs(docker, breakable_herd):
     herd = breakable_herd
     clients = [RawClient(herd[1]) for _ in range(200)]

@@ -11,8 +11,6 @@ from herdlab import until
 ID = re.compile(r"[0-9a-f]{64}")
 NOBODY_THERE = ("--network", "none")  # Starts fastest.
 
-pytestmark = pytest.mark.old_docker
-
 
 def run_arguments(herd, *more):
     return ["run", *on(herd.hosts[0]), *NOBODY_THERE, *more]
@@ -32,6 +30,7 @@ def is_gone(docker, name):
 
 # run ----------------------------------------------------------------------------------------------
 
+@pytest.mark.old_docker
 def test_run_shows_both_outputs_apart_and_keeps_the_container(docker, herd):
     ended = docker(*run_arguments(herd, "--name", "speaks"), "busybox", "sh", "-c",
                    "echo to out; echo to err >&2")
@@ -59,6 +58,7 @@ def test_a_long_output_arrives_whole_and_in_order(docker, herd):
     assert ended.out == "".join(f"{number}\n" for number in range(1, 200001))
 
 
+@pytest.mark.old_docker
 def test_run_with_piped_input_gives_it_all_and_its_end(docker, herd):
     text = "".join(f"line {number}\n" for number in range(100000))
     ended = docker(*run_arguments(herd, "--rm", "-i"), "busybox", "cat", stdin=text)
@@ -113,6 +113,7 @@ def test_a_signal_to_the_command_goes_to_the_container(docker, herd):
         assert running.wait() == 9
 
 
+@pytest.mark.old_docker
 def test_run_on_a_terminal_follows_its_size(docker, herd):
     with docker.terminal(*run_arguments(herd, "-it", "--rm"), "busybox", "sh",
                          rows=31, columns=90) as terminal:
@@ -142,6 +143,7 @@ def test_control_c_on_a_terminal_reaches_the_program(docker, herd):
 COUNTS = "i=0; while :; do i=$((i+1)); echo tick $i; sleep 0.1; done"
 
 
+@pytest.mark.old_docker
 def test_attach_shows_what_is_said_from_then_on_and_ends_with_the_code(docker, herd):
     name = started(docker, herd, "sh", "-c", "read word; echo said $word; exit 6",
                    options=["-i"])
@@ -202,6 +204,7 @@ def test_the_exit_code_of_exec_reaches_the_shell(docker, herd, codes, command):
     assert docker("exec", name, *command, check=False).code in codes
 
 
+@pytest.mark.old_docker
 def test_exec_takes_piped_input_to_its_end(docker, herd):
     name = started(docker, herd)
     text = "".join(f"{number}\n" for number in range(50000))
@@ -257,6 +260,7 @@ def test_logs_of_a_terminal_are_raw(docker, herd):
     until(lambda: docker("logs", name).out == "plain\r\n", 30)
 
 
+@pytest.mark.old_docker
 def test_logs_follow_until_the_container_ends(docker, herd):
     name = started(docker, herd, "sh", "-c", COUNTS)
     with docker.begin("logs", "-f", name) as following:
@@ -269,6 +273,7 @@ def test_logs_follow_until_the_container_ends(docker, herd):
     assert docker("logs", name).lines == ended.lines
 
 
+@pytest.mark.old_docker
 def test_wait_says_the_exit_code_when_the_container_ends(docker, herd):
     name = started(docker, herd, "sh", "-c", "trap 'exit 21' TERM; while :; do sleep 0.1; done")
     with docker.begin("wait", name) as waiting:

@@ -202,6 +202,7 @@ def losses(herd):
                 for line in agent.log_text().splitlines()) for agent in herd.agents]
 
 
+@pytest.mark.long  # The simulation has one bad link.
 def test_one_way_deafness_does_not_make_the_herd_flap(breakable_herd):
     herd = breakable_herd
     before = losses(herd)

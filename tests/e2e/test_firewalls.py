@@ -81,6 +81,7 @@ def test_a_rule_in_docker_user_holds_for_other_hosts_ports(herd: LinkedHerd, rul
     until(lambda: "DOCKHERD-PORTS" not in second.run("iptables", "-t", "mangle", "-S", "INPUT").stdout, 10)
 
 
+@pytest.mark.long  # Unit tests have what doctor reads from a firewall.
 @pytest.mark.parametrize("program", ["nftables", pytest.param("ufw", marks=pytest.mark.long)])  # nftables has the same steps.
 def test_doctor_names_what_the_firewall_drops_and_its_commands_let_it_in(herd: LinkedHerd, program: str) -> None:
     second = herd.hosts[1]

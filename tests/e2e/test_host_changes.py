@@ -57,6 +57,7 @@ def test_guests_stay_stopped_over_a_prune_and_a_power_cut_until_the_host_is_on(m
     assert is_in_pool(moving)
 
 
+@pytest.mark.long  # The test above has the off switch.
 def test_guests_are_kept_or_moved_and_the_next_agent_takes_no_new_ones(moving: Moving) -> None:
     fill(moving, "guest", 1)
     fill(moving, "own", 1, "-l", "dockherd.resident")

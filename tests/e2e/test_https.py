@@ -100,6 +100,7 @@ def test_grpc_streams_both_ways_with_and_without_tls(routed: RoutedHerd, network
                 next(answers)
 
 
+@pytest.mark.long  # The web UI's test has a failed order that is tried again.
 def test_a_failure_is_shown_everywhere_and_tried_again(routed: RoutedHerd) -> None:
     orders = routed.pebble.orders()
     routed.name("typo", "typo.example.org")
@@ -121,6 +122,7 @@ def test_a_failure_is_shown_everywhere_and_tried_again(routed: RoutedHerd) -> No
     assert routed.certificate("typo.example.org", state="valid")["error"] == ""
 
 
+@pytest.mark.long  # The first test has an order, and test_ingress certificates from files.
 def test_wildcards_and_private_names_are_proven_by_dns(routed: RoutedHerd, tmp_path: pathlib.Path) -> None:
     def store(**changed: str) -> None:
         file = tmp_path / "dns.env"
@@ -176,6 +178,7 @@ def test_the_api_has_a_certificate_of_the_herd(routed: RoutedHerd) -> None:
         assert "<html" in routed.fetch(first, "https://herd.example.org/ui/", port=8443).text
 
 
+@pytest.mark.long  # test_up has a backup and its restore.
 def test_a_backup_brings_certificates_to_a_herd_with_another_key(routed: RoutedHerd, tmp_path: pathlib.Path) -> None:
     routed.pebble.point("kept.example.org", routed.hosts[0].address)
     routed.name("kept", "kept.example.org")
@@ -210,6 +213,7 @@ def test_another_host_goes_on_when_the_ordering_one_loses_power(routed: RoutedHe
     assert routed.serial_at(first, name) == serial and routed.pebble.orders() <= orders + 2
 
 
+@pytest.mark.long  # Unit tests have when a certificate is due, and the simulation records in a split.
 @pytest.mark.sanitized
 def test_the_larger_side_of_a_split_renews_in_time(tmp_path: pathlib.Path) -> None:
     with routed_herd(tmp_path, valid_seconds=45) as routed:

@@ -98,7 +98,6 @@ def test_a_host_that_fails_in_the_middle_breaks_nobody_else(chain: Herd, call: s
     assert have(others, "shop:1") == [True, True]
 
 
-@pytest.mark.old_docker
 def test_a_host_with_a_full_disk_is_named(chain: Herd, tmp_path: pathlib.Path) -> None:
     chain.hosts[0].daemon.load(image_archive("shop:1", random_layer(SIZE)))
     chain.hosts[1].daemon.fill_disk()
@@ -120,6 +119,7 @@ def test_a_pull_gets_the_layers_from_the_registry_once(chain: Herd, registry: Re
         assert host.docker("images", "-q", "--filter", "dangling=true") == ""
 
 
+@pytest.mark.long  # The test above has the same for a pull.
 def test_a_bulk_gets_its_image_from_the_registry_once(chain: Herd, registry: Registry) -> None:
     for host in chain.hosts:
         registry.start(host, "bulk:v1")

@@ -1,4 +1,6 @@
 """Images that a host lacks: pulled first, or its share moves to hosts that have them."""
+import pytest
+
 from herdlab import LoopbackHerd
 from herdlab.lab import herd_is_whole as whole
 
@@ -36,6 +38,7 @@ def test_a_pull_that_takes_longer_than_a_create_may_is_waited_for():
         assert hosts_of(reply) == ["node1"] * 3 + ["node2"] * 3
 
 
+@pytest.mark.long  # The test above has a slow pull.
 def test_a_pull_that_takes_longer_than_a_pull_may_is_a_failure_that_says_so():
     endless = (*LACKING, "--registry", "alpine:latest", "--pull-ms", "600000")
     with herd_with(endless, newContainerTimeout=1000, pullTimeout=1500) as herd:

@@ -159,7 +159,6 @@ def test_a_container_that_asks_for_it_is_told_who_its_clients_are(herd):
         until(lambda: told().startswith(f"PROXY TCP4 {third.address} "), 20, what=entry.name)
 
 
-@pytest.mark.old_docker
 def test_names_on_the_web_lead_to_all_healthy_containers(herd):
     first, second, third = herd.hosts
     herd.docker("network", "create", "shop")

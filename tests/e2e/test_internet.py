@@ -128,6 +128,7 @@ def test_a_listed_host_is_missed_by_an_agent_that_has_never_met_it(herd: Interne
     herd.wait_until_whole()
 
 
+@pytest.mark.long  # The first test has a host that relays.
 def test_another_host_relays_when_the_first_is_gone(herd: InternetHerd) -> None:
     herd.finds("client", "http://web/", "web")
     herd.hosts[0].cut()

@@ -36,7 +36,6 @@ def test_each_task_runs_once_while_an_agent_is_killed_every_second(work: Working
     until(lambda: not work.everywhere("ps", "-aq"), 60, what="no container is left")
 
 
-@pytest.mark.old_docker
 def test_a_killed_daemon_costs_only_the_tasks_that_it_ran(work: WorkingHerd) -> None:
     run_counted(work, 12, "sleep 4")
     until(lambda: len(runs(work)) >= 6, 60, what="six run")
@@ -48,6 +47,7 @@ def test_a_killed_daemon_costs_only_the_tasks_that_it_ran(work: WorkingHerd) -> 
     assert {task for task in range(1, 13) if runs(work).count(task) != 1} <= interrupted
 
 
+@pytest.mark.long  # test_jobs has a prune.
 def test_prunes_lose_nothing_and_repeat_nothing(work: WorkingHerd) -> None:
     run_counted(work, 24)
     pruned = []

@@ -97,6 +97,7 @@ def test_a_job_with_a_network_that_no_host_has_fails(work: WorkingHerd) -> None:
     assert "no host has the network nosuch" in str(work.job("typo", "root", state="failed"))
 
 
+@pytest.mark.long  # Unit tests have the queue's order.
 def test_the_second_user_gets_half_of_the_slots(work: WorkingHerd) -> None:
     work.run("sim", "sleep 2", array="1-1000", priority=100, network="none")
     work.job("sim", running=6)
@@ -121,6 +122,7 @@ def test_users_wait_at_their_quota_and_see_only_their_own(work: WorkingHerd) -> 
     work.job("sim", "quentin", state="done", repeats=0)
 
 
+@pytest.mark.long  # Unit tests have the hours of a host.
 def test_a_host_takes_nothing_outside_its_hours(work: WorkingHerd) -> None:
     other_day = time.strftime("%a", time.gmtime(time.time() + 3 * 86400))
     with work.settings(1, offer={"hours": other_day}):
@@ -165,7 +167,6 @@ def test_a_log_is_kept_whole_or_said_to_be_cut(work: WorkingHerd, bob: Cli, tmp_
     assert shown.lines[-1].split()[0] == "13000" and "the last 512 KiB" in shown.err
 
 
-@pytest.mark.old_docker
 def test_the_herd_keeps_its_records_to_itself_and_a_prune_spares_what_jobs_need(work: WorkingHerd, bob: Cli, tmp_path: pathlib.Path) -> None:
     docker = Cli(work.agents[0], tmp_path)
     (tmp_path / "config.json").write_text(json.dumps({"HttpHeaders": {"Authorization": f"Bearer {TOKENS['root']}"}}))

@@ -58,6 +58,7 @@ def test_agents_with_the_key_are_a_herd(network, start, keys):
     assert said(agents[0], "another key") == 0, agents[0].log_text()
 
 
+@pytest.mark.long  # The first test has the same by beacons.
 def test_agents_with_the_key_are_a_herd_by_gossip(network, start, keys):
     agents = start(network.hosts, keys[0], cluster=gossip(network.hosts[:1]))
     all_see(agents)

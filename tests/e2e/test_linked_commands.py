@@ -58,6 +58,7 @@ def test_the_doctor_finds_a_firewall_between_hosts(linked: LinkedHerd, dockherd:
         linked.hosts[1].run("iptables", "-D", *rule)
 
 
+@pytest.mark.long  # test_split has a name that both sides took.
 def test_the_doctor_finds_an_address_that_both_sides_of_a_split_gave(linked: LinkedHerd, dockherd: Cli) -> None:
     first, second = linked.hosts
     dockherd("network", "create", "--subnet", "10.201.7.0/24", "shop")

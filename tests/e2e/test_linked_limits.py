@@ -113,6 +113,7 @@ def test_a_late_member_and_a_link_find_names_of_other_hosts(linked: LinkedHerd) 
             assert linked.resolve(name, "outside.example.org") == ["192.0.2.2"]
 
 
+@pytest.mark.long  # test_linked_networks has a host that boots.
 def test_the_first_look_up_after_a_boot_is_answered(linked: LinkedHerd) -> None:
     linked.docker("network", "create", "shop")
     linked.serve(linked.hosts[1], "web")
@@ -126,7 +127,6 @@ def test_the_first_look_up_after_a_boot_is_answered(linked: LinkedHerd) -> None:
     assert until(lambda: linked.hosts[0].docker("logs", "client").splitlines()[1:], 60) == ["web"]
 
 
-@pytest.mark.old_docker
 @pytest.mark.long  # The usual run has it on the old Docker.
 def test_a_silent_container_is_reached_when_it_is_back_on_its_first_host(linked: LinkedHerd) -> None:
     linked.docker("network", "create", "--subnet", "10.201.8.0/24", "shop")

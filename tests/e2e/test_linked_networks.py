@@ -10,7 +10,7 @@ from herdlab import throughout, until
 from linked_herd import LinkedHerd
 
 
-@pytest.fixture(scope="module", params=[pytest.param("open", marks=[pytest.mark.old_docker, pytest.mark.long]), "with-key"])
+@pytest.fixture(scope="module", params=[pytest.param("open", marks=pytest.mark.long), "with-key"])  # The same without a tunnel.
 def whole(request, tmp_path_factory):
     herd = LinkedHerd(tmp_path_factory.mktemp("linked"), key=request.param == "with-key")
     yield herd
@@ -41,6 +41,7 @@ def test_a_network_gives_each_host_a_range_of_its_own(linked):
         assert ipaddress.ip_network(own["IPRange"]) in ranges
 
 
+@pytest.mark.old_docker
 def test_containers_reach_each_other_from_host_to_host(linked):
     linked.docker("network", "create", "shop")
     address = linked.serve(linked.hosts[0], "web")
@@ -76,6 +77,7 @@ def test_a_container_may_publish_the_port_for_names(linked):
         linked.finds(name, "http://web/", "web")
 
 
+@pytest.mark.long  # test_linked_limits has packets of any length.
 def test_long_packets_pass(linked):
     """The way between hosts takes shorter packets than the containers' bridges."""
     linked.docker("network", "create", "shop")
@@ -86,6 +88,7 @@ def test_long_packets_pass(linked):
                                 check=False).text == "3000000", 30)
 
 
+@pytest.mark.old_docker
 def test_a_name_leads_to_all_its_containers_that_run(linked):
     linked.docker("network", "create", "shop")
     for index, host in enumerate(linked.hosts):
@@ -102,6 +105,7 @@ def test_a_name_leads_to_all_its_containers_that_run(linked):
     assert "dockherd.asked" not in told["Config"]["Labels"]
 
 
+@pytest.mark.long  # test_linked_limits has a copy that is not healthy yet.
 def test_a_container_that_is_unhealthy_is_left_out(linked):
     linked.docker("network", "create", "shop")
     for index, command in enumerate(("false", "true")):
@@ -150,6 +154,7 @@ def test_nothing_is_left_of_a_network(linked):
     until(lambda: not any(ports(host) for host in linked.hosts), 30)
 
 
+@pytest.mark.long  # test_agent_away has the same.
 def test_a_dead_agent_does_not_part_its_containers_from_others(linked):
     linked.docker("network", "create", "shop")
     address = linked.serve(linked.hosts[0], "web")
@@ -164,6 +169,7 @@ def test_a_dead_agent_does_not_part_its_containers_from_others(linked):
     linked.finds("client", "http://web/", "web")
 
 
+@pytest.mark.long  # The power cut below has a new daemon, too.
 def test_a_restarted_daemon_finds_its_network_connected(linked):
     linked.docker("network", "create", "shop")
     linked.serve(linked.hosts[0], "web", "--restart", "always")
@@ -196,6 +202,7 @@ def test_two_creates_of_one_name_at_once_make_one_network(linked):
     assert len(spans) == 1
 
 
+@pytest.mark.long  # test_ingress has published ports in such a network.
 def test_published_ports_stay_as_before(linked):
     linked.docker("network", "create", "shop")
     linked.docker("run", "-d", *on(linked.hosts[0]), "--network", "shop", "-p", "8099:80", "--name", "web",
@@ -217,6 +224,7 @@ def test_a_set_address_is_one_containers_only(linked):
     assert ended.code != 0 and "Address already in use" in ended.err, ended
 
 
+@pytest.mark.long  # The test above has a set address.
 def test_a_set_address_in_a_hosts_range_leads_to_that_host(linked):
     linked.docker("network", "create", "--subnet", "10.201.7.0/24", "shop")
     address = str(ipaddress.ip_network(inspected(linked)["Ranges"]["host3"])[3])
@@ -224,6 +232,7 @@ def test_a_set_address_in_a_hosts_range_leads_to_that_host(linked):
     assert "web" in linked.hosts[2].docker("ps", "--format", "{{.Names}}")
 
 
+@pytest.mark.long  # Unit tests have hosts that get their networks later.
 def test_a_host_that_joins_later_gets_the_network(linked):
     linked.docker("network", "create", "shop")
     linked.serve(linked.hosts[0], "web")

@@ -89,6 +89,7 @@ def test_a_build_through_any_node_is_on_every_host_when_it_ends(mixed, clients, 
         assert image_on_each(mixed, "app") == [str(number)] * 3
 
 
+@pytest.mark.long  # The first test has a build by BuildKit.
 def test_a_build_has_cache_secrets_and_stages(mixed, clients, tmp_path):
     write(tmp_path / "app", token="s3cret", Dockerfile="""\
         FROM busybox AS first
@@ -106,6 +107,7 @@ def test_a_build_has_cache_secrets_and_stages(mixed, clients, tmp_path):
     assert image_on_each(mixed, "app", "cat /made /when") == when
 
 
+@pytest.mark.long  # The first test has a build by BuildKit.
 def test_a_step_that_fails_fails_the_build(mixed, clients, tmp_path):
     write(tmp_path / "app", Dockerfile="FROM busybox\nRUN echo it went wrong; exit 7\n")
     failed = clients[1]("build", "-t", "app", ".", where="app", check=False)
@@ -114,6 +116,7 @@ def test_a_step_that_fails_fails_the_build(mixed, clients, tmp_path):
     assert all("app" not in host.docker("images") for host in mixed.hosts)
 
 
+@pytest.mark.long  # The first test has a build by BuildKit.
 @pytest.mark.parametrize("platforms", ["linux/amd64", pytest.param("linux/amd64,linux/arm64", marks=needs_old_docker)])
 def test_what_containerds_store_has_built_is_everywhere_too(mixed, clients, tmp_path, platforms):
     old, other, _ = mixed.hosts
@@ -131,6 +134,7 @@ def test_what_containerds_store_has_built_is_everywhere_too(mixed, clients, tmp_
         mixed[0].action("register", hostname=other.name)
 
 
+@pytest.mark.long  # Unit tests have images without layers.
 @pytest.mark.parametrize("buildkit", ["0", "1"])
 def test_an_image_without_layers_arrives_too(mixed, clients, tmp_path, buildkit):
     write(tmp_path / "app", Dockerfile="FROM scratch\nENV A=b\nLABEL made=here\n")
@@ -143,6 +147,7 @@ def test_an_image_without_layers_arrives_too(mixed, clients, tmp_path, buildkit)
         docker("rmi", "-f", "app")
 
 
+@pytest.mark.long  # The first test has a build by BuildKit.
 def test_a_classic_build_may_choose_its_host(mixed, clients, tmp_path):
     write(tmp_path / "app", Dockerfile="FROM busybox\nRUN date +%s%N > /made\n")
 
@@ -155,6 +160,7 @@ def test_a_classic_build_may_choose_its_host(mixed, clients, tmp_path):
     assert [build(mixed.hosts[0]), build(mixed.hosts[0]), build(mixed.hosts[1])] == [False, True, False]
 
 
+@pytest.mark.long  # The first test has a build by BuildKit.
 def test_a_build_cache_is_one_for_all(mixed, clients, tmp_path):
     write(tmp_path / "app", Dockerfile="FROM busybox\nRUN echo 1 > /made\n")
     clients[0]("build", "-t", "app", ".", where="app")
@@ -266,6 +272,7 @@ def test_a_network_leads_to_daemons_of_all_kinds(mixed, clients):
         assert found.count("Address: ") == len(mixed.hosts), found
 
 
+@pytest.mark.long  # test_ingress has it on the old Docker and on the new one.
 def test_a_published_port_of_each_daemon_answers_on_all_hosts(mixed: Herd, clients: list[RecentClient]) -> None:
     clients[0]("network", "create", "shop")
     for host in mixed.hosts:

@@ -66,6 +66,7 @@ def test_volumes_are_copied_while_it_writes_and_nothing_is_lost(moving: Moving) 
     assert int(moving.new.docker("logs", "db").split()[0]) in (last, last + 1, last + 2)
 
 
+@pytest.mark.long  # The first test has a container's own files.
 def test_deleted_files_stay_deleted_and_the_others_are_synced(moving: Moving) -> None:
     moving.run("work")
     moving.shell("work", "rm /bin/vi; echo kept > /note")
@@ -82,6 +83,7 @@ def test_deleted_files_stay_deleted_and_the_others_are_synced(moving: Moving) ->
     assert first(moving.new, "start", "dockherd-carrier") < first(moving.old, "destroy", "work")
 
 
+@pytest.mark.long  # The first test has a container's own files.
 def test_a_file_whose_name_is_not_utf8_comes_along(moving: Moving) -> None:
     moving.run("work")
     moving.shell("work", r"echo kept > /caf$(printf '\351')")
@@ -89,6 +91,7 @@ def test_a_file_whose_name_is_not_utf8_comes_along(moving: Moving) -> None:
     assert moving.shell("work", "cat /caf*") == "kept"
 
 
+@pytest.mark.long  # The first test has a container's own files.
 def test_a_stopped_container_stays_stopped_and_keeps_its_image(moving: Moving) -> None:
     for host, file in ((moving.third, "other"), (moving.old, "mine")):
         host.daemon.load(image_archive("tool:1", busybox_tar(), random_layer(1, file), Entrypoint=["false"]))
@@ -138,6 +141,7 @@ def test_files_of_the_new_host_are_not_overwritten(moving: Moving) -> None:
     assert moving.new.docker("run", "--rm", "-v", "data:/data", "busybox", "ls", "/data") == "theirs"
 
 
+@pytest.mark.long  # test_moving_faults has successors that are taken back.
 def test_a_container_that_writes_while_its_successor_starts_is_kept(moving: Moving) -> None:
     moving.run("late", "--stop-signal", "TERM", script="trap 'echo last > /words; exit' TERM; sleep 3600 & wait")
     kept = f"late-superseded-{moving.inspect('late')['Id'][:12]}"

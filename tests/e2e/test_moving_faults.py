@@ -39,12 +39,12 @@ def is_as_before(moving: Moving, files: str) -> None:
 
 
 def long(side: str, fault: str) -> object:
-    """The usual run has each fault on one side here, and on both in the simulation."""
+    """The usual run has some faults here, and all of them in the simulation."""
     return pytest.param(side, fault, marks=pytest.mark.long)
 
 
 @pytest.mark.parametrize("side, fault", [
-    ("old", "agent"), ("new", "daemon"), ("old", "host"), ("new", "link"),
+    ("old", "agent"), ("new", "link"), long("new", "daemon"), long("old", "host"),
     long("new", "agent"), long("old", "daemon"), long("new", "host"), long("old", "link")])
 def test_a_fault_while_volumes_are_copied_leaves_the_old_one_running(moving: Moving, side: str, fault: str) -> None:
     files = database(moving)
@@ -59,7 +59,7 @@ def test_a_fault_while_volumes_are_copied_leaves_the_old_one_running(moving: Mov
     is_as_before(moving, files)
 
 
-@pytest.mark.parametrize("side, fault", [("old", "agent"), ("new", "host")])
+@pytest.mark.parametrize("side, fault", [long("old", "agent"), ("new", "host")])
 def test_a_fault_before_the_stop_interrupts_nothing(moving: Moving, side: str, fault: str) -> None:
     files = database(moving, "--stop-timeout", "1")
     started = moving.inspect("db")["State"]["StartedAt"]
@@ -72,6 +72,7 @@ def test_a_fault_before_the_stop_interrupts_nothing(moving: Moving, side: str, f
     assert moving.inspect("db")["State"]["StartedAt"] == started
 
 
+@pytest.mark.long  # The test of a successor that somebody stops has a user who interferes.
 @pytest.mark.parametrize("command, left", [("stop db", ["db exited"]), ("update --cpu-shares 512 db", ["db running"]),
                                            ("create --name other -v data:/data busybox", ["db running", "other created"])])
 def test_what_somebody_does_during_the_copy_is_not_undone(moving: Moving, command: str, left: list[str]) -> None:
@@ -123,7 +124,7 @@ def test_a_successor_that_is_not_healthy_is_taken_back(moving: Moving) -> None:
     is_as_before(moving, files)
 
 
-@pytest.mark.parametrize("side, fault", [long("old", "agent"), ("old", "host"), ("new", "link"), long("new", "daemon")])
+@pytest.mark.parametrize("side, fault", [long("old", "agent"), ("old", "host"), long("new", "link"), long("new", "daemon")])
 def test_a_move_is_finished_when_a_fault_comes_after_the_start(moving: Moving, side: str, fault: str) -> None:
     files = database(moving, *GATED)
     begin(moving)
@@ -140,6 +141,7 @@ def test_a_move_is_finished_when_a_fault_comes_after_the_start(moving: Moving, s
     assert moving.shell("db", f"test -e /data/newer; {FILES}") == files
 
 
+@pytest.mark.long  # The test of a successor that somebody stops has a user who interferes.
 def test_starting_the_old_one_takes_an_undecided_move_back(moving: Moving) -> None:
     files = database(moving, *GATED)
     old = moving.inspect("db")["Id"]
@@ -155,6 +157,7 @@ def test_starting_the_old_one_takes_an_undecided_move_back(moving: Moving) -> No
     assert moving.shell("db", FILES) == files and moving.new.docker("volume", "ls", "-q") == "data"
 
 
+@pytest.mark.long  # The simulation has agents that die at each step.
 def test_a_start_first_whose_agent_dies_leaves_the_old_one_alone(moving: Moving) -> None:
     moving.run("db", *GATED)
     started = moving.inspect("db")["State"]["StartedAt"]
@@ -166,6 +169,7 @@ def test_a_start_first_whose_agent_dies_leaves_the_old_one_alone(moving: Moving)
     assert moving.inspect("db")["State"]["StartedAt"] == started
 
 
+@pytest.mark.long  # The simulation has agents that die at each step.
 def test_a_container_runs_again_whose_agent_dies_while_it_stops(moving: Moving) -> None:
     files = database(moving, "--stop-signal", "TERM", "--stop-timeout", "8")
     begin(moving)
@@ -198,6 +202,7 @@ def pair(moving: Moving, *options: str) -> str:
     return files
 
 
+@pytest.mark.long  # The test of a successor that somebody stops has writes that are kept.
 def test_what_one_of_a_group_has_written_is_kept_when_another_fails(moving: Moving) -> None:
     pair(moving, *GATED)
     until(lambda: containers(moving.new).count("backup running") == 1, 60)

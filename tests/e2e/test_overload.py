@@ -158,6 +158,7 @@ def test_one_daemon_is_asked_so_much_and_what_is_more_is_refused_at_once(crowd):
     assert all("node2" in answer.reply.text for answer in refused_at_once(answers, 128))
 
 
+@pytest.mark.long  # The three tests above have each kind by itself.
 def test_a_flood_of_all_kinds_leaves_memory_flat_and_the_herd_calm(crowd):
     target = crowd.agents[2]
     ids = [create_on(crowd, index) for index in (0, 2)]

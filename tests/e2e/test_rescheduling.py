@@ -120,6 +120,7 @@ def test_any_two_hosts_may_die_at_once(five):
     throughout(lambda: all(len(where(agents[0], name)) == 1 for name in names), 3)
 
 
+@pytest.mark.long  # The simulation has splits.
 def test_the_smaller_side_of_a_split_does_nothing_and_the_greater_takes_over(five):
     hosts, agents = five
     names = [f"web-{number}" for number in range(5)]
@@ -155,6 +156,7 @@ def test_a_constraint_is_kept_and_what_fits_nowhere_waits_for_its_host(five):
     assert said(agents, "cannot reschedule") == 1
 
 
+@pytest.mark.long  # Unit tests have an agent that comes back in time.
 def test_an_agent_that_stops_or_comes_back_in_time_moves_nothing(five):
     hosts, agents = five
     run(hosts[0], "web", "-e", POLICY)

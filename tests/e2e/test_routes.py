@@ -71,6 +71,7 @@ def test_deploys_end_no_stream_and_start_no_process(routed: RoutedHerd, deploys:
     routed.everywhere("http://app1.example.org/passwd", 503)
 
 
+@pytest.mark.long  # The test above has streams through deploys.
 def test_streams_outlast_a_new_process_and_a_cable_that_is_out(routed: RoutedHerd) -> None:
     first, front, _ = routed.hosts
     streams = chat(routed)
@@ -102,6 +103,7 @@ def test_labels_hold_at_every_host(routed: RoutedHerd, network: str) -> None:
             assert (echo["path"], echo["headers"]["x-forwarded-prefix"]) == (left, "/a.b/shop")
         assert routed.fetch(host, "http://x.example.org/a").headers["Set-Cookie"].split("; ")[1] == "Path=/"
         assert routed.fetch(host, "http://a.b.example.org/").status == 404, "a wildcard stands for one label"
+        until(lambda host=host: routed.fetch(host, "http://www.example.org/").status == 308, 30)
         moved = routed.fetch(host, "http://www.example.org/a?b")
         assert (moved.status, moved.headers["Location"]) == (308, "https://www.example.org/a?b")
         large = {"Cookie": "a=" + "x" * 32_000, "Authorization": "y" * 32_000}

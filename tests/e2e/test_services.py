@@ -89,6 +89,7 @@ def test_tasks_that_end_turn_unhealthy_or_are_removed_come_back(swarm: Swarm) ->
     assert "non-zero exit (4)" in swarm.docker("service", "ps", "--no-trunc", "once").out
 
 
+@pytest.mark.long  # Unit tests have where tasks go.
 def test_constraints_and_global_services_follow_the_nodes(swarm: Swarm) -> None:
     docker = swarm.docker
     assert docker("node", "ls", "--format", "{{.Hostname}} {{.Status}} {{.Availability}} {{.ManagerStatus}} {{.Self}}").lines == [
@@ -177,6 +178,7 @@ def test_operators_have_their_own_services_within_their_rights(swarm: Swarm) -> 
         assert ended.code != 0 and why in ended.err, (arguments, ended)
 
 
+@pytest.mark.long  # The first test has clients through an update.
 def test_a_client_that_has_looked_a_name_up_once_keeps_working(swarm: Swarm) -> None:
     swarm.docker("network", "create", "-d", "overlay", "once")
     swarm.create("web", "--replicas", 2, "--network", "once", "-e", "RELEASE=1", "--update-parallelism", 2, "--update-monitor", "1s",

@@ -29,6 +29,7 @@ def test_a_bulk_of_thirty_gives_each_host_ten(herd, through):
     assert running == [10, 10, 10]
 
 
+@pytest.mark.long  # The simulation checks the remainders.
 def test_remainders_of_bulks_and_single_creates_even_out(herd):
     for step, instances in enumerate((4, 1, 2, 5, 1, 1, 7, 2, 1)):
         fields = {"template": "test"} | ({"instances": instances} if instances > 1 else {})

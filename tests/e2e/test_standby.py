@@ -109,6 +109,7 @@ def test_a_planned_failover_and_a_move_send_only_what_is_new(standbys: Standbys)
     assert standbys.current("db") != ["host1"] and standbys.volume("db")["host"] == "host1"
 
 
+@pytest.mark.long  # The first test has a failover, and test_clusters shared files.
 def test_a_cluster_s_files_fail_over_and_move(standbys: Standbys) -> None:  # noqa: F811
     standbys.herd.action("create-cluster", "bob", 0, name="lab", image="busybox", share="/files", host="host3")
     standbys.herd.cluster("lab", "ready")

@@ -88,6 +88,7 @@ def test_a_project_is_built_updated_without_a_lost_request_and_removed(plain: Sw
     assert dockherd("down", "shop", "-v").text == "volume shop_rows: removed"
 
 
+@pytest.mark.long  # The first test has a project's life.
 def test_a_folder_that_is_written_to_is_kept_and_follows_local_changes(plain: Swarm, tmp_path: pathlib.Path) -> None:
     dockherd = plain.dockherd()
     file = idle("volumes: ['./data:/data', './uploads:/uploads', /anonymous]").replace("deploy: {", "deploy: {placement: {constraints: [node.hostname==host2]}, ")

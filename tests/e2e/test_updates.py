@@ -48,7 +48,6 @@ def test_a_web_server_is_updated_without_a_lost_request(moving: Moving, tmp_path
     moving.comes_to(["web running"], [], [])
 
 
-@pytest.mark.old_docker
 @pytest.mark.long  # The usual run has it on the old Docker.
 def test_all_whose_tag_has_moved_are_updated_with_their_volumes_and_ports(moving: Moving) -> None:
     release(moving, "shop:1", 1, Volumes={"/data": {}})
@@ -84,6 +83,7 @@ def test_an_image_that_fails_is_taken_back_and_goes_no_further(moving: Moving, o
     assert moving.shell("one", "echo $RELEASE $(cat /data/note)") == "1 kept"
 
 
+@pytest.mark.long  # The simulation has an update that is cancelled.
 @pytest.mark.parametrize("ending, last_release", [(signal.SIGKILL, "2"), (signal.SIGINT, "1")])
 def test_a_rolling_update_outlives_its_client_but_not_ctrl_c(moving: Moving, ending: int, last_release: str) -> None:
     release(moving, "shop:1", 1)
@@ -102,6 +102,7 @@ def test_a_rolling_update_outlives_its_client_but_not_ctrl_c(moving: Moving, end
     assert [moving.shell(name, "echo $RELEASE") for name in ("one", "two")] == ["2", last_release]
 
 
+@pytest.mark.long  # test_services has an update that loses its leader.
 def test_a_failing_update_is_taken_back_by_the_next_agent(moving: Moving) -> None:
     release(moving, "shop:1", 1)
     release(moving, "shop:2", 2, Healthcheck={"Test": ["CMD", "false"], "StartPeriod": 10**12})
@@ -115,6 +116,7 @@ def test_a_failing_update_is_taken_back_by_the_next_agent(moving: Moving) -> Non
     assert moving.shell("db", "echo $RELEASE") == "1"
 
 
+@pytest.mark.long  # The first test has an update under load.
 def test_an_update_onto_another_host_keeps_a_published_port_served(moving: Moving) -> None:
     release(moving, "shop:1", 1)
     release(moving, "shop:2", 2)
@@ -125,6 +127,7 @@ def test_an_update_onto_another_host_keeps_a_published_port_served(moving: Movin
     assert containers(moving.new) == ["web running"] and moving.shell("web", "echo $RELEASE") == "2"
 
 
+@pytest.mark.long  # The test of a missed build has what a tag means.
 def test_compose_goes_back_to_the_image_in_its_file(moving: Moving, tmp_path: pathlib.Path) -> None:
     release(moving, "shop:1", 1)
     release(moving, "shop:2", 2)
@@ -137,7 +140,6 @@ def test_compose_goes_back_to_the_image_in_its_file(moving: Moving, tmp_path: pa
     assert moving.shell("web", "echo $RELEASE") == "1"
 
 
-@pytest.mark.old_docker
 def test_a_host_that_has_missed_a_build_runs_what_the_tag_means(moving: Moving) -> None:
     def build(number: int) -> str:
         return moving.docker("build", "-t", "app:live", "-", stdin=f"FROM busybox\nENV RELEASE={number}").lines[-1]
@@ -172,6 +174,7 @@ def missed_release(moving: Moving) -> None:
     moving.dockherd("register", "host1")
 
 
+@pytest.mark.long  # The test of a missed build has what a tag means.
 def test_an_update_goes_by_what_the_tag_means_in_the_herd(moving: Moving) -> None:
     missed_release(moving)
     moving.dockherd("update", "--all")

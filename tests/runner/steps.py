@@ -61,12 +61,12 @@ def gtest(name: str, program: pathlib.Path, *options: str, limit: float = 1200, 
 def _pytest(name: str, options: Command, limit: float, environment: Environment,
             as_root: bool, checkout: pathlib.Path = THIS_CHECKOUT) -> tuple[Row, list[reports.Case] | None, int | None]:
     sudo = ["sudo", "-E"] if as_root and os.geteuid() != 0 else []
-    with tempfile.TemporaryDirectory() as folder:
-        report = pathlib.Path(folder, "report.xml")
-        code, seconds = run(name, [*sudo, "env", "-C", checkout, "/usr/bin/python3", "-m", "pytest", "-q",
-                                   "-p", "no:cacheprovider", f"--junitxml={report}", "--durations=30", *options],
-                            limit, environment)
-        cases = reports.pytest_cases(report)
+    report = log_of(name).with_suffix(".xml")  # It stays, as it has the seconds of each test.
+    report.unlink(missing_ok=True)
+    code, seconds = run(name, [*sudo, "env", "-C", checkout, "/usr/bin/python3", "-m", "pytest", "-q",
+                               "-p", "no:cacheprovider", f"--junitxml={report}", "--durations=30", *options],
+                        limit, environment)
+    cases = reports.pytest_cases(report)
     return reports.row_of(name, code, seconds, cases), cases, code
 
 

@@ -5,6 +5,8 @@ import itertools
 import json
 import re
 
+import pytest
+
 from browser import Function
 from herd import state_of
 from herdlab import until
@@ -139,6 +141,7 @@ def test_a_host_is_drained_after_a_look_at_the_plan(breakable_herd, visit) -> No
     assert herd.counts() == [1, 0, 1]
 
 
+@pytest.mark.long  # The test above has a plan that is shown and carried out.
 def test_the_herd_is_rebalanced_and_a_container_updated(herd, visit):
     for name in ("web", "api"):
         herd.create_on(0, name)

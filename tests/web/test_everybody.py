@@ -20,7 +20,7 @@ TOO_WIDE = Function("""() => [...document.querySelectorAll("html, #main, .screen
     .filter(each => each.scrollWidth > each.clientWidth).map(each => each.outerHTML.slice(0, 80))""")
 
 
-@pytest.mark.parametrize("scheme", ["dark", "light"])
+@pytest.mark.parametrize("scheme", ["dark", pytest.param("light", marks=pytest.mark.long)])  # Only the colours differ.
 def test_every_screen_keeps_to_wcag_aa(scene, visit, scheme):
     page = visit(scene[1], color_scheme=scheme, reduced_motion="reduce")
     found = {}

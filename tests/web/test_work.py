@@ -51,6 +51,7 @@ def test_a_job_is_run_fails_and_is_run_again(work: WorkingHerd, visit: Visit) ->
     assert page.breaches() == []
 
 
+@pytest.mark.long  # The end-to-end tests have clusters, and the test above the screen of work.
 def test_a_cell_runs_in_the_workspace_of_a_cluster(work: WorkingHerd, visit: Visit) -> None:
     work.hosts[0].daemon.load(package_image("python:latest", "jupyter-notebook"))
     work.action("create-cluster", name="lab", image="python", share="/files", workspace=True, host="host1", expire="8h")

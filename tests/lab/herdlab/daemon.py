@@ -163,7 +163,9 @@ class RecentDockerd(Dockerd):
         return str(path) if str(path).startswith("/tmp/") else f"{recent.MACHINE}{path}"
 
     def _command(self):
-        return recent.entered(self._host.directory, "/", *super()._command())
+        # Compiling the filter takes a seventh of a container's processor time.
+        unconfined = ["--seccomp-profile=unconfined"] if os.environ.get("DOCKHERD_LAB_SECCOMP") == "off" else []
+        return recent.entered(self._host.directory, "/", *super()._command(), *unconfined)
 
     def _environment(self):
         return {**super()._environment(), **self.environment}
