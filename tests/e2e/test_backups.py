@@ -110,6 +110,22 @@ def test_a_service_s_task_starts_again_only_after_a_whole_restore(standbys: Stan
     until(lambda: not standbys.docker("ps", "-aq", "--filter", "name=db.1").text, 30, interval=0.3)
 
 
+@pytest.mark.long  # The first test has backup and restore.
+def test_a_stopped_container_does_not_run_on_half_a_restore(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+    give_repository(standbys, tmp_path / "repository")
+    standbys.write("db", **{"dockherd.standby": "0"})
+    standbys.dockherd("volume", "backup", "db")
+    standbys.docker("stop", "db")
+    first = standbys.hosts["host1"]
+    until(lambda: "state" not in standbys.volume("db"), 30, what="the backup's record is gone", interval=0.3)
+    break_a_restore(standbys, "db", "db-log")
+    assert "a restore has broken off" in standbys.docker("start", "db", check=False).err
+    first.docker("start", "db")
+    until(lambda: running(first) == [], 30, what="the agent stops what its daemon has started", interval=0.3)
+    standbys.dockherd("volume", "restore", "-y", "db")
+    until(lambda: running(first) == ["db"] and len(standbys.starts("db")) == 2, 30, interval=0.3)
+
+
 @pytest.mark.long  # The first test has what operators see.
 def test_an_operator_cannot_restore_into_another_s_anonymous_volume(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
     give_repository(standbys, tmp_path / "repository")

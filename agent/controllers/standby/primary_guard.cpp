@@ -151,6 +151,10 @@ void PrimaryGuard::tend(const Entry& entry, const GroupVersion& group) {
   }
   if (group->primary != herd_.settings.hostname) return;
   guarded.note.volumes = volume_names(*group);
+  // After a boot, Docker has started those with a restart policy.
+  if (is_up && group->is_restoring && guarded.suspension.expired() &&
+      std::ranges::any_of(mounted_.of(guarded.note.volumes), &Mounter::runs))
+    loop_.begin("stop/" + id, stop_all(entry, std::nullopt));
   guarded.note.hosts = group->record->hosts;
   if (guarded.is_in_doubt && guarded.suspension.expired() && loop_.is_free("primary/" + id)) {
     guarded.is_in_doubt = false;

@@ -105,7 +105,7 @@ asio::awaitable<Result<void>> PrimaryGuard::check(Entry entry, GroupVersion grou
     const auto there = co_await own.find("/volumes/" + name);
     if (!there) co_return there.error();
     const bool may_mark = !volume.is_marked || !group->guards;
-    if (removed.contains(name) || (there->is_null() && !group->guards)) {
+    if (removed.contains(name) || (there->is_null() && (!group->guards || group->is_restoring))) {
       gone.insert(name);
     } else if (there->is_null() || !may_mark) {
       lost.insert(name);

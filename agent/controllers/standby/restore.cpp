@@ -95,15 +95,19 @@ Result<GroupVersion> Restorer::check(const RestoreOrder& order) const {
   return group;
 }
 
-/// The guard can stop only the containers of volumes that have a record.
+/// The guard can stop and hold only the containers of volumes that have a record.
 asio::awaitable<Result<std::shared_ptr<void>>> Restorer::pin_if_in_use(const RestoreOrder& order) {
   if (auto done = co_await mounted_.catch_up(); !done) co_return done.error();
   for (const std::string& name : targets_of(order)) {
     const std::set<std::string> volume{name};
-    if (std::ranges::none_of(mounted_.of(volume), &Mounter::runs)) continue;
+    const std::vector<Mounter> mounters = mounted_.of(volume);
+    const bool runs = std::ranges::any_of(mounters, &Mounter::runs);
+    const GroupVersion group = book_.with_volume(name);
+    if (mounters.empty() || (group != nullptr && (!runs || group->is_restoring))) continue;
     const auto pinned = co_await finder_.pin(name);
-    if (!pinned) co_return pinned.error();
-    co_return pinned->pin;
+    if (pinned) co_return pinned->pin;
+    // A herd that cannot write records can still restore what is not running.
+    if (runs) co_return pinned.error();
   }
   co_return std::shared_ptr<void>();
 }
@@ -188,7 +192,8 @@ asio::awaitable<Result<json>> Restorer::exchange(VolumeTool& tool, const Restore
 }
 
 asio::awaitable<Result<void>> Restorer::note_restoring(GroupVersion group, bool is_restoring) {
-  if (!group->standbys.empty()) co_return Result<void>();
+  const GroupVersion now = book_.find(group->key());
+  if (now == nullptr || (!now->is_restoring && !now->standbys.empty())) co_return Result<void>();
   const VolumeBook::Edit edit = [is_restoring](VolumeGroup& next) {
     next.is_restoring = is_restoring;
     return Result<void>();

@@ -38,7 +38,7 @@ class Restorer {
   asio::awaitable<Result<bool>> install_volume(VolumeTool& tool, std::string from, std::string name,
                                                std::string owner, std::int64_t when);
   asio::awaitable<Result<void>> take_over(VolumeTool& tool, GroupVersion group, std::int64_t when);
-  /// Null when no container runs on the volumes.
+  /// Null when the volumes need no record that they do not have.
   asio::awaitable<Result<std::shared_ptr<void>>> pin_if_in_use(const RestoreOrder& order);
   asio::awaitable<Result<json>> exchange(VolumeTool& tool, const RestoreOrder& order,
                                          std::string folder, std::int64_t when);
