@@ -57,7 +57,8 @@ class Mailbox {
   std::string_view address_of(const NodeId& peer) const;
 
   std::uint16_t port() const { return port_; }
-  /// Messages that are from no peer: with another kind of identity, or without any frame.
+  /// Messages that are from no peer: with another kind of identity, without any frame, or by a
+  /// connection that the peer has replaced.
   std::uint64_t dropped() const { return dropped_; }
   /// Dropped messages whose id is not that of their sender.
   std::uint64_t forged() const { return forged_; }
@@ -67,6 +68,8 @@ class Mailbox {
   struct Connection {
     int descriptor = -1;
     std::string address;
+    std::string nonce;                  // The end of its identity; empty without keys.
+    std::vector<std::string> replaced;  // The nonces of the peer's last connections before it.
   };
   struct Arrival {
     NodeId from;
@@ -79,6 +82,7 @@ class Mailbox {
   void take_turn();
   Received receive(Arrival& arrival);
   bool is_newest(const NodeId& peer, int descriptor) const;
+  bool is_replaced(const NodeId& peer, const std::string& nonce) const;
   void note_connection(const NodeId& peer, Connection connection);
   void read_monitor();
   void report_closed();

@@ -171,8 +171,9 @@ TEST_F(Curve, while_keys_are_changed_neighbouring_steps_understand_each_other) {
 /// A member that connects as it likes.
 class RogueMember {
  public:
-  RogueMember(const Node& target, const std::string& identity)
-      : keys_(bus_keys({herd_key()})), dealer_(context_, zmq::socket_type::dealer) {
+  RogueMember(const Node& target, const std::string& identity,
+              SharedKeys keys = bus_keys({herd_key()}))
+      : keys_(std::move(keys)), dealer_(context_, zmq::socket_type::dealer) {
     dealer_.set(zmq::sockopt::routing_id, identity);
     dealer_.set(zmq::sockopt::linger, 0);
     connect_with(dealer_, *keys_, 0);
@@ -203,6 +204,22 @@ TEST_F(Curve, a_member_cannot_speak_under_another_id_nor_end_its_link) {
   ASSERT_TRUE(run_until(loop, [&] { return two.listener.count == 2; }));
   EXPECT_TRUE(two.listener.closed.empty());
   EXPECT_TRUE(one.listener.closed.empty());
+}
+
+TEST_F(Curve, what_comes_late_by_a_link_that_was_replaced_is_dropped) {
+  Node one(loop, {herd_key()});
+  Node two(loop, {herd_key()});
+  RogueMember old_link(two, identity_of(one.id), one.keys);
+  old_link.send("before the cut");
+  ASSERT_TRUE(run_until(loop, [&] { return two.listener.count == 1; }));
+  one.call(two, "new session");
+  ASSERT_TRUE(run_until(loop, [&] { return two.listener.count == 2; }));
+  old_link.send("sent during the cut");
+  ASSERT_TRUE(run_until(loop, [&] { return two.transport->dropped() + two.listener.count == 3; }));
+  EXPECT_EQ(two.transport->dropped(), 1u);
+  ASSERT_TRUE(one.transport->send(two.id, Frames{"goes on"}));
+  ASSERT_TRUE(run_until(loop, [&] { return two.listener.count == 3; }));
+  EXPECT_THAT(two.listener.messages[2].frames, ElementsAre("goes on"));
 }
 
 TEST_F(Curve, the_identity_of_a_peer_without_a_key_is_nobodys) {
