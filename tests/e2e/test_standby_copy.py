@@ -59,8 +59,8 @@ class Pair:
         self.tools: list[Tool] = []
         self.moment = 0
 
-    def begin(self, receiver: Tool | None = None) -> None:
-        self.sender, self.receiver = Tool(), receiver or Tool()
+    def begin(self, receiver: Tool | None = None, sender: Tool | None = None) -> None:
+        self.sender, self.receiver = sender or Tool(), receiver or Tool()
         self.tools += [self.sender, self.receiver]
         for order in (f"root {self.root}", "mark db ours", "send-volumes ours db"):
             self.sender.ask(order)
@@ -141,6 +141,21 @@ def test_a_new_sender_sends_only_what_differs_and_nothing_at_rest(pair: Pair) ->
     (pair.root / "db" / "dockherd-mark").unlink()
     with pytest.raises(OSError, match="db has been removed or replaced"):
         pair.send()
+
+
+def test_both_ends_write_in_pieces_so_that_a_database_s_commits_do_not_wait(pair: Pair, tmp_path: pathlib.Path) -> None:
+    def traced(name: str) -> Tool:
+        return Tool("strace", "-o", tmp_path / name, "-e", "trace=sync_file_range", program="dockherd-carrier")
+
+    def pieces(name: str) -> int:
+        return (tmp_path / name).read_text().count("SYNC_FILE_RANGE_WRITE")
+    pair.begin(traced("receiver"), traced("sender"))
+    (pair.volume / "large").write_bytes(os.urandom(16 << 20))
+    pair.send()
+    pair.commit()
+    for tool in pair.tools:
+        tool.end()
+    assert pieces("sender") >= 16 and pieces("receiver") >= 16
 
 
 def test_rounds_count_while_a_backup_holds_the_copy_still(pair: Pair) -> None:
