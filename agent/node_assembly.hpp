@@ -182,8 +182,8 @@ struct NodeAssembly {
   MoveService moves{herd, daemons, own_containers, mover, updates, host_switch, workloads};
   HostService hosts{herd, executor, moves};
   RouteService routes{herd, ingress, certificates, certificate_controller};
-  VolumeList volume_list{herd,       store,  volumes,  daemons,       primaries,
-                         replicator, copies, takeover, volume_backups};
+  VolumeList volume_list{herd,      store,      volumes, daemons,  mounted,
+                         primaries, replicator, copies,  takeover, volume_backups};
   VolumeService volume_service{herd,     store,    volumes,        daemons,  volume_list, copies,
                                failover, handover, volume_backups, restorer, restic};
   ActionRoutes actions{herd,   executor,  creator,       containers,    hosts,

@@ -44,6 +44,9 @@ HostVolumeStatus VolumeList::own_status() const {
                                        takeover_.problem(*group), backups_.problem(*group)}) {
       if (!problem.empty()) status.problems.push_back(problem);
     }
+    for (const Mounter& mounter : mounted_.of(volumes)) {
+      if (mounter.runs() && !mounter.service.empty()) status.services.insert(mounter.service);
+    }
     status.has_lost_volumes = guard_.has_lost_volumes(*group);
     status.is_backing_up = backups_.is_under_way(*group);
   }

@@ -13,12 +13,13 @@ namespace dockherd::agent {
 class VolumeList {
  public:
   VolumeList(Herd& herd, const Store& store, const VolumeBook& book, const Daemons& daemons,
-             const PrimaryGuard& guard, const Replicator& replicator, const CopyHolder& copies,
-             const Takeover& takeover, const Backups& backups)
+             const MountedVolumes& mounted, const PrimaryGuard& guard, const Replicator& replicator,
+             const CopyHolder& copies, const Takeover& takeover, const Backups& backups)
       : herd_(herd),
         store_(store),
         book_(book),
         daemons_(daemons),
+        mounted_(mounted),
         guard_(guard),
         replicator_(replicator),
         copies_(copies),
@@ -46,6 +47,7 @@ class VolumeList {
   const Store& store_;
   const VolumeBook& book_;
   const Daemons& daemons_;
+  const MountedVolumes& mounted_;
   const PrimaryGuard& guard_;
   const Replicator& replicator_;
   const CopyHolder& copies_;

@@ -172,6 +172,7 @@ void add_group_to_row(json& row, const std::string& volume, const GroupSight& si
               {"labels", group.volumes.at(volume).policy},
               {"group", volume_names(group)},
               {"containers", std::move(containers)},
+              {"services", sight.status ? json(sight.status->services) : json::array()},
               {"former", std::move(former)},
               {"failover", group.failover_after > 0 ? "auto" : "manual"},
               {"state", !sight.status || sight.status->has_lost_volumes ? "unavailable"

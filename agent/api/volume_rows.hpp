@@ -15,8 +15,9 @@ struct GroupStatus {
   std::map<std::string, StandbyReport> standbys;
   std::vector<std::string> problems;
   bool has_lost_volumes = false, is_backing_up = false;
+  std::set<std::string> services;  ///< Those of which a task runs on the volumes.
 };
-DOCKHERD_JSON_STRUCT(GroupStatus, standbys, problems, has_lost_volumes, is_backing_up)
+DOCKHERD_JSON_STRUCT(GroupStatus, standbys, problems, has_lost_volumes, is_backing_up, services)
 
 struct HostVolumeStatus {
   std::map<std::string, GroupStatus> groups;  ///< By key.

@@ -1,5 +1,6 @@
 #include "agent/api/volume_service.hpp"
 
+#include "agent/controllers/services/service.hpp"
 #include "agent/controllers/standby/cluster_files.hpp"
 #include "agent/controllers/standby/volume_steps.hpp"
 #include "agent/controllers/workloads/fields.hpp"
@@ -17,9 +18,19 @@ constexpr std::string_view volume_actions[] = {"list-volumes",  "label-volume", 
                                                "backup-volume", "list-snapshots", "restore-volume",
                                                "wait-volume"};
 
-json failover_answer(const KnownGroup& group, const FailoverChoice& choice) {
+/// It may have been removed or scaled down while its host was lost.
+bool wants_replicas(const Store& store, const std::string& name) {
+  const auto record = store.find(services_prefix + name);
+  return record != nullptr && member_at(record->body, {"is_removed"}) != true &&
+         amount_at(record->body, {"spec", "Mode", "Replicated", "Replicas"}) > 0;
+}
+
+json failover_answer(const Store& store, const KnownGroup& group, const FailoverChoice& choice) {
   json containers = json::array();
+  std::set<std::string> services;
   for (const GroupContainer& container : group.containers) {
+    if (container.runs && wants_replicas(store, container.service))
+      services.insert(container.service);
     if (!container.image.empty())
       containers.push_back(container.service.empty() ? container.name : container.service);
   }
@@ -27,6 +38,7 @@ json failover_answer(const KnownGroup& group, const FailoverChoice& choice) {
           {"from", group.primary},
           {"to", choice.host},
           {"containers", std::move(containers)},
+          {"services", services},
           {"notes", failover_notes(group, choice)}};
 }
 
@@ -135,7 +147,7 @@ asio::awaitable<Result<json>> VolumeService::hand_over(GroupVersion group, std::
   if (to == group->primary || !working_host(daemons_, to))
     co_return bad_field("to",
                         "to must be another host that is up, got " + quote_json(shortened(to, 80)));
-  json answer = failover_answer(*group, {to, {{}, 0, 0, volume_names(*group)}});
+  json answer = failover_answer(store_, *group, {to, {{}, 0, 0, volume_names(*group)}});
   answer["loses"] = false;
   if (is_dry_run) co_return answer;
   const json question{{"volume", group->volumes.begin()->first}, {"to", to}};
@@ -169,7 +181,7 @@ asio::awaitable<Result<json>> VolumeService::fail_over(json fields, trust::Princ
   if (!choice) co_return choice.error();
   if (must_be_lossless && !choice->has_moved)
     co_return conflict(group->primary + " cannot send its last changes, so some would be lost");
-  json answer = failover_answer(*group, *choice);
+  json answer = failover_answer(store_, *group, *choice);
   answer.update({{"loses", !choice->has_moved}, {"age", choice->copy.age}});
   if (const auto absence = failover_.absence_of(*group))
     answer["away"] = std::chrono::duration<double>(*absence).count();

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cmath>
 
+#include "base/contains.hpp"
 #include "base/durations.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
@@ -43,6 +44,14 @@ void tell_failover(const json& plan) {
     remark(from + " will keep its data under another name");
   }
   for (const json& note : list_member(plan, "notes")) remark(printable(value_text(note)));
+}
+
+/// One that ran before the failover; empty when all run again.
+std::string service_without_task(const json& failover, const json& volume) {
+  for (const json& service : list_member(failover, "services")) {
+    if (!contains(list_member(volume, "services"), service)) return value_text(service);
+  }
+  return "";
 }
 
 class FailoverCommand final : public HerdCommand {
@@ -92,11 +101,19 @@ class FailoverCommand final : public HerdCommand {
     return follow(herd, question, [&](const json& answer) -> std::optional<int> {
       const json& rows = list_member(answer, "volumes");
       const json row = rows.empty() ? json() : rows.front();
-      if (text_member(row, "host") == to && text_member(row, "state") == "available") {
+      const bool has_taken_over =
+          text_member(row, "host") == to && text_member(row, "state") == "available";
+      const std::string service = service_without_task(failover, row);
+      if (has_taken_over && service.empty()) {
         print(printable(text_member(row, "name") + " is on " + to) + "\n");
         return exit_code::done;
       }
       if (std::chrono::steady_clock::now() < deadline) return std::nullopt;
+      if (has_taken_over)
+        return complain(
+            printable(to + " has taken over, but no task runs there yet: see docker service ps " +
+                      service),
+            exit_code::failed);
       return complain(printable(to + " has not taken over yet, and goes on trying: " +
                                 names_text(member(row, "problems"))),
                       exit_code::failed);

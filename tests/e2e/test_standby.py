@@ -88,6 +88,25 @@ def test_a_service_gets_its_standby_from_a_changed_file_and_fails_over_by_itself
     standbys.dockherd("down", "shop", "--volumes")
 
 
+@pytest.mark.long  # The next test has a planned failover.
+def test_a_failover_ends_when_the_service_s_task_runs(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+    deploy(standbys, tmp_path, "dockherd.standby: 1, dockherd.standby.interval: 1s")
+    for is_lost in (False, True):
+        (host,) = standbys.current("shop_rows")
+        if is_lost:
+            standbys.off(standbys.volume("shop_rows")["host"])
+        standbys.dockherd("failover", "-y", "shop_db")
+        assert [name.split(".")[0] for name in running(standbys.hosts[host])] == ["shop_db"]
+
+    standbys.repair()
+    standbys.kept("shop_rows")
+    standbys.docker("swarm", "init", check=False)
+    (host,) = standbys.current("shop_rows")
+    standbys.off(standbys.volume("shop_rows")["host"])
+    standbys.docker("service", "scale", "-d", "shop_db=0")
+    assert standbys.dockherd("failover", "-y", "shop_rows").out.endswith(f" is on {host}\n")
+
+
 def test_a_planned_failover_and_a_move_send_only_what_is_new(standbys: Standbys) -> None:  # noqa: F811
     standbys.write("db", **{"dockherd.standby": "0"})
     standbys.docker("exec", "db", "dd", "if=/dev/urandom", "of=/a/large", "bs=1M", "count=20")
