@@ -52,8 +52,8 @@ class VolumeService {
 
   // In volume_service_backups.cpp.
   asio::awaitable<Result<json>> back_up(json fields, trust::Principal caller);
-  asio::awaitable<Result<std::vector<Snapshot>>> snapshots(std::string volume, std::string secret,
-                                                           trust::Principal caller);
+  asio::awaitable<Result<Snapshots>> snapshots(std::string volume, std::string secret,
+                                               trust::Principal caller);
   asio::awaitable<Result<json>> list_snapshots(json fields, trust::Principal caller);
   asio::awaitable<Result<json>> restore(json fields, trust::Principal caller);
   asio::awaitable<Result<std::string>> place_restore(RestoreOrder& order, trust::Principal caller);

@@ -10,6 +10,13 @@
 
 namespace dockherd::agent {
 
+namespace {
+
+constexpr const char* no_repository =
+    "there is no repository at the secret's RESTIC_REPOSITORY: the first backup creates it";
+
+}  // namespace
+
 Result<std::string> VolumeService::secret_for(const json& fields, const std::string& volume) const {
   Fields given(fields);
   const std::string named = given.text("secret");
@@ -33,18 +40,18 @@ asio::awaitable<Result<json>> VolumeService::back_up(json fields, trust::Princip
                                         (host.empty() ? "a file server" : host));
   const auto secret = secret_for(fields, volume);
   if (!secret) co_return secret.error();
-  const json question{{"volume", volume}, {"secret", *secret}};
+  const json question{
+      {"volume", volume}, {"secret", *secret}, {"user", caller.is_admin() ? "" : caller.name}};
   co_return co_await ask_about_volume(herd_, host, "back-up", question, longest_volume_step);
 }
 
-asio::awaitable<Result<std::vector<Snapshot>>> VolumeService::snapshots(std::string volume,
-                                                                        std::string secret,
-                                                                        trust::Principal caller) {
+asio::awaitable<Result<Snapshots>> VolumeService::snapshots(std::string volume, std::string secret,
+                                                            trust::Principal caller) {
   Restic restic = restic_;
   if (auto opened = co_await restic.open(secret, ""); !opened) co_return opened.error();
   auto all = co_await restic.snapshots();
-  if (!all) co_return all;
-  std::erase_if(*all, [&](const Snapshot& each) {
+  if (!all || !all->has_value()) co_return all;
+  std::erase_if(**all, [&](const Snapshot& each) {
     return (!volume.empty() && !contains(each.volumes, volume)) ||
            (caller.role == trust::Role::operator_ && each.owner != caller.name);
   });
@@ -56,10 +63,10 @@ asio::awaitable<Result<json>> VolumeService::list_snapshots(json fields, trust::
   const auto secret = secret_for(fields, volume);
   if (!secret) co_return secret.error();
   const auto all = co_await snapshots(volume, *secret, caller);
-  if (!all && all.error().message != no_repository) co_return all.error();
+  if (!all) co_return all.error();
   json answer{{"snapshots", json::array()}, {"notes", json::array()}};
-  if (all) answer["snapshots"] = *all;
-  if (!all) answer["notes"].push_back(no_repository);
+  if (all->has_value()) answer["snapshots"] = **all;
+  if (!all->has_value()) answer["notes"].push_back(no_repository);
   co_return answer;
 }
 
@@ -68,6 +75,7 @@ asio::awaitable<Result<json>> VolumeService::list_snapshots(json fields, trust::
 asio::awaitable<Result<std::string>> VolumeService::place_restore(RestoreOrder& order,
                                                                   trust::Principal caller) {
   order.owner = order.snapshot.owner;
+  if (!caller.is_admin()) order.user = caller.name;
   std::string host;
   for (const auto& [name, target] : order.names) {
     const trust::Principal admin;
@@ -84,10 +92,15 @@ asio::awaitable<Result<std::string>> VolumeService::place_restore(RestoreOrder& 
     if (!caller.is_admin() && group != nullptr && !is_own_volume(target) &&
         group->owner != caller.name)
       co_return trust::forbidden("the volume " + target + " is not yours");
-    if (row.is_null() || is_anonymous_volume(target)) continue;
-    if (!caller.is_admin() && row["owner"] != caller.name)
+    if (!caller.is_admin() && group == nullptr && is_anonymous_volume(target) && target != name)
       co_return trust::forbidden("the volume " + target + " is not yours");
-    order.owner = is_own_volume(target) ? "" : find_text(row, "owner");
+    if (row.is_null()) continue;
+    order.owners[target] = is_own_volume(target) ? "" : find_text(row, "owner");
+    const bool is_anonymous = is_anonymous_volume(target);
+    if (!caller.is_admin() && row["owner"] != caller.name &&
+        !(is_anonymous && order.owners[target].empty()))
+      co_return trust::forbidden("the volume " + target + " is not yours");
+    if (is_anonymous) continue;
     host = find_text(row, "host");
   }
   co_return host;
@@ -106,7 +119,8 @@ asio::awaitable<Result<json>> VolumeService::restore(json fields, trust::Princip
   if (!secret) co_return secret.error();
   const auto all = co_await snapshots(volume, *secret, caller);
   if (!all) co_return all.error();
-  const auto snapshot = snapshot_called(*all, wanted, volume);
+  if (!all->has_value()) co_return Error(errc::not_found, no_repository);
+  const auto snapshot = snapshot_called(**all, wanted, volume);
   if (!snapshot) co_return snapshot.error();
   RestoreOrder order{*secret, *snapshot, {}, ""};
   for (const std::string& each : snapshot->volumes) {

@@ -19,7 +19,8 @@ asio::awaitable<Result<json>> VolumeService::take_step(json body) {
   if (operation == "switch-over")
     work = std::bind_front(&VolumeService::switch_over, this, volume, find_text(body, "to"));
   if (operation == "back-up")
-    work = std::bind_front(&Backups::back_up, &backups_, volume, find_text(body, "secret"));
+    work = std::bind_front(&Backups::back_up, &backups_, volume, find_text(body, "secret"),
+                           find_text(body, "user"));
   if (operation == "restore") {
     const auto order = struct_from<RestoreOrder>(body, "a restore");
     if (!order) co_return order.error();

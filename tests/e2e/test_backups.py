@@ -126,12 +126,96 @@ def test_a_stopped_container_does_not_run_on_half_a_restore(standbys: Standbys, 
     until(lambda: running(first) == ["db"] and len(standbys.starts("db")) == 2, 30, interval=0.3)
 
 
-@pytest.mark.long  # The first test has what operators see.
-def test_an_operator_cannot_restore_into_another_s_anonymous_volume(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+@pytest.mark.long  # The first test has backup and restore.
+def test_a_restore_warns_when_the_herd_cannot_hold_the_containers(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
     give_repository(standbys, tmp_path / "repository")
-    standbys.write("db", "-v", "/c")
-    standbys.current("db")
-    anonymous = max(standbys.volume("db")["group"], key=len)
+    standbys.write("db", **{"dockherd.standby": "0"})
+    standbys.dockherd("volume", "backup", "db")
+    standbys.docker("stop", "db")
+    until(lambda: "state" not in standbys.volume("db"), 30, what="the backup's record is gone", interval=0.3)
+    standbys.away = {"host2", "host3"}
+    for name in ("host2", "host3"):
+        standbys.off(name)
+    restored = standbys.dockherd("volume", "restore", "-y", "db")
+    assert restored.lines == ["db", "db-log"] and "do not start its containers" in restored.err
+
+
+@pytest.mark.long  # The first test has backup and restore.
+def test_a_whole_restore_waits_for_the_hosts_of_its_record(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+    give_repository(standbys, tmp_path / "repository")
+    standbys.write("db", **{"dockherd.standby": "0"})
+    # It ignores the signal, which leaves time to hold the helper before the exchange.
+    standbys.docker("run", "-d", "--name", "slow", "--stop-timeout", "4", "-v", "db:/a", "busybox", "sleep", "600")
+    standbys.dockherd("volume", "backup", "db")
+    first, others = standbys.hosts["host1"], standbys.herd.agents[1:]
+    begun = standbys.herd.action("restore-volume", "root", 0, name="db")
+    until(lambda: running(first) == ["slow"], 60)
+    helpers = first.docker("ps", "-q", "--filter", "name=dockherd-volumes-tool-").split()
+    first.docker("pause", *helpers)
+    until(lambda: running(first) == [], 30)
+    throughout(lambda: not any(first.directory.glob("data/volumes/db-from-*")), 2, what="the exchange has not begun")
+    for agent in others:
+        agent.kill()
+    first.docker("unpause", *helpers)
+
+    def is_done() -> bool:
+        return bool(standbys.herd.action("wait-volume", "root", 0, host="host1", operation=begun["operation"])["done"])
+    throughout(lambda: not is_done(), 30, what="it waits")
+    assert any(first.directory.glob("data/volumes/db-from-*")) and running(first) == []
+    for agent in others:
+        agent.start()
+    until(is_done, 60)
+    assert sorted(running(first)) == ["db", "slow"]
+
+
+@pytest.mark.long  # The first test has backup and restore.
+@pytest.mark.parametrize("user", ["root", "bob"])
+def test_volumes_are_restored_after_their_container_was_removed(standbys: Standbys, tmp_path: pathlib.Path, user: str) -> None:  # noqa: F811
+    give_repository(standbys, tmp_path / "repository")
+    standbys.write("db", "-v", "/c", user=user, **{"dockherd.standby": "0"})
+    snapshot = standbys.dockherd("volume", "backup", "db", user=user).text
+    standbys.docker("rm", "-f", "db")
+    until(lambda: "state" not in standbys.volume("db"), 30, what="the backup's record is gone", interval=0.3)
+    owners = {name: row["owner"] for name, row in standbys.volumes().items()}
+    assert len(standbys.dockherd("volume", "restore", "-y", "db", user=user).lines) == 3
+    assert read_volume(standbys.hosts["host1"], "db", "rows") == restic(tmp_path / "repository", "dump", snapshot, "/dockherd/volumes/db/rows").strip()
+    assert owners.items() <= {name: row["owner"] for name, row in standbys.volumes().items()}.items()
+
+
+@pytest.mark.long  # The first test has backup and restore.
+def test_an_anonymous_volume_that_a_restore_has_created_is_restored_again(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+    give_repository(standbys, tmp_path / "repository")
+    standbys.write("db", "-v", "/c", user="bob", **{"dockherd.standby": "0"})
+    standbys.dockherd("volume", "backup", "db", user="bob")
+    standbys.docker("rm", "-fv", "db")
+    until(lambda: "state" not in standbys.volume("db"), 30, what="the backup's record is gone", interval=0.3)
+    anonymous = max(standbys.dockherd("volume", "restore", "-y", "db", user="bob").lines, key=len)
+    standbys.write("db", "-v", f"{anonymous}:/c", user="bob", **{"dockherd.standby": "0"})
+    assert anonymous in standbys.dockherd("volume", "restore", "-y", "db", user="bob").lines
+    assert running(standbys.hosts["host1"]) == ["db"]
+
+
+@pytest.mark.long  # The first test has what operators see.
+def test_an_operator_neither_freezes_nor_stops_an_admin_s_container(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+    give_repository(standbys, tmp_path / "repository")
+    standbys.write("db", user="bob", **{"dockherd.standby": "0"})
+    standbys.dockherd("volume", "backup", "db", user="bob")
+    standbys.docker("run", "-d", "--init", "--name", "admins", "-v", "db:/a", "-v", "keys:/b", "busybox", "sleep", "600")
+    started = standbys.docker("inspect", "-f", "{{.State.StartedAt}}", "admins").text
+    for command in (["restore", "-y"], ["backup"]):
+        until(lambda: "state" not in standbys.volume("db"), 30, what="the last record is gone", interval=0.3)
+        assert "that are not yours" in standbys.dockherd("volume", *command, "db", user="bob", check=False).err
+    assert standbys.docker("inspect", "-f", "{{.State.StartedAt}}", "admins").text == started
+
+
+@pytest.mark.long  # The first test has what operators see.
+@pytest.mark.parametrize("copies", [0, 1])
+def test_an_operator_cannot_restore_into_another_s_anonymous_volume(standbys: Standbys, tmp_path: pathlib.Path, copies: int) -> None:  # noqa: F811
+    give_repository(standbys, tmp_path / "repository")
+    standbys.write("db", "-v", "/c", **{"dockherd.standby": str(copies)})
+    if copies:
+        standbys.current("db")
+    anonymous = max(standbys.docker("inspect", "-f", "{{range .Mounts}}{{println .Name}}{{end}}", "db").lines, key=len)
     standbys.write("mine", user="bob", **{"dockherd.standby": "0"})
     standbys.dockherd("volume", "backup", "mine", user="bob")
     assert f"{anonymous} is not yours" in standbys.dockherd("volume", "restore", "-y", "mine", "--as", anonymous, user="bob", check=False).err

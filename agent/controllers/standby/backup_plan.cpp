@@ -171,6 +171,13 @@ std::vector<std::string> restore_notes(const std::string& volume, const std::str
   return notes;
 }
 
+Result<void> check_owner(const VolumeGroup& group, const std::string& user) {
+  if (user.empty() || group.owner == user) return {};
+  return Error(
+      errc::declined,
+      "the volume goes together with containers or volumes that are not yours: ask an admin");
+}
+
 std::string restic_complaint(std::string_view output) {
   // With --json, restic 0.18 puts it into an object.
   std::string text;

@@ -50,6 +50,10 @@ std::string snapshot_in(std::string_view output);
 std::vector<std::string> restore_notes(const std::string& volume, const std::string& host,
                                        bool is_host_there, const VolumeGroup* group);
 
+/// A backup or a restore takes all volumes of the group, and stops or freezes all its containers.
+/// `user`: an operator; empty for an admin.
+Result<void> check_owner(const VolumeGroup& group, const std::string& user);
+
 /// Why restic has failed, in one line.
 std::string restic_complaint(std::string_view output);
 

@@ -78,9 +78,10 @@ asio::awaitable<Result<void>> Backups::back_up_on_schedule(GroupVersion group) {
 }
 
 asio::awaitable<Result<json>> Backups::back_up(std::string volume, std::string secret,
-                                               MoveProgress& progress) {
+                                               std::string user, MoveProgress& progress) {
   const auto pinned = co_await finder_.pin(volume);
   if (!pinned) co_return pinned.error();
+  if (auto may = check_owner(*pinned->group, user); !may) co_return may.error();
   if (secret.empty()) secret = pinned->group->wanted.secret;
   auto saved = co_await run(pinned->group, secret, false, progress);
   if (saved) (*saved)["volumes"] = volume_names(*pinned->group);

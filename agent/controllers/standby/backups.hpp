@@ -20,7 +20,7 @@ class Backups {
           Webhook& webhook, ControlLoop& loop);
 
   /// On the primary. The volume needs no label. Returns {"snapshot", "volumes"}.
-  asio::awaitable<Result<json>> back_up(std::string volume, std::string secret,
+  asio::awaitable<Result<json>> back_up(std::string volume, std::string secret, std::string user,
                                         MoveProgress& progress);
   /// On the host of a copy. Returns {"snapshot", "warning"}.
   asio::awaitable<Result<json>> save_copy(GroupVersion group, std::string secret,

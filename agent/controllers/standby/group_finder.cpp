@@ -20,9 +20,6 @@ constexpr std::chrono::seconds survey_interval{10}, longest_pinning{20};
 constexpr std::chrono::seconds stopped_for_good_after{15};
 constexpr std::size_t most_volumes_of_a_group = 256;
 
-/// Has Docker's members of a volume. They are enough for one that a container mounts unnamed.
-const json plain_volume{{"Driver", "local"}};
-
 std::vector<VolumeNames> volumes_of_each(const std::vector<GroupVersion>& groups) {
   std::vector<VolumeNames> volumes;
   volumes.reserve(groups.size());
@@ -83,8 +80,7 @@ asio::awaitable<Result<void>> GroupFinder::look_at_volume(std::string name,
                                                           Seen& seen) {
   const GroupVersion group = book_.with_volume(name);
   const bool is_own = group != nullptr && group->primary == herd_.settings.hostname;
-  Result<json> inspection = plain_volume;
-  if (!is_anonymous_volume(name)) inspection = co_await mounted_.inspect_volume(name);
+  const auto inspection = co_await mounted_.inspect_volume(name);
   if (!inspection) co_return inspection.error();
   if (!is_own && inspection->is_null()) co_return Result<void>();
   GroupVolume volume = is_own ? group->volumes.at(name) : GroupVolume();

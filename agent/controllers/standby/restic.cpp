@@ -97,15 +97,15 @@ asio::awaitable<Result<void>> Restic::create_repository_if_missing() {
   co_return Result<void>();
 }
 
-asio::awaitable<Result<std::vector<Snapshot>>> Restic::snapshots() {
+asio::awaitable<Result<Snapshots>> Restic::snapshots() {
   const auto output = co_await run("restic snapshots --json --no-lock");
   // Older ones say no more than that its config cannot be opened.
   if (!output &&
       (output.error().message.find("repository does not exist") != std::string::npos ||
        output.error().message.find("/repository/config: no such file") != std::string::npos))
-    co_return Error(errc::not_found, no_repository);
+    co_return Snapshots();
   if (!output) co_return output.error();
-  co_return read_snapshots(*output);
+  co_return Snapshots(read_snapshots(*output));
 }
 
 }  // namespace dockherd::agent

@@ -1,6 +1,7 @@
 // Runs this host's restic on the repository that a secret names.
 #pragma once
 
+#include <optional>
 #include <string>
 #include "agent/controllers/standby/backup_plan.hpp"
 #include "agent/controllers/standby/volume_tools.hpp"
@@ -8,8 +9,8 @@
 
 namespace dockherd::agent {
 
-inline const std::string no_repository =
-    "there is no repository at the secret's RESTIC_REPOSITORY: the first backup creates it";
+/// Nothing: there is no repository yet.
+using Snapshots = std::optional<std::vector<Snapshot>>;
 
 /// Lifecycle: open() once.
 class Restic {
@@ -26,7 +27,7 @@ class Restic {
   /// Returns its output. Waits for a while when another restic has locked the repository.
   asio::awaitable<Result<std::string>> run(std::string command);
   asio::awaitable<Result<void>> create_repository_if_missing();
-  asio::awaitable<Result<std::vector<Snapshot>>> snapshots();
+  asio::awaitable<Result<Snapshots>> snapshots();
 
  private:
   asio::awaitable<Result<ToolAnswer>> run_once(std::string command);

@@ -4,6 +4,7 @@
 #include "agent/controllers/standby/volume_steps.hpp"
 #include "base/hex.hpp"
 #include "base/own_volumes.hpp"
+#include "base/text.hpp"
 #include "trust/ownership.hpp"
 
 namespace dockherd::agent {
@@ -12,6 +13,7 @@ namespace {
 
 constexpr LocalKind stored_downloads{"dockherd.restore", "dockherd-storage-restore-", true};
 constexpr std::chrono::seconds downloads_removed_after{10}, containers_start_within{120};
+constexpr std::chrono::seconds record_hosts_return_within{300}, record_retry{2};
 constexpr std::chrono::milliseconds restore_look{250};
 
 std::set<std::string> targets_of(const RestoreOrder& order) {
@@ -83,6 +85,7 @@ Result<GroupVersion> Restorer::check(const RestoreOrder& order) const {
               " runs on the volume: stop it first, or restore it beside that by --as NAME");
   }
   if (group == nullptr) return group;
+  if (auto may = check_owner(*group, order.user); !may) return may.error();
   if (group->primary != self && working_host(daemons_, group->primary))
     return Error(errc::declined, "the volume " + group->names() + " is on " + group->primary +
                                      ": restore it there, or by --as NAME");
@@ -96,20 +99,31 @@ Result<GroupVersion> Restorer::check(const RestoreOrder& order) const {
 }
 
 /// The guard can stop and hold only the containers of volumes that have a record.
-asio::awaitable<Result<std::shared_ptr<void>>> Restorer::pin_if_in_use(const RestoreOrder& order) {
+asio::awaitable<Result<Restorer::Hold>> Restorer::pin_if_in_use(const RestoreOrder& order) {
+  Hold hold;
   if (auto done = co_await mounted_.catch_up(); !done) co_return done.error();
   for (const std::string& name : targets_of(order)) {
     const std::set<std::string> volume{name};
     const std::vector<Mounter> mounters = mounted_.of(volume);
     const bool runs = std::ranges::any_of(mounters, &Mounter::runs);
     const GroupVersion group = book_.with_volume(name);
-    if (mounters.empty() || (group != nullptr && (!runs || group->is_restoring))) continue;
+    // The record that a manual backup has left goes at any moment.
+    const bool stays = group != nullptr && (group->primary != herd_.settings.hostname ||
+                                            group->wanted.asks_for_anything());
+    if (mounters.empty() || (stays && !runs) || (group != nullptr && group->is_restoring)) continue;
     const auto pinned = co_await finder_.pin(name);
-    if (pinned) co_return pinned->pin;
+    if (pinned) {
+      hold.pin = pinned->pin;
+      break;
+    }
     // A herd that cannot write records can still restore what is not running.
     if (runs) co_return pinned.error();
+    hold.warning =
+        "do not start its containers before a restore has ended well, as the herd cannot hold them "
+        "back: " +
+        pinned.error().message;
   }
-  co_return std::shared_ptr<void>();
+  co_return hold;
 }
 
 asio::awaitable<Result<void>> Restorer::download(const RestoreOrder& order, std::string folder) {
@@ -123,14 +137,21 @@ asio::awaitable<Result<void>> Restorer::download(const RestoreOrder& order, std:
   co_return co_await restic.tool().tell("sync " + copy_mount);
 }
 
-/// A volume that exists keeps its labels and its mark. Returns whether it had anything.
-asio::awaitable<Result<bool>> Restorer::install_volume(VolumeTool& tool, std::string from,
-                                                       std::string name, std::string owner,
-                                                       std::int64_t when) {
-  const HostDaemon own = daemons_.own();
+placement::VolumeLabels Restorer::labels_for(const RestoreOrder& order,
+                                             const std::string& volume) const {
+  if (const GroupVersion group = book_.with_volume(volume)) return group->volumes.at(volume).labels;
+  const std::string& owner = order.owners.contains(volume) ? order.owners.at(volume) : order.owner;
   placement::VolumeLabels labels;
   if (!owner.empty()) labels[std::string(trust::owner_label)] = owner;
-  if (const GroupVersion group = book_.with_volume(name)) labels = group->volumes.at(name).labels;
+  return labels;
+}
+
+/// A volume that exists keeps its labels and its mark. Returns whether it had anything.
+asio::awaitable<Result<bool>> Restorer::install_volume(VolumeTool& tool, std::string from,
+                                                       std::string name,
+                                                       placement::VolumeLabels labels,
+                                                       std::int64_t when) {
+  const HostDaemon own = daemons_.own();
   if (auto may = co_await check_place(own, name, labels); !may) co_return may.error();
   labels[std::string(placement::home_label)] = home_label_for(herd_, own.name());
   const json body{{"Name", name}, {"Labels", labels}};
@@ -181,7 +202,8 @@ asio::awaitable<Result<json>> Restorer::exchange(VolumeTool& tool, const Restore
   for (const auto& [name, target] : order.names) {
     const std::string from =
         data_path(folder).append("/files").append(snapshot_folder).append(name);
-    const auto had_any = co_await install_volume(tool, from, target, order.owner, when);
+    const auto had_any =
+        co_await install_volume(tool, from, target, labels_for(order, target), when);
     if (!had_any)
       co_return Error(errc::declined, "the restore broke off at " + target + ": " +
                                           had_any.error().message +
@@ -201,17 +223,35 @@ asio::awaitable<Result<void>> Restorer::note_restoring(GroupVersion group, bool 
   co_return co_await book_.change(group, edit);
 }
 
+/// The volumes are whole, so it is worth waiting for the hosts of their record.
+asio::awaitable<Result<void>> Restorer::note_restored(GroupVersion group, MoveProgress& progress) {
+  for (const TimePoint deadline = herd_.clock.now() + record_hosts_return_within;;) {
+    const auto done = co_await note_restoring(group, false);
+    const GroupVersion now = book_.find(group->key());
+    if (done || now == nullptr || now->epoch != group->epoch) co_return done;
+    progress.step =
+        "it is restored, and waits until the herd can record that: " + done.error().message;
+    if (herd_.clock.now() > deadline)
+      co_return Error(errc::declined,
+                      "it is restored, but the herd cannot record that, and starts nothing on it "
+                      "until you restore it again: " +
+                          done.error().message);
+    co_await herd_.clock.sleep_for(record_retry);
+  }
+}
+
 /// If this breaks off, the volumes may be empty or of two moments. Then their missing marks keep
 /// containers from starting, and rounds from overwriting the standby's copy.
 asio::awaitable<Result<json>> Restorer::exchange_unmarked(VolumeTool& tool,
                                                           const RestoreOrder& order,
-                                                          std::string folder, GroupVersion group) {
+                                                          std::string folder, GroupVersion group,
+                                                          MoveProgress& progress) {
   Result<json> result = json();
   auto done = co_await set_marks(tool, volume_names(*group), "");
   if (done) result = co_await exchange(tool, order, std::move(folder), wall_seconds(herd_));
   if (done && result)
     done = co_await set_marks(tool, volume_names(*group), group->mark(group->epoch));
-  if (done && result) done = co_await note_restoring(group, false);
+  if (done && result) done = co_await note_restored(group, progress);
   if (!done) result = done.error();
   if (!result || guard_.has_lost_volumes(*group)) guard_.doubt_volumes(*group);
   co_return result;
@@ -230,7 +270,7 @@ asio::awaitable<Result<json>> Restorer::exchange_in_group(VolumeTool& tool,
   const std::vector<std::string> stopped = co_await guard_.give_up_stopped(group);
   if (done) done = co_await note_restoring(group, true);
   Result<json> result = json();
-  if (done) result = co_await exchange_unmarked(tool, order, std::move(folder), group);
+  if (done) result = co_await exchange_unmarked(tool, order, std::move(folder), group, progress);
   if (!result) co_return result;
   no_round = nullptr;
   if (const GroupVersion now = book_.find(group->key())) guard_.resume(*now, std::move(suspension));
@@ -248,6 +288,11 @@ asio::awaitable<Result<json>> Restorer::install(const RestoreOrder& order, std::
                                                 MoveProgress& progress) {
   const auto tool = co_await tools_.on_volumes();
   if (!tool) co_return tool.error();
+  // Before any container is stopped or any volume replaced.
+  for (const std::string& name : targets_of(order)) {
+    const auto may = co_await check_place(daemons_.own(), name, labels_for(order, name));
+    if (!may) co_return may.error();
+  }
   if (auto done = co_await mounted_.catch_up(); !done) co_return done.error();
   const auto group = check(order);
   if (!group) co_return group.error();
@@ -267,12 +312,14 @@ asio::awaitable<Result<json>> Restorer::install(const RestoreOrder& order, std::
 }
 
 asio::awaitable<Result<json>> Restorer::restore(RestoreOrder order, MoveProgress& progress) {
-  const auto pin = co_await pin_if_in_use(order);
-  if (!pin) co_return pin.error();
+  const auto hold = co_await pin_if_in_use(order);
+  if (!hold) co_return hold.error();
   if (const auto group = check(order); !group) co_return group.error();
+  const std::string warning = hold->warning.empty() ? "" : "; " + hold->warning;
+  if (!warning.empty()) herd_.log->warn("{}", loggable(hold->warning, 512));
   const std::string folder = stored_downloads.prefix + hex_of(herd_.random());
   auto done = co_await downloads_.write(folder, herd_.self().hex());
-  progress.step = "restic restores " + order.snapshot.id.substr(0, 8);
+  progress.step = "restic restores " + order.snapshot.id.substr(0, 8) + warning;
   if (done) done = co_await download(order, folder);
   Result<json> result = json();
   if (done) result = co_await install(order, folder, progress);
@@ -282,7 +329,8 @@ asio::awaitable<Result<json>> Restorer::restore(RestoreOrder order, MoveProgress
     if (const auto removed = co_await downloads_.remove(folder); removed) break;
     co_await herd_.clock.sleep_for(restore_look);
   }
-  if (result) herd_.log->info("restored snapshot={}", order.snapshot.id.substr(0, 8));
+  if (!result) co_return Error(result.error().code, result.error().message + warning);
+  herd_.log->info("restored snapshot={}", order.snapshot.id.substr(0, 8));
   co_return result;
 }
 

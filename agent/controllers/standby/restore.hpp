@@ -13,10 +13,12 @@ namespace dockherd::agent {
 struct RestoreOrder {
   std::string secret;
   Snapshot snapshot;
-  std::map<std::string, std::string> names;  ///< Those that the snapshot's volumes get here.
-  std::string owner;                         ///< Of volumes that are new.
+  std::map<std::string, std::string> names;        ///< Those that the snapshot's volumes get here.
+  std::string owner;                               ///< Of volumes that are new.
+  std::map<std::string, std::string> owners = {};  ///< Of those that exist, which may differ.
+  std::string user = {};                           ///< The operator who asks; empty for an admin.
 };
-DOCKHERD_JSON_STRUCT(RestoreOrder, secret, snapshot, names, owner)
+DOCKHERD_JSON_STRUCT(RestoreOrder, secret, snapshot, names, owner, owners, user)
 
 class Restorer {
  public:
@@ -30,21 +32,28 @@ class Restorer {
   asio::awaitable<Result<json>> restore(RestoreOrder order, MoveProgress& progress);
 
  private:
+  struct Hold {
+    std::shared_ptr<void> pin;  ///< Null when the volumes need no record that they do not have.
+    std::string warning;        ///< When they need one, and it cannot be written.
+  };
+
   /// The group of the volumes; null: they have none.
   Result<GroupVersion> check(const RestoreOrder& order) const;
+  placement::VolumeLabels labels_for(const RestoreOrder& order, const std::string& volume) const;
   asio::awaitable<Result<void>> download(const RestoreOrder& order, std::string folder);
   asio::awaitable<Result<json>> install(const RestoreOrder& order, std::string folder,
                                         MoveProgress& progress);
   asio::awaitable<Result<bool>> install_volume(VolumeTool& tool, std::string from, std::string name,
-                                               std::string owner, std::int64_t when);
+                                               placement::VolumeLabels labels, std::int64_t when);
   asio::awaitable<Result<void>> take_over(VolumeTool& tool, GroupVersion group, std::int64_t when);
-  /// Null when the volumes need no record that they do not have.
-  asio::awaitable<Result<std::shared_ptr<void>>> pin_if_in_use(const RestoreOrder& order);
+  asio::awaitable<Result<Hold>> pin_if_in_use(const RestoreOrder& order);
   asio::awaitable<Result<json>> exchange(VolumeTool& tool, const RestoreOrder& order,
                                          std::string folder, std::int64_t when);
   asio::awaitable<Result<void>> note_restoring(GroupVersion group, bool is_restoring);
+  asio::awaitable<Result<void>> note_restored(GroupVersion group, MoveProgress& progress);
   asio::awaitable<Result<json>> exchange_unmarked(VolumeTool& tool, const RestoreOrder& order,
-                                                  std::string folder, GroupVersion group);
+                                                  std::string folder, GroupVersion group,
+                                                  MoveProgress& progress);
   asio::awaitable<Result<json>> exchange_in_group(VolumeTool& tool, const RestoreOrder& order,
                                                   std::string folder, GroupVersion group,
                                                   MoveProgress& progress);
