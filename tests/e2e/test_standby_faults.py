@@ -127,6 +127,19 @@ def test_a_standby_with_a_full_disk_is_told_of_and_made_anew_elsewhere(standbys:
         full.run(*inside, "umount", "--lazy", copy_on(full))
 
 
+def test_a_volume_that_is_removed_and_created_again_gets_its_standby_where_it_is_used(standbys: Standbys) -> None:  # noqa: F811
+    standbys.write("db")
+    standbys.current("db")
+    standbys.docker("rm", "-f", "db")
+    standbys.docker("volume", "rm", "db", "db-log")
+    standbys.docker("volume", "create", "--label=dockherd.standby=1", "--label=dockherd.standby.interval=1s", "db")
+    until(lambda: "state" not in standbys.volume("db"), 30, what="the old volume's record is gone", interval=0.3)
+    throughout(lambda: "state" not in standbys.volume("db"), 3, what="the empty volume on the old host gets none")
+    standbys.docker("run", "-d", "--init", "-e", "constraint:node==host2", "-v", "db:/a", "busybox", "sleep", "600")
+    standbys.current("db")
+    assert standbys.volume("db")["host"] == "host2"
+
+
 def test_execs_do_not_meet_the_freeze(standbys: Standbys) -> None:  # noqa: F811
     standbys.write("db")
     standbys.docker("exec", "db", "dd", "if=/dev/zero", "of=/a/large", "bs=1M", "count=200")

@@ -45,6 +45,9 @@ GroupFinder::GroupFinder(Herd& herd, Store& store, VolumeBook& book, MountedVolu
   };
   mounted.changed.connect(survey_soon);
   book.changed.connect(survey_soon);
+  herd.events.volume_removed.connect([this](const std::string& name) {
+    if (grouped_.contains(name)) removed_.insert(name);
+  });
   store.changed().connect([this, survey_soon] {
     auto now = store_.all(volume_labels_prefix);
     if (std::exchange(labels_set_, now) != now) survey_soon();
@@ -151,6 +154,7 @@ asio::awaitable<Result<void>> GroupFinder::look(Seen& seen) {
   }
   // These need no container to be found.
   VolumeNames unmounted = grouped_;
+  for (const std::string& name : removed_) unmounted.erase(name);
   unmounted.insert(pinned_->begin(), pinned_->end());
   for (const std::string& name : unmounted) {
     if (!book_.with_volume(name) && users.try_emplace(name).second) seen.mounted.push_back({name});
@@ -255,6 +259,9 @@ asio::awaitable<Result<void>> GroupFinder::survey() {
           "the volume " + name + " has no standby and no backup yet: " + written.error().message;
   }
   if (done) grouped_ = std::move(grouped);
+  std::erase_if(removed_, [this](const std::string& name) {
+    return !grouped_.contains(name) || !mounted_.of({name}).empty();
+  });
   warn(seen);
   if (!done || !own.empty() || !seen.complaints.empty()) {
     const TimePoint again = herd_.clock.now() + (done ? Duration(survey_interval) : survey_delay);

@@ -60,6 +60,7 @@ class GroupFinder {
   std::shared_ptr<std::multiset<std::string>> pinned_ =
       std::make_shared<std::multiset<std::string>>();
   VolumeNames grouped_;  // Those that were last in a group of this host.
+  VolumeNames removed_;  // Those of them that were removed. A new one of that name is another.
   std::map<std::string, std::string> complaints_;
 };
 
