@@ -2,6 +2,7 @@
 
 import dataclasses
 import pathlib
+from collections.abc import Iterator
 
 import pytest
 
@@ -36,13 +37,15 @@ class Site:
 
 
 @pytest.fixture(scope="module")
-def site(made: dict[str, pathlib.Path], host: Host, tmp_path_factory: pytest.TempPathFactory) -> Site:
+def site(made: dict[str, pathlib.Path], host: Host, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
     key = new_ssh_key(tmp_path_factory.mktemp("ssh"))
     laptop = laptop_with(made[".deb"], host, key)
     servers = {name: Server(host, name, suite, ADDRESSES[name], key) for name, suite in (("web1", OWN), ("web2", "trixie"), ("home-box", OWN))}
     servers["web2"].run("apt-get -qq update && apt-get -qq install ufw && sed -i 's/^IPV6=.*/IPV6=no/' /etc/default/ufw && "
                         "ufw logging off && ufw allow 22/tcp && ufw --force enable", timeout=300)
-    return Site(laptop, servers)
+    yield Site(laptop, servers)
+    host.docker("rm", "-fv", laptop.name, *servers, timeout=120)  # test_https_guide.py has a site on the same host.
+    host.docker("network", "rm", "internet")
 
 
 def test_without_a_yes_nothing_is_changed(site: Site) -> None:
