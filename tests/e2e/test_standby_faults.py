@@ -140,6 +140,20 @@ def test_a_volume_that_is_removed_and_created_again_gets_its_standby_where_it_is
     assert standbys.volume("db")["host"] == "host2"
 
 
+@pytest.mark.parametrize("user", ["root", "bob"])
+def test_anonymous_volumes_move_and_fail_over_with_their_container(standbys: Standbys, user: str) -> None:  # noqa: F811
+    standbys.write("db", "-v", "/c", "--mount", "type=volume,dst=/d", user=user)
+    standbys.docker("exec", "db", "sh", "-c", "echo c > /c/note; echo d > /d/note")
+    standbys.current("db")
+    standbys.dockherd("move", "db")
+    for is_lost in (False, False, True):
+        (host,) = standbys.current("db")
+        if is_lost:
+            standbys.off(standbys.volume("db")["host"])
+        assert standbys.dockherd("failover", "-y", "db", user=user).out == f"db is on {host}\n"
+        assert running(standbys.hosts[host]) == ["db"] and standbys.docker("exec", "db", "cat", "/c/note", "/d/note").lines == ["c", "d"]
+
+
 def test_execs_do_not_meet_the_freeze(standbys: Standbys) -> None:  # noqa: F811
     standbys.write("db")
     standbys.docker("exec", "db", "dd", "if=/dev/zero", "of=/a/large", "bs=1M", "count=200")

@@ -1,8 +1,11 @@
 #include "agent/controllers/standby/failover_plan.hpp"
 
 #include <algorithm>
+#include "base/contains.hpp"
+#include "base/json_path.hpp"
 #include "base/text.hpp"
 #include "placement/create_rules.hpp"
+#include "trust/ownership.hpp"
 
 namespace dockherd::agent {
 
@@ -120,6 +123,35 @@ void fail_over(VolumeGroup& group, const FailoverChoice& choice, bool is_copied,
   group.give_to(choice.host);
   group.is_promoting = !choice.has_moved;
   group.needs_home = true;
+}
+
+std::vector<json> take_anonymous_mounts(json& host_config, const VolumeGroup& group) {
+  const auto is_nobodys = [&group](const std::string& name) {
+    return is_anonymous_volume(name) && group.volumes.contains(name) &&
+           !group.volumes.at(name).labels.contains(std::string(trust::owner_label));
+  };
+  std::vector<json> taken;
+  for (const json& mount : std::exchange(host_config["Mounts"], json::array())) {
+    if (is_nobodys(find_text(mount, "Source"))) {
+      taken.push_back(mount);
+    } else {
+      host_config["Mounts"].push_back(mount);
+    }
+  }
+  for (const json& bind : std::exchange(host_config["Binds"], json::array())) {
+    const std::string text = bind.is_string() ? bind.get<std::string>() : "";
+    const auto [source, rest] = halves_of(text, ':');
+    const auto [target, options] = halves_of(rest, ':');
+    if (is_nobodys(std::string(source))) {
+      taken.push_back({{"Type", "volume"},
+                       {"Source", source},
+                       {"Target", target},
+                       {"ReadOnly", contains(split_at(options, ","), "ro")}});
+    } else {
+      host_config["Binds"].push_back(bind);
+    }
+  }
+  return taken;
 }
 
 std::vector<std::string> failover_notes(const VolumeGroup& group, const FailoverChoice& choice) {

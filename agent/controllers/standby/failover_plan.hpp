@@ -43,6 +43,10 @@ Result<FailoverChoice> choose_copy(const VolumeGroup& group, const FailoverFacts
 /// `is_copied`: the old primary has stopped its containers, and has sent all their changes.
 void fail_over(VolumeGroup& group, const FailoverChoice& choice, bool is_copied, std::int64_t now);
 
+/// Docker's anonymous volumes have no owner, so no operator may name them in a create. Takes those
+/// of the group out of a container's HostConfig, and returns them as Mounts for the agent to add.
+std::vector<json> take_anonymous_mounts(json& host_config, const VolumeGroup& group);
+
 /// What the new host will not have, in sentences.
 std::vector<std::string> failover_notes(const VolumeGroup& group, const FailoverChoice& choice);
 

@@ -1,6 +1,7 @@
 #include "agent/controllers/standby/takeover.hpp"
 
 #include "agent/controllers/standby/cluster_files.hpp"
+#include "agent/controllers/standby/failover_plan.hpp"
 #include "agent/controllers/standby/volume_places.hpp"
 #include "agent/controllers/standby/volume_steps.hpp"
 #include "agent/controllers/workloads/owners.hpp"
@@ -91,7 +92,8 @@ asio::awaitable<Result<void>> Takeover::promote(GroupVersion group) {
 }
 
 /// Returns its id, also when an earlier try has created it.
-asio::awaitable<Result<std::string>> Takeover::create(GroupContainer container) {
+asio::awaitable<Result<std::string>> Takeover::create(GroupVersion group,
+                                                      GroupContainer container) {
   const HostDaemon own = daemons_.own();
   const auto there = co_await own.inspect(container.name);
   if (!there) co_return there.error();
@@ -123,6 +125,8 @@ asio::awaitable<Result<std::string>> Takeover::create(GroupContainer container) 
   action.again = true;
   const auto owner = principal_of(herd_, text_at(action.body, {"Labels", trust::owner_label}));
   if (!owner.name.empty()) action.user = owner;
+  if (action.user && !owner.is_admin())
+    action.agent_mounts = take_anonymous_mounts(action.body["HostConfig"], *group);
   auto id = co_await executor_.create_here(std::move(action));
   if (id && *ticket) (*ticket)->used();
   co_return id;
@@ -133,7 +137,7 @@ asio::awaitable<Result<void>> Takeover::start_containers(GroupVersion group) {
   Result<void> outcome;
   std::set<std::string> started;
   for (const GroupContainer& container : group->to_start) {
-    const auto id = co_await create(container);
+    const auto id = co_await create(group, container);
     Result<void> done;
     if (!id) done = id.error();
     const auto volumes = volume_names(*group);

@@ -24,7 +24,7 @@ class Takeover {
   asio::awaitable<Result<void>> noting(std::string group_id, asio::awaitable<Result<void>> step);
   asio::awaitable<Result<void>> promote(GroupVersion group);
   asio::awaitable<Result<void>> start_containers(GroupVersion group);
-  asio::awaitable<Result<std::string>> create(GroupContainer container);
+  asio::awaitable<Result<std::string>> create(GroupVersion group, GroupContainer container);
   asio::awaitable<Result<void>> announce(GroupVersion group);
 
   Herd& herd_;

@@ -122,5 +122,19 @@ TEST(FailoverPlan, a_host_that_has_handed_all_over_keeps_it_when_its_successor_i
   EXPECT_TRUE(group.former_on("b")->has_copy);
 }
 
+TEST(FailoverPlan, the_agent_mounts_only_anonymous_volumes_of_the_group_that_have_no_owner) {
+  const std::string bound(64, 'a'), mounted(64, 'b'), owned(64, 'c'), foreign(64, 'd');
+  VolumeGroup group;
+  group.volumes = {{"db", {}}, {bound, {}}, {mounted, {}}, {owned, {}}};
+  group.volumes[owned].labels["dockherd.owner"] = "bob";
+  const json mount{{"Type", "volume"}, {"Source", mounted}, {"Target", "/b"}};
+  json host_config{{"Binds", {"db:/db", bound + ":/a:z,ro", owned + ":/c", foreign + ":/d"}},
+                   {"Mounts", json::array({mount})}};
+  const json from_bind{{"Type", "volume"}, {"Source", bound}, {"Target", "/a"}, {"ReadOnly", true}};
+  EXPECT_EQ(json(take_anonymous_mounts(host_config, group)), json::array({mount, from_bind}));
+  EXPECT_EQ(host_config["Binds"], json::array({"db:/db", owned + ":/c", foreign + ":/d"}));
+  EXPECT_EQ(host_config["Mounts"], json::array());
+}
+
 }  // namespace
 }  // namespace dockherd::agent
