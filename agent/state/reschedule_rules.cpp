@@ -142,6 +142,11 @@ Result<Specification> specification_of(const json& inspection, std::int64_t cpus
       find_text(host_config, "CgroupnsMode") == "host") {
     host_config.erase("CgroupnsMode");
   }
+  // A daemon shows the other namespace's hostname and the image's ports, but refuses to be given
+  // them.
+  const bool shares_network = find_text(host_config, "NetworkMode").starts_with("container:");
+  if (shares_network) body.erase("ExposedPorts");
+  if (shares_network || find_text(host_config, "UTSMode") == "host") body.erase("Hostname");
   if (placement::is_leftover(find_text(host_config, "CpusetCpus"))) host_config.erase("CpusetCpus");
   if (is_daemons_list(member_at(host_config, {"MaskedPaths"}),
                       {"/proc/kcore", "/proc/keys", "/proc/timer_list", "/sys/firmware"}))

@@ -154,6 +154,18 @@ def test_anonymous_volumes_move_and_fail_over_with_their_container(standbys: Sta
         assert running(standbys.hosts[host]) == ["db"] and standbys.docker("exec", "db", "cat", "/c/note", "/d/note").lines == ["c", "d"]
 
 
+@pytest.mark.parametrize("options", ["--volumes-from db", "--network container:db -v db:/a:ro", "--network host --uts host -v db:/a"])
+def test_a_sidecar_fails_over_with_its_partner(standbys: Standbys, options: str) -> None:  # noqa: F811
+    standbys.write("db", "-v", "/c")
+    standbys.docker("run", "-d", "--init", "--name", "side", *options.split(), "busybox", "sleep", "600")
+    for is_lost in (False, True):
+        (host,) = standbys.current("db")
+        if is_lost:
+            standbys.off(standbys.volume("db")["host"])
+        standbys.dockherd("failover", "-y", "db")
+        assert sorted(running(standbys.hosts[host])) == ["db", "side"]
+
+
 def test_execs_do_not_meet_the_freeze(standbys: Standbys) -> None:  # noqa: F811
     standbys.write("db")
     standbys.docker("exec", "db", "dd", "if=/dev/zero", "of=/a/large", "bs=1M", "count=200")

@@ -38,8 +38,8 @@ TEST(GroupPlan, a_project_that_drops_the_labels_overrules_those_of_the_volume) {
 }
 
 TEST(GroupPlan, a_container_is_created_again_with_its_anonymous_volumes_and_its_partner) {
-  const json inspection =
-      json::parse(R"({"Id": "b2", "Name": "/side", "Image": "sha256:1", "Config": {"Image": "pg"},
+  const json inspection = json::parse(R"({"Id": "b2", "Name": "/side", "Image": "sha256:1",
+    "Config": {"Image": "pg", "Hostname": "a1", "ExposedPorts": {"5432/tcp": {}}},
     "HostConfig": {"NetworkMode": "container:a1"},
     "Mounts": [{"Type": "volume", "Name": "f00d", "Destination": "/data", "RW": true},
                {"Type": "bind", "Source": "/srv/conf"}, {"Type": "bind", "Source": "/etc/localtime"}]})");
@@ -49,6 +49,8 @@ TEST(GroupPlan, a_container_is_created_again_with_its_anonymous_volumes_and_its_
   refer_by_names(containers);
   EXPECT_EQ(containers[1].body["HostConfig"]["Binds"], json::array({"f00d:/data"}));
   EXPECT_EQ(containers[1].body["HostConfig"]["NetworkMode"], "container:db");
+  EXPECT_FALSE(containers[1].body.contains("Hostname"));
+  EXPECT_FALSE(containers[1].body.contains("ExposedPorts"));
   EXPECT_THAT(containers[1].folders, testing::ElementsAre("/srv/conf"));
 }
 
