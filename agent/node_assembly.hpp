@@ -56,7 +56,8 @@ struct NodeAssembly {
   CreateKeys keys{herd, ports.docker};
   NetworkService networks{herd, ports.docker, ports.links, ports.names};
   IngressService ingress{herd, ports.docker, networks, ports.relay, ports.keys};
-  AddressGuard addresses{herd, ports.docker, claims, networks};
+  AddressGuard addresses{herd, ports.docker, claims, networks,
+                         [this](const std::string& id) { return volumes.is_left_behind(id); }};
 
   // This host's daemon, and Docker's API for the herd.
   ActionExecutor executor{herd,

@@ -1,6 +1,7 @@
 #include "agent/api/volume_rows.hpp"
 
 #include "agent/controllers/standby/backup_plan.hpp"
+#include "agent/controllers/standby/failover_plan.hpp"
 #include "agent/controllers/standby/volume_places.hpp"
 #include "base/durations.hpp"
 #include "base/object_text.hpp"
@@ -99,6 +100,9 @@ void add_group_problems(const std::string& name, const GroupSight& sight, json& 
       problems.push_back("the backup labels of " + volume +
                          " do not hold, as it is backed up with " + group.names() +
                          ": give all the same schedule and secret");
+  }
+  for (const std::string& missing : missing_partners(group)) {
+    if (group.wanted.standbys > 0) problems.push_back(missing);
   }
   for (const GroupContainer& container : group.containers) {
     if (group.wanted.standbys > 0 && !container.folders.empty())

@@ -136,6 +136,8 @@ asio::awaitable<Result<json>> VolumeService::label(json fields, trust::Principal
 /// The primary is there, so nothing need be lost.
 asio::awaitable<Result<json>> VolumeService::hand_over(GroupVersion group, std::string to,
                                                        bool is_dry_run) {
+  if (const auto missing = missing_partners(*group); !missing.empty())
+    co_return Error(errc::declined, missing.front());
   const auto is_current = [this](const StandbyHost& each) {
     return each.is_whole && !each.is_late && working_host(daemons_, each.host);
   };

@@ -65,6 +65,7 @@ asio::awaitable<Result<AddressGuard::Ticket>> AddressGuard::claim(std::uint32_t 
     auto ticket = co_await claims_.claim(subject);
     const auto holder = networks_.holder_of(vni, address);
     if (holder && holder->container != container) {
+      if (is_left_behind_(holder->container)) co_return Ticket();
       // A rescheduled container takes over the address of the one on the lost host.
       const auto own = co_await inspect(container);
       const auto replaced =

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -22,9 +23,16 @@ class AddressGuard {
   using Ticket = std::shared_ptr<NameClaims::Ticket>;
   using Tickets = std::vector<Ticket>;
 
+  /// Whether a failover has left the container with this id behind.
+  using IsLeftBehind = std::function<bool(const std::string& container)>;
+
   AddressGuard(Herd& herd, docker_client::Docker& docker, NameClaims& claims,
-               const NetworkService& networks)
-      : herd_(herd), docker_(docker), claims_(claims), networks_(networks) {}
+               const NetworkService& networks, IsLeftBehind is_left_behind)
+      : herd_(herd),
+        docker_(docker),
+        claims_(claims),
+        networks_(networks),
+        is_left_behind_(std::move(is_left_behind)) {}
 
   /// Begins to look for containers that have got another host's address.
   void start();
@@ -63,6 +71,7 @@ class AddressGuard {
   docker_client::Docker& docker_;
   NameClaims& claims_;
   const NetworkService& networks_;
+  IsLeftBehind is_left_behind_;
   /// By VNI. Each start that leaves the choice to the daemon holds a copy until it has ended.
   std::map<std::uint32_t, Ticket> starting_;
 };

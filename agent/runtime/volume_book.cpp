@@ -73,6 +73,15 @@ std::set<std::string> VolumeBook::images() const {
   return images;
 }
 
+bool VolumeBook::is_left_behind(const std::string& container) const {
+  const auto has_it = [&container](const FormerHost& former) {
+    return std::ranges::count(former.containers, container) > 0;
+  };
+  return std::ranges::any_of(groups_, [&has_it](const auto& each) {
+    return std::ranges::any_of(each.second->former, has_it);
+  });
+}
+
 asio::awaitable<Result<void>> VolumeBook::change(GroupVersion known, Edit edit) {
   const RecordEdit on_body = [&](json& body) -> Result<void> {
     auto group = struct_from<VolumeGroup>(body, known->key());

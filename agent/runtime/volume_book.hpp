@@ -41,6 +41,8 @@ class VolumeBook {
   placement::VolumeLabels labels_set_for(const std::string& volume) const;
   /// Those that a failover will need.
   std::set<std::string> images() const;
+  /// Whether the container is one of a host from which its volumes have failed over.
+  bool is_left_behind(const std::string& container) const;
 
   using Edit = std::function<Result<void>(VolumeGroup& group)>;
   /// Fails when the group has been removed, or has got another primary since `known`. A group is

@@ -166,6 +166,32 @@ def test_a_sidecar_fails_over_with_its_partner(standbys: Standbys, options: str)
         assert sorted(running(standbys.hosts[host])) == ["db", "side"]
 
 
+def test_a_container_is_not_stopped_for_a_failover_after_which_it_cannot_start(standbys: Standbys) -> None:  # noqa: F811
+    standbys.docker("run", "-d", "--init", "--name", "cache", "-e", "constraint:node==host1", "busybox", "sleep", "600")
+    standbys.write("db", "--link", "cache")
+    standbys.current("db")
+    for command in (["volume", "ls"], ["failover", "-y", "db"]):
+        assert "db cannot start without the container cache" in standbys.dockherd(*command, check=False).err
+    assert len(standbys.starts("db")) == 1
+
+
+def test_a_fixed_address_fails_over_with_its_container(standbys: Standbys) -> None:  # noqa: F811
+    standbys.docker("network", "create", "--subnet", "10.77.0.0/16", "fixed")
+    standbys.write("db", "--network", "fixed", "--ip", "10.77.0.50", "--restart", "always")
+    standbys.docker("run", "-d", "--init", "--name", "client", "--network", "fixed", "-e", "constraint:node==host3", "busybox", "sleep", "600")
+    standbys.current("db")
+
+    def is_reached() -> bool:
+        return "1 packets received" in standbys.docker("exec", "client", "ping", "-c", "1", "-W", "1", "10.77.0.50", check=False).out
+    standbys.off("host1")
+    standbys.dockherd("failover", "-y", "db")
+    until(is_reached, 30)
+    standbys.repair()
+    standbys.kept("db")
+    until(is_reached, 30)
+    assert standbys.docker("inspect", "-f", "{{.NetworkSettings.Networks.fixed.IPAddress}}", "db").text == "10.77.0.50"
+
+
 def test_execs_do_not_meet_the_freeze(standbys: Standbys) -> None:  # noqa: F811
     standbys.write("db")
     standbys.docker("exec", "db", "dd", "if=/dev/zero", "of=/a/large", "bs=1M", "count=200")

@@ -154,9 +154,33 @@ std::vector<json> take_anonymous_mounts(json& host_config, const VolumeGroup& gr
   return taken;
 }
 
+std::vector<std::string> missing_partners(const VolumeGroup& group) {
+  std::vector<std::string> sentences;
+  for (const GroupContainer& container : group.containers) {
+    const json& host_config = member_at(container.body, {"HostConfig"});
+    std::set<std::string> partners;
+    for (const char* mode : {"NetworkMode", "IpcMode", "PidMode"}) {
+      const std::string text = find_text(host_config, mode);
+      if (text.starts_with("container:")) partners.emplace(halves_of(text, ':').second);
+    }
+    // A link is "/other:/this/alias", and the other list has "other:ro".
+    for (const char* list : {"Links", "VolumesFrom"}) {
+      for (const std::string& text : strings_in(member_at(host_config, {list})))
+        partners.emplace(halves_of(text, ':').first.substr(text.starts_with('/') ? 1 : 0));
+    }
+    for (const std::string& partner : partners) {
+      if (std::ranges::count(group.containers, partner, &GroupContainer::name) == 0)
+        sentences.push_back(container.name + " cannot start without the container " + partner +
+                            ", which mounts none of its volumes and so does not fail over");
+    }
+  }
+  return sentences;
+}
+
 std::vector<std::string> failover_notes(const VolumeGroup& group, const FailoverChoice& choice) {
   std::vector<std::string> notes;
   if (choice.has_moved) return notes;
+  notes = missing_partners(group);
   for (const auto& [name, volume] : group.volumes) {
     if (!choice.copy.volumes.contains(name))
       notes.push_back("the volume " + name + " is not in the copy, and starts empty");

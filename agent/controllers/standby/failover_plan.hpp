@@ -47,6 +47,9 @@ void fail_over(VolumeGroup& group, const FailoverChoice& choice, bool is_copied,
 /// of the group out of a container's HostConfig, and returns them as Mounts for the agent to add.
 std::vector<json> take_anonymous_mounts(json& host_config, const VolumeGroup& group);
 
+/// A sentence for each link to, or namespace or volumes of, a container that does not fail over.
+std::vector<std::string> missing_partners(const VolumeGroup& group);
+
 /// What the new host will not have, in sentences.
 std::vector<std::string> failover_notes(const VolumeGroup& group, const FailoverChoice& choice);
 

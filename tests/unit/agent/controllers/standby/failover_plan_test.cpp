@@ -136,5 +136,16 @@ TEST(FailoverPlan, the_agent_mounts_only_anonymous_volumes_of_the_group_that_hav
   EXPECT_EQ(host_config["Mounts"], json::array());
 }
 
+TEST(FailoverPlan, partners_that_do_not_fail_over_are_named) {
+  VolumeGroup group = group_on_a();
+  const json body = json::parse(R"({"HostConfig": {"NetworkMode": "container:vpn",
+    "PidMode": "container:db", "Links": ["/cache:/side/c", "/db:/side/d"],
+    "VolumesFrom": ["db:ro", "files"]}})");
+  group.containers.push_back({"id2", "side", "pg", "sha256:1", "", body, true, {}});
+  EXPECT_THAT(missing_partners(group),
+              testing::ElementsAre(HasSubstr("side cannot start without the container cache,"),
+                                   HasSubstr("container files,"), HasSubstr("container vpn,")));
+}
+
 }  // namespace
 }  // namespace dockherd::agent
