@@ -37,7 +37,7 @@ json failover_answer(const Store& store, const KnownGroup& group, const Failover
   // Clients follow the first one, and an operator's list has no anonymous volumes.
   const std::set<std::string> names = volume_names(group);
   std::vector<std::string> volumes(names.begin(), names.end());
-  std::ranges::stable_partition(volumes, std::not_fn(is_anonymous_volume));
+  std::stable_partition(volumes.begin(), volumes.end(), std::not_fn(is_anonymous_volume));
   return {{"volumes", volumes},   {"from", group.primary},
           {"to", choice.host},    {"containers", std::move(containers)},
           {"services", services}, {"notes", failover_notes(group, choice)}};
