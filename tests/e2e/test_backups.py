@@ -26,6 +26,15 @@ def restic(folder: pathlib.Path, *arguments: str) -> str:
                           check=True, capture_output=True, text=True).stdout
 
 
+def back_up_and_stop(herd: Standbys, folder: pathlib.Path) -> None:
+    """Leaves the stopped container db, whose volumes have a snapshot and no record."""
+    give_repository(herd, folder)
+    herd.write("db", **{"dockherd.standby": "0"})
+    herd.dockherd("volume", "backup", "db")
+    herd.docker("stop", "db")
+    until(lambda: "state" not in herd.volume("db"), 30, what="the backup's record is gone", interval=0.3)
+
+
 def break_a_restore(herd: Standbys, volume: str, second: str) -> None:
     """The second volume's folder cannot be renamed while it is a mount point."""
     host = herd.hosts[herd.volume(volume)["host"]]
@@ -112,12 +121,8 @@ def test_a_service_s_task_starts_again_only_after_a_whole_restore(standbys: Stan
 
 @pytest.mark.long  # The first test has backup and restore.
 def test_a_stopped_container_does_not_run_on_half_a_restore(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
-    give_repository(standbys, tmp_path / "repository")
-    standbys.write("db", **{"dockherd.standby": "0"})
-    standbys.dockherd("volume", "backup", "db")
-    standbys.docker("stop", "db")
+    back_up_and_stop(standbys, tmp_path / "repository")
     first = standbys.hosts["host1"]
-    until(lambda: "state" not in standbys.volume("db"), 30, what="the backup's record is gone", interval=0.3)
     break_a_restore(standbys, "db", "db-log")
     assert "a restore has broken off" in standbys.docker("start", "db", check=False).err
     first.docker("start", "db")
@@ -128,12 +133,8 @@ def test_a_stopped_container_does_not_run_on_half_a_restore(standbys: Standbys, 
 
 @pytest.mark.long  # The first test has backup and restore.
 def test_a_restore_warns_when_the_herd_cannot_hold_the_containers(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
-    give_repository(standbys, tmp_path / "repository")
-    standbys.write("db", **{"dockherd.standby": "0"})
-    standbys.dockherd("volume", "backup", "db")
-    standbys.docker("stop", "db")
-    until(lambda: "state" not in standbys.volume("db"), 30, what="the backup's record is gone", interval=0.3)
-    standbys.away = {"host2", "host3"}
+    back_up_and_stop(standbys, tmp_path / "repository")
+    standbys.away = {"host2", "host3"}  # So that host1 is asked from the beginning.
     for name in ("host2", "host3"):
         standbys.off(name)
     restored = standbys.dockherd("volume", "restore", "-y", "db")
