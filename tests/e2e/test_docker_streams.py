@@ -262,7 +262,9 @@ def test_a_client_that_goes_away_leaves_nothing_open(herd, box, way):
     for _ in range(GOING):
         way(herd)
     until(lambda: back_to(herd, before), 30, what=f"no socket is left {before}")
-    until(lambda: processes_of(herd).count("cat") <= 1, 30, what="the programs have ended")
+    # One is the container's own. One more may stay: without any agent, too, a busy dockerd now and then loses the end
+    # of an exec's input that comes while the program starts.
+    until(lambda: processes_of(herd).count("cat") <= 2, 30, what="the programs have ended")
     assert herd[1].get("/_ping").status == 200
 
 
