@@ -47,6 +47,8 @@ Result<void> check_automatic(const VolumeGroup& group, const FailoverChoice& cho
   if (!choice.copy.missing_images.empty())
     return no_failover(group,
                        choice.host + " lacks the image " + *choice.copy.missing_images.begin());
+  if (const auto missing = missing_partners(group); !missing.empty())
+    return no_failover(group, missing.front());
   return {};
 }
 

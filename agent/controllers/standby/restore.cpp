@@ -152,6 +152,7 @@ asio::awaitable<Result<bool>> Restorer::install_volume(VolumeTool& tool, std::st
                                                        placement::VolumeLabels labels,
                                                        std::int64_t when) {
   const HostDaemon own = daemons_.own();
+  // Again, as somebody may have created the volume while the containers stopped.
   if (auto may = co_await check_place(own, name, labels); !may) co_return may.error();
   labels[std::string(placement::home_label)] = home_label_for(herd_, own.name());
   const json body{{"Name", name}, {"Labels", labels}};

@@ -136,7 +136,7 @@ TEST(FailoverPlan, the_agent_mounts_only_anonymous_volumes_of_the_group_that_hav
   EXPECT_EQ(host_config["Mounts"], json::array());
 }
 
-TEST(FailoverPlan, partners_that_do_not_fail_over_are_named) {
+TEST(FailoverPlan, partners_that_stay_behind_are_named_and_keep_the_herd_from_failing_over) {
   VolumeGroup group = group_on_a();
   const json body = json::parse(R"({"HostConfig": {"NetworkMode": "container:vpn",
     "PidMode": "container:db", "Links": ["/cache:/side/c", "/db:/side/d"],
@@ -145,6 +145,10 @@ TEST(FailoverPlan, partners_that_do_not_fail_over_are_named) {
   EXPECT_THAT(missing_partners(group),
               testing::ElementsAre(HasSubstr("side cannot start without the container cache,"),
                                    HasSubstr("container files,"), HasSubstr("container vpn,")));
+  FailoverFacts facts{{{"b", copy_at(1, 6)}, {"c", copy_at(1, 5)}}};
+  EXPECT_EQ(chosen(group, facts), "b");
+  facts.is_automatic = true;
+  EXPECT_THAT(chosen(group, facts), HasSubstr("cannot fail over: side cannot start without"));
 }
 
 }  // namespace
