@@ -90,6 +90,16 @@ VolumeLabels policy_labels_in(const VolumeLabels& labels) {
   return found;
 }
 
+std::string misplaced_label_warning(const VolumeLabels& labels) {
+  for (const auto& [label, text] : labels) {
+    if (contains(policy_labels, label))
+      return "the label " + label +
+             " has no effect on a container or a service: put it on the volume, or use dockherd "
+             "volume label";
+  }
+  return "";
+}
+
 Result<VolumePolicy> read_volume_policy(const VolumeLabels& labels) {
   VolumePolicy policy;
   for (const auto& [label, text] : policy_labels_in(labels)) {

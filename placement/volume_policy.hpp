@@ -44,6 +44,9 @@ struct VolumePolicy {
 /// Those of the labels that are read here, and their misspellings.
 VolumeLabels policy_labels_in(const VolumeLabels& labels);
 
+/// For the labels of a container or a service: that one of them belongs on a volume; else empty.
+std::string misplaced_label_warning(const VolumeLabels& labels);
+
 /// The error names the label, and what it may be.
 Result<VolumePolicy> read_volume_policy(const VolumeLabels& labels);
 

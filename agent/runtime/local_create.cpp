@@ -22,6 +22,7 @@
 #include "http_api/responses.hpp"
 #include "placement/cpu_weight.hpp"
 #include "placement/create_rules.hpp"
+#include "placement/volume_policy.hpp"
 
 namespace dockherd::agent {
 
@@ -204,6 +205,8 @@ asio::awaitable<ActionReply> ActionExecutor::create_checked(CreateGuard::Checked
   if (response->ok()) {
     std::vector<std::string> warnings(2, warning);
     warnings.back() = co_await rescheduling_warning(action.body, created, deadline);
+    warnings.push_back(
+        placement::misplaced_label_warning(labels_in(member_at(action.body, {"Labels"}))));
     std::erase(warnings, "");
     response->body = docker_client::with_warnings(std::move(response->body), warnings);
   }

@@ -23,13 +23,13 @@
 #include "engine_api/networks/herd_networks.hpp"
 #include "placement/create_rules.hpp"
 #include "placement/volume_home.hpp"
+#include "placement/volume_policy.hpp"
 
 namespace dockherd::agent {
 
 namespace {
 
-std::vector<std::string> warnings_about(const Herd& herd, const std::string& owner,
-                                        const json& spec) {
+std::string socket_warning(const Herd& herd, const std::string& owner, const json& spec) {
   const bool is_admins = herd.is_admins(owner);
   json body{{"HostConfig", member_at(json_or_null(text_at(spec, {"Labels", container_extension})),
                                      {"HostConfig"})}};
@@ -37,12 +37,23 @@ std::vector<std::string> warnings_about(const Herd& herd, const std::string& own
       mounts.is_array())
     body["HostConfig"]["Mounts"] = mounts;
   if (take_socket_mounts(body, "").empty() || (is_admins && !herd.settings.manager_socket.empty()))
-    return {};
-  return {
-      find_text(spec, "Name") +
-      " gets its host's own daemon by docker.sock, which knows no services and no other hosts: " +
-      (is_admins ? "the agent runs without dockherd-manager.socket"
-                 : "the herd's socket is for admins")};
+    return "";
+  return find_text(spec, "Name") +
+         " gets its host's own daemon by docker.sock, which knows no services and no other "
+         "hosts: " +
+         (is_admins ? "the agent runs without dockherd-manager.socket"
+                    : "the herd's socket is for admins");
+}
+
+std::vector<std::string> warnings_about(const Herd& herd, const std::string& owner,
+                                        const json& spec) {
+  auto labels = labels_in(member_at(spec, {"Labels"}));
+  labels.merge(labels_in(member_at(spec, {"TaskTemplate", "ContainerSpec", "Labels"})));
+  const std::string misplaced = placement::misplaced_label_warning(labels);
+  std::vector<std::string> warnings{socket_warning(herd, owner, spec)};
+  if (!misplaced.empty()) warnings.push_back(find_text(spec, "Name") + ": " + misplaced);
+  std::erase(warnings, "");
+  return warnings;
 }
 
 }  // namespace

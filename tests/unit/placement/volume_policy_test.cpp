@@ -8,6 +8,12 @@ namespace {
 
 using namespace std::chrono_literals;
 
+TEST(VolumePolicy, a_volume_s_label_on_a_container_gives_a_warning) {
+  EXPECT_EQ(misplaced_label_warning({{"backup", "1"}, {"dockherd.owner", "ann"}}), "");
+  EXPECT_THAT(misplaced_label_warning({{"a", "1"}, {"dockherd.backup", "@daily"}}),
+              testing::HasSubstr("dockherd.backup has no effect"));
+}
+
 TEST(VolumePolicy, reads_all_labels_and_leaves_others_alone) {
   const auto policy = read_volume_policy({{"dockherd.standby", " 2"},
                                           {"dockherd.standby.interval", "1m30s"},
