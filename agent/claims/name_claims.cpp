@@ -21,11 +21,11 @@ constexpr const char* being_created = "a container that is being created";
 /// A name with fewer hexadecimal digits is the beginning of an id only by chance.
 constexpr std::size_t fewest_id_digits = 6;
 
-Error conflict(const std::string& name, const std::string& by) {
+Error conflict(const std::string& name, const std::string& by,
+               const std::string& advice =
+                   "You have to remove (or rename) that container to be able to reuse that name.") {
   Error error(errc::docker_refused, "Conflict. The container name \"/" + name +
-                                        "\" is already in use by " + by +
-                                        ". You have to remove (or rename) that container to be "
-                                        "able to reuse that name.");
+                                        "\" is already in use by " + by + ". " + advice);
   error.docker_status = 409;
   return error;
 }
@@ -70,9 +70,10 @@ std::optional<Error> NameClaims::taken(const std::string& name) const {
 std::optional<Error> NameClaims::taken_by_lost_host(const std::string& name) const {
   const auto host = herd_.nodes.lost_with_name(name, herd_.clock.now());
   if (!host) return std::nullopt;
-  Error error = conflict(name, "a container of " + host->hostname + ", which is lost");
-  error.message += " If that host does not come back: dockherd forget " + host->hostname;
-  return error;
+  return conflict(
+      name, "a container of " + host->hostname + ", which is lost",
+      "If that host does not come back soon, free its containers' names by: dockherd forget " +
+          host->hostname);
 }
 
 asio::awaitable<Result<std::shared_ptr<NameClaims::Ticket>>> NameClaims::claim(std::string name,
