@@ -174,8 +174,8 @@ struct NodeAssembly {
   Restic restic{herd, store, volume_tools, ports.keys};
   Backups volume_backups{herd,       volumes, daemons, primaries, volume_groups,
                          replicator, copies,  restic,  webhook,   loop};
-  Restorer restorer{herd,      volumes,       daemons,        mounted, volume_tools,
-                    primaries, volume_groups, own_containers, restic};
+  Restorer restorer{herd,      volumes,       daemons,    mounted,        volume_tools,
+                    primaries, volume_groups, replicator, own_containers, restic};
 
   // The JSON actions, by HTTP and by the bus.
   WorkloadService workloads{herd,      store,    helpers,      book,           jobs,

@@ -156,7 +156,11 @@ std::string snapshot_in(std::string_view output) {
 
 std::vector<std::string> restore_notes(const std::string& volume, const std::string& host,
                                        bool is_host_there, const VolumeGroup* group) {
-  if (host.empty()) return {};
+  if (host.empty() && is_anonymous_volume(volume)) return {};
+  if (host.empty())
+    return {"the volume " + volume +
+            " is new, and docker compose adds no labels to it. For a standby or scheduled backups, "
+            "deploy by dockherd up, or use dockherd volume label"};
   if (is_host_there)
     return {"the volume " + volume +
             " exists: its containers are stopped for a moment, and what it has is kept under "

@@ -227,7 +227,7 @@ asio::awaitable<Result<CopyReport>> CopyHolder::report(GroupVersion group, bool 
     for (const std::string_view name : split_at(volumes, ",")) report.volumes.emplace(name);
   }
   report.is_closed = state->number("is_closed") != 0;
-  if (is_fresh) report.missing_images = co_await images_missing_on(own, group);
+  report.missing_images = co_await images_missing_on(own, group);
   reports_[group->id] = {herd_.clock.now(), report};
   co_return report;
 }

@@ -47,7 +47,7 @@ Result<void> check_automatic(const VolumeGroup& group, const FailoverChoice& cho
   if (!choice.copy.missing_images.empty())
     return no_failover(group,
                        choice.host + " lacks the image " + *choice.copy.missing_images.begin());
-  if (const auto missing = missing_partners(group); !missing.empty())
+  if (const auto missing = missing_partners(group, true); !missing.empty())
     return no_failover(group, missing.front());
   return {};
 }
@@ -156,9 +156,10 @@ std::vector<json> take_anonymous_mounts(json& host_config, const VolumeGroup& gr
   return taken;
 }
 
-std::vector<std::string> missing_partners(const VolumeGroup& group) {
+std::vector<std::string> missing_partners(const VolumeGroup& group, bool of_running_only) {
   std::vector<std::string> sentences;
   for (const GroupContainer& container : group.containers) {
+    if (of_running_only && !container.runs) continue;
     const json& host_config = member_at(container.body, {"HostConfig"});
     std::set<std::string> partners;
     for (const char* mode : {"NetworkMode", "IpcMode", "PidMode"}) {

@@ -48,7 +48,7 @@ void fail_over(VolumeGroup& group, const FailoverChoice& choice, bool is_copied,
 std::vector<json> take_anonymous_mounts(json& host_config, const VolumeGroup& group);
 
 /// A sentence for each link to, or namespace or volumes of, a container that does not fail over.
-std::vector<std::string> missing_partners(const VolumeGroup& group);
+std::vector<std::string> missing_partners(const VolumeGroup& group, bool of_running_only = false);
 
 /// What the new host will not have, in sentences.
 std::vector<std::string> failover_notes(const VolumeGroup& group, const FailoverChoice& choice);

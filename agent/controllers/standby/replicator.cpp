@@ -119,6 +119,12 @@ StandbySight Replicator::sight_of(const KnownGroup& group, const StandbyHost& st
   return sight;
 }
 
+void Replicator::make_due(const KnownGroup& group, const std::string& host) {
+  const auto copy = copy_of(group, host);
+  copy->due = copy->made_due = herd_.clock.now();
+  loop_.reset_backoff("round/" + group.id + "/" + host);
+}
+
 void Replicator::tend(const GroupVersion& group) {
   const TimePoint now = herd_.clock.now();
   const bool sends =
@@ -129,6 +135,8 @@ void Replicator::tend(const GroupVersion& group) {
     has_changed |= sights.emplace_back(sight_of(*group, standby)).standby != standby;
     const auto copy = copy_of(*group, standby.host);
     const std::string pair = group->id + "/" + standby.host;
+    if (std::exchange(copy->interval, group->wanted.interval) > group->wanted.interval)
+      make_due(*group, standby.host);
     if (sends && now >= copy->due && group->moving_to != standby.host &&
         !is_turning_into_copy(*group, standby.host, wall_seconds(herd_)))
       loop_.begin("round/" + pair, scheduled_round(group->key(), standby.host),

@@ -34,6 +34,10 @@ class Replicator {
   /// A round now, whose moment is after this call. `host` may be this one, for a backup; end its
   /// session afterwards.
   asio::awaitable<Result<void>> round(std::string key, std::string host, std::uint64_t& bytes);
+  /// The volumes' contents have been replaced, so each standby needs a round now. Waits for those
+  /// that have a whole copy, and returns a sentence for each that still has the old contents.
+  asio::awaitable<std::vector<std::string>> replace_copies(GroupVersion group,
+                                                           std::uint64_t& bytes);
   void end_session(const KnownGroup& group, const std::string& host);
   /// Gives a standby the images. Fails also when the containers could not start there.
   asio::awaitable<Result<void>> prepare(GroupVersion group, std::string host);
@@ -48,6 +52,8 @@ class Replicator {
   struct Copy {
     std::shared_ptr<CopySession> session;
     TimePoint known_since{}, due{}, prepare_due{};
+    TimePoint made_due = TimePoint::min();  // A round that began earlier does not put `due` off.
+    Duration interval{};                    // At the last look, to notice a shorter one.
     std::optional<TimePoint> taken, failing_since;
     StandbyReport report;
     bool may_have_limit = false;            // StandbyHost::at_most may be set in the record.
@@ -66,6 +72,7 @@ class Replicator {
   std::optional<Duration> reconcile();
   std::shared_ptr<Replication> replication_of(const KnownGroup& group);
   std::shared_ptr<Copy> copy_of(const KnownGroup& group, const std::string& host);
+  void make_due(const KnownGroup& group, const std::string& host);
   void tend(const GroupVersion& group);
   StandbySight sight_of(const KnownGroup& group, const StandbyHost& standby);
   asio::awaitable<Result<void>> change_standbys(GroupVersion group,

@@ -89,7 +89,8 @@ asio::awaitable<Result<void>> Replicator::round(std::string key, std::string hos
     copy->failing_since.reset();
     // Up to a tenth sooner, so that freezes do not keep meeting a health check of that interval.
     const Duration interval = group->wanted.interval;
-    copy->due = began + interval - interval * static_cast<int>(herd_.random() % 100) / 1'000;
+    if (began >= copy->made_due)
+      copy->due = began + interval - interval * static_cast<int>(herd_.random() % 100) / 1'000;
     co_return done;
   }
   copy->session = nullptr;
@@ -116,6 +117,19 @@ asio::awaitable<Result<void>> Replicator::scheduled_round(std::string key, std::
   std::uint64_t& counted = copy->taken ? bytes : copy->report.last_sent;
   counted = 0;
   co_return co_await round(key, host, counted);
+}
+
+asio::awaitable<std::vector<std::string>> Replicator::replace_copies(GroupVersion group,
+                                                                     std::uint64_t& bytes) {
+  std::vector<std::string> notes;
+  for (const StandbyHost& standby : group->standbys) {
+    make_due(*group, standby.host);
+    if (!standby.is_whole && !copy_of(*group, standby.host)->taken) continue;
+    if (const auto done = co_await round(group->key(), standby.host, bytes); !done)
+      notes.push_back("a failover to " + standby.host +
+                      " would undo this until its next round: " + done.error().message);
+  }
+  co_return notes;
 }
 
 void Replicator::end_session(const KnownGroup& group, const std::string& host) {

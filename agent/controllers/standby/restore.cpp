@@ -35,7 +35,8 @@ asio::awaitable<Result<void>> set_marks(VolumeTool& tool, std::set<std::string> 
 
 Restorer::Restorer(Herd& herd, VolumeBook& book, const Daemons& daemons,
                    const MountedVolumes& mounted, VolumeTools& tools, PrimaryGuard& guard,
-                   GroupFinder& finder, const OwnContainers& containers, const Restic& restic)
+                   GroupFinder& finder, Replicator& replicator, const OwnContainers& containers,
+                   const Restic& restic)
     : herd_(herd),
       book_(book),
       daemons_(daemons),
@@ -43,6 +44,7 @@ Restorer::Restorer(Herd& herd, VolumeBook& book, const Daemons& daemons,
       tools_(tools),
       guard_(guard),
       finder_(finder),
+      replicator_(replicator),
       containers_(containers),
       restic_(restic),
       downloads_(daemons, stored_downloads) {}
@@ -146,11 +148,12 @@ placement::VolumeLabels Restorer::labels_for(const RestoreOrder& order,
   return labels;
 }
 
-/// A volume that exists keeps its labels and its mark. Returns whether it had anything.
-asio::awaitable<Result<bool>> Restorer::install_volume(VolumeTool& tool, std::string from,
-                                                       std::string name,
-                                                       placement::VolumeLabels labels,
-                                                       std::int64_t when) {
+/// A volume that exists keeps its labels and its mark. Returns where its data is kept, if it had
+/// any.
+asio::awaitable<Result<std::string>> Restorer::install_volume(VolumeTool& tool, std::string from,
+                                                              std::string name,
+                                                              placement::VolumeLabels labels,
+                                                              std::int64_t when) {
   const HostDaemon own = daemons_.own();
   // Again, as somebody may have created the volume while the containers stopped.
   if (auto may = co_await check_place(own, name, labels); !may) co_return may.error();
@@ -158,12 +161,12 @@ asio::awaitable<Result<bool>> Restorer::install_volume(VolumeTool& tool, std::st
   const json body{{"Name", name}, {"Labels", labels}};
   if (auto done = co_await own.post("/volumes/create", body); !done) co_return done.error();
   VolumePlaces places(own, tool);
-  auto had_any = co_await places.keep(data_path(name), name, owner_in_labels(labels),
+  auto kept_as = co_await places.keep(data_path(name), name, owner_in_labels(labels),
                                       kept_name(name, own.name(), when));
-  if (!had_any) co_return had_any;
+  if (!kept_as) co_return kept_as;
   if (auto done = co_await tool.tell("move " + from + " " + data_path(name)); !done)
     co_return done.error();
-  co_return had_any;
+  co_return kept_as;
 }
 
 /// As a failover, but all standbys keep their copies aside, which are newer than the snapshot.
@@ -196,20 +199,20 @@ asio::awaitable<Result<void>> Restorer::take_over(VolumeTool& tool, GroupVersion
   }
 }
 
-/// Returns {"kept"}.
+/// Returns {"kept", "notes"}.
 asio::awaitable<Result<json>> Restorer::exchange(VolumeTool& tool, const RestoreOrder& order,
                                                  std::string folder, std::int64_t when) {
-  json result{{"kept", json::array()}};
+  json result{{"kept", json::array()}, {"notes", json::array()}};
   for (const auto& [name, target] : order.names) {
     const std::string from =
         data_path(folder).append("/files").append(snapshot_folder).append(name);
-    const auto had_any =
+    const auto kept_as =
         co_await install_volume(tool, from, target, labels_for(order, target), when);
-    if (!had_any)
+    if (!kept_as)
       co_return Error(errc::declined, "the restore broke off at " + target + ": " +
-                                          had_any.error().message +
+                                          kept_as.error().message +
                                           ". What it has replaced is kept: see dockherd volume ls");
-    if (*had_any) result["kept"].push_back(kept_name(target, herd_.settings.hostname, when));
+    if (!kept_as->empty()) result["kept"].push_back(*kept_as);
   }
   co_return result;
 }
@@ -280,6 +283,15 @@ asio::awaitable<Result<json>> Restorer::exchange_in_group(VolumeTool& tool,
     if (done && !started)
       done = Error(errc::declined, "it is restored, but " + herd_.name_of(id) +
                                        " does not start: " + started.error().message);
+  }
+  if (const GroupVersion now = book_.find(group->key()); !result->is_null() && now != nullptr &&
+                                                         now->epoch == group->epoch &&
+                                                         !now->standbys.empty()) {
+    progress.step = "copying it to its standbys";
+    const std::vector<std::string> notes = co_await replicator_.replace_copies(now, progress.bytes);
+    (*result)["notes"] = notes;
+    if (!done && !notes.empty())
+      done = Error(errc::declined, done.error().message + "; " + join(notes, "; "));
   }
   if (!done) co_return done.error();
   co_return result;

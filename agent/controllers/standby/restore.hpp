@@ -4,6 +4,7 @@
 #include <string>
 #include "agent/controllers/standby/group_finder.hpp"
 #include "agent/controllers/standby/primary_guard.hpp"
+#include "agent/controllers/standby/replicator.hpp"
 #include "agent/controllers/standby/restic.hpp"
 #include "agent/controllers/standby/volume_operations.hpp"
 #include "agent/controllers/standby/volume_places.hpp"
@@ -23,12 +24,12 @@ DOCKHERD_JSON_STRUCT(RestoreOrder, secret, snapshot, names, owner, owners, user)
 class Restorer {
  public:
   Restorer(Herd& herd, VolumeBook& book, const Daemons& daemons, const MountedVolumes& mounted,
-           VolumeTools& tools, PrimaryGuard& guard, GroupFinder& finder,
+           VolumeTools& tools, PrimaryGuard& guard, GroupFinder& finder, Replicator& replicator,
            const OwnContainers& containers, const Restic& restic);
   void start();
 
-  /// Returns {"kept"}. Containers that run on the volumes are stopped for the exchange, and started
-  /// again. Volumes whose primary is away fail over to this host.
+  /// Returns {"kept", "notes"}. Containers that run on the volumes are stopped for the exchange,
+  /// and started again. Volumes whose primary is away fail over to this host.
   asio::awaitable<Result<json>> restore(RestoreOrder order, MoveProgress& progress);
 
  private:
@@ -43,8 +44,10 @@ class Restorer {
   asio::awaitable<Result<void>> download(const RestoreOrder& order, std::string folder);
   asio::awaitable<Result<json>> install(const RestoreOrder& order, std::string folder,
                                         MoveProgress& progress);
-  asio::awaitable<Result<bool>> install_volume(VolumeTool& tool, std::string from, std::string name,
-                                               placement::VolumeLabels labels, std::int64_t when);
+  asio::awaitable<Result<std::string>> install_volume(VolumeTool& tool, std::string from,
+                                                      std::string name,
+                                                      placement::VolumeLabels labels,
+                                                      std::int64_t when);
   asio::awaitable<Result<void>> take_over(VolumeTool& tool, GroupVersion group, std::int64_t when);
   asio::awaitable<Result<Hold>> pin_if_in_use(const RestoreOrder& order);
   asio::awaitable<Result<json>> exchange(VolumeTool& tool, const RestoreOrder& order,
@@ -66,6 +69,7 @@ class Restorer {
   VolumeTools& tools_;
   PrimaryGuard& guard_;
   GroupFinder& finder_;
+  Replicator& replicator_;
   const OwnContainers& containers_;
   const Restic& restic_;
   LocalStore downloads_;

@@ -194,17 +194,17 @@ asio::awaitable<Result<void>> Retirement::keep_data(VolumeTool& tool, GroupVersi
     const auto labels = is_known ? group->volumes.at(name).labels : placement::VolumeLabels();
     const std::string new_name = kept_name(name, own.name(), former.since);
     if (former.has_copy) {
-      const auto had_any = co_await places.keep(copy_path(*group, name), name,
+      const auto kept_as = co_await places.keep(copy_path(*group, name), name,
                                                 owner_in_labels(labels), new_name + "-copy");
-      if (!had_any) co_return had_any.error();
-      if (*had_any) kept.push_back(new_name + "-copy");
+      if (!kept_as) co_return kept_as.error();
+      if (!kept_as->empty()) kept.push_back(*kept_as);
     }
     if (!former.was_primary) continue;
     // The empty volume tells where the data is, also while that host is away.
-    const auto had_any =
+    const auto kept_as =
         co_await places.empty(name, labels, home_label_for(herd_, group->primary), new_name);
-    if (!had_any) co_return had_any.error();
-    if (*had_any) kept.push_back(new_name);
+    if (!kept_as) co_return kept_as.error();
+    if (!kept_as->empty()) kept.push_back(*kept_as);
     if (!is_known || is_anonymous_volume(name) || is_own_volume(name))
       co_await own.remove("/volumes/" + name);
   }

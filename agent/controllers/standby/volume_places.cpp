@@ -46,13 +46,26 @@ asio::awaitable<Result<void>> VolumePlaces::remove_if_half_created(std::string v
   co_return Result<void>();
 }
 
-asio::awaitable<Result<bool>> VolumePlaces::keep(std::string path, std::string volume,
-                                                 std::string owner, std::string kept) {
+/// A restore and a failover may have the same second, as hosts' clocks differ.
+asio::awaitable<Result<std::string>> VolumePlaces::name_without_data(std::string wanted) {
+  for (int number = 1;; ++number) {
+    const std::string name = number == 1 ? wanted : wanted + "-" + std::to_string(number);
+    const auto contents = co_await tool_.ask("is-empty " + data_path(name));
+    if (!contents) co_return contents.error();
+    if (contents->number("is_empty") != 0) co_return name;
+  }
+}
+
+asio::awaitable<Result<std::string>> VolumePlaces::keep(std::string path, std::string volume,
+                                                        std::string owner, std::string kept) {
   const auto contents = co_await tool_.ask("is-empty " + path);
   if (!contents) co_return contents.error();
   const bool has_any = contents->number("is_empty") == 0;
   Result<void> done;
   if (has_any) {
+    const auto free_name = co_await name_without_data(kept);
+    if (!free_name) co_return free_name;
+    kept = *free_name;
     json body{{"Name", kept}, {"Labels", {{placement::kept_label, volume}}}};
     if (!owner.empty()) trust::set_owner(body, owner);
     done = co_await remove_if_half_created(kept);
@@ -67,19 +80,19 @@ asio::awaitable<Result<bool>> VolumePlaces::keep(std::string path, std::string v
   if (done && (has_any || path.ends_with("/_data")))
     done = co_await tool_.tell("move " + path + " " + data_path(kept));
   if (!done) co_return done.error();
-  co_return has_any;
+  co_return has_any ? kept : "";
 }
 
-asio::awaitable<Result<bool>> VolumePlaces::empty(std::string volume,
-                                                  placement::VolumeLabels labels, std::string home,
-                                                  std::string kept) {
+asio::awaitable<Result<std::string>> VolumePlaces::empty(std::string volume,
+                                                         placement::VolumeLabels labels,
+                                                         std::string home, std::string kept) {
   const auto there = co_await own_.find("/volumes/" + volume);
   if (!there) co_return there.error();
-  Result<bool> had_any = false;
+  Result<std::string> kept_as = std::string();
   if (!there->is_null()) {
     const std::string owner = text_at(*there, {"Labels", trust::owner_label});
-    had_any = co_await keep(data_path(volume), volume, owner, kept);
-    if (!had_any) co_return had_any;
+    kept_as = co_await keep(data_path(volume), volume, owner, kept);
+    if (!kept_as) co_return kept_as;
     if (auto done = co_await tool_.mark(volume, ""); !done) co_return done.error();
     // Docker refuses while a container mounts it, and 20.10 also after a power cut.
     const auto removed = co_await own_.remove("/volumes/" + volume);
@@ -88,7 +101,7 @@ asio::awaitable<Result<bool>> VolumePlaces::empty(std::string volume,
   if (!home.empty()) labels[std::string(placement::home_label)] = home;
   const json body{{"Name", volume}, {"Labels", labels}};
   if (auto done = co_await own_.post("/volumes/create", body); !done) co_return done.error();
-  co_return had_any;
+  co_return kept_as;
 }
 
 asio::awaitable<Result<void>> check_place(HostDaemon own, std::string volume,

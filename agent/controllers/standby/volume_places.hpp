@@ -16,18 +16,21 @@ class VolumePlaces {
  public:
   VolumePlaces(HostDaemon own, VolumeTool& tool) : own_(std::move(own)), tool_(tool) {}
 
-  /// Moves a folder into a new volume `kept`, unless it is empty. Returns whether it was not.
-  asio::awaitable<Result<bool>> keep(std::string path, std::string volume, std::string owner,
-                                     std::string kept);
+  /// Moves a folder into a new volume `kept`, unless it is empty. Returns the name, which has a
+  /// number appended if `kept` has data already; empty when nothing was kept.
+  asio::awaitable<Result<std::string>> keep(std::string path, std::string volume, std::string owner,
+                                            std::string kept);
   /// Leaves an empty volume with these labels and that home, and keeps what it had. One that a
-  /// container mounts keeps its labels. Returns whether it had anything.
-  asio::awaitable<Result<bool>> empty(std::string volume, placement::VolumeLabels labels,
-                                      std::string home, std::string kept);
+  /// container mounts keeps its labels. Returns what keep() does.
+  asio::awaitable<Result<std::string>> empty(std::string volume, placement::VolumeLabels labels,
+                                             std::string home, std::string kept);
   /// A daemon that dies while it creates a volume leaves it empty and without its labels. It would
   /// count as another user's.
   asio::awaitable<Result<void>> remove_if_half_created(std::string volume);
 
  private:
+  asio::awaitable<Result<std::string>> name_without_data(std::string wanted);
+
   HostDaemon own_;
   VolumeTool& tool_;
 };

@@ -149,6 +149,8 @@ TEST(FailoverPlan, partners_that_stay_behind_are_named_and_keep_the_herd_from_fa
   EXPECT_EQ(chosen(group, facts), "b");
   facts.is_automatic = true;
   EXPECT_THAT(chosen(group, facts), HasSubstr("cannot fail over: side cannot start without"));
+  group.containers.back().runs = false;
+  EXPECT_EQ(chosen(group, facts), "b");
 }
 
 }  // namespace
