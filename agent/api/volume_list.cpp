@@ -154,6 +154,11 @@ asio::awaitable<json> VolumeList::list(trust::Principal caller, std::string only
     if (statuses[group->primary].groups.contains(key))
       sight.status = statuses[group->primary].groups[key];
     sight.copies = std::move(copies[key]);
+    sight.is_primary_away = herd_.nodes.named(group->primary).empty();
+    sight.are_sizes_new = sizes_for == Duration();
+    for (const StandbyHost& standby : group->standbys) {
+      if (store_.is_forgotten(standby.host)) sight.forgotten.insert(standby.host);
+    }
     for (const FormerHost& former : group->former) {
       if (store_.is_forgotten(former.host)) sight.forgotten.insert(former.host);
     }

@@ -82,12 +82,25 @@ json backup_row(const GroupSight& sight, json& problems) {
           {"next", next_backup_attempt(group, group.wanted)}};
 }
 
+/// What will happen, or what the user can do, while the primary does not answer.
+std::string failover_advice(const std::string& name, const GroupSight& sight) {
+  const KnownGroup& group = sight.group;
+  if (group.standbys.empty()) return "";
+  const std::string by_hand = ". Start on its copy by: dockherd failover " + name;
+  if (group.failover_after == 0 || !sight.is_primary_away) return by_hand;
+  const auto choice = choose_copy(group, {sight.copies, sight.forgotten, "", true});
+  if (!choice)
+    return ". The herd does not act by itself, as " + choice.error().message +
+           (choose_copy(group, {sight.copies, sight.forgotten}) ? by_hand : "");
+  return ". It fails over by itself when most hosts have not heard of that one for " +
+         duration_text(group.failover_after) + ". To do so now: dockherd failover " + name;
+}
+
 void add_group_problems(const std::string& name, const GroupSight& sight, json& problems) {
   const KnownGroup& group = sight.group;
   if (!sight.status)
-    problems.push_back(
-        "its host " + group.primary + " does not answer" +
-        (group.standbys.empty() ? "" : ". Start on its copy by: dockherd failover " + name));
+    problems.push_back("its host " + group.primary + " does not answer" +
+                       failover_advice(name, sight));
   for (const std::string& problem :
        sight.status ? sight.status->problems : std::vector<std::string>())
     problems.push_back(problem);
@@ -162,9 +175,10 @@ void add_group_to_row(json& row, const std::string& volume, const GroupSight& si
   if (!is_own_volume(volume)) row["owner"] = owner_in_labels(labels);
   json problems = json::array(), former = json::array(), containers = json::array();
   add_group_problems(row["name"], sight, problems);
+  const bool is_measured = sight.are_sizes_new && sight.status && row["size"] > 0;
   for (const StandbyHost& standby : group.standbys) {
     const json& added = row["standbys"].emplace_back(standby_row(standby, sight, problems));
-    if (group.volumes.size() == 1 && added["size"] > 0) row["size"] = added["size"];
+    if (!is_measured && group.volumes.size() == 1 && added["size"] > 0) row["size"] = added["size"];
   }
   for (const FormerHost& each : group.former) {
     if (!sight.forgotten.contains(each.host)) former.push_back(each.host);

@@ -46,7 +46,8 @@ json failover_answer(const Store& store, const KnownGroup& group, const Failover
 }  // namespace
 
 Error no_such_volume(const std::string& name) {
-  return Error(errc::not_found, "there is no volume " + quote_json(shortened(name, 120)))
+  return Error(errc::not_found, "there is no volume " + quote_json(shortened(name, 120)) +
+                                    ": see dockherd volume ls")
       .at_field("name");
 }
 
@@ -119,8 +120,11 @@ asio::awaitable<Result<json>> VolumeService::label(json fields, trust::Principal
     if (value.is_null()) all.erase(key);
     if (!value.is_null()) all[key] = labels[key] = text;
   }
-  if (group != nullptr)
+  // The record follows the last change a moment later, so the row may have what was taken back.
+  if (group != nullptr) {
+    all = labels;
     all.insert(group->volumes.at(volume).given.begin(), group->volumes.at(volume).given.end());
+  }
   if (auto policy = placement::read_volume_policy(all); !policy) co_return policy.error();
   const std::string key = volume_labels_prefix + volume;
   if (auto may = may_create_record(herd_, store_, key); !may) co_return may.error();

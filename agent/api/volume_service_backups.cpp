@@ -67,6 +67,9 @@ asio::awaitable<Result<json>> VolumeService::list_snapshots(json fields, trust::
   json answer{{"snapshots", json::array()}, {"notes", json::array()}};
   if (all->has_value()) answer["snapshots"] = **all;
   if (!all->has_value()) answer["notes"].push_back(no_repository);
+  if (all->has_value() && (*all)->empty() && !volume.empty())
+    answer["notes"].push_back("the repository has no snapshot of " +
+                              shortened(find_text(fields, "name"), 120));
   co_return answer;
 }
 

@@ -18,6 +18,7 @@ struct FieldFlag {
 constexpr FieldFlag field_flags[] = {
     {"after", "--after"},
     {"array", "--array"},
+    {"as", "--as"},
     {"body", "--template"},
     {"cluster", "--cluster"},
     {"cmd", "COMMAND"},
@@ -51,6 +52,7 @@ constexpr FieldFlag field_flags[] = {
     {"results", "--results"},
     {"retries", "--retries"},
     {"schedule", "--schedule"},
+    {"secret", "--secret"},
     {"select", ""},
     {"select.hostname", "--host"},
     {"select.label", "--label"},

@@ -157,7 +157,7 @@ class VolumeCommand final : public HerdCommand {
       if (key.size() == each.size()) request_["labels"][each.substr(0, each.size() - 1)] = nullptr;
     }
     const auto answer = send(herd, "label-volume");
-    if (!answer) return complain_of_work(answer.error());
+    if (!answer) return complain(answer.error().message, exit_code_of(answer.error()));
     for (const auto& [key, value] : member(*answer, "labels").items())
       print(printable(key + "=" + value_text(value)) + "\n");
     if (member(*answer, "in_use") != true)
@@ -220,6 +220,7 @@ class VolumeCommand final : public HerdCommand {
     if (!answer) return complain_of_work(answer.error());
     if (const json& kept = list_member(*answer, "kept"); !kept.empty())
       remark("what was there is kept as " + printable(names_text(kept)));
+    for (const json& note : list_member(*answer, "notes")) remark(printable(value_text(note)));
     for (const json& target : targets) print(printable(value_text(target)) + "\n");
     return exit_code::done;
   }

@@ -88,6 +88,30 @@ def test_a_restore_stops_and_starts_the_containers(standbys: Standbys, tmp_path:
 
 
 @pytest.mark.long  # The first test has backup and restore.
+def test_a_failover_does_not_undo_a_restore(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+    give_repository(standbys, tmp_path / "repository")
+    standbys.write("db")
+    (host,) = standbys.current("db")
+    standbys.dockherd("volume", "backup", "db")
+    standbys.docker("exec", "db", "touch", "/a/mistake")
+    standbys.dockherd("volume", "label", "db", "dockherd.standby.interval=1h")
+    until(lambda: standbys.volume("db")["standbys"][0]["age"] > 3, 30, what="the rounds pause", interval=0.3)
+    assert "no snapshot of bd" in standbys.dockherd("volume", "snapshots", "bd").err
+    assert "dockherd: --as must be" in standbys.dockherd("volume", "restore", "db", "--as", "db old", check=False).err
+    assert "would undo" not in standbys.dockherd("volume", "restore", "-y", "db").err
+    standbys.off("host1")
+    standbys.dockherd("failover", "-y", "db")
+    assert standbys.docker("exec", "db", "ls", "/a").lines == ["rows", "starts"]
+
+    (third,) = {"host2", "host3"} - {host}
+    until(lambda: [each["state"] for each in standbys.volume("db")["standbys"]] == ["current"], 60, interval=0.3)
+    standbys.repair()
+    until(lambda: not standbys.volume("db")["former"], 60, interval=0.3)
+    standbys.off(third)
+    assert f"a failover to {third} would undo this" in standbys.dockherd("volume", "restore", "-y", "db").err
+
+
+@pytest.mark.long  # The first test has backup and restore.
 def test_a_restore_that_breaks_off_starts_nothing_and_spares_the_standby(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
     give_repository(standbys, tmp_path / "repository")
     standbys.write("db")
@@ -245,7 +269,7 @@ def test_backups_follow_their_schedule_and_rule_and_a_new_herd_restores_them(sta
         give_repository(other, repository)
         assert other.dockherd("volume", "snapshots", "db", "-q").lines == [manual, last]
         other.dockherd("volume", "restore", "db", manual, "--as", "older")
-        other.dockherd("volume", "restore", "db")
+        assert "docker compose adds no labels" in other.dockherd("volume", "restore", "db").err
         counts = [read_volume(new.hosts[0], name, "rows").count("row") for name in ("older", "db", "db-log")]
         assert 0 < counts[0] < counts[1] and counts[1] - counts[2] in (0, 1)
         assert "kept as db-from-host1-" in other.dockherd("volume", "restore", "-y", "db", manual).err

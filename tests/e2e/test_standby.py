@@ -2,11 +2,13 @@
 
 import json
 import pathlib
+import time
 
 import pytest
 
 from herdlab import until
 from herdlab.polling import throughout
+from herdlab.recent import RecentClient
 from standby_herd import WRITER, Standbys, read_volume, running, standby_hosts, standbys  # noqa: F401
 
 PROJECT = f"""
@@ -86,6 +88,72 @@ def test_a_service_gets_its_standby_from_a_changed_file_and_fails_over_by_itself
     standbys.repair()
     assert standbys.kept("shop_rows")["host"] == old.name and "shop_db" not in old.docker("ps", "-a")
     standbys.dockherd("down", "shop", "--volumes")
+
+
+@pytest.mark.long  # The test before has labels that change.
+def test_changed_labels_hold_at_once(standbys: Standbys) -> None:  # noqa: F811
+    standbys.write("db", **{"dockherd.standby.interval": "1h"})
+    until(lambda: [each["state"] for each in standbys.volume("db")["standbys"]] == ["current"], 60, interval=0.3)
+    standbys.dockherd("volume", "label", "db", "dockherd.standby.interval=1s", "dockherd.standby.freeze=5s")
+    standbys.current("db")
+    standbys.dockherd("volume", "label", "db", "dockherd.standby.freeze-")
+    assert standbys.dockherd("volume", "label", "db", "dockherd.standby=1").lines == ["dockherd.standby=1", "dockherd.standby.interval=1s"]
+    assert standbys.dockherd("volume", "label", "db", "standby=1", check=False).err.startswith("dockherd: only the labels")
+
+
+@pytest.mark.long  # Unit tests have the warning.
+def test_a_volume_s_label_elsewhere_gives_a_warning(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+    assert "dockherd.standby has no effect" in standbys.docker("create", "--label", "dockherd.standby=1", "busybox").err
+    (tmp_path / "compose.yaml").write_text("services: {db: {image: busybox, init: true, command: sleep 600, labels: {dockherd.backup: '@daily'}}}")
+    assert "dockherd.backup has no effect" in standbys.dockherd("up", "-f", tmp_path / "compose.yaml", "-p", "shop").err
+
+
+@pytest.mark.long  # The first test has a volume that is kept.
+def test_old_data_is_kept_although_another_volume_has_its_new_name(standbys: Standbys) -> None:  # noqa: F811
+    old = standbys.hosts["host1"]
+    standbys.write("db")
+    standbys.current("db")
+    began = int(time.time())
+    taken = [time.strftime("db-from-host1-%Y%m%d-%H%M%S", time.gmtime(second)) for second in range(began, began + 180)]
+    old.docker("run", "--rm", "--network", "none", *(f"--volume={name}:/v/{name}" for name in taken), "busybox", "sh", "-c",
+               "for folder in /v/*; do echo other > $folder/file; done; sync")
+    standbys.off("host1")
+    standbys.dockherd("failover", "-y", "db")
+    standbys.repair()
+    kept = standbys.kept("db")["name"]
+    assert kept.removesuffix("-2") in taken and read_volume(old, kept.removesuffix("-2"), "file") == "other"
+    until(lambda: not standbys.volume("db")["former"], 30, interval=0.3)
+    assert "row" in read_volume(old, kept, "rows")
+
+
+@pytest.mark.long  # The first test has a failover.
+def test_the_rest_of_a_compose_project_is_created_again_after_a_failover(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+    (tmp_path / "compose.yaml").write_text("""
+x-both: &both {image: busybox, init: true, command: sleep 600, restart: always, environment: ["constraint:node==~host1"]}
+services: {db: {<<: *both, volumes: ["rows:/a"]}, web: *both}
+volumes: {rows: {labels: {dockherd.standby: "1", dockherd.standby.interval: 1s}}}""")
+    (tmp_path / ".docker").symlink_to(".")
+    client, old = RecentClient(tmp_path, standbys.docker_command().environment["DOCKER_HOST"]), standbys.hosts["host1"]
+
+    def compose(*arguments: str) -> str:
+        return str(client("compose", "-p", "shop", *arguments).stdout)
+    compose("up", "-d")
+    compose("exec", "-T", "db", "touch", "/a/row")
+    standbys.current("shop_rows")
+    standbys.off("host1")
+    standbys.dockherd("failover", "-y", "shop_rows")
+    refusal = standbys.docker("create", "--name", "shop-web-1", "busybox", check=False).err
+    assert "dockherd forget host1" in refusal and "You have to remove" not in refusal
+    standbys.dockherd("forget", "host1")
+    compose("up", "-d")
+    assert compose("exec", "-T", "db", "ls", "/a") == "row\n" and compose("exec", "-T", "web", "echo", "runs") == "runs\n"
+
+    standbys.repair()
+    assert read_volume(old, standbys.kept("shop_rows")["name"], "row") == "" and "shop-db-1" not in running(old)
+    until(lambda: "shop-web-1" in running(old), 30, what="the old one has started", interval=0.3)
+    compose("up", "-d")
+    assert sorted(name for host in standbys.herd.hosts for name in running(host)) == ["shop-db-1", "shop-web-1"]
+    compose("down")
 
 
 @pytest.mark.long  # The next test has a planned failover.

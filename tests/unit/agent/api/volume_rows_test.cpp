@@ -39,5 +39,34 @@ TEST_F(VolumeRows, backup_labels_that_do_not_hold_are_a_problem) {
   EXPECT_THAT(row()["problems"].dump(), testing::HasSubstr("do not hold"));
 }
 
+TEST_F(VolumeRows, a_lost_host_s_problem_says_whether_the_herd_will_fail_over) {
+  std::map<std::string, CopyReport> copies{{"b", {{1, 5}, 3, 0, {"db"}}}};
+  const auto problem = [&](bool is_away = true) {
+    const KnownGroup known{group, nullptr, group.policy(), true};
+    json made;
+    add_group_to_row(made, "db", {known, std::nullopt, copies, {}, 0, false, is_away});
+    return made["problems"][0].get<std::string>();
+  };
+  EXPECT_THAT(problem(), testing::HasSubstr("does not answer. Start on its copy"));
+  group.failover_after = 20;
+  EXPECT_THAT(problem(), testing::ContainsRegex("fails over by itself when .* for 20s"));
+  EXPECT_THAT(problem(false), testing::HasSubstr("does not answer. Start on its copy"));
+  group.standbys[0].is_late = true;
+  EXPECT_THAT(problem(), testing::ContainsRegex("not act by itself.*fallen behind. Start on"));
+  copies["b"].moment = {};
+  EXPECT_THAT(problem(), testing::EndsWith("it has no whole copy"));
+}
+
+TEST_F(VolumeRows, a_size_that_was_just_measured_comes_before_a_standby_s) {
+  status.standbys["b"].size = 30;
+  const KnownGroup known{group, nullptr, group.policy(), true};
+  for (const bool is_new : {false, true}) {
+    json made = empty_volume_row("db");
+    made["size"] = 12;
+    add_group_to_row(made, "db", {known, status, {}, {}, 0, is_new});
+    EXPECT_EQ(made["size"], is_new ? 12 : 30);
+  }
+}
+
 }  // namespace
 }  // namespace dockherd::agent
