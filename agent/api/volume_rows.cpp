@@ -86,7 +86,7 @@ json backup_row(const GroupSight& sight, json& problems) {
 std::string failover_advice(const std::string& name, const GroupSight& sight) {
   const KnownGroup& group = sight.group;
   if (group.standbys.empty()) return "";
-  const std::string by_hand = ". Start on its copy by: dockherd failover " + name;
+  std::string by_hand = ". Start on its copy by: dockherd failover " + name;
   if (group.failover_after == 0 || !sight.is_primary_away) return by_hand;
   const auto choice = choose_copy(group, {sight.copies, sight.forgotten, "", true});
   if (!choice)
