@@ -204,7 +204,7 @@ def gone_by_a_reset(herd):
 
 
 def gone_while_much_arrives(herd):
-    client = start_exec(herd[1], "sh", "-c", "cat & yes > /dev/null & yes; true")
+    client = start_exec(herd[1], "sh", "-c", "cat & yes; true")
     client.read()
     client.reset()
     herd.hosts[0].docker("exec", "box", "killall", "yes", "cat", check=False)

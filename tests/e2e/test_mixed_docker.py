@@ -293,6 +293,7 @@ def test_an_image_on_a_known_base_is_copied_from_daemons_of_all_kinds(mixed: Her
         assert len(set(image_on_each(mixed, name, "md5sum /data"))) == 1
 
 
+@pytest.mark.long  # test_moving has moves, on the newest and on the oldest daemon.
 def test_a_container_moves_through_all_kinds_of_daemons_and_is_updated(mixed_herd: Herd, tmp_path: pathlib.Path) -> None:
     mixed_herd.strip()
     first = mixed_herd.hosts[0]
