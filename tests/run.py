@@ -27,7 +27,7 @@ AGENT_PROGRAMS = ("dockherd", "fake_dockerd", "dockherd-carrier-checked", "dockh
 BENCH_PROGRAMS = ("bench_micro", "http_load", "bus_ping", "sim_scale")
 # Under sanitizers the simulation is more than ten times slower. So the usual run has only the tests there that begin with
 # random faults or with stored files; it has all of them optimized.
-# The two after the minus are the slowest there, and run the same agents as herds_of_many_seeds; long/sim has them.
+# Two slow ones are excluded; long/sim runs them under sanitizers.
 SANITIZED_SIM_TESTS = ("*many_seeds*:*StoredByRelease*:*DamagedJob*:ThreeHostsOfACard.*"
                        "-*.names_on_several_hosts_*:*.creates_that_are_repeated_*")
 # After each exception, AddressSanitizer searches the frames that it keeps to find uses after return. Each wait that is cancelled

@@ -94,14 +94,15 @@ def test_a_failover_does_not_undo_a_restore(standbys: Standbys, tmp_path: pathli
     (host,) = standbys.current("db")
     standbys.dockherd("volume", "backup", "db")
     standbys.docker("exec", "db", "touch", "/a/mistake")
+    standbys.current("db")
     standbys.dockherd("volume", "label", "db", "dockherd.standby.interval=1h")
     until(lambda: standbys.volume("db")["standbys"][0]["age"] > 3, 30, what="the rounds pause", interval=0.3)
-    assert "no snapshot of bd" in standbys.dockherd("volume", "snapshots", "bd").err
-    assert "dockherd: --as must be" in standbys.dockherd("volume", "restore", "db", "--as", "db old", check=False).err
     assert "would undo" not in standbys.dockherd("volume", "restore", "-y", "db").err
     standbys.off("host1")
     standbys.dockherd("failover", "-y", "db")
     assert standbys.docker("exec", "db", "ls", "/a").lines == ["rows", "starts"]
+    assert "no snapshot of bd" in standbys.dockherd("volume", "snapshots", "bd").err
+    assert "dockherd: --as must be" in standbys.dockherd("volume", "restore", "db", "--as", "db old", check=False).err
 
     (third,) = {"host2", "host3"} - {host}
     until(lambda: [each["state"] for each in standbys.volume("db")["standbys"]] == ["current"], 60, interval=0.3)
