@@ -79,7 +79,7 @@ def queue(herd: WorkingHerd) -> Figures:
 
 
 def run(bench: Bench) -> None:
-    with working_herd(binaries=bench.binaries, limits=UNLIMITED) as herd:
+    with working_herd(binaries=bench.binaries, as_host_add=True, limits=UNLIMITED) as herd:
         herd.clear()
         empty_tasks(bench, herd)
         report_medians(bench, lambda: queue(herd))

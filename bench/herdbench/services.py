@@ -8,7 +8,7 @@ from typing import Any
 
 from herdlab import Lab, processes
 from herdlab.host import Host
-from herdlab.lab import herd_is_whole
+from herdlab.lab import LIVENESS_OF_HOST_ADD, herd_is_whole
 
 from .bench import UNLIMITED, Bench, call
 from .report import Row, medians
@@ -101,7 +101,7 @@ def measure(bench: Bench, is_herd: bool) -> dict[str, list[float]]:
     with Lab(binaries=bench.binaries, linked=is_herd) as lab:
         hosts = lab.up(3)
         if is_herd:
-            agents = lab.start_agents(conf={"limits": UNLIMITED})
+            agents = lab.start_agents(conf={"limits": UNLIMITED}, cluster=LIVENESS_OF_HOST_ADD)
             herd_is_whole(agents)
         else:
             swarm = Swarm(hosts)

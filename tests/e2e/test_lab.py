@@ -4,6 +4,7 @@ import os
 import pathlib
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 
@@ -152,6 +153,19 @@ def test_hosts_are_apart_and_reach_each_other():
         assert not reaches(first, second.address)
         second.on()
         until(lambda: reaches(first, second.address), 30)
+
+
+def test_a_power_cut_is_silent_and_loses_what_was_not_synced() -> None:
+    with Lab(disks=True) as lab:
+        (host,) = lab.up(1, daemon="none")
+        folder = host.disk.folder
+        host.spawn("busybox", "httpd", "-f", "-p", "80", "-h", folder, log=host.directory / "httpd.log")
+        with until(lambda: socket.create_connection((host.address, 80), 1), 30) as connection:
+            host.run("sh", "-ec", f"cd {folder}; echo kept > synced; sync synced .; echo lost > unsynced")
+            host.off()
+            with pytest.raises(TimeoutError):
+                connection.recv(1)
+        assert "".join(file.read_text() for file in folder.glob("*synced")) == "kept\n"
 
 
 def test_a_host_whose_first_process_is_gone_is_off():

@@ -26,6 +26,8 @@ def layer(name):
         entry = tarfile.TarInfo("name")
         entry.size = len(name)
         archive.addfile(entry, io.BytesIO(name.encode()))
+        if name.startswith("shell:"):  # One that can run.
+            archive.add("/usr/bin/busybox", "bin/sh")
     return buffer.getvalue(), gzip.compress(buffer.getvalue(), mtime=0)
 
 

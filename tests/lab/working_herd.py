@@ -12,6 +12,7 @@ from typing import Any
 
 from access import Asked
 from herdlab import Lab, until
+from herdlab.lab import settings_of_host_add
 
 USERS: dict[str, dict[str, Any]] = {
     "root": {"role": "admin"},
@@ -46,7 +47,7 @@ class Listener(http.server.ThreadingHTTPServer):
 class WorkingHerd:
     """host1 is the keeper. Requests go to the last host."""
 
-    def __init__(self, lab: Lab, hosts: int, holds_sockets: bool = False, **conf: object) -> None:
+    def __init__(self, lab: Lab, hosts: int, holds_sockets: bool = False, as_host_add: bool = False, **conf: object) -> None:
         self.lab = lab
         self.hosts = lab.up(hosts)
         self.listener = Listener(self.hosts[0].address.rpartition(".")[0] + ".1")
@@ -57,7 +58,8 @@ class WorkingHerd:
             name: {**user, "tokens": [{"id": "t1", "sha256": hashlib.sha256(TOKENS[name].encode()).hexdigest()}]}
             for name, user in USERS.items()}}))
         self.agents = [host.agent(conf={"key": str(key), "users": str(users), "webhook": self.listener.url, "taskSlots": 2,
-                                        "taskTimeout": 8000, **conf}) for host in self.hosts]
+                                        "taskTimeout": 8000, **conf}, cluster=settings_of_host_add(self.hosts) if as_host_add else None)
+                       for host in self.hosts]
         for agent in self.agents if holds_sockets else []:
             agent.hold_sockets()
         self.repair()
@@ -129,9 +131,9 @@ class WorkingHerd:
 
 @contextlib.contextmanager
 def working_herd(hosts: int = 3, binaries: pathlib.Path | None = None, holds_sockets: bool = False,
-                 **conf: object) -> Iterator[WorkingHerd]:
-    with Lab(binaries=binaries, linked=True) as lab:
-        herd = WorkingHerd(lab, hosts, holds_sockets, **conf)
+                 disks: bool = False, as_host_add: bool = False, **conf: object) -> Iterator[WorkingHerd]:
+    with Lab(binaries=binaries, linked=True, disks=disks) as lab:
+        herd = WorkingHerd(lab, hosts, holds_sockets, as_host_add, **conf)
         yield herd
         assert not any([agent.stop() for agent in herd.agents if agent.alive]), [each.log_text()[-3000:] for each in herd.agents]
         herd.listener.shutdown()

@@ -6,6 +6,7 @@ import subprocess
 import sys
 import threading
 import time
+from collections.abc import Iterator
 
 import pytest
 
@@ -15,9 +16,16 @@ from herdlab import until  # noqa: E402
 from herdlab.databases import DATABASES, Database  # noqa: E402
 from herdlab.host import Host  # noqa: E402
 from herdlab.package_image import package_image  # noqa: E402
-from standby_herd import Standbys, standby_hosts, standbys  # noqa: E402, F401
+from standby_herd import Standbys, standbys  # noqa: E402, F401
+from working_herd import WorkingHerd, working_herd  # noqa: E402
 
 INTERVAL = 2
+
+
+@pytest.fixture
+def standby_hosts() -> Iterator[WorkingHerd]:
+    with working_herd(disks=True, lostTaskAfter=5_000) as herd:
+        yield herd
 
 
 class Load:
@@ -54,6 +62,7 @@ def rows_in(herd: Standbys, database: Database) -> int:
 def test_it_starts_whole_and_has_all_rows_from_before_the_copy(standbys: Standbys, name: str, cuts: int) -> None:  # noqa: F811
     database, chance = DATABASES[name], random.Random()
     standbys.hosts["host1"].daemon.load(package_image(f"{name}:latest", *database.packages))
+    standbys.hosts["host1"].disk.sync()
     standbys.docker("volume", "create", "--label", "dockherd.standby=1", "--label", f"dockherd.standby.interval={INTERVAL}s", "rows")
     standbys.docker("run", "-d", "--name", "db", "--init", "-e", "constraint:node==~host1", "-v", "rows:/data", name, "sh", "-ec", database.server)
     until(lambda: standbys.docker("exec", "db", "sh", "-c", database.prepare).code == 0, 120, interval=0.5)

@@ -46,6 +46,8 @@ class Agent:
         self.arguments = list(arguments)
         self.environment = environment
         self.tls = tls
+        # In a host it is passed as systemd does, so releases that do not know it ignore it. None: records are kept in labels.
+        self.state_directory = self.directory / "data" / f"agent-{self.name}"
         self.pid = None
         self._wrapper = None
         self._held = []
@@ -85,7 +87,11 @@ class Agent:
         """Starts the program and does not wait."""
         self._report_crash()
         if self.host:
-            self._wrapper, self.pid = self.host.spawn(*self.command(), log=self.log, more_environment=self.environment,
+            state = {}
+            if self.state_directory:
+                self.state_directory.mkdir(parents=True, exist_ok=True)
+                state["STATE_DIRECTORY"] = str(self.state_directory)
+            self._wrapper, self.pid = self.host.spawn(*self.command(), log=self.log, more_environment={**state, **(self.environment or {})},
                                                       pass_fds=[each.fileno() for each in self._held])
         else:
             with open(self.log, "ab") as log:

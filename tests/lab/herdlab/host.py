@@ -2,6 +2,7 @@
 
 import json
 import pathlib
+import shutil
 import signal
 import subprocess
 from typing import Any
@@ -9,6 +10,7 @@ from typing import Any
 from . import processes
 from .agent import Agent
 from .daemon import Dockerd, ask, daemon_of
+from .disk import Disk
 from .keeper import thaw_below
 from .polling import until
 
@@ -56,6 +58,12 @@ class Host:
         return self.directory / "init.pid"
 
     @property
+    def disk(self) -> Disk:
+        """Holds the data of its daemon and the state of its agents."""
+        assert self.lab.disks, "this needs Lab(disks=True)"
+        return Disk(self.directory / "data")
+
+    @property
     def net(self):
         return f"/proc/{self.init}/ns/net"
 
@@ -64,6 +72,8 @@ class Host:
     def begin_on(self):
         """Boots the host as far as its namespaces."""
         self.directory.mkdir(parents=True, exist_ok=True)
+        if self.lab.disks and not self.disk.folder.exists():
+            self.disk.format()
         (self.directory / "ready").unlink(missing_ok=True)
         with open(self.directory / "console", "ab") as console:
             outer = subprocess.Popen(
@@ -97,10 +107,13 @@ class Host:
         self.finish_on()
 
     def off(self):
-        """A power cut: everything in the host ends at once; its disk stays."""
+        """A power cut: everything in the host ends at once, and its peers hear nothing. In a lab with disks it loses unsynced writes."""
         init = self.init
         if init is None:
             return
+        self.lab.network.silence(self.number)
+        if self.lab.disks:
+            self.disk.lose_power()
         outer = processes.parent_of(init)
         processes.send_signal(init, signal.SIGKILL)
 
@@ -115,6 +128,27 @@ class Host:
         for agent in self.agents:
             agent.reap()
         self.lab.network.unplug(self.number)
+        if self.lab.disks:
+            self.disk.recover()
+
+    def shut_down(self) -> None:
+        """In systemd's order: the agent, the daemon, the disk."""
+        for agent in self.agents:
+            agent.stop()
+        self.daemon.stop()
+        self.disk.sync()
+        self.off()
+
+    def reinstall(self) -> None:
+        """Leaves it off, with its name and address and an empty disk."""
+        self.off()
+        self.disk.format()
+        shutil.rmtree(self.directory / "net-state", ignore_errors=True)
+
+    def restore(self, snapshot: pathlib.Path) -> None:
+        """Leaves it off, with its disk as it was at Disk.snapshot()."""
+        self.off()
+        self.disk.restore(snapshot)
 
     def pause(self):
         """Freezes every process of the host."""

@@ -98,6 +98,8 @@ def clean_up(directory):
     remove_uplink(directory)
     if not remove_cgroups(directory.name):
         left.append(f"cgroups named {directory.name}* could not be removed")
+    for image in directory.glob("h*/data.img"):
+        processes.run(["umount", "--lazy", image.with_suffix("")], check=False)
     if not remove_directory(directory):
         left.append(f"{directory} could not be removed")
     return left

@@ -18,6 +18,7 @@ NEEDED = ("ip", "nsenter", "unshare", "tini", "setpriv")
 ARP_TABLE_HOSTS = 8
 # States of a node that answers and whose daemon does.
 REACHABLE = ("in the pool", "out of the pool")
+LIVENESS_OF_HOST_ADD = "liveness: {probe_period_ms: 2000, probe_timeout_ms: 1000, suspicion_ms: 5000}\n"
 
 
 class Lab:
@@ -26,10 +27,10 @@ class Lab:
 
     up(3) adds three hosts with dockerd; up(20, daemon="fake") twenty with the fake one. A detached
     lab outlives its maker, and is found again by Lab.attach(directory). In a linked one dockherd-net
-    runs on every host with a real daemon.
+    runs on every host with a real daemon. With `disks` each host has a file system of its own; see Disk.
     """
 
-    def __init__(self, binaries=None, dockerd_flags=(), detached=False, linked=False):
+    def __init__(self, binaries=None, dockerd_flags=(), detached=False, linked=False, disks=False):
         missing = [name for name in NEEDED if not _which(name)]
         if missing or os.geteuid() != 0:
             raise RuntimeError(f"a lab needs root and these programs: {missing or 'all found'}")
@@ -37,6 +38,7 @@ class Lab:
         self.binaries = find_binaries(binaries)
         self.dockerd_flags = list(dockerd_flags)
         self.linked = linked
+        self.disks = disks
         self.static_neighbours = ()
         self.hosts = []
         self._keeper = None
@@ -65,6 +67,7 @@ class Lab:
         lab.binaries = pathlib.Path(saved["binaries"])
         lab.dockerd_flags = saved["dockerd_flags"]
         lab.linked = saved["linked"]
+        lab.disks = saved["disks"]
         lab.static_neighbours = range(1, saved["static_neighbours"] + 1)
         lab._keeper = None
         holder, started = saved["holder"]
@@ -77,7 +80,7 @@ class Lab:
     def _save(self):
         (self.directory / "lab.json").write_text(json.dumps({
             "binaries": str(self.binaries), "dockerd_flags": self.dockerd_flags,
-            "linked": self.linked,
+            "linked": self.linked, "disks": self.disks,
             "static_neighbours": len(self.static_neighbours),
             "holder": [self.network.holder, processes.started_at(self.network.holder)],
             "base": self.network.base, "uplink": self.network.uplink,
@@ -113,6 +116,8 @@ class Lab:
             host.finish_on()
             if host.daemon:
                 host.daemon.import_busybox()
+            if self.disks:
+                host.disk.sync()
         return added
 
     def split(self, *groups):
@@ -161,3 +166,8 @@ def herd_is_whole(agents, seconds=60):
 def _which(name):
     return any(os.access(pathlib.Path(folder) / name, os.X_OK) for folder in
                ("/usr/local/sbin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"))
+
+
+def settings_of_host_add(hosts: list[Host]) -> str:
+    """A cluster file with the tunnel and the times that `dockherd host add` sets."""
+    return f"tunnel: {{hosts: {json.dumps([f'{host.name}={host.address}' for host in hosts])}}}\n" + LIVENESS_OF_HOST_ADD

@@ -120,6 +120,10 @@ class Network:
         processes.run(["nsenter", f"--net={self.namespace}", "ip", "link", "del",
                        f"port{number}"], check=False)
 
+    def silence(self, number: int) -> None:
+        """Keeps the last packets of a dying host from its peers. A host behind a router may have no port on the switch."""
+        processes.run(["nsenter", f"--net={self.namespace}", "ip", "link", "set", f"port{number}", "down"], check=False)
+
     def cut(self, number):
         self.ip(f"link set port{number} down")
 

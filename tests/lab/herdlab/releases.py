@@ -9,7 +9,7 @@ from .agent import ROOT
 from .cache import cached
 
 # By the number of the format in which each stores what users keep.
-RELEASES = {1: "3a5604a", 2: "4737167"}
+RELEASES = {1: "3a5604a", 2: "4737167", 3: "902a8ba"}
 PROGRAMS = ("dockherd", "dockherd-net", "dockherd-carrier", "dockherd-files")
 
 
