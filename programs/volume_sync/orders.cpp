@@ -5,6 +5,7 @@
 
 #include "base/split.hpp"
 #include "programs/volume_sync/freezer.hpp"
+#include "programs/volume_sync/holes.hpp"
 #include "programs/volume_sync/host_program.hpp"
 #include "programs/volume_sync/volume_folders.hpp"
 
@@ -131,6 +132,8 @@ std::string Orders::on_folders(const std::string& order, const Words& words) {
     move_folder(root_.get(), words.at(0), words.at(1));
   } else if (order == "sync") {
     checked(::syncfs(open_entry(AT_FDCWD, words.at(0), O_DIRECTORY).get()), "syncing");
+  } else if (order == "dig-holes") {
+    dig_holes(open_entry(AT_FDCWD, words.at(0), O_DIRECTORY).get());
   } else if (order == "thaw") {
     Freezer(words.at(0), from_on(words, 1)).thaw();
   } else {
