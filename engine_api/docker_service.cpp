@@ -98,7 +98,11 @@ asio::awaitable<void> DockerService::serve_unless_cancelled(http_api::Exchange& 
   }
   if (context_.herd.self().view.id == meant_for) {
     const bool admitted_here = co_await admit_here(context_, request);
-    if (admitted_here) co_await dispatch_here(request);
+    if (!admitted_here) co_return;
+    const auto removal =
+        context_.volume_removals.begin(exchange.method(), exchange.target(), context_.clock.now());
+    co_await dispatch_here(request);
+    context_.volume_removals.end(removal, context_.clock.now());
     co_return;
   }
   // An agent gets a new id when it restarts. The sender still used the old one.

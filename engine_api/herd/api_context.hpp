@@ -11,6 +11,7 @@
 #include "docker_client/api_version.hpp"
 #include "engine_api/herd/docker_routes.hpp"
 #include "engine_api/herd/herd_port.hpp"
+#include "engine_api/herd/volume_removals.hpp"
 #include "http/upstream_pool.hpp"
 #include "http_api/exchange.hpp"
 #include "trust/user_book.hpp"
@@ -55,6 +56,7 @@ struct ApiContext {
   Turns turns;                   ///< Splits long work into pieces.
   NodeCaller* caller;            ///< When set, call_node() uses it and not `upstreams`.
   SwarmPort* swarm;              ///< Null: there are no services.
+  VolumeRemovals volume_removals;
 
   bool is_swarm() const;
   TimePoint task_deadline() const { return clock.now() + settings.task_timeout; }

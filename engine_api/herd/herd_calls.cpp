@@ -20,6 +20,26 @@ HostAnswer failed_answer(const std::string& hostname, const Error& error) {
   return answer;
 }
 
+asio::awaitable<Result<http::WholeResponse>> send_to_node(ApiContext& context, HerdNode node,
+                                                          NodeCall call, TimePoint deadline) {
+  if (call.body_on) call.body = call.body_on(node);
+  if (context.caller != nullptr)
+    co_return co_await context.caller->call(std::move(node), std::move(call), deadline);
+  http::UpstreamCall upstream(context.upstreams, upstream_of(context, node));
+  http::RequestHead head(std::move(call.method), std::move(call.target));
+  head.headers = std::move(call.headers);
+  add_node_header(node, call.in_name_of, head.headers);
+  if (!call.body.empty()) head.headers.emplace_back("Content-Type", call.content_type);
+  if (!call.body.empty() || head.method == "POST") {
+    head.headers.emplace_back("Content-Length", std::to_string(call.body.size()));
+  }
+  auto sent = co_await upstream.send(std::move(head), call.body, deadline);
+  if (!sent) co_return sent.error();
+  auto headed = co_await upstream.read_final_head(deadline);
+  if (!headed) co_return headed.error();
+  co_return co_await upstream.read_whole(limits::upstream_response_bytes, deadline);
+}
+
 }  // namespace
 
 std::string upstream_of(const ApiContext& context, const HerdNode& node) {
@@ -53,31 +73,25 @@ http::RequestHead passed_head(const http_api::Exchange& exchange, std::string ta
 
 asio::awaitable<void> relay_to(ApiContext& context, http_api::Exchange& exchange, HerdNode node,
                                std::string target) {
+  VolumeRemovals::Order removal;
+  if (node.self)
+    removal = context.volume_removals.begin(exchange.method(), target, context.clock.now());
   http_api::RelayOrder order(upstream_of(context, node), passed_head(exchange, std::move(target)));
   add_node_header(node, exchange.caller().principal, order.head.headers);
   const auto passed = co_await exchange.relay(std::move(order));
+  context.volume_removals.end(removal, context.clock.now());
   if (passed || !exchange.unanswered()) co_return;
   co_await answer_error(context, exchange, passed.error(), node.view.name);
 }
 
 asio::awaitable<Result<http::WholeResponse>> call_node(ApiContext& context, HerdNode node,
                                                        NodeCall call, TimePoint deadline) {
-  if (call.body_on) call.body = call.body_on(node);
-  if (context.caller != nullptr)
-    co_return co_await context.caller->call(std::move(node), std::move(call), deadline);
-  http::UpstreamCall upstream(context.upstreams, upstream_of(context, node));
-  http::RequestHead head(std::move(call.method), std::move(call.target));
-  head.headers = std::move(call.headers);
-  add_node_header(node, call.in_name_of, head.headers);
-  if (!call.body.empty()) head.headers.emplace_back("Content-Type", call.content_type);
-  if (!call.body.empty() || head.method == "POST") {
-    head.headers.emplace_back("Content-Length", std::to_string(call.body.size()));
-  }
-  auto sent = co_await upstream.send(std::move(head), call.body, deadline);
-  if (!sent) co_return sent.error();
-  auto headed = co_await upstream.read_final_head(deadline);
-  if (!headed) co_return headed.error();
-  co_return co_await upstream.read_whole(limits::upstream_response_bytes, deadline);
+  VolumeRemovals::Order removal;
+  if (node.self)
+    removal = context.volume_removals.begin(call.method, call.target, context.clock.now());
+  auto response = co_await send_to_node(context, std::move(node), std::move(call), deadline);
+  context.volume_removals.end(removal, context.clock.now());
+  co_return response;
 }
 
 asio::awaitable<std::vector<HostAnswer>> call_nodes(ApiContext& context,

@@ -226,17 +226,27 @@ asio::awaitable<std::vector<HostAnswer>> copy_network(ApiContext& context,
   co_return failures;
 }
 
-/// Whether the network inspected is one over several hosts.
-bool spans(std::string_view inspection) {
-  const auto network = ObjectText::sliced(inspection);
-  return network && span_in(network->find("Labels")).has_value();
-}
-
 bool is_on_every_host(const std::string& network) {
   return network == "bridge" || network == "host" || network == "none" || network == "default";
 }
 
 }  // namespace
+
+bool is_herd_wide(std::string_view inspection) {
+  return span_in(slice_at(inspection, {"Labels"})).has_value();
+}
+
+asio::awaitable<std::vector<HostAnswer>> restore_network(ApiContext& context, std::string name,
+                                                         std::string definition) {
+  const auto claim = co_await claim_network(context, name);
+  const NetworkSearch search = co_await find_network(context, name, Query());
+  const auto holder = std::ranges::find(search.answers, 200, &HostAnswer::status);
+  if (holder != search.answers.end()) definition = holder->body;
+  if (definition.empty() || !search.local) co_return std::vector<HostAnswer>();
+  const std::vector here(1, context.herd.self());
+  if (is_herd_wide(definition)) co_return co_await extend_network(context, here, definition, true);
+  co_return co_await copy_network(context, here, definition);
+}
 
 asio::awaitable<std::vector<HostAnswer>> ensure_networks(ApiContext& context,
                                                          std::vector<HerdNode> hosts,
@@ -260,7 +270,7 @@ asio::awaitable<std::vector<HostAnswer>> ensure_networks(ApiContext& context,
     if (lacking.empty() || inspection == nullptr) continue;
     const auto claim = co_await claim_network(context, search.name);
     std::vector<HostAnswer> failed;
-    if (spans(*inspection)) {
+    if (is_herd_wide(*inspection)) {
       failed = co_await extend_network(context, std::move(lacking), *inspection);
     } else {
       failed = co_await copy_network(context, std::move(lacking), *inspection);

@@ -37,6 +37,14 @@ asio::awaitable<std::vector<HostAnswer>> ensure_networks(ApiContext& context,
                                                          std::vector<HerdNode> hosts,
                                                          std::vector<std::string> networks);
 
+/// Creates a network on this host as another host has it. If none has, it is created from
+/// `definition`, which is an earlier create_body_of() or empty. Returns the failures.
+asio::awaitable<std::vector<HostAnswer>> restore_network(ApiContext& context, std::string name,
+                                                         std::string definition);
+
+/// Whether the network inspected connects several hosts. Pure.
+bool is_herd_wide(std::string_view inspection);
+
 /// The body of POST /networks/create that creates a network like the one inspected. Pure.
 std::string create_body_of(std::string_view inspection, bool with_addresses);
 

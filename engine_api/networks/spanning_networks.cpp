@@ -159,7 +159,7 @@ asio::awaitable<HostAnswer> create_network(ApiContext& context, MakeOrder order,
 
 asio::awaitable<std::vector<HostAnswer>> extend_network(ApiContext& context,
                                                         std::vector<HerdNode> hosts,
-                                                        std::string inspection) {
+                                                        std::string inspection, bool may_be_gone) {
   const auto body = parse_json(create_body_of(inspection, false));
   std::vector<HostAnswer> failures;
   if (!body) co_return failures;
@@ -169,6 +169,7 @@ asio::awaitable<std::vector<HostAnswer>> extend_network(ApiContext& context,
   std::erase_if(hosts,
                 [&known](const HerdNode& host) { return known.holders.contains(host.view.name); });
   if (hosts.empty()) co_return failures;
+  if (known.holders.empty() && may_be_gone) known.span = span_in(slice_at(inspection, {"Labels"}));
   const std::vector<std::string> names = names_of(hosts);
   const Result<void> added =
       known.span ? add_ranges(*known.span, names, context.herd.nodes().size()) : Result<void>();

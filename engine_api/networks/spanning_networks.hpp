@@ -26,10 +26,11 @@ asio::awaitable<Result<NetworkClaim>> claim_network(ApiContext& context, std::st
 /// the claim.
 asio::awaitable<HostAnswer> create_network(ApiContext& context, MakeOrder order, json body);
 
-/// Creates a network on hosts that lack it. `inspection` is that of a host that has it. Returns the
-/// failures. The caller holds the claim.
+/// Creates a network on hosts that lack it. `inspection` is that of a host that has it or, with
+/// `may_be_gone`, that had it. Returns the failures. The caller holds the claim.
 asio::awaitable<std::vector<HostAnswer>> extend_network(ApiContext& context,
                                                         std::vector<HerdNode> hosts,
-                                                        std::string inspection);
+                                                        std::string inspection,
+                                                        bool may_be_gone = false);
 
 }  // namespace dockherd::engine_api
