@@ -1,7 +1,7 @@
 dockherd_folder(agent/state LINKS dockherd_config dockherd_engine_api)
 dockherd_folder(agent/actions WITH agent/state LINKS dockherd_agent_state)
-dockherd_folder(agent/store WITH agent/state LINKS dockherd_agent_actions)
-dockherd_folder(agent/claims WITH agent/state LINKS dockherd_agent_store)
+dockherd_folder(agent/store LINKS dockherd_agent_actions PkgConfig::SQLITE)
+dockherd_folder(agent/claims WITH agent/store LINKS dockherd_agent_store)
 
 dockherd_folder(agent/network LINKS dockherd_agent_state dockherd_programs_net)
 dockherd_folder(agent/ingress WITH agent/network LINKS dockherd_agent_network)

@@ -21,6 +21,7 @@
 #include "agent/node.hpp"
 #include "agent/reloaders.hpp"
 #include "agent/service_notifier.hpp"
+#include "agent/store/sqlite_database.hpp"
 #include "base/inherited_sockets.hpp"
 #include "base/limits.hpp"
 #include "base/log_output.hpp"
@@ -38,7 +39,7 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::uint16_t first_free_port = 1'024;
-constexpr std::chrono::seconds outdated_look{1};
+constexpr std::chrono::seconds outdated_look{1}, last_rounds_timeout{20};
 
 docker_client::EngineSettings engine_settings(const config::AgentConfig& config) {
   docker_client::EngineSettings engine;
@@ -60,6 +61,7 @@ class Agent {
   AgentEnd run();
 
  private:
+  Result<void> open_database();
   Result<void> build_users();
   void build_herd_api();
   Result<void> build_discoveries(const bus::NetworkInterface& interface);
@@ -93,6 +95,7 @@ class Agent {
   TaskGroup host_tasks_{io_.get_executor(), log_};  // Of programs_ and herd_api_.
   TaskGroup log_tasks_{io_.get_executor(), log_};
   std::unique_ptr<docker_client::EngineClient> docker_;
+  std::unique_ptr<SqliteDatabase> database_;  // May be null.
   trust::UserBook users_;
   std::unique_ptr<Gatekeeper> gatekeeper_;
   std::unique_ptr<bus::ZmqTransport> transport_;
@@ -103,6 +106,17 @@ class Agent {
   http_api::RequestMeter requests_;
   std::unique_ptr<HttpServers> servers_;
 };
+
+Result<void> Agent::open_database() {
+  if (!herd_settings_) return {};
+  HerdIdentity herd{config_.herd, {}};
+  for (const trust::HerdKey& key : config_.keys) herd.key_ids.insert(key.id());
+  const StateDirectory directory(herd_settings_->directory());
+  auto database = SqliteDatabase::open(io_.get_executor(), directory, herd, log_);
+  if (!database) return database.error();
+  database_ = std::move(*database);
+  return {};
+}
 
 Result<void> Agent::build_users() {
   if (config_.users_file) {
@@ -135,6 +149,8 @@ Result<void> Agent::build() {
   docker_ =
       std::make_unique<docker_client::EngineClient>(io_.get_executor(), engine_settings(config_));
 
+  // First, because build_users() uses up the user's consent to a new key.
+  if (auto opened = open_database(); !opened) return opened;
   if (auto built = build_users(); !built) return built;
   config::SettingsStore* const store = herd_settings_ ? &*herd_settings_ : nullptr;
 
@@ -168,6 +184,7 @@ Result<void> Agent::build() {
   if (!tls) return tls.error();
   ports.upstream_tls = *std::move(tls);
   ports.settings = store;
+  ports.database = database_.get();
   ports.keys = config_.keys;
   node_ = std::make_unique<Node>(std::move(ports), node_settings());
   build_herd_api();
@@ -275,6 +292,7 @@ AgentEnd Agent::run() {
 
 /// Empty when it is not.
 std::string Agent::why_outdated() const {
+  if (database_ && database_->is_damaged()) return "the database is damaged";
   if (herd_settings_ && herd_settings_->settings().values_of("setting") !=
                             config_.herd_settings->settings().values_of("setting"))
     return "a setting of the herd has changed";
@@ -316,6 +334,10 @@ asio::awaitable<void> Agent::run_until_signalled() {
   if (!outdated && config_.drain_on_stop.count() > 0) {
     notifier_.stop_takes(config_.drain_on_stop + longest_wind_down + 2 * limits::drain);
     co_await node_->drain(clock_.now() + config_.drain_on_stop);
+  }
+  if (!outdated && node_->has_standbys()) {
+    notifier_.stop_takes(last_rounds_timeout + 2 * limits::drain);
+    co_await node_->send_last_rounds(clock_.now() + last_rounds_timeout);
   }
   co_await stop();
 }

@@ -38,6 +38,7 @@ void Node::start() {
   status.is_after_0_1 = true;
   status.knows_exposure = true;
   status.runs_services = true;
+  status.has_database = parts_->local.has_database();
   status.is_linking = parts_->networks.will_link();
   herd.nodes.put(herd.self(), std::move(status));
 
@@ -94,6 +95,16 @@ asio::awaitable<http_api::ActionReply> Node::execute_action(std::string request,
 
 asio::awaitable<void> Node::drain(TimePoint deadline) {
   return parts_->moves.drain_before_stop(deadline);
+}
+
+asio::awaitable<void> Node::send_last_rounds(TimePoint deadline) {
+  return parts_->replicator.send_last_rounds(deadline);
+}
+
+bool Node::has_standbys() const {
+  return std::ranges::any_of(parts_->volumes.all(), [this](const auto& each) {
+    return each.second->primary == parts_->herd.settings.hostname && !each.second->standbys.empty();
+  });
 }
 
 std::string Node::greeting() const {

@@ -61,6 +61,9 @@ class Node final : public http_api::ActionApi, public herd_api::FiguresPort {
   engine_api::HerdPort& docker_herd();
   /// Moves the managed containers away before a stop.
   asio::awaitable<void> drain(TimePoint deadline);
+  /// Brings the standbys of this host's volumes up to date before a stop.
+  asio::awaitable<void> send_last_rounds(TimePoint deadline);
+  bool has_standbys() const;
 
   /// What this node knows: full container id -> owner, over the whole herd. For tests and metrics.
   std::map<std::string, NodeId> containers() const;

@@ -2,6 +2,7 @@
 
 #include "agent/controllers/health/cpu_controller.hpp"
 #include "agent/controllers/workloads/owners.hpp"
+#include "agent/runtime/replace/same_image.hpp"
 #include "agent/state/api_versions.hpp"
 #include "base/service_names.hpp"
 #include "base/version.hpp"
@@ -72,7 +73,11 @@ std::string NodeAssembly::task_named(const std::string& name) {
 
 std::vector<std::string> NodeAssembly::images_needed() {
   std::vector<std::string> needed = workloads.images_needed();
-  for (const std::string& image : services.images()) needed.push_back(image);
+  for (const std::string& image : services.images()) {
+    needed.push_back(image);
+    if (std::string alias = digest_alias_of(image); !alias.empty())
+      needed.push_back(std::move(alias));
+  }
   for (const std::string& image : volumes.images()) needed.push_back(image);
   return needed;
 }

@@ -17,6 +17,8 @@
 #include "agent/controllers/reschedule/superseded_watcher.hpp"
 #include "agent/controllers/services/secret_controller.hpp"
 #include "agent/controllers/services/service_controller.hpp"
+#include "agent/controllers/services/service_networks.hpp"
+#include "agent/controllers/services/spare_images.hpp"
 #include "agent/controllers/services/task_runner.hpp"
 #include "agent/controllers/standby/retirement.hpp"
 #include "agent/controllers/workloads/deletion.hpp"
@@ -88,14 +90,15 @@ struct NodeAssembly {
   engine_api::DockerService docker_api{api};
 
   // Store and runtime.
-  Store store{herd, daemons};
+  LocalStore local{herd, daemons, ports.database};
+  Store store{herd, local};
   VolumeBook volumes{herd, store};
   HostChooser chooser{herd, docker_api.host_finder()};
   Creator creator{herd, executor, claims, quotas, keys, chooser};
   ContainerService containers{herd, executor, docker_api.owner_inspection()};
   OwnContainers own_containers{herd, daemons, executor};
   ImageMemory images{herd, ports.docker};
-  Mover mover{herd, daemons, executor, chooser, quotas, images, handover};
+  Mover mover{herd, daemons, local, executor, chooser, quotas, images, handover};
 
   // Controllers of containers and hosts.
   ControlLoop loop{herd};
@@ -107,7 +110,7 @@ struct NodeAssembly {
   DiskController disks{herd, own_containers, monitored, loop};
   BandwidthController bandwidths{herd, monitored, ports.links, loop};
   UpdateController updates{herd, daemons, loop};
-  HostSwitch host_switch{herd, daemons, own_containers};
+  HostSwitch host_switch{herd, local, own_containers};
   Rebalancer rebalancer{herd, docker_herd, loop};
 
   // Controllers of jobs and clusters.
@@ -149,6 +152,8 @@ struct NodeAssembly {
       volumes};
   TaskRunner task_runner{herd,         store, loop,        services, service_tasks, task_operations,
                          task_secrets, mover, host_switch, volumes};
+  ServiceNetworks service_networks{herd, store, daemons, services, swarm_hosts, loop};
+  SpareImages spare_images{herd, daemons, services, swarm_hosts, executor.images(), loop};
 
   // Controllers of certificates.
   CertificateBook certificates{herd, store, loop, ingress, ports.keys};
@@ -158,7 +163,7 @@ struct NodeAssembly {
   // Controllers of standbys and backups.
   MountedVolumes mounted{herd, daemons};
   VolumeTools volume_tools{herd, daemons, networks, ports.volume_tools};
-  PrimaryGuard primaries{herd,           store,   volumes,      daemons,
+  PrimaryGuard primaries{herd,           store,   local,        volumes, daemons,
                          own_containers, mounted, volume_tools, loop};
   GroupFinder volume_groups{herd, store, volumes, mounted, primaries, loop};
   StandbyChooser standby_chooser{herd,        daemons, volumes,          services,
@@ -166,14 +171,14 @@ struct NodeAssembly {
   Replicator replicator{herd,         store,     volumes,         daemons, mounted,
                         volume_tools, primaries, standby_chooser, webhook, loop};
   CopyHolder copies{herd, store, volumes, daemons, mounted, volume_tools, loop};
-  Failover failover{herd, store, volumes, leader, swarm_hosts, webhook, loop};
+  Failover failover{herd, store, volumes, swarm_hosts, webhook, loop};
   Takeover takeover{herd,           store,  volumes,   daemons, executor,
                     own_containers, claims, primaries, copies,  loop};
   Retirement retirement{herd, volumes, daemons, mounted, volume_tools, copies, webhook, loop};
   Handover handover{herd, volumes, daemons, primaries, volume_groups, replicator, mover, loop};
   Restic restic{herd, store, volume_tools, ports.keys};
-  Backups volume_backups{herd,       volumes, daemons, primaries, volume_groups,
-                         replicator, copies,  restic,  webhook,   loop};
+  Backups volume_backups{herd,       store,  volumes, daemons, primaries, volume_groups,
+                         replicator, copies, restic,  webhook, loop};
   Restorer restorer{herd,      volumes,       daemons,    mounted,        volume_tools,
                     primaries, volume_groups, replicator, own_containers, restic};
 
@@ -181,7 +186,7 @@ struct NodeAssembly {
   WorkloadService workloads{herd,      store,    helpers,      book,           jobs,
                             task_host, clusters, cluster_host, member_replacer};
   MoveService moves{herd, daemons, own_containers, mover, updates, host_switch, workloads};
-  HostService hosts{herd, executor, moves};
+  HostService hosts{herd, store, executor, moves};
   RouteService routes{herd, ingress, certificates, certificate_controller};
   VolumeList volume_list{herd,      store,      volumes, daemons,  mounted,
                          primaries, replicator, copies,  takeover, volume_backups};

@@ -17,6 +17,7 @@ class SettingsStore {
   static Result<SettingsStore> open(const std::filesystem::path& directory,
                                     std::vector<std::string> key_ids);
 
+  std::filesystem::path directory() const { return file_.parent_path(); }
   const HerdSettings& settings() const { return settings_; }
   /// Returns whether anything was new. When that cannot be written, nothing has changed.
   Result<bool> merge(const HerdSettings& other);

@@ -93,7 +93,7 @@ ActionRoutes::ActionRoutes(Herd& herd, ActionExecutor& executor, Creator& creato
   add<ListTemplatesAction>(
       both, [&](auto&, auto&) { return ActionReply(200, encode_templates(creator.templates())); });
 
-  add<NodeInfoAction>(here, [&](auto&, auto&) { return ActionReply(200, executor.node_info()); });
+  add<NodeInfoAction>(here, [&](auto&, auto&) { return hosts.node_info(); });
   add<HasImageAction>(
       here, [&](auto& action, auto& call) { return executor.has_image(action, call.deadline); });
   add<RoomForAction>(here, [&](auto& action, auto&) { return executor.room_for(action); });

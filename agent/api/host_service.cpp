@@ -114,6 +114,12 @@ asio::awaitable<ActionReply> HostService::list_nodes(trust::Principal caller) {
                         shared_names(caller), herd_.settings.hostname, now);
 }
 
+ActionReply HostService::node_info() const {
+  const json findings = findings_of(store_.health());
+  if (findings.empty()) return {200, executor_.node_info()};
+  return {200, with_members(executor_.node_info(), "\"store_findings\":" + dump_json(findings))};
+}
+
 asio::awaitable<ActionReply> HostService::set_schedulable(CordonAction action) {
   const TimePoint deadline = peers_.task_deadline();
   if (!action.hostname) co_return co_await set_own_schedulable(action.schedulable, deadline);

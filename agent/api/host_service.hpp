@@ -7,16 +7,19 @@
 #include "agent/actions/list_memory.hpp"
 #include "agent/api/move_service.hpp"
 #include "agent/runtime/action_executor.hpp"
+#include "agent/store/store.hpp"
 
 namespace dockherd::agent {
 
 class HostService {
  public:
-  HostService(Herd& herd, ActionExecutor& executor, MoveService& moves)
-      : herd_(herd), executor_(executor), moves_(moves), peers_(herd) {}
+  HostService(Herd& herd, const Store& store, ActionExecutor& executor, MoveService& moves)
+      : herd_(herd), store_(store), executor_(executor), moves_(moves), peers_(herd) {}
 
   asio::awaitable<ActionReply> list(ListAction action);
   asio::awaitable<ActionReply> list_nodes(trust::Principal caller);
+  /// This host's row in that list.
+  ActionReply node_info() const;
   asio::awaitable<ActionReply> set_schedulable(CordonAction action);
   /// This host is uncordoned or cordoned. Returns once all peers have confirmed, or at `deadline`.
   asio::awaitable<ActionReply> set_own_schedulable(bool schedulable, TimePoint deadline);
@@ -27,6 +30,7 @@ class HostService {
   SharedNames shared_names(const trust::Principal& caller) const;
 
   Herd& herd_;
+  const Store& store_;
   ActionExecutor& executor_;
   MoveService& moves_;
   HerdClient peers_;

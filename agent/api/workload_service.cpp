@@ -84,7 +84,7 @@ asio::awaitable<Result<json>> WorkloadService::take_step_on_body(std::string ste
 }
 
 bool WorkloadService::forget(const std::string& host) {
-  const auto all = store_.all();
+  const auto all = store_.with_replicas();
   const auto awaits_host = [&host](const RecordTable::Version& record) {
     const auto work = body_of<Workload>(*record);
     return record->all_hosts().contains(host) || (work && work->used.contains(host));

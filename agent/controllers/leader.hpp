@@ -11,8 +11,8 @@ namespace dockherd::agent {
 /// By then a new agent has met the others, and has heard of their records.
 inline constexpr std::chrono::seconds records_known_after{2};
 
-/// Also the controller of the records themselves: it settles versions that are in doubt, and
-/// replaces replicas whose hosts stay away.
+/// Also the controller of the records themselves: it settles versions that are in doubt, completes
+/// removals, and replaces replicas whose hosts stay away.
 class Leader {
  public:
   Leader(Herd& herd, Store& store, ControlLoop& loop);
@@ -30,11 +30,14 @@ class Leader {
 
  private:
   void repair_records();
-  void rewrite(const std::string& key);
+  Duration catch_up();
+  void rewrite(const Record& record);
 
   Herd& herd_;
   Store& store_;
   ControlLoop& loop_;
+  std::set<std::string> behind_;  // The keys that catch_up() found in its last round.
+  TimePoint next_removal_retry_{};
 };
 
 }  // namespace dockherd::agent

@@ -24,6 +24,7 @@
 
 namespace dockherd::agent {
 
+class Database;
 class IngressRelay;
 class LinkPort;
 class NamesPort;
@@ -43,6 +44,7 @@ struct NodePorts {
   IngressRelay* relay = nullptr;  ///< Null: each host serves its own published ports only.
   engine_api::NodeCaller* caller = nullptr;  ///< Null: daemons and agents are called by HTTP.
   VolumeToolPort* volume_tools = nullptr;    ///< Null: helpers are attached to by HTTP.
+  Database* database = nullptr;              ///< Null: records are kept in labels.
   http::UpstreamTls upstream_tls = {};
   trust::HerdKeys keys = {};  ///< For secrets; empty in a herd without a key.
 };

@@ -1,53 +1,44 @@
-// Keeps small values on this host across restarts of the agent. Each value is the label of an empty
-// volume, so the agent needs no folder of its own. Labels cannot change: a new version of a value
-// is a new volume, after which the old one is removed.
-//
-// A prune removes these volumes too, and their users write them again. Driver options would keep
-// prunes away, but Docker 20.10 does not start after a power cut has left the options' file empty.
+// Keeps values on this host across restarts and power cuts: in the agent's database, or in labels
+// where the agent has no state directory.
 #pragma once
 
-#include <optional>
-#include <string>
-#include <vector>
-
-#include "agent/state/host_daemon.hpp"
+#include "agent/state/herd.hpp"
+#include "agent/store/label_store.hpp"
+#include "base/shared_end.hpp"
 
 namespace dockherd::agent {
 
-/// How the volumes of one kind of value are recognized. This is a stored format.
-struct LocalKind {
-  const char* label;
-  const char* prefix;  ///< Of the volumes' names.
-  /// Whether the volumes have the herd as their owner. Otherwise they have no other label at all.
-  /// Either way an operator cannot forge one, because their volumes always get an owner.
-  bool has_owner;
-};
-
-struct LocalEntry {
-  std::string name;  ///< The volume's.
-  std::string text;
-};
-
-/// The body of POST /volumes/create. Pure.
-json volume_for(const LocalKind& kind, const LocalEntry& entry);
-/// Nothing for a volume of another kind. Pure.
-std::optional<LocalEntry> entry_in(const LocalKind& kind, const json& volume);
-
+/// One for each node. All calls wait until the labels of an earlier release have been imported.
 class LocalStore {
  public:
-  LocalStore(const Daemons& daemons, LocalKind kind) : daemons_(daemons), kind_(kind) {}
+  /// `database` may be null.
+  LocalStore(Herd& herd, const Daemons& daemons, Database* database);
 
-  asio::awaitable<Result<std::vector<LocalEntry>>> list() const;
-  /// Waits for the daemon to be up, and then lists. Gives up after `most_tries`; 0: never.
-  asio::awaitable<Result<std::vector<LocalEntry>>> load(int most_tries = 0) const;
-  asio::awaitable<Result<void>> write(std::string name, json value) const;
-  asio::awaitable<Result<void>> remove(std::string name) const;
-  /// False, too, when the daemon does not answer.
-  asio::awaitable<bool> is_missing(std::string name) const;
+  /// If not, the store needs the daemon, and a name can be written only once.
+  bool has_database() const { return database_ != nullptr && !database_->is_downgrading(); }
+
+  /// Gives up after `max_tries` failures; 0: never.
+  asio::awaitable<Result<std::vector<LocalEntry>>> load(const LocalKind& kind, int max_tries = 0);
+  asio::awaitable<Result<void>> write(const LocalKind& kind, std::string name, json value);
+  asio::awaitable<Result<void>> remove(const LocalKind& kind, std::string name);
+  /// Whether a prune has removed the value's label. Never so with a database.
+  asio::awaitable<bool> was_pruned(const LocalKind& kind, std::string name);
+
+  /// Why the last call to the database or the migration failed; empty if it succeeded.
+  const std::string& failure() const { return failure_; }
+  std::vector<std::string> damaged_files() const;
 
  private:
+  asio::awaitable<void> open();
+  asio::awaitable<Result<void>> commit(std::string name, std::optional<std::string> text);
+  bool uses_label(const LocalKind& kind) const;
+  void note_outcome(const Result<void>& outcome);
+
+  Herd& herd_;
   const Daemons& daemons_;
-  LocalKind kind_;
+  Database* database_;
+  std::shared_ptr<SharedEnd> opening_;  // The current attempt; null once the store is open.
+  std::string failure_;
 };
 
 }  // namespace dockherd::agent

@@ -1,26 +1,13 @@
 #include "agent/store/record.hpp"
 
 #include <algorithm>
+#include <tuple>
+#include <utility>
 
 #include "agent/state/reschedule_rules.hpp"
 #include "base/ranking.hpp"
 
 namespace dockherd::agent {
-
-namespace {
-
-/// A change of hosts that reached only a new host, of a record that has been removed since: most of
-/// the former hosts have answered, and none has a copy.
-bool is_left_over(const Record& record, const std::set<std::string>& with,
-                  const std::set<std::string>& without) {
-  const auto among = [&record](const std::set<std::string>& hosts) {
-    return std::ranges::count_if(
-        record.former, [&hosts](const std::string& host) { return hosts.contains(host); });
-  };
-  return !record.is_sure && among(with) == 0 && 2 * among(without) > std::ssize(record.former);
-}
-
-}  // namespace
 
 std::set<std::string> Record::all_hosts() const {
   std::set<std::string> all(hosts.begin(), hosts.end());
@@ -28,13 +15,50 @@ std::set<std::string> Record::all_hosts() const {
   return all;
 }
 
+std::set<std::string> Record::possible_holders() const {
+  std::set<std::string> all = all_hosts();
+  all.insert(strays.begin(), strays.end());
+  if (has_stray_copies && strays.empty()) all.insert("");
+  return all;
+}
+
+void Record::move_to(std::vector<std::string> next) {
+  strays = possible_holders();
+  former = std::exchange(hosts, std::move(next));
+  for (const std::string& host : hosts) strays.erase(host);
+  has_stray_copies = !strays.empty();
+}
+
+bool Record::is_unrelated_to(const Record& other) const {
+  return !lineage.empty() && !other.lineage.empty() && lineage != other.lineage;
+}
+
+bool Record::supersedes(const Record& other) const {
+  if (is_void != other.is_void) {
+    const Record &tombstone = is_void ? *this : other, &version = is_void ? other : *this;
+    // An earlier release neither knows old tombstones nor starts a lineage.
+    const bool may_be_new = version.lineage.empty() && version.written > tombstone.written &&
+                            version.stamp.era() < tombstone.stamp.era();
+    if (may_be_new || is_unrelated_to(other)) return other.is_void;
+  }
+  return std::tie(stamp, is_void, is_sure) > std::tie(other.stamp, other.is_void, other.is_sure);
+}
+
 bool Record::is_agreed_by(const std::set<std::string>& some,
                           const std::set<std::string>& forgotten) const {
+  return is_known_to(some, some, forgotten);
+}
+
+bool Record::is_known_to(const std::set<std::string>& answered,
+                         const std::set<std::string>& reliable,
+                         const std::set<std::string>& forgotten) const {
+  const auto is_settled = [&](const std::string& host) {
+    return answered.contains(host) || forgotten.contains(host);
+  };
   for (const std::vector<std::string>* group : {&hosts, &former}) {
     std::vector<std::string> here, away;
-    for (const std::string& host : *group) (some.contains(host) ? here : away).push_back(host);
-    const auto is_forgotten = [&](const std::string& host) { return forgotten.contains(host); };
-    if (!may_reschedule(here, away) && !std::ranges::all_of(away, is_forgotten)) return false;
+    for (const std::string& host : *group) (reliable.contains(host) ? here : away).push_back(host);
+    if (!may_reschedule(here, away) && !std::ranges::all_of(away, is_settled)) return false;
   }
   return true;
 }
@@ -54,21 +78,29 @@ Result<RecordVote> vote_from(const json& answer, bool to_promise) {
   auto promised = struct_from<Stamp>(member_at(answer, {"promised"}), "its promise");
   if (!promised) return promised.error();
   RecordVote vote{yes.get<bool>(), std::move(*promised), Record()};
+  if (answer.contains("tombstone")) {
+    auto tombstone = record_from(answer["tombstone"], "its tombstone");
+    if (!tombstone) return tombstone.error();
+    vote.tombstone = std::move(*tombstone);
+  }
   if (!vote.yes || !to_promise) return vote;
   auto record = record_from(member_at(answer, {"card"}), "its copy");
   if (!record) return record.error();
   vote.record = std::move(*record);
+  vote.is_reliable = !vote.record.key.empty() && member_at(answer, {"reliable"}) != false;
   return vote;
 }
 
 void to_json(json& value, const Replica& copy) {
   value = {{"key", copy.key}, {"promised", copy.promised}, {"card", copy.record}};
+  if (!copy.generation.empty()) value["generation"] = copy.generation;
 }
 
 void from_json(const json& value, Replica& copy) {
   read_member(value, "key", copy.key);
   read_member(value, "promised", copy.promised);
   read_member(value, "card", copy.record);
+  read_member(value, "generation", copy.generation);
 }
 
 bool Replica::promise(const Stamp& term) {
@@ -83,41 +115,22 @@ bool Replica::take(Record version) {
   return true;
 }
 
-RecordReading read_copies(const Record& expected, const std::map<std::string, Record>& by_host,
-                          const std::set<std::string>& forgotten, std::int64_t now) {
-  const Record* newest = expected.is_sure && !expected.is_void ? &expected : nullptr;
-  std::set<std::string> all, with, without;
-  for (const auto& [host, record] : by_host) {
-    const bool has_it =
-        !record.key.empty() && !(expected.is_void && record.stamp <= expected.stamp);
-    all.insert(host);
-    (has_it ? with : without).insert(host);
-    if (has_it && (newest == nullptr || record.stamp > newest->stamp)) newest = &record;
+RecordReading read_copies(const Record& expected, const std::map<std::string, RecordVote>& votes,
+                          const std::set<std::string>& forgotten, std::int64_t era) {
+  const Record* newest = &expected;
+  std::set<std::string> answered, reliable;
+  for (const auto& [host, vote] : votes) {
+    answered.insert(host);
+    if (vote.is_reliable) reliable.insert(host);
+    if (!vote.record.key.empty() && vote.record.supersedes(expected) &&
+        vote.record.supersedes(*newest))
+      newest = &vote.record;
   }
-  RecordReading reading{newest == nullptr ? expected : *newest};
-  Record& record = reading.newest;
-  // A host that has nothing has missed a young record, and may have forgotten the removal of an old
-  // one. A record from the future was written by another clock, and may be of any age.
-  const bool is_old = newest != nullptr &&
-                      std::chrono::abs(std::chrono::seconds(now - record.written)) > record_memory;
-  const bool was_removed =
-      is_old && !record.is_agreed_by(with, forgotten) && record.is_agreed_by(without, forgotten);
-  if (newest == nullptr || was_removed || is_left_over(record, with, without)) {
-    record.is_void = true;
-    record.body = json();
-    reading.is_complete = newest != nullptr || record.is_agreed_by(without, forgotten);
-    return reading;
-  }
-  // When only forgotten hosts could tell whether it was missed or removed, the record is kept.
-  const std::set<std::string> hosts = record.all_hosts();
-  const auto is_forgotten = [&](const std::string& host) { return forgotten.contains(host); };
-  const auto is_heard = [&](const std::string& host) {
-    return all.contains(host) || is_forgotten(host);
-  };
-  reading.is_complete =
-      record.is_agreed_by(is_old ? with : all, forgotten) ||
-      (std::ranges::any_of(hosts, is_forgotten) && std::ranges::all_of(hosts, is_heard));
-  return reading;
+  if (newest->is_void) return {*newest, newest->is_agreed_by(answered, forgotten)};
+  // Somebody has started a later era, so any single host may have gone on without the others.
+  if (era > newest->stamp.era()) reliable.clear();
+  return {*newest, newest->is_known_to(answered, reliable, forgotten),
+          !newest->is_known_to(answered, reliable, {})};
 }
 
 std::vector<std::string> with_more_hosts(const std::string& key, std::vector<std::string> hosts,

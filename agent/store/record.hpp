@@ -1,5 +1,5 @@
-// A record is all that the herd knows of one job or cluster. Three hosts hold it, and a change
-// counts once two of them have it. Pure.
+// A record is all that the herd knows of one service, job or the like. Three hosts hold it, and a
+// change counts once two of them have it. Pure.
 #pragma once
 
 #include <chrono>
@@ -15,11 +15,10 @@
 namespace dockherd::agent {
 
 inline constexpr std::size_t replicas_of_a_record = 3;
-/// For this long a removed record is remembered. Records in use are written more often than that.
-inline constexpr std::chrono::minutes record_memory{10};
 
-/// See Record::is_lasting_removal().
-inline constexpr std::chrono::days lasting_removal{90};
+/// The upper bits of a term are its era. A writer starts a new era when it goes on without hosts
+/// that could be a quorum by themselves. Whatever those hosts write then has a lower stamp.
+inline constexpr std::int64_t terms_per_era = std::int64_t{1} << 44;
 
 /// Orders the versions of a record. A writer takes a new term, and counts its writes in it from 1.
 struct Stamp {
@@ -27,6 +26,7 @@ struct Stamp {
   std::string writer;
   std::int64_t count = 0;
 
+  std::int64_t era() const { return term / terms_per_era; }
   auto operator<=>(const Stamp&) const = default;
 };
 DOCKHERD_JSON_STRUCT(Stamp, term, writer, count)
@@ -40,32 +40,36 @@ struct Record {
   json body;                        ///< Null: it was removed.
   bool is_sure = false;             ///< Enough hosts are known to have taken this version.
   bool is_void = false;             ///< No host needs this version or an older one any more.
-  /// A host was replaced, and may still have an old copy. So a removal is not made void, but is
-  /// kept until that copy has expired.
+  /// Hosts that were replaced and may still have a copy. A removal is void only once they have
+  /// accepted it, too. Earlier releases keep the flag, but drop the names.
+  std::set<std::string> strays;
   bool has_stray_copies = false;
+  /// Chosen at random by a writer that knows of no earlier record with this key. Earlier releases
+  /// drop it.
+  std::string lineage;
 
   std::set<std::string> all_hosts() const;
+  /// All hosts that may have a copy. An empty name stands for hosts that are not known.
+  std::set<std::string> possible_holders() const;
+  /// Begins a change of hosts.
+  void move_to(std::vector<std::string> next);
 
-  /// Whether a majority of its hosts may have been forgotten since it was written.
-  bool may_be_outdated(std::int64_t now) const {
-    return !body.is_null() && (hosts.size() < replicas_of_a_record ||
-                               std::chrono::seconds(now - written) > record_memory);
-  }
+  bool is_unrelated_to(const Record& other) const;
+  /// By stamp, except that an old tombstone never removes an unrelated record of the same key.
+  bool supersedes(const Record& other) const;
 
-  /// A removal that was missed by a majority of the hosts of an old copy. If it were forgotten as
-  /// early as other removals, those hosts would bring the record back.
-  bool is_lasting_removal(std::int64_t now) const {
-    return body.is_null() && has_stray_copies && !is_void && hosts.size() < replicas_of_a_record &&
-           std::chrono::seconds(now - written) < lasting_removal;
-  }
   /// Whether they are a majority of its hosts, and of the former ones. Of two hosts the first by
   /// name is enough. Without a majority, all that are not `forgotten` are needed: a majority of
   /// those alone could have missed a version that a forgotten host has helped to write.
   bool is_agreed_by(const std::set<std::string>& some,
                     const std::set<std::string>& forgotten) const;
+  /// Whether the copies of the hosts that have `answered` include the last acknowledged version, if
+  /// that still exists. Only `reliable` hosts count towards a majority.
+  bool is_known_to(const std::set<std::string>& answered, const std::set<std::string>& reliable,
+                   const std::set<std::string>& forgotten) const;
 };
-DOCKHERD_JSON_STRUCT(Record, key, stamp, hosts, former, written, body, is_sure, is_void,
-                     has_stray_copies)
+DOCKHERD_JSON_STRUCT(Record, key, stamp, hosts, former, written, body, is_sure, is_void, strays,
+                     has_stray_copies, lineage)
 
 /// As struct_from(), and fails for a version without a stamp or without hosts, on which any hosts
 /// would agree. An empty record is valid.
@@ -76,6 +80,7 @@ struct Replica {
   std::string key;
   Stamp promised;  ///< It accepts no version with an earlier stamp.
   Record record;
+  std::string generation;  ///< The disk's, when a writer last stored the record here.
 
   /// Both return false when a writer with a later stamp has come first.
   bool promise(const Stamp& term);
@@ -89,6 +94,9 @@ struct RecordVote {
   bool yes = false;
   Stamp promised;
   Record record;  ///< What it holds. Only a yes to "promise" tells it.
+  /// The host has a copy, and no reason to believe that it has lost a later one.
+  bool is_reliable = false;
+  Record tombstone = {};  ///< A void removal that it remembers; else empty.
 };
 
 /// Fails for anything but a whole answer: a damaged one must not count as "I hold nothing".
@@ -96,13 +104,15 @@ Result<RecordVote> vote_from(const json& answer, bool to_promise);
 
 /// What the copies of some hosts say.
 struct RecordReading {
-  Record newest;             ///< Void when the record is gone, or never was.
+  Record newest;             ///< Its body is null when the record was removed, or never existed.
   bool is_complete = false;  ///< No other host can have a later version that counts.
+  bool overrides_forgotten = false;  ///< It is complete only because hosts were forgotten.
 };
 
-/// `expected` has the hosts that were asked. `now`: seconds since 1970.
-RecordReading read_copies(const Record& expected, const std::map<std::string, Record>& by_host,
-                          const std::set<std::string>& forgotten, std::int64_t now);
+/// `expected` is the newest version that the writer has heard of. If there is none, it is void and
+/// has the hosts that were asked. `votes` are the promises for a term of that `era`, by host.
+RecordReading read_copies(const Record& expected, const std::map<std::string, RecordVote>& votes,
+                          const std::set<std::string>& forgotten, std::int64_t era);
 
 /// Adds hosts of `present` to `hosts` until there are three. All agents choose the same ones.
 std::vector<std::string> with_more_hosts(const std::string& key, std::vector<std::string> hosts,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/hex.hpp"
 #include "base/text.hpp"
 
 namespace dockherd::agent {
@@ -27,16 +28,36 @@ bool is_refused_by_any(const StepAnswers& answers) {
   });
 }
 
-std::set<std::string> voters_of(const std::map<std::string, Record>& votes) {
+/// The votes of the hosts that have said yes.
+std::map<std::string, RecordVote> votes_in(const StepAnswers& answers, bool to_promise) {
+  std::map<std::string, RecordVote> votes;
+  for (const auto& [host, answer] : answers) {
+    if (auto vote = vote_in(answer, to_promise); vote && vote->yes) votes[host] = *std::move(vote);
+  }
+  return votes;
+}
+
+std::set<std::string> hosts_that_accepted(const StepAnswers& answers) {
   std::set<std::string> hosts;
-  for (const auto& [host, record] : votes) hosts.insert(host);
+  for (const auto& [host, vote] : votes_in(answers, false)) hosts.insert(host);
   return hosts;
+}
+
+std::string absence_text(const std::vector<std::string>& hosts) {
+  if (hosts.empty()) return "";
+  return "its record is on hosts that are away: " + join(hosts) +
+         " (\"dockherd forget\" those that are gone for good)";
 }
 
 }  // namespace
 
-RecordWriter::RecordWriter(Herd& herd, RecordTable& table)
-    : herd_(herd), table_(table), writing_(herd.tasks.executor()) {
+RecordWriter::RecordWriter(Herd& herd, RecordTable& table, const Replicas& replicas,
+                           const DiskWatcher& disk)
+    : herd_(herd),
+      table_(table),
+      replicas_(replicas),
+      disk_(disk),
+      writing_(herd.tasks.executor()) {
   herd.events.peer_needs_state.connect(
       [this](const NodeId& peer) { forgotten_.erase(herd_.hostname_of(peer)); });
 }
@@ -68,104 +89,151 @@ std::vector<std::string> RecordWriter::next_hosts(const Record& record,
              : hosts;
 }
 
+std::vector<std::string> RecordWriter::absent_hosts(const Record& record,
+                                                    const std::set<std::string>& present) const {
+  std::vector<std::string> absent;
+  for (const std::string& host : record.all_hosts()) {
+    if (!present.contains(host) && !is_forgotten(host)) absent.push_back(host);
+  }
+  return absent;
+}
+
+/// Only a write finds out whether the copies of other hosts are reliable.
+std::vector<std::string> RecordWriter::awaited_hosts(const Record& record,
+                                                     const std::set<std::string>& present) const {
+  std::vector<std::string> absent = absent_hosts(record, present);
+  if (absent.empty()) return absent;
+  std::set<std::string> reliable = record.all_hosts();
+  std::erase_if(reliable, [&present](const std::string& host) { return !present.contains(host); });
+  if (!replicas_.is_reliable(record.key)) reliable.erase(herd_.settings.hostname);
+  if (record.is_known_to(present, reliable, forgotten_)) absent.clear();
+  return absent;
+}
+
 std::string RecordWriter::why_stuck(const Record& record,
                                     const std::set<std::string>& present) const {
-  if (record.is_agreed_by(present, forgotten_)) return "";
-  std::vector<std::string> away;
-  for (const std::string& host : record.all_hosts()) {
-    if (!present.contains(host) && !is_forgotten(host)) away.push_back(host);
-  }
-  return "its record is on hosts that are away: " + join(away) +
-         " (\"dockherd forget\" those that are gone for good)";
+  return absence_text(awaited_hosts(record, present));
 }
 
 Error RecordWriter::not_agreed(const Record& record, const StepAnswers& answers,
                                bool to_promise) const {
-  std::string why = why_stuck(record, working_hosts(herd_));
+  const std::set<std::string> present = disk_.storing_hosts();
+  std::string why = record.is_void ? "" : why_stuck(record, present);
   for (const auto& [host, answer] : answers) {
     const auto vote = vote_in(answer, to_promise);
     if (why.empty() && !vote)
       why = "its record cannot be written: " + of_host(host, vote.error()).message;
   }
+  if (why.empty() && !is_refused_by_any(answers)) why = absence_text(absent_hosts(record, present));
   return {errc::peer_lost,
           record.key + ": " + (why.empty() ? "others change it, too; try again" : why)};
 }
 
-/// The hosts that have said yes, and what they hold.
-std::map<std::string, Record> RecordWriter::votes_in(const StepAnswers& answers, bool to_promise) {
-  std::map<std::string, Record> votes;
+void RecordWriter::note_answers(const std::string& key, const StepAnswers& answers) {
   for (const auto& [host, answer] : answers) {
-    auto vote = vote_in(answer, to_promise);
+    auto vote = vote_in(answer, false);
     if (!vote) continue;
-    term_ = std::max(term_, vote->promised.term);
-    if (vote->yes) votes[host] = std::move(vote->record);
+    term_ = std::max(term_, vote->promised.term % terms_per_era);
+    if (const std::int64_t era = vote->promised.era(); era > 0 && !vote->yes)
+      eras_[key] = std::max(eras_[key], era);
+    table_.learn(std::move(vote->tombstone));
   }
-  return votes;
 }
 
-/// The newest version, with the stamp of the new term.
-asio::awaitable<Result<Record>> RecordWriter::begin_term(std::string key,
-                                                         std::vector<std::string> hosts) {
-  Record expected = table_.last_of(key), question;
-  if (expected.key.empty() || expected.is_void) {
-    expected.hosts = hosts.empty() ? with_more_hosts(key, {}, working_hosts(herd_)) : hosts;
-    expected.former.clear();
-  }
-  if (expected.hosts.empty()) co_return Error(errc::daemon_down, "no daemon of the herd answers");
-  expected.key = question.key = key;
-  // By the time, too: a new record comes after any old one of its name that a host brings back.
-  term_ = std::max({term_, expected.stamp.term, wall_seconds(herd_) * 1'000}) + 1;
-  question.stamp = {term_, herd_.self().short_hex(), 0};
+/// Succeeds only with a complete reading.
+asio::awaitable<Result<RecordReading>> RecordWriter::ask_for_promises(Record expected, Stamp term) {
+  Record question;
+  question.key = expected.key;
+  question.stamp = term;
   const auto read = [&](const StepAnswers& answers) {
-    return read_copies(expected, votes_in(answers, true), forgotten_, wall_seconds(herd_));
+    return read_copies(expected, votes_in(answers, true), forgotten_, term.era());
   };
   const std::function enough = [&](const StepAnswers& answers) {
-    // Hosts that were forgotten can be a majority of a record that the others have removed since.
-    // So every host that is there is heard, unless three hosts have written the record lately.
+    // Hosts that were forgotten can return as a majority of a record that has gone on without them.
+    // So a version that was only read from a disk is checked with every host that is present.
     const RecordReading reading = read(answers);
     return reading.is_complete && reading.newest.hosts.size() >= replicas_of_a_record &&
-           !reading.newest.may_be_outdated(wall_seconds(herd_));
+           (expected.is_sure || reading.newest.is_void);
   };
   for (std::set<std::string> asked = expected.all_hosts();;) {
     const auto answers =
         co_await ask_hosts(herd_, asked, "promise", question, herd_.settings.task_timeout, enough);
+    note_answers(expected.key, answers);
     RecordReading reading = read(answers);
-    Record& record = reading.newest;
-    // Of two hosts the first is enough. But the other may know of an old record of that name with a
-    // higher term, which a host that returns would put in the place of the new one.
-    if (record.hosts.size() < replicas_of_a_record && is_refused_by_any(answers))
-      co_return not_agreed(record, answers, true);
-    if (reading.is_complete) {
-      record.is_sure = true;
-      if (record.is_void && !expected.is_void && record.stamp != Stamp()) {
-        table_.announce(record, true);
-        co_return Error(errc::peer_lost, key + " has been removed");
-      }
-      record.stamp = question.stamp;
-      co_return std::move(record);
-    }
+    const Record& record = reading.newest;
+    // A refusal or an announcement may come from a host that has gone on without this quorum.
+    const Record heard = table_.last_of(expected.key);
+    const bool is_behind = heard.supersedes(record) &&
+                           (heard.stamp != record.stamp || heard.is_void != record.is_void);
+    const bool needs_all = record.hosts.size() < replicas_of_a_record || !expected.is_sure;
+    if (is_behind || (needs_all && is_refused_by_any(answers)))
+      co_return Error(errc::peer_lost, record.key + ": others change it, too; try again");
+    if (reading.is_complete) co_return reading;
     const std::size_t before = asked.size();
     asked.merge(record.all_hosts());
     if (asked.size() == before) co_return not_agreed(record, answers, true);
   }
 }
 
-asio::awaitable<Result<void>> RecordWriter::commit(Record record, bool is_urgent) {
+/// A snapshot of its only host would be a quorum by itself, so this starts a new era.
+bool RecordWriter::outgrows_one_host(const Record& record) {
+  return !record.is_void && record.hosts.size() == 1 && record.former.empty() &&
+         next_hosts(record, disk_.storing_hosts()) != record.hosts;
+}
+
+/// Returns the newest version, with the stamp of the new term.
+asio::awaitable<Result<RecordReading>> RecordWriter::begin_term(std::string key,
+                                                                std::vector<std::string> hosts) {
+  Record expected = table_.last_of(key);
+  if (expected.key.empty() || expected.is_void) {
+    expected.key = key;
+    expected.is_void = true;
+    expected.hosts = hosts.empty() ? with_more_hosts(key, {}, disk_.storing_hosts()) : hosts;
+    expected.former.clear();
+    expected.strays.clear();
+    expected.has_stray_copies = false;
+  }
+  if (expected.hosts.empty()) co_return Error(errc::daemon_down, "no daemon of the herd answers");
+  for (auto era = std::max(expected.stamp.era(), eras_.contains(key) ? eras_[key] : 0);; ++era) {
+    // Any term that no host refuses is safe. The clock is a good first guess.
+    const std::int64_t guess = std::min(wall_seconds(herd_) * 1'000, terms_per_era / 2);
+    term_ = std::max({term_, expected.stamp.term % terms_per_era, guess}) + 1;
+    const Stamp term{era * terms_per_era + term_, herd_.self().short_hex(), 0};
+    auto asking = ask_for_promises(expected, term);
+    auto reading = co_await std::move(asking);
+    if (!reading) co_return reading;
+    Record& record = reading->newest;
+    if ((reading->overrides_forgotten || outgrows_one_host(record)) && era == record.stamp.era())
+      continue;
+    if (record.stamp == Stamp()) record.lineage = hex_of(herd_.random());
+    record.stamp = term;
+    co_return reading;
+  }
+}
+
+asio::awaitable<Result<void>> RecordWriter::commit(Record record, bool overrides_forgotten,
+                                                   bool is_urgent) {
   const bool removes = record.body.is_null();
+  const std::set<std::string> asked = removes ? record.possible_holders() : record.all_hosts();
+  const std::set<std::string> excused = overrides_forgotten ? forgotten_ : std::set<std::string>();
   const auto is_agreed = [&](const StepAnswers& answers) {
-    return record.is_agreed_by(voters_of(votes_in(answers, false)), forgotten_);
+    return record.is_agreed_by(hosts_that_accepted(answers), excused);
   };
+  // The first of two hosts is a quorum, but the change should survive the loss of its disk.
+  const bool is_small = record.hosts.size() < replicas_of_a_record;
   const std::function enough = [&](const StepAnswers& answers) {
-    return !removes && is_agreed(answers);
+    return !removes && !is_small && is_agreed(answers);
   };
   record.is_sure = record.is_void = false;
   record.written = wall_seconds(herd_);
-  const auto answers = co_await ask_hosts(herd_, record.all_hosts(), "take", record,
-                                          herd_.settings.task_timeout, enough);
-  if (!is_agreed(answers)) co_return not_agreed(record, answers, false);
+  const auto answers =
+      co_await ask_hosts(herd_, asked, "take", record, herd_.settings.task_timeout, enough);
+  note_answers(record.key, answers);
+  if (!is_agreed(answers) || (is_small && is_refused_by_any(answers)))
+    co_return not_agreed(record, answers, false);
+  if (!is_refused_by_any(answers)) eras_.erase(record.key);
   record.is_sure = true;
-  record.is_void = removes && !record.has_stray_copies &&
-                   voters_of(votes_in(answers, false)) == record.all_hosts();
+  record.is_void = removes && hosts_that_accepted(answers) == asked;
   table_.announce(std::move(record), is_urgent || removes);
   co_return Result<void>();
 }
@@ -175,25 +243,31 @@ asio::awaitable<Result<void>> RecordWriter::try_change(std::string key, RecordEd
                                                        std::vector<std::string> hosts) {
   const KeyedMutex::Lock lock = co_await writing_.lock(key);
   const std::int64_t meetings = table_.meetings();
-  Result<Record> record = table_.last_of(key);
-  const bool goes_on = leads(*record) && !written_[key].is_spent;
-  if (!goes_on) record = co_await begin_term(key, std::move(hosts));
-  if (!record) co_return record.error();
-  if (auto done = edit(record->body); !done) co_return done.error();
-  if (dump_json(record->body).size() > most_record_bytes)
-    co_return Error(errc::too_large, key + " has more than 2 MiB");
-  if (!record->former.empty()) {
-    if (goes_on) record->former.clear();
-  } else if (std::vector<std::string> next = next_hosts(*record, working_hosts(herd_));
-             next != record->hosts) {
-    record->former = std::exchange(record->hosts, std::move(next));
-    record->has_stray_copies |= record->all_hosts().size() > record->hosts.size();
+  Record record = table_.last_of(key);
+  const bool goes_on = leads(record) && !written_[key].is_spent && !outgrows_one_host(record);
+  bool overrides_forgotten = false;
+  if (!goes_on) {
+    auto reading = co_await begin_term(key, std::move(hosts));
+    if (!reading) co_return reading.error();
+    record = std::move(reading->newest);
+    overrides_forgotten = reading->overrides_forgotten;
   }
-  ++record->stamp.count;
+  if (auto done = edit(record.body); !done) co_return done.error();
+  if (dump_json(record.body).size() > most_record_bytes)
+    co_return Error(errc::too_large, key + " has more than 2 MiB");
+  if (!record.former.empty()) {
+    if (goes_on) record.former.clear();
+  } else if (auto next = next_hosts(record, disk_.storing_hosts()); next != record.hosts) {
+    record.move_to(std::move(next));
+  }
+  ++record.stamp.count;
   written_[key].is_spent = true;
-  auto committed = co_await commit(*record, is_urgent);
+  auto committed = co_await commit(record, overrides_forgotten, is_urgent);
   written_.erase(key);
-  if (committed && !record->body.is_null()) written_[key] = {record->stamp, meetings};
+  // A removal is written again only to finish a change of its hosts.
+  const bool has_more =
+      !record.body.is_null() || (!record.former.empty() && !table_.last_of(key).is_void);
+  if (committed && has_more) written_[key] = {record.stamp, meetings};
   co_return committed;
 }
 

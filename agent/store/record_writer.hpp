@@ -22,7 +22,7 @@ using RecordEdit = std::function<Result<void>(json& body)>;
 
 class RecordWriter {
  public:
-  RecordWriter(Herd& herd, RecordTable& table);
+  RecordWriter(Herd& herd, RecordTable& table, const Replicas& replicas, const DiskWatcher& disk);
 
   /// Tries for some seconds. `hosts`: those for a new record; empty: any.
   asio::awaitable<Result<void>> change(std::string key, RecordEdit edit,
@@ -36,6 +36,9 @@ class RecordWriter {
   bool leads(const Record& record) const;
   /// The record's hosts after the next write, which replaces those that have stayed away.
   std::vector<std::string> next_hosts(const Record& record, const std::set<std::string>& present);
+  /// The absent hosts without which it cannot be written; empty when it can.
+  std::vector<std::string> awaited_hosts(const Record& record,
+                                         const std::set<std::string>& present) const;
   /// Why it cannot be written; empty when it can.
   std::string why_stuck(const Record& record, const std::set<std::string>& present) const;
 
@@ -50,14 +53,22 @@ class RecordWriter {
     bool is_spent = false;  // The next stamp has been sent, and must not be used again.
   };
 
-  asio::awaitable<Result<Record>> begin_term(std::string key, std::vector<std::string> hosts);
-  asio::awaitable<Result<void>> commit(Record record, bool is_urgent);
-  std::map<std::string, Record> votes_in(const StepAnswers& answers, bool to_promise);
+  asio::awaitable<Result<RecordReading>> ask_for_promises(Record expected, Stamp term);
+  asio::awaitable<Result<RecordReading>> begin_term(std::string key,
+                                                    std::vector<std::string> hosts);
+  asio::awaitable<Result<void>> commit(Record record, bool overrides_forgotten, bool is_urgent);
+  bool outgrows_one_host(const Record& record);
+  void note_answers(const std::string& key, const StepAnswers& answers);
+  std::vector<std::string> absent_hosts(const Record& record,
+                                        const std::set<std::string>& present) const;
   Error not_agreed(const Record& record, const StepAnswers& answers, bool to_promise) const;
 
   Herd& herd_;
   RecordTable& table_;
-  std::int64_t term_ = 0;  // The highest that was seen, of any record.
+  const Replicas& replicas_;
+  const DiskWatcher& disk_;
+  std::int64_t term_ = 0;  // The highest that was seen, of any record, without its era.
+  std::map<std::string, std::int64_t> eras_;  // The least for a record's next term.
   std::map<std::string, Written> written_;
   KeyedMutex writing_;  // One write of a record at a time.
   std::map<std::string, TimePoint> away_since_;

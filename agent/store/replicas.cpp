@@ -10,9 +10,13 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr LocalKind stored_replicas{"dockherd.card", "dockherd-card-", true};
+/// No writer waits this long between its two steps.
+constexpr std::chrono::minutes unused_promise_lifetime{20};
+/// Linux writes changes to disk within 35 s by default.
+constexpr std::chrono::seconds fallback_lifetime{45}, fallback_interval{5};
+constexpr const char* unknown_generation = "unknown";
 
-/// The name of each volume of that record, without its random suffix.
+/// The stored name of a replica, without its random suffix.
 std::string volume_stem(std::string key) {
   std::replace(key.begin(), key.end(), '/', '-');
   return stored_replicas.prefix + key + "-";
@@ -29,28 +33,38 @@ Result<Replica> copy_in_label(const std::string& label, const std::string& what)
 
 }  // namespace
 
-Replicas::Replicas(Herd& herd, const Daemons& daemons)
-    : herd_(herd), local_(daemons, stored_replicas) {}
-
 asio::awaitable<void> Replicas::load() {
-  auto entries = co_await local_.load();
+  auto entries = co_await local_.load(stored_replicas);
+  std::set<std::string> unreadable;
   for (auto& [name, text] : *entries) {
-    auto copy = copy_in_label(text, "the volume " + name);
+    auto copy = copy_in_label(std::exchange(text, std::string()), name);
     if (!copy) {
       herd_.log->error("a record cannot be read error={}", loggable(copy.error().message, 256));
-      unreadable_[name.substr(0, name.rfind('-') + 1)] = copy.error().message;
+      unreadable.insert(name.substr(0, name.rfind('-') + 1));
       continue;
     }
-    auto& held = held_[copy->key];
-    if (!held) held = std::make_shared<Held>();
-    held->changed = herd_.clock.now();
-    if (copy->promised > held->copy.promised) {
-      held->copy = std::move(*copy);
-      held->volume.swap(name);
+    Held& held = *hold(copy->key);
+    if (held.name.empty() || std::tie(copy->promised, copy->record.stamp) >
+                                 std::tie(held.copy.promised, held.copy.record.stamp)) {
+      held.copy = std::move(*copy);
+      held.name.swap(name);
     }
-    if (!name.empty()) held->outdated.push_back(name);
+    if (!name.empty()) held.outdated[name] = herd_.clock.now() + fallback_lifetime;
+  }
+  for (const auto& [key, held] : held_) {
+    if (unreadable.contains(volume_stem(key))) distrust(key);
   }
   is_loaded_ = true;
+}
+
+std::shared_ptr<Replicas::Held> Replicas::hold(const std::string& key) {
+  std::shared_ptr<Held>& held = held_[key];
+  if (!held) {
+    held = std::make_shared<Held>();
+    held->copy.key = key;
+    held->changed = herd_.clock.now();
+  }
+  return held;
 }
 
 std::vector<const Record*> Replicas::records(Duration unchanged) const {
@@ -62,107 +76,174 @@ std::vector<const Record*> Replicas::records(Duration unchanged) const {
   return all;
 }
 
+const Record* Replicas::find(const std::string& key) const {
+  const auto found = held_.find(key);
+  if (found == held_.end() || found->second->copy.record.key.empty()) return nullptr;
+  return &found->second->copy.record;
+}
+
+bool Replicas::is_reliable(const std::string& key) const {
+  const Record* const record = find(key);
+  if (record == nullptr) return false;
+  const Held& held = *held_.at(key);
+  if (held.copy.generation != disk_.generation()) return false;
+  if (held.was_taken) return true;
+  // The first of two hosts is a quorum by itself, but it may have been forgotten while it was down.
+  return record->hosts.size() >= replicas_of_a_record &&
+         std::ranges::any_of(record->hosts, std::bind_front(&DiskWatcher::is_checked_by, &disk_));
+}
+
+void Replicas::distrust(const std::string& key) {
+  if (held_.contains(key)) held_[key]->copy.generation = unknown_generation;
+}
+
 asio::awaitable<Result<json>> Replicas::vote(bool takes, Record record) {
   if (record.key.empty()) co_return Error(errc::bad_request, "a record needs a key");
-  if (!is_loaded_ || !herd_.own_status().daemon_up)
-    co_return Error(errc::daemon_down, "its daemon does not answer");
-  if (const auto damage = unreadable_.find(volume_stem(record.key)); damage != unreadable_.end())
-    co_return Error(errc::internal, damage->second + " (bring the record's other hosts back)");
-  if (!held_.contains(record.key)) {
-    held_[record.key] = std::make_shared<Held>();
-    // A new record of an old name must come after any copy of the old one that a host brings back.
-    if (!takes) held_[record.key]->copy.promised = highest_erased_;
+  if (!can_vote() && herd_.own_status().daemon_up)
+    co_return Error(errc::busy, "its agent is still reading its records");
+  if (!can_vote()) co_return Error(errc::daemon_down, "its daemon does not answer");
+  const auto held = hold(record.key);
+  Replica& copy = held->copy;
+  json answer;
+  if (const Record* const tombstone = tombstones_.find(copy.key)) {
+    copy.promised = std::max(copy.promised, tombstone->stamp);
+    answer["tombstone"] = *tombstone;
   }
-  const auto held = held_[record.key];
-  held->copy.key = record.key;
-  const bool yes = takes ? held->copy.take(std::move(record)) : held->copy.promise(record.stamp);
-  json answer{{"yes", yes}, {"promised", held->copy.promised}};
+  const bool yes = takes ? copy.take(std::move(record)) : copy.promise(record.stamp);
+  answer["yes"] = yes;
+  answer["promised"] = copy.promised;
   if (!yes) co_return answer;
-  if (!takes) answer["card"] = held->copy.record;
+  if (takes) {
+    copy.generation = disk_.generation();
+    held->was_taken = true;
+    disk_.note_write(copy.record.hosts);
+  } else {
+    answer["card"] = copy.record;
+    answer["reliable"] = is_reliable(copy.key);
+  }
   held->is_dropped = false;
   held->changed = herd_.clock.now();
   if (auto done = co_await save(held); !done) co_return done.error();
   co_return answer;
 }
 
+void Replicas::catch_up(const Record& record) {
+  if (!can_vote()) return;
+  const auto held = hold(record.key);
+  Replica& copy = held->copy;
+  if (copy.record.stamp >= record.stamp) return;
+  // This host may have accepted a later version on a disk that it no longer has.
+  if (copy.record.key.empty()) distrust(record.key);
+  copy.promised = std::max(copy.promised, record.stamp);
+  copy.record = record;
+  copy.record.is_sure = false;  // It may be outdated by the time that it is loaded.
+  held->is_dropped = false;
+  held->changed = herd_.clock.now();
+  ++held->changes;
+  begin_write(held);
+}
+
+void Replicas::begin_write(const std::shared_ptr<Held>& held) {
+  if (held->writing) return;
+  held->writing = std::make_shared<SharedEnd>(herd_.tasks.executor());
+  herd_.tasks.spawn("replica", write(held));
+}
+
 /// Changes that arrive during a write are saved together by the next write.
 asio::awaitable<Result<void>> Replicas::save(std::shared_ptr<Held> held) {
   for (const std::int64_t wanted = ++held->changes; held->saved < wanted;) {
-    if (!held->writing) {
-      held->writing = std::make_shared<SharedEnd>(herd_.tasks.executor());
-      herd_.tasks.spawn("replica", write(held));
-    }
-    co_await SharedEnd::wait(held->writing);
+    begin_write(held);
+    if (held->writing) co_await SharedEnd::wait(held->writing);
     if (!held->written) co_return held->written;
   }
   co_return Result<void>();
 }
 
 asio::awaitable<void> Replicas::write(std::shared_ptr<Held> held) {
-  const std::int64_t changes = held->changes;
-  std::string name = volume_stem(held->copy.key) + hex_of(herd_.random());
-  held->written = co_await local_.write(name, held->copy);
+  const std::int64_t changes = held->changes, drops = held->drops;
+  const bool overwrites = local_.has_database() && !held->name.empty();
+  const std::string name =
+      overwrites ? held->name : volume_stem(held->copy.key) + hex_of(herd_.random());
+  held->written = co_await local_.write(stored_replicas, name, held->copy);
   if (held->written) held->saved = changes;
-  if (held->written && !held->is_dropped) held->volume.swap(name);
-  if (!name.empty()) held->outdated.push_back(name);
+  if (held->is_dropped || held->drops != drops || (!held->written && !overwrites)) {
+    held->outdated[name] = herd_.clock.now();
+  } else if (!overwrites) {
+    retire_label(*held, std::exchange(held->name, name));
+  }
   std::exchange(held->writing, nullptr)->come();
   co_await remove_outdated(held);
 }
 
+/// Docker syncs the removal of a label, but not a new volume. So some earlier versions stay until
+/// their successors must be on disk, and a power cut cannot take all versions of a record.
+void Replicas::retire_label(Held& held, const std::string& name) {
+  if (name.empty()) return;
+  const TimePoint now = herd_.clock.now();
+  const bool stays = now >= held.next_fallback;
+  if (stays) held.next_fallback = now + fallback_interval;
+  held.outdated[name] = stays ? now + fallback_lifetime : now;
+}
+
 asio::awaitable<void> Replicas::remove_outdated(std::shared_ptr<Held> held) {
-  const std::vector<std::string> names = std::exchange(held->outdated, {});
-  for (const std::string& name : names) {
-    if (auto removed = co_await local_.remove(name); !removed) held->outdated.push_back(name);
+  const auto all = held->outdated;
+  for (const auto& [name, due] : all) {
+    if (due > herd_.clock.now() || held->outdated.erase(name) == 0) continue;
+    if (auto removed = co_await local_.remove(stored_replicas, name); !removed)
+      held->outdated[name] = due;
   }
 }
 
 void Replicas::drop(const Record& record) {
   const auto found = held_.find(record.key);
-  if (found == held_.end() || found->second->copy.record.stamp > record.stamp) return;
+  if (found == held_.end() || found->second->copy.record.supersedes(record)) return;
   Held& held = *found->second;
   held.copy.record = Record();
   held.is_dropped = true;
-  if (!held.volume.empty()) held.outdated.push_back(std::exchange(held.volume, ""));
-  herd_.tasks.spawn("replica", remove_outdated(found->second));
+  ++held.drops;
+  herd_.tasks.spawn("replica", erase(found->second, std::exchange(held.name, "")));
+}
+
+/// The last version goes last. An earlier one that was left alone would undo a removal.
+asio::awaitable<void> Replicas::erase(std::shared_ptr<Held> held, std::string name) {
+  for (auto& [earlier, due] : held->outdated) due = herd_.clock.now();
+  co_await remove_outdated(held);
+  if (!name.empty()) held->outdated[name] = herd_.clock.now();
+  if (held->outdated.size() == 1) co_await remove_outdated(held);
 }
 
 asio::awaitable<void> Replicas::tidy() {
+  if (!can_vote()) co_return;
   const auto all = held_;
   for (const auto& [key, held] : all) {
     if (!held->outdated.empty()) co_await remove_outdated(held);
-    if (!held->copy.record.body.is_null() ||
-        held->copy.record.is_lasting_removal(wall_seconds(herd_)) ||
-        herd_.clock.now() - held->changed < 2 * record_memory)
+    if (held->saved < held->changes && !held->is_dropped) begin_write(held);
+    if (find(key) != nullptr || herd_.clock.now() - held->changed < unused_promise_lifetime)
       continue;
-    if (held->is_dropped && held->outdated.empty()) {
-      highest_erased_ = std::max(highest_erased_, held->copy.promised);
-      held_.erase(key);
-    }
-    Record removal = held->copy.record;
-    removal.key = key;
-    drop(removal);
+    if (held->is_dropped && held->outdated.empty()) held_.erase(key);
+    Record nothing;
+    nothing.key = key;
+    drop(nothing);
   }
-  co_await restore();
+  if (!local_.has_database()) co_await restore_pruned();
 }
 
 /// Checking one volume is enough, as a prune removes all of them.
-asio::awaitable<void> Replicas::restore() {
+asio::awaitable<void> Replicas::restore_pruned() {
   auto all = held_;
-  std::erase_if(all, [](const auto& each) { return each.second->is_dropped; });
+  std::erase_if(all, [](const auto& each) { return each.second->name.empty(); });
   if (all.empty()) co_return;
   auto next = all.upper_bound(probed_);
   if (next == all.end()) next = all.begin();
   probed_ = next->first;
-  if (!next->second->volume.empty()) {
-    const bool is_missing = co_await local_.is_missing(next->second->volume);
-    if (!is_missing) co_return;
-  }
-  const auto entries = co_await local_.list();
+  const bool was_pruned = co_await local_.was_pruned(stored_replicas, next->second->name);
+  if (!was_pruned) co_return;
+  const auto entries = co_await local_.load(stored_replicas, 1);
   if (!entries) co_return;
   std::set<std::string> names;
   for (const LocalEntry& entry : *entries) names.insert(entry.name);
   for (const auto& [key, held] : all) {
-    if (!held->is_dropped && !names.contains(held->volume)) co_await save(held);
+    if (!held->is_dropped && !names.contains(held->name)) co_await save(held);
   }
 }
 

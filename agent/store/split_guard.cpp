@@ -17,7 +17,8 @@ bool is_on_larger_side(const Herd& herd, const Store& store, std::vector<std::st
   for (const std::string& host : keepers)
     if (!contains(here, host) && !contains(lost, host) && !store.is_forgotten(host))
       lost.push_back(host);
-  return may_reschedule(here, lost);
+  // The first of two hosts wins a tie, but not if it may have been forgotten while it was down.
+  return (lost.empty() || store.has_met_a_peer()) && may_reschedule(here, lost);
 }
 
 Result<void> may_create_record(const Herd& herd, const Store& store, const std::string& key) {

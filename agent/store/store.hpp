@@ -2,6 +2,7 @@
 #pragma once
 
 #include "agent/store/record_writer.hpp"
+#include "agent/store/store_findings.hpp"
 
 namespace dockherd::agent {
 
@@ -15,15 +16,28 @@ class Store {
  public:
   using Version = RecordTable::Version;
 
-  Store(Herd& herd, const Daemons& daemons)
-      : replicas_(herd, daemons), table_(herd, replicas_), writer_(herd, table_) {}
+  Store(Herd& herd, LocalStore& local)
+      : herd_(herd),
+        local_(local),
+        disk_(herd, local),
+        tombstones_(herd, local),
+        replicas_(herd, local, disk_, tombstones_),
+        table_(herd, replicas_, tombstones_, disk_),
+        writer_(herd, table_, replicas_, disk_) {}
+
+  /// The hosts that can store records now.
+  std::set<std::string> storing_hosts() const { return disk_.storing_hosts(); }
+  bool has_met_a_peer() const { return table_.meetings() > 0; }
+  /// Whether this host is one of the record's, but does not count until it is written again.
+  bool needs_catching_up(const Record& record) const;
+  StoreHealth health() const;
 
   // See RecordTable.
   bool empty() const { return table_.empty(); }
   Version find(const std::string& key) const { return table_.find(key); }
   Record last_of(const std::string& key) const { return table_.last_of(key); }
   std::vector<Version> all(const std::string& prefix = "") const { return table_.all(prefix); }
-  std::vector<std::string> in_doubt() const { return table_.in_doubt(); }
+  std::vector<Version> with_replicas() const { return table_.with_replicas(); }
   Signal<>& changed() { return table_.changed; }
 
   /// The body of a record; an empty one when there is none.
@@ -46,6 +60,9 @@ class Store {
   std::vector<std::string> next_hosts(const Record& record, const std::set<std::string>& present) {
     return writer_.next_hosts(record, present);
   }
+  std::vector<std::string> awaited_hosts(const Record& record) const {
+    return writer_.awaited_hosts(record, storing_hosts());
+  }
   std::string why_stuck(const Record& record, const std::set<std::string>& present) const {
     return writer_.why_stuck(record, present);
   }
@@ -58,6 +75,10 @@ class Store {
   }
 
  private:
+  Herd& herd_;
+  LocalStore& local_;
+  DiskWatcher disk_;
+  Tombstones tombstones_;
   Replicas replicas_;
   RecordTable table_;
   RecordWriter writer_;

@@ -6,6 +6,7 @@
 #include "agent/controllers/services/service.hpp"
 #include "agent/controllers/services/swarm_record.hpp"
 #include "agent/controllers/workloads/cluster.hpp"
+#include "agent/runtime/volume_group.hpp"
 #include "base/host_names.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
@@ -81,6 +82,13 @@ Result<json> restored_certificate(const std::string& key, const json& body, cons
   return json(certificate);
 }
 
+Result<json> restored_volume_labels(const std::string& key, const json& body) {
+  const auto labels = placement::policy_labels_in(labels_in(member_at(body, {"labels"})));
+  if (labels.empty() || !is_plain_name(key.substr(volume_labels_prefix.size())))
+    return Error(errc::bad_request, shortened(key, 120) + " must have a volume's name and labels");
+  return json{{"labels", labels}};
+}
+
 }  // namespace
 
 bool belongs_in_backup(const Record& record) {
@@ -90,7 +98,7 @@ bool belongs_in_backup(const Record& record) {
   if (amount_at(record.body, {"deleted"}) != 0) return false;
   if (key.starts_with(jobs_prefix)) return !find_text(record.body, "schedule").empty();
   return key == swarm_key || key.starts_with(secrets_prefix) || key.starts_with(configs_prefix) ||
-         key.starts_with(clusters_prefix);
+         key.starts_with(clusters_prefix) || key.starts_with(volume_labels_prefix);
 }
 
 Result<json> backup_item(const Record& record) {
@@ -120,6 +128,7 @@ Result<json> restored_body(const std::string& key, const json& body, const json&
     return changed_body<StoredFile>(key, body,
                                     [&sealed](StoredFile& file) { file.sealed = sealed; });
   if (key.starts_with(certificates_prefix)) return restored_certificate(key, body, sealed);
+  if (key.starts_with(volume_labels_prefix)) return restored_volume_labels(key, body);
   if (key.starts_with(jobs_prefix) && !find_text(body, "schedule").empty()) {
     return changed_body<Job>(key, body, [now](Job& job) {
       job.used.clear();

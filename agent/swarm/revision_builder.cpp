@@ -6,6 +6,7 @@
 #include "agent/controllers/services/secret.hpp"
 #include "agent/controllers/services/service_changes.hpp"
 #include "agent/controllers/services/service_extensions.hpp"
+#include "agent/controllers/services/service_networks.hpp"
 #include "agent/controllers/services/task_body.hpp"
 #include "agent/controllers/services/task_needs.hpp"
 #include "agent/controllers/services/task_secrets.hpp"
@@ -116,6 +117,7 @@ asio::awaitable<Result<void>> RevisionBuilder::find_networks(const Service& serv
                                                     " ports are published with mode=host only");
     attachment["Target"] = engine_api::herd_network_id(search.name);
     built.revision.networks[engine_api::herd_network_id(search.name)] = search.name;
+    if (!is_predefined) built.revision.network_definitions[search.name] = definition_of(search);
     if (!is_predefined && text_at(built.spec, {"EndpointSpec", "Mode"}) == "vip" &&
         built.revision.iteration == 0)
       choose_address(service, search, built);

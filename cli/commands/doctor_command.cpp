@@ -13,7 +13,9 @@
 #include "cli/health/own_files.hpp"
 #include "cli/health/own_machine.hpp"
 #include "cli/health/own_network.hpp"
+#include "cli/health/service_diagnosis.hpp"
 #include "cli/health/volume_diagnosis.hpp"
+#include "cli/herd/api_calls.hpp"
 #include "cli/herd/herd_command.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
@@ -90,6 +92,13 @@ Findings check_ingress(HerdClient& herd, const json& warnings) {
   Findings found = check_routes(*routes, now_nano() / 1'000'000'000);
   std::ranges::move(check_route_warnings(warnings), std::back_inserter(found));
   return found;
+}
+
+/// A herd that has never had a service refuses these calls.
+Findings check_services(HerdClient& herd) {
+  const auto services = call_api(herd, "GET", "/services");
+  const auto tasks = services ? call_api(herd, "GET", "/tasks") : services;
+  return tasks ? check_tasks(*services, *tasks) : Findings();
 }
 
 class DoctorCommand final : public HerdCommand {
@@ -196,10 +205,11 @@ Findings DoctorCommand::check_nodes(HerdClient& herd) const {
       keys && keys->empty() && !nodes.empty() && member(nodes[0], "tunnel") == true;
   const auto listed = herd.action(json{{"action", "list-warnings"}});
   const json warnings = listed ? *listed : json();
-  for (const Findings& more : {check_firewalls(nodes), check_published(herd, nodes),
-                               check_ingress(herd, warnings), check_volumes(herd, warnings),
-                               is_only_a_client ? Findings() : check_running_agent(conf_, views),
-                               check_own_network(nodes, own_cluster_file(conf_), keys)}) {
+  for (const Findings& more :
+       {check_firewalls(nodes), check_published(herd, nodes), check_ingress(herd, warnings),
+        check_volumes(herd, warnings), check_records(nodes), check_services(herd),
+        is_only_a_client ? Findings() : check_running_agent(conf_, views),
+        check_own_network(nodes, own_cluster_file(conf_), keys)}) {
     found.insert(found.end(), more.begin(), more.end());
   }
   return found;

@@ -36,6 +36,9 @@ cat >"$new"
 )sh" + (installs_docker ? docker_script() : apt_function) +
          R"sh(
 get --no-install-recommends --no-upgrade ca-certificates haproxy lego openssl restic
+# dpkg would go on with a downgrade although this step had failed.
+prerm=/var/lib/dpkg/info/dockherd.prerm
+[ ! -e $prerm ] || $prerm upgrade "$(dpkg-deb -f "$new" Version)"
 get --no-install-recommends --allow-downgrades "$new"
 rm -f /var/cache/dockherd/*.deb
 mv "$new" "$package"
@@ -194,9 +197,9 @@ $here run --rm --network $check $mounts $check bash -c '
 std::string purge_script() {
   return std::string(apt_function) + R"sh(
 ! dpkg -s dockherd >/dev/null 2>&1 || apt purge dockherd
-# With the record of its drain, the host would take no containers in its next herd.
+# Agents without a database keep records in these. They must not reach the host's next herd.
 here="docker -H unix:///var/run/docker.sock"
-$here volume ls -q | grep '^dockherd-off-' | xargs -r $here volume rm >/dev/null || true
+$here volume ls -q | grep -E '^dockherd-(off|card|storage-primary)-' | xargs -r $here volume rm >/dev/null || true
 )sh";
 }
 

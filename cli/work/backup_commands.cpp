@@ -27,8 +27,9 @@ namespace {
 constexpr const char* backup_mark = "dockherd-backup";
 constexpr int backup_format = 1;
 /// In the order in which they are restored.
-constexpr const char* backup_kinds[] = {"swarm",  "certificate", "network", "secret",
-                                        "config", "service",     "cluster", "job"};
+constexpr const char* backup_kinds[] = {"swarm",   "certificate", "network",
+                                        "secret",  "config",      "volume-labels",
+                                        "service", "cluster",     "job"};
 
 std::string kind_of_item(const std::string& key) {
   return std::string(halves_of(key, '/').first);
@@ -97,7 +98,8 @@ class BackupCommand final : public HerdCommand {
   void add(const json& item) {
     text_ += dump_json(item) + "\n";
     const std::string key = text_member(item, "key");
-    ++counts_[key == agent::account_key ? "ACME account" : kind_of_item(key)];
+    const std::string kind = key == agent::account_key ? "ACME account" : kind_of_item(key);
+    ++counts_[kind == "volume-labels" ? "volume label set" : kind];
   }
 
   std::string file_, text_;

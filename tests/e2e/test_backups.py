@@ -275,3 +275,40 @@ def test_backups_follow_their_schedule_and_rule_and_a_new_herd_restores_them(sta
         assert 0 < counts[0] < counts[1] and counts[1] - counts[2] in (0, 1)
         assert "kept as db-from-host1-" in other.dockherd("volume", "restore", "-y", "db", manual).err
         assert read_volume(new.hosts[0], other.kept("db")["name"], "rows").count("row") == counts[1]
+
+
+@pytest.mark.long  # The first test has a new repository.
+def test_three_hosts_share_a_new_repository_and_find_damage_in_another(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+    new, damaged = tmp_path / "new", tmp_path / "damaged"
+    give_repository(standbys, new)
+    for host in standbys.hosts:
+        standbys.write(f"db-{host}", on=host, **{"dockherd.standby": "0"})
+    for host in standbys.hosts:
+        standbys.dockherd("volume", "label", f"db-{host}", "dockherd.backup=* * * * *", "dockherd.backup.keep=last=1")
+    until(lambda: all(standbys.volume(f"db-{host}")["backup"]["snapshot"] for host in standbys.hosts), 240, interval=1)
+    assert len(list((new / "keys").iterdir())) == 1
+    assert json.loads(restic(new, "cat", "config", "--no-lock"))["version"] == 1
+
+    restic(damaged, "init")
+    restic(damaged, "backup", __file__)
+    next(damaged.glob("data/*/*")).unlink()
+    give_repository(standbys, damaged)
+    until(lambda: "the repository's check failed" in standbys.dockherd("doctor", "--format", "{{.Text}}", check=False).out, 240, interval=2)
+
+
+@pytest.mark.long  # The first test has backup and restore.
+def test_sparse_files_and_the_labels_of_volumes_are_restored(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+    give_repository(standbys, tmp_path / "repository")
+    standbys.write("db", **{"dockherd.standby": "0"})
+    standbys.docker("exec", "db", "sh", "-c", "truncate -s 100M /a/sparse; echo end >> /a/sparse; chmod 4750 /a/sparse; touch -d 2020-01-01 /a/sparse")
+    look = ("exec", "db", "sh", "-c", "stat -c '%s %a %Y' /a/sparse; md5sum /a/sparse")
+    before = standbys.docker(*look).out
+    standbys.dockherd("volume", "backup", "db")
+    standbys.dockherd("volume", "restore", "-y", "db")
+    assert standbys.docker(*look).out == before and int(standbys.docker("exec", "db", "du", "-k", "/a/sparse").out.split()[0]) < 10_000
+
+    standbys.dockherd("volume", "label", "db", "dockherd.standby=1")
+    standbys.dockherd("backup", tmp_path / "herd.backup")
+    standbys.dockherd("volume", "label", "db", "dockherd.standby-")
+    assert "volume-labels/db: restored" in standbys.dockherd("restore", tmp_path / "herd.backup").lines
+    standbys.current("db")

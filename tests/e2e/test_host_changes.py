@@ -44,16 +44,14 @@ def test_guests_stay_stopped_over_a_prune_and_a_power_cut_until_the_host_is_on(m
     off = ["guest0 exited", "guest1 exited", "idle created", "own0 running"]
     moving.dockherd("off", "host1", "--guests", "stop")
     until(lambda: containers(moving.old) == off, 30)
-    moving.old.docker("volume", "rm", moving.old.docker("volume", "ls", "-q"))
-    until(lambda: "dockherd-off" in moving.old.docker("volume", "ls", "-q"), 30)
+    moving.old.docker("volume", "prune", "-f")
     moving.old.off()
     moving.old.on()
     moving.herd[0].start()
     moving.herd.wait_until_whole()
     until(lambda: containers(moving.old) == off and not is_in_pool(moving), 30)
     moving.dockherd("on", "host1")
-    until(lambda: moving.old.docker("volume", "ls", "-q") == "", 30)
-    assert containers(moving.old) == ["guest0 running", "guest1 running", "idle created", "own0 running"]
+    until(lambda: containers(moving.old) == ["guest0 running", "guest1 running", "idle created", "own0 running"], 30)
     assert is_in_pool(moving)
 
 

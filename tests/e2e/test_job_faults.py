@@ -1,6 +1,7 @@
 """Jobs while agents, daemons and hosts fail. Each task tells the test when it runs."""
 
 import calendar
+import json
 import time
 
 import pytest
@@ -62,11 +63,10 @@ def test_prunes_lose_nothing_and_repeat_nothing(work: WorkingHerd) -> None:
     work.told("job-done")
     for host in work.hosts:
         host.docker("volume", "rm", "-f", *host.docker("volume", "ls", "-q").split(), check=False)
-    until(lambda: all("card" in host.docker("volume", "ls", "-q") for host in work.hosts), 60, what="the cards are back")
     # An operator can create a volume with such a label, but not with the herd as its owner.
-    card = work.hosts[0].docker("volume", "ls", "--format", '{{.Label "dockherd.card"}}', "-f", "label=dockherd.card").splitlines()[0]
+    record = {"key": "job/forged.root", "stamp": {"term": 1}, "hosts": ["host1"], "body": {"name": "forged.root", "owner": "root", "id": "0" * 12}}
     for host in work.hosts:
-        host.docker("volume", "create", "--label", "dockherd.card=" + card.replace("count.root", "forged.root"), "dockherd-card-forged")
+        host.docker("volume", "create", "--label", "dockherd.card=" + json.dumps({"key": record["key"], "card": record}), "dockherd-card-forged")
     for agent in work.agents:
         agent.kill()
     work.repair()

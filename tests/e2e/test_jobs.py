@@ -177,7 +177,7 @@ def test_the_herd_keeps_its_records_to_itself_and_a_prune_spares_what_jobs_need(
     host = work.job("sum", state="done") and next(each for each in work.hosts if "dockherd-job-" in each.docker("volume", "ls"))
     docker("volume", "create", "unused")
     assert docker("volume", "ls", "-q").lines == ["unused"]
-    assert len(docker("volume", "ls", "-q", "--filter", "label=dockherd.card").lines) >= 2
+    assert len(docker("volume", "ls", "-q", "--filter", "name=dockherd-job-").lines) >= 1
     assert [each["Name"] for each in work.ask("root")("GET", "/system/df").json["Volumes"]] == ["unused"]
     events = docker("events", "--since", began, "--until", int(time.time()) + 1, "--filter", "type=volume", "--format", "{{.Actor.ID}}").lines
     assert "unused" in events and not [each for each in events if each.startswith("dockherd-")]

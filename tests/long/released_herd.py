@@ -12,11 +12,20 @@ from herdlab.releases import RELEASES, built
 WEB_SERVER = "mkdir -p /w; echo shop > /w/index.html; exec httpd -f -p 80 -h /w"
 PORT = 9480
 LATER = "0 0 1 1 *"  # A schedule that no test lives to see.
+PROJECT = """
+services:
+  db: {image: busybox, command: [sh, -c, "echo post >> /posts/all; exec sleep 3600"], init: true, volumes: ["posts:/posts"], secrets: [password]}
+volumes:
+  posts: {labels: {dockherd.standby: "1", dockherd.standby.interval: 2s}}
+secrets:
+  password: {external: true}
+"""
 
 
 class ReleasedHerd:
     """Three hosts. Key, users and contexts are created by the release's own command, and stay as they are.
-    `stored_format` is a key of RELEASES: 1 has containers, networks and volumes, 2 all else as well."""
+    `stored_format` is a key of RELEASES: 1 has containers, networks and volumes, 2 also jobs and clusters, and 3 also
+    projects, secrets and standbys."""
 
     def __init__(self, lab: Lab, stored_format: int) -> None:
         self.format = stored_format
@@ -83,6 +92,11 @@ class ReleasedHerd:
         self.action("create-container", template="test", instances=3)
         if self.format >= 2:
             self._fill_with_work()
+        if self.format >= 3:
+            docker("swarm", "init")
+            docker("secret", "create", "password", "-", stdin="sesame")
+            (self.directory / "compose.yaml").write_text(PROJECT)
+            self.dockherd()("up", "-f", self.directory / "compose.yaml", "-p", "blog")
 
     def _fill_with_work(self) -> None:
         def submit(name: str, script: str, **fields: object) -> None:
@@ -109,10 +123,19 @@ class ReleasedHerd:
         self.hosts[0].limit(None)
 
     def upgrade(self, index: int, binaries: pathlib.Path) -> None:
-        """As the package does it: both programs are replaced and restarted, and no file is changed."""
+        """As the package does it: both programs are replaced and restarted."""
         agent = self.agents[index]
         assert not agent.stop(), agent.log_text()[-3000:]
         self.hosts[index].start_net(binaries / "dockherd-net")
+        (agent.state_directory / "downgrade").unlink(missing_ok=True)
         agent.program = binaries / "dockherd"
         agent.start()
         self.wait_until_whole()
+
+    def prepare_downgrade(self, index: int) -> None:
+        """As the package's prerm does it."""
+        agent = self.agents[index]
+        (agent.state_directory / "downgrade").touch()
+        agent.stop()
+        agent.start()
+        until(lambda: not (agent.state_directory / "state.db").exists(), 60, what="the records are in labels")

@@ -44,6 +44,21 @@ def check_work(herd: ReleasedHerd, at: int, jobs: dict[str, str], job: str) -> N
     until(lambda: herd.job_states(at)[job] == "done", 60, what=f"{job} is done")
 
 
+def check_project(herd: ReleasedHerd, at: int, change: str) -> None:
+    docker = herd.docker(at=at)
+    until(lambda: docker("service", "ls", "--format", "{{.Name}} {{.Replicas}}").lines == ["blog_db 1/1"], 60)
+    assert docker("exec", docker("ps", "-q", "-f", "name=blog_db").text, "cat", "/posts/all", "/run/secrets/password").lines == ["post", "sesame"]
+    assert docker("secret", "ls", "--format", "{{.Name}}").lines == ["password"]
+    docker("service", "update", "-d", "--label-add", f"change={change}", "blog_db")
+    docker("secret", "create", "removed", "-", stdin=change)
+    docker("secret", "rm", "removed")
+
+    def has_standby() -> bool:
+        (volume,) = herd.action("list-volumes", at=at, name="blog_posts", sizes=False)["volumes"]
+        return volume["state"] == "available" and [each["state"] for each in volume["standbys"]] == ["current"]
+    until(has_standby, 60)
+
+
 def check_what_is_kept(herd: ReleasedHerd, today: pathlib.Path, folder: pathlib.Path) -> None:
     """By today's command, with the release's contexts."""
     assert herd.dockherd(program=today)("nodes", "-q").lines == ["host1", "host2", "host3"]
@@ -75,12 +90,33 @@ def test_a_filled_herd_is_upgraded_host_by_host(stored_format: int, tmp_path: pa
                 check_containers(herd, at, before)
                 if has_work:
                     check_work(herd, at, jobs, f"step{index}-at{at}")
+                if stored_format >= 3:
+                    check_project(herd, at, f"step{index}-at{at}")
             assert before.items() <= running(herd).items(), "a container was stopped or restarted"
         check_what_is_kept(herd, find_binaries() / "dockherd", tmp_path / "results")
         if has_work:
             assert herd.hosts[0].docker("exec", "db", "stat", "-c", "%s", "/rows/all") == "12000000"
-            assert not any("dockherd-move" in host.docker("volume", "ls", "-q") for host in herd.hosts)
+            assert not any(kind in host.docker("volume", "ls", "-q") for host in herd.hosts for kind in ("dockherd-move", "dockherd-card"))
         herd.hosts[1].off()
         until(lambda: "guarded" in herd.hosts[0].docker("ps") + herd.hosts[2].docker("ps"), 60,
               what="the container that asks for it is rescheduled")
         assert [herd.agents[at].stop() for at in (0, 2)] == [0, 0]
+
+
+def test_a_herd_keeps_its_records_through_a_downgrade_and_the_next_upgrade() -> None:
+    with Lab() as lab:
+        herd = ReleasedHerd(lab, 3)
+        herd.fill()
+        for step, is_downgrade in enumerate((False, True, False)):
+            jobs = herd.job_states()
+            for index in range(3):
+                if is_downgrade:
+                    herd.prepare_downgrade(index)
+                herd.upgrade(index, herd.release / "bin" if is_downgrade else find_binaries())
+            for agent in herd.agents:  # So that no record survives only in memory.
+                agent.kill()
+            for agent in herd.agents:
+                agent.start()
+            herd.wait_until_whole()
+            check_work(herd, 0, jobs, f"step{step}")
+            check_project(herd, 0, f"step{step}")

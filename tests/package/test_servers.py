@@ -119,6 +119,8 @@ def test_no_request_fails_through_an_upgrade_and_a_mounted_socket_goes_on(herd: 
     refused = herd.laptop.run(back, check=False)
     assert refused.returncode == 1 and "is older than" in refused.stderr and "installing" not in refused.stdout, refused
     assert "back in the herd" in herd.laptop.run(back + " --allow-downgrade", timeout=300).stdout
+    state = set(herd.servers["web1"].run("ls /var/lib/dockherd").stdout.split())
+    assert {"state.db", "state.db.before-downgrade"} <= state and "downgrade" not in state
 
 
 def test_a_host_that_is_removed_is_drained_and_keeps_no_key(herd: Site) -> None:

@@ -117,7 +117,7 @@ TEST(WorkingHerd, a_second_run_and_a_forgotten_job_are_found) {
   SimHost& host = simulation.world.any_host();
   simulation.submit(host, "gone", {});
   for (const auto& each : simulation.world.hosts) each->end_agent(Ending::killed);
-  simulation.world.volumes.clear();
+  for (const auto& each : simulation.world.hosts) each->state.entries.clear();
   simulation.world.heal();
   simulation.submit(host, "twice", {});
   host.daemon().handle(
@@ -144,10 +144,11 @@ TEST_P(DamagedJob, is_named_and_can_be_deleted) {
   simulation.pass(2s);
   for (const auto& host : world.hosts) {
     host->end_agent(Ending::killed);
-    for (auto& [name, volume] : world.volumes[host->hostname()]) {
-      json copy = json::parse(volume["Labels"]["dockherd.card"].get<std::string>());
+    for (auto& [name, text] : host->state.entries) {
+      if (!name.starts_with(agent::stored_replicas.prefix)) continue;
+      json copy = json::parse(text);
       copy["card"]["body"][json::json_pointer(GetParam().first)] = GetParam().second;
-      volume["Labels"]["dockherd.card"] = copy.dump();
+      text = copy.dump();
     }
   }
   world.heal();

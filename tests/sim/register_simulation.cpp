@@ -8,7 +8,7 @@ namespace dockherd::sim {
 
 RegisterSimulation::RegisterSimulation(std::uint64_t seed, int hosts, Duration replaced_after)
     : world(seed) {
-  world.on_volume = [this](const SimHost& host, const json& volume) { note_stored(host, volume); };
+  world.on_replica = std::bind_front(&RegisterSimulation::note_stored, this);
   for (; hosts > 0; --hosts) {
     world.add_host([replaced_after](agent::NodeSettings& settings) {
       settings.lost_task_after =
@@ -20,8 +20,7 @@ RegisterSimulation::RegisterSimulation(std::uint64_t seed, int hosts, Duration r
 
 /// Two versions under one stamp do harm only in rare orders of events, so they are looked for
 /// directly.
-void RegisterSimulation::note_stored(const SimHost& host, const json& volume) {
-  const json copy = json::parse(find_text(volume.at("Labels"), "dockherd.card"));
+void RegisterSimulation::note_stored(const SimHost& host, const json& copy) {
   const auto record = copy.at("card").get<agent::Record>();
   world.trace(host.hostname() + " stores " + copy.dump());
   if (record.key.empty()) return;

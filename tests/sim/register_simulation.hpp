@@ -36,7 +36,7 @@ class RegisterSimulation {
 
  private:
   asio::awaitable<void> operate(agent::Store& writer, std::string key, int number, Change change);
-  void note_stored(const SimHost& host, const json& volume);
+  void note_stored(const SimHost& host, const json& copy);
 
   std::map<std::string, RegisterHistory> histories_;
   std::map<int, Result<void>> outcomes_;  // By operation, once it has ended.

@@ -14,11 +14,21 @@ namespace {
 using namespace std::chrono_literals;
 using Change = RegisterSimulation::Change;
 
+void use_labels(SimHost& host) {
+  host.end_agent(Ending::killed);
+  host.state.is_downgrading = true;
+  host.start_agent();
+}
+
 /// Clients change two records at random while one fault follows the other.
 class RegisterStorm {
  public:
   explicit RegisterStorm(std::uint64_t seed)
       : simulation(seed, 3 + static_cast<int>(seed / 2 % 3), 3s), world_(simulation.world) {
+    for (const auto& host : world_.hosts) {
+      if (world_.random.chance(0.3)) use_labels(*host);
+    }
+    world_.time.run_for(5s);
     if (world_.random.chance(0.5)) return;
     for (const auto& host : world_.hosts) {
       host->clock_offset = 24h * world_.random.between(-1, 1);
@@ -86,8 +96,7 @@ class RegisterStorm {
     host.start_agent();
   }
 
-  /// The agent is given the time to write its copies again. A host that loses its volumes and its
-  /// agent at once has forgotten its promises, which no majority protocol outlasts.
+  /// An agent without a database is given the time to write its labels again.
   void prune(SimHost& host) {
     world_.heal();
     if (!host.alive()) return;
@@ -198,7 +207,9 @@ TEST_F(ThreeHostsOfARecord, forgetting_one_does_not_let_a_host_that_missed_a_wri
   EXPECT_THAT(simulation.complaints(), testing::IsEmpty());
 }
 
-TEST_F(ThreeHostsOfARecord, pruned_copies_are_written_again_and_outlast_a_restart_of_all) {
+TEST_F(ThreeHostsOfARecord, pruned_labels_are_written_again_and_outlast_a_restart_of_all) {
+  for (const auto& host : world.hosts) use_labels(*host);
+  world.time.run_for(10s);
   for (const auto& host : world.hosts) world.volumes[host->hostname()].clear();
   world.time.run_for(5s);
   for (const auto& host : world.hosts) host->end_agent(Ending::power_off);
@@ -213,8 +224,8 @@ TEST_F(ThreeHostsOfARecord, a_copy_that_cannot_be_read_is_no_vote_for_an_older_v
   ASSERT_TRUE(simulation.complete(first, key, Change::append));
   world.time.run_for(1s);
   for (SimHost* host : {&first, &second}) host->end_agent(Ending::killed);
-  for (auto& [name, volume] : world.volumes[second.hostname()])
-    volume["Labels"]["dockherd.card"] = R"({"key":"test/a","card":{"stamp":"?"}})";
+  second.state.entries.lower_bound("dockherd-card-")->second =
+      R"({"key":"test/a","card":{"stamp":"?"}})";
   for (SimHost* host : {&second, &third}) host->start_agent();
   world.time.run_for(5s);
   EXPECT_FALSE(simulation.complete(third, key, Change::append));
@@ -225,7 +236,7 @@ TEST_F(ThreeHostsOfARecord, a_copy_that_cannot_be_read_is_no_vote_for_an_older_v
 }
 
 /// The third host wrote last, with a clock that is a day ahead. It is away while the record is
-/// removed, and for longer than the others remember that.
+/// removed, and for longer than the others announce that.
 class HostThatMissedARemoval : public ThreeHostsOfARecord {
  protected:
   void SetUp() override {
@@ -235,7 +246,7 @@ class HostThatMissedARemoval : public ThreeHostsOfARecord {
     world.time.run_for(1s);
     third.end_agent(Ending::power_off);
     ASSERT_TRUE(simulation.complete(first, key, Change::remove));
-    world.time.run_for(2 * agent::record_memory + 1min);
+    world.time.run_for(21min);
   }
 
   void returns() {

@@ -19,7 +19,8 @@ fakes::DaemonSettings daemon_settings(const std::string& hostname, std::uint64_t
 }  // namespace
 
 SimProcess::SimProcess(fakes::VirtualTime& time, fakes::MemoryNetwork& network,
-                       fakes::DaemonModel& daemon, fakes::Host number, agent::NodeSettings settings,
+                       fakes::DaemonModel& daemon, SimStateDirectory& state, fakes::Host number,
+                       agent::NodeSettings settings,
                        const std::function<void(agent::NodePorts&)>& change_ports)
     : time_(time),
       network_(network),
@@ -32,10 +33,12 @@ SimProcess::SimProcess(fakes::VirtualTime& time, fakes::MemoryNetwork& network,
       transport_(network, context_, number, id_),
       discovery_(network, context_, number),
       hostname_(settings.hostname),
-      caller_(network, number, clock_) {
+      caller_(network, number, clock_),
+      database_(clock_, state) {
   time_.add(context_);
   agent::NodePorts ports{executor_, clock_, transport_, {&discovery_}, docker_};
   ports.caller = &caller_;
+  if (state.exists) ports.database = &database_;
   if (change_ports) change_ports(ports);
   network.daemons[hostname_] = {number, &daemon};
   settings.daemon_address = nowhere;
@@ -54,6 +57,7 @@ SimProcess::~SimProcess() {
 
 void SimProcess::vanish(Ending ending) {
   if (ending == Ending::power_off) network_.power_off(number_);
+  ending == Ending::power_off ? database_.lose_power() : database_.sync();
   network_.daemons.erase(hostname_);
   time_.remove(context_);
   discovery_.vanish();
@@ -102,8 +106,8 @@ void SimHost::start_agent() {
   settings.longest_act = settings.task_timeout;  // These daemons lose calls.
   settings.random_seed = random_();
   if (change_settings) change_settings(settings);
-  process_ = std::make_unique<SimProcess>(time_, network_, daemon_, number_, std::move(settings),
-                                          [this](agent::NodePorts& ports) {
+  process_ = std::make_unique<SimProcess>(time_, network_, daemon_, state, number_,
+                                          std::move(settings), [this](agent::NodePorts& ports) {
                                             ports.users = users;
                                             if (change_ports) change_ports(ports);
                                           });

@@ -13,13 +13,14 @@
 #include "tests/fakes/memory_network.hpp"
 #include "tests/fakes/virtual_clock.hpp"
 #include "tests/sim/direct_caller.hpp"
+#include "tests/sim/sim_database.hpp"
 
 namespace dockherd::sim {
 
 /// How an agent ends.
 enum class Ending {
   killed,     ///< SIGKILL: its connections close.
-  power_off,  ///< The host is gone without a word. (Its daemon keeps its containers.)
+  power_off,  ///< The host is gone without a word, and loses its unsynced writes.
 };
 
 /// A container as its daemon once made it.
@@ -34,7 +35,7 @@ struct MadeContainer {
 class SimProcess {
  public:
   SimProcess(fakes::VirtualTime& time, fakes::MemoryNetwork& network, fakes::DaemonModel& daemon,
-             fakes::Host number, agent::NodeSettings settings,
+             SimStateDirectory& state, fakes::Host number, agent::NodeSettings settings,
              const std::function<void(agent::NodePorts&)>& change_ports = nullptr);
   ~SimProcess();
   SimProcess(const SimProcess&) = delete;
@@ -64,6 +65,7 @@ class SimProcess {
   fakes::MemoryDiscovery discovery_;
   std::string hostname_;
   DirectCaller caller_;
+  SimDatabase database_;
   std::unique_ptr<agent::Node> node_;
 };
 
@@ -83,7 +85,7 @@ class SimHost {
   SimProcess& process() { return *process_; }
   fakes::DaemonModel& daemon() { return daemon_; }
 
-  /// A new agent with empty state and a new id.
+  /// A new agent with an empty memory and a new id.
   void start_agent();
   void end_agent(Ending ending);
   /// As SIGTERM: ends when its goodbye is said. `ended` may be empty.
@@ -98,6 +100,7 @@ class SimHost {
   void fail_daemon_randomly(double failure, double loss);
   void heal_daemon();
 
+  SimStateDirectory state;
   /// Is given the settings of each agent before it starts.
   std::function<void(agent::NodeSettings&)> change_settings;
   /// The same for its ports.

@@ -32,7 +32,7 @@ class StandbySimulation {
       checker.note_commit(host, copy, world.time.now());
     };
     disks.on_close = std::bind_front(&StandbyChecker::note_close, &checker);
-    world.on_volume = [this](const SimHost&, const json& volume) { note_replica(volume); };
+    world.on_replica = [this](const SimHost&, const json& replica) { note_replica(replica); };
     const json labels{{"dockherd.standby", std::to_string(standbys)},
                       {"dockherd.standby.interval", "5s"},
                       {"dockherd.failover", "auto"},
@@ -152,15 +152,12 @@ class StandbySimulation {
   SimDisks disks{world};
 
  private:
-  void note_replica(const json& volume) {
-    for (const auto& [label, text] : labels_in(member_at(volume, {"Labels"}))) {
-      const json replica = json_or_null(text);
-      if (!find_text(replica, "key").starts_with(agent::volume_groups_prefix)) continue;
-      if (const auto group =
-              agent::struct_from<agent::VolumeGroup>(member_at(replica, {"card", "body"}), "")) {
-        checker.note_record(*group, world.time.now());
-        primary = group->primary;
-      }
+  void note_replica(const json& replica) {
+    if (!find_text(replica, "key").starts_with(agent::volume_groups_prefix)) return;
+    if (const auto group =
+            agent::struct_from<agent::VolumeGroup>(member_at(replica, {"card", "body"}), "")) {
+      checker.note_record(*group, world.time.now());
+      primary = group->primary;
     }
   }
 
@@ -245,6 +242,7 @@ TEST(Standby, the_only_copy_is_not_overwritten_from_a_new_disk) {
   for (const auto& [id, each] : std::map(host.daemon().containers())) host.daemon().remove(id, {});
   simulation.world.volumes[host.hostname()].clear();
   simulation.disks.of[host.hostname()] = {};
+  host.state.entries.clear();
   simulation.heal();
   simulation.run_for(60s);
   EXPECT_THAT(simulation.writers(), testing::IsEmpty());
@@ -255,6 +253,41 @@ TEST(Standby, the_only_copy_is_not_overwritten_from_a_new_disk) {
   ASSERT_EQ(simulation.writers().size(), 1u);
   EXPECT_TRUE(
       simulation.disks.of[simulation.writers().begin()->first].folders["rows/_data"].contains(1));
+}
+
+TEST(Standby, a_primary_that_is_restored_from_a_snapshot_spares_its_standby) {
+  StandbySimulation simulation(1, true, 1);
+  SimHost& host = simulation.world.host(simulation.writers().begin()->first);
+  auto& disk = simulation.disks.of[host.hostname()];
+  const auto snapshot = std::pair(disk, host.state.entries);
+  simulation.run_for(10s);
+  const Writes copied = disk.folders["rows/_data"];
+  simulation.run_for(10s);
+  simulation.power_off(host);
+  std::tie(disk, host.state.entries) = snapshot;
+  simulation.heal();
+  simulation.run_for(60s);
+  EXPECT_THAT(simulation.writers(), testing::IsEmpty());
+  EXPECT_THAT(simulation.row()["problems"].dump(), testing::HasSubstr("is older than its standby"));
+  simulation.world.ask(host, {{"action", "failover"}, {"name", "db"}});
+  simulation.run_for(20s);
+  ASSERT_EQ(simulation.writers().size(), 1u);
+  EXPECT_TRUE(std::ranges::includes(
+      simulation.disks.of[simulation.writers().begin()->first].folders["rows/_data"], copied));
+}
+
+TEST(Standby, a_replaced_copy_that_the_primary_has_not_seen_since_its_boot_is_kept) {
+  StandbySimulation simulation(1, true, 1);
+  const std::string standby = simulation.row()["standbys"][0]["host"];
+  simulation.power_off(simulation.world.host(standby));
+  simulation.power_off(simulation.world.host(simulation.primary));
+  simulation.world.host(simulation.primary).start_agent();
+  simulation.run_for(90s);
+  simulation.heal();
+  simulation.run_for(30s);
+  EXPECT_THAT(
+      simulation.disks.of[standby].folders,
+      testing::Contains(testing::Pair(testing::StartsWith("rows-from-"), testing::Contains(1))));
 }
 
 TEST(Standby, a_handover_can_be_taken_back_whenever_the_new_host_is_lost) {

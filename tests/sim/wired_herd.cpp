@@ -2,6 +2,7 @@
 
 #include <boost/asio/co_spawn.hpp>
 
+#include "agent/store/label_store.hpp"
 #include "tests/sim/seeds.hpp"
 
 namespace dockherd::sim {
@@ -58,7 +59,8 @@ class SimCaller final : public engine_api::NodeCaller {
     if (request.method == "POST") {
       json volume = json::parse(request.body);
       volume.emplace("Driver", "local");
-      if (world_.on_volume) world_.on_volume(host, volume);
+      if (const auto entry = entry_in(agent::stored_replicas, volume))
+        host.state.on_write(entry->name, entry->text);
       volumes.emplace(volume.at("Name"), volume);
       return {201, request.body};
     }
@@ -96,6 +98,10 @@ void WiredHerd::add_host(const std::function<void(agent::NodeSettings&)>& change
   SimHost& added = *hosts.back();
   added.daemon().add_image("shop:2");
   added.daemon().set_networks("[]");
+  added.state.on_write = [this, &added](const std::string& name, const std::string& text) {
+    if (on_replica && name.starts_with(agent::stored_replicas.prefix))
+      on_replica(added, json::parse(text));
+  };
   added.change_ports =
       [this, &added, caller = std::make_shared<SimCaller>(*this, added)](agent::NodePorts& ports) {
         ports.caller = caller.get();

@@ -20,8 +20,8 @@ struct WiredHerd {
   fakes::MemoryNetwork network{time};
   double loss = 0;                                             ///< Of calls, and again of answers.
   std::map<std::string, std::map<std::string, json>> volumes;  ///< By host and name.
-  std::function<void(const SimHost&, const json& volume)>
-      on_volume;  ///< Sees each one that is created.
+  /// Sees each replica of a record that is stored, in a database or a label.
+  std::function<void(const SimHost&, const json& replica)> on_replica;
   std::function<void(const SimHost&, const std::string& volume)> on_volume_removed;
   /// Is given the ports of each agent of hosts that are added from now on.
   std::function<void(SimHost&, agent::NodePorts&)> change_ports;

@@ -4,21 +4,19 @@
 #include "base/fnv1a.hpp"
 #include "base/hex.hpp"
 #include "base/json_path.hpp"
-#include "base/move_names.hpp"
 #include "base/parallel.hpp"
 
 namespace dockherd::agent {
 
 namespace {
 
-constexpr LocalKind stored_switch{move_label, "dockherd-off-", false};
 constexpr std::chrono::milliseconds switch_look{10}, off_look{500};
 constexpr std::size_t acts_at_once = 16;
 
 }  // namespace
 
-HostSwitch::HostSwitch(Herd& herd, const Daemons& daemons, const OwnContainers& own_containers)
-    : herd_(herd), own_containers_(own_containers), local_(daemons, stored_switch) {}
+HostSwitch::HostSwitch(Herd& herd, LocalStore& local, const OwnContainers& own_containers)
+    : herd_(herd), own_containers_(own_containers), local_(local) {}
 
 void HostSwitch::start() {
   herd_.may_be_off = true;
@@ -27,9 +25,9 @@ void HostSwitch::start() {
 
 asio::awaitable<void> HostSwitch::read() {
   // A volume plugin that fails must not keep the host from taking containers.
-  auto marks = co_await local_.load(3);
+  auto marks = co_await local_.load(stored_switch, 3);
   herd_.may_be_off = false;
-  if (!marks) marks = co_await local_.load();
+  if (!marks) marks = co_await local_.load(stored_switch);
   saved_ = Position::on;
   for (const LocalEntry& mark : *marks) {
     const auto state = parse_json(mark.text);
@@ -98,7 +96,7 @@ asio::awaitable<void> HostSwitch::keep_off() {
   }
   bool is_saved = saved_ == wanted_ && stopped_.size() == known && marks_.size() == 1;
   if (is_saved) {
-    const bool is_missing = co_await local_.is_missing(*marks_.begin());
+    const bool is_missing = co_await local_.was_pruned(stored_switch, *marks_.begin());
     is_saved = !is_missing;
   }
   // A full disk must not keep an owner from stopping the managed containers.
@@ -113,7 +111,7 @@ asio::awaitable<Result<void>> HostSwitch::save() {
       stored_switch.prefix +
       hex_of(fnv1a(herd_.settings.random_seed, dump_json(state))).substr(0, 12);
   marks_.insert(name);
-  auto done = co_await local_.write(name, state);
+  auto done = co_await local_.write(stored_switch, name, state);
   if (done) done = co_await remove_marks(name);
   if (done) saved_ = position;
   co_return done;
@@ -123,7 +121,7 @@ asio::awaitable<Result<void>> HostSwitch::remove_marks(std::string but) {
   const std::set<std::string> names = marks_;
   for (const std::string& name : names) {
     if (name == but) continue;
-    if (auto done = co_await local_.remove(name); !done) co_return done;
+    if (auto done = co_await local_.remove(stored_switch, name); !done) co_return done;
     marks_.erase(name);
   }
   co_return Result<void>();

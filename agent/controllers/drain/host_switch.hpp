@@ -13,7 +13,7 @@ namespace dockherd::agent {
 /// Lifecycle: its work runs in herd.tasks.
 class HostSwitch {
  public:
-  HostSwitch(Herd& herd, const Daemons& daemons, const OwnContainers& own_containers);
+  HostSwitch(Herd& herd, LocalStore& local, const OwnContainers& own_containers);
 
   /// Reads the state, and cordons the host if it is off.
   void start();
@@ -38,7 +38,7 @@ class HostSwitch {
 
   Herd& herd_;
   const OwnContainers& own_containers_;
-  LocalStore local_;
+  LocalStore& local_;
   Position wanted_ = Position::unread, saved_ = Position::unread;
   bool is_kept_ = true;            // read() or keep() runs.
   std::set<std::string> stopped_;  // Ids.

@@ -79,6 +79,10 @@ void from_json(const json& value, ServiceTask& task) {
   for_task_members([&](const char* name, auto member) { read_member(value, name, task.*member); });
 }
 
+bool Service::is_active() const {
+  return !is_removed && std::ranges::any_of(tasks, &ServiceTask::is_active);
+}
+
 std::string Service::name_of(const ServiceTask& task) const {
   return name + "." + (task.slot == 0 ? node_id_of(task.host) : std::to_string(shown_slot(task))) +
          "." + task.id;

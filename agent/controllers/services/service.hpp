@@ -32,8 +32,10 @@ struct TaskRevision {
   json ports = json::array();  ///< Swarm's PortConfigs, with the numbers that the herd has chosen.
   std::map<std::string, std::string> service_labels;
   std::map<std::string, std::string> networks;  ///< Their names, by id.
-  std::set<std::string> shared_volumes;         ///< Those that have the same data on all hosts.
-  std::map<std::string, std::int64_t> files;    ///< Versions of secrets and configs, by record key.
+  /// The bodies that recreate them when no host has them any more, by name.
+  std::map<std::string, json> network_definitions;
+  std::set<std::string> shared_volumes;       ///< Those that have the same data on all hosts.
+  std::map<std::string, std::int64_t> files;  ///< Versions of secrets and configs, by record key.
   std::map<std::string, std::string> addresses;  ///< Its virtual IPs by network: "10.1.64.9/16".
   /// Of a job: the service's index when it was last changed, which runs it again. Else 0.
   std::int64_t iteration = 0;
@@ -43,7 +45,7 @@ struct TaskRevision {
   std::string hash() const;
 };
 DOCKHERD_JSON_STRUCT(TaskRevision, service_id, owner, is_global, task, ports, service_labels,
-                     networks, shared_volumes, files, addresses, iteration)
+                     networks, network_definitions, shared_volumes, files, addresses, iteration)
 
 enum class DesiredState {
   running,
@@ -79,6 +81,7 @@ struct ServiceTask {
   std::int64_t gone = 0;  ///< When its host had no container of it any more; then it is history.
 
   bool is_wanted() const { return desired != DesiredState::shutdown; }
+  bool is_active() const { return is_wanted() && outcome.empty(); }
   bool is_stopping() const { return !is_wanted() && gone == 0; }
   bool operator==(const ServiceTask&) const = default;
 };
@@ -121,12 +124,16 @@ struct Service {
   std::int64_t last_serial = 0;
   /// The host that has each volume of its tasks, by home_key().
   std::map<std::string, std::string> homes;
+  /// Those of them that its current tasks have had data in. No task starts without them.
+  std::set<std::string> volumes_in_use;
   std::set<std::string> used;  ///< The hosts of `tasks` and `homes`, which `forget` looks for.
 
   const TaskRevision& revision_of(const ServiceTask& task) const {
     return revisions.at(task.revision);
   }
   const TaskRevision& current() const { return revisions.at(revision); }
+  /// Whether it has a task that is meant to run.
+  bool is_active() const;
   /// Swarm mode counts the slots of a job from 0.
   std::int64_t shown_slot(const ServiceTask& task) const {
     return revision_of(task).iteration == 0 ? task.slot : task.slot - 1;
@@ -137,7 +144,7 @@ struct Service {
 DOCKHERD_JSON_STRUCT(Service, id, name, owner, created, updated, index, last_change, spec,
                      previous_spec, revision, previous_revision, revisions, sealed, registry,
                      update, released_revision, waits_for, is_removed, tasks, last_serial, homes,
-                     used)
+                     volumes_in_use, used)
 
 /// The volume's name, and for a slot that has its own of that name also the slot: "rows#2".
 inline std::string home_key(const std::string& volume, const ServiceTask& task) {

@@ -48,6 +48,22 @@ void take_reports(TaskSlots& slots) {
   });
 }
 
+/// A user who scales the service to 0 may remove its volumes, and one who forgets a host gives its
+/// volumes up.
+void note_volumes_in_use(TaskSlots& slots) {
+  Service& service = slots.service;
+  const std::set<std::string> before = std::exchange(service.volumes_in_use, {});
+  for (const ServiceTask& task : service.tasks) {
+    if (service.homes.empty() || !task.is_active()) continue;
+    const bool runs = slots.facts.seen(task).is("running");
+    for (const std::string& volume : volumes_of(service, task, slots.scheduler.needs(task))) {
+      const std::string key = home_key(volume, task);
+      if (service.homes.contains(key) && (runs || before.contains(key)))
+        service.volumes_in_use.insert(key);
+    }
+  }
+}
+
 void drop_slot(TaskSlots& slots, const SlotKey& slot) {
   const TaskSlots::Tasks tasks = slots.all.at(slot);
   for (ServiceTask* task : tasks) slots.stop(*task);
@@ -256,6 +272,7 @@ std::optional<Duration> plan_service(Service& service, const ServiceFacts& facts
   for (const auto& [slot, tasks] : slots.all) tend_slot(slots, slot);
   if (!service.is_removed && !slots.settings.is_job && service.waits_for.empty())
     plan_rolling_update(slots);
+  note_volumes_in_use(slots);
   drop_history(slots);
   return slots.again;
 }

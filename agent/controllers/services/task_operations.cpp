@@ -1,19 +1,20 @@
 #include "agent/controllers/services/task_operations.hpp"
 
+#include <fmt/format.h>
 #include <algorithm>
 
 #include "agent/controllers/services/service_extensions.hpp"
+#include "agent/controllers/services/service_networks.hpp"
 #include "agent/controllers/services/task_hooks.hpp"
 #include "agent/controllers/services/task_scheduler.hpp"
 #include "agent/controllers/services/task_socket.hpp"
 #include "agent/controllers/workloads/owners.hpp"
+#include "agent/runtime/replace/same_image.hpp"
 #include "base/contains.hpp"
 #include "base/move_names.hpp"
 #include "base/project_labels.hpp"
 #include "base/service_names.hpp"
 #include "base/text.hpp"
-#include "engine_api/herd/host_failures.hpp"
-#include "engine_api/networks/herd_networks.hpp"
 #include "trust/sealed_data.hpp"
 
 namespace dockherd::agent {
@@ -74,10 +75,9 @@ asio::awaitable<Result<void>> TaskOperations::prepare(const TaskOrder& order) {
   if (auto checked = co_await secrets_.check(order.service, order.task); !checked)
     co_return checked;
   const std::string image = find_text(order.service->revision_of(order.task).container(), "Image");
-  const HostDaemon own = daemons_.own();
-  const auto known = co_await own.inspect_image(image);
+  const auto known = co_await find_image(order);
   if (!known) co_return known.error();
-  if (!known->is_null()) co_return Result<void>();
+  if (!known->name.empty()) co_return Result<void>();
   const auto headers = registry_headers(order);
   if (!headers) co_return headers.error();
   auto pulled =
@@ -86,22 +86,48 @@ asio::awaitable<Result<void>> TaskOperations::prepare(const TaskOrder& order) {
   co_return Error(pulled.error().code, "No such image: " + image + ": " + pulled.error().message);
 }
 
-/// A host that has joined later lacks the networks.
-asio::awaitable<Result<void>> TaskOperations::bring_networks(const TaskRevision& revision) {
-  const HostDaemon own = daemons_.own();
-  const std::vector<std::string> networks = networks_of(revision);
-  std::vector<std::string> missing;
-  for (const std::string& name : networks) {
-    const auto network = co_await own.find("/networks/" + name);
-    if (!network) co_return network.error();
-    if (network->is_null()) missing.push_back(name);
+/// The herd's copy of an image may have another name; see bring_image_to().
+asio::awaitable<Result<TaskOperations::FoundImage>> TaskOperations::find_image(
+    const TaskOrder& order) {
+  const std::string image = find_text(order.service->revision_of(order.task).container(), "Image");
+  std::vector<std::string> names{image, digest_alias_of(image)};
+  std::erase(names, "");
+  for (const auto& [key, group] : volumes_.all()) {
+    for (const GroupContainer& container : group->containers) {
+      if (container.service == order.service->name && container.image == image)
+        names.push_back(moved_image_name(container.image_id));
+    }
   }
-  if (missing.empty()) co_return Result<void>();
-  const std::vector here(1, own.node());
-  const auto failures = co_await engine_api::ensure_networks(daemons_.api(), here, missing);
-  if (failures.empty()) co_return Result<void>();
-  co_return Error(errc::declined, "its network cannot be created: " +
-                                      engine_api::failure_of(failures.front()).message);
+  const HostDaemon own = daemons_.own();
+  FoundImage found;
+  for (const std::string& name : names) {
+    auto inspection = co_await own.inspect_image(name);
+    if (!inspection) co_return inspection.error();
+    if (inspection->is_null()) continue;
+    found = {name, *std::move(inspection)};
+    break;
+  }
+  co_return found;
+}
+
+/// Docker would silently replace a volume that was lost with a disk, or pruned, by an empty one.
+asio::awaitable<Result<void>> TaskOperations::check_volumes_exist(const TaskOrder& order, json body,
+                                                                  TaskRejection& rejection) {
+  const auto rules = placement::read_create_rules(body);
+  if (!rules) co_return Result<void>();
+  const HostDaemon own = daemons_.own();
+  for (const std::string& name : rules->volumes) {
+    if (!order.service->volumes_in_use.contains(home_key(name, order.task))) continue;
+    const auto volume = co_await own.find("/volumes/" + name);
+    if (!volume) co_return volume.error();
+    if (!volume->is_null()) continue;
+    rejection.is_of_data = true;
+    co_return Error(errc::declined,
+                    fmt::format("its volume {0} is missing. To restore a backup: dockherd volume "
+                                "restore {0}. To start with an empty one: docker volume create {0}",
+                                name));
+  }
+  co_return Result<void>();
 }
 
 /// Fails when the task would get an empty volume here, in place of one on another host.
@@ -180,7 +206,7 @@ asio::awaitable<Result<void>> TaskOperations::create(const TaskOrder& order,
                                         (why.empty() ? "dockherd-net does not run" : why) +
                                         "); mode=host needs none");
   }
-  if (auto brought = co_await bring_networks(revision); !brought) co_return brought;
+  if (auto brought = co_await provide_networks(daemons_, revision); !brought) co_return brought;
   const auto choice = co_await find_volumes(order, rejection);
   if (!choice) co_return choice.error();
   auto headers = registry_headers(order);
@@ -188,10 +214,12 @@ asio::awaitable<Result<void>> TaskOperations::create(const TaskOrder& order,
   action.name = service.name_of(order.task).append(order.task.starts_first ? starting_suffix : "");
   action.body = body_for(order);
   action.start = true;
-  const HostDaemon own = daemons_.own();
-  if (const auto image = co_await own.inspect_image(find_text(action.body, "Image"));
-      image && !image->is_null())
-    check_health_early(action.body, *image);
+  if (auto exist = co_await check_volumes_exist(order, action.body, rejection); !exist)
+    co_return exist;
+  if (const auto image = co_await find_image(order); image && !image->name.empty()) {
+    action.body["Image"] = image->name;
+    check_health_early(action.body, image->inspection);
+  }
   if (headers) action.headers = *std::move(headers);
   action.agent_mounts = TaskSecrets::mounts_of(files_of(revision, order.task));
   // Programs in Compose files expect to see all containers. Those of a stack, and those that run on
@@ -238,6 +266,11 @@ asio::awaitable<Result<void>> TaskOperations::start(const TaskOrder& order) {
   const ActionReply reply =
       co_await executor_.act(std::move(action), herd_.clock.now() + herd_.settings.longest_act);
   if (reply.status < 400) co_return co_await after_start(order, order.container.id);
+  // A container refers to its networks by id. After a prune it can only be created again.
+  if (reply.status == 404) {
+    const HostDaemon own = daemons_.own();
+    co_await own.remove("/containers/" + order.container.id);
+  }
   co_return Error(errc::docker_refused, error_in(reply.body));
 }
 

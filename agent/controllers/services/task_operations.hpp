@@ -47,10 +47,17 @@ class TaskOperations {
   asio::awaitable<Result<void>> carry_out(TaskOrder order, TaskRejection& rejection);
 
  private:
+  struct FoundImage {
+    std::string name;  // Empty: this host does not have it.
+    json inspection;
+  };
+
   Result<docker_client::Headers> registry_headers(const TaskOrder& order) const;
   json body_for(const TaskOrder& order);
   asio::awaitable<Result<void>> prepare(const TaskOrder& order);
-  asio::awaitable<Result<void>> bring_networks(const TaskRevision& revision);
+  asio::awaitable<Result<FoundImage>> find_image(const TaskOrder& order);
+  asio::awaitable<Result<void>> check_volumes_exist(const TaskOrder& order, json body,
+                                                    TaskRejection& rejection);
   asio::awaitable<Result<engine_api::HostChoice>> find_volumes(const TaskOrder& order,
                                                                TaskRejection& rejection);
   asio::awaitable<Result<void>> create(const TaskOrder& order, TaskRejection& rejection);

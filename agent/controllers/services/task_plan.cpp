@@ -39,7 +39,7 @@ void note_end(const TaskSight& sight, TaskMemory& memory, const std::string& err
   // One that was found stopped, as after a boot, starts at once and has not failed. Its exit code
   // may be a server's answer to the shutdown, and so does not say that it is done.
   const bool was_seen = memory.started.has_value();
-  const bool is_done = error.empty() && (was_seen || sight.is_job);
+  const bool is_done = error.empty() && ((was_seen && !memory.was_stopped) || sight.is_job);
   const bool restarts =
       (policy.condition == "any" || (policy.condition == "on-failure" && !is_done)) &&
       (policy.max_attempts == 0 || memory.restarts.size() < policy.max_attempts);
@@ -55,7 +55,7 @@ void note_end(const TaskSight& sight, TaskMemory& memory, const std::string& err
   if (was_seen && policy.max_attempts > 0) memory.restarts.push_back(sight.now);
   memory.started.reset();
   memory.ready.reset();
-  memory.was_unhealthy = false;
+  memory.was_unhealthy = memory.was_stopped = false;
 }
 
 TaskPlan plan_running(const TaskSight& sight, TaskMemory& memory) {

@@ -50,6 +50,7 @@ struct TaskRejection {
 struct TaskMemory {
   TaskReport report;
   bool is_prepared = false, had_container = false, was_unhealthy = false;
+  bool was_stopped = false;  ///< From outside, so an exit code of 0 does not mean that it is done.
   std::optional<TaskRejection> rejection;  ///< Why the last step has failed.
   std::optional<TimePoint> started, ready, restart_at;
   std::deque<TimePoint> restarts;

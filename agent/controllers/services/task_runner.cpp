@@ -6,6 +6,7 @@
 #include "agent/controllers/services/service_extensions.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/controllers/services/task_needs.hpp"
+#include "base/project_labels.hpp"
 #include "base/text.hpp"
 
 namespace dockherd::agent {
@@ -56,6 +57,18 @@ TaskRunner::TaskRunner(Herd& herd, Store& store, ControlLoop& loop, ServiceBook&
     ahead_since_.erase(id);
     if (containers_.erase(id) > 0) controller_.wake();
   });
+  herd.events.container_event.connect(std::bind_front(&TaskRunner::note_signal, this));
+}
+
+/// `docker stop` shows as the event "kill". Only the tasks of Compose projects run again after it:
+/// in Swarm mode a task that answers it with exit code 0 has completed.
+void TaskRunner::note_signal(const docker_client::DockerEvent& event) {
+  if (event.action != "kill" || !containers_.contains(event.id)) return;
+  const TaskContainer& container = containers_[event.id];
+  const ServiceBook::Entry* const entry = book_.find(container.service);
+  if (entry != nullptr && tasks_.contains(container.task) &&
+      entry->service->current().service_labels.contains(compose_project_label))
+    tasks_[container.task]->memory.was_stopped = true;
 }
 
 std::optional<Duration> TaskRunner::reconcile() {

@@ -36,6 +36,7 @@ class TaskRunner {
     void run_again(Duration delay) { again = std::min(again.value_or(delay), delay); }
   };
 
+  void note_signal(const docker_client::DockerEvent& event);
   std::optional<Duration> reconcile();
   void tend(const ServiceBook::Entry& entry, const ServiceTask& task, Round& round);
   std::string wait_for_volume(const Service& service, const TaskSight& sight) const;

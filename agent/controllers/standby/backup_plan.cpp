@@ -211,7 +211,7 @@ std::string forget_command(const VolumeGroup& group, const std::string& herd) {
     return each.second.policy.contains(placement::backup_label);
   });
   if (keep.empty() || labelled == group.volumes.end()) return "";
-  std::string command = "restic forget --quiet --prune --group-by=host" + restic_host(herd) +
+  std::string command = "restic forget --quiet --group-by=host" + restic_host(herd) +
                         " --tag=scheduled," + owner_tag(group) + ",volume=" + labelled->first +
                         "," + group_tag(group);
   for (const auto& [period, count] : keep)

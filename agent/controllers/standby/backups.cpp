@@ -1,5 +1,6 @@
 #include "agent/controllers/standby/backups.hpp"
 
+#include "agent/controllers/standby/repository_upkeep.hpp"
 #include "agent/controllers/standby/volume_steps.hpp"
 #include "base/counted.hpp"
 #include "base/text.hpp"
@@ -12,10 +13,11 @@ constexpr std::chrono::seconds backups_look{1};
 
 }  // namespace
 
-Backups::Backups(Herd& herd, VolumeBook& book, const Daemons& daemons, const PrimaryGuard& guard,
-                 GroupFinder& finder, Replicator& replicator, CopyHolder& copies,
-                 const Restic& restic, Webhook& webhook, ControlLoop& loop)
+Backups::Backups(Herd& herd, Store& store, VolumeBook& book, const Daemons& daemons,
+                 const PrimaryGuard& guard, GroupFinder& finder, Replicator& replicator,
+                 CopyHolder& copies, const Restic& restic, Webhook& webhook, ControlLoop& loop)
     : herd_(herd),
+      store_(store),
       book_(book),
       daemons_(daemons),
       guard_(guard),
@@ -135,7 +137,8 @@ asio::awaitable<Result<json>> Backups::save_copy(GroupVersion group, std::string
   const auto hold = copies_.hold(group->id);
   const auto restic = std::make_shared<Restic>(restic_);
   auto done = co_await restic->open(secret, group->copy_volume());
-  if (done) done = co_await restic->create_repository_if_missing();
+  RepositoryUpkeep upkeep(herd_, store_, *restic);
+  if (done) done = co_await upkeep.create_if_missing();
   if (done) done = co_await restic->tool().tell("copy-open " + copy_mount);
   if (!done) co_return done.error();
   // A failover does not wait for restic.
@@ -148,11 +151,15 @@ asio::awaitable<Result<json>> Backups::save_copy(GroupVersion group, std::string
       co_await restic->run(backup_command(*group, herd_.settings.herd, is_scheduled));
   if (!output) co_return output.error();
   json saved{{"snapshot", snapshot_in(*output)}};
-  const std::string forget = is_scheduled ? forget_command(*group, herd_.settings.herd) : "";
-  if (forget.empty()) co_return saved;
+  if (!is_scheduled) co_return saved;
   co_await restic->tool().tell("copy-open " + copy_mount);  // Lets the rounds be applied again.
-  if (const auto forgotten = co_await restic->run(forget); !forgotten)
-    saved["warning"] = "old snapshots are not removed: " + forgotten.error().message;
+  const std::string forget = forget_command(*group, herd_.settings.herd);
+  if (!forget.empty()) {
+    if (const auto forgotten = co_await restic->run(forget); !forgotten)
+      saved["warning"] = "old snapshots are not removed: " + forgotten.error().message;
+  }
+  if (const auto sound = co_await upkeep.maintain(!forget.empty()); !sound)
+    saved["warning"] = sound.error().message;
   co_return saved;
 }
 

@@ -15,9 +15,9 @@ namespace dockherd::agent {
 class Backups {
  public:
   /// `restic` is never opened, but copied for each run.
-  Backups(Herd& herd, VolumeBook& book, const Daemons& daemons, const PrimaryGuard& guard,
-          GroupFinder& finder, Replicator& replicator, CopyHolder& copies, const Restic& restic,
-          Webhook& webhook, ControlLoop& loop);
+  Backups(Herd& herd, Store& store, VolumeBook& book, const Daemons& daemons,
+          const PrimaryGuard& guard, GroupFinder& finder, Replicator& replicator,
+          CopyHolder& copies, const Restic& restic, Webhook& webhook, ControlLoop& loop);
 
   /// On the primary. The volume needs no label. Returns {"snapshot", "volumes"}.
   asio::awaitable<Result<json>> back_up(std::string volume, std::string secret, std::string user,
@@ -39,6 +39,7 @@ class Backups {
                                               bool is_scheduled, MoveProgress& progress);
 
   Herd& herd_;
+  Store& store_;
   VolumeBook& book_;
   const Daemons& daemons_;
   const PrimaryGuard& guard_;

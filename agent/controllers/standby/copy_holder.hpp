@@ -8,7 +8,7 @@
 #include "agent/controllers/standby/mounted_volumes.hpp"
 #include "agent/controllers/standby/volume_tools.hpp"
 #include "agent/runtime/volume_book.hpp"
-#include "agent/store/local_store.hpp"
+#include "agent/store/label_store.hpp"
 
 namespace dockherd::agent {
 
@@ -66,7 +66,7 @@ class CopyHolder {
   VolumeTools& tools_;
   ControlLoop& loop_;
   ControlLoop::Controller& controller_;
-  LocalStore notes_;
+  LabelStore notes_;
   KeyedMutex changing_;
   KeyedMutex reading_;
   std::weak_ptr<Tool> state_reader_;

@@ -66,7 +66,11 @@ asio::awaitable<Result<std::optional<RoundFigures>>> CopySession::open(Herd& her
   std::optional<RoundFigures> copy;
   if (state->number("moment") != 0) {
     const std::chrono::milliseconds age(state->number("now") - state->number("taken"));
-    copy = {herd.clock.now() - age, state->number("moment"), state->number("size")};
+    copy = {herd.clock.now() - age,
+            state->number("moment"),
+            state->number("size"),
+            {},
+            state->number("epoch")};
   }
   co_return copy;
 }

@@ -14,6 +14,7 @@ struct RoundFigures {
   std::int64_t moment = 0;  ///< See CopyMoment.
   std::int64_t size = 0;
   std::chrono::microseconds frozen{};
+  std::int64_t epoch = 0;  ///< Only open() tells it.
 };
 
 /// What a round needs of the primary.

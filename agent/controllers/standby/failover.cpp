@@ -17,23 +17,17 @@ constexpr std::chrono::seconds absence_told_after{15};
 
 }  // namespace
 
-Failover::Failover(Herd& herd, Store& store, VolumeBook& book, Leader& leader, SwarmHosts& hosts,
-                   Webhook& webhook, ControlLoop& loop)
-    : herd_(herd),
-      store_(store),
-      book_(book),
-      leader_(leader),
-      hosts_(hosts),
-      webhook_(webhook),
-      loop_(loop) {
+Failover::Failover(Herd& herd, Store& store, VolumeBook& book, SwarmHosts& hosts, Webhook& webhook,
+                   ControlLoop& loop)
+    : herd_(herd), store_(store), book_(book), hosts_(hosts), webhook_(webhook), loop_(loop) {
   loop.add("failover", [this] { return reconcile(); }).woken_by(store.changed());
 }
 
 std::optional<Duration> Failover::reconcile() {
-  const std::vector<Store::Version> labels = store_.all(volume_labels_prefix);
-  if (book_.all().empty() && labels.empty()) return std::nullopt;
+  if (book_.all().empty()) return std::nullopt;
   const TimePoint now = herd_.clock.now();
   const bool leads = hosts_.leads();
+  const std::set<std::string> working = working_hosts(herd_);
   std::map<std::string, Watch> watches;
   for (const auto& [key, group] : book_.all()) {
     const auto known = watches_.find(group->id);
@@ -41,15 +35,13 @@ std::optional<Duration> Failover::reconcile() {
     const std::pair renewal(group->epoch, group->renewals);
     if (watch.renewal.first != group->epoch) watch = Watch();
     if (std::exchange(watch.renewal, renewal) != renewal) watch.renewed = now;
-    const bool is_there = !herd_.nodes.named(group->primary).empty();
+    const bool is_there = working.contains(group->primary);
     if (is_there) watch.told.clear();
     watch.away_since = is_there ? std::nullopt : std::optional(watch.away_since.value_or(now));
   }
   watches_ = std::move(watches);
   if (!leads) return primaries_look;
   for (const auto& [key, group] : book_.all()) lead(group, watches_[group->id]);
-  // The store wants each record written now and then.
-  for (const Store::Version& record : labels) leader_.is_sure_of(*record);
   return primaries_look;
 }
 
@@ -65,8 +57,6 @@ void Failover::lead(const GroupVersion& group, Watch& watch) {
       due != 0 && due != group->backup.told_overdue)
     loop_.begin("overdue/" + group->id, tell_overdue(group, due), std::chrono::seconds(10));
   if (!watch.away_since) return;
-  if (std::chrono::seconds(wall_seconds(herd_) - group->record->written) > record_memory / 2)
-    leader_.is_sure_of(*group->record);
   if (group->standbys.empty()) return;
   const std::chrono::seconds after(group->failover_after);
   std::vector<std::string> lost;

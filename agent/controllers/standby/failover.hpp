@@ -13,8 +13,8 @@ namespace dockherd::agent {
 
 class Failover {
  public:
-  Failover(Herd& herd, Store& store, VolumeBook& book, Leader& leader, SwarmHosts& hosts,
-           Webhook& webhook, ControlLoop& loop);
+  Failover(Herd& herd, Store& store, VolumeBook& book, SwarmHosts& hosts, Webhook& webhook,
+           ControlLoop& loop);
 
   /// Asks the standbys what they have. Changes nothing.
   asio::awaitable<Result<FailoverChoice>> choose(GroupVersion group, std::string wanted,
@@ -44,7 +44,6 @@ class Failover {
   Herd& herd_;
   Store& store_;
   VolumeBook& book_;
-  Leader& leader_;
   SwarmHosts& hosts_;
   Webhook& webhook_;
   ControlLoop& loop_;

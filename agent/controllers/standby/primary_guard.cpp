@@ -8,19 +8,27 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr LocalKind stored_primary_notes{"dockherd.primary", "dockherd-storage-primary-", true};
 constexpr std::chrono::milliseconds guard_look{250};
-/// The store wants each record written more often than every five minutes.
+/// Without a database, a renewal also restores a note that was pruned.
 constexpr std::chrono::minutes renewal_without_lease{4};
 /// By then agents that are there have told of their records.
 constexpr std::chrono::seconds records_told_within{10};
 
+std::string ways_to_recover(const VolumeGroup& group) {
+  const auto labelled = std::ranges::find_if(
+      group.volumes, [](const auto& each) { return !each.second.policy.empty(); });
+  const std::string name = labelled == group.volumes.end() ? group.names() : labelled->first;
+  return "Start on its copy by: dockherd failover " + name +
+         "; or give that up by: dockherd volume label " + name + " dockherd.standby=0";
+}
+
 }  // namespace
 
-PrimaryGuard::PrimaryGuard(Herd& herd, Store& store, VolumeBook& book, const Daemons& daemons,
-                           const OwnContainers& containers, MountedVolumes& mounted,
-                           VolumeTools& tools, ControlLoop& loop)
+PrimaryGuard::PrimaryGuard(Herd& herd, Store& store, LocalStore& local, VolumeBook& book,
+                           const Daemons& daemons, const OwnContainers& containers,
+                           MountedVolumes& mounted, VolumeTools& tools, ControlLoop& loop)
     : freezing(herd.tasks.executor()),
+      sent_rounds(local),
       herd_(herd),
       store_(store),
       book_(book),
@@ -30,7 +38,7 @@ PrimaryGuard::PrimaryGuard(Herd& herd, Store& store, VolumeBook& book, const Dae
       tools_(tools),
       loop_(loop),
       controller_(loop.add("primary volumes", [this] { return reconcile(); })),
-      notes_(daemons, stored_primary_notes),
+      local_(local),
       storing_(herd.tasks.executor()) {
   controller_.woken_by(book.changed).woken_by(loop.key_freed);
   herd.events.volume_removed.connect(std::bind_front(&PrimaryGuard::note_removal, this));
@@ -46,7 +54,8 @@ void PrimaryGuard::start() {
 }
 
 asio::awaitable<void> PrimaryGuard::load() {
-  const auto entries = co_await notes_.load();
+  co_await sent_rounds.load();
+  const auto entries = co_await local_.load(stored_primary_notes);
   for (const LocalEntry& stored : *entries) {
     const auto note = struct_from<PrimaryNote>(json_or_null(stored.text), stored.name);
     if (!note) continue;
@@ -54,10 +63,10 @@ asio::awaitable<void> PrimaryGuard::load() {
     if (!entry) entry = std::make_shared<Guarded>();
     // An agent may end between writing a note and removing the one before.
     if (stored.name < entry->stored_as) {
-      co_await notes_.remove(stored.name);
+      co_await local_.remove(stored_primary_notes, stored.name);
       continue;
     }
-    if (!entry->stored_as.empty()) co_await notes_.remove(entry->stored_as);
+    if (!entry->stored_as.empty()) co_await local_.remove(stored_primary_notes, entry->stored_as);
     entry->note = entry->stored = *note;
     entry->stored_as = stored.name;
     entry->needs_thaw = true;
@@ -68,9 +77,12 @@ asio::awaitable<void> PrimaryGuard::load() {
 }
 
 void PrimaryGuard::note_removal(const std::string& volume) {
+  const bool was_ordered = daemons_.api().volume_removals.was_ordered(volume, herd_.clock.now());
   for (const auto& [id, entry] : guarded_) {
     if (!entry->note.volumes.contains(volume)) continue;
-    entry->removed.insert(volume);
+    if (was_ordered) entry->removed.insert(volume);
+    if (!was_ordered && !is_anonymous_volume(volume)) entry->checked = 0;
+    ++entry->removals;
     entry->needs_check = true;
     controller_.wake();
   }
@@ -145,17 +157,17 @@ void PrimaryGuard::tend(const Entry& entry, const GroupVersion& group) {
     loop_.begin("stop/" + id, stop_all(entry, guarded.lease.grace()));
   if (group == nullptr) {
     for (const std::string& volume : guarded.note.volumes)
-      held_[volume] = "the volume " + volume + " has a standby, and may have failed over: " +
-                      "this host has yet to hear from " + join(guarded.note.hosts);
+      held_[volume] = "the volume " + volume + why_unconfirmed(guarded);
     return;
   }
   if (group->primary != herd_.settings.hostname) return;
   guarded.note.volumes = volume_names(*group);
   // After a boot, Docker has started those with a restart policy.
-  if (is_up && group->is_restoring && guarded.suspension.expired() &&
+  if (is_up && (group->is_restoring || !guarded.newer_on.empty()) && guarded.suspension.expired() &&
       std::ranges::any_of(mounted_.of(guarded.note.volumes), &Mounter::runs))
     loop_.begin("stop/" + id, stop_all(entry, std::nullopt));
   guarded.note.hosts = group->record->hosts;
+  if (!group->standby_on(guarded.newer_on)) guarded.newer_on.clear();
   if (guarded.is_in_doubt && guarded.suspension.expired() && loop_.is_free("primary/" + id)) {
     guarded.is_in_doubt = false;
     guarded.confirmed = 0;
@@ -164,11 +176,13 @@ void PrimaryGuard::tend(const Entry& entry, const GroupVersion& group) {
   const bool is_due =
       guarded.confirmed != group->epoch || lease != std::chrono::seconds(group->failover_after) ||
       guarded.lease.has_ended(now) ||
-      now - guarded.renewed >=
-          (lease == Duration() ? Duration(renewal_without_lease) : Lease::renewal_interval(lease));
+      (lease != Duration() && now - guarded.renewed >= Lease::renewal_interval(lease)) ||
+      (!local_.has_database() && now - guarded.renewed >= renewal_without_lease);
   // An agent that has not met the others yet would make its own replica the newest.
   const bool has_met = herd_.nodes.nodes().size() > 1 || now - herd_.started >= records_known_after;
-  if (is_due && has_met) loop_.begin("primary/" + id, renew(entry, group));
+  // Without a daemon this host cannot serve the volumes, so it lets them fail over.
+  if (is_due && has_met && herd_.own_status().daemon_up)
+    loop_.begin("primary/" + id, renew(entry, group));
   const bool has_unmarked = std::ranges::any_of(group->volumes, [&guarded](const auto& each) {
     return !each.second.is_marked && !guarded.lost.contains(each.first);
   });
@@ -185,6 +199,28 @@ void PrimaryGuard::tend(const Entry& entry, const GroupVersion& group) {
     loop_.begin("stop/" + id, start_again(entry));
 }
 
+std::string PrimaryGuard::why_unconfirmed(const Guarded& guarded) const {
+  std::vector<std::string> absent = guarded.note.hosts;
+  std::erase_if(absent, [this](const std::string& host) {
+    return !herd_.nodes.named(host).empty() || store_.is_forgotten(host);
+  });
+  const std::string text = " has a standby, and may have failed over: " + herd_.settings.hostname +
+                           " has yet to hear from ";
+  if (absent.empty()) return text + "the other hosts";
+  return text + join(absent) + ". If " + absent.front() + " is gone for good: dockherd forget " +
+         absent.front();
+}
+
+Result<void> PrimaryGuard::compare_with_copy(const KnownGroup& group, const std::string& standby,
+                                             CopyMoment copy) {
+  const RoundsNote* const sent = sent_rounds.find(group);
+  if (sent == nullptr || !sent->is_older_than(standby, copy)) return {};
+  herd_.log->error("a volume is older than its standby name={} standby={}", group.names(), standby);
+  if (find(group) != nullptr) guarded_.at(group.id)->newer_on = standby;
+  controller_.wake();
+  return Error(errc::declined, "its copy is newer than the volume");
+}
+
 std::optional<VolumeObstacle> PrimaryGuard::obstacle_of(const Guarded& guarded,
                                                         const KnownGroup& group) const {
   const std::string subject = "the volume " + group.names(), &self = herd_.settings.hostname;
@@ -193,20 +229,18 @@ std::optional<VolumeObstacle> PrimaryGuard::obstacle_of(const Guarded& guarded,
     return VolumeObstacle{subject + " may fail over, as " + self +
                           " does not reach the hosts of its record: " + join(guarded.note.hosts)};
   if (guarded.confirmed != group.epoch || guarded.is_in_doubt)
-    return VolumeObstacle{subject + " has a standby, and may have failed over: " + self +
-                              " has yet to hear from " + join(guarded.note.hosts),
-                          true};
+    return VolumeObstacle{subject + why_unconfirmed(guarded), true};
   if (group.is_promoting) return VolumeObstacle{subject + " is failing over to " + self, true};
   if (group.is_restoring)
     return VolumeObstacle{
         subject + " is not whole, as a restore has broken off: restore it again, or remove it"};
-  if (!guarded.lost.empty()) {
-    const std::string name = *guarded.lost.begin();
-    return VolumeObstacle{"the volume " + name + " is gone from " + self +
-                          ", or is another one now. Start on its copy by: dockherd failover " +
-                          name + "; or give that up by: dockherd volume label " + name +
-                          " dockherd.standby=0"};
-  }
+  if (!guarded.lost.empty())
+    return VolumeObstacle{"the volume " + *guarded.lost.begin() + " is gone from " + self +
+                          ", or is another one now. " + ways_to_recover(group)};
+  if (!guarded.newer_on.empty())
+    return VolumeObstacle{subject + " on " + self + " is older than its standby on " +
+                          guarded.newer_on + ", as after a snapshot is restored. " +
+                          ways_to_recover(group)};
   if (guarded.checked != group.epoch) return VolumeObstacle{subject + " is being checked", true};
   return std::nullopt;
 }
@@ -228,7 +262,7 @@ bool PrimaryGuard::may_describe(const KnownGroup& group) const {
 }
 
 bool PrimaryGuard::has_lost_volumes(const VolumeGroup& group) const {
-  return find(group) != nullptr && !find(group)->lost.empty();
+  return find(group) != nullptr && (!find(group)->lost.empty() || !find(group)->newer_on.empty());
 }
 
 std::string PrimaryGuard::why_not_ready(const KnownGroup& group) const {

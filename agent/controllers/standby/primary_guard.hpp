@@ -10,6 +10,7 @@
 #include "agent/controllers/control_loop.hpp"
 #include "agent/controllers/standby/lease.hpp"
 #include "agent/controllers/standby/mounted_volumes.hpp"
+#include "agent/controllers/standby/sent_rounds.hpp"
 #include "agent/controllers/standby/volume_tools.hpp"
 #include "agent/runtime/own_containers.hpp"
 #include "agent/runtime/volume_book.hpp"
@@ -31,9 +32,9 @@ DOCKHERD_JSON_STRUCT(PrimaryNote, key, id, epoch, failover_after, volumes, hosts
 
 class PrimaryGuard {
  public:
-  PrimaryGuard(Herd& herd, Store& store, VolumeBook& book, const Daemons& daemons,
-               const OwnContainers& containers, MountedVolumes& mounted, VolumeTools& tools,
-               ControlLoop& loop);
+  PrimaryGuard(Herd& herd, Store& store, LocalStore& local, VolumeBook& book,
+               const Daemons& daemons, const OwnContainers& containers, MountedVolumes& mounted,
+               VolumeTools& tools, ControlLoop& loop);
   void start();
 
   bool is_loaded() const { return is_loaded_; }
@@ -64,9 +65,13 @@ class PrimaryGuard {
   void doubt(const KnownGroup& group);
   /// After a round has failed: the containers may still be frozen, or a volume gone.
   void check_again(const KnownGroup& group);
+  /// Fails when the standby has newer data than this host. The volumes then count as lost.
+  Result<void> compare_with_copy(const KnownGroup& group, const std::string& standby,
+                                 CopyMoment copy);
 
   /// Two freezes of one group must not overlap. By its key.
   KeyedMutex freezing;
+  SentRounds sent_rounds;
 
  private:
   struct Guarded {
@@ -77,7 +82,9 @@ class PrimaryGuard {
     TimePoint renewed{};
     std::optional<TimePoint> hosts_there_since;
     bool is_in_doubt = false, needs_thaw = false, needs_check = false;
-    std::set<std::string> lost, removed;  // Volumes; the second by the daemon's events.
+    std::set<std::string> lost, removed;  // Volumes; the second on a user's order.
+    std::string newer_on;                 // A standby whose copy is newer than the volumes.
+    std::int64_t removals = 0;            // Counts the daemon's events.
     std::weak_ptr<std::string> suspension;
   };
   using Entry = std::shared_ptr<Guarded>;
@@ -89,12 +96,15 @@ class PrimaryGuard {
   Duration lease_wanted(const KnownGroup& group) const;
   const Guarded* find(const VolumeGroup& group) const;
   std::optional<VolumeObstacle> obstacle_of(const Guarded& guarded, const KnownGroup& group) const;
+  std::string why_unconfirmed(const Guarded& guarded) const;
   void note_removal(const std::string& volume);
 
   asio::awaitable<Result<void>> store_note(Entry entry);
   asio::awaitable<Result<void>> drop(Entry entry);
   asio::awaitable<Result<void>> renew(Entry entry, GroupVersion group);
   asio::awaitable<Result<void>> thaw(Entry entry);
+  asio::awaitable<void> compare_with_standbys(GroupVersion group);
+  bool can_do_without(const KnownGroup& group, const std::set<std::string>& volumes) const;
   asio::awaitable<Result<void>> check(Entry entry, GroupVersion group);
   asio::awaitable<Result<void>> stop_all(Entry entry, std::optional<std::chrono::seconds> grace);
   asio::awaitable<Result<void>> start_again(Entry entry);
@@ -109,7 +119,7 @@ class PrimaryGuard {
   VolumeTools& tools_;
   ControlLoop& loop_;
   ControlLoop::Controller& controller_;
-  LocalStore notes_;
+  LocalStore& local_;
   KeyedMutex storing_;
   std::map<std::string, Entry> guarded_;  // By the group's id.
   std::map<std::string, std::string> held_;

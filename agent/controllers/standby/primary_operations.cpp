@@ -1,7 +1,9 @@
 // The part of PrimaryGuard that waits: for the store, the daemon and the helpers.
 #include <fmt/format.h>
 
+#include "agent/controllers/standby/failover_plan.hpp"
 #include "agent/controllers/standby/primary_guard.hpp"
+#include "agent/controllers/standby/volume_steps.hpp"
 #include "base/contains.hpp"
 #include "base/parallel.hpp"
 
@@ -10,6 +12,7 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::size_t stopped_at_once = 32;
+constexpr std::chrono::seconds copy_report_timeout{15};
 
 asio::awaitable<void> stop_mounter(HostDaemon own, std::string id, std::string call,
                                    std::shared_ptr<Result<void>> outcome) {
@@ -26,20 +29,22 @@ asio::awaitable<Result<void>> PrimaryGuard::store_note(Entry entry) {
   const std::int64_t last = digits_of(entry->stored_as.substr(entry->stored_as.rfind('-') + 1));
   const std::string name = fmt::format("dockherd-storage-primary-{}-{:012}", note.id, last + 1);
   // A write that has failed may have left a volume of that name, with an older note.
-  auto done = co_await notes_.remove(name);
-  if (done) done = co_await notes_.write(name, note);
+  auto done = co_await local_.remove(stored_primary_notes, name);
+  if (done) done = co_await local_.write(stored_primary_notes, name, note);
   if (!done) co_return done;
   entry->stored = note;
   const std::string before = std::exchange(entry->stored_as, name);
-  if (!before.empty()) co_await notes_.remove(before);
+  if (!before.empty()) co_await local_.remove(stored_primary_notes, before);
   co_return done;
 }
 
 asio::awaitable<Result<void>> PrimaryGuard::drop(Entry entry) {
   const KeyedMutex::Lock lock = co_await storing_.lock(entry->note.id);
   if (!entry->stored_as.empty()) {
-    if (auto removed = co_await notes_.remove(entry->stored_as); !removed) co_return removed;
+    if (auto removed = co_await local_.remove(stored_primary_notes, entry->stored_as); !removed)
+      co_return removed;
   }
+  co_await sent_rounds.forget(entry->note.id);
   entry->stored = entry->note;
   guarded_.erase(entry->note.id);
   co_return Result<void>();
@@ -52,7 +57,7 @@ asio::awaitable<Result<void>> PrimaryGuard::renew(Entry entry, GroupVersion grou
   note.epoch = group->epoch;
   if (group->guards && herd_.own_status().daemon_up) {
     if (!entry->stored_as.empty()) {
-      const bool was_pruned = co_await notes_.is_missing(entry->stored_as);
+      const bool was_pruned = co_await local_.was_pruned(stored_primary_notes, entry->stored_as);
       if (was_pruned) entry->stored = PrimaryNote();
     }
     co_await store_note(entry);  // A full disk must not end the lease.
@@ -86,9 +91,41 @@ asio::awaitable<Result<void>> PrimaryGuard::thaw(Entry entry) {
   co_return done;
 }
 
-/// Marks new volumes, and finds those that have lost their mark. A volume that somebody has removed
-/// leaves the group. One that is gone without a word stays, and so does its copy.
+/// A standby that does not answer now is compared before it gets its next round.
+asio::awaitable<void> PrimaryGuard::compare_with_standbys(GroupVersion group) {
+  if (sent_rounds.find(*group) == nullptr) {
+    // A snapshot may be taken long before the first round ends.
+    const CopyMoment now(group->epoch, (wall_seconds(herd_) + 1) * 1'000);
+    co_await sent_rounds.note(group->id, group->primary, now);
+    co_return;
+  }
+  std::set<std::string> hosts;
+  for (const StandbyHost& standby : group->standbys) hosts.insert(standby.host);
+  json question = reference_to(*group);
+  question.update({{"operation", "copy"}, {"fresh", true}});
+  const auto answers =
+      co_await ask_hosts(herd_, hosts, volume_step, std::move(question), copy_report_timeout);
+  for (const auto& [host, answer] : answers) {
+    if (const auto copy = struct_from<CopyReport>(answer ? *answer : json(), "a copy"))
+      compare_with_copy(*group, host, copy->moment);
+  }
+}
+
+/// A volume that only goes along with others may be removed with its container at any time. But if
+/// no container holds the others, a prune may be about to take them, too.
+bool PrimaryGuard::can_do_without(const KnownGroup& group,
+                                  const std::set<std::string>& volumes) const {
+  const bool is_in_use = !mounted_.of(volume_names(group)).empty();
+  return !group.is_restoring && std::ranges::all_of(volumes, [&](const std::string& name) {
+    return group.volumes.at(name).policy.empty() && (is_in_use || is_anonymous_volume(name));
+  });
+}
+
+/// Marks new volumes, and finds those that have lost their mark. A volume that was removed through
+/// the herd leaves the group. One that is gone in any other way stays, and so does its copy.
 asio::awaitable<Result<void>> PrimaryGuard::check(Entry entry, GroupVersion group) {
+  if (entry->checked != group->epoch) co_await compare_with_standbys(group);
+  const std::int64_t removals = entry->removals;
   const std::set<std::string> removed = entry->removed;
   const auto tool = co_await tools_.on_volumes();
   if (!tool) co_return tool.error();
@@ -114,11 +151,7 @@ asio::awaitable<Result<void>> PrimaryGuard::check(Entry entry, GroupVersion grou
       marked.insert(name);
     }
   }
-  // A volume that only goes along with others may be removed with its container at any time.
-  if (!group->is_restoring && std::ranges::all_of(lost, [&group](const std::string& each) {
-        return group->volumes.at(each).policy.empty();
-      }))
-    gone.merge(lost);
+  if (can_do_without(*group, lost)) gone.merge(lost);
   const VolumeBook::Edit edit = [&](VolumeGroup& now) {
     std::erase_if(now.volumes, [&gone](const auto& each) { return gone.contains(each.first); });
     for (auto& [name, volume] : now.volumes) volume.is_marked |= marked.contains(name);
@@ -133,8 +166,8 @@ asio::awaitable<Result<void>> PrimaryGuard::check(Entry entry, GroupVersion grou
     herd_.log->error("a volume with a standby is gone name={}", *lost.begin());
   entry->lost = std::move(lost);
   for (const std::string& name : removed) entry->removed.erase(name);
-  entry->needs_check = !entry->removed.empty();
-  entry->checked = group->epoch;
+  entry->needs_check = entry->removals != removals;
+  if (!entry->needs_check) entry->checked = group->epoch;
   co_return Result<void>();
 }
 

@@ -113,7 +113,8 @@ StandbySight Replicator::sight_of(const KnownGroup& group, const StandbyHost& st
   sight.is_given_up =
       (node && !node->schedulable) ||
       (copy->failing_since && now - *copy->failing_since > herd_.settings.lost_task_after);
-  sight.is_forgotten = !node && store_.is_forgotten(standby.host);
+  sight.is_forgotten =
+      !node && store_.is_forgotten(standby.host) && !guard_.has_lost_volumes(group);
   sight.is_needed = !copy->need.expired() || group.moving_to == standby.host;
   sight.lacks_images = lacks_images(group, *copy);
   return sight;
@@ -153,6 +154,20 @@ void Replicator::tend(const GroupVersion& group) {
                 std::chrono::seconds(2));
 }
 
+/// If this host was restored from a snapshot, a copy that this agent has never seen may be the
+/// newest data. So its host keeps it under another name when it returns.
+void Replicator::keep_if_unseen(const KnownGroup& group, const std::string& host,
+                                VolumeGroup& next) {
+  const StandbyHost* const standby = next.standby_on(host);
+  if (standby == nullptr || !standby->is_whole || group.wanted.standbys == 0 ||
+      copy_of(group, host)->taken || next.former_on(host))
+    return;
+  FormerHost former{host, wall_seconds(herd_), volume_names(next), {}};
+  former.has_copy = former.has_stopped = true;
+  former.epoch = next.epoch;
+  next.former.push_back(std::move(former));
+}
+
 /// Fails while standbys are missing, so that the search for them is backed off.
 asio::awaitable<Result<void>> Replicator::change_standbys(GroupVersion group,
                                                           std::vector<StandbySight> sights) {
@@ -173,6 +188,8 @@ asio::awaitable<Result<void>> Replicator::change_standbys(GroupVersion group,
       if (standby != nullptr)
         *standby = {standby->host, sight.standby.is_whole, sight.standby.is_late, standby->at_most};
     }
+    for (const std::string& host : plan.dropped) keep_if_unseen(*group, host, next);
+    for (const std::string& host : plan.replaceable) keep_if_unseen(*group, host, next);
     std::erase_if(next.standbys, [&plan](const StandbyHost& each) {
       return contains(plan.dropped, each.host) || contains(plan.replaceable, each.host);
     });

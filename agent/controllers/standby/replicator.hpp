@@ -38,6 +38,8 @@ class Replicator {
   /// that have a whole copy, and returns a sentence for each that still has the old contents.
   asio::awaitable<std::vector<std::string>> replace_copies(GroupVersion group,
                                                            std::uint64_t& bytes);
+  /// Brings all standbys up to date, because this host may be shutting down.
+  asio::awaitable<void> send_last_rounds(TimePoint deadline);
   void end_session(const KnownGroup& group, const std::string& host);
   /// Gives a standby the images. Fails also when the containers could not start there.
   asio::awaitable<Result<void>> prepare(GroupVersion group, std::string host);
@@ -77,6 +79,7 @@ class Replicator {
   StandbySight sight_of(const KnownGroup& group, const StandbyHost& standby);
   asio::awaitable<Result<void>> change_standbys(GroupVersion group,
                                                 std::vector<StandbySight> sights);
+  void keep_if_unseen(const KnownGroup& group, const std::string& host, VolumeGroup& next);
   void tell_changes(const KnownGroup& group, const std::vector<StandbySight>& sights);
   asio::awaitable<Result<void>> scheduled_round(std::string key, std::string host);
   asio::awaitable<Result<void>> send_round(GroupVersion group, std::string host, Copy& copy,

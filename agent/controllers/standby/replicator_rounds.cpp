@@ -1,13 +1,16 @@
 // The part of Replicator that sends rounds.
 #include "agent/controllers/standby/replicator.hpp"
 #include "agent/controllers/standby/volume_steps.hpp"
+#include "base/parallel.hpp"
+#include "base/with_deadline.hpp"
 
 namespace dockherd::agent {
 
 namespace {
 
 /// A prune at the standby's daemon may have taken an image.
-constexpr std::chrono::minutes prepared_again_after{10};
+constexpr std::chrono::minutes prepared_again_after{1};
+constexpr std::size_t last_rounds_at_once = 8;
 
 }  // namespace
 
@@ -41,6 +44,8 @@ asio::awaitable<Result<void>> Replicator::send_round(GroupVersion group, std::st
     const auto session = std::make_shared<CopySession>();
     const auto there = co_await session->open(herd_, tools_, daemons_.of(*node), group);
     if (!there) co_return there.error();
+    const CopyMoment found = *there ? CopyMoment((*there)->epoch, (*there)->moment) : CopyMoment();
+    if (auto older = guard_.compare_with_copy(*group, host, found); !older) co_return older;
     copy.session = session;
     copy.taken.reset();
     if (*there) {
@@ -61,6 +66,8 @@ asio::awaitable<Result<void>> Replicator::send_round(GroupVersion group, std::st
     if (auto done = co_await set_limit(group, host, CopyMoment()); !done) co_return done;
     copy.may_have_limit = false;
   }
+  const CopyMoment moment(group->epoch, round->moment);
+  if (auto done = co_await guard_.sent_rounds.note(group->id, host, moment); !done) co_return done;
   if (auto done = co_await session->commit(*group, *round, herd_.clock.now()); !done)
     co_return done;
   copy.taken = round->taken;
@@ -130,6 +137,23 @@ asio::awaitable<std::vector<std::string>> Replicator::replace_copies(GroupVersio
                       " would undo this until its next round: " + done.error().message);
   }
   co_return notes;
+}
+
+asio::awaitable<void> Replicator::send_last_rounds(TimePoint deadline) {
+  std::vector<std::pair<std::string, std::string>> due;  // Keys and hosts.
+  for (const auto& [key, group] : book_.all()) {
+    if (!guard_.is_ready(*group) || guard_.is_suspended(*group)) continue;
+    for (const StandbyHost& standby : group->standbys) {
+      if (standby.is_whole && standby.host != group->moving_to) due.emplace_back(key, standby.host);
+    }
+  }
+  if (due.empty() || !herd_.own_status().daemon_up) co_return;
+  const IndexedTask send = [this, due](std::size_t index) -> asio::awaitable<void> {
+    co_await scheduled_round(due[index].first, due[index].second);
+  };
+  auto sending = for_each_index(herd_.tasks, "last rounds", due.size(), last_rounds_at_once, send);
+  if (const auto ended = co_await with_deadline(herd_.clock, std::move(sending), deadline); !ended)
+    herd_.log->warn("stopping before all standbys have got their last round");
 }
 
 void Replicator::end_session(const KnownGroup& group, const std::string& host) {

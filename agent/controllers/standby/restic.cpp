@@ -86,15 +86,10 @@ asio::awaitable<Result<std::string>> Restic::run(std::string command) {
   }
 }
 
-/// `init` refuses a repository that exists, so a wrong password does no harm.
-asio::awaitable<Result<void>> Restic::create_repository_if_missing() {
-  const auto there = co_await run("restic cat config --no-lock");
-  if (there) co_return Result<void>();
-  if (there.error().code != errc::docker_refused) co_return there.error();
-  const auto created = co_await run("restic init");
-  if (!created) co_return there.error();
-  herd_.log->info("a repository for backups was created");
-  co_return Result<void>();
+asio::awaitable<std::string> Restic::option_if_known(std::string command, std::string option) {
+  const auto help = co_await run("restic " + command + " " + option + " --help");
+  if (!help) co_return std::string();
+  co_return " " + option;
 }
 
 asio::awaitable<Result<Snapshots>> Restic::snapshots() {

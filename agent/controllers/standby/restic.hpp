@@ -26,7 +26,8 @@ class Restic {
   VolumeTool& tool() { return *tool_; }
   /// Returns its output. Waits for a while when another restic has locked the repository.
   asio::awaitable<Result<std::string>> run(std::string command);
-  asio::awaitable<Result<void>> create_repository_if_missing();
+  /// The option after a space, or nothing if this host's restic is too old for it.
+  asio::awaitable<std::string> option_if_known(std::string command, std::string option);
   asio::awaitable<Result<Snapshots>> snapshots();
 
  private:

@@ -135,7 +135,11 @@ asio::awaitable<Result<void>> Restorer::download(const RestoreOrder& order, std:
       "restic restore " + order.snapshot.id + " --target=" + copy_mount + "/files";
   for (const auto& [name, target] : order.names)
     command.append(" --include=").append(snapshot_folder).append(name);
-  if (const auto output = co_await restic.run(command); !output) co_return output.error();
+  const std::string sparse = co_await restic.option_if_known("restore", "--sparse");
+  if (const auto output = co_await restic.run(command + sparse); !output) co_return output.error();
+  if (sparse.empty()) {
+    if (auto done = co_await restic.tool().tell("dig-holes " + copy_mount); !done) co_return done;
+  }
   co_return co_await restic.tool().tell("sync " + copy_mount);
 }
 

@@ -72,7 +72,7 @@ class Restorer {
   Replicator& replicator_;
   const OwnContainers& containers_;
   const Restic& restic_;
-  LocalStore downloads_;
+  LabelStore downloads_;
 };
 
 }  // namespace dockherd::agent

@@ -27,12 +27,12 @@ asio::awaitable<Result<void>> stop_for_good(const HostDaemon& host, std::string 
 /// One attempt to finish or roll back a move.
 class EndOfMove {
  public:
-  EndOfMove(Herd& herd, const Daemons& daemons, StandbyPort& standbys, MoveRecord& record,
-            bool has_failed)
+  EndOfMove(Herd& herd, const Daemons& daemons, LocalStore& local, StandbyPort& standbys,
+            MoveRecord& record, bool has_failed)
       : herd_(herd),
         daemons_(daemons),
         standbys_(standbys),
-        records_(daemons, stored_moves),
+        local_(local),
         record_(record),
         has_failed_(has_failed),
         from_(daemons.own()) {
@@ -72,7 +72,7 @@ class EndOfMove {
   Herd& herd_;
   const Daemons& daemons_;
   StandbyPort& standbys_;
-  LocalStore records_;
+  LocalStore& local_;
   MoveRecord& record_;
   bool has_failed_;
   HostDaemon from_;
@@ -172,8 +172,9 @@ asio::awaitable<Result<void>> EndOfMove::remove_records() {
   for (const Member& member : members_) {
     if (done && to_) done = co_await to_->remove("/volumes/" + arrival_mark(member.record->token));
   }
-  if (done && !record_.is_rolled_back) done = co_await records_.remove(back.volume_name());
-  if (done) done = co_await records_.remove(record_.volume_name());
+  if (done && !record_.is_rolled_back)
+    done = co_await local_.remove(stored_moves, back.volume_name());
+  if (done) done = co_await local_.remove(stored_moves, record_.volume_name());
   co_return done;
 }
 
@@ -298,8 +299,8 @@ asio::awaitable<Result<void>> EndOfMove::roll_back() {
   MoveRecord rest = record_;
   rest.is_rolled_back = true;
   if (discards) rest.was_handed_over = false;
-  done = co_await records_.write(rest.volume_name(), stored_form_of(rest));
-  if (done) done = co_await records_.remove(record_.volume_name());
+  done = co_await local_.write(stored_moves, rest.volume_name(), stored_form_of(rest));
+  if (done) done = co_await local_.remove(stored_moves, record_.volume_name());
   if (!done) co_return done;
   record_.is_rolled_back = true;
   record_.was_handed_over = rest.was_handed_over;
@@ -379,9 +380,9 @@ asio::awaitable<Result<void>> EndOfMove::retire(const HostDaemon& host, std::str
 
 }  // namespace
 
-asio::awaitable<MoveOutcome> end_move(Herd& herd, const Daemons& daemons, StandbyPort& standbys,
-                                      MoveRecord& record, bool has_failed) {
-  EndOfMove end(herd, daemons, standbys, record, has_failed);
+asio::awaitable<MoveOutcome> end_move(Herd& herd, const Daemons& daemons, LocalStore& local,
+                                      StandbyPort& standbys, MoveRecord& record, bool has_failed) {
+  EndOfMove end(herd, daemons, local, standbys, record, has_failed);
   co_return co_await end.run();
 }
 

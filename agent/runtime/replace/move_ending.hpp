@@ -15,7 +15,7 @@ struct MoveOutcome {
 };
 
 /// `has_failed`: see ending_of(). `record` is kept up to date, and outlives the call.
-asio::awaitable<MoveOutcome> end_move(Herd& herd, const Daemons& daemons, StandbyPort& standbys,
-                                      MoveRecord& record, bool has_failed);
+asio::awaitable<MoveOutcome> end_move(Herd& herd, const Daemons& daemons, LocalStore& local,
+                                      StandbyPort& standbys, MoveRecord& record, bool has_failed);
 
 }  // namespace dockherd::agent

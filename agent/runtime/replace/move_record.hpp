@@ -56,8 +56,6 @@ struct MoveRecord {
   bool operator==(const MoveRecord&) const = default;
 };
 
-inline constexpr LocalKind stored_moves{move_label, "dockherd-move-", false};
-
 /// What is stored under volume_name().
 json stored_form_of(const MoveRecord& record);
 /// Nothing when it is damaged.

@@ -34,7 +34,7 @@ void Mover::start() {
 
 asio::awaitable<void> Mover::recover() {
   co_await herd_.clock.sleep_for(end_again_after);  // Gives the other hosts time to be discovered.
-  const auto entries = co_await records_.load();
+  const auto entries = co_await local_.load(stored_moves);
   for (const LocalEntry& entry : *entries) {
     auto record = record_in(entry);
     if (!record) continue;
@@ -331,7 +331,7 @@ asio::awaitable<bool> Mover::try_host(std::shared_ptr<Move> move,
   move->to = to.name();
   for (const auto& companion : move->companions) companion->to = to.name();
   move->arriving_name = record.arriving_name();
-  auto done = co_await records_.write(record.volume_name(), stored_form_of(record));
+  auto done = co_await local_.write(stored_moves, record.volume_name(), stored_form_of(record));
   for (ContainerMove* each : group)
     if (done) done = co_await each->prepare();
   move->arriving_name.clear();
@@ -367,7 +367,7 @@ asio::awaitable<Result<void>> Mover::carry_volume(std::shared_ptr<Move> move) {
     const HostDaemon from = daemons_.own(), to = daemons_.of(hosts[i].node);
     MoveRecord record = new_record(herd_, plans, to.name());
     move->to = to.name();
-    auto done = co_await records_.write(record.volume_name(), stored_form_of(record));
+    auto done = co_await local_.write(stored_moves, record.volume_name(), stored_form_of(record));
     if (done)
       done = co_await copy_unused_volume(from, to, *plan, record, move->progress, standbys_);
     record.was_handed_over = done.has_value();
@@ -403,7 +403,8 @@ asio::awaitable<bool> Mover::end_try(std::shared_ptr<Move> move, MoveRecord reco
   move->progress.step = done ? "removing the old one" : "rolling back";
   // A call that broke off says nothing about the new container.
   const bool has_failed = !done && done.error().code == errc::declined;
-  const MoveOutcome outcome = co_await end_move(herd_, daemons_, standbys_, record, has_failed);
+  const MoveOutcome outcome =
+      co_await end_move(herd_, daemons_, local_, standbys_, record, has_failed);
   const bool tries_next = is_refused && outcome.ending == MoveEnding::roll_back;
   if (!tries_next) note(*move, outcome);
   if (!outcome.is_over) herd_.tasks.spawn("end of a move", end_later(move, record));
@@ -431,7 +432,8 @@ asio::awaitable<void> Mover::resume(std::shared_ptr<Move> move, MoveRecord recor
 asio::awaitable<void> Mover::end_later(std::shared_ptr<Move> move, MoveRecord record) {
   for (;;) {
     const bool was_decided = record.is_rolled_back;
-    const MoveOutcome outcome = co_await end_move(herd_, daemons_, standbys_, record, false);
+    const MoveOutcome outcome =
+        co_await end_move(herd_, daemons_, local_, standbys_, record, false);
     if (!was_decided) {
       note(*move, outcome);
     } else if (outcome.is_over && !outcome.remark.empty()) {

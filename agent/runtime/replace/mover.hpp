@@ -16,8 +16,9 @@ namespace dockherd::agent {
 /// Lifecycle: its work runs in herd.tasks.
 class Mover {
  public:
-  Mover(Herd& herd, const Daemons& daemons, ActionExecutor& executor, HostChooser& chooser,
-        QuotaArbiter& quotas, const ImageMemory& images, StandbyPort& standbys)
+  Mover(Herd& herd, const Daemons& daemons, LocalStore& local, ActionExecutor& executor,
+        HostChooser& chooser, QuotaArbiter& quotas, const ImageMemory& images,
+        StandbyPort& standbys)
       : herd_(herd),
         daemons_(daemons),
         executor_(executor),
@@ -25,7 +26,7 @@ class Mover {
         standbys_(standbys),
         plans_(herd, daemons, executor.images(), images),
         hosts_(herd, daemons, chooser),
-        records_(daemons, stored_moves) {}
+        local_(local) {}
 
   /// Finishes or rolls back the moves that a previous agent has left.
   void start();
@@ -89,7 +90,7 @@ class Mover {
   StandbyPort& standbys_;
   PlanReader plans_;
   MoveHosts hosts_;
-  LocalStore records_;
+  LocalStore& local_;
   std::list<std::shared_ptr<Move>> moves_;
   bool has_recovered_ = false;
   bool winds_down_ = false;

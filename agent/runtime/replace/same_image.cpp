@@ -20,20 +20,10 @@ bool is_same_build(const json& one, const json& other) {
   return have_same_files(one, other) && find_text(one, "Created") == find_text(other, "Created");
 }
 
-}  // namespace
-
-std::string moved_image_name(const std::string& id) {
-  return moved_image_prefix + id.substr(id.find(':') + 1, 12);
-}
-
-std::string repo_and_tag(const std::string& image) {
-  const engine_api::TaggedName parts = engine_api::split_tag(image);
-  return "repo=" + parts.repository + "&tag=" + parts.tag;
-}
-
-asio::awaitable<Result<std::string>> bring_image_to(const HostDaemon& to, const HostDaemon& from,
-                                                    ImageCheck& images, std::string name,
-                                                    const json& used, bool compares_builds) {
+asio::awaitable<Result<std::string>> copy_image_if_needed(const HostDaemon& to,
+                                                          const HostDaemon& from,
+                                                          ImageCheck& images, std::string name,
+                                                          const json& used, bool compares_builds) {
   const std::string id = find_text(used, "Id");
   const auto there = co_await to.inspect_image(name);
   if (!there) co_return there.error();
@@ -56,6 +46,36 @@ asio::awaitable<Result<std::string>> bring_image_to(const HostDaemon& to, const 
   if (auto sent = co_await transfer_image(from.api(), from.node(), targets, name); !sent)
     co_return sent.error();
   co_return name;
+}
+
+}  // namespace
+
+std::string moved_image_name(const std::string& id) {
+  return moved_image_prefix + id.substr(id.find(':') + 1, 12);
+}
+
+std::string repo_and_tag(const std::string& image) {
+  const engine_api::TaggedName parts = engine_api::split_tag(image);
+  return "repo=" + parts.repository + "&tag=" + parts.tag;
+}
+
+std::string digest_alias_of(const std::string& image) {
+  const std::size_t at = image.find('@');
+  if (at == image.npos) return "";
+  return moved_image_prefix + image.substr(image.rfind(':') + 1);
+}
+
+asio::awaitable<Result<std::string>> bring_image_to(const HostDaemon& to, const HostDaemon& from,
+                                                    ImageCheck& images, std::string name,
+                                                    const json& used, bool compares_builds) {
+  auto brought = co_await copy_image_if_needed(to, from, images, name, used, compares_builds);
+  const std::string alias = digest_alias_of(name);
+  if (!brought || *brought == name || alias.empty()) co_return brought;
+  const auto there = co_await to.inspect_image(alias);
+  if (there && is_same_build(*there, used)) co_return brought;
+  const auto tagged = co_await to.post("/images/" + *brought + "/tag?" + repo_and_tag(alias));
+  if (!tagged) co_return tagged.error();
+  co_return brought;
 }
 
 }  // namespace dockherd::agent

@@ -8,6 +8,8 @@ namespace dockherd::agent {
 
 /// The name that an image gets when its own means another by now.
 std::string moved_image_name(const std::string& id);
+/// A copy of an image does not keep its digest, so it gets this name. Empty for a name without one.
+std::string digest_alias_of(const std::string& image);
 /// "repo=…&tag=…".
 std::string repo_and_tag(const std::string& image);
 

@@ -7,14 +7,11 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr std::int64_t noon = 1'800'000'000, a_day = 86'400;
-
 Record version_on(std::vector<std::string> hosts, std::int64_t term = 1) {
   Record record;
   record.key = "job/x";
   record.stamp = {term, "writer", 1};
   record.hosts = std::move(hosts);
-  record.written = noon;
   record.body = {{"term", term}};
   return record;
 }
@@ -51,40 +48,62 @@ TEST(Replica, takes_no_version_before_its_promise) {
   EXPECT_FALSE(copy.promise({5, "writer", 0}));
 }
 
+RecordVote vote_with(const Record& copy, bool is_reliable = true) {
+  return {true, copy.stamp, copy, is_reliable && !copy.key.empty()};
+}
+
 TEST(RecordReading, has_the_newest_version_once_a_majority_of_its_hosts_has_answered) {
   const Record old = version_on({"a", "b", "c"}, 1), moved = version_on({"b", "d", "e"}, 2);
-  RecordReading reading = read_copies(old, {{"a", old}, {"b", moved}}, {}, noon);
-  EXPECT_EQ(reading.newest.stamp, moved.stamp);
-  EXPECT_FALSE(reading.is_complete);
-  reading = read_copies(old, {{"a", old}, {"b", moved}, {"d", moved}}, {}, noon);
-  EXPECT_TRUE(reading.is_complete);
+  std::map<std::string, RecordVote> votes{{"a", vote_with(old)}, {"b", vote_with(moved)}};
+  EXPECT_EQ(read_copies(old, votes, {}, 0).newest.stamp, moved.stamp);
+  EXPECT_FALSE(read_copies(old, votes, {}, 0).is_complete);
+  votes["d"] = vote_with(moved);
+  EXPECT_TRUE(read_copies(old, votes, {}, 0).is_complete);
 }
 
-TEST(RecordReading, hosts_without_a_record_have_missed_a_young_one_and_have_removed_an_old_one) {
+TEST(RecordReading, hosts_without_a_reliable_copy_neither_remove_it_nor_make_a_majority) {
   const Record record = version_on({"a", "b", "c"});
-  const std::map<std::string, Record> replicas{{"a", record}, {"b", Record()}, {"c", Record()}};
-  EXPECT_EQ(read_copies(record, replicas, {}, noon + 60).newest.body, record.body);
-  EXPECT_TRUE(read_copies(record, replicas, {}, noon + a_day).newest.is_void);
-  EXPECT_TRUE(read_copies(record, replicas, {}, noon - a_day).newest.is_void);
+  for (const RecordVote& doubtful : {vote_with(Record()), vote_with(record, false)}) {
+    std::map<std::string, RecordVote> votes{{"a", vote_with(record)}, {"b", doubtful}};
+    EXPECT_FALSE(read_copies(record, votes, {}, 0).is_complete);
+    RecordReading reading = read_copies(record, votes, {"c"}, 0);
+    EXPECT_TRUE(reading.is_complete && reading.overrides_forgotten);
+    votes["c"] = doubtful;
+    reading = read_copies(record, votes, {}, 0);
+    EXPECT_TRUE(reading.is_complete && !reading.overrides_forgotten);
+    EXPECT_EQ(reading.newest.body, record.body);
+  }
 }
 
-TEST(RecordReading, of_an_old_record_is_complete_when_all_hosts_that_are_left_have_answered) {
-  const Record record = version_on({"a", "b", "c"});
-  const std::map<std::string, Record> replicas{{"a", record}, {"b", Record()}};
-  EXPECT_FALSE(read_copies(record, replicas, {}, noon + a_day).is_complete);
-  const RecordReading reading = read_copies(record, replicas, {"c"}, noon + a_day);
-  EXPECT_TRUE(reading.is_complete);
-  EXPECT_EQ(reading.newest.body, record.body);
+TEST(RecordReading, in_a_later_era_needs_every_host) {
+  const Record record = version_on({"a", "b"});
+  EXPECT_TRUE(read_copies(record, {{"a", vote_with(record)}}, {}, 0).is_complete);
+  EXPECT_FALSE(read_copies(record, {{"a", vote_with(record)}}, {}, 1).is_complete);
 }
 
-TEST(RecordReading, a_change_of_hosts_that_no_former_host_knows_is_of_a_removed_record) {
-  Record record = version_on({"a", "b", "d"}, 2);
-  record.former = {"a", "b", "c"};
-  const Record before = version_on(record.former);
-  EXPECT_TRUE(read_copies(record, {{"a", Record()}, {"b", Record()}, {"d", record}}, {}, noon)
-                  .newest.is_void);
-  EXPECT_FALSE(read_copies(record, {{"a", before}, {"b", Record()}, {"d", record}}, {}, noon)
-                   .newest.is_void);
+TEST(Record, a_tombstone_removes_only_its_own_lineage) {
+  Record tombstone = version_on({"a"}, 9), live = version_on({"a"}, 1);
+  tombstone.is_void = true;
+  tombstone.lineage = live.lineage = "first";
+  EXPECT_TRUE(tombstone.supersedes(live));
+  live.lineage = "second";
+  EXPECT_FALSE(tombstone.supersedes(live));
+  EXPECT_TRUE(live.supersedes(tombstone));
+  live.lineage.clear();
+  tombstone.stamp.term += terms_per_era;
+  EXPECT_TRUE(tombstone.supersedes(live));
+  live.written = tombstone.written + 1;
+  EXPECT_FALSE(tombstone.supersedes(live));
+}
+
+TEST(Record, remembers_replaced_hosts_and_that_an_earlier_release_has_dropped_some) {
+  Record record = version_on({"a", "b", "c"});
+  record.move_to({"a", "b", "d"});
+  record.former.clear();
+  EXPECT_THAT(record.possible_holders(), testing::ElementsAre("a", "b", "c", "d"));
+  record.strays.clear();
+  record.move_to({"a", "b", "e"});
+  EXPECT_THAT(record.possible_holders(), testing::ElementsAre("", "a", "b", "d", "e"));
 }
 
 TEST(Body, may_lack_members_and_have_unknown_ones) {

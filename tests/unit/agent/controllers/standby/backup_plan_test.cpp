@@ -31,7 +31,7 @@ TEST(BackupPlan, a_backup_that_was_missed_is_due_once_and_then_overdue) {
 
 TEST(BackupPlan, forgets_only_this_volume_s_scheduled_snapshots) {
   EXPECT_EQ(forget_command(backed_up_daily(), "our herd"),
-            "restic forget --quiet --prune --group-by=host --host=our-herd "
+            "restic forget --quiet --group-by=host --host=our-herd "
             "--tag=scheduled,owner=ann,volume=db,volumes=cache+db --keep-daily=2");
 }
 

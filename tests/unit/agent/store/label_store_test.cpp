@@ -1,4 +1,4 @@
-#include "agent/store/local_store.hpp"
+#include "agent/store/label_store.hpp"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 namespace dockherd::agent {
 namespace {
 
-TEST(LocalStore, an_entry_is_read_back_from_its_volume_and_only_as_its_own_kind) {
+TEST(LabelStore, an_entry_is_read_back_from_its_volume_and_only_as_its_own_kind) {
   for (const bool has_owner : {false, true}) {
     const LocalKind kind{"dockherd.note", "dockherd-note-", has_owner};
     const json volume = volume_for(kind, {"dockherd-note-1", "text"});
@@ -18,7 +18,7 @@ TEST(LocalStore, an_entry_is_read_back_from_its_volume_and_only_as_its_own_kind)
   }
 }
 
-TEST(LocalStore, a_volume_that_an_operator_has_created_is_no_entry) {
+TEST(LabelStore, a_volume_that_an_operator_has_created_is_no_entry) {
   for (const bool has_owner : {false, true}) {
     const LocalKind kind{"dockherd.note", "dockherd-note-", has_owner};
     json volume = volume_for(kind, {"dockherd-note-1", "text"});

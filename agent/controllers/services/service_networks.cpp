@@ -1,0 +1,120 @@
+#include "agent/controllers/services/service_networks.hpp"
+
+#include "agent/controllers/services/task_body.hpp"
+#include "engine_api/herd/host_failures.hpp"
+#include "engine_api/herd/owned_view.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+constexpr std::chrono::seconds network_check_interval{3}, network_retry_delay{15};
+constexpr std::size_t max_definitions_added_per_check = 16;
+
+std::vector<std::string> undefined_networks(const TaskRevision& revision) {
+  std::vector<std::string> names = networks_of(revision);
+  std::erase_if(names, [&revision](const std::string& name) {
+    return engine_api::is_predefined_network(name) || revision.network_definitions.contains(name);
+  });
+  return names;
+}
+
+}  // namespace
+
+json definition_of(const engine_api::NetworkSearch& network) {
+  const auto found = std::ranges::find(network.answers, 200, &engine_api::HostAnswer::status);
+  if (found == network.answers.end()) return {};
+  return json_or_null(engine_api::create_body_of(found->body, true));
+}
+
+asio::awaitable<Result<void>> provide_networks(const Daemons& daemons,
+                                               const TaskRevision& revision) {
+  const HostDaemon own = daemons.own();
+  const std::vector<std::string> names = networks_of(revision);
+  for (const std::string& name : names) {
+    const auto network = co_await own.find("/networks/" + name);
+    if (!network) co_return network.error();
+    if (!network->is_null()) continue;
+    const auto known = revision.network_definitions.find(name);
+    const std::string definition =
+        known == revision.network_definitions.end() ? "" : dump_json(known->second);
+    const auto failures = co_await engine_api::restore_network(daemons.api(), name, definition);
+    if (!failures.empty())
+      co_return Error(errc::declined, "its network cannot be created: " +
+                                          engine_api::failure_of(failures.front()).message);
+  }
+  co_return Result<void>();
+}
+
+ServiceNetworks::ServiceNetworks(Herd& herd, Store& store, const Daemons& daemons,
+                                 ServiceBook& book, SwarmHosts& hosts, ControlLoop& loop)
+    : herd_(herd), store_(store), daemons_(daemons), book_(book), hosts_(hosts), loop_(loop) {
+  const auto check_soon = [this](const auto&...) { needs_check_ = true; };
+  herd.events.networks_changed.connect(check_soon);
+  herd.events.daemon_returned.connect(check_soon);
+  book.changed.connect(check_soon);
+  loop.add_for_host("networks of services", network_check_interval, [this] { reconcile(); });
+}
+
+void ServiceNetworks::reconcile() {
+  if (book_.all().empty()) return;
+  if (needs_check_) loop_.begin("networks of services", restore_missing(), network_retry_delay);
+  if (!hosts_.leads()) return;
+  std::size_t begun = 0;
+  for (const auto& [name, entry] : book_.all()) {
+    const std::string key = "network definitions/" + name;
+    if (entry.service->is_active() && !undefined_networks(entry.service->current()).empty() &&
+        loop_.is_free(key) && begun++ < max_definitions_added_per_check)
+      loop_.begin(key, add_definitions(entry.service), network_retry_delay);
+  }
+}
+
+/// A network must be missing twice in a row. A user may have removed it together with its service,
+/// and this agent may not have heard of that yet.
+asio::awaitable<Result<void>> ServiceNetworks::restore_missing() {
+  needs_check_ = false;
+  const HostDaemon own = daemons_.own();
+  const auto listed = co_await own.find("/networks");
+  needs_check_ |= !listed;
+  if (!listed) co_return listed.error();
+  std::set<std::string> present;
+  for (const json& network : *listed) present.insert(find_text(network, "Name"));
+  const std::set<std::string> missing_before = std::exchange(missing_, {});
+  std::vector<std::shared_ptr<const Service>> lacking;
+  for (const auto& [name, entry] : book_.all()) {
+    if (!entry.record->is_sure || !entry.service->is_active()) continue;
+    for (const auto& [network, definition] : entry.service->current().network_definitions) {
+      // A host-local network, such as a macvlan, may not be meant for this host.
+      if (!present.contains(network) && engine_api::is_herd_wide(dump_json(definition)) &&
+          missing_.insert(network).second && missing_before.contains(network))
+        lacking.push_back(entry.service);
+    }
+  }
+  needs_check_ |= !missing_.empty();
+  Result<void> outcome;
+  for (const auto& service : lacking) {
+    if (auto done = co_await provide_networks(daemons_, service->current()); !done) outcome = done;
+  }
+  co_return outcome;
+}
+
+/// For the records of earlier releases, and for the network that a published port implies.
+asio::awaitable<Result<void>> ServiceNetworks::add_definitions(
+    std::shared_ptr<const Service> service) {
+  std::map<std::string, json> definitions = service->current().network_definitions;
+  const std::vector<std::string> names = undefined_networks(service->current());
+  for (const std::string& name : names) {
+    const auto search =
+        co_await engine_api::find_network(daemons_.api(), name, engine_api::Query());
+    definitions[name] = definition_of(search);
+    if (definitions[name].is_null()) co_return Error(errc::not_found, "no host has " + name);
+  }
+  const RecordEdit edit = [&](json& body) {
+    if (member_at(body, {"revisions"}).contains(service->revision))
+      body["revisions"][service->revision]["network_definitions"] = definitions;
+    return Result<void>();
+  };
+  co_return co_await store_.try_change(services_prefix + service->name, edit, true);
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,37 @@
+#include "agent/controllers/standby/sent_rounds.hpp"
+
+namespace dockherd::agent {
+
+bool RoundsNote::is_older_than(const std::string& standby, CopyMoment copy) const {
+  const auto sent = last.find(standby);
+  return copy.first == epoch && copy.second > (sent == last.end() ? first : sent->second);
+}
+
+asio::awaitable<void> SentRounds::load() {
+  const auto entries = co_await local_.load(stored_rounds);
+  for (const LocalEntry& entry : *entries) {
+    if (auto stored = struct_from<RoundsNote>(json_or_null(entry.text), entry.name))
+      notes_[entry.name] = *std::move(stored);
+  }
+}
+
+const RoundsNote* SentRounds::find(const VolumeGroup& group) const {
+  const auto found = notes_.find(stored_rounds.prefix + group.id);
+  return found == notes_.end() || found->second.epoch != group.epoch ? nullptr : &found->second;
+}
+
+asio::awaitable<Result<void>> SentRounds::note(std::string group_id, std::string standby,
+                                               CopyMoment round) {
+  const std::string name = stored_rounds.prefix + group_id;
+  RoundsNote& rounds = notes_[name];
+  if (rounds.epoch != round.first) rounds = {round.first, round.second, {}};
+  rounds.last[standby] = round.second;
+  co_return co_await local_.write(stored_rounds, name, rounds);
+}
+
+asio::awaitable<void> SentRounds::forget(std::string group_id) {
+  const std::string name = stored_rounds.prefix + group_id;
+  if (notes_.erase(name) > 0) co_await local_.remove(stored_rounds, name);
+}
+
+}  // namespace dockherd::agent

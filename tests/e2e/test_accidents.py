@@ -1,0 +1,217 @@
+"""Ordinary accidents lose neither definitions nor data. long/test_accident_sequences has them in random order."""
+
+import pathlib
+
+import pytest
+
+from accident_herd import shop_herd
+from herdlab import processes, until
+from herdlab.polling import throughout
+from registries import Registry, pulled
+from registry import Image, digest
+
+
+def test_one_host_keeps_its_records_through_a_power_cut_a_prune_and_a_full_disk(tmp_path: pathlib.Path) -> None:
+    with shop_herd(1, tmp_path) as shop:
+        host, agent = shop.hosts["host1"], shop.agent("host1")
+        shop.deploy()
+        row = shop.insert()
+        shop.docker("config", "create", "last", "-", stdin="acknowledged")
+        host.off()
+        host.on()
+        host.docker("volume", "prune", "-f")
+        host.docker("network", "prune", "-f")
+        shop.repair()
+        assert shop.dockherd("ls", "-q").lines == ["shop"]
+        assert "last" in shop.docker("config", "ls").out
+        shop.until_it_serves(row)
+
+        shop.docker("stop", shop.databases()[0][1])  # It exits with 0, as PostgreSQL does.
+        shop.until_it_serves(row)
+
+        assert agent.stop() == 0
+        with host.disk.filled():
+            shop.repair()
+            shop.dockherd("down", "shop")
+            assert shop.databases() == [] and shop.dockherd("ls", "-q").lines == []
+
+
+def test_the_first_of_two_hosts_returns_empty_and_the_standby_stays(tmp_path: pathlib.Path) -> None:
+    with shop_herd(2, tmp_path) as shop:
+        shop.open_on("host1")
+        row = shop.insert_and_copy()
+        shop.hosts["host1"].reinstall()
+        shop.repair()
+        shop.until_doctor_says("dockherd failover shop_rows")
+        assert shop.databases() == []
+        shop.dockherd("failover", "-y", "shop_rows")
+        shop.until_it_serves(row)
+
+
+@pytest.mark.long  # The simulation has it: TwoHostsOfARecord.
+def test_a_forgotten_host_that_boots_with_a_late_network_does_not_win(tmp_path: pathlib.Path) -> None:
+    with shop_herd(2, tmp_path) as shop:
+        shop.open_on("host1")
+        shop.insert_and_copy()
+        shop.off("host1")
+        shop.dockherd("forget", "host1")
+        shop.dockherd("failover", "-y", "shop_rows")
+        shop.deploy()
+        row = shop.insert()
+        shop.boot_unplugged("host1")
+        throughout(lambda: [host.name for host, _ in shop.databases()] == ["host2"], 8)
+        shop.repair()
+        assert shop.kept("shop_rows")["host"] == "host1"
+        shop.until_it_serves(row)
+
+
+@pytest.mark.long  # The simulation has it: TwoHostsOfARecord.
+def test_a_host_of_two_that_boots_alone_runs_only_stateless_tasks_until_it_is_told(tmp_path: pathlib.Path) -> None:
+    with shop_herd(2, tmp_path) as shop:
+        shop.open_on("host1")
+        row = shop.insert_and_copy()
+        shop.off("host2")
+        shop.hosts["host1"].off()
+        shop.hosts["host1"].on()
+        shop.agent("host1").start()
+        until(lambda: "shop_web" in shop.hosts["host1"].docker("ps"), 30)
+        shop.until_doctor_says("dockherd forget host2")
+        assert "dockherd forget" in shop.docker("service", "scale", "-d", "shop_web=2", check=False).err
+        assert "dockherd forget" in shop.docker("config", "create", "new", "-", stdin="x", check=False).err
+        assert shop.databases() == []
+        shop.dockherd("forget", "host2")
+        shop.until_it_serves(row)
+
+
+@pytest.mark.long  # The simulation has it: a_primary_that_is_restored_from_a_snapshot_spares_its_standby.
+@pytest.mark.parametrize("hosts", [2, 3])
+def test_a_primary_that_is_restored_from_a_snapshot_spares_its_standby(tmp_path: pathlib.Path, hosts: int) -> None:
+    with shop_herd(hosts, tmp_path) as shop:
+        shop.open_on("host1")
+        shop.docker("config", "create", "removed", "-", stdin="x")
+        shop.insert_and_copy()
+        snapshot = shop.hosts["host1"].disk.snapshot()
+        shop.docker("config", "rm", "removed")
+        shop.deploy()
+        row = shop.insert_and_copy()
+        shop.hosts["host1"].restore(snapshot)
+        shop.boot_with_late_network("host1")
+        shop.until_doctor_says("is older than its standby")
+        assert shop.databases() == []
+        shop.dockherd("failover", "-y", "shop_rows")
+        shop.until_it_serves(row)
+        assert shop.kept("shop_rows")["host"] == "host1" and "removed" not in shop.docker("config", "ls").out
+
+
+@pytest.mark.long  # Unit tests have VolumeRemovals.
+def test_a_prune_at_the_primary_spares_the_standby_and_an_order_removes_it(tmp_path: pathlib.Path) -> None:
+    with shop_herd(2, tmp_path) as shop:
+        shop.open_on("host1")
+        row = shop.insert_and_copy()
+        shop.dockherd("down", "shop")
+        assert "shop_rows" in shop.hosts["host1"].docker("volume", "prune", "-f")
+        shop.until_doctor_says("dockherd failover shop_rows")
+        shop.dockherd("failover", "-y", "shop_rows")
+        shop.deploy()
+        shop.until_it_serves(row)
+        shop.current("shop_rows")
+        shop.dockherd("down", "shop", "--volumes")
+        until(lambda: not shop.rows_on_disks(), 30, what="the standby is removed")
+
+
+@pytest.mark.long  # The second test has a reinstalled host.
+def test_a_database_without_a_standby_does_not_start_on_an_empty_volume(tmp_path: pathlib.Path) -> None:
+    with shop_herd(3, tmp_path) as shop:
+        shop.labels = {}
+        shop.open_on("host2")
+        shop.insert()
+        shop.hosts["host2"].reinstall()
+        shop.repair()
+        shop.until_doctor_says("docker volume create shop_rows")
+        shop.docker("service", "update", "-d", "--force", "shop_db")
+        throughout(lambda: shop.databases() == [], 5)
+        shop.docker("volume", "create", "shop_rows")
+        shop.until_it_serves()
+
+
+@pytest.mark.long  # Unit tests have the state directory.
+def test_a_damaged_database_is_refilled_and_needs_no_daemon(tmp_path: pathlib.Path) -> None:
+    with shop_herd(2, tmp_path) as shop:
+        shop.deploy()
+        shop.agent("host1").stop()
+        shop.damage_database("host1")
+        shop.repair()
+        shop.until_doctor_says("host1 has set a damaged database aside")
+        shop.agent("host1").stop()
+        shop.hosts["host1"].daemon.stop()
+        shop.agent("host1").start()
+        until(lambda: shop.docker("config", "create", "later", "-", stdin="x"), 30)
+        shop.hosts["host2"].reinstall()
+        shop.repair()
+        until(lambda: shop.dockherd("ls", "-q").lines == ["shop"] and "later" in shop.docker("config", "ls").out, 30)
+
+
+@pytest.mark.long  # Unit tests have the state directory.
+def test_a_host_does_not_take_its_records_to_another_herd(tmp_path: pathlib.Path) -> None:
+    with shop_herd(1, tmp_path) as shop:
+        shop.deploy()
+        agent = shop.agent("host1")
+        agent.stop()
+        processes.run([agent.program, "keygen", tmp_path / "other.key"])
+        agent.conf["key"] = str(tmp_path / "other.key")
+        with pytest.raises(RuntimeError, match="a herd with another key"):
+            agent.start()
+        (agent.state_directory / "state.db").unlink()
+        agent.start()
+        assert shop.dockherd("ls", "-q").lines == []
+
+
+@pytest.mark.long  # The first test has a network that is pruned.
+def test_a_service_outlives_its_host_after_the_others_have_pruned_its_network_and_image(tmp_path: pathlib.Path) -> None:
+    with shop_herd(3, tmp_path) as shop:
+        shop.labels = {}
+        shop.open_on("host1")
+        others = [shop.hosts["host2"], shop.hosts["host3"]]
+        for host in others:
+            until(lambda: "shop_default" in host.docker("network", "ls"), 30)
+            assert "shop_default" in host.docker("system", "prune", "-af")
+        until(lambda: any("busybox" in host.docker("images") for host in others), 120, interval=1)
+        for host in others:
+            host.docker("system", "prune", "-f")
+        shop.off("host1")
+        until(lambda: any("shop_web" in host.docker("ps") for host in others), 60)
+
+
+@pytest.mark.long  # test_standby has an automatic failover.
+def test_a_clean_shutdown_sends_a_last_round_and_a_dead_daemon_fails_over(tmp_path: pathlib.Path) -> None:
+    with shop_herd(3, tmp_path) as shop:
+        shop.labels |= {"dockherd.standby.interval": "1h", "dockherd.failover": "auto", "dockherd.failover.after": "20s"}
+        shop.open_on("host1")
+
+        def has_standby() -> bool:
+            return [each["state"] for each in shop.volume("shop_rows")["standbys"] if each["host"] not in shop.away] == ["current"]
+        until(has_standby, 60)
+        row = shop.insert()
+        shop.hosts["host1"].shut_down()
+        shop.until_lost("host1")
+        until(lambda: str(row) in shop.query("cat /db/rows"), 90)
+
+        until(has_standby, 60)
+        shop.repair()
+        ((primary, _),) = shop.databases()
+        primary.daemon.stop()
+        until(lambda: str(row) in shop.query("cat /db/rows"), 90)
+
+
+@pytest.mark.long  # test_standby has a failover.
+def test_a_task_that_is_pinned_by_digest_fails_over_without_its_registry(tmp_path: pathlib.Path) -> None:
+    with shop_herd(2, tmp_path) as shop:
+        registry = Registry(tmp_path)
+        registry.start(shop.hosts["host1"], "shell:1")
+        shop.image = f"{pulled('shell:1')}@{digest(Image('shell:1').manifest)}"
+        shop.open_on("host1")
+        registry.stop()
+        row = shop.insert_and_copy()
+        shop.dockherd("failover", "-y", "shop_rows")
+        shop.until_it_serves(row)
+        assert shop.databases()[0][0].name == "host2"

@@ -1,0 +1,221 @@
+// Records while disks are replaced, restored and filled, in small herds too, and through the
+// migration from labels.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "agent/store/store.hpp"
+#include "tests/sim/register_simulation.hpp"
+#include "tests/sim/seeds.hpp"
+
+namespace dockherd::sim {
+
+namespace {
+
+using namespace std::chrono_literals;
+using DiskContents = std::map<std::string, std::string>;
+
+/// A herd with one record.
+struct RecordHerd {
+  using enum RegisterSimulation::Change;
+
+  RecordHerd(std::uint64_t seed, int hosts, Duration replaced_after = 1h)
+      : simulation(seed, hosts, replaced_after) {
+    simulation.create(host(1), key);
+    world.time.run_for(5s);
+  }
+
+  SimHost& host(std::size_t number) { return *world.hosts.at(number - 1); }
+  bool appends(SimHost& at) { return simulation.complete(at, key, append); }
+
+  void boot(SimHost& booted, Duration then = 5s) {
+    booted.end_agent(Ending::power_off);
+    booted.start_agent();
+    world.time.run_for(then);
+  }
+  void boot_from(SimHost& booted, DiskContents disk) {
+    booted.end_agent(Ending::power_off);
+    booted.state.entries = std::move(disk);
+    boot(booted);
+  }
+  void forget(SimHost& at, const SimHost& gone) {
+    world.time.run_for(5s);
+    world.ask(at, {{"action", "forget"}, {"hostname", gone.hostname()}});
+    world.time.run_for(2s);
+  }
+
+  std::vector<std::string> complaints_when_healed() {
+    world.heal();
+    world.time.run_for(20s);
+    simulation.read_everywhere(key);
+    return simulation.complaints();
+  }
+
+  const std::string key = "test/a";
+  RegisterSimulation simulation;
+  WiredHerd& world = simulation.world;
+};
+
+/// One accident at a time, each right after an acknowledged change.
+struct AccidentStorm : RecordHerd {
+  explicit AccidentStorm(std::uint64_t seed)
+      : RecordHerd(seed, std::array{1, 2, 3, 5}[seed % 4], 3s) {}
+
+  void step() {
+    SimHost &hit = world.any_host(), &other = world.any_host();
+    if (simulation.is_absent(key)) simulation.create(other, key);
+    if (world.random.chance(0.5)) snapshots[hit.hostname()] = hit.state.entries;
+    change(other);
+    hit.clock_offset = 24h * world.random.between(-1, 1);
+    const int kind = world.random.between(1, world.hosts.size() == 1 ? 2 : 6);
+    world.trace(fmt::format("accident {} at {}", kind, hit.hostname()));
+    if (kind == 1) cut_all_during_a_write(other);
+    if (kind == 2) fill_disk(hit, other);
+    if (kind <= 2) return;
+    hit.end_agent(Ending::power_off);
+    if (kind == 3) hit.state.entries.clear();
+    if (kind == 4) hit.state.entries = snapshots[hit.hostname()];
+    if (&hit != &other) {
+      if (world.random.chance(0.5)) forget(other, hit);
+      change(other);
+    }
+    if (world.random.chance(0.5)) world.split({hit.hostname()});  // Its network is late.
+    boot(hit, world.random.between(0s, 8s));
+    simulation.begin(hit, key, append);
+    world.time.run_for(1s);
+  }
+
+  void change(SimHost& at) {
+    simulation.complete(at, key, world.random.chance(0.15) ? remove : append);
+  }
+
+  void cut_all_during_a_write(SimHost& writer) {
+    simulation.begin(writer, key, append);
+    world.time.run_for(world.random.between(0ms, 80ms));
+    for (const auto& each : world.hosts) each->end_agent(Ending::power_off);
+  }
+
+  void fill_disk(SimHost& full, SimHost& writer) {
+    full.state.is_full = true;
+    change(writer);
+    full.state.is_full = false;
+  }
+
+  std::map<std::string, DiskContents> snapshots;
+};
+
+TEST(StoreAccidents, lose_no_change_and_undo_no_removal_for_many_seeds) {
+  for (const std::uint64_t seed : seeds_to_run(1, 0)) {
+    AccidentStorm storm(seed);
+    std::vector<std::string> complaints;
+    for (int step = 0; step < 5 && complaints.empty(); ++step) {
+      storm.step();
+      complaints = storm.complaints_when_healed();
+    }
+    EXPECT_THAT(complaints, testing::IsEmpty()) << "seed " << seed;
+  }
+}
+
+TEST(TwoHostsOfARecord, write_nothing_at_rest_and_refill_the_first_when_it_returns_empty) {
+  RecordHerd herd(1, 2);
+  const auto writes = [&herd] { return herd.host(1).state.writes + herd.host(2).state.writes; };
+  const int before = writes();
+  herd.world.time.run_for(11min);
+  EXPECT_EQ(writes(), before);
+  herd.boot_from(herd.host(1), {});
+  herd.world.time.run_for(5s);
+  herd.boot_from(herd.host(2), {});
+  EXPECT_THAT(herd.complaints_when_healed(), testing::IsEmpty());
+}
+
+TEST(TwoHostsOfARecord, the_first_goes_on_alone_but_after_a_boot_only_when_it_is_told) {
+  RecordHerd herd(1, 2);
+  herd.host(2).end_agent(Ending::power_off);
+  EXPECT_TRUE(herd.appends(herd.host(1)));
+  herd.boot(herd.host(1));
+  EXPECT_FALSE(herd.appends(herd.host(1)));
+  EXPECT_THAT(herd.world.ask(herd.host(1), {{"action", "list-nodes"}}).dump(),
+              testing::HasSubstr("dockherd forget host2"));
+  herd.forget(herd.host(1), herd.host(2));
+  EXPECT_TRUE(herd.appends(herd.host(1)));
+  EXPECT_THAT(herd.complaints_when_healed(), testing::IsEmpty());
+}
+
+TEST(TwoHostsOfARecord, a_forgotten_host_loses_although_it_has_written_later) {
+  RecordHerd herd(1, 2);
+  herd.world.split({"host1"});
+  herd.forget(herd.host(2), herd.host(1));
+  ASSERT_TRUE(herd.appends(herd.host(2)));
+  const json wanted = herd.host(2).process().node().store().find(herd.key)->body;
+  herd.host(1).process().clock().set_wall_offset(24h);
+  herd.host(1).state.is_full = true;  // A failed write makes it start a new term.
+  ASSERT_FALSE(herd.appends(herd.host(1)));
+  herd.host(1).state.is_full = false;
+  ASSERT_TRUE(herd.appends(herd.host(1)));
+  herd.world.heal();
+  herd.world.time.run_for(20s);
+  EXPECT_EQ(herd.host(1).process().node().store().find(herd.key)->body, wanted);
+}
+
+TEST(StoreAccidents, an_empty_or_outdated_disk_makes_no_quorum_with_a_host_that_missed_a_write) {
+  for (const bool is_empty : {true, false}) {
+    RecordHerd herd(1, 3);
+    const DiskContents disk = is_empty ? DiskContents() : herd.host(1).state.entries;
+    ASSERT_TRUE(herd.appends(herd.host(1)));
+    herd.world.time.run_for(10s);
+    herd.host(3).end_agent(Ending::power_off);
+    ASSERT_TRUE(herd.appends(herd.host(1)));
+    herd.host(2).end_agent(Ending::power_off);
+    herd.boot_from(herd.host(1), disk);
+    herd.boot(herd.host(3), 10s);
+    EXPECT_FALSE(herd.appends(herd.host(3)));
+    herd.boot(herd.host(1));
+    EXPECT_FALSE(herd.appends(herd.host(1)));
+    EXPECT_THAT(herd.complaints_when_healed(), testing::IsEmpty());
+  }
+}
+
+TEST(StoreAccidents, a_removal_frees_its_replicas_when_the_last_host_has_returned) {
+  RecordHerd herd(1, 3);
+  const auto has_replica = testing::Contains(testing::Key(testing::StartsWith("dockherd-card-")));
+  herd.host(3).end_agent(Ending::power_off);
+  ASSERT_TRUE(herd.simulation.complete(herd.host(1), herd.key, RecordHerd::remove));
+  herd.world.time.run_for(30s);
+  EXPECT_THAT(herd.host(1).state.entries, has_replica);
+  herd.boot(herd.host(3), 20s);
+  for (const auto& host : herd.world.hosts)
+    EXPECT_THAT(host->state.entries, testing::Not(has_replica));
+}
+
+TEST(StoreAccidents, records_are_changed_while_the_daemon_is_down) {
+  RecordHerd herd(1, 1);
+  herd.host(1).set_daemon_up(false);
+  herd.boot(herd.host(1));
+  EXPECT_TRUE(herd.appends(herd.host(1)));
+}
+
+TEST(LabelMigration, loses_nothing_by_a_power_cut_at_any_step_of_a_downgrade_or_an_upgrade) {
+  for (Duration delay = 0ms; delay < 700ms; delay += 15ms) {
+    RecordHerd herd(1, 1);
+    SimHost& host = herd.host(1);
+    host.state.is_downgrading = true;
+    herd.boot(host, delay);
+    host.state.exists = true;  // The user gives the downgrade up.
+    host.state.is_downgrading = false;
+    herd.boot(host);
+    ASSERT_TRUE(herd.appends(host));
+    for (const bool is_downgrade : {true, false}) {
+      host.state.exists = true;
+      host.state.is_downgrading = is_downgrade;
+      herd.boot(host, delay);
+      herd.boot(host);
+      ASSERT_TRUE(herd.appends(host));
+      EXPECT_EQ(host.state.entries.empty(), is_downgrade);
+      EXPECT_EQ(herd.world.volumes["host1"].empty(), !is_downgrade);
+    }
+    EXPECT_THAT(herd.simulation.complaints(), testing::IsEmpty());
+  }
+}
+
+}  // namespace
+
+}  // namespace dockherd::sim
