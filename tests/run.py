@@ -28,7 +28,7 @@ BENCH_PROGRAMS = ("bench_micro", "http_load", "bus_ping", "sim_scale")
 # Under sanitizers the simulation is more than ten times slower. So the usual run has only the tests there that begin with
 # random faults or with stored files; it has all of them optimized.
 # Two slow ones are excluded; long/sim runs them under sanitizers.
-SANITIZED_SIM_TESTS = ("*many_seeds*:*StoredByRelease*:*DamagedJob*:ThreeHostsOfACard.*"
+SANITIZED_SIM_TESTS = ("*many_seeds*:*StoredByRelease*:*DamagedJob*:ThreeHostsOfARecord.*"
                        "-*.names_on_several_hosts_*:*.creates_that_are_repeated_*")
 # After each exception, AddressSanitizer searches the frames that it keeps to find uses after return. Each wait that is cancelled
 # throws one, so tests with long virtual times take ten times as long, and slow down the tests after them.
@@ -190,6 +190,7 @@ ON_REQUEST = [
     step("long/sim", simulation, "long-sim-sanitized", "sanitize", range(1, 11)),
     step("long/mistakes", planted_mistakes),
     step("long/upgrades", on_hosts, "long-upgrades", "tests/long/test_upgrades.py", limit=7200),
+    step("long/accidents", on_hosts, "long-accidents", "-n", "3", "tests/long/test_accident_sequences.py", limit=7200),
     step("long/databases", on_hosts, "long-databases", "tests/long/test_databases.py", limit=3600),
     step("long/servers", on_hosts, "long-servers", "tests/package", "-m", "long", limit=3600),
     step("long/web", on_hosts, "long-web", "tests/web", "-m", "long"),

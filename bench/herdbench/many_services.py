@@ -28,7 +28,7 @@ def run(bench: Bench) -> None:
             return reply.json
 
         def stored() -> set[str]:
-            """Each version of a record is a volume of its own."""
+            """These agents have no state directory, so each version of a record is a volume of its own."""
             return {name + each["Name"] for name in pack.names for each in pack.volumes_of(name)}
 
         ask("POST", "/swarm/init", {})
@@ -39,7 +39,7 @@ def run(bench: Bench) -> None:
               900, "all tasks run", interval=1)
         time.sleep(5 if bench.quick else 70)  # Until no container's status counts seconds any more.
         listed = bench.load.run("ask", [f"tcp:127.0.0.1:{port}"], "--path", LIST, "--requests", 20, "--warm-up", 1, net=pack.net)
-        seconds = 5 if bench.quick else 300  # The store renews each record once in that time.
+        seconds = 5 if bench.quick else 300
         before, used = stored(), pack.cpu_seconds()
         time.sleep(seconds)
         share, written = (pack.cpu_seconds() - used) / seconds / hosts * 100, stored() - before

@@ -1,0 +1,78 @@
+"""What records cost on one real host, beside release 902a8ba, which kept them in labels."""
+
+import base64
+import dataclasses
+import json
+import pathlib
+import statistics
+import time
+from typing import Any
+
+from herdlab import Lab, releases
+
+from .bench import UNLIMITED, Bench
+from .report import Row
+from .usage import cpu_seconds, memory
+from .waiting import until
+
+EARLIER = "902a8ba"
+
+
+@dataclasses.dataclass
+class Costs:
+    write_ms: float
+    ready_seconds: float
+    megabytes: float
+    changes_at_rest: int
+
+
+def measure(binaries: pathlib.Path, records: int, rest_seconds: int) -> Costs:
+    """A tenth of the records are services without tasks, and the others are configs of 1 KB."""
+    with Lab(binaries=binaries) as lab:
+        lab.up(1)
+        (agent,) = lab.start_agents(conf={"limits": UNLIMITED})
+
+        def ask(method: str, target: str, body: object = None) -> Any:
+            reply = agent.request(method, target, None if body is None else json.dumps(body), {"Content-Type": "application/json"}, 120)
+            if reply.status >= 400:
+                raise RuntimeError(f"{method} {target}: {reply}")
+            return reply.json
+
+        def is_at_rest() -> bool:
+            before = cpu_seconds(agent.pid)
+            time.sleep(3)
+            return bool(cpu_seconds(agent.pid) - before < 0.3)
+
+        ask("POST", "/swarm/init", {})
+        writes = []
+        for number in range(records - records // 10):
+            begin = time.monotonic()
+            ask("POST", "/configs/create", {"Name": f"c{number}", "Data": base64.b64encode(b"x" * 1000).decode()})
+            writes.append(time.monotonic() - begin)
+        for number in range(records // 10):
+            ask("POST", "/services/create", {"Name": f"s{number}", "TaskTemplate": {"ContainerSpec": {"Image": "busybox"}},
+                                             "Mode": {"Replicated": {"Replicas": 0}}})
+        agent.stop()
+        begin = time.monotonic()
+        agent.start()
+        until(lambda: agent.get("/info", 120).json["Swarm"]["LocalNodeState"] == "active", 300, "its records are loaded", interval=0.05)
+        ready = time.monotonic() - begin
+        time.sleep(2)
+        until(is_at_rest, 600, "its records are confirmed")
+        time.sleep(3)
+        states = set()
+        for _ in range(rest_seconds + 1):
+            states.add(tuple(sorted(file.stat().st_mtime_ns for file in agent.state_directory.iterdir())))
+            time.sleep(1)
+        return Costs(statistics.median(writes[:200]) * 1000, ready, memory(agent.pid)[0] / 1e6, len(states) - 1)
+
+
+def run(bench: Bench) -> None:
+    records, rest_seconds = (500, 5) if bench.quick else (5000, 330)
+    ours, earlier = measure(bench.binaries, records, rest_seconds), measure(releases.built(EARLIER) / "bin", records, 0)
+    bench.report.add(Row("creating a record, p50 of the first 200", ours.write_ms, earlier.write_ms, "ms", 1, reference_name=EARLIER))
+    bench.report.add(Row(f"from the agent's start until {records} records are loaded", ours.ready_seconds, unit="s", target=2,
+                         note=f"{EARLIER}: {earlier.ready_seconds:.2f} s"))
+    bench.report.add(Row(f"its resident memory, more than {EARLIER}'s", ours.megabytes - earlier.megabytes, unit="MB", target=10,
+                         note=f"{ours.megabytes:.0f} MB and {earlier.megabytes:.0f} MB"))
+    bench.report.add(Row(f"seconds with a write to the database, of {rest_seconds} at rest", ours.changes_at_rest, unit="", target=0))
