@@ -28,6 +28,9 @@ def test_one_host_keeps_its_records_through_a_power_cut_a_prune_and_a_full_disk(
 
         shop.docker("stop", shop.databases()[0][1])  # It exits with 0, as PostgreSQL does.
         shop.until_it_serves(row)
+        host.crash_dockerd()
+        shop.repair()
+        shop.until_it_serves(row)
 
         assert agent.stop() == 0
         with host.disk.filled():

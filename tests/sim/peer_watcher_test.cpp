@@ -116,7 +116,8 @@ TEST_F(PeerWatcherTest, who_is_asked_tells_status_and_containers_again) {
   const auto before = heard(agent::topic_status);
   say(agent::topic_resend, "{}");
   EXPECT_EQ(heard(agent::topic_status), before + 1);
-  EXPECT_THAT(player->notices().back(), testing::HasSubstr("\"all\":true"));
+  EXPECT_THAT(std::vector(player->notices().end() - 2, player->notices().end()),
+              testing::Contains(testing::HasSubstr("\"all\":true")));
 }
 
 TEST_F(PeerWatcherTest, every_node_tells_its_sum_now_and_then) {

@@ -149,8 +149,8 @@ TEST(Register, is_linearizable_when_a_minority_could_replace_the_other_hosts) {
   world.time.run_for(1s);
   world.split({with_majority.hostname(), world.hosts[2]->hostname()});
   world.time.run_for(20s);
-  EXPECT_GT(simulation.host_changes, 0);
   EXPECT_FALSE(simulation.complete(leader, key, Change::append));
+  EXPECT_GT(simulation.host_changes, 0);
   EXPECT_TRUE(simulation.complete(with_majority, key, Change::append));
   world.heal();
   world.time.run_for(20s);

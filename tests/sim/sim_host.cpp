@@ -47,6 +47,7 @@ SimProcess::SimProcess(fakes::VirtualTime& time, fakes::MemoryNetwork& network,
 }
 
 SimProcess::~SimProcess() {
+  database_.lose_power();  // At the end of a test, whoever watches the writes may be gone.
   vanish(Ending::killed);
   // What was suspended is destroyed while that which it refers to still lives.
   executor_.die();

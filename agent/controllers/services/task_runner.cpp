@@ -57,6 +57,11 @@ TaskRunner::TaskRunner(Herd& herd, Store& store, ControlLoop& loop, ServiceBook&
     ahead_since_.erase(id);
     if (containers_.erase(id) > 0) controller_.wake();
   });
+  // A daemon that restarts stops its containers. They have neither failed nor completed.
+  herd.events.daemon_returned.connect([this] {
+    for (const auto& [id, running] : tasks_) running->memory.started.reset();
+    controller_.wake();
+  });
   herd.events.container_event.connect(std::bind_front(&TaskRunner::note_signal, this));
 }
 
@@ -73,9 +78,6 @@ void TaskRunner::note_signal(const docker_client::DockerEvent& event) {
 
 std::optional<Duration> TaskRunner::reconcile() {
   if (book_.all().empty() && containers_.empty() && !has_reported_) return std::nullopt;
-  // A daemon that restarts stops its containers, which is not their failure.
-  if (!herd_.own_status().daemon_up)
-    for (const auto& [id, running] : tasks_) running->memory.started.reset();
   if (!herd_.own_status().daemon_up || herd_.stopping || herd_.may_be_off ||
       !mover_.has_recovered() || herd_.clock.now() - herd_.started < records_known_after)
     return own_daemon_look;

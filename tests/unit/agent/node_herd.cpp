@@ -51,8 +51,8 @@ void TestHost::start() {
   settings.http_address = "10.0.0." + std::to_string(number_) + ":8080";
   settings.templates = templates_;
   settings.random_seed = random_();
-  process_ =
-      std::make_unique<sim::SimProcess>(time_, network_, daemon_, number_, std::move(settings));
+  process_ = std::make_unique<sim::SimProcess>(time_, network_, daemon_, state_, number_,
+                                               std::move(settings));
   node().start();
   time_.touch(process_->context());
 }

@@ -61,6 +61,7 @@ class TestHost {
   std::filesystem::path templates_;
   std::mt19937_64 random_;
   fakes::DaemonModel daemon_;
+  sim::SimStateDirectory state_;
   std::unique_ptr<sim::SimProcess> process_;
 };
 

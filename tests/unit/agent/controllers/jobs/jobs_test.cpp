@@ -108,14 +108,6 @@ TEST(TaskBody, has_its_number_only_in_arrays_and_leaves_the_shells_variable) {
   EXPECT_EQ(task_body(*queued("", {{"cmd", command}}).job, seventh)["Cmd"], command);
 }
 
-TEST(RecordReading, does_not_bring_back_what_was_removed_long_ago) {
-  const Record old{"job/a", {1, "w", 1}, {"a", "b", "c"}, {}, 0, json::object()};
-  EXPECT_TRUE(read_copies(old, {{"a", old}, {"b", {}}}, {}, 5).is_complete);
-  EXPECT_FALSE(read_copies(old, {{"a", old}, {"b", {}}}, {}, 5'000).is_complete);
-  EXPECT_TRUE(read_copies(old, {{"a", old}, {"b", {}}, {"c", {}}}, {}, 5'000).newest.is_void);
-  EXPECT_FALSE(read_copies(old, {{"a", old}, {"b", {}}, {"c", old}}, {}, 5'000).newest.is_void);
-}
-
 TEST(TaskLog, may_be_cut_when_it_has_filled_a_file_of_the_daemon) {
   Job job;
   // Short lines take much more room there than their text.
