@@ -308,6 +308,7 @@ std::string Agent::why_outdated() const {
 asio::awaitable<void> Agent::end_when_outdated() {
   for (std::string why; end_ != AgentEnd::outdated;) {
     co_await clock_.sleep_for(outdated_look);
+    if (database_) database_->restore_if_deleted();
     if (std::exchange(why, why_outdated()).empty() || why.empty() || is_ending_) continue;
     log_->info("restarting reason={}", quote_json(why));
     end_ = AgentEnd::outdated;

@@ -45,6 +45,11 @@ NodeAssembly::NodeAssembly(NodePorts node_ports, NodeSettings settings)
           get_logger("engine_api"), ports.users, ports.caller, &swarm) {
   herd.events.address_unused.connect(
       [this](const std::string& address) { upstreams.break_off(address); });
+  // Docker does not sync the files of a new image. After a power cut it still lists the image, but
+  // the files are empty.
+  herd.events.image_added.connect([this] {
+    if (ports.database != nullptr && !store.empty()) ports.database->flush_file_system();
+  });
   keep_cpus_apart(herd, daemons, reservations.shares(), loop);
 }
 

@@ -8,6 +8,7 @@
 #include "agent/state/notice_codec.hpp"
 #include "base/contains.hpp"
 #include "base/json_reader.hpp"
+#include "base/split.hpp"
 #include "base/with_deadline.hpp"
 #include "docker_client/api_version.hpp"
 #include "docker_client/docker_codec.hpp"
@@ -298,6 +299,8 @@ void DockerWatcher::on_event(std::string_view line) {
 /// The daemon's list shows a container's networks, and its image's name as long as the image has
 /// that name. So these events change the list, too.
 void DockerWatcher::note_surroundings(const docker_client::DockerEvent& event) {
+  if (event.type == "image" && contains(split_at("load pull import tag", " "), event.action))
+    herd_.events.image_added.emit();
   if (event.type == "network") {
     const bool is_new_or_gone = event.action == "create" || event.action == "destroy";
     if (is_new_or_gone) herd_.events.networks_changed.emit();

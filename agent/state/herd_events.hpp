@@ -28,6 +28,7 @@ struct HerdEvents {
   Signal<const docker_client::DockerEvent&> container_event;
   Signal<const std::string&> volume_removed;  ///< By name.
   Signal<> networks_changed;
+  Signal<> image_added;
   Signal<> daemon_returned;
 
   // Other agents.

@@ -29,6 +29,9 @@ class Database {
   /// Applies all changes or none, in the order of the calls. Returns once they are on disk.
   virtual asio::awaitable<Result<void>> write(LocalChanges changes) = 0;
 
+  /// Begins to flush the whole file system that the database is on. Writes do not wait for that.
+  virtual void flush_file_system() = 0;
+
   /// Whether the user is about to install a release that reads only labels.
   virtual bool is_downgrading() const = 0;
   /// Flushes the labels that replace the database to disk, and then sets the database aside.

@@ -33,6 +33,7 @@ asio::awaitable<void> DiskWatcher::load() {
   }
   state_.own.agent = herd_.self().hex();
   if (state_.own.id.empty()) state_.own.id = state_.own.agent;
+  state_.hostnames.insert(herd_.settings.hostname);
   at_start_ = saved_ = state_.own;
   is_loaded_ = true;
   for (const auto& [peer, status] : herd_.nodes.nodes()) tell(peer);

@@ -20,8 +20,9 @@ struct DiskState {
   DiskMark own;
   std::string generation;                 ///< See DiskWatcher::generation().
   std::map<std::string, DiskMark> peers;  ///< By hostname.
+  std::set<std::string> hostnames;        ///< Under which this disk has stored records.
 };
-DOCKHERD_JSON_STRUCT(DiskState, own, generation, peers)
+DOCKHERD_JSON_STRUCT(DiskState, own, generation, peers, hostnames)
 
 /// Whether a peer has `seen` a state that this disk no longer has. Pure.
 bool has_lost_writes(const DiskMark& at_start, const DiskMark& now, const DiskMark& seen);
@@ -38,6 +39,7 @@ class DiskWatcher {
 
   /// Changes when the disk turns out to be outdated. Replicas of another generation do not count.
   const std::string& generation() const { return state_.generation; }
+  const std::set<std::string>& hostnames() const { return state_.hostnames; }
   /// Whether that host has told this agent what it remembers, or is one that remembers nothing.
   bool is_checked_by(const std::string& host) const;
   /// The hosts that can store records now: those with an open database or a running daemon.

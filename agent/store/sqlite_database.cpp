@@ -52,7 +52,10 @@ asio::awaitable<Result<void>> SqliteDatabase::outcome_of(std::shared_ptr<Call> c
 void SqliteDatabase::commit_next() {
   committing_ = std::exchange(next_commit_, nullptr);
   if (!committing_) return;
-  submit(committing_, [this](Call& call) { return file_.write(call.changes); });
+  submit(committing_, [this](Call& call) {
+    const Result<void> is_there = directory_.restore_if_deleted(file_);
+    return is_there ? file_.write(call.changes) : is_there;
+  });
   asio::post(thread_, [this] { file_.reserve_space(); });
 }
 
@@ -82,6 +85,19 @@ asio::awaitable<Result<void>> SqliteDatabase::retire() {
     return done;
   });
   co_return co_await outcome_of(call);
+}
+
+void SqliteDatabase::flush_file_system() {
+  if (is_flush_queued_.exchange(true)) return;
+  asio::post(flush_thread_, [this] {
+    is_flush_queued_ = false;
+    directory_.flush_file_system();
+  });
+}
+
+void SqliteDatabase::restore_if_deleted() {
+  if (!is_downgrading_ && !committing_)
+    asio::post(thread_, [this] { directory_.restore_if_deleted(file_); });
 }
 
 std::vector<std::string> SqliteDatabase::damaged_files() const {

@@ -23,10 +23,13 @@ class SqliteDatabase final : public Database {
 
   asio::awaitable<Result<std::vector<LocalEntry>>> list(std::string prefix) override;
   asio::awaitable<Result<void>> write(LocalChanges changes) override;
+  void flush_file_system() override;
   bool is_downgrading() const override { return is_downgrading_; }
   asio::awaitable<Result<void>> retire() override;
   std::vector<std::string> damaged_files() const override;
 
+  /// Writes the file again if somebody has deleted it. Call this at intervals.
+  void restore_if_deleted();
   /// The agent restarts then, which replaces the file.
   bool is_damaged() const { return is_damaged_; }
 
@@ -50,9 +53,9 @@ class SqliteDatabase final : public Database {
   const StateDirectory directory_;
   const bool is_downgrading_, had_damage_;
   SqliteFile file_;  // Only the thread uses it.
-  std::atomic<bool> is_damaged_ = false;
+  std::atomic<bool> is_damaged_ = false, is_flush_queued_ = false;
   std::shared_ptr<Call> committing_, next_commit_;
-  asio::thread_pool thread_{1};  // Last, so that it is joined first.
+  asio::thread_pool thread_{1}, flush_thread_{1};  // Last, so that they are joined first.
 };
 
 }  // namespace dockherd::agent

@@ -60,6 +60,23 @@ std::vector<std::string> StateDirectory::damaged_files() const {
   return paths;
 }
 
+void StateDirectory::flush_file_system() const {
+  const OwnedDescriptor directory(::open(path_.c_str(), O_DIRECTORY | O_CLOEXEC));
+  if (directory.is_open()) ::syncfs(directory.get());
+}
+
+Result<void> StateDirectory::write_salvaged(SqliteFile& from, bool keeps_disk_id) const {
+  std::error_code ignored;
+  std::filesystem::create_directories(path_, ignored);
+  std::filesystem::remove(path_ / salvaged_name, ignored);
+  SqliteFile copy;
+  if (auto opened = copy.open(path_ / salvaged_name); !opened) return opened;
+  LocalChanges intact;
+  from.read("", [&intact](LocalEntry entry) { intact[entry.name] = std::move(entry.text); });
+  if (!keeps_disk_id) intact.erase(stored_disk.prefix);
+  return copy.write(intact);
+}
+
 /// Also finishes a replace_damaged() that was cut off.
 void StateDirectory::install_salvaged() const {
   if (has_database() || !has(salvaged_name)) return;
@@ -73,19 +90,21 @@ void StateDirectory::install_salvaged() const {
 /// Keeps the intact entries, because a herd of one host has no other source. The disk gets a new
 /// id, so other hosts know that it may have lost something.
 Result<void> StateDirectory::replace_damaged(SqliteFile& file) const {
-  LocalChanges intact;
-  file.read("", [&intact](LocalEntry entry) { intact[entry.name] = std::move(entry.text); });
-  intact.erase(stored_disk.prefix);
-  file.close();
-  std::error_code ignored;
-  std::filesystem::remove(path_ / salvaged_name, ignored);
-  Result<void> done = file.open(path_ / salvaged_name);
-  if (done) done = file.write(intact);
+  Result<void> done = write_salvaged(file, false);
   file.close();
   int number = 1;
   while (has(fmt::format("state.db.damaged-{}", number))) ++number;
   if (done) done = set_aside(fmt::format("damaged-{}", number));
   if (!done) return done;
+  install_salvaged();
+  return file.open(database());
+}
+
+Result<void> StateDirectory::restore_if_deleted(SqliteFile& file) const {
+  if (has_database()) return {};
+  if (auto done = write_salvaged(file, true); !done)
+    return Error(errc::internal, "the database was deleted: " + done.error().message);
+  file.close();
   install_salvaged();
   return file.open(database());
 }

@@ -30,6 +30,9 @@ class StateDirectory {
   bool is_downgrading() const { return has("downgrade"); }
   /// Leaves no file behind when it fails to create the first one.
   Result<SqliteFile> open(const HerdIdentity& herd, const Logger& log) const;
+  /// A deleted file can still be read while it is open. This replaces it with a copy.
+  Result<void> restore_if_deleted(SqliteFile& file) const;
+  void flush_file_system() const;
   /// Renames the database and its log to state.db.SUFFIX.
   Result<void> set_aside(const std::string& suffix) const;
   std::vector<std::string> damaged_files() const;
@@ -37,6 +40,7 @@ class StateDirectory {
  private:
   std::filesystem::path database() const { return path_ / "state.db"; }
   bool has(const std::string& name) const;
+  Result<void> write_salvaged(SqliteFile& from, bool keeps_disk_id) const;
   void install_salvaged() const;
   Result<void> replace_damaged(SqliteFile& file) const;
   Result<void> claim(SqliteFile& file, const HerdIdentity& herd) const;

@@ -14,7 +14,15 @@ StoreHealth Store::health() const {
   health.write_failure = local_.failure();
   health.damaged_files = local_.damaged_files();
   const std::set<std::string> present = storing_hosts();
+  std::set<std::string> former_names = disk_.hostnames();
+  std::erase_if(former_names,
+                [&](const auto& name) { return present.contains(name) || is_forgotten(name); });
   for (const Version& record : all()) {
+    for (const std::string& name : former_names) {
+      if (contains(record->hosts, name) ||
+          contains(strings_in(member_at(record->body, {"used"})), name))
+        health.former_name = name;
+    }
     health.has_records_in_labels |=
         !local_.has_database() && replicas_.find(record->key) != nullptr;
     for (std::string& host : writer_.awaited_hosts(*record, present))

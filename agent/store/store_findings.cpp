@@ -6,7 +6,12 @@ namespace dockherd::agent {
 
 std::vector<StoreFinding> findings_of(const StoreHealth& health) {
   std::vector<StoreFinding> findings;
-  if (!health.awaited_hosts.empty()) {
+  if (!health.former_name.empty()) {
+    findings.push_back({"has the disk of " + health.former_name + ", which the herd takes for lost",
+                        "If the host was renamed, do not forget it or fail it over. Set "
+                        "\"hostname\" in its conf.json to " +
+                            health.former_name + ", and restart its agent."});
+  } else if (!health.awaited_hosts.empty()) {
     const std::vector<std::string> hosts(health.awaited_hosts.begin(), health.awaited_hosts.end());
     StoreFinding& finding = findings.emplace_back();
     finding.text = "cannot change some services, jobs or volumes without " + join(hosts) +

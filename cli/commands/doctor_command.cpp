@@ -207,7 +207,7 @@ Findings DoctorCommand::check_nodes(HerdClient& herd) const {
   const json warnings = listed ? *listed : json();
   for (const Findings& more :
        {check_firewalls(nodes), check_published(herd, nodes), check_ingress(herd, warnings),
-        check_volumes(herd, warnings), check_records(nodes), check_services(herd),
+        check_records(nodes), check_volumes(herd, warnings), check_services(herd),
         is_only_a_client ? Findings() : check_running_agent(conf_, views),
         check_own_network(nodes, own_cluster_file(conf_), keys)}) {
     found.insert(found.end(), more.begin(), more.end());

@@ -218,3 +218,23 @@ def test_a_task_that_is_pinned_by_digest_fails_over_without_its_registry(tmp_pat
         shop.dockherd("failover", "-y", "shop_rows")
         shop.until_it_serves(row)
         assert shop.databases()[0][0].name == "host2"
+
+
+@pytest.mark.long  # The first test has a power cut, and a database that is stopped.
+def test_a_copied_image_survives_a_power_cut_and_doctor_names_a_server_that_has_exited(tmp_path: pathlib.Path) -> None:
+    with shop_herd(2, tmp_path) as shop:
+        primary, standby = shop.herd.hosts
+        primary.docker("run", "--name", "build", "busybox", "sh", "-c", "echo whole > /file")
+        primary.docker("commit", "build", "app")
+        shop.image = "app"
+        shop.open_on(primary.name)
+        for _ in range(3):  # Time for the flush, but far less than the kernel would take by itself.
+            row = shop.insert_and_copy()
+        standby.off()
+        shop.repair()
+        assert standby.docker("run", "--rm", "app", "cat", "/file") == "whole"
+
+        primary.run("kill", primary.docker("inspect", "-f", "{{.State.Pid}}", shop.databases()[0][1]))
+        shop.until_doctor_says("docker service update --force shop_db")
+        shop.docker("service", "update", "-d", "--force", "shop_db")
+        shop.until_it_serves(row)

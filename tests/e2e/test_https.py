@@ -49,7 +49,8 @@ def test_a_label_gives_https_on_every_host_by_one_order(routed: RoutedHerd) -> N
     assert Metrics(routed.herd.ask("mona")("GET", "/metrics").text).one(
         "dockherd_certificate_expiry_seconds", name="shop.example.org") == routed.certificate("shop.example.org")["expires"]
     for host in routed.hosts:
-        assert "PRIVATE KEY" not in host.docker("volume", "inspect", *host.docker("volume", "ls", "-q").split())
+        stored = host.agents[0].stored_text()
+        assert "shop.example.org" in stored and "PRIVATE KEY" not in stored
 
     serial, processes = routed.serial_at(first, "shop.example.org"), routed.web_processes(first)
     assert "for admins" in routed.dockherd("bob")("certificate", "renew", "shop.example.org", check=False).err

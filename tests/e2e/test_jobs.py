@@ -74,7 +74,7 @@ def test_a_full_herd_queues_by_priority_and_each_job_says_why(work: WorkingHerd,
     work.job("many", running=6, waiting=9994, why="the hosts are full")
     until(lambda: bob("job", "logs", "many", 2).text == "here", 60, what="a running task has a log")
     until(lambda: len(work.everywhere("ps", "-q")) == 6, 60, what="all six run")
-    assert len(work.everywhere("ps", "-aq")) == 6 and len(work.everywhere("volume", "ls", "-q")) == 3
+    assert len(work.everywhere("ps", "-aq")) == 6 and not work.everywhere("volume", "ls", "-q")
     work.run("low", "true")
     work.run("high", "sleep 600", array="1-6", priority=5, network="none")
     work.run("huge", "true", memory="900g")

@@ -133,7 +133,7 @@ def test_a_stack_has_names_secrets_and_configs_and_a_changed_secret_rolls_it(swa
         "33", "3000000", "440", "tmpfs"]
     assert [task["ID"] for task in swarm.tasks("shop_web")] == [task["ID"] for task in web]
 
-    stored = "".join(host.docker("volume", "inspect", *host.docker("volume", "ls", "-q").split()) for host in swarm.hosts)
+    stored = "".join(host.agents[0].stored_text() for host in swarm.hosts)
     told = stored + json.dumps([swarm.get("/secrets"), swarm.get("/services"), swarm.get("/containers/json")])
     assert "secret/shop_word" in stored and "open-sesame" not in told and "b3Blbi1zZXNhbW" not in told
     assert "is in use by" in swarm.docker("secret", "rm", "shop_word", check=False).err
@@ -235,7 +235,7 @@ def test_docker_sock_in_a_task_answers_as_a_manager_does(swarm: Swarm) -> None:
         events.expect(f"container start {container}")
         swarm.update("agent", "--label-add", "a=b")
         events.expect("service update")
-    assert len(manager("events", "--since", "1m", "--until", "0s", "--filter", "event=start", "--filter", "label=com.docker.swarm.service.name=agent").lines) == 1
+    assert len(manager("events", "--since", "1m", "--until=-1s", "--filter", "event=start", "--filter", "label=com.docker.swarm.service.name=agent").lines) == 1
 
 
 def test_leaving_the_swarm_removes_its_services(swarm: Swarm) -> None:

@@ -134,7 +134,7 @@ def test_an_operator_s_project_is_their_own_and_answers_to_the_commands_of_clust
         assert answers["/services"].status == answers["list-containers"].status == 200
         return [what for what, answer in answers.items() if "whispered" in answer.text]
 
-    assert shown_to("vera") == [*asked[:3], asked[4], asked[-1], "inspect-container"] and shown_to("mona") == []
+    assert shown_to("vera") == [*asked[:3], asked[4], "inspect-container"] and shown_to("mona") == []
     ann("job", "rm", "look")
     ann("cluster", "rm", "lab")
     ann("down", "bad")

@@ -42,6 +42,7 @@ class SimDatabase final : public agent::Database {
     co_return Result<void>();
   }
 
+  void flush_file_system() override { sync(); }
   bool is_downgrading() const override { return is_downgrading_; }
   asio::awaitable<Result<void>> retire() override {
     directory_.entries.clear();

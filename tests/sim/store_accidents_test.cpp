@@ -186,6 +186,15 @@ TEST(StoreAccidents, a_removal_frees_its_replicas_when_the_last_host_has_returne
     EXPECT_THAT(host->state.entries, testing::Not(has_replica));
 }
 
+TEST(StoreAccidents, a_renamed_host_is_told_to_take_its_old_name) {
+  RecordHerd herd(1, 1);
+  herd.host(1).change_settings = [](agent::NodeSettings& settings) { settings.hostname = "alpha"; };
+  herd.host(1).change_ports = nullptr;
+  herd.boot(herd.host(1));
+  EXPECT_THAT(herd.world.ask(herd.host(1), {{"action", "list-nodes"}}).dump(),
+              testing::HasSubstr("in its conf.json to host1"));
+}
+
 TEST(StoreAccidents, records_are_changed_while_the_daemon_is_down) {
   RecordHerd herd(1, 1);
   herd.host(1).set_daemon_up(false);

@@ -19,7 +19,8 @@ std::string ways_to_recover(const VolumeGroup& group) {
       group.volumes, [](const auto& each) { return !each.second.policy.empty(); });
   const std::string name = labelled == group.volumes.end() ? group.names() : labelled->first;
   return "Start on its copy by: dockherd failover " + name +
-         "; or give that up by: dockherd volume label " + name + " dockherd.standby=0";
+         "; or delete the copy by: dockherd volume label " + name +
+         " dockherd.standby=0 (and set it to 1 for a new standby)";
 }
 
 }  // namespace

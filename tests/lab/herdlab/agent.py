@@ -61,6 +61,10 @@ class Agent:
     def log_text(self):
         return self.log.read_text(errors="replace") if self.log.exists() else ""
 
+    def stored_text(self) -> str:
+        """All bytes of its database."""
+        return "".join(file.read_text(encoding="latin-1") for file in self.state_directory.glob("state.db*"))
+
     def command(self):
         conf = self.directory / f"{self.name}.json"
         conf.write_text(json.dumps(self.conf, indent=2))

@@ -76,6 +76,15 @@ TEST_F(SqliteDatabaseTest, keeps_concurrent_writes_in_their_order_and_from_other
     EXPECT_EQ(static_cast<int>(file.status().permissions()), 0600) << file.path();
 }
 
+TEST_F(SqliteDatabaseTest, one_that_is_deleted_while_it_is_open_is_written_again) {
+  fill_and_close();
+  reopen();
+  std::filesystem::remove_all(folder);
+  ASSERT_TRUE(run(database->write({{"dockherd-card-c", "third"}})));
+  reopen();
+  EXPECT_THAT(listed(), testing::SizeIs(3));
+}
+
 TEST_F(SqliteDatabaseTest, is_open_in_one_agent_at_a_time) {
   reopen();
   EXPECT_EQ(open().error().code, errc::busy);
