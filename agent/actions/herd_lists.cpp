@@ -199,6 +199,8 @@ ActionReply merge_nodes(const std::vector<NodeAnswer>& answers, const std::vecto
   for (const NodeAnswer& answer : answers) {
     const std::string why = failure_of(answer);
     if (!why.empty()) {
+      // It may have been lost while it was being asked.
+      if (std::ranges::count(lost, answer.hostname, &LostNode::hostname) > 0) continue;
       rows.emplace_back(answer.hostname, dump_json(json{{"hostname", answer.hostname},
                                                         {"id", answer.node.hex()},
                                                         {"state", "not answering"},

@@ -144,6 +144,8 @@ asio::awaitable<void> SystemCalls::info(ApiRequest& request) {
     infos.push_back(std::move(info));
   }
   for (LostHost& lost : context_.herd.lost_hosts()) {
+    // It may have been lost while it was being asked.
+    std::erase_if(infos, [&lost](const NodeInfo& each) { return each.node.name == lost.name; });
     NodeInfo info;
     info.node.name = std::move(lost.name);
     info.status = NodeInfo::Status::unhealthy;
