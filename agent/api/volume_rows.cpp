@@ -42,11 +42,11 @@ json standby_row(const StandbyHost& standby, const GroupSight& sight, json& prob
     report.size = copy->second.size;
   }
   const bool has_copy = report.age >= 0 || standby.is_whole;
-  const char* const state = !sight.status && report.age >= 0   ? "waiting"
-                            : standby.is_late                  ? "late"
-                            : !has_copy || report.lacks_images ? "copying"
-                            : report.age < 0                   ? "unknown"
-                                                               : "current";
+  const char* const state = !sight.status && report.age >= 0           ? "waiting"
+                            : standby.is_late                          ? "late"
+                            : !standby.is_whole || report.lacks_images ? "copying"
+                            : report.age < 0                           ? "unknown"
+                                                                       : "current";
   const std::string subject = "its standby on " + standby.host;
   if (standby.is_late && sight.status) {
     const std::string age = report.age < 0 ? "" : " by " + duration_text(std::llround(report.age));

@@ -49,7 +49,7 @@ def check_project(herd: ReleasedHerd, at: int, change: str) -> None:
     until(lambda: docker("service", "ls", "--format", "{{.Name}} {{.Replicas}}").lines == ["blog_db 1/1"], 60)
     assert docker("exec", docker("ps", "-q", "-f", "name=blog_db").text, "cat", "/posts/all", "/run/secrets/password").lines == ["post", "sesame"]
     assert docker("secret", "ls", "--format", "{{.Name}}").lines == ["password"]
-    docker("service", "update", "-d", "--label-add", f"change={change}", "blog_db")
+    docker("node", "update", "--label-add", f"change={change}", "host1")
     docker("secret", "create", "removed", "-", stdin=change)
     docker("secret", "rm", "removed")
 

@@ -32,6 +32,11 @@ TEST_F(VolumeRows, a_standby_is_not_current_without_the_images) {
   EXPECT_EQ(row()["standbys"][0]["state"], "copying");
 }
 
+TEST_F(VolumeRows, a_standby_is_not_current_before_a_failover_would_take_it) {
+  group.standbys[0].is_whole = false;
+  EXPECT_EQ(row()["standbys"][0]["state"], "copying");
+}
+
 TEST_F(VolumeRows, backup_labels_that_do_not_hold_are_a_problem) {
   group.volumes["log"].policy = {{"dockherd.backup", "@daily"}};
   EXPECT_EQ(row()["problems"], json::array());
