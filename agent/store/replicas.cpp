@@ -1,5 +1,7 @@
 #include "agent/store/replicas.hpp"
 
+#include <malloc.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -14,6 +16,7 @@ namespace {
 constexpr std::chrono::minutes unused_promise_lifetime{20};
 /// Linux writes changes to disk within 35 s by default.
 constexpr std::chrono::seconds fallback_lifetime{45}, fallback_interval{5};
+constexpr std::size_t min_replicas_to_trim = 100;
 constexpr const char* unknown_generation = "unknown";
 
 /// The stored name of a replica, without its random suffix.
@@ -54,6 +57,8 @@ asio::awaitable<void> Replicas::load() {
   for (const auto& [key, held] : held_) {
     if (unreadable.contains(volume_stem(key))) distrust(key);
   }
+  // The database's thread has allocated the texts, so this thread could not reuse their memory.
+  if (entries->size() >= min_replicas_to_trim) ::malloc_trim(0);
   is_loaded_ = true;
 }
 
