@@ -8,7 +8,7 @@ import statistics
 import time
 from typing import Any
 
-from herdlab import Lab, releases
+from herdlab import Lab, processes, releases
 
 from .bench import UNLIMITED, Bench
 from .report import Row
@@ -27,10 +27,11 @@ class Costs:
 
 
 def measure(binaries: pathlib.Path, records: int, rest_seconds: int) -> Costs:
-    """A tenth of the records are services without tasks, and the others are configs of 1 KB."""
+    """A fifth of the records are services without tasks, and the others are configs and secrets of 1 KB."""
     with Lab(binaries=binaries) as lab:
         lab.up(1)
-        (agent,) = lab.start_agents(conf={"limits": UNLIMITED})
+        processes.run([binaries / "dockherd", "keygen", lab.directory / "herd.key"])
+        (agent,) = lab.start_agents(conf={"key": str(lab.directory / "herd.key"), "limits": UNLIMITED})
 
         def ask(method: str, target: str, body: object = None) -> Any:
             reply = agent.request(method, target, None if body is None else json.dumps(body), {"Content-Type": "application/json"}, 120)
@@ -45,11 +46,11 @@ def measure(binaries: pathlib.Path, records: int, rest_seconds: int) -> Costs:
 
         ask("POST", "/swarm/init", {})
         writes = []
-        for number in range(records - records // 10):
+        for number in range(records - records // 5):
             begin = time.monotonic()
-            ask("POST", "/configs/create", {"Name": f"c{number}", "Data": base64.b64encode(b"x" * 1000).decode()})
+            ask("POST", ("/configs/create", "/secrets/create")[number % 2], {"Name": f"c{number}", "Data": base64.b64encode(b"x" * 1000).decode()})
             writes.append(time.monotonic() - begin)
-        for number in range(records // 10):
+        for number in range(records // 5):
             ask("POST", "/services/create", {"Name": f"s{number}", "TaskTemplate": {"ContainerSpec": {"Image": "busybox"}},
                                              "Mode": {"Replicated": {"Replicas": 0}}})
         agent.stop()
