@@ -37,8 +37,8 @@ cat >"$new"
          R"sh(
 get --no-install-recommends --no-upgrade ca-certificates haproxy lego openssl restic
 # dpkg would go on with a downgrade although this step had failed.
-prerm=/var/lib/dpkg/info/dockherd.prerm
-[ ! -e $prerm ] || $prerm upgrade "$(dpkg-deb -f "$new" Version)"
+prerm=$(dpkg-query --control-show dockherd prerm 2>/dev/null || true)
+sh -c "$prerm" prerm upgrade "$(dpkg-deb -f "$new" Version)"
 get --no-install-recommends --allow-downgrades "$new"
 rm -f /var/cache/dockherd/*.deb
 mv "$new" "$package"
