@@ -47,7 +47,7 @@ class Agent:
         self.environment = environment
         self.tls = tls
         # In a host it is passed as systemd does, so releases that do not know it ignore it. None: records are kept in labels.
-        self.state_directory = self.directory / "data" / f"agent-{self.name}"
+        self.state_directory = (host.disk.folder if host and host.lab.disks else self.directory) / f"agent-{self.name}"
         self.pid = None
         self._wrapper = None
         self._held = []
