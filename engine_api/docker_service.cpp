@@ -99,10 +99,7 @@ asio::awaitable<void> DockerService::serve_unless_cancelled(http_api::Exchange& 
   if (context_.herd.self().view.id == meant_for) {
     const bool admitted_here = co_await admit_here(context_, request);
     if (!admitted_here) co_return;
-    const auto removal =
-        context_.volume_removals.begin(exchange.method(), exchange.target(), context_.clock.now());
     co_await dispatch_here(request);
-    context_.volume_removals.end(removal, context_.clock.now());
     co_return;
   }
   // An agent gets a new id when it restarts. The sender still used the old one.
@@ -246,6 +243,9 @@ asio::awaitable<void> DockerService::dispatch_here(ApiRequest& request) {
       co_return co_await system_.info_here(request);
     case Call::prune:
       co_return co_await system_.prune_here(request);
+    case Call::volume_remove:
+      co_return co_await relay_to(context_, request.exchange, context_.herd.self(),
+                                  request.passed_target());
     case Call::network_connect:
       co_return co_await networks_.connect_here(request);
     case Call::buildkit:

@@ -6,12 +6,12 @@
 
 #include "base/clock.hpp"
 #include "base/log.hpp"
+#include "base/signal.hpp"
 #include "base/task_group.hpp"
 #include "base/turns.hpp"
 #include "docker_client/api_version.hpp"
 #include "engine_api/herd/docker_routes.hpp"
 #include "engine_api/herd/herd_port.hpp"
-#include "engine_api/herd/volume_removals.hpp"
 #include "http/upstream_pool.hpp"
 #include "http_api/exchange.hpp"
 #include "trust/user_book.hpp"
@@ -56,7 +56,8 @@ struct ApiContext {
   Turns turns;                   ///< Splits long work into pieces.
   NodeCaller* caller;            ///< When set, call_node() uses it and not `upstreams`.
   SwarmPort* swarm;              ///< Null: there are no services.
-  VolumeRemovals volume_removals;
+  /// A call through the herd, begun at that time, has removed a volume of this host.
+  Signal<const std::string&, TimePoint> volume_removed_by_order;
 
   bool is_swarm() const;
   TimePoint task_deadline() const { return clock.now() + settings.task_timeout; }

@@ -6,6 +6,7 @@
 #include "base/limits.hpp"
 #include "base/parallel.hpp"
 #include "engine_api/herd/docker_error.hpp"
+#include "engine_api/herd/volume_removals.hpp"
 #include "http_api/responses.hpp"
 
 namespace dockherd::engine_api {
@@ -73,24 +74,30 @@ http::RequestHead passed_head(const http_api::Exchange& exchange, std::string ta
 
 asio::awaitable<void> relay_to(ApiContext& context, http_api::Exchange& exchange, HerdNode node,
                                std::string target) {
-  VolumeRemovals::Order removal;
-  if (node.self)
-    removal = context.volume_removals.begin(exchange.method(), target, context.clock.now());
-  http_api::RelayOrder order(upstream_of(context, node), passed_head(exchange, std::move(target)));
+  http_api::RelayOrder order(upstream_of(context, node), passed_head(exchange, target));
   add_node_header(node, exchange.caller().principal, order.head.headers);
+  if (node.self && may_remove_volumes(exchange.method(), target)) {
+    order.on_status = [&context, &exchange, &target, began = context.clock.now()](unsigned status) {
+      for (const std::string& name :
+           volumes_removed_by(exchange.method(), target, static_cast<int>(status), ""))
+        context.volume_removed_by_order.emit(name, began);
+    };
+  }
   const auto passed = co_await exchange.relay(std::move(order));
-  context.volume_removals.end(removal, context.clock.now());
   if (passed || !exchange.unanswered()) co_return;
   co_await answer_error(context, exchange, passed.error(), node.view.name);
 }
 
 asio::awaitable<Result<http::WholeResponse>> call_node(ApiContext& context, HerdNode node,
                                                        NodeCall call, TimePoint deadline) {
-  VolumeRemovals::Order removal;
-  if (node.self)
-    removal = context.volume_removals.begin(call.method, call.target, context.clock.now());
-  auto response = co_await send_to_node(context, std::move(node), std::move(call), deadline);
-  context.volume_removals.end(removal, context.clock.now());
+  if (!node.self || !may_remove_volumes(call.method, call.target))
+    co_return co_await send_to_node(context, std::move(node), std::move(call), deadline);
+  const TimePoint began = context.clock.now();
+  auto response = co_await send_to_node(context, std::move(node), call, deadline);
+  if (!response) co_return response;
+  for (const std::string& name :
+       volumes_removed_by(call.method, call.target, response->status, response->body))
+    context.volume_removed_by_order.emit(name, began);
   co_return response;
 }
 

@@ -1,29 +1,17 @@
-// Tells a volume that was removed through the herd from one that was pruned at its daemon. The
-// daemon's event is the same for both, but only the first is an order to remove its standbys. Pure.
+// Finds the volumes that a call to a daemon has removed. The daemon's event does not say who has
+// removed a volume, and only a removal through the herd is an order to remove its standbys. Pure.
 #pragma once
 
-#include <map>
-#include <optional>
 #include <string>
 #include <string_view>
-
-#include "base/clock.hpp"
+#include <vector>
 
 namespace dockherd::engine_api {
 
-class VolumeRemovals {
- public:
-  /// The name of a volume; empty for a prune; nothing for a request that removes no volume.
-  using Order = std::optional<std::string>;
+bool may_remove_volumes(std::string_view method, std::string_view target);
 
-  /// Call these around each request that this agent sends to its own daemon.
-  Order begin(std::string_view method, std::string_view target, TimePoint now);
-  void end(const Order& order, TimePoint now);
-
-  bool was_ordered(const std::string& volume, TimePoint now) const;
-
- private:
-  std::map<std::string, TimePoint> valid_until_;
-};
+/// `status` and `body` are the daemon's answer.
+std::vector<std::string> volumes_removed_by(std::string_view method, std::string_view target,
+                                            int status, std::string_view body);
 
 }  // namespace dockherd::engine_api

@@ -112,8 +112,12 @@ def test_a_prune_at_the_primary_spares_the_standby_and_an_order_removes_it(tmp_p
         shop.open_on("host1")
         row = shop.insert_and_copy()
         shop.dockherd("down", "shop")
+        shop.docker("volume", "prune", "-f", "--filter", "label=other")
         assert "shop_rows" in shop.hosts["host1"].docker("volume", "prune", "-f")
         shop.until_doctor_says("dockherd failover shop_rows")
+        shop.hosts["host1"].docker("volume", "create", "shop_rows")
+        shop.docker("volume", "rm", "shop_rows")  # An empty one, so this says nothing about the last copy.
+        throughout(lambda: row in shop.rows_on_disks(), 4)
         shop.dockherd("failover", "-y", "shop_rows")
         shop.deploy()
         shop.until_it_serves(row)

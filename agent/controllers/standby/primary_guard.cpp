@@ -43,6 +43,7 @@ PrimaryGuard::PrimaryGuard(Herd& herd, Store& store, LocalStore& local, VolumeBo
       storing_(herd.tasks.executor()) {
   controller_.woken_by(book.changed).woken_by(loop.key_freed);
   herd.events.volume_removed.connect(std::bind_front(&PrimaryGuard::note_removal, this));
+  daemons.api().volume_removed_by_order.connect(std::bind_front(&PrimaryGuard::note_order, this));
   // The daemon may have another disk now.
   herd.events.daemon_returned.connect([this] {
     for (const auto& [id, entry] : guarded_) entry->checked = 0;
@@ -77,12 +78,24 @@ asio::awaitable<void> PrimaryGuard::load() {
   controller_.wake();
 }
 
+/// If the volume was already lost or outdated, the user has removed only what had taken its place.
+/// The standby is the last copy then, and stays.
+void PrimaryGuard::note_order(const std::string& volume, TimePoint began) {
+  for (const auto& [id, entry] : guarded_) {
+    const bool was_lost = entry->lost.contains(volume) && entry->lost[volume] < began;
+    if (!entry->note.volumes.contains(volume) || was_lost || !entry->newer_on.empty()) continue;
+    entry->removed.insert(volume);
+    ++entry->removals;
+    entry->needs_check = true;
+    controller_.wake();
+  }
+}
+
+/// The daemon's event may come before or after note_order().
 void PrimaryGuard::note_removal(const std::string& volume) {
-  const bool was_ordered = daemons_.api().volume_removals.was_ordered(volume, herd_.clock.now());
   for (const auto& [id, entry] : guarded_) {
     if (!entry->note.volumes.contains(volume)) continue;
-    if (was_ordered) entry->removed.insert(volume);
-    if (!was_ordered && !is_anonymous_volume(volume)) entry->checked = 0;
+    if (!is_anonymous_volume(volume)) entry->checked = 0;
     ++entry->removals;
     entry->needs_check = true;
     controller_.wake();
@@ -236,7 +249,7 @@ std::optional<VolumeObstacle> PrimaryGuard::obstacle_of(const Guarded& guarded,
     return VolumeObstacle{
         subject + " is not whole, as a restore has broken off: restore it again, or remove it"};
   if (!guarded.lost.empty())
-    return VolumeObstacle{"the volume " + *guarded.lost.begin() + " is gone from " + self +
+    return VolumeObstacle{"the volume " + guarded.lost.begin()->first + " is gone from " + self +
                           ", or is another one now. " + ways_to_recover(group)};
   if (!guarded.newer_on.empty())
     return VolumeObstacle{subject + " on " + self + " is older than its standby on " +

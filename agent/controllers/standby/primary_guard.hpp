@@ -82,9 +82,10 @@ class PrimaryGuard {
     TimePoint renewed{};
     std::optional<TimePoint> hosts_there_since;
     bool is_in_doubt = false, needs_thaw = false, needs_check = false;
-    std::set<std::string> lost, removed;  // Volumes; the second on a user's order.
-    std::string newer_on;                 // A standby whose copy is newer than the volumes.
-    std::int64_t removals = 0;            // Counts the daemon's events.
+    std::map<std::string, TimePoint> lost;  // Volumes, and when each was first missed.
+    std::set<std::string> removed;          // Volumes that a user has removed through the herd.
+    std::string newer_on;                   // A standby whose copy is newer than the volumes.
+    std::int64_t removals = 0;              // Counts the daemon's events and users' orders.
     std::weak_ptr<std::string> suspension;
   };
   using Entry = std::shared_ptr<Guarded>;
@@ -98,6 +99,7 @@ class PrimaryGuard {
   std::optional<VolumeObstacle> obstacle_of(const Guarded& guarded, const KnownGroup& group) const;
   std::string why_unconfirmed(const Guarded& guarded) const;
   void note_removal(const std::string& volume);
+  void note_order(const std::string& volume, TimePoint began);
 
   asio::awaitable<Result<void>> store_note(Entry entry);
   asio::awaitable<Result<void>> drop(Entry entry);

@@ -162,12 +162,15 @@ asio::awaitable<Result<void>> PrimaryGuard::check(Entry entry, GroupVersion grou
   if (!gone.empty() || !marked.empty()) {
     if (auto done = co_await book_.change(group, edit); !done) co_return done;
   }
-  if (lost != entry->lost && !lost.empty())
-    herd_.log->error("a volume with a standby is gone name={}", *lost.begin());
-  entry->lost = std::move(lost);
   for (const std::string& name : removed) entry->removed.erase(name);
   entry->needs_check = entry->removals != removals;
-  if (!entry->needs_check) entry->checked = group->epoch;
+  if (entry->needs_check) co_return Result<void>();
+  std::erase_if(entry->lost, [&lost](const auto& each) { return !lost.contains(each.first); });
+  for (const std::string& name : lost) {
+    if (entry->lost.emplace(name, herd_.clock.now()).second)
+      herd_.log->error("a volume with a standby is gone name={}", name);
+  }
+  entry->checked = group->epoch;
   co_return Result<void>();
 }
 

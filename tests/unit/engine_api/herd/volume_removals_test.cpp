@@ -1,23 +1,25 @@
 #include "engine_api/herd/volume_removals.hpp"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 namespace dockherd::engine_api {
 namespace {
 
-TEST(VolumeRemovals, an_order_covers_its_volume_until_shortly_after_its_answer) {
-  VolumeRemovals removals;
-  const TimePoint start, answered = start + std::chrono::minutes(1);
-  EXPECT_FALSE(removals.begin("GET", "/volumes/rows", start));
-  EXPECT_FALSE(removals.begin("POST", "/containers/prune", start));
-  const auto order = removals.begin("DELETE", "/v1.41/volumes/rows?force=1", start);
-  EXPECT_TRUE(removals.was_ordered("rows", answered));
-  EXPECT_FALSE(removals.was_ordered("other", answered));
-  removals.end(order, answered);
-  EXPECT_TRUE(removals.was_ordered("rows", answered + std::chrono::seconds(1)));
-  EXPECT_FALSE(removals.was_ordered("rows", answered + std::chrono::seconds(10)));
-  removals.begin("POST", "/volumes/prune", answered);
-  EXPECT_TRUE(removals.was_ordered("other", answered));
+TEST(VolumeRemovals, are_only_those_that_the_daemon_confirms) {
+  EXPECT_THAT(volumes_removed_by("DELETE", "/v1.41/volumes/rows?force=1", 204, ""),
+              testing::ElementsAre("rows"));
+  EXPECT_THAT(volumes_removed_by("DELETE", "/volumes/rows", 409, ""), testing::IsEmpty());
+  EXPECT_THAT(volumes_removed_by("POST", "/volumes/prune", 200, R"({"VolumesDeleted":["a","b"]})"),
+              testing::ElementsAre("a", "b"));
+  EXPECT_THAT(volumes_removed_by("POST", "/volumes/prune", 200, R"({"VolumesDeleted":null})"),
+              testing::IsEmpty());
+}
+
+TEST(VolumeRemovals, come_from_no_other_calls) {
+  EXPECT_TRUE(may_remove_volumes("POST", "/v1.41/volumes/prune"));
+  EXPECT_FALSE(may_remove_volumes("POST", "/volumes/create"));
+  EXPECT_FALSE(may_remove_volumes("DELETE", "/images/volumes/rows"));
 }
 
 }  // namespace
