@@ -1,6 +1,7 @@
 #include "programs/volume_sync/orders.hpp"
 
 #include <fcntl.h>
+#include <algorithm>
 #include <ctime>
 
 #include "base/split.hpp"
@@ -89,6 +90,12 @@ std::string Orders::send_frozen(const Words& words) {
 std::string Orders::on_sender(const std::string& order, const Words& words) {
   if (order == "send-pass") return text_of(sender_.send_pass(open_volumes(), Writers::run));
   if (order == "send-frozen") return send_frozen(words);
+  if (order == "send-stamp") {
+    const auto stamp = [&](const std::string& volume) {
+      return raise_stamp(root_.get(), volume, digits_of(words.at(0)));
+    };
+    return std::ranges::all_of(volumes_, stamp) ? "is_stamped=1" : "is_stamped=0";
+  }
   if (order == "send-volumes") {
     mark_ = words.at(0);
     volumes_ = from_on(words, 1);
@@ -123,7 +130,9 @@ std::string Orders::on_copy(const std::string& order, const Words& words) {
 }
 
 std::string Orders::on_folders(const std::string& order, const Words& words) {
-  if (order == "mark-of") return "mark=" + mark_of(root_.get(), words.at(0));
+  if (order == "mark-of")
+    return "mark=" + mark_of(root_.get(), words.at(0)) +
+           " stamp=" + std::to_string(stamp_of(root_.get(), words.at(0)));
   if (order == "is-empty")
     return is_empty_folder(root_.get(), words.at(0)) ? "is_empty=1" : "is_empty=0";
   if (order == "mark") {

@@ -1,12 +1,16 @@
 #include "programs/volume_sync/volume_folders.hpp"
 
 #include <fcntl.h>
+#include <sys/file.h>
+
+#include "base/split.hpp"
 
 namespace dockherd::volume_sync {
 
 namespace {
 
 constexpr const char* mark_file = "dockherd-mark";
+constexpr const char* stamp_file = "dockherd-stamp";
 
 OwnedDescriptor folder_above(int root, const std::string& path) {
   return open_entry(root, path.substr(0, path.rfind('/')), O_DIRECTORY);
@@ -23,6 +27,21 @@ void set_mark(int root, const std::string& volume, const std::string& mark) {
   if (!mark.empty()) return replace_file(folder.get(), mark_file, mark);
   remove_entry(folder.get(), mark_file);
   checked(::fsync(folder.get()), volume);
+}
+
+std::int64_t stamp_of(int root, const std::string& volume) {
+  return number_of<std::int64_t>(read_file(root, volume + "/" + stamp_file)).value_or(0);
+}
+
+/// It overwrites the file in place, which needs no free space. The text never gets shorter.
+bool raise_stamp(int root, const std::string& volume, std::int64_t moment) {
+  const std::string path = volume + "/" + stamp_file, text = std::to_string(moment);
+  const OwnedDescriptor file(::openat(root, path.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW, 0600));
+  // Each standby has a sender of its own.
+  if (!file.is_open() || ::flock(file.get(), LOCK_EX) != 0) return false;
+  const bool is_written = stamp_of(root, volume) >= moment ||
+                          ::pwrite(file.get(), text.data(), text.size(), 0) == std::ssize(text);
+  return is_written && ::fdatasync(file.get()) == 0;
 }
 
 bool is_empty_folder(int root, const std::string& path) {

@@ -2,6 +2,7 @@
 // Docker cannot rename a volume, and a rename works only within one mount.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "programs/volume_sync/files.hpp"
@@ -13,6 +14,12 @@ namespace dockherd::volume_sync {
 std::string mark_of(int root, const std::string& volume);
 /// An empty mark removes it.
 void set_mark(int root, const std::string& volume, const std::string& mark);
+
+/// A stamp is another such file. It has the moment of the last round that was sent from the volume,
+/// and so goes back in time with the data. Returns 0 when there is none.
+std::int64_t stamp_of(int root, const std::string& volume);
+/// Keeps a later stamp. Returns false when it cannot be written, as on a full disk.
+bool raise_stamp(int root, const std::string& volume, std::int64_t moment);
 
 /// A folder that is missing is empty, too.
 bool is_empty_folder(int root, const std::string& path);

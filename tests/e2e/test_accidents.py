@@ -106,6 +106,32 @@ def test_a_primary_that_is_restored_from_a_snapshot_spares_its_standby(tmp_path:
         assert shop.kept("shop_rows")["host"] == "host1" and "removed" not in shop.docker("config", "ls").out
 
 
+@pytest.mark.long  # The simulation has it: VolumeAccidents.
+def test_volumes_and_records_on_separate_disks_are_restored_separately(tmp_path: pathlib.Path) -> None:
+    with shop_herd(2, tmp_path) as shop:
+        shop.open_on("host1")
+        host, agent = shop.hosts["host1"], shop.agent("host1")
+
+        def restore_after_a_new_row(folder: pathlib.Path) -> int:
+            shop.insert_and_copy()
+            agent.stop()
+            processes.run(["cp", "-a", folder, tmp_path / "snapshot"])
+            shop.repair()
+            row = shop.insert_and_copy()
+            agent.stop()
+            host.daemon.stop()
+            processes.run(["rm", "-r", folder])
+            processes.run(["mv", tmp_path / "snapshot", folder])
+            shop.repair()
+            return row
+
+        shop.until_it_serves(restore_after_a_new_row(agent.state_directory))
+        row = restore_after_a_new_row(host.directory / "data" / "volumes" / "shop_rows")
+        shop.until_doctor_says("is older than its standby")
+        shop.dockherd("failover", "-y", "shop_rows")
+        shop.until_it_serves(row)
+
+
 @pytest.mark.long  # Unit tests have VolumeRemovals.
 def test_a_prune_at_the_primary_spares_the_standby_and_an_order_removes_it(tmp_path: pathlib.Path) -> None:
     with shop_herd(2, tmp_path) as shop:

@@ -78,8 +78,14 @@ class SimDisks::SimTool final : public agent::VolumeTool {
     Words words;
     for (const std::string_view word : split_at(order, " ")) words.emplace_back(word);
     if (order.starts_with("copy-")) return obey_on_copy(words);
-    auto& [folders, marks, copies] = disk();
-    if (words[0] == "mark-of") return saying("mark", marks[words[1]]);
+    auto& [folders, marks, stamps, copies] = disk();
+    if (words[0] == "mark-of")
+      return agent::ToolAnswer{
+          {{"mark", marks[words[1]]}, {"stamp", std::to_string(stamps[words[1]])}}, ""};
+    if (words[0] == "send-stamp") {
+      stamps[volume_] = std::max(stamps[volume_], digits_of(words[1]));
+      return saying("is_stamped", "1");
+    }
     if (words[0] == "is-empty") return saying("is_empty", folders[words[1]].empty() ? "1" : "0");
     if (words[0] == "mark") marks[words[1]] = words.size() > 2 ? words[2] : "";
     if (words[0] == "move" && !folders[words[1]].empty()) {
@@ -168,6 +174,7 @@ SimDisks::SimDisks(WiredHerd& world) : world_(world) {
     std::erase_if(disk.folders, is_in_it);
     std::erase_if(disk.copies, is_in_it);
     disk.marks.erase(volume);
+    disk.stamps.erase(volume);
   };
 }
 

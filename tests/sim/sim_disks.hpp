@@ -24,6 +24,7 @@ struct SimCopy {
 struct SimDisk {
   std::map<std::string, Writes> folders;  ///< By their paths below the folder of volumes.
   std::map<std::string, std::string> marks;
+  std::map<std::string, std::int64_t> stamps;
   std::map<std::string, SimCopy> copies;  ///< By the path of each one's folder.
 };
 

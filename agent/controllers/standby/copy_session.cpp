@@ -128,6 +128,12 @@ asio::awaitable<Result<RoundFigures>> CopySession::send(const RoundContext& cont
   }
 }
 
+asio::awaitable<Result<bool>> CopySession::stamp(std::int64_t moment) {
+  const auto answer = co_await sender_->ask(fmt::format("send-stamp {}", moment));
+  if (!answer) co_return answer.error();
+  co_return answer->number("is_stamped") != 0;
+}
+
 asio::awaitable<Result<void>> CopySession::commit(const KnownGroup& group, RoundFigures round,
                                                   TimePoint now) {
   return receiver_->tell(fmt::format("copy-commit {} {} {} {} {}", group.epoch, round.moment,

@@ -34,6 +34,8 @@ class CopySession {
   /// Sends all changes up to one moment. `bytes` grows meanwhile.
   asio::awaitable<Result<RoundFigures>> send(const RoundContext& context, GroupVersion group,
                                              std::uint64_t& bytes);
+  /// Writes the moment beside the volumes; see RoundsNote::stamps. Returns whether that worked.
+  asio::awaitable<Result<bool>> stamp(std::int64_t moment);
   asio::awaitable<Result<void>> commit(const KnownGroup& group, RoundFigures round, TimePoint now);
 
   /// Whether its sender has failed while the containers may have been frozen.

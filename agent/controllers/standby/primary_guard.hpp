@@ -105,7 +105,7 @@ class PrimaryGuard {
   asio::awaitable<Result<void>> drop(Entry entry);
   asio::awaitable<Result<void>> renew(Entry entry, GroupVersion group);
   asio::awaitable<Result<void>> thaw(Entry entry);
-  asio::awaitable<void> compare_with_standbys(GroupVersion group);
+  asio::awaitable<Result<void>> compare_with_standbys(GroupVersion group, VolumeTool& tool);
   bool can_do_without(const KnownGroup& group, const std::set<std::string>& volumes) const;
   asio::awaitable<Result<void>> check(Entry entry, GroupVersion group);
   asio::awaitable<Result<void>> stop_all(Entry entry, std::optional<std::chrono::seconds> grace);

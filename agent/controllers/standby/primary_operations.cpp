@@ -92,13 +92,22 @@ asio::awaitable<Result<void>> PrimaryGuard::thaw(Entry entry) {
 }
 
 /// A standby that does not answer now is compared before it gets its next round.
-asio::awaitable<void> PrimaryGuard::compare_with_standbys(GroupVersion group) {
+asio::awaitable<Result<void>> PrimaryGuard::compare_with_standbys(GroupVersion group,
+                                                                  VolumeTool& tool) {
   if (sent_rounds.find(*group) == nullptr) {
     // A snapshot may be taken long before the first round ends.
     const CopyMoment now(group->epoch, (wall_seconds(herd_) + 1) * 1'000);
-    co_await sent_rounds.note(group->id, group->primary, now);
-    co_return;
+    co_await sent_rounds.note(group->id, group->primary, now, std::set<std::string>());
+    co_return Result<void>();
   }
+  const RoundsNote::Stamps noted = sent_rounds.find(*group)->stamps;
+  RoundsNote::Stamps found;
+  for (const std::string& name : volume_names(*group)) {
+    const auto answer = co_await tool.ask("mark-of " + name);
+    if (!answer) co_return answer.error();
+    found[name] = answer->number("stamp");
+  }
+  sent_rounds.correct(*group, noted, found);
   std::set<std::string> hosts;
   for (const StandbyHost& standby : group->standbys) hosts.insert(standby.host);
   json question = reference_to(*group);
@@ -109,6 +118,7 @@ asio::awaitable<void> PrimaryGuard::compare_with_standbys(GroupVersion group) {
     if (const auto copy = struct_from<CopyReport>(answer ? *answer : json(), "a copy"))
       compare_with_copy(*group, host, copy->moment);
   }
+  co_return Result<void>();
 }
 
 /// A volume that only goes along with others may be removed with its container at any time. But if
@@ -124,11 +134,13 @@ bool PrimaryGuard::can_do_without(const KnownGroup& group,
 /// Marks new volumes, and finds those that have lost their mark. A volume that was removed through
 /// the herd leaves the group. One that is gone in any other way stays, and so does its copy.
 asio::awaitable<Result<void>> PrimaryGuard::check(Entry entry, GroupVersion group) {
-  if (entry->checked != group->epoch) co_await compare_with_standbys(group);
   const std::int64_t removals = entry->removals;
   const std::set<std::string> removed = entry->removed;
   const auto tool = co_await tools_.on_volumes();
   if (!tool) co_return tool.error();
+  if (entry->checked != group->epoch) {
+    if (auto done = co_await compare_with_standbys(group, **tool); !done) co_return done;
+  }
   const HostDaemon own = daemons_.own();
   const std::string mark = group->mark(group->epoch);
   std::set<std::string> lost, gone, marked;

@@ -67,7 +67,12 @@ asio::awaitable<Result<void>> Replicator::send_round(GroupVersion group, std::st
     copy.may_have_limit = false;
   }
   const CopyMoment moment(group->epoch, round->moment);
-  if (auto done = co_await guard_.sent_rounds.note(group->id, host, moment); !done) co_return done;
+  const auto is_stamped = co_await session->stamp(round->moment);
+  if (!is_stamped) co_return is_stamped.error();
+  std::set<std::string> stamped;
+  if (*is_stamped) stamped = volume_names(*group);
+  if (auto done = co_await guard_.sent_rounds.note(group->id, host, moment, stamped); !done)
+    co_return done;
   if (auto done = co_await session->commit(*group, *round, herd_.clock.now()); !done)
     co_return done;
   copy.taken = round->taken;

@@ -2,6 +2,29 @@
 
 namespace dockherd::agent {
 
+void RoundsNote::correct(const Stamps& found) {
+  for (const bool goes_back : {false, true}) {  // An older volume has the last word.
+    for (const auto& [volume, stamp] : found) {
+      const auto noted = stamps.find(volume);
+      if (stamp == 0 || noted == stamps.end() || stamp == noted->second ||
+          (stamp < noted->second) != goes_back)
+        continue;
+      const auto adjust = [goes_back, to = stamp](std::int64_t& moment) {
+        moment = goes_back ? std::min(moment, to) : std::max(moment, to);
+      };
+      adjust(first);
+      for (auto& [standby, moment] : last) adjust(moment);
+      noted->second = stamp;
+    }
+  }
+}
+
+void SentRounds::correct(const VolumeGroup& group, const RoundsNote::Stamps& before,
+                         const RoundsNote::Stamps& found) {
+  if (const RoundsNote* const rounds = find(group); rounds != nullptr && rounds->stamps == before)
+    notes_[stored_rounds.prefix + group.id].correct(found);
+}
+
 bool RoundsNote::is_older_than(const std::string& standby, CopyMoment copy) const {
   const auto sent = last.find(standby);
   return copy.first == epoch && copy.second > (sent == last.end() ? first : sent->second);
@@ -21,11 +44,15 @@ const RoundsNote* SentRounds::find(const VolumeGroup& group) const {
 }
 
 asio::awaitable<Result<void>> SentRounds::note(std::string group_id, std::string standby,
-                                               CopyMoment round) {
+                                               CopyMoment round, std::set<std::string> stamped) {
   const std::string name = stored_rounds.prefix + group_id;
   RoundsNote& rounds = notes_[name];
   if (rounds.epoch != round.first) rounds = {round.first, round.second, {}};
   rounds.last[standby] = round.second;
+  std::erase_if(rounds.stamps,
+                [&stamped](const auto& each) { return !stamped.contains(each.first); });
+  for (const std::string& volume : stamped)
+    rounds.stamps[volume] = std::max(rounds.stamps[volume], round.second);
   co_return co_await local_.write(stored_rounds, name, rounds);
 }
 
