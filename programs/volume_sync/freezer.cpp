@@ -6,6 +6,8 @@
 #include <csignal>
 #include <mutex>
 
+#include "base/split.hpp"
+
 namespace dockherd::volume_sync {
 
 namespace {
@@ -23,6 +25,22 @@ void thaw_and_end(int signal) {
 /// It fails only when the container has gone.
 bool tell_cgroup(int control, std::string_view word) {
   return ::pwrite(control, word.data(), word.size(), 0) >= 0;
+}
+
+/// cgroup.kill would do this, but only in version 2 and since Linux 5.14.
+void kill_all_in(int cgroup) try {
+  const std::string processes = read_file(cgroup, "cgroup.procs");
+  for (const std::string_view line : split_at(processes, "\n")) {
+    // A process outside of this program's namespace is listed as 0.
+    if (const pid_t process = number_of<pid_t>(line).value_or(0); process > 0)
+      ::kill(process, SIGKILL);
+  }
+  for (const std::string& name : names_in(cgroup)) {
+    const OwnedDescriptor inner(::openat(cgroup, name.c_str(), O_DIRECTORY | O_NOFOLLOW));
+    if (inner.is_open()) kill_all_in(inner.get());
+  }
+} catch (const std::system_error&) {
+  return;  // The cgroup has gone, or it has only threads of its parent's processes.
 }
 
 }  // namespace
@@ -96,6 +114,11 @@ void Freezer::freeze(std::chrono::milliseconds longest) {
 void Freezer::thaw() const {
   for (const Cgroup& each : cgroups_)
     tell_cgroup(each.control.get(), is_version_1_ ? "THAWED" : "0");
+}
+
+void Freezer::kill() const {
+  for (const Cgroup& each : cgroups_) kill_all_in(each.folder.get());
+  thaw();  // In version 1 a frozen process does not end.
 }
 
 std::optional<std::chrono::microseconds> Freezer::finish() {

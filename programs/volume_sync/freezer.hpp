@@ -32,6 +32,8 @@ class Freezer {
   /// Also those that another program has frozen, if freeze() was not called. Safe in a signal
   /// handler.
   void thaw() const;
+  /// Kills their processes, frozen or not.
+  void kill() const;
   /// Thaws, and returns for how long they were frozen; nothing when the time was over before.
   std::optional<std::chrono::microseconds> finish();
 

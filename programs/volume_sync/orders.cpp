@@ -5,6 +5,7 @@
 #include <ctime>
 
 #include "base/split.hpp"
+#include "programs/volume_sync/fence.hpp"
 #include "programs/volume_sync/freezer.hpp"
 #include "programs/volume_sync/holes.hpp"
 #include "programs/volume_sync/host_program.hpp"
@@ -46,6 +47,11 @@ std::string Orders::carry_out(const std::string& line) {
     link_to_host(words.at(0));
   } else if (order == "variable") {
     variables_.emplace_back(rest);
+  } else if (order == "fence") {
+    FenceDeadlines deadlines;
+    for (std::size_t i = 1; i < words.size(); i += 2)
+      deadlines.emplace(std::stoll(words.at(i + 1)), words[i]);
+    fence_ = start_fence(words.at(0), std::move(deadlines));
   } else if (order == "run") {
     const ProgramOutcome outcome = run_program(words, variables_);
     std::fwrite(outcome.output.data(), 1, outcome.output.size(), stdout);

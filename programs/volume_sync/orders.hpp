@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "programs/volume_sync/sender.hpp"
@@ -33,6 +34,7 @@ class Orders {
   std::string mark_;
   Words volumes_, variables_;
   std::optional<StandbyCopy> copy_;
+  std::jthread fence_;
 };
 
 }  // namespace dockherd::volume_sync

@@ -236,6 +236,33 @@ def test_a_clean_shutdown_sends_a_last_round_and_a_dead_daemon_fails_over(tmp_pa
         until(lambda: str(row) in shop.query("cat /db/rows"), 90)
 
 
+@pytest.mark.long  # test_standby has an automatic failover.
+@pytest.mark.parametrize("fault", ["crash", "pause"])
+def test_a_database_that_outlives_its_daemon_is_killed_before_the_failover(tmp_path: pathlib.Path, fault: str) -> None:
+    with shop_herd(3, tmp_path) as shop:
+        shop.labels |= {"dockherd.failover": "auto", "dockherd.failover.after": "20s"}
+        shop.open_on("host3")
+        *others, primary = shop.herd.hosts
+        process = primary.docker("inspect", "-f", "{{.State.Pid}}", shop.databases()[0][1])
+
+        def is_alive() -> bool:
+            return bool(primary.run("test", "-e", f"/proc/{process}/cwd", check=False).returncode == 0)
+        shop.insert_and_copy()
+        shop.agent("host3").kill()
+        shop.repair()
+        throughout(is_alive, 20)  # The first agent's deadline passes.
+        row = shop.insert_and_copy()
+
+        getattr(primary.daemon, fault)()
+        assert is_alive()
+        until(lambda: any("shop_db" in host.docker("ps") for host in others), 120)
+        assert not is_alive()
+        if fault == "pause":
+            primary.daemon.resume()
+        shop.repair()
+        shop.until_it_serves(row)
+
+
 @pytest.mark.long  # test_standby has a failover.
 def test_a_task_that_is_pinned_by_digest_fails_over_without_its_registry(tmp_path: pathlib.Path) -> None:
     with shop_herd(2, tmp_path) as shop:

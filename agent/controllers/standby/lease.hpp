@@ -30,6 +30,11 @@ class Lease {
     return std::min(std::chrono::floor<std::chrono::seconds>(after_ / 6), std::chrono::seconds(30));
   }
 
+  /// When the Fence kills those that still run: after their grace period, and before a failover.
+  std::optional<TimePoint> kill_time() const {
+    return end_ ? std::optional(*end_ + after_ / 3) : std::nullopt;
+  }
+
   static Duration renewal_interval(Duration after) { return after / 10; }
 
  private:

@@ -40,7 +40,8 @@ PrimaryGuard::PrimaryGuard(Herd& herd, Store& store, LocalStore& local, VolumeBo
       loop_(loop),
       controller_(loop.add("primary volumes", [this] { return reconcile(); })),
       local_(local),
-      storing_(herd.tasks.executor()) {
+      storing_(herd.tasks.executor()),
+      fence_(herd, tools, loop) {
   controller_.woken_by(book.changed).woken_by(loop.key_freed);
   herd.events.volume_removed.connect(std::bind_front(&PrimaryGuard::note_removal, this));
   daemons.api().volume_removed_by_order.connect(std::bind_front(&PrimaryGuard::note_order, this));
@@ -129,7 +130,34 @@ std::optional<Duration> PrimaryGuard::reconcile() {
     tend(entry, group);
   }
   book_.set_held(held_);
+  fence_.set(kill_times());
   return guarded_.empty() ? std::nullopt : std::optional<Duration>(guard_look);
+}
+
+/// Stopped containers are included while they may start, as the daemon could die right after that.
+Fence::Deadlines PrimaryGuard::kill_times() const {
+  Fence::Deadlines deadlines;
+  for (const auto& [id, entry] : guarded_) {
+    const auto deadline = entry->lease.kill_time();
+    if (!deadline) continue;
+    for (const Mounter& mounter : mounted_.of(entry->note.volumes)) {
+      if (mounter.runs() || !entry->lease.has_ended(herd_.clock.now()))
+        deadlines[mounter.id] = *deadline;
+    }
+  }
+  return deadlines;
+}
+
+/// Returns the running containers, and notes those that have no controller to start them again.
+std::vector<Mounter> PrimaryGuard::note_stopping(Guarded& guarded) const {
+  std::vector<Mounter> running = mounted_.of(guarded.note.volumes);
+  std::erase_if(running, std::not_fn(&Mounter::runs));
+  for (const Mounter& mounter : running) {
+    if (mounter.service.empty() && !mounter.is_herds_own && !mounter.is_of_a_job &&
+        !contains(guarded.note.stopped, mounter.id))
+      guarded.note.stopped.push_back(mounter.id);
+  }
+  return running;
 }
 
 /// Whether this host is known not to be the primary any more.
@@ -166,8 +194,8 @@ void PrimaryGuard::tend(const Entry& entry, const GroupVersion& group) {
   const std::string id = guarded.note.id;
   const bool is_up = herd_.own_status().daemon_up && !herd_.stopping;
   if (is_up && guarded.needs_thaw) loop_.begin("thaw/" + id, thaw(entry));
-  if (is_up && guarded.lease.has_ended(now) &&
-      std::ranges::any_of(mounted_.of(guarded.note.volumes), &Mounter::runs))
+  // Without a daemon, the fence stops them.
+  if (guarded.lease.has_ended(now) && !note_stopping(guarded).empty() && is_up)
     loop_.begin("stop/" + id, stop_all(entry, guarded.lease.grace()));
   if (group == nullptr) {
     for (const std::string& volume : guarded.note.volumes)

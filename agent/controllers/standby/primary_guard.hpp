@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 #include "agent/controllers/control_loop.hpp"
+#include "agent/controllers/standby/fence.hpp"
 #include "agent/controllers/standby/lease.hpp"
 #include "agent/controllers/standby/mounted_volumes.hpp"
 #include "agent/controllers/standby/sent_rounds.hpp"
@@ -94,6 +95,8 @@ class PrimaryGuard {
   std::optional<Duration> reconcile();
   bool is_over(Guarded& guarded, const GroupVersion& group) const;
   void tend(const Entry& entry, const GroupVersion& group);
+  Fence::Deadlines kill_times() const;
+  std::vector<Mounter> note_stopping(Guarded& guarded) const;
   Duration lease_wanted(const KnownGroup& group) const;
   const Guarded* find(const VolumeGroup& group) const;
   std::optional<VolumeObstacle> obstacle_of(const Guarded& guarded, const KnownGroup& group) const;
@@ -123,6 +126,7 @@ class PrimaryGuard {
   ControlLoop::Controller& controller_;
   LocalStore& local_;
   KeyedMutex storing_;
+  Fence fence_;
   std::map<std::string, Entry> guarded_;  // By the group's id.
   std::map<std::string, std::string> held_;
   bool is_loaded_ = false;

@@ -4,7 +4,6 @@
 #include "agent/controllers/standby/failover_plan.hpp"
 #include "agent/controllers/standby/primary_guard.hpp"
 #include "agent/controllers/standby/volume_steps.hpp"
-#include "base/contains.hpp"
 #include "base/parallel.hpp"
 
 namespace dockherd::agent {
@@ -213,13 +212,8 @@ asio::awaitable<std::vector<std::string>> PrimaryGuard::give_up_stopped(GroupVer
 asio::awaitable<Result<void>> PrimaryGuard::stop_all(Entry entry,
                                                      std::optional<std::chrono::seconds> grace) {
   std::vector<std::string> ids;
-  for (const Mounter& mounter : mounted_.of(entry->note.volumes)) {
-    if (!mounter.runs()) continue;
+  for (const Mounter& mounter : note_stopping(*entry)) {
     ids.push_back(mounter.id);
-    // The others have controllers of their own.
-    if (mounter.service.empty() && !mounter.is_herds_own && !mounter.is_of_a_job &&
-        !contains(entry->note.stopped, mounter.id))
-      entry->note.stopped.push_back(mounter.id);
     if (grace)
       herd_.log->warn("cut off, stopping a container whose volume may fail over name={}",
                       mounter.name);

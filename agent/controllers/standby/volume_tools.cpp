@@ -143,6 +143,23 @@ asio::awaitable<Result<Tool>> VolumeTools::with_host_programs(std::string volume
   return run_once(std::move(body), "host /host");
 }
 
+asio::awaitable<Result<Tool>> VolumeTools::start_fence() {
+  const std::string name = helpers_.name_for("volumes", "fence");
+  json body = tool_body();
+  // Docker's AppArmor profile allows no signal to a container that has another one.
+  body["HostConfig"].update(
+      {{"PidMode", "host"}, {"SecurityOpt", json::array({"apparmor=unconfined"})}});
+  body["HostConfig"].erase("CapAdd");
+  add_tool_mount(body, "bind", "/sys/fs/cgroup", cgroups_mount);
+  if (auto done = co_await helpers_.create(name, std::move(body)); !done) co_return done.error();
+  co_return co_await start(daemons_.own(), name);
+}
+
+asio::awaitable<Result<void>> VolumeTools::remove_fence() {
+  const HostDaemon own = daemons_.own();
+  co_return co_await own.discard(helpers_.name_for("volumes", "fence"));
+}
+
 std::string VolumeTools::receiver_of(const std::string& group_id) const {
   return helpers_.name_for("standby", group_id);
 }

@@ -32,6 +32,10 @@ class VolumeTools {
   /// empty. Without a volume its files go with it.
   asio::awaitable<Result<Tool>> with_host_programs(std::string volume, std::string folder);
 
+  /// The helper of the Fence. It has the host's processes and cgroups, and replaces an earlier one.
+  asio::awaitable<Result<Tool>> start_fence();
+  asio::awaitable<Result<void>> remove_fence();
+
   /// The receiver of a standby's copy. It stays when it has ended, so that no prune takes the copy.
   std::string receiver_of(const std::string& group_id) const;
   asio::awaitable<Result<void>> create_receiver(const VolumeGroup& group);
@@ -50,7 +54,7 @@ class VolumeTools {
   std::optional<std::string> docker_root_;
 };
 
-/// The beginning of the names of helpers that Docker removes when they end.
+/// The beginning of the names of helpers that are of no use once they have ended.
 inline constexpr std::string_view passing_tool_prefix = "dockherd-volumes-";
 
 }  // namespace dockherd::agent
