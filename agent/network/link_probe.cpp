@@ -4,7 +4,7 @@
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
-#include "base/with_deadline.hpp"
+#include "agent/network/port_probe.hpp"
 
 namespace dockherd::agent {
 
@@ -61,16 +61,11 @@ asio::awaitable<void> LinkProbe::run() {
 
 asio::awaitable<bool> LinkProbe::answers(std::string gateway) {
   boost::system::error_code failure;
-  const auto address = asio::ip::make_address_v4(gateway, failure);
+  asio::ip::make_address_v4(gateway, failure);
   if (failure) co_return true;  // It does not say where.
-  asio::ip::tcp::socket socket(herd_.tasks.executor());
-  const auto connect = [&]() -> asio::awaitable<void> {
-    co_await socket.async_connect({address, name_server_port},
-                                  asio::redirect_error(asio::use_awaitable, failure));
-  };
-  const bool in_time =
-      co_await with_deadline(herd_.clock, connect(), herd_.clock.now() + longest_answer);
-  co_return in_time && !failure;
+  const PortState state =
+      co_await probe_port(herd_.clock, gateway, name_server_port, longest_answer);
+  co_return state == PortState::open;
 }
 
 }  // namespace dockherd::agent

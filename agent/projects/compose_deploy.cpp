@@ -64,6 +64,7 @@ Result<void> draft_restart_policy(ServiceDraft& draft) {
   }
   const json& given = member_at(draft.service(), {"deploy", "restart_policy"});
   copy_keys(given, policy, {{"condition", "Condition"}, {"max_attempts", "MaxAttempts"}});
+  if (find_text(given, "condition") == "on-failure") policy.emplace("MaxAttempts", 0);
   copy_times(given, policy, {{"delay", "Delay"}, {"window", "Window"}});
   if (policy["Condition"] == "always" || policy["Condition"] == "unless-stopped")
     policy["Condition"] = "any";

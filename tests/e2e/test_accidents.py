@@ -1,5 +1,6 @@
 """Ordinary accidents lose neither definitions nor data. long/test_accident_sequences has them in random order."""
 
+import json
 import pathlib
 
 import pytest
@@ -295,3 +296,20 @@ def test_a_copied_image_survives_a_power_cut_and_doctor_names_a_server_that_has_
         shop.until_doctor_says("docker service update --force shop_db")
         shop.docker("service", "update", "-d", "--force", "shop_db")
         shop.until_it_serves(row)
+
+
+@pytest.mark.long  # The first test has a database that is stopped.
+def test_a_server_that_shuts_itself_down_is_restarted_and_a_script_of_its_image_is_not(tmp_path: pathlib.Path) -> None:
+    server = "httpd -p 5432; sleep 3"
+    services = {name: {"image": "base", "command": ["sh", "-c", f"echo run; {script}"], **more} for name, script, more in (
+        ("db", server, {}), ("seed", "sleep 3", {}), ("once", server, {"restart": "on-failure"}))}
+    (tmp_path / "compose.yaml").write_text(json.dumps({"services": services}))
+    with shop_herd(1, tmp_path) as shop:
+        host = shop.hosts["host1"]
+        host.docker("commit", "--change", "EXPOSE 5432", host.docker("create", "busybox"), "base")
+        shop.dockherd("up", "-f", tmp_path / "compose.yaml", "-p", "app", "--detach")
+
+        def runs_of(name: str) -> int:
+            return int(shop.docker("service", "logs", "--raw", f"app_{name}").out.count("run"))
+        until(lambda: runs_of("db") >= 3, 60, interval=0.5)
+        assert (runs_of("seed"), runs_of("once")) == (1, 1)

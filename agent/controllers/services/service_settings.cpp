@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/project_labels.hpp"
+
 namespace dockherd::agent {
 
 namespace {
@@ -46,6 +48,10 @@ ServiceSettings settings_of(const json& spec) {
     settings.restart = {find_text(restart, "Condition"),
                         length_at(restart, "Delay", settings.restart.delay),
                         amount_at(restart, {"MaxAttempts"}), length_at(restart, "Window")};
+    // `dockherd up` writes MaxAttempts whenever the file itself asks for on-failure.
+    settings.restart.is_guessed = settings.restart.condition == "on-failure" &&
+                                  !restart.contains("MaxAttempts") && !settings.is_job &&
+                                  member_at(spec, {"Labels"}).contains(compose_project_label);
   }
   if (settings.is_job && settings.restart.condition == "any")
     settings.restart.condition = "on-failure";

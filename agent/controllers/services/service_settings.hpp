@@ -17,6 +17,8 @@ struct RestartPolicy {
   Duration delay = std::chrono::seconds(5);
   std::uint64_t max_attempts = 0;  ///< 0: no limit.
   Duration window{};               ///< Attempts count for so long; 0: for good.
+  /// Its Compose file names no policy, and does not show whether it is a server or a script.
+  bool is_guessed = false;
 };
 
 struct UpdatePolicy {

@@ -39,7 +39,8 @@ void note_end(const TaskSight& sight, TaskMemory& memory, const std::string& err
   // One that was found stopped, as after a boot, starts at once and has not failed. Its exit code
   // may be a server's answer to the shutdown, and so does not say that it is done.
   const bool was_seen = memory.started.has_value();
-  const bool is_done = error.empty() && ((was_seen && !memory.was_stopped) || sight.is_job);
+  const bool was_interrupted = policy.is_guessed && (memory.was_stopped || memory.is_server);
+  const bool is_done = error.empty() && ((was_seen && !was_interrupted) || sight.is_job);
   const bool restarts =
       (policy.condition == "any" || (policy.condition == "on-failure" && !is_done)) &&
       (policy.max_attempts == 0 || memory.restarts.size() < policy.max_attempts);
@@ -148,6 +149,8 @@ std::optional<TaskContainer> task_container_of(const docker_client::ContainerSum
   }
   std::set<json> ports;  // Each is listed for IPv4 and for IPv6, and in any order.
   for (const json& port : member_at(entry, {"Ports"})) {
+    if (find_text(port, "Type") == "tcp")
+      container.exposed_ports.insert(static_cast<std::uint16_t>(amount_at(port, {"PrivatePort"})));
     if (amount_at(port, {"PublicPort"}) == 0) continue;
     ports.insert(json{{"Protocol", find_text(port, "Type")},
                       {"TargetPort", amount_at(port, {"PrivatePort"})},

@@ -4,6 +4,7 @@
 
 #include <deque>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "agent/controllers/services/service.hpp"
@@ -21,7 +22,8 @@ struct TaskContainer {
   std::int64_t exit_code = 0;
   std::map<std::string, std::string> addresses;  ///< See TaskReport.
   json ports = json::array();
-  bool is_arriving = false;  ///< A move is bringing it here.
+  std::set<std::uint16_t> exposed_ports;  ///< Those for TCP, as its image declares them.
+  bool is_arriving = false;               ///< A move is bringing it here.
 
   bool runs() const { return state == "running" || state == "paused"; }
 };
@@ -51,6 +53,7 @@ struct TaskMemory {
   TaskReport report;
   bool is_prepared = false, had_container = false, was_unhealthy = false;
   bool was_stopped = false;  ///< From outside, so an exit code of 0 does not mean that it is done.
+  bool is_server = false;    ///< It has accepted a connection, and so is never done.
   std::optional<TaskRejection> rejection;  ///< Why the last step has failed.
   std::optional<TimePoint> started, ready, restart_at;
   std::deque<TimePoint> restarts;

@@ -6,7 +6,8 @@
 #include "agent/controllers/services/service_extensions.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/controllers/services/task_needs.hpp"
-#include "base/project_labels.hpp"
+#include "agent/network/port_probe.hpp"
+#include "base/split.hpp"
 #include "base/text.hpp"
 
 namespace dockherd::agent {
@@ -15,7 +16,9 @@ namespace {
 
 constexpr std::chrono::seconds step_tried_again_after{2}, waiting_look{1},
     record_arrives_within{30};
-constexpr std::chrono::milliseconds own_daemon_look{200};
+constexpr std::chrono::milliseconds own_daemon_look{200}, min_probe_interval{500};
+constexpr std::chrono::seconds max_probe_interval{60}, task_probe_timeout{1};
+constexpr std::size_t max_probed_ports = 16;
 
 /// Steps that mostly wait have a higher limit. A daemon gets no faster with more of the others.
 std::size_t most_at_once(TaskStep step) {
@@ -65,15 +68,40 @@ TaskRunner::TaskRunner(Herd& herd, Store& store, ControlLoop& loop, ServiceBook&
   herd.events.container_event.connect(std::bind_front(&TaskRunner::note_signal, this));
 }
 
-/// `docker stop` shows as the event "kill". Only the tasks of Compose projects run again after it:
-/// in Swarm mode a task that answers it with exit code 0 has completed.
+/// `docker stop` shows as the event "kill".
 void TaskRunner::note_signal(const docker_client::DockerEvent& event) {
   if (event.action != "kill" || !containers_.contains(event.id)) return;
-  const TaskContainer& container = containers_[event.id];
-  const ServiceBook::Entry* const entry = book_.find(container.service);
-  if (entry != nullptr && tasks_.contains(container.task) &&
-      entry->service->current().service_labels.contains(compose_project_label))
-    tasks_[container.task]->memory.was_stopped = true;
+  const auto task = tasks_.find(containers_[event.id].task);
+  if (task != tasks_.end()) task->second->memory.was_stopped = true;
+}
+
+/// A database that is shut down exits with 0, like a script that has finished. But it has listened
+/// on a port before. The longer a task runs without doing so, the less often it is probed.
+void TaskRunner::probe_if_due(const std::shared_ptr<Running>& running,
+                              const TaskContainer& container, Round& round) {
+  const TaskMemory& memory = running->memory;
+  if (memory.is_server || !memory.started || container.exposed_ports.empty() ||
+      container.addresses.empty())
+    return;
+  const TimePoint now = herd_.clock.now();
+  if (now >= running->next_probe) {
+    running->next_probe = now + std::clamp<Duration>((now - *memory.started) / 8,
+                                                     min_probe_interval, max_probe_interval);
+    loop_.begin("probe/" + container.task, probe(running, container));
+  }
+  round.run_again(running->next_probe - now);
+}
+
+asio::awaitable<Result<void>> TaskRunner::probe(std::shared_ptr<Running> running,
+                                                TaskContainer container) {
+  const std::string address(halves_of(container.addresses.begin()->second, '/').first);
+  std::size_t tried = 0;
+  for (const std::uint16_t port : container.exposed_ports) {
+    if (running->memory.is_server || ++tried > max_probed_ports) break;
+    const PortState state = co_await probe_port(herd_.clock, address, port, task_probe_timeout);
+    running->memory.is_server = state == PortState::open;
+  }
+  co_return Result<void>();
 }
 
 std::optional<Duration> TaskRunner::reconcile() {
@@ -155,6 +183,8 @@ void TaskRunner::tend(const ServiceBook::Entry& entry, const ServiceTask& task, 
     const TaskPlan plan = plan_task(sight, running->memory);
     report.service = entry.service->name;
     if (report.state != before) report.since = wall_milliseconds(herd_.clock);
+    if (sight.restart.is_guessed && sight.container != nullptr)
+      probe_if_due(running, *sight.container, round);
     if (plan.again) round.run_again(*plan.again);
     if (plan.step != TaskStep::none)
       begin(running, {plan.step, entry.service, task, entry.settings,

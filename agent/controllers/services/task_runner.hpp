@@ -25,6 +25,7 @@ class TaskRunner {
     TaskMemory memory;
     std::string container;  // The last that it had; a move is known by it.
     bool is_busy = false;   // A step is being carried out.
+    TimePoint next_probe{};
   };
   /// What one run of the controller collects.
   struct Round {
@@ -39,6 +40,9 @@ class TaskRunner {
   void note_signal(const docker_client::DockerEvent& event);
   std::optional<Duration> reconcile();
   void tend(const ServiceBook::Entry& entry, const ServiceTask& task, Round& round);
+  void probe_if_due(const std::shared_ptr<Running>& running, const TaskContainer& container,
+                    Round& round);
+  asio::awaitable<Result<void>> probe(std::shared_ptr<Running> running, TaskContainer container);
   std::string wait_for_volume(const Service& service, const TaskSight& sight) const;
   std::string other_host_with(const std::string& name) const;
   bool is_surplus(const TaskContainer& container, Round& round);

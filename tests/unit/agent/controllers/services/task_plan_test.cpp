@@ -71,6 +71,17 @@ TEST_F(TaskPlanTest, does_not_run_a_completed_task_again) {
   EXPECT_EQ(memory.report.state, "complete");
 }
 
+TEST_F(TaskPlanTest, restarts_a_server_that_exits_with_0_unless_its_file_says_otherwise) {
+  restart.condition = "on-failure";
+  for (const bool is_guessed : {true, false}) {
+    restart.is_guessed = is_guessed;
+    step_when("running");
+    memory.is_server = true;
+    step_when("exited");
+    EXPECT_EQ(step_when("exited", 5s), is_guessed ? TaskStep::start : TaskStep::none);
+  }
+}
+
 TEST_F(TaskPlanTest, gives_a_successor_its_name_when_it_is_ready) {
   container.name += "-starting";
   EXPECT_EQ(step_when("running"), TaskStep::none);
