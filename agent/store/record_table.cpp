@@ -171,7 +171,7 @@ asio::awaitable<void> RecordTable::keep() {
   co_await replicas_.load();
   for (const Record* record : replicas_.records()) {
     loaded.insert(record->key);
-    merge(*record);
+    merge(replicas_.whole(record->key));
   }
   if (!loaded.empty()) changed.emit();
   co_await tell(std::move(loaded), std::nullopt);
@@ -193,7 +193,7 @@ void RecordTable::compare_copies() {
   for (const Record* copy : replicas_.records(2 * records_look)) {
     const Record* const known = newest(copy->key);
     if (known == nullptr || copy->supersedes(*known)) {
-      announce(*copy, true);  // Its writer died before announcing the outcome.
+      announce(replicas_.whole(copy->key), true);  // Its writer died before announcing the outcome.
     } else if (known->is_void) {
       replicas_.drop(*known);
     }

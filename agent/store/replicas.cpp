@@ -36,6 +36,17 @@ Result<Replica> copy_in_label(const std::string& label, const std::string& what)
 
 }  // namespace
 
+void Replicas::Held::pack() {
+  body = json::to_cbor(std::exchange(copy.record.body, json()));
+  body.shrink_to_fit();
+}
+
+Replica Replicas::Held::unpacked() const {
+  Replica whole = copy;
+  if (!body.empty()) whole.record.body = json::from_cbor(body);
+  return whole;
+}
+
 asio::awaitable<void> Replicas::load() {
   auto entries = co_await local_.load(stored_replicas);
   std::set<std::string> unreadable;
@@ -50,6 +61,7 @@ asio::awaitable<void> Replicas::load() {
     if (held.name.empty() || std::tie(copy->promised, copy->record.stamp) >
                                  std::tie(held.copy.promised, held.copy.record.stamp)) {
       held.copy = std::move(*copy);
+      held.pack();
       held.name.swap(name);
     }
     if (!name.empty()) held.outdated[name] = herd_.clock.now() + fallback_lifetime;
@@ -119,11 +131,12 @@ asio::awaitable<Result<json>> Replicas::vote(bool takes, Record record) {
   answer["promised"] = copy.promised;
   if (!yes) co_return answer;
   if (takes) {
+    held->pack();
     copy.generation = disk_.generation();
     held->was_taken = true;
     disk_.note_write(copy.record.hosts);
   } else {
-    answer["card"] = copy.record;
+    answer["card"] = held->unpacked().record;
     answer["reliable"] = is_reliable(copy.key);
   }
   held->is_dropped = false;
@@ -142,6 +155,7 @@ void Replicas::catch_up(const Record& record) {
   copy.promised = std::max(copy.promised, record.stamp);
   copy.record = record;
   copy.record.is_sure = false;  // It may be outdated by the time that it is loaded.
+  held->pack();
   held->is_dropped = false;
   held->changed = herd_.clock.now();
   ++held->changes;
@@ -169,7 +183,8 @@ asio::awaitable<void> Replicas::write(std::shared_ptr<Held> held) {
   const bool overwrites = local_.has_database() && !held->name.empty();
   const std::string name =
       overwrites ? held->name : volume_stem(held->copy.key) + hex_of(herd_.random());
-  held->written = co_await local_.write(stored_replicas, name, held->copy);
+  json stored = held->unpacked();
+  held->written = co_await local_.write(stored_replicas, name, std::move(stored));
   if (held->written) held->saved = changes;
   if (held->is_dropped || held->drops != drops || (!held->written && !overwrites)) {
     held->outdated[name] = herd_.clock.now();
@@ -204,6 +219,7 @@ void Replicas::drop(const Record& record) {
   if (found == held_.end() || found->second->copy.record.supersedes(record)) return;
   Held& held = *found->second;
   held.copy.record = Record();
+  held.pack();
   held.is_dropped = true;
   ++held.drops;
   herd_.tasks.spawn("replica", erase(found->second, std::exchange(held.name, "")));

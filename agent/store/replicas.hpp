@@ -23,10 +23,13 @@ class Replicas {
     return is_loaded_ && (local_.has_database() || herd_.own_status().daemon_up);
   }
   bool empty() const { return held_.empty(); }
-  /// The records that have not changed for that long. Valid until the next co_await.
+  /// The records that have not changed for that long, without their bodies. Valid until the next
+  /// co_await.
   std::vector<const Record*> records(Duration unchanged = {}) const;
-  /// Null if this host has no copy. Valid until the next co_await.
+  /// Null if this host has no copy. Without its body, and valid until the next co_await.
   const Record* find(const std::string& key) const;
+  /// The same with its body. This host must have a copy.
+  Record whole(const std::string& key) const { return held_.at(key)->unpacked().record; }
   /// See RecordVote::is_reliable. A copy becomes reliable when a writer stores it.
   bool is_reliable(const std::string& key) const;
 
@@ -43,7 +46,12 @@ class Replicas {
 
  private:
   struct Held {
+    /// Moves the body out of `copy`. As parsed JSON it takes several times the memory.
+    void pack();
+    Replica unpacked() const;
+
     Replica copy;
+    std::vector<std::uint8_t> body;  // As CBOR.
     std::int64_t changes = 0, saved = 0, drops = 0;
     bool is_dropped = false;
     TimePoint changed{};
