@@ -2,13 +2,14 @@
 
 #include "agent/store/label_migration.hpp"
 #include "base/backoff.hpp"
+#include "base/with_deadline.hpp"
 
 namespace dockherd::agent {
 
 namespace {
 
 constexpr std::chrono::milliseconds first_open_delay{10}, max_open_delay{500};
-constexpr std::chrono::seconds label_removal_retry_interval{5};
+constexpr std::chrono::seconds label_removal_retry_interval{5}, opening_timeout{60};
 
 }  // namespace
 
@@ -75,7 +76,11 @@ asio::awaitable<Result<std::vector<LocalEntry>>> LocalStore::load(const LocalKin
 
 asio::awaitable<Result<void>> LocalStore::commit(std::string name,
                                                  std::optional<std::string> text) {
-  while (opening_) co_await SharedEnd::wait(opening_);
+  for (const TimePoint deadline = herd_.clock.now() + opening_timeout; opening_;) {
+    co_await with_deadline(herd_.clock, SharedEnd::wait(opening_), deadline);
+    if (opening_ && herd_.clock.now() >= deadline)
+      co_return Error(errc::daemon_down, "its agent is waiting for Docker, to migrate its records");
+  }
   if (!has_database()) co_return Result<void>();
   LocalChanges changes;
   changes.emplace(std::move(name), std::move(text));
