@@ -52,6 +52,7 @@ for port in $(seq 8080 8099); do
   ss -Hltnp "sport = :$port" | grep -qv '"dockherd"' || { echo "http_port $port"; break; }
 done
 timeout 20 docker -H unix:///var/run/docker.sock ps --format 'container {{.Names}}|{{.Label "dockherd.expose"}}|{{.Ports}}'
+timeout 20 docker -H unix:///var/run/docker.sock volume ls -q | grep -q ^dockherd-card- && echo "records yes"
 true
 )sh";
 }
@@ -79,6 +80,7 @@ HostFacts read_facts(std::string_view output) {
   facts.http_port = told["http_port"];
   facts.has_docker = told.contains("docker");
   facts.has_socket = told.contains("socket");
+  facts.has_records = told.contains("records");
   facts.was_opened = told.contains("opened");
   return facts;
 }

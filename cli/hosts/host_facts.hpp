@@ -19,8 +19,9 @@ struct HostFacts {
   std::string user;       ///< Who has logged in, if that is not root and not in the group docker.
   std::string http_port;  ///< The first free one from 8080.
   bool has_docker = false, has_docker_snap = false;
-  bool has_socket = false;  ///< The agent's package is one that has a Unix socket.
-  bool was_opened = false;  ///< `host add` has opened its firewall.
+  bool has_socket = false;   ///< The agent's package is one that has a Unix socket.
+  bool has_records = false;  ///< In Docker's volumes, where `host rm` of commit 902a8ba left them.
+  bool was_opened = false;   ///< `host add` has opened its firewall.
   std::vector<std::string>
       ports;  ///< Published on all addresses, and not private: "5432/tcp of db".
 };

@@ -55,6 +55,10 @@ std::string why_not(const HerdFacts& herd, const Newcomer& host) {
       herd.hosts.contains(facts.hostname) && member(herd.hosts[facts.hostname], "ssh") != host.ssh;
   if (facts.key.empty() && (is_in_use || is_anothers))
     return "the herd has another host " + facts.hostname + ": give this one a name by --name";
+  if (facts.has_records && facts.package.empty() && !herd.key.empty())
+    return "it still has the records of an earlier herd, whose services would start in this one. "
+           "To delete them, run there: docker volume rm $(docker volume ls -q -f "
+           "name=dockherd-card-)";
   return "";
 }
 

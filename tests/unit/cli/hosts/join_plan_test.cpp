@@ -66,6 +66,7 @@ TEST_F(JoinPlanTest, a_member_needs_nothing_whoever_asks) {
 }
 
 TEST_F(JoinPlanTest, a_refusal_says_what_to_do) {
+  EXPECT_THAT(refusal_of(server("records yes\n")), HasSubstr("docker volume rm"));
   EXPECT_THAT(refusal_of(server("key ffffffff /etc/dockherd/herd.key\n")),
               HasSubstr("another herd"));
   EXPECT_THAT(refusal_of(server("snap yes\n")), HasSubstr("snap"));
