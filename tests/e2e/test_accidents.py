@@ -313,3 +313,22 @@ def test_a_server_that_shuts_itself_down_is_restarted_and_a_script_of_its_image_
             return int(shop.docker("service", "logs", "--raw", f"app_{name}").out.count("run"))
         until(lambda: runs_of("db") >= 3, 60, interval=0.5)
         assert (runs_of("seed"), runs_of("once")) == (1, 1)
+
+
+@pytest.mark.long  # The first test has a power cut with a database.
+def test_an_agent_without_a_state_directory_keeps_a_version_of_each_record_in_a_power_cut(tmp_path: pathlib.Path) -> None:
+    with shop_herd(1, tmp_path) as shop:
+        host, agent = shop.hosts["host1"], shop.agent("host1")
+        agent.stop()
+        agent.state_directory = None
+        agent.start()
+        shop.docker("swarm", "init")
+        shop.deploy()
+        host.shut_down()
+        shop.repair()
+        for number in range(3):
+            until(lambda: shop.docker("service", "update", "-d", "--label-add", f"change={number}", "shop_web"), 30)
+        host.off()
+        shop.repair()
+        until(lambda: len(shop.docker("service", "ls", "-q").lines) == 2, 30)
+        shop.until_it_serves()

@@ -1,0 +1,20 @@
+#include "agent/controllers/standby/repository_upkeep.hpp"
+
+#include <gtest/gtest.h>
+
+namespace dockherd::agent {
+namespace {
+
+TEST(RepositoryStatus, is_due_daily_sooner_after_a_failure_and_also_if_a_clock_was_ahead) {
+  constexpr std::int64_t hour = 3'600, then = 1'000 * hour;
+  RepositoryStatus status{then, "", ""};
+  EXPECT_FALSE(status.is_due(then + 12 * hour));
+  EXPECT_TRUE(status.is_due(then + 23 * hour));
+  EXPECT_TRUE(status.is_due(then - 500 * hour));
+  status.error = "a pack is damaged";
+  EXPECT_FALSE(status.is_due(then + 1));
+  EXPECT_TRUE(status.is_due(then + 12 * hour));
+}
+
+}  // namespace
+}  // namespace dockherd::agent
