@@ -14,6 +14,7 @@ namespace {
 
 constexpr int deepest_cgroup = 8;
 constexpr std::chrono::microseconds frozen_look{200};
+constexpr std::chrono::milliseconds first_freeze_attempt{100}, thawed_between_attempts{10};
 
 std::atomic<const Freezer*> active_freezer = nullptr;
 
@@ -95,7 +96,14 @@ void Freezer::freeze(std::chrono::milliseconds longest) {
   active_freezer = this;
   began_ = std::chrono::steady_clock::now();
   deadline_ = began_ + longest;
+  auto patience = first_freeze_attempt;
   for (bool are_frozen = false; !are_frozen && std::chrono::steady_clock::now() < deadline_;) {
+    // A process that waits in the kernel for a frozen one never freezes.
+    if (std::chrono::steady_clock::now() > began_ + patience) {
+      thaw();
+      std::this_thread::sleep_for(thawed_between_attempts);
+      patience *= 2;
+    }
     // Version 1 may miss a process that forks, unless it is told again.
     for (const Cgroup& each : cgroups_)
       tell_cgroup(each.control.get(), is_version_1_ ? "FROZEN" : "1");

@@ -7,7 +7,7 @@ import time
 import urllib.request
 from collections.abc import Iterator
 
-from herdlab import Lab, until
+from herdlab import Lab, processes, until
 from herdlab.agent import Agent
 from herdlab.host import Host
 from standby_herd import Standbys
@@ -69,7 +69,12 @@ class Shop(Standbys):
 
     def query(self, script: str) -> str:
         ((host, container),) = self.databases()
-        return str(host.docker("exec", container, "sh", "-ec", script))
+        for _ in range(10):  # The daemon refuses while a round has frozen the container.
+            result = processes.run(["docker", "-H", f"unix://{host.docker_socket}", "exec", container, "sh", "-ec", script], check=False)
+            if "paused" not in result.stdout + result.stderr:
+                break
+        assert result.returncode == 0, result
+        return str(result.stdout.strip())
 
     def insert(self) -> int:
         """Adds a row, and returns its number once it is on the primary's disk."""
