@@ -299,6 +299,24 @@ std::vector<NetworkDirectory::HeldAddress> NetworkDirectory::shared_addresses_in
   return held;
 }
 
+std::vector<std::string> NetworkDirectory::divided_networks(const NodeId& node) const {
+  std::vector<std::string> names;
+  if (!has(node)) return names;
+  std::map<std::string_view, std::map<std::uint32_t, int>> holders;
+  for (const auto& [id, each] : nodes_) {
+    if (each.is_away) continue;
+    for (const auto& [vni, network] : each.networks) ++holders[network.name][vni];
+  }
+  for (const auto& [vni, network] : nodes_.at(node).networks) {
+    auto others = holders[network.name];
+    const int own = others[vni];
+    others.erase(vni);
+    if (std::ranges::any_of(others, [own](const auto& each) { return each.second >= own; }))
+      names.push_back(network.name);
+  }
+  return names;
+}
+
 std::vector<std::string> NetworkDirectory::doubled_addresses() const {
   std::vector<std::string> doubled;
   for (const Place& place : shared_) {

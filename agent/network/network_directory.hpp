@@ -81,6 +81,9 @@ class NetworkDirectory {
   /// Addresses that containers of several hosts have in one network: after a split each side may
   /// have given it.
   std::vector<std::string> doubled_addresses() const;
+  /// The host's networks whose name means another network on other hosts. Where hosts differ, those
+  /// that are outnumbered or tied report it.
+  std::vector<std::string> divided_networks(const NodeId& node) const;
 
  private:
   struct OfNode {

@@ -126,6 +126,8 @@ std::string ActionExecutor::node_info() const {
   if (const std::string why = ingress_.failure(); !why.empty()) row["ports_do_not_answer"] = why;
   const auto doubled = networks_.doubled_addresses();
   if (!doubled.empty()) row["doubled_addresses"] = doubled;
+  const auto divided = networks_.directory().divided_networks(herd_.self());
+  if (!divided.empty()) row["divided_networks"] = divided;
   if (status.insecure) row["warning"] = "insecure: listens beyond loopback without authentication";
   return row.dump(-1, ' ', false, json::error_handler_t::replace);
 }

@@ -306,6 +306,10 @@ Findings check_networks(const json& nodes) {
                      "several containers have the address " + join(doubled),
                      "Remove one of them, and recreate it."});
   }
+  for (const json& node : nodes) {
+    for (const std::string& name : strings_in(member(node, "divided_networks")))
+      found.push_back(divided_network(text_member(node, "hostname"), name));
+  }
   if (!without.empty()) {
     found.push_back({"networks",
                      Verdict::warning,
@@ -357,6 +361,16 @@ Findings check_access(const json& nodes) {
       {"access", Verdict::warning, host_list(hosts) + ": " + warning,
        "Unless you trust everybody in that network take \"insecure\" out of conf.json, and give "
        "the herd a key, and users or a client CA."}};
+}
+
+Finding divided_network(const std::string& host, const std::string& name) {
+  return {
+      "networks",
+      Verdict::problem,
+      "the network " + name + " on " + host +
+          " is not connected to the one of that name on other hosts",
+      "It was created twice. To give up this one, remove its containers on " + host + ", and run:",
+      {"docker network rm " + host + "/" + name}};
 }
 
 }  // namespace

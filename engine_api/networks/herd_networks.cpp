@@ -240,7 +240,12 @@ asio::awaitable<std::vector<HostAnswer>> restore_network(ApiContext& context, st
                                                          std::string definition) {
   const auto claim = co_await claim_network(context, name);
   const NetworkSearch search = co_await find_network(context, name, Query());
-  const auto holder = std::ranges::find(search.answers, 200, &HostAnswer::status);
+  auto holder =
+      std::ranges::find_if(search.answers, [vni = vni_in(definition)](const HostAnswer& each) {
+        return each.status == 200 && vni_in(each.body) == vni;
+      });
+  if (holder == search.answers.end())
+    holder = std::ranges::find(search.answers, 200, &HostAnswer::status);
   if (holder != search.answers.end()) definition = holder->body;
   if (definition.empty() || !search.local) co_return std::vector<HostAnswer>();
   const std::vector here(1, context.herd.self());

@@ -27,7 +27,7 @@ void add_subnets_of(std::string_view ipam, std::vector<Subnet>& subnets) {
 }  // namespace
 
 KnownNetworks read_networks(std::span<const HostAnswer> lists, const std::string& name,
-                            const std::vector<HerdNode>& hosts) {
+                            const std::vector<HerdNode>& hosts, std::uint32_t preferred_vni) {
   KnownNetworks known;
   for (const HerdNode& host : hosts) {
     for (const std::string& subnet : host.subnets) add_subnet(known.subnets, subnet);
@@ -43,8 +43,11 @@ KnownNetworks read_networks(std::span<const HostAnswer> lists, const std::string
       if (span) known.vnis.insert(span->vni);
       if (string_of(network->find("Name")) != name) continue;
       known.holders.insert(list.hostname);
-      if (span && !known.span) known.span = span;
-      if (span) known.span->ranges.insert(span->ranges.begin(), span->ranges.end());
+      if (!span) continue;
+      if (!known.span || (span->vni == preferred_vni && known.span->vni != preferred_vni))
+        known.span = span;
+      if (known.span->vni == span->vni)
+        known.span->ranges.insert(span->ranges.begin(), span->ranges.end());
     }
   }
   return known;

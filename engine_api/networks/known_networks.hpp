@@ -24,9 +24,10 @@ struct KnownNetworks {
   std::set<std::uint32_t> vnis;
 };
 
-/// `lists`: answers to GET /networks.
+/// `lists`: answers to GET /networks. If hosts have different networks of that name, the span is
+/// the one with `preferred_vni`, or else the first host's.
 KnownNetworks read_networks(std::span<const HostAnswer> lists, const std::string& name,
-                            const std::vector<HerdNode>& hosts);
+                            const std::vector<HerdNode>& hosts, std::uint32_t preferred_vni = 0);
 
 /// One that no network has. `moment` differs from one call to the next.
 std::uint32_t choose_vni(const std::string& name, std::int64_t moment,

@@ -129,6 +129,11 @@ std::optional<NetworkSpan> span_in(std::string_view labels) {
   return text ? decode_span(*text) : std::nullopt;
 }
 
+std::uint32_t vni_in(std::string_view network) {
+  const auto span = span_in(slice_at(network, {"Labels"}));
+  return span ? span->vni : 0;
+}
+
 std::string why_no_span(const json& body) {
   const std::string driver = find_text(body, "Driver");
   if (!driver.empty() && driver != "bridge" && driver != "default") return "it is no bridge";

@@ -41,6 +41,8 @@ std::string encode_span(const NetworkSpan& span);
 std::optional<NetworkSpan> decode_span(std::string_view text);
 /// The span in the labels of a network; nothing when it has none.
 std::optional<NetworkSpan> span_in(std::string_view labels);
+/// The VNI in a network's inspection or create body; 0 when it is host-local.
+std::uint32_t vni_in(std::string_view network);
 
 /// Why a network of this body has to be host-local; empty: it need not. It is host-local when
 /// its label asks for that, or when it cannot be connected: it is no bridge, a bridge with a name

@@ -20,11 +20,12 @@ constexpr std::chrono::seconds longest_linking{2};
 constexpr std::chrono::seconds longest_start{15};
 constexpr int most_subnets_tried = 8;
 
-asio::awaitable<KnownNetworks> networks_now(ApiContext& context, std::string name) {
+asio::awaitable<KnownNetworks> networks_now(ApiContext& context, std::string name,
+                                            std::uint32_t preferred_vni = 0) {
   NodeCall list("GET", "/networks");
   const std::vector<HerdNode> hosts = context.herd.nodes();
   const auto lists = co_await call_nodes(context, hosts, std::move(list), context.task_deadline());
-  co_return read_networks(lists, name, hosts);
+  co_return read_networks(lists, name, hosts, preferred_vni);
 }
 
 /// How a network is to be created: with a span, or without one and a reason that its user should
@@ -164,7 +165,7 @@ asio::awaitable<std::vector<HostAnswer>> extend_network(ApiContext& context,
   std::vector<HostAnswer> failures;
   if (!body) co_return failures;
   const std::string name = find_text(*body, "Name");
-  KnownNetworks known = co_await networks_now(context, name);
+  KnownNetworks known = co_await networks_now(context, name, vni_in(inspection));
   // Somebody else may have made it meanwhile.
   std::erase_if(hosts,
                 [&known](const HerdNode& host) { return known.holders.contains(host.view.name); });

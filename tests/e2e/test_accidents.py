@@ -332,3 +332,22 @@ def test_an_agent_without_a_state_directory_keeps_a_version_of_each_record_in_a_
         shop.repair()
         until(lambda: len(shop.docker("service", "ls", "-q").lines) == 2, 30)
         shop.until_it_serves()
+
+
+@pytest.mark.long  # The first test has a network that is pruned.
+def test_a_host_that_has_missed_a_down_and_an_up_replaces_its_network(tmp_path: pathlib.Path) -> None:
+    with shop_herd(3, tmp_path) as shop:
+        shop.labels = {}
+        shop.open_on("host2")
+        shop.docker("network", "create", "plain")
+        shop.hosts["host1"].shut_down()
+        shop.until_lost("host1")
+        shop.dockherd("down", "shop")
+        shop.deploy()
+        shop.docker("network", "rm", "plain")
+        shop.docker("network", "create", "plain")
+        shop.repair()
+        shop.until_it_serves()
+        shop.until_doctor_says("the network plain on host1 is not connected")
+        shop.docker("network", "rm", "host1/plain")
+        until(lambda: "is not connected" not in shop.doctor(), 30)

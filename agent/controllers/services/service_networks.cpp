@@ -3,6 +3,7 @@
 #include "agent/controllers/services/task_body.hpp"
 #include "engine_api/herd/host_failures.hpp"
 #include "engine_api/herd/owned_view.hpp"
+#include "engine_api/networks/network_span.hpp"
 
 namespace dockherd::agent {
 
@@ -17,6 +18,47 @@ std::vector<std::string> undefined_networks(const TaskRevision& revision) {
     return engine_api::is_predefined_network(name) || revision.network_definitions.contains(name);
   });
   return names;
+}
+
+/// By network. All hosts go by the definition of the same service.
+std::map<std::string, std::shared_ptr<const Service>> newest_users_of_networks(
+    const ServiceBook& book) {
+  std::map<std::string, std::shared_ptr<const Service>> users;
+  for (const auto& [name, entry] : book.all()) {
+    if (!entry.record->is_sure || !entry.service->is_active()) continue;
+    for (const auto& [network, definition] : entry.service->current().network_definitions) {
+      auto& user = users[network];
+      if (!user || user->updated < entry.service->updated) user = entry.service;
+    }
+  }
+  return users;
+}
+
+/// A network that is removed and created again under its name gets another VNI.
+bool is_another_network(const json& own, const json& definition) {
+  const std::uint32_t have = engine_api::vni_in(dump_json(own)),
+                      want = engine_api::vni_in(dump_json(definition));
+  return have != 0 && want != 0 && have != want;
+}
+
+/// A host that has missed such a change keeps a network that leads nowhere. But if no host has the
+/// network of the definition, it is the definition that is outdated. Returns whether it was
+/// removed.
+asio::awaitable<Result<bool>> remove_if_outdated(const Daemons& daemons, json own,
+                                                 json definition) {
+  if (!is_another_network(own, definition)) co_return false;
+  const std::string name = find_text(own, "Name");
+  const auto search = co_await engine_api::find_network(daemons.api(), name, engine_api::Query());
+  const auto is_defined = [vni = engine_api::vni_in(dump_json(definition))](const auto& answer) {
+    return answer.status == 200 && engine_api::vni_in(answer.body) == vni;
+  };
+  if (std::ranges::none_of(search.answers, is_defined)) co_return false;
+  const HostDaemon daemon = daemons.own();
+  const auto removed = co_await daemon.remove("/networks/" + find_text(own, "Id"));
+  if (removed) co_return true;
+  co_return Error(errc::declined, "the network " + name + " is outdated on " + daemon.name() +
+                                      ", and is replaced once no container there uses it: " +
+                                      removed.error().message);
 }
 
 }  // namespace
@@ -34,10 +76,15 @@ asio::awaitable<Result<void>> provide_networks(const Daemons& daemons,
   for (const std::string& name : names) {
     const auto network = co_await own.find("/networks/" + name);
     if (!network) co_return network.error();
-    if (!network->is_null()) continue;
     const auto known = revision.network_definitions.find(name);
-    const std::string definition =
-        known == revision.network_definitions.end() ? "" : dump_json(known->second);
+    const bool is_defined = known != revision.network_definitions.end();
+    if (!network->is_null()) {
+      if (!is_defined) continue;
+      const auto was_removed = co_await remove_if_outdated(daemons, *network, known->second);
+      if (!was_removed) co_return was_removed.error();
+      if (!*was_removed) continue;
+    }
+    const std::string definition = is_defined ? dump_json(known->second) : "";
     const auto failures = co_await engine_api::restore_network(daemons.api(), name, definition);
     if (!failures.empty())
       co_return Error(errc::declined, "its network cannot be created: " +
@@ -52,6 +99,7 @@ ServiceNetworks::ServiceNetworks(Herd& herd, Store& store, const Daemons& daemon
   const auto check_soon = [this](const auto&...) { needs_check_ = true; };
   herd.events.networks_changed.connect(check_soon);
   herd.events.daemon_returned.connect(check_soon);
+  herd.events.peer_joined.connect(check_soon);
   book.changed.connect(check_soon);
   loop.add_for_host("networks of services", network_check_interval, [this] { reconcile(); });
 }
@@ -77,24 +125,25 @@ asio::awaitable<Result<void>> ServiceNetworks::restore_missing() {
   const auto listed = co_await own.find("/networks");
   needs_check_ |= !listed;
   if (!listed) co_return listed.error();
-  std::set<std::string> present;
-  for (const json& network : *listed) present.insert(find_text(network, "Name"));
+  std::map<std::string, json> present;
+  for (const json& network : *listed) present[find_text(network, "Name")] = network;
   const std::set<std::string> missing_before = std::exchange(missing_, {});
   std::vector<std::shared_ptr<const Service>> lacking;
-  for (const auto& [name, entry] : book_.all()) {
-    if (!entry.record->is_sure || !entry.service->is_active()) continue;
-    for (const auto& [network, definition] : entry.service->current().network_definitions) {
-      // A host-local network, such as a macvlan, may not be meant for this host.
-      if (!present.contains(network) && engine_api::is_herd_wide(dump_json(definition)) &&
-          missing_.insert(network).second && missing_before.contains(network))
-        lacking.push_back(entry.service);
-    }
+  for (const auto& [network, service] : newest_users_of_networks(book_)) {
+    const json& definition = service->current().network_definitions.at(network);
+    // A host-local network, such as a macvlan, may not be meant for this host.
+    if (!engine_api::is_herd_wide(dump_json(definition))) continue;
+    if (!present.contains(network)) missing_.insert(network);
+    if (present.contains(network) ? is_another_network(present[network], definition)
+                                  : missing_before.contains(network))
+      lacking.push_back(service);
   }
   needs_check_ |= !missing_.empty();
   Result<void> outcome;
   for (const auto& service : lacking) {
     if (auto done = co_await provide_networks(daemons_, service->current()); !done) outcome = done;
   }
+  needs_check_ |= !outcome;
   co_return outcome;
 }
 

@@ -11,7 +11,7 @@ namespace dockherd::agent {
 /// For TaskRevision::network_definitions. Null when no host has the network. Pure.
 json definition_of(const engine_api::NetworkSearch& network);
 
-/// Creates those networks of the revision that this host lacks.
+/// Creates those networks of the revision that this host lacks, and replaces outdated ones.
 asio::awaitable<Result<void>> provide_networks(const Daemons& daemons,
                                                const TaskRevision& revision);
 
