@@ -9,7 +9,7 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::chrono::milliseconds fence_retry_interval{250};
-constexpr std::chrono::seconds fence_answer_timeout{5};
+constexpr std::chrono::seconds fence_answer_timeout{5}, fence_stuck_after{1};
 
 }  // namespace
 
@@ -17,7 +17,16 @@ Fence::Fence(Herd& herd, VolumeTools& tools, ControlLoop& loop)
     : herd_(herd),
       tools_(tools),
       loop_(loop),
-      controller_(loop.add("fence", [this] { return reconcile(); })) {}
+      controller_(loop.add("fence", [this] { return reconcile(); })) {
+  herd.events.daemon_returned.connect([this] {
+    is_outdated_ |= is_armed_;
+    controller_.wake();
+  });
+}
+
+bool Fence::is_stuck() const {
+  return is_armed_ && waiting_since_ && herd_.clock.now() - *waiting_since_ > fence_stuck_after;
+}
 
 void Fence::set(Deadlines deadlines) {
   if (deadlines == wanted_) return;
@@ -33,15 +42,16 @@ std::optional<Duration> Fence::reconcile() {
 }
 
 asio::awaitable<Result<void>> Fence::update() {
+  waiting_since_ = waiting_since_.value_or(herd_.clock.now());
   Result<void> done;
-  if (wanted_.empty()) {
-    is_outdated_ = false;
-    helper_ = nullptr;
-    // With live restore, a helper outlives its connection.
-    done = co_await tools_.remove_fence();
-  } else {
-    done = co_await send_deadlines();
-  }
+  if (wanted_.empty()) helper_ = nullptr;
+  // With live restore, a helper outlives its connection.
+  if (!helper_) done = co_await tools_.remove_fence();
+  // A daemon that answers has killed it, even if it cannot delete its files.
+  if (!helper_ && (done || done.error().docker_status != 0)) is_armed_ = false;
+  is_outdated_ = false;
+  if (done && !wanted_.empty()) done = co_await send_deadlines();
+  if (done) waiting_since_.reset();
   if (!std::exchange(has_failed_, !done) && !done)
     herd_.log->warn("the helper that guards an automatic failover has failed error={}",
                     loggable(done.error().message, 256));
@@ -58,7 +68,7 @@ asio::awaitable<Result<void>> Fence::send_deadlines() {
     if (!started) co_return started.error();
     helper_ = *started;
   }
-  is_outdated_ = wanted_.empty();
+  is_armed_ = true;
   const TimePoint now = herd_.clock.now();
   std::string order = "fence " + cgroups_mount;
   for (const auto& [container, deadline] : wanted_)

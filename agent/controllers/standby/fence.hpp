@@ -17,6 +17,8 @@ class Fence {
   Fence(Herd& herd, VolumeTools& tools, ControlLoop& loop);
 
   void set(Deadlines deadlines);
+  /// Whether a helper has deadlines that cannot be moved. A renewal would not save the containers.
+  bool is_stuck() const;
 
  private:
   std::optional<Duration> reconcile();
@@ -28,7 +30,8 @@ class Fence {
   ControlLoop& loop_;
   ControlLoop::Controller& controller_;
   Deadlines wanted_;
-  bool is_outdated_ = false, has_failed_ = false;
+  bool is_outdated_ = false, has_failed_ = false, is_armed_ = false;
+  std::optional<TimePoint> waiting_since_;  // For the helper to take new deadlines.
   Tool helper_;
 };
 

@@ -223,8 +223,7 @@ void PrimaryGuard::tend(const Entry& entry, const GroupVersion& group) {
   // An agent that has not met the others yet would make its own replica the newest.
   const bool has_met = herd_.nodes.nodes().size() > 1 || now - herd_.started >= records_known_after;
   // Without a daemon this host cannot serve the volumes, so it lets them fail over.
-  if (is_due && has_met && herd_.own_status().daemon_up)
-    loop_.begin("primary/" + id, renew(entry, group));
+  if (is_due && has_met && has_working_daemon()) loop_.begin("primary/" + id, renew(entry, group));
   const bool has_unmarked = std::ranges::any_of(group->volumes, [&guarded](const auto& each) {
     return !each.second.is_marked && !guarded.lost.contains(each.first);
   });

@@ -39,6 +39,8 @@ class PrimaryGuard {
   void start();
 
   bool is_loaded() const { return is_loaded_; }
+  /// The fence notices a daemon that hangs sooner than the agent's pings do.
+  bool has_working_daemon() const { return herd_.own_status().daemon_up && !fence_.is_stuck(); }
   bool awaits_record_of(const std::string& volume) const { return held_.contains(volume); }
   /// The record's hosts have said so since this agent's start.
   bool is_confirmed(const KnownGroup& group) const;

@@ -109,6 +109,8 @@ StandbySight Replicator::sight_of(const KnownGroup& group, const StandbyHost& st
   const bool is_behind =
       may_be_late && is_late(now - copy->taken.value_or(copy->known_since), group.wanted.interval);
   sight.standby.is_late = is_behind || (standby.is_late && !copy->taken);
+  // What counts for a failover is whether the copy was current when this host's daemon failed.
+  if (!guard_.has_working_daemon()) sight.standby.is_late = standby.is_late;
   const auto node = working_host(daemons_, standby.host);
   sight.is_given_up =
       (node && !node->schedulable) ||
