@@ -39,8 +39,10 @@ bool raise_stamp(int root, const std::string& volume, std::int64_t moment) {
   const OwnedDescriptor file(::openat(root, path.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW, 0600));
   // Each standby has a sender of its own.
   if (!file.is_open() || ::flock(file.get(), LOCK_EX) != 0) return false;
-  const bool is_written = stamp_of(root, volume) >= moment ||
-                          ::pwrite(file.get(), text.data(), text.size(), 0) == std::ssize(text);
+  const std::int64_t before = stamp_of(root, volume);
+  if (before == 0 && ::fsync(open_entry(root, volume, O_DIRECTORY).get()) != 0) return false;
+  const bool is_written =
+      before >= moment || ::pwrite(file.get(), text.data(), text.size(), 0) == std::ssize(text);
   return is_written && ::fdatasync(file.get()) == 0;
 }
 

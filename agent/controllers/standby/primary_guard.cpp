@@ -47,7 +47,10 @@ PrimaryGuard::PrimaryGuard(Herd& herd, Store& store, LocalStore& local, VolumeBo
   daemons.api().volume_removed_by_order.connect(std::bind_front(&PrimaryGuard::note_order, this));
   // The daemon may have another disk now.
   herd.events.daemon_returned.connect([this] {
-    for (const auto& [id, entry] : guarded_) entry->checked = 0;
+    for (const auto& [id, entry] : guarded_) {
+      entry->checked = 0;
+      entry->intact_until.clear();
+    }
     controller_.wake();
   });
 }
@@ -79,12 +82,16 @@ asio::awaitable<void> PrimaryGuard::load() {
   controller_.wake();
 }
 
-/// If the volume was already lost or outdated, the user has removed only what had taken its place.
-/// The standby is the last copy then, and stays.
+/// Unless the volume was known to be intact, the user may have removed only what had taken its
+/// place. The standby could be the last copy then, and stays.
 void PrimaryGuard::note_order(const std::string& volume, TimePoint began) {
   for (const auto& [id, entry] : guarded_) {
-    const bool was_lost = entry->lost.contains(volume) && entry->lost[volume] < began;
-    if (!entry->note.volumes.contains(volume) || was_lost || !entry->newer_on.empty()) continue;
+    if (!entry->note.volumes.contains(volume) || !entry->newer_on.empty()) continue;
+    const GroupVersion group = book_.find(entry->note.key);
+    const bool has_copy =
+        group == nullptr || std::ranges::any_of(group->standbys, &StandbyHost::is_whole);
+    const auto intact = entry->intact_until.find(volume);
+    if (has_copy && (intact == entry->intact_until.end() || intact->second < began)) continue;
     entry->removed.insert(volume);
     ++entry->removals;
     entry->needs_check = true;
@@ -97,6 +104,8 @@ void PrimaryGuard::note_removal(const std::string& volume) {
   for (const auto& [id, entry] : guarded_) {
     if (!entry->note.volumes.contains(volume)) continue;
     if (!is_anonymous_volume(volume)) entry->checked = 0;
+    if (const auto intact = entry->intact_until.find(volume); intact != entry->intact_until.end())
+      intact->second = std::min(intact->second, herd_.clock.now());
     ++entry->removals;
     entry->needs_check = true;
     controller_.wake();
@@ -255,7 +264,12 @@ std::string PrimaryGuard::why_unconfirmed(const Guarded& guarded) const {
 Result<void> PrimaryGuard::compare_with_copy(const KnownGroup& group, const std::string& standby,
                                              CopyMoment copy) {
   const RoundsNote* const sent = sent_rounds.find(group);
-  if (sent == nullptr || !sent->is_older_than(standby, copy)) return {};
+  if (sent == nullptr || !sent->is_older_than(standby, copy)) {
+    // The current disk has been put back.
+    if (find(group) != nullptr && find(group)->newer_on == standby && copy != CopyMoment())
+      guarded_.at(group.id)->newer_on.clear();
+    return {};
+  }
   herd_.log->error("a volume is older than its standby name={} standby={}", group.names(), standby);
   if (find(group) != nullptr) guarded_.at(group.id)->newer_on = standby;
   controller_.wake();
@@ -276,7 +290,7 @@ std::optional<VolumeObstacle> PrimaryGuard::obstacle_of(const Guarded& guarded,
     return VolumeObstacle{
         subject + " is not whole, as a restore has broken off: restore it again, or remove it"};
   if (!guarded.lost.empty())
-    return VolumeObstacle{"the volume " + guarded.lost.begin()->first + " is gone from " + self +
+    return VolumeObstacle{"the volume " + *guarded.lost.begin() + " is gone from " + self +
                           ", or is another one now. " + ways_to_recover(group)};
   if (!guarded.newer_on.empty())
     return VolumeObstacle{subject + " on " + self + " is older than its standby on " +
@@ -351,6 +365,7 @@ void PrimaryGuard::doubt(const KnownGroup& group) {
 }
 
 void PrimaryGuard::doubt_volumes(const KnownGroup& group) {
+  herd_.tasks.spawn("stamps", sent_rounds.forget_stamps(group.id));
   if (find(group) != nullptr) guarded_.at(group.id)->checked = 0;
 }
 

@@ -85,10 +85,11 @@ class PrimaryGuard {
     TimePoint renewed{};
     std::optional<TimePoint> hosts_there_since;
     bool is_in_doubt = false, needs_thaw = false, needs_check = false;
-    std::map<std::string, TimePoint> lost;  // Volumes, and when each was first missed.
-    std::set<std::string> removed;          // Volumes that a user has removed through the herd.
-    std::string newer_on;                   // A standby whose copy is newer than the volumes.
-    std::int64_t removals = 0;              // Counts the daemon's events and users' orders.
+    std::set<std::string> lost, removed;  // Volumes; the second on a user's order.
+    /// Until when each volume is known to have been the one that the standbys have copied.
+    std::map<std::string, TimePoint> intact_until;
+    std::string newer_on;       // A standby whose copy is newer than the volumes.
+    std::int64_t removals = 0;  // Counts the daemon's events and users' orders.
     std::weak_ptr<std::string> suspension;
   };
   using Entry = std::shared_ptr<Guarded>;

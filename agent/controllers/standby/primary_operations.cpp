@@ -104,7 +104,7 @@ asio::awaitable<Result<void>> PrimaryGuard::compare_with_standbys(GroupVersion g
   for (const std::string& name : volume_names(*group)) {
     const auto answer = co_await tool.ask("mark-of " + name);
     if (!answer) co_return answer.error();
-    found[name] = answer->number("stamp");
+    if (answer->text("mark") == group->mark(group->epoch)) found[name] = answer->number("stamp");
   }
   sent_rounds.correct(*group, noted, found);
   std::set<std::string> hosts;
@@ -158,6 +158,7 @@ asio::awaitable<Result<void>> PrimaryGuard::check(Entry entry, GroupVersion grou
     } else if (there->is_null() || !may_mark) {
       lost.insert(name);
     } else {
+      co_await sent_rounds.forget_stamps(group->id);
       if (auto done = co_await (*tool)->mark(name, mark); !done) co_return done;
       marked.insert(name);
     }
@@ -176,11 +177,17 @@ asio::awaitable<Result<void>> PrimaryGuard::check(Entry entry, GroupVersion grou
   for (const std::string& name : removed) entry->removed.erase(name);
   entry->needs_check = entry->removals != removals;
   if (entry->needs_check) co_return Result<void>();
-  std::erase_if(entry->lost, [&lost](const auto& each) { return !lost.contains(each.first); });
-  for (const std::string& name : lost) {
-    if (entry->lost.emplace(name, herd_.clock.now()).second)
-      herd_.log->error("a volume with a standby is gone name={}", name);
+  if (lost != entry->lost && !lost.empty())
+    herd_.log->error("a volume with a standby is gone name={}", *lost.begin());
+  for (const auto& [name, volume] : group->volumes) {
+    if (!lost.contains(name) && !gone.contains(name)) entry->intact_until[name] = TimePoint::max();
   }
+  for (const std::string& name : gone) entry->intact_until.erase(name);
+  // Keep the time of the daemon's event, as the answer to a user's prune may still come.
+  std::erase_if(entry->intact_until, [&lost](const auto& each) {
+    return lost.contains(each.first) && each.second == TimePoint::max();
+  });
+  entry->lost = std::move(lost);
   entry->checked = group->epoch;
   co_return Result<void>();
 }

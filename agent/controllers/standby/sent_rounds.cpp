@@ -6,8 +6,7 @@ void RoundsNote::correct(const Stamps& found) {
   for (const bool goes_back : {false, true}) {  // An older volume has the last word.
     for (const auto& [volume, stamp] : found) {
       const auto noted = stamps.find(volume);
-      if (stamp == 0 || noted == stamps.end() || stamp == noted->second ||
-          (stamp < noted->second) != goes_back)
+      if (noted == stamps.end() || stamp == noted->second || (stamp < noted->second) != goes_back)
         continue;
       const auto adjust = [goes_back, to = stamp](std::int64_t& moment) {
         moment = goes_back ? std::min(moment, to) : std::max(moment, to);
@@ -49,11 +48,19 @@ asio::awaitable<Result<void>> SentRounds::note(std::string group_id, std::string
   RoundsNote& rounds = notes_[name];
   if (rounds.epoch != round.first) rounds = {round.first, round.second, {}};
   rounds.last[standby] = round.second;
-  std::erase_if(rounds.stamps,
-                [&stamped](const auto& each) { return !stamped.contains(each.first); });
+  if (!stamped.empty())
+    std::erase_if(rounds.stamps,
+                  [&stamped](const auto& each) { return !stamped.contains(each.first); });
   for (const std::string& volume : stamped)
     rounds.stamps[volume] = std::max(rounds.stamps[volume], round.second);
   co_return co_await local_.write(stored_rounds, name, rounds);
+}
+
+asio::awaitable<void> SentRounds::forget_stamps(std::string group_id) {
+  const std::string name = stored_rounds.prefix + group_id;
+  if (!notes_.contains(name) || notes_[name].stamps.empty()) co_return;
+  notes_[name].stamps.clear();
+  co_await local_.write(stored_rounds, name, notes_[name]);
 }
 
 asio::awaitable<void> SentRounds::forget(std::string group_id) {

@@ -37,6 +37,8 @@ class SentRounds {
   /// See RoundsNote::correct(). Does nothing if a round was noted since `before` was current.
   void correct(const VolumeGroup& group, const RoundsNote::Stamps& before,
                const RoundsNote::Stamps& found);
+  /// Call this before a volume is replaced on purpose. The new one has no stamp yet.
+  asio::awaitable<void> forget_stamps(std::string group_id);
   asio::awaitable<void> forget(std::string group_id);
 
  private:

@@ -20,7 +20,8 @@ TEST(RoundsNote, follows_the_volumes_when_only_one_of_two_disks_was_restored) {
     sent.correct(found);
     return sent.is_older_than("b", {2, copy});
   };
-  EXPECT_FALSE(is_outdated({{"rows", 500}, {"wal", 0}, {"new", 7}}, 500));
+  EXPECT_FALSE(is_outdated({{"rows", 500}, {"new", 7}}, 500));
+  EXPECT_TRUE(is_outdated({{"rows", 0}}, 500));  // From before its first stamp.
   EXPECT_TRUE(is_outdated({{"rows", 300}, {"wal", 700}}, 500));
   EXPECT_FALSE(is_outdated({{"rows", 700}, {"wal", 700}}, 700));
 }
