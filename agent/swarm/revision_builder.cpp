@@ -117,7 +117,12 @@ asio::awaitable<Result<void>> RevisionBuilder::find_networks(const Service& serv
                                                     " ports are published with mode=host only");
     attachment["Target"] = engine_api::herd_network_id(search.name);
     built.revision.networks[engine_api::herd_network_id(search.name)] = search.name;
-    if (!is_predefined) built.revision.network_definitions[search.name] = definition_of(search);
+    std::map<std::string, json> previous;
+    if (service.revisions.contains(service.revision))
+      previous = service.current().network_definitions;
+    if (!is_predefined)
+      built.revision.network_definitions[search.name] =
+          definition_of(search, previous[search.name]);
     if (!is_predefined && text_at(built.spec, {"EndpointSpec", "Mode"}) == "vip" &&
         built.revision.iteration == 0)
       choose_address(service, search, built);

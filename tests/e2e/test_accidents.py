@@ -347,6 +347,9 @@ def test_a_host_that_has_missed_a_down_and_an_up_replaces_its_network(tmp_path: 
         shop.docker("network", "rm", "plain")
         shop.docker("network", "create", "plain")
         shop.repair()
+        span = '{{index .Labels "dockherd.span"}}'
+        until(lambda: len({json.loads(host.docker("network", "inspect", "-f", span, "shop_default", check=False) or "{}").get("vni")
+                           for host in shop.herd.hosts}) == 1, 60, what="all hosts have the same network", interval=0.5)
         shop.until_it_serves()
         shop.until_doctor_says("the network plain on host1 is not connected")
         shop.docker("network", "rm", "host1/plain")

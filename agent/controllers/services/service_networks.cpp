@@ -1,6 +1,7 @@
 #include "agent/controllers/services/service_networks.hpp"
 
 #include "agent/controllers/services/task_body.hpp"
+#include "base/service_names.hpp"
 #include "engine_api/herd/host_failures.hpp"
 #include "engine_api/herd/owned_view.hpp"
 #include "engine_api/networks/network_span.hpp"
@@ -35,37 +36,62 @@ std::map<std::string, std::shared_ptr<const Service>> newest_users_of_networks(
 }
 
 /// A network that is removed and created again under its name gets another VNI.
+std::uint32_t vni_of_network(const json& network) {
+  return engine_api::vni_in(dump_json(network));
+}
+
 bool is_another_network(const json& own, const json& definition) {
-  const std::uint32_t have = engine_api::vni_in(dump_json(own)),
-                      want = engine_api::vni_in(dump_json(definition));
+  const std::uint32_t have = vni_of_network(own), want = vni_of_network(definition);
   return have != 0 && want != 0 && have != want;
 }
 
-/// A host that has missed such a change keeps a network that leads nowhere. But if no host has the
-/// network of the definition, it is the definition that is outdated. Returns whether it was
-/// removed.
+std::map<std::uint32_t, int> holders_by_vni(const engine_api::NetworkSearch& network) {
+  std::map<std::uint32_t, int> holders;
+  for (const engine_api::HostAnswer& answer : network.answers) {
+    if (answer.status == 200) ++holders[engine_api::vni_in(answer.body)];
+  }
+  return holders;
+}
+
+/// A host that has missed such a change keeps a network that leads nowhere. But if fewer hosts have
+/// the network of the definition, that may be the outdated one. Returns whether it was removed.
 asio::awaitable<Result<bool>> remove_if_outdated(const Daemons& daemons, json own,
                                                  json definition) {
   if (!is_another_network(own, definition)) co_return false;
   const std::string name = find_text(own, "Name");
   const auto search = co_await engine_api::find_network(daemons.api(), name, engine_api::Query());
-  const auto is_defined = [vni = engine_api::vni_in(dump_json(definition))](const auto& answer) {
-    return answer.status == 200 && engine_api::vni_in(answer.body) == vni;
-  };
-  if (std::ranges::none_of(search.answers, is_defined)) co_return false;
+  auto holders = holders_by_vni(search);
+  if (holders[vni_of_network(definition)] < std::max(1, holders[vni_of_network(own)]))
+    co_return false;
   const HostDaemon daemon = daemons.own();
+  const auto containers = co_await daemon.find("/containers/json?all=1");
+  if (!containers) co_return containers.error();
+  // Docker would remove it under a stopped container, which could not start again.
+  const auto needs_it = [&name](const json& container) {
+    return member_at(container, {"NetworkSettings", "Networks"}).contains(name) &&
+           (!member_at(container, {"Labels"}).contains(service_task_label) ||
+            find_text(container, "State") == "running");
+  };
+  if (std::any_of(containers->begin(), containers->end(), needs_it))
+    co_return Error(errc::declined,
+                    "the network " + name + " is outdated on " + daemon.name() +
+                        ", and is replaced once no container there is attached to it");
   const auto removed = co_await daemon.remove("/networks/" + find_text(own, "Id"));
-  if (removed) co_return true;
-  co_return Error(errc::declined, "the network " + name + " is outdated on " + daemon.name() +
-                                      ", and is replaced once no container there uses it: " +
-                                      removed.error().message);
+  if (!removed) co_return removed.error();
+  co_return true;
 }
 
 }  // namespace
 
-json definition_of(const engine_api::NetworkSearch& network) {
-  const auto found = std::ranges::find(network.answers, 200, &engine_api::HostAnswer::status);
-  if (found == network.answers.end()) return {};
+json definition_of(const engine_api::NetworkSearch& network, const json& previous) {
+  auto holders = holders_by_vni(network);
+  const auto rank = [&holders,
+                     before = vni_of_network(previous)](const engine_api::HostAnswer& answer) {
+    const std::uint32_t vni = engine_api::vni_in(answer.body);
+    return std::tuple(answer.status == 200, holders[vni], vni == before);
+  };
+  const auto found = std::ranges::max_element(network.answers, {}, rank);
+  if (found == network.answers.end() || found->status != 200) return {};
   return json_or_null(engine_api::create_body_of(found->body, true));
 }
 

@@ -8,8 +8,9 @@
 
 namespace dockherd::agent {
 
-/// For TaskRevision::network_definitions. Null when no host has the network. Pure.
-json definition_of(const engine_api::NetworkSearch& network);
+/// For TaskRevision::network_definitions. Null when no host has the network. Where hosts have
+/// different ones of that name, it is that of most hosts, and in a tie the `previous` one. Pure.
+json definition_of(const engine_api::NetworkSearch& network, const json& previous = {});
 
 /// Creates those networks of the revision that this host lacks, and replaces outdated ones.
 asio::awaitable<Result<void>> provide_networks(const Daemons& daemons,
