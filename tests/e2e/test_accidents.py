@@ -301,7 +301,7 @@ def test_a_copied_image_survives_a_power_cut_and_doctor_names_a_server_that_has_
 @pytest.mark.long  # The first test has a database that is stopped.
 def test_a_server_that_shuts_itself_down_is_restarted_and_a_script_of_its_image_is_not(tmp_path: pathlib.Path) -> None:
     server = "httpd -p 5432; sleep 3"
-    services = {name: {"image": "base", "command": ["sh", "-c", f"echo run; {script}"], **more} for name, script, more in (
+    services = {name: {"image": "base", "command": ["sh", "-c", f"echo run; {script}"], "volumes": ["/data"], **more} for name, script, more in (
         ("db", server, {}), ("seed", "sleep 3", {}), ("once", server, {"restart": "on-failure"}))}
     (tmp_path / "compose.yaml").write_text(json.dumps({"services": services}))
     with shop_herd(1, tmp_path) as shop:
@@ -312,7 +312,7 @@ def test_a_server_that_shuts_itself_down_is_restarted_and_a_script_of_its_image_
         def runs_of(name: str) -> int:
             return int(shop.docker("service", "logs", "--raw", f"app_{name}").out.count("run"))
         until(lambda: runs_of("db") >= 3, 60, interval=0.5)
-        assert (runs_of("seed"), runs_of("once")) == (1, 1)
+        throughout(lambda: (runs_of("db"), runs_of("seed"), runs_of("once")) == (3, 1, 1), 8)
 
 
 @pytest.mark.long  # The first test has a power cut with a database.

@@ -13,6 +13,9 @@ namespace {
 /// A successor without a health check counts as ready when it has run for so long.
 constexpr std::chrono::seconds ready_without_check{2};
 constexpr std::chrono::milliseconds shortest_restart_delay{100}, move_look{250}, volume_look{100};
+/// What keeps exiting by itself is a script after all, though it has listened on a port.
+constexpr int max_quick_exits = 3;
+constexpr std::chrono::hours quick_exit_within{1};
 
 TaskPlan reported(TaskMemory& memory, std::string state, std::string error = "",
                   TaskPlan plan = {}) {
@@ -39,7 +42,11 @@ void note_end(const TaskSight& sight, TaskMemory& memory, const std::string& err
   // One that was found stopped, as after a boot, starts at once and has not failed. Its exit code
   // may be a server's answer to the shutdown, and so does not say that it is done.
   const bool was_seen = memory.started.has_value();
-  const bool was_interrupted = policy.is_guessed && (memory.was_stopped || memory.is_server);
+  if (was_seen && error.empty() && !memory.was_stopped)
+    memory.quick_exits =
+        sight.now - *memory.started < quick_exit_within ? memory.quick_exits + 1 : 0;
+  const bool is_server = memory.is_server && memory.quick_exits < max_quick_exits;
+  const bool was_interrupted = policy.is_guessed && (memory.was_stopped || is_server);
   const bool is_done = error.empty() && ((was_seen && !was_interrupted) || sight.is_job);
   const bool restarts =
       (policy.condition == "any" || (policy.condition == "on-failure" && !is_done)) &&
@@ -147,6 +154,9 @@ std::optional<TaskContainer> task_container_of(const docker_client::ContainerSum
       container.addresses[network] =
           address + "/" + std::to_string(amount_at(endpoint, {"IPPrefixLen"}));
   }
+  for (const json& mount : member_at(entry, {"Mounts"}))
+    container.has_volumes |=
+        find_text(mount, "Type") == "volume" || member_at(mount, {"RW"}) == true;
   std::set<json> ports;  // Each is listed for IPv4 and for IPv6, and in any order.
   for (const json& port : member_at(entry, {"Ports"})) {
     if (find_text(port, "Type") == "tcp")

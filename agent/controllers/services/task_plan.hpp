@@ -23,7 +23,8 @@ struct TaskContainer {
   std::map<std::string, std::string> addresses;  ///< See TaskReport.
   json ports = json::array();
   std::set<std::uint16_t> exposed_ports;  ///< Those for TCP, as its image declares them.
-  bool is_arriving = false;               ///< A move is bringing it here.
+  bool has_volumes = false;
+  bool is_arriving = false;  ///< A move is bringing it here.
 
   bool runs() const { return state == "running" || state == "paused"; }
 };
@@ -53,7 +54,8 @@ struct TaskMemory {
   TaskReport report;
   bool is_prepared = false, had_container = false, was_unhealthy = false;
   bool was_stopped = false;  ///< From outside, so an exit code of 0 does not mean that it is done.
-  bool is_server = false;    ///< It has accepted a connection, and so is never done.
+  bool is_server = false;    ///< It has accepted a connection, so it is not expected to complete.
+  int quick_exits = 0;       ///< In a row, with 0 and by itself.
   std::optional<TaskRejection> rejection;  ///< Why the last step has failed.
   std::optional<TimePoint> started, ready, restart_at;
   std::deque<TimePoint> restarts;

@@ -80,8 +80,8 @@ void TaskRunner::note_signal(const docker_client::DockerEvent& event) {
 void TaskRunner::probe_if_due(const std::shared_ptr<Running>& running,
                               const TaskContainer& container, Round& round) {
   const TaskMemory& memory = running->memory;
-  if (memory.is_server || !memory.started || container.exposed_ports.empty() ||
-      container.addresses.empty())
+  if (memory.is_server || !memory.started || !container.has_volumes ||
+      container.exposed_ports.empty() || container.addresses.empty())
     return;
   const TimePoint now = herd_.clock.now();
   if (now >= running->next_probe) {
