@@ -55,9 +55,11 @@ std::string why_not(const HerdFacts& herd, const Newcomer& host) {
       herd.hosts.contains(facts.hostname) && member(herd.hosts[facts.hostname], "ssh") != host.ssh;
   if (facts.key.empty() && (is_in_use || is_anothers))
     return "the herd has another host " + facts.hostname + ": give this one a name by --name";
-  if (facts.has_records && facts.package.empty() && !herd.key.empty())
+  if (facts.has_records && facts.package.empty() && !herd.key.empty() &&
+      !herd.hosts.contains(facts.hostname))
     return "it still has the records of an earlier herd, whose services would start in this one. "
-           "To delete them, run there: docker volume rm $(docker volume ls -q -f "
+           "To bring them along, install the package there first. To delete them, run there: "
+           "docker volume rm $(docker volume ls -q -f "
            "name=dockherd-card-)";
   return "";
 }
