@@ -339,6 +339,7 @@ def test_a_host_that_has_missed_a_down_and_an_up_replaces_its_network(tmp_path: 
     with shop_herd(3, tmp_path) as shop:
         shop.labels = {}
         shop.open_on("host2")
+        until(lambda: "shop_default" in shop.hosts["host1"].docker("network", "ls"), 30)
         shop.docker("network", "create", "plain")
         shop.hosts["host1"].shut_down()
         shop.until_lost("host1")
