@@ -282,6 +282,16 @@ std::vector<std::string> told_by_any(const json& nodes, std::string_view key) {
   return {all.begin(), all.end()};
 }
 
+Finding divided_network(const std::string& host, const std::string& name) {
+  return {
+      "networks",
+      Verdict::problem,
+      "the network " + name + " on " + host +
+          " is not connected to the one of that name on other hosts",
+      "It was created twice. To give up this one, remove its containers on " + host + ", and run:",
+      {"docker network rm " + host + "/" + name}};
+}
+
 /// Says nothing of herds in which no host has dockherd-net, nor of hosts that do not answer.
 Findings check_networks(const json& nodes) {
   const std::vector<std::string> answering = answering_hosts(nodes);
@@ -361,16 +371,6 @@ Findings check_access(const json& nodes) {
       {"access", Verdict::warning, host_list(hosts) + ": " + warning,
        "Unless you trust everybody in that network take \"insecure\" out of conf.json, and give "
        "the herd a key, and users or a client CA."}};
-}
-
-Finding divided_network(const std::string& host, const std::string& name) {
-  return {
-      "networks",
-      Verdict::problem,
-      "the network " + name + " on " + host +
-          " is not connected to the one of that name on other hosts",
-      "It was created twice. To give up this one, remove its containers on " + host + ", and run:",
-      {"docker network rm " + host + "/" + name}};
 }
 
 }  // namespace
