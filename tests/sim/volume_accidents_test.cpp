@@ -120,6 +120,22 @@ TEST(VolumeAccidents, lose_no_surviving_data_for_many_seeds) {
     EXPECT_THAT(VolumeAccidents(seed).run(3), testing::IsEmpty()) << "seed " << seed;
 }
 
+TEST(Standby, a_host_that_has_lost_its_records_and_boots_alone_does_not_undo_a_failover) {
+  StandbySimulation simulation(1, true, 1);
+  SimHost& old = simulation.world.host(simulation.primary);
+  simulation.power_off(old);
+  old.state.entries.clear();
+  simulation.run_for(60s);
+  const auto writers = simulation.writers();
+  simulation.world.split({old.hostname()});
+  old.start_agent();
+  simulation.run_for(10s);
+  simulation.heal();
+  simulation.run_for(40s);
+  EXPECT_EQ(simulation.writers(), writers);
+  EXPECT_THAT(simulation.complaints(1), testing::IsEmpty());
+}
+
 }  // namespace
 
 }  // namespace dockherd::sim

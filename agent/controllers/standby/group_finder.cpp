@@ -1,6 +1,8 @@
 #include "agent/controllers/standby/group_finder.hpp"
 
 #include "agent/controllers/leader.hpp"
+#include "agent/controllers/services/secret.hpp"
+#include "agent/controllers/services/service.hpp"
 #include "agent/controllers/standby/cluster_files.hpp"
 #include "agent/controllers/standby/volume_places.hpp"
 #include "agent/runtime/replace/move_plan.hpp"
@@ -43,6 +45,8 @@ GroupFinder::GroupFinder(Herd& herd, Store& store, VolumeBook& book, MountedVolu
     due_ = std::min(due_.value_or(TimePoint::max()), herd_.clock.now() + survey_delay);
     controller_.wake();
   };
+  herd.events.peer_joined.connect(
+      [this](const NodeId&) { met_first_peer_ = met_first_peer_.value_or(herd_.clock.now()); });
   mounted.changed.connect(survey_soon);
   book.changed.connect(survey_soon);
   herd.events.volume_removed.connect([this](const std::string& name) {
@@ -203,6 +207,15 @@ void GroupFinder::describe(VolumeGroup& group, const VolumeNames& volumes, const
   group.owner = owners.size() == 1 ? *owners.begin() : "";
 }
 
+/// An agent that has lost its database, and has not heard from the others yet, looks like a herd of
+/// one. A record that it created would replace the herd's, and undo a failover.
+bool GroupFinder::may_have_lost_its_records() const {
+  if (met_first_peer_) return herd_.clock.now() < *met_first_peer_ + records_known_after;
+  // Only users create these.
+  return store_.all(services_prefix).empty() && store_.all(secrets_prefix).empty() &&
+         store_.all(volume_labels_prefix).empty();
+}
+
 asio::awaitable<Result<void>> GroupFinder::create(VolumeNames volumes, const Seen& seen) {
   // By a volume's name, so that only one of two hosts with such a volume gets the record.
   std::string key = volume_groups_prefix +
@@ -214,6 +227,8 @@ asio::awaitable<Result<void>> GroupFinder::create(VolumeNames volumes, const See
   group.id = hex_of(herd_.random()).substr(0, 12);
   group.primary = herd_.settings.hostname;
   describe(group, volumes, seen);
+  if (group.policy().standbys > 0 && may_have_lost_its_records())
+    co_return Error(errc::declined, herd_.settings.hostname + " has met no other host");
   group.note_used_hosts();
   const RecordEdit edit = [&group](json& body) {
     if (body.is_null()) body = group;
@@ -224,6 +239,7 @@ asio::awaitable<Result<void>> GroupFinder::create(VolumeNames volumes, const See
 
 asio::awaitable<Result<void>> GroupFinder::survey() {
   const KeyedMutex::Lock lock = co_await surveying_.lock("");
+  if (met_first_peer_) co_await herd_.clock.sleep_until(*met_first_peer_ + records_known_after);
   const std::vector<GroupVersion> own = own_groups();
   Seen seen;
   Result<void> done = co_await mounted_.catch_up();

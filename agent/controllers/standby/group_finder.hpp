@@ -43,6 +43,7 @@ class GroupFinder {
                                                Seen& seen);
   asio::awaitable<Result<void>> look_at_users(Seen& seen);
   void describe(VolumeGroup& group, const VolumeNames& volumes, const Seen& seen) const;
+  bool may_have_lost_its_records() const;
   asio::awaitable<Result<void>> create(VolumeNames volumes, const Seen& seen);
   void warn(const Seen& seen);
 
@@ -53,6 +54,7 @@ class GroupFinder {
   const PrimaryGuard& guard_;
   ControlLoop& loop_;
   ControlLoop::Controller& controller_;
+  std::optional<TimePoint> met_first_peer_;
   KeyedMutex surveying_;
   std::optional<TimePoint> due_;
   std::vector<Store::Version> labels_set_;
