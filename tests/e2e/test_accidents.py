@@ -143,13 +143,18 @@ def test_a_prune_at_the_primary_spares_the_standby_and_an_order_removes_it(tmp_p
         assert "shop_rows" in shop.hosts["host1"].docker("volume", "prune", "-f")
         shop.until_doctor_says("dockherd failover shop_rows")
         shop.hosts["host1"].docker("volume", "create", "shop_rows")
+        shop.agent("host1").stop()
+        shop.repair()
         shop.docker("volume", "rm", "shop_rows")  # An empty one, so this says nothing about the last copy.
         throughout(lambda: row in shop.rows_on_disks(), 4)
         shop.dockherd("failover", "-y", "shop_rows")
         shop.deploy()
         shop.until_it_serves(row)
         shop.current("shop_rows")
-        shop.dockherd("down", "shop", "--volumes")
+        shop.dockherd("down", "shop")
+        shop.agent("host2").stop()
+        shop.repair()
+        shop.docker("volume", "rm", "shop_rows")  # Before the new agent has checked it.
         until(lambda: not shop.rows_on_disks(), 30, what="the standby is removed")
 
 

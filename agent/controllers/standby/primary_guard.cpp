@@ -47,10 +47,7 @@ PrimaryGuard::PrimaryGuard(Herd& herd, Store& store, LocalStore& local, VolumeBo
   daemons.api().volume_removed_by_order.connect(std::bind_front(&PrimaryGuard::note_order, this));
   // The daemon may have another disk now.
   herd.events.daemon_returned.connect([this] {
-    for (const auto& [id, entry] : guarded_) {
-      entry->checked = 0;
-      entry->intact_until.clear();
-    }
+    for (const auto& [id, entry] : guarded_) entry->checked = 0;
     controller_.wake();
   });
 }
@@ -76,6 +73,10 @@ asio::awaitable<void> PrimaryGuard::load() {
     entry->note = entry->stored = *note;
     entry->stored_as = stored.name;
     entry->needs_thaw = true;
+    entry->intact_until.clear();
+    for (const std::string& volume : note->volumes) {
+      if (note->is_intact) entry->intact_until[volume] = TimePoint::max();
+    }
     entry->lease.inherit(herd_.clock.now(), std::chrono::seconds(note->failover_after));
   }
   is_loaded_ = true;
@@ -123,7 +124,8 @@ std::optional<Duration> PrimaryGuard::reconcile() {
   for (const auto& [key, group] : book_.all()) {
     if (group->primary != herd_.settings.hostname || guarded_.contains(group->id)) continue;
     const Entry entry = guarded_[group->id] = std::make_shared<Guarded>();
-    entry->note = {key, group->id, group->epoch, 0, volume_names(*group), group->record->hosts, {}};
+    entry->note = {key, group->id, group->epoch, 0, volume_names(*group), group->record->hosts,
+                   {},  false};
     entry->needs_thaw = group->renewals > 0 && !group->needs_home;
     entry->lease.inherit(now, std::chrono::seconds(group->failover_after));
   }
@@ -219,6 +221,7 @@ void PrimaryGuard::tend(const Entry& entry, const GroupVersion& group) {
     loop_.begin("stop/" + id, stop_all(entry, std::nullopt));
   guarded.note.hosts = group->record->hosts;
   if (!group->standby_on(guarded.newer_on)) guarded.newer_on.clear();
+  if (guarded.checked == group->epoch) guarded.note.is_intact = !has_lost_volumes(*group);
   if (guarded.is_in_doubt && guarded.suspension.expired() && loop_.is_free("primary/" + id)) {
     guarded.is_in_doubt = false;
     guarded.confirmed = 0;

@@ -26,10 +26,12 @@ struct PrimaryNote {
   std::set<std::string> volumes;
   std::vector<std::string> hosts;    ///< Those of the record.
   std::vector<std::string> stopped;  ///< Containers that are to be started again.
+  bool is_intact = true;  ///< No volume was lost or outdated when they were last checked.
 
   bool operator==(const PrimaryNote&) const = default;
 };
-DOCKHERD_JSON_STRUCT(PrimaryNote, key, id, epoch, failover_after, volumes, hosts, stopped)
+DOCKHERD_JSON_STRUCT(PrimaryNote, key, id, epoch, failover_after, volumes, hosts, stopped,
+                     is_intact)
 
 class PrimaryGuard {
  public:
