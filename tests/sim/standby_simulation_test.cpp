@@ -128,6 +128,17 @@ TEST(Standby, a_handover_can_be_taken_back_whenever_the_new_host_is_lost) {
   }
 }
 
+TEST(Standby, fails_back_by_itself_when_the_new_host_is_lost_during_a_handover) {
+  StandbySimulation simulation(1, true, 1);
+  SimHost& old = simulation.world.host(simulation.primary);
+  simulation.world.send(old, {{"action", "failover"}, {"name", "db"}});
+  const auto is_handed_over = [&] { return simulation.primary != old.hostname(); };
+  ASSERT_TRUE(simulation.world.time.run_until(is_handed_over, simulation.world.time.now() + 30s));
+  simulation.power_off(simulation.world.host(simulation.primary));
+  simulation.run_for(70s);
+  EXPECT_TRUE(simulation.writers().contains(old.hostname()));
+}
+
 TEST(StandbyChecker, finds_two_writers_where_an_agent_stays_dead) {
   StandbySimulation simulation(1, true, 1);
   simulation.world.host(simulation.writers().begin()->first).end_agent(Ending::killed);

@@ -122,7 +122,10 @@ void fail_over(VolumeGroup& group, const FailoverChoice& choice, bool is_copied,
   std::erase_if(group.standbys, [&](const auto& each) { return group.former_on(each.host); });
   // Its files are where its copy begins.
   if (is_copied && group.policy().standbys > 0) group.standbys.push_back({group.primary});
+  const std::int64_t failover_after = group.failover_after;
   group.give_to(choice.host);
+  // The new primary starts nothing before its first renewal, so it can be failed over from at once.
+  if (!choice.has_moved) group.failover_after = failover_after;
   group.is_promoting = !choice.has_moved;
   group.needs_home = true;
 }

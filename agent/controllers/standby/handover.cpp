@@ -10,6 +10,7 @@ namespace {
 
 constexpr std::chrono::milliseconds moves_look{500}, successor_look_interval{100};
 constexpr std::chrono::minutes longest_takeover{2};
+constexpr std::chrono::seconds successor_lost_after{15};
 
 /// As MoveStatus has it.
 std::string id_of_move(const MoveRecord& record) {
@@ -194,11 +195,16 @@ asio::awaitable<Result<void>> Handover::switch_over(std::string volume, std::str
 }
 
 asio::awaitable<Result<void>> Handover::wait_for_takeover(GroupVersion group) {
-  for (const TimePoint deadline = herd_.clock.now() + longest_takeover;;) {
+  TimePoint last_seen = herd_.clock.now();
+  for (const TimePoint deadline = last_seen + longest_takeover;;) {
     const GroupVersion now = book_.find(group->key());
     if (now == nullptr || now->epoch != group->epoch ||
         (!now->is_promoting && !now->needs_home && !now->former_on(herd_.settings.hostname)))
       co_return Result<void>();
+    if (working_host(daemons_, group->primary)) last_seen = herd_.clock.now();
+    if (herd_.clock.now() > last_seen + successor_lost_after)
+      co_return Error(errc::peer_lost,
+                      group->primary + " was lost while it took over: see dockherd volume ls");
     if (herd_.clock.now() > deadline)
       co_return Error(errc::timeout,
                       group->primary + " has not taken over yet: see dockherd volume ls");
