@@ -207,9 +207,9 @@ json leftover_row(const std::string& host, const CopyNote& copy) {
   json row = empty_volume_row(group.copy_volume());
   row["host"] = host;
   row["problems"].push_back("it is a standby's copy of " + copy.volumes +
-                            ", of which the herd has no record. If it is not needed, remove the "
-                            "container dockherd-standby-" +
-                            copy.id + "-… and then this volume");
+                            ", of which the herd has no record. If it is not needed, run on " +
+                            host + ": docker ps -aq -f volume=" + group.copy_volume() +
+                            " | xargs -r docker rm -f; docker volume rm " + group.copy_volume());
   return row;
 }
 
