@@ -146,6 +146,7 @@ def test_a_prune_at_the_primary_spares_the_standby_and_an_order_removes_it(tmp_p
         shop.agent("host1").stop()
         shop.repair()
         shop.docker("volume", "rm", "shop_rows")  # An empty one, so this says nothing about the last copy.
+        shop.until_doctor_says("dockherd failover shop_rows")
         throughout(lambda: row in shop.rows_on_disks(), 4)
         shop.dockherd("failover", "-y", "shop_rows")
         shop.deploy()
@@ -306,8 +307,9 @@ def test_a_copied_image_survives_a_power_cut_and_doctor_names_a_server_that_has_
 @pytest.mark.long  # The first test has a database that is stopped.
 def test_a_server_that_shuts_itself_down_is_restarted_and_a_script_of_its_image_is_not(tmp_path: pathlib.Path) -> None:
     server = "httpd -p 5432; sleep 3"
-    services = {name: {"image": "base", "command": ["sh", "-c", f"echo run; {script}"], "volumes": ["/data"], **more} for name, script, more in (
-        ("db", server, {}), ("seed", "sleep 3", {}), ("once", server, {"restart": "on-failure"}))}
+    services = {name: {"image": "base", "command": ["sh", "-c", f"echo run; {script}"], "volumes": ["/data"]}
+                for name, script in (("db", server), ("seed", "sleep 3"), ("once", server))}
+    services["once"]["restart"] = "on-failure"
     (tmp_path / "compose.yaml").write_text(json.dumps({"services": services}))
     with shop_herd(1, tmp_path) as shop:
         host = shop.hosts["host1"]
