@@ -33,6 +33,10 @@ bool Record::is_unrelated_to(const Record& other) const {
   return !lineage.empty() && !other.lineage.empty() && lineage != other.lineage;
 }
 
+bool Record::may_be_unrelated_to(const Record& other) const {
+  return is_unrelated_to(other) || (hosts.size() == 1 && lineage != other.lineage);
+}
+
 bool Record::supersedes(const Record& other) const {
   if (is_void != other.is_void) {
     const Record &tombstone = is_void ? *this : other, &version = is_void ? other : *this;
@@ -78,10 +82,12 @@ Result<RecordVote> vote_from(const json& answer, bool to_promise) {
   auto promised = struct_from<Stamp>(member_at(answer, {"promised"}), "its promise");
   if (!promised) return promised.error();
   RecordVote vote{yes.get<bool>(), std::move(*promised), Record()};
-  if (answer.contains("tombstone")) {
-    auto tombstone = record_from(answer["tombstone"], "its tombstone");
-    if (!tombstone) return tombstone.error();
-    vote.tombstone = std::move(*tombstone);
+  for (const auto& [name, member] :
+       {std::pair{"tombstone", &vote.tombstone}, {"heard", &vote.heard}}) {
+    if (!answer.contains(name)) continue;
+    auto version = record_from(answer[name], "a version in its vote");
+    if (!version) return version.error();
+    *member = std::move(*version);
   }
   if (!vote.yes || !to_promise) return vote;
   auto record = record_from(member_at(answer, {"card"}), "its copy");
@@ -121,12 +127,14 @@ RecordReading read_copies(const Record& expected, const std::map<std::string, Re
   std::set<std::string> answered, reliable;
   for (const auto& [host, vote] : votes) {
     answered.insert(host);
-    if (vote.is_reliable) reliable.insert(host);
     if (!vote.record.key.empty() && vote.record.supersedes(expected) &&
         vote.record.supersedes(*newest))
       newest = &vote.record;
   }
   if (newest->is_void) return {*newest, newest->is_agreed_by(answered, forgotten)};
+  for (const auto& [host, vote] : votes) {
+    if (vote.is_reliable && !vote.record.may_be_unrelated_to(*newest)) reliable.insert(host);
+  }
   // Somebody has started a later era, so any single host may have gone on without the others.
   if (era > newest->stamp.era()) reliable.clear();
   return {*newest, newest->is_known_to(answered, reliable, forgotten),

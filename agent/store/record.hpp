@@ -55,6 +55,8 @@ struct Record {
   void move_to(std::vector<std::string> next);
 
   bool is_unrelated_to(const Record& other) const;
+  /// Also true if a single host may have created it, while `other` has no lineage to compare with.
+  bool may_be_unrelated_to(const Record& other) const;
   /// By stamp, except that an old tombstone never removes an unrelated record of the same key.
   bool supersedes(const Record& other) const;
 
@@ -97,6 +99,7 @@ struct RecordVote {
   /// The host has a copy, and no reason to believe that it has lost a later one.
   bool is_reliable = false;
   Record tombstone = {};  ///< A void removal that it remembers; else empty.
+  Record heard = {};      ///< The version that it has heard of, if it has no copy; else empty.
 };
 
 /// Fails for anything but a whole answer: a damaged one must not count as "I hold nothing".
@@ -107,6 +110,9 @@ struct RecordReading {
   Record newest;             ///< Its body is null when the record was removed, or never existed.
   bool is_complete = false;  ///< No other host can have a later version that counts.
   bool overrides_forgotten = false;  ///< It is complete only because hosts were forgotten.
+  /// It must not spread from its only host yet, as a new host has not said what it knows of the
+  /// key.
+  bool stays_on_one_host = false;
 };
 
 /// `expected` is the newest version that the writer has heard of. If there is none, it is void and

@@ -14,6 +14,7 @@ constexpr unsigned record_tries = 8;
 /// A host that stays away for so long is replaced, so that the next loss finds three replicas
 /// again.
 constexpr std::chrono::seconds longest_absence_of_a_replica{30};
+constexpr std::chrono::seconds spreading_retry_delay{2};
 constexpr std::size_t most_record_bytes = 2u << 20;
 
 Result<RecordVote> vote_in(const Result<json>& answer, bool to_promise) {
@@ -71,6 +72,8 @@ bool RecordWriter::leads(const Record& record) const {
 std::vector<std::string> RecordWriter::next_hosts(const Record& record,
                                                   const std::set<std::string>& present) {
   const TimePoint now = herd_.clock.now();
+  if (record.hosts.size() == 1 && now < spreading_paused_until_ && !is_forgotten(record.hosts[0]))
+    return record.hosts;
   const Duration patience =
       std::min<Duration>(herd_.settings.lost_task_after, longest_absence_of_a_replica);
   std::vector<std::string> staying, away;
@@ -137,6 +140,7 @@ void RecordWriter::note_answers(const std::string& key, const StepAnswers& answe
     if (const std::int64_t era = vote->promised.era(); era > 0 && !vote->yes)
       eras_[key] = std::max(eras_[key], era);
     table_.learn(std::move(vote->tombstone));
+    table_.learn(std::move(vote->heard));
   }
 }
 
@@ -155,7 +159,13 @@ asio::awaitable<Result<RecordReading>> RecordWriter::ask_for_promises(Record exp
     return reading.is_complete && reading.newest.hosts.size() >= replicas_of_a_record &&
            (expected.is_sure || reading.newest.is_void);
   };
-  for (std::set<std::string> asked = expected.all_hosts();;) {
+  std::set<std::string> asked = expected.all_hosts();
+  // A host that has lost its disk may have created the record while the others had one already.
+  if (outgrows_one_host(expected)) {
+    for (std::string& host : next_hosts(expected, disk_.storing_hosts()))
+      asked.insert(std::move(host));
+  }
+  for (;;) {
     const auto answers =
         co_await ask_hosts(herd_, asked, "promise", question, herd_.settings.task_timeout, enough);
     note_answers(expected.key, answers);
@@ -168,6 +178,11 @@ asio::awaitable<Result<RecordReading>> RecordWriter::ask_for_promises(Record exp
     const bool needs_all = record.hosts.size() < replicas_of_a_record || !expected.is_sure;
     if (is_behind || (needs_all && is_refused_by_any(answers)))
       co_return Error(errc::peer_lost, record.key + ": others change it, too; try again");
+    if (outgrows_one_host(record) && !reading.overrides_forgotten) {
+      const auto votes = votes_in(answers, true);
+      for (const std::string& host : next_hosts(record, disk_.storing_hosts()))
+        reading.stays_on_one_host |= !votes.contains(host);
+    }
     if (reading.is_complete) co_return reading;
     const std::size_t before = asked.size();
     asked.merge(record.all_hosts());
@@ -195,16 +210,18 @@ asio::awaitable<Result<RecordReading>> RecordWriter::begin_term(std::string key,
   }
   if (expected.hosts.empty()) co_return Error(errc::daemon_down, "no daemon of the herd answers");
   for (auto era = std::max(expected.stamp.era(), eras_.contains(key) ? eras_[key] : 0);; ++era) {
-    // Any term that no host refuses is safe. The clock is a good first guess.
-    const std::int64_t guess = std::min(wall_seconds(herd_) * 1'000, terms_per_era / 2);
+    // Any term that no host refuses is safe. The clock is a good first guess. A single host guesses
+    // far lower, so that its record loses against one with the same key that several hosts have.
+    const std::int64_t terms_per_second = expected.all_hosts().size() == 1 ? 1 : 1'000;
+    const std::int64_t guess = std::min(wall_seconds(herd_) * terms_per_second, terms_per_era / 2);
     term_ = std::max({term_, expected.stamp.term % terms_per_era, guess}) + 1;
     const Stamp term{era * terms_per_era + term_, herd_.self().short_hex(), 0};
     auto asking = ask_for_promises(expected, term);
     auto reading = co_await std::move(asking);
     if (!reading) co_return reading;
     Record& record = reading->newest;
-    if ((reading->overrides_forgotten || outgrows_one_host(record)) && era == record.stamp.era())
-      continue;
+    const bool spreads = outgrows_one_host(record) && !reading->stays_on_one_host;
+    if ((reading->overrides_forgotten || spreads) && era == record.stamp.era()) continue;
     if (record.stamp == Stamp()) record.lineage = hex_of(herd_.random());
     record.stamp = term;
     co_return reading;
@@ -245,19 +262,22 @@ asio::awaitable<Result<void>> RecordWriter::try_change(std::string key, RecordEd
   const std::int64_t meetings = table_.meetings();
   Record record = table_.last_of(key);
   const bool goes_on = leads(record) && !written_[key].is_spent && !outgrows_one_host(record);
-  bool overrides_forgotten = false;
+  bool overrides_forgotten = false, may_move = record.hosts.size() > 1;
   if (!goes_on) {
     auto reading = co_await begin_term(key, std::move(hosts));
     if (!reading) co_return reading.error();
     record = std::move(reading->newest);
     overrides_forgotten = reading->overrides_forgotten;
+    may_move = !reading->stays_on_one_host;
+    if (!may_move) spreading_paused_until_ = herd_.clock.now() + spreading_retry_delay;
   }
   if (auto done = edit(record.body); !done) co_return done.error();
   if (dump_json(record.body).size() > most_record_bytes)
     co_return Error(errc::too_large, key + " has more than 2 MiB");
   if (!record.former.empty()) {
     if (goes_on) record.former.clear();
-  } else if (auto next = next_hosts(record, disk_.storing_hosts()); next != record.hosts) {
+  } else if (auto next = next_hosts(record, disk_.storing_hosts());
+             may_move && next != record.hosts) {
     record.move_to(std::move(next));
   }
   ++record.stamp.count;

@@ -72,6 +72,7 @@ class RecordWriter {
   std::map<std::string, Written> written_;
   KeyedMutex writing_;  // One write of a record at a time.
   std::map<std::string, TimePoint> away_since_;
+  TimePoint spreading_paused_until_{};  // For records on a single host.
   std::set<std::string> forgotten_;
 };
 

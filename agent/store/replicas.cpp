@@ -151,7 +151,7 @@ void Replicas::catch_up(const Record& record) {
   Replica& copy = held->copy;
   if (copy.record.stamp >= record.stamp) return;
   // This host may have accepted a later version on a disk that it no longer has.
-  if (copy.record.key.empty()) distrust(record.key);
+  if (copy.record.key.empty() || copy.record.may_be_unrelated_to(record)) distrust(record.key);
   copy.promised = std::max(copy.promised, record.stamp);
   copy.record = record;
   copy.record.is_sure = false;  // It may be outdated by the time that it is loaded.

@@ -9,6 +9,13 @@ bool Store::needs_catching_up(const Record& record) const {
          !replicas_.is_reliable(record.key);
 }
 
+asio::awaitable<Result<json>> Store::vote(bool takes, Record record) {
+  const Version heard = takes || replicas_.find(record.key) != nullptr ? nullptr : find(record.key);
+  auto answer = co_await replicas_.vote(takes, std::move(record));
+  if (answer && heard) (*answer)["heard"] = *heard;
+  co_return answer;
+}
+
 StoreHealth Store::health() const {
   StoreHealth health;
   health.write_failure = local_.failure();

@@ -70,9 +70,7 @@ class Store {
   bool is_forgotten(const std::string& host) const { return writer_.is_forgotten(host); }
 
   /// Answers a writer; see Replicas.
-  asio::awaitable<Result<json>> vote(bool takes, Record record) {
-    return replicas_.vote(takes, std::move(record));
-  }
+  asio::awaitable<Result<json>> vote(bool takes, Record record);
 
  private:
   Herd& herd_;

@@ -174,6 +174,48 @@ TEST(StoreAccidents, an_empty_or_outdated_disk_makes_no_quorum_with_a_host_that_
   }
 }
 
+TEST(StoreAccidents, what_an_empty_host_creates_alone_does_not_replace_the_record_of_the_herd) {
+  for (std::uint64_t seed = 0; seed < 12; ++seed) {
+    RecordHerd herd(seed, std::array{2, 3, 5, 5}[seed % 4]);
+    const auto body_at = [&](SimHost& host) {
+      return host.process().node().store().last_of(herd.key).body;
+    };
+    ASSERT_TRUE(herd.appends(herd.host(1)));
+    const json wanted = body_at(herd.host(1));
+    SimHost& empty = herd.world.any_host();
+    herd.world.split({empty.hostname()});
+    herd.boot_from(empty, {});
+    herd.simulation.create(empty, herd.key);
+    ASSERT_FALSE(body_at(empty).is_null());
+    // The first host that it meets may have no copy of the record.
+    herd.world.heal();
+    herd.world.split({empty.hostname(), herd.world.any_host().hostname()});
+    herd.world.time.run_for(10s);
+    herd.world.heal();
+    herd.world.time.run_for(20s);
+    for (const auto& host : herd.world.hosts) EXPECT_EQ(body_at(*host), wanted) << "seed " << seed;
+  }
+}
+
+TEST(StoreAccidents, a_new_host_with_a_full_disk_does_not_block_the_records_of_a_single_host) {
+  RecordHerd herd(1, 2);
+  SimHost &added = herd.host(1), &single = herd.host(2);
+  const auto record = [&] { return single.process().node().store().last_of(herd.key); };
+  added.end_agent(Ending::power_off);
+  herd.boot_from(single, {});
+  herd.simulation.create(single, herd.key);
+  herd.world.split({added.hostname()});
+  herd.boot_from(added, {});
+  added.state.is_full = true;
+  herd.world.heal();
+  herd.world.time.run_for(10s);
+  EXPECT_TRUE(herd.appends(single));
+  EXPECT_EQ(record().hosts.size(), 1u);
+  added.state.is_full = false;
+  herd.world.time.run_for(20s);
+  EXPECT_EQ(record().hosts.size(), 2u);
+}
+
 TEST(StoreAccidents, a_removal_frees_its_replicas_when_the_last_host_has_returned) {
   RecordHerd herd(1, 3);
   const auto has_replica = testing::Contains(testing::Key(testing::StartsWith("dockherd-card-")));

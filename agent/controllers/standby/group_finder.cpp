@@ -208,7 +208,7 @@ void GroupFinder::describe(VolumeGroup& group, const VolumeNames& volumes, const
 }
 
 /// An agent that has lost its database, and has not heard from the others yet, looks like a herd of
-/// one. A record that it created would replace the herd's, and undo a failover.
+/// one. It must not mark a volume as its own, since that volume may have failed over.
 bool GroupFinder::may_have_lost_its_records() const {
   if (met_first_peer_) return herd_.clock.now() < *met_first_peer_ + records_known_after;
   // Only users create these.
