@@ -22,9 +22,15 @@ namespace dockherd::engine_api {
 namespace {
 
 constexpr std::chrono::seconds versions_fresh_for{2};
+constexpr std::chrono::milliseconds first_answer_poll_interval{10};
 constexpr std::size_t most_warnings = 16;  // About names that several containers have.
 /// The member that an agent adds to its daemon's information, for other agents.
 constexpr std::string_view reserved_key = "Dockherd";
+
+/// True in the first moments after the agent's start, until the daemon has answered or failed to.
+bool awaits_first_answer(const HerdNode& node) {
+  return !node.daemon_up && node.daemon_error.empty();
+}
 
 HerdView herd_view(const ApiContext& context) {
   HerdView view;
@@ -92,6 +98,10 @@ void cap_api_version(std::string& body, const std::string& newest) {
 }  // namespace
 
 asio::awaitable<void> SystemCalls::ping(ApiRequest& request) {
+  // Clients keep the API version that they read here, and it depends on the daemon's.
+  const TimePoint deadline = context_.task_deadline();
+  while (awaits_first_answer(context_.herd.self()) && context_.clock.now() < deadline)
+    co_await context_.clock.sleep_for(first_answer_poll_interval);
   http::HeaderList headers = own_headers(context_.herd, "text/plain; charset=utf-8");
   // Docker commands before 23.0 read here which builder is the default.
   if (has_buildkit_by_default(context_.herd)) headers.emplace_back("Builder-Version", "2");

@@ -2,6 +2,7 @@
 full. Whoever asks is told in time, with the host's name, and the other hosts go on."""
 
 import json
+import pathlib
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -206,3 +207,13 @@ def test_a_full_disk_is_said_by_name_and_the_other_hosts_take_what_is_new(full):
         reply = agent.request("POST", "/containers/create", on_it,
                               {"Content-Type": "application/json"})
         assert reply.status == 201, reply
+
+
+def test_the_first_ping_after_a_start_has_the_daemon_s_api_version(tmp_path: pathlib.Path) -> None:
+    faults = tmp_path / "faults"
+    with LoopbackHerd(1, daemons=[("--faults", str(faults))], conf={"taskTimeout": 20000}) as herd:
+        (agent,) = herd.agents
+        agent.stop()
+        faults.write_text("slow:1000 /version\n")
+        agent.start()
+        assert agent.get("/_ping").headers["Api-Version"] == "1.41"
