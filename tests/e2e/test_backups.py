@@ -3,6 +3,7 @@
 import json
 import pathlib
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -85,6 +86,17 @@ def test_a_restore_stops_and_starts_the_containers(standbys: Standbys, tmp_path:
     assert "stopping its containers" in standbys.dockherd("volume", "restore", "-y", "db").err
     assert running(standbys.hosts["host1"]) == ["db"] and until(lambda: standbys.starts("db")[1:])[0][0] == rows
     assert read_volume(standbys.hosts["host1"], standbys.kept("db")["name"], "rows").count("row") > rows
+
+
+@pytest.mark.long  # The first test has backup and restore.
+def test_a_backup_waits_for_one_that_is_under_way(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+    give_repository(standbys, tmp_path / "repository")
+    standbys.write("db", **{"dockherd.standby": "0"})
+    with ThreadPoolExecutor() as pool:
+        snapshots = {done.text for done in pool.map(lambda _: standbys.dockherd("volume", "backup", "db"), range(2))}
+    assert len(snapshots) == 2
+    for snapshot in snapshots:
+        assert "row" in restic(tmp_path / "repository", "dump", snapshot, "/dockherd/volumes/db/rows")
 
 
 @pytest.mark.long  # The first test has backup and restore.
@@ -202,7 +214,7 @@ def test_volumes_are_restored_after_their_container_was_removed(standbys: Standb
     snapshot = standbys.dockherd("volume", "backup", "db", user=user).text
     standbys.docker("rm", "-f", "db")
     until(lambda: "state" not in standbys.volume("db"), 30, what="the backup's record is gone", interval=0.3)
-    owners = {name: row["owner"] for name, row in standbys.volumes().items()}
+    owners = {name: row["owner"] for name, row in standbys.volumes().items() if not name.startswith("dockherd-storage-")}
     assert len(standbys.dockherd("volume", "restore", "-y", "db", user=user).lines) == 3
     assert read_volume(standbys.hosts["host1"], "db", "rows") == restic(tmp_path / "repository", "dump", snapshot, "/dockherd/volumes/db/rows").strip()
     assert owners.items() <= {name: row["owner"] for name, row in standbys.volumes().items()}.items()

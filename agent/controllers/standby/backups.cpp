@@ -9,6 +9,8 @@ namespace dockherd::agent {
 
 namespace {
 
+constexpr std::chrono::minutes max_backup_wait{1};
+constexpr std::chrono::milliseconds backup_poll_interval{200};
 constexpr std::chrono::seconds backups_look{1};
 
 }  // namespace
@@ -83,10 +85,20 @@ asio::awaitable<Result<json>> Backups::back_up(std::string volume, std::string s
                                                std::string user, MoveProgress& progress) {
   const auto pinned = co_await finder_.pin(volume);
   if (!pinned) co_return pinned.error();
-  if (auto may = check_owner(*pinned->group, user); !may) co_return may.error();
-  if (secret.empty()) secret = pinned->group->wanted.secret;
-  auto saved = co_await run(pinned->group, secret, false, progress);
-  if (saved) (*saved)["volumes"] = volume_names(*pinned->group);
+  // A scheduled backup may have started just now.
+  for (const TimePoint deadline = herd_.clock.now() + max_backup_wait;
+       is_under_way(*pinned->group) && herd_.clock.now() < deadline;) {
+    progress.step = "waiting for another backup";
+    co_await herd_.clock.sleep_for(backup_poll_interval);
+  }
+  const GroupVersion group = book_.find(pinned->group->key());
+  if (group == nullptr || group->id != pinned->group->id || group->epoch != pinned->group->epoch)
+    co_return Error(errc::declined,
+                    "the volume " + volume + " was moved or removed in the meantime");
+  if (auto may = check_owner(*group, user); !may) co_return may.error();
+  if (secret.empty()) secret = group->wanted.secret;
+  auto saved = co_await run(group, secret, false, progress);
+  if (saved) (*saved)["volumes"] = volume_names(*group);
   co_return saved;
 }
 
