@@ -2,11 +2,11 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <string>
 
 #include "base/clock.hpp"
 #include "base/log.hpp"
-#include "base/signal.hpp"
 #include "base/task_group.hpp"
 #include "base/turns.hpp"
 #include "docker_client/api_version.hpp"
@@ -26,6 +26,12 @@ struct ApiSettings {
   NameStyle names = NameStyle::node_prefixed;          ///< How lists show names.
   std::chrono::milliseconds task_timeout{2'500};  ///< How long a host may take for a short call.
 };
+
+/// Called for each volume that the daemon has removed.
+using VolumeRemoved = std::function<void(const std::string& volume)>;
+/// `volume` is empty for a prune.
+using BeforeVolumeRemoval =
+    std::function<asio::awaitable<VolumeRemoved>(std::string volume, TimePoint deadline)>;
 
 class NodeCaller;
 class SwarmPort;
@@ -56,8 +62,8 @@ struct ApiContext {
   Turns turns;                   ///< Splits long work into pieces.
   NodeCaller* caller;            ///< When set, call_node() uses it and not `upstreams`.
   SwarmPort* swarm;              ///< Null: there are no services.
-  /// A call through the herd, begun at that time, has removed a volume of this host.
-  Signal<const std::string&, TimePoint> volume_removed_by_order;
+  /// Awaited before a call through the herd may remove a volume of this host; may be empty.
+  BeforeVolumeRemoval before_volume_removal;
 
   bool is_swarm() const;
   TimePoint task_deadline() const { return clock.now() + settings.task_timeout; }

@@ -13,6 +13,8 @@ namespace dockherd::engine_api {
 
 namespace {
 
+constexpr std::chrono::seconds max_removal_delay{15};
+
 HostAnswer failed_answer(const std::string& hostname, const Error& error) {
   HostAnswer answer;
   answer.hostname = hostname;
@@ -39,6 +41,17 @@ asio::awaitable<Result<http::WholeResponse>> send_to_node(ApiContext& context, H
   auto headed = co_await upstream.read_final_head(deadline);
   if (!headed) co_return headed.error();
   co_return co_await upstream.read_whole(limits::upstream_response_bytes, deadline);
+}
+
+bool is_watched_removal(const ApiContext& context, const HerdNode& node, std::string_view method,
+                        std::string_view target) {
+  return node.self && context.before_volume_removal && may_remove_volumes(method, target);
+}
+
+asio::awaitable<VolumeRemoved> announce_removal(const ApiContext& context, std::string_view method,
+                                                std::string_view target) {
+  return context.before_volume_removal(find_docker_route(method, target).name,
+                                       context.clock.now() + max_removal_delay);
 }
 
 }  // namespace
@@ -76,11 +89,12 @@ asio::awaitable<void> relay_to(ApiContext& context, http_api::Exchange& exchange
                                std::string target) {
   http_api::RelayOrder order(upstream_of(context, node), passed_head(exchange, target));
   add_node_header(node, exchange.caller().principal, order.head.headers);
-  if (node.self && may_remove_volumes(exchange.method(), target)) {
-    order.on_status = [&context, &exchange, &target, began = context.clock.now()](unsigned status) {
+  if (is_watched_removal(context, node, exchange.method(), target)) {
+    const VolumeRemoved removed = co_await announce_removal(context, exchange.method(), target);
+    order.on_status = [&exchange, &target, removed](unsigned status) {
       for (const std::string& name :
            volumes_removed_by(exchange.method(), target, static_cast<int>(status), ""))
-        context.volume_removed_by_order.emit(name, began);
+        removed(name);
     };
   }
   const auto passed = co_await exchange.relay(std::move(order));
@@ -90,14 +104,14 @@ asio::awaitable<void> relay_to(ApiContext& context, http_api::Exchange& exchange
 
 asio::awaitable<Result<http::WholeResponse>> call_node(ApiContext& context, HerdNode node,
                                                        NodeCall call, TimePoint deadline) {
-  if (!node.self || !may_remove_volumes(call.method, call.target))
+  if (!is_watched_removal(context, node, call.method, call.target))
     co_return co_await send_to_node(context, std::move(node), std::move(call), deadline);
-  const TimePoint began = context.clock.now();
+  const VolumeRemoved removed = co_await announce_removal(context, call.method, call.target);
   auto response = co_await send_to_node(context, std::move(node), call, deadline);
   if (!response) co_return response;
   for (const std::string& name :
        volumes_removed_by(call.method, call.target, response->status, response->body))
-    context.volume_removed_by_order.emit(name, began);
+    removed(name);
   co_return response;
 }
 

@@ -2,6 +2,7 @@
 
 import json
 import pathlib
+import re
 
 import pytest
 
@@ -172,6 +173,63 @@ def test_a_database_without_a_standby_does_not_start_on_an_empty_volume(tmp_path
         throughout(lambda: shop.databases() == [], 5)
         shop.docker("volume", "create", "shop_rows")
         shop.until_it_serves()
+
+
+@pytest.mark.long  # Unit tests have VolumeRemovals.
+@pytest.mark.parametrize("stopped, call", [("agent", "POST /v1.41/volumes/prune"), ("daemon", "DELETE /volumes/shop_rows")])
+def test_a_removal_right_after_a_snapshot_is_restored_spares_the_newer_standby(tmp_path: pathlib.Path, stopped: str, call: str) -> None:
+    with shop_herd(2, tmp_path) as shop:
+        host = shop.hosts["host1"]
+        shop.open_on("host1")
+        shop.insert_and_copy()
+        shop.dockherd("down", "shop")
+        snapshot = host.disk.snapshot()
+        shop.deploy()
+        row = shop.insert_and_copy()
+        shop.dockherd("down", "shop")
+        host.restore(snapshot)
+        # Either way, host1 cannot find out that its volume is outdated.
+        (shop.agent("host2").stop if stopped == "agent" else shop.hosts["host2"].crash_dockerd)()
+        host.on()
+        shop.agent("host1").start()
+        throughout(lambda: "shop_rows" in host.docker("volume", "ls", "-q").split(), 5)  # Meanwhile the agent loads its records.
+        shop.herd.ask("root", 0)(*call.split())
+        assert "shop_rows" not in host.docker("volume", "ls", "-q").split()
+        shop.repair()
+        throughout(lambda: row in shop.rows_on_disks(), 15)
+        shop.until_doctor_says("dockherd failover shop_rows")
+
+
+@pytest.mark.long  # Unit tests have the rows of volumes.
+def test_a_copy_outlives_all_records_and_doctor_s_command_removes_it(tmp_path: pathlib.Path) -> None:
+    with shop_herd(2, tmp_path) as shop:
+        shop.open_on("host1")
+        row = shop.insert_and_copy()
+        shop.agent("host2").stop()
+        shop.damage_database("host2")
+        shop.hosts["host1"].reinstall()
+        shop.repair()
+        shop.until_doctor_says("run on host2: ")
+        assert row in shop.rows_on_disks()
+        (command,) = re.findall(r"run on host2: (.* docker volume rm [\w-]+)", shop.doctor())
+        processes.run(["env", f"DOCKER_HOST=unix://{shop.hosts['host2'].docker_socket}", "sh", "-ec", command])
+        assert not shop.rows_on_disks()
+        until(lambda: "run on host2" not in shop.doctor(), 60, what="doctor no longer names the copy", interval=0.5)
+
+
+@pytest.mark.long  # The simulation has it: what_an_empty_host_creates_alone_does_not_replace_the_record_of_the_herd.
+def test_a_host_that_boots_alone_with_a_damaged_database_replaces_no_record(tmp_path: pathlib.Path) -> None:
+    with shop_herd(2, tmp_path) as shop:
+        wanted = shop.docker("config", "create", "settings", "-", stdin="the herd's").text
+        shop.agent("host1").stop()
+        shop.agent("host2").stop()
+        shop.damage_database("host2")
+        shop.agent("host2").start()
+        shop.docker("swarm", "init")
+        shop.docker("config", "create", "settings", "-", stdin="created alone")
+        shop.repair()
+        until(lambda: shop.docker("config", "ls", "-q").lines == [wanted], 20, what="the herd's config is back")
+        throughout(lambda: shop.docker("config", "ls", "-q").lines == [wanted], 5)
 
 
 @pytest.mark.long  # Unit tests have the state directory.

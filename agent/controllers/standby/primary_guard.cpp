@@ -8,7 +8,7 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr std::chrono::milliseconds guard_look{250};
+constexpr std::chrono::milliseconds guard_look{250}, check_poll_interval{20};
 /// Without a database, a renewal also restores a note that was pruned.
 constexpr std::chrono::minutes renewal_without_lease{4};
 /// By then agents that are there have told of their records.
@@ -44,10 +44,10 @@ PrimaryGuard::PrimaryGuard(Herd& herd, Store& store, LocalStore& local, VolumeBo
       fence_(herd, tools, loop) {
   controller_.woken_by(book.changed).woken_by(loop.key_freed);
   herd.events.volume_removed.connect(std::bind_front(&PrimaryGuard::note_removal, this));
-  daemons.api().volume_removed_by_order.connect(std::bind_front(&PrimaryGuard::note_order, this));
+  daemons.api().before_volume_removal = std::bind_front(&PrimaryGuard::before_removal, this);
   // The daemon may have another disk now.
   herd.events.daemon_returned.connect([this] {
-    for (const auto& [id, entry] : guarded_) entry->checked = 0;
+    for (const auto& [id, entry] : guarded_) entry->forget_check();
     controller_.wake();
   });
 }
@@ -73,40 +73,77 @@ asio::awaitable<void> PrimaryGuard::load() {
     entry->note = entry->stored = *note;
     entry->stored_as = stored.name;
     entry->needs_thaw = true;
-    entry->intact_until.clear();
-    for (const std::string& volume : note->volumes) {
-      if (note->is_intact) entry->intact_until[volume] = TimePoint::max();
-    }
     entry->lease.inherit(herd_.clock.now(), std::chrono::seconds(note->failover_after));
   }
   is_loaded_ = true;
   controller_.wake();
 }
 
-/// Unless the volume was known to be intact, the user may have removed only what had taken its
-/// place. The standby could be the last copy then, and stays.
-void PrimaryGuard::note_order(const std::string& volume, TimePoint began) {
-  for (const auto& [id, entry] : guarded_) {
-    if (!entry->note.volumes.contains(volume) || !entry->newer_on.empty()) continue;
-    const GroupVersion group = book_.find(entry->note.key);
-    const bool has_copy =
-        group == nullptr || std::ranges::any_of(group->standbys, &StandbyHost::is_whole);
-    const auto intact = entry->intact_until.find(volume);
-    if (has_copy && (intact == entry->intact_until.end() || intact->second < began)) continue;
-    entry->removed.insert(volume);
-    ++entry->removals;
-    entry->needs_check = true;
-    controller_.wake();
-  }
+/// Whether its standbys go with the volume. If it is not known to be intact, the user may be
+/// removing only what has taken its place, and a standby could have the last copy.
+bool PrimaryGuard::is_removable(const Guarded& guarded, const KnownGroup& group,
+                                const std::string& volume) const {
+  if (group.id != guarded.note.id || !is_confirmed(group) || !guarded.newer_on.empty())
+    return false;
+  return std::ranges::all_of(group.standbys, [&](const StandbyHost& standby) {
+    return !standby.is_whole ||
+           (guarded.intact.contains(volume) && guarded.compared.contains(standby.host));
+  });
 }
 
-/// The daemon's event may come before or after note_order().
+/// An empty name stands for any volume.
+bool PrimaryGuard::awaits_check(const std::string& volume) const {
+  // Loading may have to remove the volumes in which an earlier release stored its records.
+  if (!is_loaded_) return !volume.starts_with("dockherd-");
+  for (const auto& [id, entry] : guarded_) {
+    for (const std::string& name : entry->note.volumes) {
+      if (!volume.empty() && name != volume) continue;
+      const GroupVersion group = book_.find(entry->note.key);
+      if (group == nullptr) return true;
+      const bool is_being_replaced = group->is_promoting || is_suspended(*group);
+      const bool is_gone = entry->lost.contains(name) || entry->removed.contains(name);
+      if (group->primary == herd_.settings.hostname && group->guards && !is_being_replaced &&
+          !is_gone && entry->newer_on.empty() && !is_removable(*entry, *group, name))
+        return true;
+    }
+  }
+  return false;
+}
+
+std::map<std::string, PrimaryGuard::Entry> PrimaryGuard::removable_volumes() const {
+  std::map<std::string, Entry> removable;
+  for (const auto& [id, entry] : guarded_) {
+    const GroupVersion group = book_.find(entry->note.key);
+    if (group == nullptr) continue;
+    for (const auto& [name, volume] : group->volumes) {
+      if (is_removable(*entry, *group, name)) removable[name] = entry;
+    }
+  }
+  return removable;
+}
+
+asio::awaitable<engine_api::VolumeRemoved> PrimaryGuard::before_removal(std::string volume,
+                                                                        TimePoint deadline) {
+  while (awaits_check(volume) && herd_.own_status().daemon_error.empty() &&
+         herd_.clock.now() < deadline)
+    co_await herd_.clock.sleep_for(check_poll_interval);
+  co_return [this, removable = removable_volumes()](const std::string& name) {
+    const auto found = removable.find(name);
+    if (found == removable.end()) return;
+    Guarded& guarded = *found->second;
+    guarded.removed.insert(name);
+    ++guarded.removals;
+    guarded.needs_check = true;
+    controller_.wake();
+  };
+}
+
+/// The daemon's event may come before or after its answer to a user's removal.
 void PrimaryGuard::note_removal(const std::string& volume) {
   for (const auto& [id, entry] : guarded_) {
     if (!entry->note.volumes.contains(volume)) continue;
     if (!is_anonymous_volume(volume)) entry->checked = 0;
-    if (const auto intact = entry->intact_until.find(volume); intact != entry->intact_until.end())
-      intact->second = std::min(intact->second, herd_.clock.now());
+    entry->intact.erase(volume);
     ++entry->removals;
     entry->needs_check = true;
     controller_.wake();
@@ -124,8 +161,7 @@ std::optional<Duration> PrimaryGuard::reconcile() {
   for (const auto& [key, group] : book_.all()) {
     if (group->primary != herd_.settings.hostname || guarded_.contains(group->id)) continue;
     const Entry entry = guarded_[group->id] = std::make_shared<Guarded>();
-    entry->note = {key, group->id, group->epoch, 0, volume_names(*group), group->record->hosts,
-                   {},  false};
+    entry->note = {key, group->id, group->epoch, 0, volume_names(*group), group->record->hosts, {}};
     entry->needs_thaw = group->renewals > 0 && !group->needs_home;
     entry->lease.inherit(now, std::chrono::seconds(group->failover_after));
   }
@@ -221,7 +257,6 @@ void PrimaryGuard::tend(const Entry& entry, const GroupVersion& group) {
     loop_.begin("stop/" + id, stop_all(entry, std::nullopt));
   guarded.note.hosts = group->record->hosts;
   if (!group->standby_on(guarded.newer_on)) guarded.newer_on.clear();
-  if (guarded.checked == group->epoch) guarded.note.is_intact = !has_lost_volumes(*group);
   if (guarded.is_in_doubt && guarded.suspension.expired() && loop_.is_free("primary/" + id)) {
     guarded.is_in_doubt = false;
     guarded.confirmed = 0;
@@ -266,6 +301,7 @@ std::string PrimaryGuard::why_unconfirmed(const Guarded& guarded) const {
 
 Result<void> PrimaryGuard::compare_with_copy(const KnownGroup& group, const std::string& standby,
                                              CopyMoment copy) {
+  if (find(group) != nullptr) guarded_.at(group.id)->compared.insert(standby);
   const RoundsNote* const sent = sent_rounds.find(group);
   if (sent == nullptr || !sent->is_older_than(standby, copy)) {
     // The current disk has been put back.
@@ -369,7 +405,7 @@ void PrimaryGuard::doubt(const KnownGroup& group) {
 
 void PrimaryGuard::doubt_volumes(const KnownGroup& group) {
   herd_.tasks.spawn("stamps", sent_rounds.forget_stamps(group.id));
-  if (find(group) != nullptr) guarded_.at(group.id)->checked = 0;
+  if (find(group) != nullptr) guarded_.at(group.id)->forget_check();
 }
 
 void PrimaryGuard::check_again(const KnownGroup& group) {

@@ -26,12 +26,10 @@ struct PrimaryNote {
   std::set<std::string> volumes;
   std::vector<std::string> hosts;    ///< Those of the record.
   std::vector<std::string> stopped;  ///< Containers that are to be started again.
-  bool is_intact = true;  ///< No volume was lost or outdated when they were last checked.
 
   bool operator==(const PrimaryNote&) const = default;
 };
-DOCKHERD_JSON_STRUCT(PrimaryNote, key, id, epoch, failover_after, volumes, hosts, stopped,
-                     is_intact)
+DOCKHERD_JSON_STRUCT(PrimaryNote, key, id, epoch, failover_after, volumes, hosts, stopped)
 
 class PrimaryGuard {
  public:
@@ -88,11 +86,17 @@ class PrimaryGuard {
     std::optional<TimePoint> hosts_there_since;
     bool is_in_doubt = false, needs_thaw = false, needs_check = false;
     std::set<std::string> lost, removed;  // Volumes; the second on a user's order.
-    /// Until when each volume is known to have been the one that the standbys have copied.
-    std::map<std::string, TimePoint> intact_until;
-    std::string newer_on;       // A standby whose copy is newer than the volumes.
-    std::int64_t removals = 0;  // Counts the daemon's events and users' orders.
+    std::set<std::string> intact;  // Volumes that had their mark, and have not been removed since.
+    std::set<std::string> compared;  // Standbys whose copies were compared with these volumes.
+    std::string newer_on;            // A standby whose copy is newer than the volumes.
+    std::int64_t removals = 0;       // Counts the daemon's events and users' orders.
     std::weak_ptr<std::string> suspension;
+
+    void forget_check() {
+      checked = 0;
+      intact.clear();
+      compared.clear();
+    }
   };
   using Entry = std::shared_ptr<Guarded>;
 
@@ -107,7 +111,11 @@ class PrimaryGuard {
   std::optional<VolumeObstacle> obstacle_of(const Guarded& guarded, const KnownGroup& group) const;
   std::string why_unconfirmed(const Guarded& guarded) const;
   void note_removal(const std::string& volume);
-  void note_order(const std::string& volume, TimePoint began);
+  bool is_removable(const Guarded& guarded, const KnownGroup& group,
+                    const std::string& volume) const;
+  bool awaits_check(const std::string& volume) const;
+  std::map<std::string, Entry> removable_volumes() const;
+  asio::awaitable<engine_api::VolumeRemoved> before_removal(std::string volume, TimePoint deadline);
 
   asio::awaitable<Result<void>> store_note(Entry entry);
   asio::awaitable<Result<void>> drop(Entry entry);

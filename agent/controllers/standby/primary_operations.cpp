@@ -53,7 +53,7 @@ asio::awaitable<Result<void>> PrimaryGuard::renew(Entry entry, GroupVersion grou
   const auto lease = std::chrono::duration_cast<std::chrono::seconds>(lease_wanted(*group));
   PrimaryNote& note = entry->note;
   if (lease.count() > 0) note.failover_after = lease.count();
-  note.epoch = group->epoch;
+  if (std::exchange(note.epoch, group->epoch) != group->epoch) entry->forget_check();
   if (group->guards && herd_.own_status().daemon_up) {
     if (!entry->stored_as.empty()) {
       const bool was_pruned = co_await local_.was_pruned(stored_primary_notes, entry->stored_as);
@@ -179,13 +179,9 @@ asio::awaitable<Result<void>> PrimaryGuard::check(Entry entry, GroupVersion grou
   if (entry->needs_check) co_return Result<void>();
   if (lost != entry->lost && !lost.empty())
     herd_.log->error("a volume with a standby is gone name={}", *lost.begin());
-  for (const auto& [name, volume] : group->volumes) {
-    if (!lost.contains(name) && !gone.contains(name)) entry->intact_until[name] = TimePoint::max();
-  }
-  for (const std::string& name : gone) entry->intact_until.erase(name);
-  // Keep the time of the daemon's event, as the answer to a user's prune may still come.
-  std::erase_if(entry->intact_until, [&lost](const auto& each) {
-    return lost.contains(each.first) && each.second == TimePoint::max();
+  entry->intact = volume_names(*group);
+  std::erase_if(entry->intact, [&](const std::string& name) {
+    return lost.contains(name) || gone.contains(name);
   });
   entry->lost = std::move(lost);
   entry->checked = group->epoch;
