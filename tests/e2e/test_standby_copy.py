@@ -1,5 +1,6 @@
 """dockherd-carrier as the two ends of a standby: whenever either is killed, the copy is the volumes at one moment."""
 
+import concurrent.futures
 import contextlib
 import os
 import pathlib
@@ -202,6 +203,22 @@ def cgroup(request: pytest.FixtureRequest) -> Iterator[tuple[str, pathlib.Path]]
     made.mkdir()
     yield str(top if request.param == "freezer" else own), made
     until(lambda: made.rmdir() or True)
+
+
+def test_a_freeze_that_does_not_complete_is_thawed_and_tried_again(pair: Pair, tmp_path: pathlib.Path) -> None:
+    """The test stands in for the kernel: this cgroup freezes only after it has been thawed once."""
+    container, root = "c" * 64, tmp_path / "cgroups"
+    scope = root / container
+    scope.mkdir(parents=True)
+    (root / "cgroup.controllers").touch()
+    (scope / "cgroup.freeze").touch()
+    (scope / "cgroup.events").write_text("frozen 0")
+    pair.begin()
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        sending = pool.submit(pair.send, f"send-frozen {root} 20000 {container}")
+        until(lambda: (scope / "cgroup.freeze").read_text() == "0", 30, what="it is thawed", interval=0.001)
+        (scope / "cgroup.events").write_text("frozen 1")
+        assert sending.result()["flaw"] == ""
 
 
 def test_writers_are_frozen_for_the_last_pass_and_never_stay_so(pair: Pair, cgroup: tuple[str, pathlib.Path]) -> None:

@@ -131,11 +131,15 @@ TEST(Standby, a_handover_can_be_taken_back_whenever_the_new_host_is_lost) {
 TEST(Standby, fails_back_by_itself_when_the_new_host_is_lost_during_a_handover) {
   StandbySimulation simulation(1, true, 1);
   SimHost& old = simulation.world.host(simulation.primary);
-  simulation.world.send(old, {{"action", "failover"}, {"name", "db"}});
+  const auto answer = simulation.world.send(old, {{"action", "failover"}, {"name", "db"}});
   const auto is_handed_over = [&] { return simulation.primary != old.hostname(); };
   ASSERT_TRUE(simulation.world.time.run_until(is_handed_over, simulation.world.time.now() + 30s));
   simulation.power_off(simulation.world.host(simulation.primary));
   simulation.run_for(70s);
+  const json outcome = simulation.world.ask(old, {{"action", "wait-volume"},
+                                                  {"host", old.hostname()},
+                                                  {"operation", answer->at("operation")}});
+  EXPECT_THAT(outcome.dump(), testing::HasSubstr("was lost while it took over"));
   EXPECT_TRUE(simulation.writers().contains(old.hostname()));
 }
 
