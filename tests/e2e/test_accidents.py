@@ -176,9 +176,9 @@ def test_a_database_without_a_standby_does_not_start_on_an_empty_volume(tmp_path
 
 
 @pytest.mark.long  # Unit tests have VolumeRemovals.
-@pytest.mark.parametrize("stopped, call", [("agent", "POST /v1.41/volumes/prune"), ("daemon", "DELETE /volumes/shop_rows")])
-def test_a_removal_right_after_a_snapshot_is_restored_spares_the_newer_standby(tmp_path: pathlib.Path, stopped: str, call: str) -> None:
-    with shop_herd(2, tmp_path) as shop:
+@pytest.mark.parametrize("hosts", [2, 3])
+def test_a_prune_right_after_a_snapshot_is_restored_spares_the_newer_standby(tmp_path: pathlib.Path, hosts: int) -> None:
+    with shop_herd(hosts, tmp_path) as shop:
         host = shop.hosts["host1"]
         shop.open_on("host1")
         shop.insert_and_copy()
@@ -187,13 +187,13 @@ def test_a_removal_right_after_a_snapshot_is_restored_spares_the_newer_standby(t
         shop.deploy()
         row = shop.insert_and_copy()
         shop.dockherd("down", "shop")
+        (standby,) = shop.current("shop_rows")
         host.restore(snapshot)
-        # Either way, host1 cannot find out that its volume is outdated.
-        (shop.agent("host2").stop if stopped == "agent" else shop.hosts["host2"].crash_dockerd)()
+        shop.agent(standby).stop()  # So host1 cannot find out that its volume is outdated.
         host.on()
         shop.agent("host1").start()
         throughout(lambda: "shop_rows" in host.docker("volume", "ls", "-q").split(), 5)  # Meanwhile the agent loads its records.
-        shop.herd.ask("root", 0)(*call.split())
+        shop.herd.ask("root", 0)("POST", "/v1.41/volumes/prune")
         assert "shop_rows" not in host.docker("volume", "ls", "-q").split()
         shop.repair()
         throughout(lambda: row in shop.rows_on_disks(), 15)
