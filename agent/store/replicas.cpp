@@ -106,7 +106,7 @@ bool Replicas::is_reliable(const std::string& key) const {
   if (held.copy.generation != disk_.generation()) return false;
   if (held.was_taken) return true;
   // The first of two hosts is a quorum by itself, but it may have been forgotten while it was down.
-  return record->hosts.size() >= replicas_of_a_record &&
+  return std::max(record->hosts.size(), record->former.size()) >= replicas_of_a_record &&
          std::ranges::any_of(record->hosts, std::bind_front(&DiskWatcher::is_checked_by, &disk_));
 }
 
