@@ -37,6 +37,8 @@ OUTDATED: dict[str, dict[str, str]] = {
         "test_docker_refusals.py::test_the_docker_command_shows_the_refusal": SWARM_INIT,
         "test_cli.py::test_the_documents_have_every_option": DOCUMENTS,
         "test_metrics.py::test_documents_and_agent_have_the_same_metrics": DOCUMENTS,
+        "test_carrier.py::test_only_changed_blocks_are_sent_and_holes_stay":
+            "Since 902a8ba a small change costs 4 KiB, where it expects at least 64. That release has the same test with the new size.",
         "test_moving.py::test_what_cannot_move_is_named_and_stays": "A drain now moves containers that share a volume.",
         "test_moving.py::test_a_stopped_container_stays_stopped_and_keeps_its_image":
             "It moves an outdated image under its tag, which would now make it the herd's.",
@@ -55,10 +57,17 @@ REWORDED = {
     "takes the move back": "rolls the move back",
     "no node of the herd answers": "no host of the herd answers",
     "no node of a herd": "no agent of a herd",
+    "dockherd drives plain containers.*": "dockherd needs only.*",
     '"docs/rest.md"': '"docs/reference/rest.md"',
 }
 # These files of 4737167's fail as projects, too, and with the same exit code, but in other words than a cluster's.
 REWORDED['"-p", name, "--wait"'] = '"-p", name, "--cluster", "--wait"'
+# Debian 12's docker command replaces the daemon's message with its own.
+REWORDED['("service", "rm", "mine"), "not found"'] = '("service", "rm", "mine"), "No such service"'
+REWORDED['"bobs", "busybox"), "not found"'] = '"bobs", "busybox"), "No such network"'
+# Agents without a state directory keep a record's earlier versions for a while, in case of a power cut.
+REWORDED['and len(work.everywhere("volume", "ls", "-q")) == 3'] = (
+    'and until(lambda: len(work.everywhere("volume", "ls", "-q")) == 3, 90, interval=1)')
 
 
 def reword(checkout: pathlib.Path) -> None:
