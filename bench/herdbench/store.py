@@ -12,7 +12,7 @@ from herdlab import Lab, processes, releases
 
 from .bench import UNLIMITED, Bench
 from .report import Row
-from .usage import cpu_seconds, memory
+from .usage import memory
 from .waiting import until
 
 EARLIER = "902a8ba"
@@ -39,10 +39,14 @@ def measure(binaries: pathlib.Path, records: int, rest_seconds: int) -> Costs:
                 raise RuntimeError(f"{method} {target}: {reply}")
             return reply.json
 
+        def last_writes() -> tuple[int, ...]:
+            return tuple(sorted(file.stat().st_mtime_ns for file in agent.state_directory.iterdir()))
+
         def is_at_rest() -> bool:
-            before = cpu_seconds(agent.pid)
-            time.sleep(3)
-            return bool(cpu_seconds(agent.pid) - before < 0.3)
+            """After its start, an agent writes each record once."""
+            before = last_writes()
+            time.sleep(8)
+            return last_writes() == before
 
         ask("POST", "/swarm/init", {})
         writes = []
@@ -58,12 +62,10 @@ def measure(binaries: pathlib.Path, records: int, rest_seconds: int) -> Costs:
         agent.start()
         until(lambda: agent.get("/info", 120).json["Swarm"]["LocalNodeState"] == "active", 300, "its records are loaded", interval=0.05)
         ready = time.monotonic() - begin
-        time.sleep(2)
         until(is_at_rest, 600, "its records are confirmed")
-        time.sleep(3)
         states = set()
         for _ in range(rest_seconds + 1):
-            states.add(tuple(sorted(file.stat().st_mtime_ns for file in agent.state_directory.iterdir())))
+            states.add(last_writes())
             time.sleep(1)
         return Costs(statistics.median(writes[:200]) * 1000, ready, memory(agent.pid)[0] / 1e6, len(states) - 1)
 
