@@ -39,6 +39,10 @@ class Database {
 
   /// The paths of damaged databases that were set aside and are still there.
   virtual std::vector<std::string> damaged_files() const = 0;
+
+  /// Saves a record that has lost a conflict in a file, which stays until the user removes it.
+  virtual asio::awaitable<Result<void>> write_conflict(std::string name, std::string text) = 0;
+  virtual std::vector<std::string> conflict_files() const = 0;
 };
 
 }  // namespace dockherd::agent

@@ -116,4 +116,16 @@ std::vector<std::string> LocalStore::damaged_files() const {
   return has_database() ? database_->damaged_files() : std::vector<std::string>();
 }
 
+asio::awaitable<Result<void>> LocalStore::write_conflict(std::string name, json record) {
+  if (database_ == nullptr) co_return Result<void>();
+  std::string text = record.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
+  Result<void> done = co_await database_->write_conflict(std::move(name), std::move(text));
+  note_outcome(done);
+  co_return done;
+}
+
+std::vector<std::string> LocalStore::conflict_files() const {
+  return database_ != nullptr ? database_->conflict_files() : std::vector<std::string>();
+}
+
 }  // namespace dockherd::agent

@@ -28,6 +28,10 @@ class LocalStore {
   const std::string& failure() const { return failure_; }
   std::vector<std::string> damaged_files() const;
 
+  /// See Database. Does nothing without one.
+  asio::awaitable<Result<void>> write_conflict(std::string name, json record);
+  std::vector<std::string> conflict_files() const;
+
  private:
   asio::awaitable<void> open();
   asio::awaitable<Result<void>> commit(std::string name, std::optional<std::string> text);

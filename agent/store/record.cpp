@@ -37,6 +37,22 @@ bool Record::may_be_unrelated_to(const Record& other) const {
   return is_unrelated_to(other) || (hosts.size() == 1 && lineage != other.lineage);
 }
 
+bool Record::conflicts_with(const Record& winner) const {
+  if (key.empty() || creation_id == winner.creation_id) return false;
+  const auto is_known = [](const std::string& id) { return !id.empty() && id != unknown_creation; };
+  if (!is_known(creation_id) && !is_known(winner.creation_id)) return false;
+  if (stamp.term == winner.stamp.term && stamp.writer == winner.stamp.writer) return false;
+  // Earlier releases drop the id from each version that they write.
+  if (winner.creation_id.empty())
+    return hosts.size() == 1 || std::ranges::find_first_of(hosts, winner.hosts) == hosts.end();
+  // If two writers race on the same hosts, the loser gets an error and tries again.
+  constexpr std::int64_t max_race_seconds = 60;
+  const bool is_race = all_hosts() == winner.all_hosts() && former == winner.former &&
+                       stamp.era() == winner.stamp.era() &&
+                       std::abs(written - winner.written) <= max_race_seconds;
+  return !is_race;
+}
+
 bool Record::supersedes(const Record& other) const {
   if (is_void != other.is_void) {
     const Record &tombstone = is_void ? *this : other, &version = is_void ? other : *this;

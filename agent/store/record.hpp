@@ -31,6 +31,9 @@ struct Stamp {
 };
 DOCKHERD_JSON_STRUCT(Stamp, term, writer, count)
 
+/// The `creation_id` that a writer gives to a record of an earlier release.
+inline constexpr std::string_view unknown_creation = "unknown";
+
 struct Record {
   std::string key;  ///< "job/sim.ann"; empty: there is no record.
   Stamp stamp;
@@ -47,6 +50,8 @@ struct Record {
   /// Chosen at random by a writer that knows of no earlier record with this key. Earlier releases
   /// drop it.
   std::string lineage;
+  /// Like `lineage`, but also chosen when the key is reused after a void removal.
+  std::string creation_id;
 
   std::set<std::string> all_hosts() const;
   /// All hosts that may have a copy. An empty name stands for hosts that are not known.
@@ -57,6 +62,9 @@ struct Record {
   bool is_unrelated_to(const Record& other) const;
   /// Also true if a single host may have created it, while `other` has no lineage to compare with.
   bool may_be_unrelated_to(const Record& other) const;
+  /// Whether the two were created independently, so that `winner` does not contain this version's
+  /// changes. Ignores the bodies.
+  bool conflicts_with(const Record& winner) const;
   /// By stamp, except that an old tombstone never removes an unrelated record of the same key.
   bool supersedes(const Record& other) const;
 
@@ -71,7 +79,7 @@ struct Record {
                    const std::set<std::string>& forgotten) const;
 };
 DOCKHERD_JSON_STRUCT(Record, key, stamp, hosts, former, written, body, is_sure, is_void, strays,
-                     has_stray_copies, lineage)
+                     has_stray_copies, lineage, creation_id)
 
 /// As struct_from(), and fails for a version without a stamp or without hosts, on which any hosts
 /// would agree. An empty record is valid.

@@ -25,6 +25,17 @@ std::string volume_stem(std::string key) {
   return stored_replicas.prefix + key + "-";
 }
 
+/// `doctor` prints it in a shell command.
+std::string conflict_file_name(const Record& record) {
+  constexpr std::size_t max_key_length = 200;
+  std::string name = record.key.substr(0, max_key_length);
+  const auto is_unsafe = [](unsigned char c) {
+    return std::isalnum(c) == 0 && c != '_' && c != '.';
+  };
+  std::ranges::replace_if(name, is_unsafe, '-');
+  return name + "-" + std::to_string(record.stamp.term) + ".json";
+}
+
 Result<Replica> copy_in_label(const std::string& label, const std::string& what) {
   const auto value = parse_json(label);
   if (!value) return malformed_struct(what, value.error().message);
@@ -45,6 +56,12 @@ Replica Replicas::Held::unpacked() const {
   Replica whole = copy;
   if (!body.empty()) whole.record.body = json::from_cbor(body);
   return whole;
+}
+
+void Replicas::Held::note_conflict(const Record& winner) {
+  if (!copy.record.conflicts_with(winner)) return;
+  Record loser = unpacked().record;
+  if (!loser.body.is_null() && loser.body != winner.body) displaced.push_back(std::move(loser));
 }
 
 asio::awaitable<void> Replicas::load() {
@@ -126,6 +143,7 @@ asio::awaitable<Result<json>> Replicas::vote(bool takes, Record record) {
     copy.promised = std::max(copy.promised, tombstone->stamp);
     answer["tombstone"] = *tombstone;
   }
+  if (takes && record.stamp >= copy.promised) held->note_conflict(record);
   const bool yes = takes ? copy.take(std::move(record)) : copy.promise(record.stamp);
   answer["yes"] = yes;
   answer["promised"] = copy.promised;
@@ -153,6 +171,7 @@ void Replicas::catch_up(const Record& record) {
   // This host may have accepted a later version on a disk that it no longer has.
   if (copy.record.key.empty() || copy.record.may_be_unrelated_to(record)) distrust(record.key);
   copy.promised = std::max(copy.promised, record.stamp);
+  held->note_conflict(record);
   copy.record = record;
   copy.record.is_sure = false;  // It may be outdated by the time that it is loaded.
   held->pack();
@@ -178,13 +197,26 @@ asio::awaitable<Result<void>> Replicas::save(std::shared_ptr<Held> held) {
   co_return Result<void>();
 }
 
+asio::awaitable<Result<void>> Replicas::save_displaced(std::shared_ptr<Held> held) {
+  while (!held->displaced.empty()) {
+    const Record loser = held->displaced.back();
+    const std::string name = conflict_file_name(loser);
+    if (auto saved = co_await local_.write_conflict(name, loser); !saved) co_return saved;
+    herd_.log->warn("a record was replaced by another one of the same name key={}", loser.key);
+    std::erase_if(held->displaced, [&](const Record& each) { return each.stamp == loser.stamp; });
+  }
+  co_return Result<void>();
+}
+
 asio::awaitable<void> Replicas::write(std::shared_ptr<Held> held) {
   const std::int64_t changes = held->changes, drops = held->drops;
   const bool overwrites = local_.has_database() && !held->name.empty();
   const std::string name =
       overwrites ? held->name : volume_stem(held->copy.key) + hex_of(herd_.random());
   json stored = held->unpacked();
-  held->written = co_await local_.write(stored_replicas, name, std::move(stored));
+  Result<void> written = co_await save_displaced(held);
+  if (written) written = co_await local_.write(stored_replicas, name, std::move(stored));
+  held->written = std::move(written);
   if (held->written) held->saved = changes;
   if (held->is_dropped || held->drops != drops || (!held->written && !overwrites)) {
     held->outdated[name] = herd_.clock.now();
@@ -206,6 +238,7 @@ void Replicas::retire_label(Held& held, const std::string& name) {
 }
 
 asio::awaitable<void> Replicas::remove_outdated(std::shared_ptr<Held> held) {
+  if (auto saved = co_await save_displaced(held); !saved) co_return;
   const auto all = held->outdated;
   for (const auto& [name, due] : all) {
     if (due > herd_.clock.now() || held->outdated.erase(name) == 0) continue;
@@ -218,6 +251,7 @@ void Replicas::drop(const Record& record) {
   const auto found = held_.find(record.key);
   if (found == held_.end() || found->second->copy.record.supersedes(record)) return;
   Held& held = *found->second;
+  held.note_conflict(record);
   held.copy.record = Record();
   held.pack();
   held.is_dropped = true;

@@ -49,9 +49,12 @@ class Replicas {
     /// Moves the body out of `copy`. As parsed JSON it takes several times the memory.
     void pack();
     Replica unpacked() const;
+    /// Call this before `winner` replaces or removes the copy.
+    void note_conflict(const Record& winner);
 
     Replica copy;
     std::vector<std::uint8_t> body;  // As CBOR.
+    std::vector<Record> displaced;   // Lost a conflict, and must be saved before `copy` is.
     std::int64_t changes = 0, saved = 0, drops = 0;
     bool is_dropped = false;
     TimePoint changed{};
@@ -67,6 +70,7 @@ class Replicas {
   void retire_label(Held& held, const std::string& name);
   void begin_write(const std::shared_ptr<Held>& held);
   asio::awaitable<Result<void>> save(std::shared_ptr<Held> held);
+  asio::awaitable<Result<void>> save_displaced(std::shared_ptr<Held> held);
   asio::awaitable<void> write(std::shared_ptr<Held> held);
   asio::awaitable<void> remove_outdated(std::shared_ptr<Held> held);
   asio::awaitable<void> erase(std::shared_ptr<Held> held, std::string name);

@@ -27,6 +27,7 @@ SqliteDatabase::SqliteDatabase(asio::any_io_executor executor, StateDirectory di
       directory_(std::move(directory)),
       is_downgrading_(directory_.is_downgrading()),
       had_damage_(!directory_.damaged_files().empty()),
+      had_conflicts_(!directory_.conflict_files().empty()),
       file_(std::move(file)) {}
 
 void SqliteDatabase::submit(std::shared_ptr<Call> call, std::function<Result<void>(Call&)> work) {
@@ -102,6 +103,17 @@ void SqliteDatabase::restore_if_deleted() {
 
 std::vector<std::string> SqliteDatabase::damaged_files() const {
   return had_damage_ ? directory_.damaged_files() : std::vector<std::string>();
+}
+
+asio::awaitable<Result<void>> SqliteDatabase::write_conflict(std::string name, std::string text) {
+  had_conflicts_ = true;
+  const auto call = std::make_shared<Call>(executor_);
+  submit(call, [this, name, text](Call&) { return directory_.write_conflict(name, text); });
+  co_return co_await outcome_of(call);
+}
+
+std::vector<std::string> SqliteDatabase::conflict_files() const {
+  return had_conflicts_ ? directory_.conflict_files() : std::vector<std::string>();
 }
 
 }  // namespace dockherd::agent

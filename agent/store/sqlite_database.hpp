@@ -27,6 +27,8 @@ class SqliteDatabase final : public Database {
   bool is_downgrading() const override { return is_downgrading_; }
   asio::awaitable<Result<void>> retire() override;
   std::vector<std::string> damaged_files() const override;
+  asio::awaitable<Result<void>> write_conflict(std::string name, std::string text) override;
+  std::vector<std::string> conflict_files() const override;
 
   /// Writes the file again if somebody has deleted it. Call this at intervals.
   void restore_if_deleted();
@@ -52,6 +54,7 @@ class SqliteDatabase final : public Database {
   asio::any_io_executor executor_;
   const StateDirectory directory_;
   const bool is_downgrading_, had_damage_;
+  bool had_conflicts_;
   SqliteFile file_;  // Only the thread uses it.
   std::atomic<bool> is_damaged_ = false, is_flush_queued_ = false;
   std::shared_ptr<Call> committing_, next_commit_;

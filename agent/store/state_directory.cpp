@@ -8,12 +8,14 @@
 
 #include "agent/store/local_kinds.hpp"
 #include "base/owned_descriptor.hpp"
+#include "trust/atomic_file.hpp"
 
 namespace dockherd::agent {
 
 namespace {
 
 constexpr const char* herd_entry = "herd";
+constexpr const char* conflict_prefix = "conflict-";
 const std::string salvaged_name = "state.db.salvaged";
 
 void sync_directory(const std::filesystem::path& path) {
@@ -48,13 +50,32 @@ Result<void> StateDirectory::set_aside(const std::string& suffix) const {
 }
 
 std::vector<std::string> StateDirectory::damaged_files() const {
+  return list("state.db.damaged-", "-wal");
+}
+
+Result<void> StateDirectory::write_conflict(const std::string& name,
+                                            const std::string& text) const {
+  const std::filesystem::path file = path_ / (conflict_prefix + name);
+  if (!trust::replace_file(file, text)) {
+    const std::string reason = std::generic_category().message(errno);
+    return Error(errc::internal, file.string() + " cannot be written: " + reason);
+  }
+  sync_directory(path_);
+  return {};
+}
+
+std::vector<std::string> StateDirectory::conflict_files() const {
+  return list(conflict_prefix, ".new");
+}
+
+std::vector<std::string> StateDirectory::list(std::string_view prefix,
+                                              std::string_view excluded_suffix) const {
   std::vector<std::string> paths;
   std::error_code failure;
   for (std::filesystem::directory_iterator each(path_, failure), end; !failure && each != end;
        each.increment(failure)) {
     const std::string name = each->path().filename();
-    if (name.starts_with("state.db.damaged-") && !name.ends_with("-wal"))
-      paths.push_back(each->path());
+    if (name.starts_with(prefix) && !name.ends_with(excluded_suffix)) paths.push_back(each->path());
   }
   std::ranges::sort(paths);
   return paths;

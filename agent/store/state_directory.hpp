@@ -36,10 +36,14 @@ class StateDirectory {
   /// Renames the database and its log to state.db.SUFFIX.
   Result<void> set_aside(const std::string& suffix) const;
   std::vector<std::string> damaged_files() const;
+  /// Writes and syncs the file conflict-NAME.
+  Result<void> write_conflict(const std::string& name, const std::string& text) const;
+  std::vector<std::string> conflict_files() const;
 
  private:
   std::filesystem::path database() const { return path_ / "state.db"; }
   bool has(const std::string& name) const;
+  std::vector<std::string> list(std::string_view prefix, std::string_view excluded_suffix) const;
   Result<void> write_salvaged(SqliteFile& from, bool keeps_disk_id) const;
   void install_salvaged() const;
   Result<void> replace_damaged(SqliteFile& file) const;

@@ -20,6 +20,7 @@ StoreHealth Store::health() const {
   StoreHealth health;
   health.write_failure = local_.failure();
   health.damaged_files = local_.damaged_files();
+  health.conflict_files = local_.conflict_files();
   const std::set<std::string> present = storing_hosts();
   std::set<std::string> former_names = disk_.hostnames();
   std::erase_if(former_names,

@@ -28,6 +28,16 @@ std::vector<StoreFinding> findings_of(const StoreHealth& health) {
                         "deploy or restore what is missing, and then run on that host:",
                         {"rm " + file + "*"},
                         false});
+  if (!health.conflict_files.empty()) {
+    StoreFinding& finding = findings.emplace_back();
+    finding.text = "had records that were replaced by others of the same name";
+    finding.advice =
+        "This happens when a name is created on both sides of a network split, or when a host is "
+        "restored from an old snapshot. The replaced definitions are saved in files on that host. "
+        "Deploy again what you still need, and then run there:";
+    for (const std::string& file : health.conflict_files) finding.commands.push_back("rm " + file);
+    finding.is_problem = false;
+  }
   if (health.has_records_in_labels)
     findings.push_back({"keeps its records in Docker volumes, where a prune can erase them",
                         "Give its agent a writable stateDirectory without a file named "

@@ -13,7 +13,7 @@ struct StoreHealth {
   bool has_records_in_labels = false;
   std::string write_failure;
   std::string former_name;  ///< One of this host's, to which records still refer.
-  std::vector<std::string> damaged_files;
+  std::vector<std::string> damaged_files, conflict_files;
   std::set<std::string> awaited_hosts;  ///< Some record cannot be changed without them.
 };
 

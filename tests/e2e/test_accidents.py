@@ -230,6 +230,11 @@ def test_a_host_that_boots_alone_with_a_damaged_database_replaces_no_record(tmp_
         shop.repair()
         until(lambda: shop.docker("config", "ls", "-q").lines == [wanted], 20, what="the herd's config is back")
         throughout(lambda: shop.docker("config", "ls", "-q").lines == [wanted], 5)
+        saved, = shop.agent("host2").state_directory.glob("conflict-config-settings-*.json")
+        assert '"name": "settings"' in saved.read_text() and saved.stat().st_mode & 0o077 == 0
+        shop.until_doctor_says(saved.name)
+        saved.unlink()
+        assert saved.name not in shop.doctor()
 
 
 @pytest.mark.long  # Unit tests have the state directory.

@@ -54,6 +54,7 @@ class RegisterStorm {
       world_.time.run_for(20s);
       for (const std::string& key : keys_) simulation.read_everywhere(key);
     }
+    for (const auto& host : world_.hosts) EXPECT_THAT(host->state.conflicts, testing::IsEmpty());
   }
 
   RegisterSimulation simulation;

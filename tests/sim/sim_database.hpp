@@ -13,6 +13,7 @@ namespace dockherd::sim {
 struct SimStateDirectory {
   std::map<std::string, std::string> entries;  ///< A copy of this is a snapshot.
   bool exists = true;                          ///< If not, agents keep their values in labels.
+  std::map<std::string, std::string> conflicts;
   bool is_downgrading = false;
   bool is_full = false;
   int writes = 0;
@@ -50,6 +51,18 @@ class SimDatabase final : public agent::Database {
     co_return Result<void>();
   }
   std::vector<std::string> damaged_files() const override { return {}; }
+  asio::awaitable<Result<void>> write_conflict(std::string name, std::string text) override {
+    co_await clock_.sleep_for(std::chrono::milliseconds(20));
+    if (directory_.is_full) co_return Error(errc::internal, "No space left on device");
+    directory_.conflicts[name] = std::move(text);
+    co_return Result<void>();
+  }
+  std::vector<std::string> conflict_files() const override {
+    std::vector<std::string> names;
+    names.reserve(directory_.conflicts.size());
+    for (const auto& [name, text] : directory_.conflicts) names.push_back(name);
+    return names;
+  }
 
   void lose_power() { unsynced_.clear(); }
   void sync() {

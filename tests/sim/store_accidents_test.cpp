@@ -197,6 +197,38 @@ TEST(StoreAccidents, what_an_empty_host_creates_alone_does_not_replace_the_recor
   }
 }
 
+TEST(StoreAccidents, both_definitions_of_a_name_that_was_created_twice_are_kept_for_many_seeds) {
+  for (const std::uint64_t seed : seeds_to_run(1, 0)) {
+    RecordHerd herd(seed, std::array{2, 3, 5, 5}[seed % 4]);
+    const auto body_at = [&](SimHost& host) {
+      return host.process().node().store().last_of(herd.key).body;
+    };
+    const json first = body_at(herd.host(1));
+    std::set<std::string> side{herd.host(1).hostname()};
+    if (seed % 4 == 3) side.insert(herd.host(2).hostname());
+    herd.world.split(side);
+    for (std::size_t number = 1; number <= side.size(); ++number) {
+      herd.host(number).end_agent(Ending::power_off);
+      herd.host(number).clock_offset = 24h * herd.world.random.between(-1, 1);
+    }
+    for (std::size_t number = 1; number <= side.size(); ++number)
+      herd.boot_from(herd.host(number), {});
+    herd.simulation.create(herd.host(1), herd.key);
+    const json second = body_at(herd.host(1));
+    herd.world.heal();
+    herd.world.time.run_for(herd.world.random.between(0ms, 3000ms));
+    herd.boot(herd.world.any_host(), 30s);
+
+    std::set<json> kept;
+    for (const auto& host : herd.world.hosts) {
+      kept.insert(body_at(*host));
+      for (const std::string& file : host->process().node().store().health().conflict_files)
+        kept.insert(json::parse(host->state.conflicts.at(file)).at("body"));
+    }
+    EXPECT_THAT(kept, testing::UnorderedElementsAre(first, second)) << "seed " << seed;
+  }
+}
+
 TEST(StoreAccidents, a_new_host_with_a_full_disk_does_not_block_the_records_of_a_single_host) {
   RecordHerd herd(1, 2);
   SimHost &added = herd.host(1), &single = herd.host(2);

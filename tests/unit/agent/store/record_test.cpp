@@ -23,6 +23,30 @@ TEST(Record, two_of_three_hosts_agree_and_of_two_the_first_by_name) {
   EXPECT_FALSE(version_on({"b", "a"}).is_agreed_by({"b"}, {}));
 }
 
+Record created_as(const std::string& id, std::vector<std::string> hosts, std::int64_t term) {
+  Record record = version_on(std::move(hosts), term);
+  record.creation_id = id;
+  return record;
+}
+
+TEST(Record, conflicts_with_a_record_that_was_created_independently) {
+  const Record own = created_as("x", {"a", "b", "c"}, 1);
+  EXPECT_TRUE(own.conflicts_with(created_as("y", {"d", "e"}, 2)));
+  EXPECT_FALSE(own.conflicts_with(created_as("x", {"d", "e"}, 2)));
+  EXPECT_FALSE(own.conflicts_with(created_as("y", {"a", "b", "c"}, 2))) << "a race of two writers";
+  EXPECT_TRUE(own.conflicts_with(created_as("y", {"a", "b", "c"}, terms_per_era)));
+}
+
+TEST(Record, a_write_by_an_earlier_release_is_no_conflict) {
+  const Record without_id = version_on({"a", "b"}, 2);
+  EXPECT_FALSE(created_as("x", {"a", "b"}, 1).conflicts_with(without_id));
+  EXPECT_TRUE(created_as("x", {"a"}, 1).conflicts_with(without_id));
+  EXPECT_TRUE(without_id.conflicts_with(created_as("x", {"a"}, 3)));
+  const Record migrated = created_as(std::string(unknown_creation), {"a", "b", "c"}, 3);
+  EXPECT_FALSE(without_id.conflicts_with(migrated));
+  EXPECT_TRUE(created_as("x", {"a", "b"}, 1).conflicts_with(migrated));
+}
+
 TEST(Record, while_its_hosts_change_the_former_ones_must_agree_too) {
   Record record = version_on({"a", "d", "e"});
   record.former = {"a", "b", "c"};
