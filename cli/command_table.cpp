@@ -195,6 +195,12 @@ constexpr CommandEntry commands[] = {
      "dockherd doctor\n"
      "dockherd doctor --format json\n",
      &make_doctor_command},
+    {"ui", herd_group, "Opens the web UI in your browser, signed in.", "dockherd ui\n",
+     &make_ui_command},
+    {"docker", herd_group, "Runs the docker command against the herd, with your token.",
+     "dockherd docker build -t shop .\n"
+     "dockherd docker service ls\n",
+     &make_docker_command},
     {"whoami", herd_group, "Shows as which user the herd knows you, and your role.",
      "dockherd whoami\n", &make_whoami_command},
     {"version", herd_group, "Shows the versions of this program, the agents and the daemons.",

@@ -24,6 +24,8 @@ CommandMaker make_completion_command;
 CommandMaker make_complete_command;  ///< Not in the table: for the scripts of `completion`.
 CommandMaker make_version_command;
 CommandMaker make_whoami_command;
+CommandMaker make_ui_command;
+CommandMaker make_docker_command;
 
 CommandMaker make_nodes_command;
 CommandMaker make_uncordon_command;

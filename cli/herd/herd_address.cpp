@@ -55,6 +55,7 @@ Result<HerdAddress> parse_herd_address(std::string_view text, bool tls) {
 }
 
 Result<std::vector<HerdAddress>> parse_herd_addresses(std::string_view text, bool tls) {
+  tls = tls || text.find("https://") != text.npos;
   std::vector<HerdAddress> addresses;
   for (;;) {
     const auto comma = text.find(',');

@@ -29,7 +29,8 @@ struct HerdAddress {
 /// `tls` is true. Fails with bad_request.
 Result<HerdAddress> parse_herd_address(std::string_view text, bool tls);
 
-/// Several, separated by commas; at least one.
+/// Several, separated by commas; at least one. If one has https://, that is the default for the
+/// others.
 Result<std::vector<HerdAddress>> parse_herd_addresses(std::string_view text, bool tls);
 
 }  // namespace dockherd::cli

@@ -23,10 +23,10 @@ bool wait_for(int descriptor, short events) {
   return ::poll(&waited, 1, static_cast<int>(answer_limit.count())) > 0;
 }
 
-std::string head_of(const HerdRequest& request, const HerdAddress& node, const curl_slist* own) {
+std::string head_of(const HerdRequest& request, const HerdAddress& node, const std::string& token) {
   const std::string host = node.base_url.substr(node.base_url.find("://") + 3);
   std::string head = request.method + " " + request.target + " HTTP/1.1\r\nHost: " + host + "\r\n";
-  for (; own != nullptr; own = own->next) head += std::string(own->data) + "\r\n";
+  if (!token.empty()) head += "Authorization: Bearer " + token + "\r\n";
   for (const std::string& header : request.headers) head += header + "\r\n";
   return head + "Content-Type: application/json\r\nContent-Length: " +
          std::to_string(request.body.size()) + "\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n";
@@ -58,12 +58,9 @@ HijackedConnection::~HijackedConnection() {
   curl_easy_cleanup(easy_);
 }
 
-Result<void> HijackedConnection::open(const HerdTarget& target, const HerdAddress& node,
-                                      const HerdRequest& request) {
+Result<void> HijackedConnection::connect(const HerdTarget& target, const HerdAddress& node) {
   point_to(easy_, node);
-  curl_slist* const own = introduce(easy_, target, nullptr);
-  const std::string head = head_of(request, node, own);
-  curl_slist_free_all(own);
+  curl_slist_free_all(introduce(easy_, target, nullptr));
   curl_easy_setopt(easy_, CURLOPT_ERRORBUFFER, complaint_);
   curl_easy_setopt(easy_, CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_1_1);
   curl_easy_setopt(easy_, CURLOPT_CONNECT_ONLY, 1L);
@@ -73,6 +70,13 @@ Result<void> HijackedConnection::open(const HerdTarget& target, const HerdAddres
   curl_socket_t socket = CURL_SOCKET_BAD;
   curl_easy_getinfo(easy_, CURLINFO_ACTIVESOCKET, &socket);
   descriptor_ = socket;
+  return {};
+}
+
+Result<void> HijackedConnection::open(const HerdTarget& target, const HerdAddress& node,
+                                      const HerdRequest& request) {
+  if (auto connected = connect(target, node); !connected) return connected;
+  const std::string head = head_of(request, node, target.token);
   if (const auto sent = send_all(head + request.body); !sent) return sent.error();
   auto answer = read_head();
   if (!answer) return answer.error();

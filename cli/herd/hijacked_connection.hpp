@@ -14,7 +14,7 @@
 namespace dockherd::cli {
 
 /// What Docker calls hijacking, by TCP, TLS or a unix socket; curl makes the connection.
-/// Lifecycle: open() once, then the rest.
+/// Lifecycle: open() or connect() once, then the rest.
 class HijackedConnection {
  public:
   HijackedConnection();
@@ -25,6 +25,9 @@ class HijackedConnection {
   /// Sends the request to that host and waits until the host accepts it. Fails with the host's
   /// error when it refuses.
   Result<void> open(const HerdTarget& target, const HerdAddress& node, const HerdRequest& request);
+
+  /// Only connects. The caller sends the request, with the token.
+  Result<void> connect(const HerdTarget& target, const HerdAddress& node);
 
   /// For poll(2), once receive() returns nothing more.
   int descriptor() const { return descriptor_; }

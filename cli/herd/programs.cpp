@@ -9,6 +9,7 @@
 
 #include "base/owned_descriptor.hpp"
 #include "cli/herd/loopback_pair.hpp"
+#include "cli/output/terminal.hpp"
 
 namespace dockherd::cli {
 
@@ -84,8 +85,10 @@ Result<OwnedDescriptor> connect_to_program(std::vector<std::string> words) {
   return std::move(ends->for_curl);
 }
 
-void start_program(std::vector<std::string> words) {
-  spawn(std::move(words), -1);
+void open_in_browser(const std::string& url) {
+  if (somebody_watches() && url.starts_with("http") &&
+      (std::getenv("DISPLAY") != nullptr || std::getenv("WAYLAND_DISPLAY") != nullptr))
+    spawn({"xdg-open", url}, -1);
 }
 
 bool write_all(int descriptor, std::string_view bytes) {

@@ -27,8 +27,8 @@ Result<ProgramOutput> ask_program(std::vector<std::string> words, std::string_vi
 /// Starts it with a socket for its input and output, and returns the other end.
 Result<OwnedDescriptor> connect_to_program(std::vector<std::string> words);
 
-/// Does not wait for it.
-void start_program(std::vector<std::string> words);
+/// Does nothing without a terminal and a desktop. Other users can see the URL in the process list.
+void open_in_browser(const std::string& url);
 
 /// To a socket, as that descriptor is.
 bool write_all(int descriptor, std::string_view bytes);

@@ -1,68 +1,16 @@
 #include "cli/projects/image_build.hpp"
 
 #include <cstdlib>
-#include <cstring>
-#include <fstream>
+#include <filesystem>
 
 #include "base/json_path.hpp"
-#include "cli/herd/programs.hpp"
-#include "cli/projects/docker_settings.hpp"
+#include "cli/herd/docker_program.hpp"
 
 namespace dockherd::cli {
 
 namespace {
 
 using BuildOptions = std::initializer_list<std::pair<const char*, const char*>>;
-
-/// The docker command takes a token from its settings only. This is a copy of the user's with it,
-/// in a folder that nobody else can open.
-class SettingsWithToken {
- public:
-  SettingsWithToken() = default;
-  SettingsWithToken(const SettingsWithToken&) = delete;
-  SettingsWithToken& operator=(const SettingsWithToken&) = delete;
-  ~SettingsWithToken() {
-    std::error_code ignored;
-    if (!folder_.empty()) std::filesystem::remove_all(folder_, ignored);
-  }
-
-  Result<std::string> write(const std::string& token) {
-    std::error_code failure;
-    std::string folder = std::filesystem::temp_directory_path(failure) / "dockherd-XXXXXX";
-    if (::mkdtemp(folder.data()) == nullptr)
-      return Error(errc::internal, folder + ": " + std::strerror(errno));
-    folder_ = folder;
-    std::filesystem::create_symlink(
-        std::filesystem::absolute(docker_settings_folder()) / "cli-plugins",
-        folder_ / "cli-plugins", failure);
-    json settings = docker_settings();
-    settings.erase("currentContext");
-    made_object(settings, "HttpHeaders")["Authorization"] = "Bearer " + token;
-    if (!(std::ofstream(folder_ / "config.json") << dump_json(settings) << std::flush))
-      return Error(errc::internal, folder + " cannot be written to");
-    return folder;
-  }
-
- private:
-  std::filesystem::path folder_;
-};
-
-/// The options by which the docker command reaches the host that has answered last.
-std::vector<std::string> connection_options(const HerdClient& herd) {
-  const HerdAddress& address = herd.address();
-  if (auto ssh = address.ssh) {
-    if (ssh->socket.empty()) ssh->socket = packages_socket;
-    return {"-H", ssh->url()};
-  }
-  if (!address.socket_path.empty()) return {"-H", address.text()};
-  const std::string& url = address.base_url;
-  std::vector<std::string> options{"-H", "tcp" + url.substr(url.find("://"))};
-  if (!url.starts_with("https")) return options;
-  const TlsPaths& tls = herd.target().tls;
-  options.insert(options.end(), {"--tlsverify", "--tlscacert=" + tls.authority,
-                                 "--tlscert=" + tls.certificate, "--tlskey=" + tls.key});
-  return options;
-}
 
 void add_build_secrets(const BuildOrder& order, std::vector<std::string>& words) {
   for (const json& grant : member_at(order.build, {"secrets"})) {
@@ -121,8 +69,6 @@ std::vector<std::string> build_arguments(const BuildOrder& order) {
 }
 
 Result<void> build_image(HerdClient& herd, const BuildOrder& order) {
-  for (const char* other : {"DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_TLS", "DOCKER_TLS_VERIFY"})
-    ::unsetenv(other);
   // Another builder would keep the image to itself.
   ::setenv("BUILDX_BUILDER", "default", 1);
   if (order.is_classic) ::setenv("DOCKER_BUILDKIT", "0", 1);
@@ -131,19 +77,11 @@ Result<void> build_image(HerdClient& herd, const BuildOrder& order) {
         value != order.variables.end())
       ::setenv(value->first.c_str(), value->second.c_str(), 1);
   }
-  std::vector<std::string> words = connection_options(herd);
-  words.insert(words.begin(), "docker");
-  SettingsWithToken settings;
-  if (!herd.target().token.empty()) {
-    const auto folder = settings.write(herd.target().token);
-    if (!folder) return folder.error();
-    words.push_back("--config=" + *folder);
-  }
-  words.emplace_back("build");
-  for (std::string& word : build_arguments(order)) words.push_back(std::move(word));
+  std::vector<std::string> words = build_arguments(order);
+  words.insert(words.begin(), "build");
   const std::string dockerfile = find_text(order.build, "dockerfile_inline");
-  const auto code =
-      run_program(std::move(words), [&dockerfile](int input) { write_all(input, dockerfile); });
+  const auto code = run_docker(herd, std::move(words),
+                               [&dockerfile](int input) { write_all(input, dockerfile); });
   if (!code) return code.error();
   if (*code != 0) return Error(errc::declined, "its build has failed, and no service was changed");
   return {};

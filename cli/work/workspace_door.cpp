@@ -23,9 +23,7 @@ using asio::ip::tcp;
 void show_address(const std::string& url) {
   print(printable(url) + "\n");
   std::fflush(stdout);
-  if (somebody_watches() && url.starts_with("http") &&
-      (std::getenv("DISPLAY") != nullptr || std::getenv("WAYLAND_DISPLAY") != nullptr))
-    start_program({"xdg-open", url});
+  open_in_browser(url);
 }
 
 asio::awaitable<void> pass_bytes(std::shared_ptr<tcp::socket> from,

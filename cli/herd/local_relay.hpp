@@ -1,0 +1,38 @@
+// Lets a program on this machine use the command line's connection to the herd. That program never
+// sees the token, and cannot send it without TLS or ssh.
+#pragma once
+
+#include <mutex>
+#include <thread>
+
+#include "base/owned_descriptor.hpp"
+#include "cli/herd/hijacked_connection.hpp"
+#include "cli/herd/request_rewriter.hpp"
+
+namespace dockherd::cli {
+
+/// Serves each connection on a thread of its own, until it is destroyed.
+class LocalRelay {
+ public:
+  /// The host and the token in `rules` are taken from `herd`.
+  LocalRelay(const HerdClient& herd, OwnedDescriptor listener, RewriteRules rules = {});
+  ~LocalRelay();
+  LocalRelay(const LocalRelay&) = delete;
+  LocalRelay& operator=(const LocalRelay&) = delete;
+
+ private:
+  void accept_clients();
+  void serve(OwnedDescriptor client);
+  void pass_on(int client, RequestRewriter& rewriter, HijackedConnection& herd, std::string unsent);
+  std::unique_ptr<HijackedConnection> connect();
+
+  const HerdTarget target_;
+  RewriteRules rules_;
+  OwnedDescriptor listener_;
+  OwnedDescriptor stopped_, stopper_;  // Closing the second wakes all that poll the first.
+  std::mutex connecting_;              // ssh may ask for a password.
+  std::size_t current_;                // The address that answered last.
+  std::thread acceptor_;
+};
+
+}  // namespace dockherd::cli
