@@ -55,7 +55,8 @@ mkdir -p "$work/etc/dockherd"
 cd "$work/etc/dockherd"
 dockherd keygen >/dev/null
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 7300 -subj '/CN=dockherd authority' \
-  -addext keyUsage=critical,keyCertSign -keyout ca.key -out ca.pem 2>/dev/null
+  -addext basicConstraints=critical,CA:TRUE,pathlen:0 -addext keyUsage=critical,keyCertSign \
+  -keyout ca.key -out ca.pem 2>/dev/null
 echo '{"users": {}}' >users.json
 cat >cluster.yaml <<END
 # How agents find and reach each other, the same on every host: dockherd.conf(5) has every key.
@@ -95,9 +96,10 @@ cd "$work/etc/dockherd"
 printf '%b\n' "$conf" >conf.json
 [ ! -e cluster.yaml ] || sed -i -E '/^ *(advertise:|bind: *"?(tcp:..)?[1-9])/d' cluster.yaml
 if [ -e ca.key ]; then
-  echo "subjectAltName=DNS:$name,DNS:localhost,IP:127.0.0.1${address:+,IP:$address}" >"$work/names"
+  printf '%s\n' basicConstraints=critical,CA:FALSE keyUsage=critical,digitalSignature extendedKeyUsage=serverAuth \
+    "subjectAltName=DNS:$name,DNS:localhost,IP:127.0.0.1${address:+,IP:$address}" >"$work/names"
   openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=dockherd -keyout host.key 2>/dev/null |
-    openssl x509 -req -CA ca.pem -CAkey ca.key -set_serial "0x$(openssl rand -hex 16)" -days 3650 \
+    openssl x509 -req -CA ca.pem -CAkey ca.key -set_serial "0x$(openssl rand -hex 16)" -days 397 \
       -extfile "$work/names" -out host.pem 2>/dev/null
   chmod 644 host.pem
   chown dockherd host.key
