@@ -6,7 +6,9 @@
 #include "base/text_encoding.hpp"
 #include "base/words.hpp"
 #include "compose/variables.hpp"
+#include "docker_client/docker_requests.hpp"
 #include "docker_client/docker_status.hpp"
+#include "engine_api/herd/docker_routes.hpp"
 #include "placement/schedule.hpp"
 
 namespace dockherd::agent {
@@ -25,8 +27,9 @@ std::string restic_host(std::string herd) {
   return " --host=" + herd;
 }
 
+/// The owner comes from a label, so it can be any text. Users' names need no escaping.
 std::string owner_tag(const VolumeGroup& group) {
-  return "owner=" + group.owner;
+  return "owner=" + docker_client::url_encode(group.owner);
 }
 
 /// A rule holds for the snapshots of just these volumes, so it takes none that also has another.
@@ -114,7 +117,8 @@ std::vector<Snapshot> read_snapshots(std::string_view output) {
         snapshot.volumes.push_back(name);
     }
     for (const std::string& tag : strings_in(member_at(entry, {"tags"}))) {
-      if (tag.starts_with("owner=")) snapshot.owner = halves_of(tag, '=').second;
+      if (tag.starts_with("owner="))
+        snapshot.owner = engine_api::percent_decode(halves_of(tag, '=').second);
       snapshot.is_scheduled |= tag == "scheduled";
     }
     if (!snapshot.volumes.empty() && is_alphanumeric(snapshot.id))
