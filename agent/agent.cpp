@@ -63,6 +63,7 @@ class Agent {
  private:
   Result<void> open_database();
   Result<void> build_users();
+  Result<void> reload_users();
   void build_herd_api();
   Result<void> build_discoveries(const bus::NetworkInterface& interface);
   NodeSettings node_settings() const;
@@ -118,12 +119,24 @@ Result<void> Agent::open_database() {
   return {};
 }
 
+/// The objects of an admin who was taken out of the file stay with the other admins.
+Result<void> Agent::reload_users() {
+  const trust::Users before = users_.users();
+  if (auto reloaded = users_.reload(); !reloaded) return reloaded;
+  for (const auto& [name, user] : before) {
+    if (node_ && user.role == trust::Role::admin && !users_.is_admins(name) &&
+        !users_.has_role(name, trust::Role::operator_))
+      node_->transfer_to_admins(name);
+  }
+  return {};
+}
+
 Result<void> Agent::build_users() {
   if (config_.users_file) {
     auto users = trust::UserBook::open(*config_.users_file);
     if (!users) return users.error();
     users_ = std::move(*users);
-    reloaders_.add("the users file", [this] { return users_.reload(); });
+    reloaders_.add("the users file", [this] { return reload_users(); });
   }
   const bool asks_certificates = config_.tls && !config_.tls->authority.empty();
   gatekeeper_ = std::make_unique<Gatekeeper>(users_, asks_certificates);
@@ -132,6 +145,7 @@ Result<void> Agent::build_users() {
     users_.change_by([this](trust::Users users) {
       return herd_settings_->settings().applied_to(std::move(users));
     });
+    users_.set_transferred(herd_settings_->settings().transferred());
     if (programs_ && programs_->mesh())
       programs_->mesh()->set_hosts(tunnel_hosts(config_, &*herd_settings_));
   };

@@ -240,4 +240,11 @@ const bus::EventBus& Node::event_bus() const {
   return parts_->herd.bus;
 }
 
+void Node::transfer_to_admins(const std::string& user) {
+  const json fields{{"changes", {{"transfer/" + user, true}}}};
+  if (const auto done = parts_->herd_settings.serve("change-settings", fields, {}); !done)
+    parts_->herd.log->error("a former admin's objects have no owner user={} error={}", user,
+                            done.error().message);
+}
+
 }  // namespace dockherd::agent

@@ -74,6 +74,9 @@ class Node final : public http_api::ActionApi, public herd_api::FiguresPort {
   Store& store();
   engine_api::SwarmPort& swarm();
 
+  /// Makes the admins the owners of that user's objects, on all hosts. Logs a failure.
+  void transfer_to_admins(const std::string& user);
+
  private:
   std::unique_ptr<NodeAssembly> parts_;
   std::size_t actions_running_ = 0;

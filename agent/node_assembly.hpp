@@ -192,9 +192,10 @@ struct NodeAssembly {
                          primaries, replicator, copies,  takeover, volume_backups};
   VolumeService volume_service{herd,     store,    volumes,        daemons,  volume_list, copies,
                                failover, handover, volume_backups, restorer, restic};
-  ActionRoutes actions{herd,   executor,  creator,       containers,    hosts,
-                       moves,  workloads, herd_settings, peer_watcher,  claims,
-                       quotas, keys,      routes,        volume_service};
+  SettingsService settings_service{herd, store, daemons, herd_settings};
+  ActionRoutes actions{herd,   executor,  creator,          containers,    hosts,
+                       moves,  workloads, settings_service, peer_watcher,  claims,
+                       quotas, keys,      routes,           volume_service};
   BusHandlers handlers{herd, actions};
 
   // Swarm mode's API.

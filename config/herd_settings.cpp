@@ -82,8 +82,13 @@ Result<void> check_entry(const std::string& key, const json& value) {
     const auto user = user_from(name, value.is_null() ? json{{"role", "viewer"}} : value);
     return user ? Result<void>() : user.error();
   }
+  if (kind == "transfer") {
+    if (trust::is_user_name(name) && (value.is_null() || value.is_boolean())) return {};
+    return unusable_entry("transfer/NAME must have a user's name, and be true or false");
+  }
   if (kind != "token")
-    return unusable_entry(quote_json(key) + " must begin with setting/, user/, token/ or host/");
+    return unusable_entry(quote_json(key) +
+                          " must begin with setting/, user/, token/, transfer/ or host/");
   const auto token = token_from(name, value.is_null() ? json{{"id", "t1"}} : value);
   return token ? Result<void>() : token.error();
 }
@@ -194,6 +199,15 @@ trust::Users HerdSettings::applied_to(trust::Users users) const {
   }
 
   return users;
+}
+
+std::set<std::string> HerdSettings::transferred() const {
+  std::set<std::string> names;
+  const json transfers = values_of("transfer");
+  for (const auto& [name, value] : transfers.items()) {
+    if (value == true) names.insert(name);
+  }
+  return names;
 }
 
 TunnelHosts HerdSettings::applied_to(TunnelHosts hosts) const {

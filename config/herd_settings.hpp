@@ -37,6 +37,8 @@ class HerdSettings {
   /// Returns the complaints about settings that this version cannot use; these are left out.
   std::vector<std::string> apply_to(NodeOptions& options) const;
   trust::Users applied_to(trust::Users users) const;
+  /// The users for whom "transfer/NAME" is true: their objects belong to the admins.
+  std::set<std::string> transferred() const;
   TunnelHosts applied_to(TunnelHosts hosts) const;
 
  private:

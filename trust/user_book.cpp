@@ -42,6 +42,16 @@ const User* UserBook::find(const std::string& name) const {
   return found == users_.end() ? nullptr : &found->second;
 }
 
+bool UserBook::has_role(const std::string& name, Role role) const {
+  const User* const user = find(name);
+  return user != nullptr && user->role == role;
+}
+
+bool UserBook::is_admins(const std::string& owner) const {
+  if (owner.empty() || !in_use_ || has_role(owner, Role::admin)) return true;
+  return transferred_.contains(owner) && !has_role(owner, Role::operator_);
+}
+
 Result<Principal> UserBook::vouched_for(const Principal& caller) const {
   if (caller.name.empty()) return caller;
   const User* user = find(caller.name);

@@ -37,6 +37,13 @@ class UserBook {
   /// Null when there is no such user. Valid until the next reload().
   const User* find(const std::string& name) const;
 
+  /// The users whose objects have passed to the admins. Labels cannot be changed, so those objects
+  /// keep the name.
+  void set_transferred(std::set<std::string> names) { transferred_ = std::move(names); }
+  /// Whether objects with this owner belong to the admins, as those without an owner do.
+  bool is_admins(const std::string& owner) const;
+  bool has_role(const std::string& name, Role role) const;
+
   /// The rights that this host gives to a caller whom another agent has vouched for: the lower role
   /// of the two hosts. Fails (403) for a user whom this host does not know. Without a users file,
   /// an admin needs no entry: a certificate has made them one.
@@ -46,6 +53,7 @@ class UserBook {
   std::filesystem::path file_;
   Users in_file_, users_;
   std::function<Users(Users)> change_;
+  std::set<std::string> transferred_;
   bool in_use_ = false;
 };
 

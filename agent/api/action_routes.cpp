@@ -48,7 +48,7 @@ void ActionRoutes::add(std::initializer_list<Scope> scopes, Handle handle) {
 
 ActionRoutes::ActionRoutes(Herd& herd, ActionExecutor& executor, Creator& creator,
                            ContainerService& containers, HostService& hosts, MoveService& moves,
-                           WorkloadService& workloads, SettingsExchange& settings,
+                           WorkloadService& workloads, SettingsService& settings,
                            PeerWatcher& peers, NameClaims& claims, QuotaArbiter& quotas,
                            CreateKeys& keys, RouteService& routes, VolumeService& volumes) {
   const auto in_herd = {Scope::herd}, here = {Scope::local}, both = {Scope::herd, Scope::local};
@@ -84,7 +84,7 @@ ActionRoutes::ActionRoutes(Herd& herd, ActionExecutor& executor, Creator& creato
       return json_reply_of(volumes.serve(std::move(action), call.caller));
     if (!action.operation.ends_with("-settings"))
       return json_reply_of(workloads.serve(std::move(action), call.caller));
-    return replying(json_reply(settings.serve(action.operation, action.fields, call.caller)));
+    return json_reply_of(settings.serve(std::move(action), call.caller));
   });
   add<WhoamiAction>(both, [&](auto&, auto& call) {
     return ActionReply(200, encode_whoami(call.caller, users_of(herd).in_use(),

@@ -6,11 +6,11 @@
 
 #include "agent/api/host_service.hpp"
 #include "agent/api/route_service.hpp"
+#include "agent/api/settings_service.hpp"
 #include "agent/api/workload_service.hpp"
 #include "agent/runtime/container_service.hpp"
 #include "agent/runtime/creator.hpp"
 #include "agent/state/peer_watcher.hpp"
-#include "agent/state/settings_exchange.hpp"
 
 namespace dockherd::agent {
 
@@ -32,7 +32,7 @@ class ActionRoutes {
 
   ActionRoutes(Herd& herd, ActionExecutor& executor, Creator& creator, ContainerService& containers,
                HostService& hosts, MoveService& moves, WorkloadService& workloads,
-               SettingsExchange& settings, PeerWatcher& peers, NameClaims& claims,
+               SettingsService& settings, PeerWatcher& peers, NameClaims& claims,
                QuotaArbiter& quotas, CreateKeys& keys, RouteService& routes,
                VolumeService& volumes);
 

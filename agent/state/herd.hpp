@@ -78,11 +78,9 @@ struct Herd {
   const NodeId& self() const { return settings.id; }
   NodeStatus& own_status() { return *nodes.find(settings.id); }
 
-  /// Whether this owner is an admin. Objects without an owner count as an admin's.
+  /// See trust::UserBook.
   bool is_admins(const std::string& owner) const {
-    if (owner.empty() || users == nullptr || !users->in_use()) return true;
-    const trust::User* user = users->find(owner);
-    return user != nullptr && user->role == trust::Role::admin;
+    return users == nullptr || users->is_admins(owner);
   }
 
   /// False in the first moments after the start, until the daemon has answered or failed to.

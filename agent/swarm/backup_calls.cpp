@@ -27,8 +27,10 @@ Result<SwarmAnswer> BackupCalls::read(const SwarmCall& call) const {
 asio::awaitable<Result<SwarmAnswer>> BackupCalls::restore(json item) {
   const std::string key = find_text(item, "key"), owner = text_at(item, {"body", "owner"});
   if (principal_of(herd_, owner).only_reads())
-    co_return swarm_refusal(403, "its owner " + shortened(owner, 80) +
-                                     " is no admin or operator here: add that user first");
+    co_return swarm_refusal(
+        403,
+        "its owner " + shortened(owner, 80) +
+            " is no admin or operator here: add that user first, or run dockherd user transfer");
   Result<std::string> data = std::string();
   const bool is_secret = key.starts_with(secrets_prefix) || key.starts_with(certificates_prefix),
              is_file = is_secret || key.starts_with(configs_prefix);

@@ -1,5 +1,6 @@
 #include "cli/commands/settings_change.hpp"
 
+#include "base/json_path.hpp"
 #include "base/text.hpp"
 #include "cli/output/command.hpp"
 #include "cli/output/complaint.hpp"
@@ -29,11 +30,27 @@ ChangeReach reach_of(const json& nodes, const std::string& sum) {
   return reach;
 }
 
+void report_owned_objects(const json& answer) {
+  for (const auto& [name, owned] : member(answer, "owned").items()) {
+    const std::string role = text_member(member(member(answer, "users"), name), "role");
+    const bool was_transferred = member(owned, "transferred") == true;
+    remark(was_transferred ? "These objects of " + name + " belong to the admins now:"
+                           : name + " owns:");
+    for (const std::string& object : strings_in(member(owned, "objects"))) remark("  " + object);
+    if (!was_transferred && role != "admin" && role != "operator")
+      remark(
+          "They get no new containers, and may lose their routes. Remove them, or give them to the "
+          "admins: dockherd user transfer " +
+          name);
+  }
+}
+
 }  // namespace
 
 Result<int> change_settings(HerdClient& herd, const json& changes) {
   const auto changed = herd.action(json{{"action", "change-settings"}, {"changes", changes}});
   if (!changed) return changed.error();
+  report_owned_objects(*changed);
   ChangeReach reach;
   for (int looks = 0; looks < looks_for_change && (looks == 0 || !reach.behind.empty()); ++looks) {
     if (looks > 0) herd.pause(between_looks_for_change);

@@ -1,4 +1,4 @@
-// `dockherd user add|set|token|rm|ls`: users and tokens of the whole herd.
+// `dockherd user add|set|token|rm|transfer|ls`: users and tokens of the whole herd.
 #include <CLI/CLI.hpp>
 
 #include "cli/commands/commands.hpp"
@@ -17,15 +17,22 @@ namespace {
 class UserCommand final : public HerdCommand {
  protected:
   void declare_own(CLI::App& app) override {
-    app.add_option("ACTION", action_, "add, set, token (a further one), rm or ls")
+    app.add_option("ACTION", action_,
+                   "add, set, token (a further one), rm, transfer (objects to the admins) or ls")
         ->required()
-        ->check(CLI::IsMember({"add", "set", "token", "rm", "ls", "list"}).description(""));
+        ->check(
+            CLI::IsMember({"add", "set", "token", "rm", "transfer", "ls", "list"}).description(""));
     app.add_option("NAME", name_, "the user");
     app.add_option("TOKEN", token_id_, "for rm: only the token with this id");
     app.add_option("--role", role_, "monitor, viewer, operator or admin")->type_name("ROLE");
     app.add_option("--quota", quota_, R"(as in the users file: {"containers": 10})")
         ->type_name("JSON");
     app.add_option("--allow", allow_, R"(as in the users file: {"gpus": true})")->type_name("JSON");
+    app.add_option("--rename", new_name_,
+                   "for set: a new name that gets the tokens, but no objects")
+        ->type_name("NAME");
+    app.add_flag("--keep-objects", keeps_objects_,
+                 "a former admin keeps their objects as an operator");
     add_listing_options(app, flags_, "names");
   }
 
@@ -40,6 +47,8 @@ class UserCommand final : public HerdCommand {
     auto changes =
         action_ == "rm" ? removal_of(user) : rights_after(member(settings->at("users"), name_));
     if (!changes) return complain(changes.error());
+    if (action_ == "transfer" || keeps_objects_) (*changes)["transfer/" + name_] = !keeps_objects_;
+    if (new_name_) add_renaming(user, *changes);
     const bool makes_token = action_ == "add" || action_ == "token";
     const NewToken token = new_token_for(user);
     if (makes_token) token.add_to(*changes, name_);
@@ -58,7 +67,12 @@ class UserCommand final : public HerdCommand {
     if (action_ == "add" && users.contains(name_))
       return "there is a user " + name_ + "; \"dockherd user token " + name_ +
              "\" creates a further token";
-    if (action_ != "add" && !users.contains(name_)) return "there is no user " + name_;
+    if (new_name_ && (action_ != "set" || keeps_objects_))
+      return "--rename needs set, and excludes --keep-objects";
+    if (new_name_ && users.contains(*new_name_)) return "there is a user " + *new_name_;
+    if (keeps_objects_ && role_ != "operator") return "--keep-objects needs --role operator";
+    if (action_ != "add" && action_ != "transfer" && !users.contains(name_))
+      return "there is no user " + name_;
     if (action_ == "add" && !role_) return "give --role monitor, viewer, operator or admin";
     if (action_ == "set" && !gives_rights) return "give --role, --quota or --allow";
     if (action_ == "rm" && gives_rights) return "rm takes no --role, --quota and --allow";
@@ -78,6 +92,14 @@ class UserCommand final : public HerdCommand {
       user[key] = *value;
     }
     return json{{"user/" + name_, user}};
+  }
+
+  void add_renaming(const trust::User& user, json& changes) const {
+    changes["user/" + *new_name_] = std::exchange(changes["user/" + name_], json());
+    for (const trust::StoredToken& token : user.tokens) {
+      json& entry = changes["token/" + *new_name_ + "/" + token.sha256] = {{"id", token.id}};
+      if (!token.created.empty()) entry["created"] = token.created;
+    }
   }
 
   Result<json> removal_of(const trust::User& user) const {
@@ -110,7 +132,8 @@ class UserCommand final : public HerdCommand {
   }
 
   std::string action_, name_;
-  std::optional<std::string> token_id_, role_, quota_, allow_;
+  std::optional<std::string> token_id_, role_, quota_, allow_, new_name_;
+  bool keeps_objects_ = false;
   ListingFlags flags_;
 };
 

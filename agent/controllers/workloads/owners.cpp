@@ -26,7 +26,11 @@ std::string kind_of(const std::string& prefix) {
 }  // namespace
 
 trust::Principal principal_of(const Herd& herd, const std::string& owner) {
-  if (herd.is_admins(owner)) return {owner, trust::Role::admin};
+  if (herd.is_admins(owner)) {
+    const bool was_transferred =
+        users_of(herd).in_use() && !users_of(herd).has_role(owner, trust::Role::admin);
+    return {was_transferred ? "" : owner, trust::Role::admin};
+  }
   const trust::User* user = users_of(herd).find(owner);
   return {owner, user == nullptr ? trust::Role::viewer : user->role};
 }
@@ -117,7 +121,7 @@ Result<void> check_container(const Herd& herd, const std::string& owner, json bo
   const trust::User* user = users_of(herd).find(owner);
   if (user == nullptr) return {};
   if (auto done = states_what_is_counted(body, user->quota); !done) return done.error();
-  if (user->role == trust::Role::admin) return {};
+  if (herd.is_admins(owner)) return {};
   if (auto done = trust::check_create(body, user->allow); !done) return done.error();
   return {};
 }

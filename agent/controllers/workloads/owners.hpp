@@ -9,7 +9,8 @@
 
 namespace dockherd::agent {
 
-/// The owner with their current rights; none for a user who has been removed.
+/// The owner with their current rights; none for a user who has been removed. For objects that have
+/// passed to the admins it is an admin without a name.
 trust::Principal principal_of(const Herd& herd, const std::string& owner);
 trust::Quota quota_of(const Herd& herd, const std::string& owner);
 
