@@ -193,6 +193,8 @@ struct CreateOneAction {
   bool in_place = false;
   /// Mounts that the agent adds once the user's rights are checked. Only for create_here(), too.
   std::vector<json> agent_mounts;
+  /// It was accepted earlier, so it may go on using operators' objects. Only for create_here().
+  bool was_accepted = false;
 };
 
 /// Between agents only: what list-nodes and image errors ask of each host.

@@ -1,9 +1,17 @@
 #include "agent/runtime/create_guard.hpp"
 
 #include "agent/claims/user_rules.hpp"
+#include "agent/runtime/volume_mounts.hpp"
+#include "agent/state/reschedule_rules.hpp"
+#include "base/json_path.hpp"
+#include "base/move_names.hpp"
+#include "base/project_labels.hpp"
+#include "base/service_names.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/list_query.hpp"
+#include "placement/create_rules.hpp"
+#include "trust/foreign_objects.hpp"
 #include "trust/members.hpp"
 #include "trust/ownership.hpp"
 
@@ -49,10 +57,9 @@ asio::awaitable<Result<CreateGuard::Checked>> CreateGuard::check(CreateOneAction
   Checked checked;
   checked.action = std::move(asked);
   CreateOneAction& action = checked.action;
-  if (!action.user) co_return checked;
-  const auto user = known(*action.user);
+  const auto user = known(action.user.value_or(Principal()));
   if (!user) co_return user.error();
-  if (user->is_admin()) co_return checked;
+  if (user->is_admin()) co_return co_await check_for_admin(std::move(checked), deadline);
   if (user->only_reads()) {
     co_return trust::forbidden("the role " + std::string(to_string(user->role)) + " of " +
                                user->name + " does not permit a create");
@@ -75,6 +82,46 @@ asio::awaitable<Result<CreateGuard::Checked>> CreateGuard::check(CreateOneAction
   if (!volumes) co_return volumes.error();
   trust::name_by_id(body, *ids);
   checked.volumes = *std::move(volumes);
+  co_return checked;
+}
+
+/// A deploy takes whatever has the right name, and so does a volume mount. Other uses of an
+/// operator's object are probably deliberate, and only get a warning.
+asio::awaitable<Result<CreateGuard::Checked>> CreateGuard::check_for_admin(Checked checked,
+                                                                           TimePoint deadline) {
+  const trust::UserBook& users = users_of(herd_);
+  const CreateOneAction& action = checked.action;
+  if (!users.in_use() || action.was_accepted || !users.is_admins(owner_of(action.body)))
+    co_return checked;
+  const trust::ObjectLabels labels = labels_in(member_at(action.body, {"Labels"}));
+  if (labels.contains(std::string(supersedes_label)) ||
+      serves_a_move(action.name, text_at(action.body, {"Labels", move_label})))
+    co_return checked;
+
+  std::vector<trust::OwnedObject> objects;
+  const VolumeMounts volumes = volume_mounts_in(action.body);
+  for (const auto& [name, is_writable] : volumes) objects.push_back({"volume", name, ""});
+  json body = action.body;
+  if (const auto rules = placement::read_create_rules(body)) {
+    for (const std::string& name : rules->networks) objects.push_back({"network", name, ""});
+  }
+  for (trust::OwnedObject& object : objects) {
+    DockerRequest request("GET", "/" + object.kind + "s/" + docker_client::url_encode(object.name),
+                          deadline);
+    const auto inspection = co_await ask(std::move(request));
+    if (!inspection) co_return inspection.error();
+    object.owner = owner_of(*inspection);
+  }
+  objects.push_back(trust::image_object(users, find_text(body, "Image")));
+
+  const bool is_deployed =
+      labels.contains(service_task_label) || labels.contains(compose_service_label);
+  for (const trust::OwnedObject& object : objects) {
+    const auto may = trust::check_use(users, labels, object);
+    if (may) continue;
+    if (is_deployed || (object.kind == "volume" && volumes.at(object.name))) co_return may.error();
+    checked.warnings.push_back(may.error().message);
+  }
   co_return checked;
 }
 

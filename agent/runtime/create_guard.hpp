@@ -19,6 +19,7 @@ class CreateGuard {
   struct Checked {
     CreateOneAction action;         ///< The create as it is to be carried out.
     std::set<std::string> volumes;  ///< Volumes for make_volumes() to create first.
+    std::vector<std::string> warnings;
   };
 
   CreateGuard(Herd& herd, docker_client::Docker& docker) : herd_(herd), docker_(docker) {}
@@ -52,6 +53,7 @@ class CreateGuard {
                                                                  TimePoint deadline);
   asio::awaitable<Result<void>> own_networks(std::set<std::string> names, std::string owner,
                                              TimePoint deadline);
+  asio::awaitable<Result<Checked>> check_for_admin(Checked checked, TimePoint deadline);
   asio::awaitable<Result<json>> ask(docker_client::DockerRequest request);
 
   Herd& herd_;

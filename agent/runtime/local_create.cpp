@@ -207,6 +207,7 @@ asio::awaitable<ActionReply> ActionExecutor::create_checked(CreateGuard::Checked
     warnings.back() = co_await rescheduling_warning(action.body, created, deadline);
     warnings.push_back(
         placement::misplaced_label_warning(labels_in(member_at(action.body, {"Labels"}))));
+    warnings.insert(warnings.end(), checked.warnings.begin(), checked.warnings.end());
     std::erase(warnings, "");
     response->body = docker_client::with_warnings(std::move(response->body), warnings);
   }

@@ -14,6 +14,7 @@
 #include "agent/controllers/services/virtual_address.hpp"
 #include "agent/controllers/workloads/herd_networks.hpp"
 #include "agent/controllers/workloads/owners.hpp"
+#include "agent/runtime/volume_mounts.hpp"
 #include "base/contains.hpp"
 #include "base/object_text.hpp"
 #include "base/split.hpp"
@@ -110,6 +111,8 @@ asio::awaitable<Result<void>> RevisionBuilder::find_networks(const Service& serv
     if (search.name.empty() ||
         !(is_predefined || herd_.is_admins(owner) || engine_api::is_owned(search.answers, owner)))
       co_return Error(errc::not_found, "network " + shortened(target, 120) + " not found");
+    for (const engine_api::HostAnswer& answer : search.answers)
+      built.networks.push_back({"network", search.name, engine_api::owner_of(answer.body)});
     const json& ports = built.revision.ports;
     if (is_predefined && task["Networks"].size() == 1 &&
         std::any_of(ports.begin(), ports.end(), is_ingress_port))
@@ -195,6 +198,32 @@ Result<json> RevisionBuilder::choose_ports(const Service& service, const json& s
   return ports_of(spec, service.revision.empty() ? json() : service.current().ports, taken);
 }
 
+/// `body` is that of a task. Its host checks again, also the volumes that this host does not know.
+asio::awaitable<Result<void>> RevisionBuilder::check_foreign_objects(const BuiltRevision& built,
+                                                                     const json& body) {
+  const trust::UserBook& users = users_of(herd_);
+  if (!users.in_use() || !users.is_admins(built.revision.owner)) co_return Result<void>();
+  std::vector<trust::OwnedObject> objects = built.networks;
+  objects.push_back(trust::image_object(users, find_text(body, "Image")));
+  for (const auto& [key, version] : built.revision.files) {
+    const auto [kind, name] = halves_of(key, '/');
+    if (const Store::Version record = store_.find(key))
+      objects.push_back({std::string(kind), std::string(name), find_text(record->body, "owner")});
+  }
+  const HostDaemon own = daemons_.own();
+  const VolumeMounts volumes = volume_mounts_in(body);
+  for (const auto& mount : volumes) {
+    const auto volume = co_await own.find("/volumes/" + docker_client::url_encode(mount.first));
+    if (volume)
+      objects.push_back({"volume", mount.first, text_at(*volume, {"Labels", trust::owner_label})});
+  }
+  const trust::ObjectLabels labels = labels_in(member_at(body, {"Labels"}));
+  for (const trust::OwnedObject& object : objects) {
+    if (auto may = trust::check_use(users, labels, object); !may) co_return may;
+  }
+  co_return Result<void>();
+}
+
 /// Refuses at once what every host would refuse.
 asio::awaitable<Result<void>> RevisionBuilder::check_rights(Service service,
                                                             const BuiltRevision& built) {
@@ -208,6 +237,7 @@ asio::awaitable<Result<void>> RevisionBuilder::check_rights(Service service,
   task.partner = "partner";  // Its host checks whose container that is.
   const json body = service_task_body({service, task, host}, settings);
   if (auto checked = check_container(herd_, service.owner, body); !checked) co_return checked;
+  if (auto checked = co_await check_foreign_objects(built, body); !checked) co_return checked;
   // A privileged command has all capabilities, whatever its container has.
   for (const json& hooks : extension_json(built.revision.service_labels, hooks_extension)) {
     for (const json& hook : hooks) {
@@ -248,6 +278,7 @@ asio::awaitable<Result<BuiltRevision>> RevisionBuilder::build(Service service, j
   TaskRevision& revision = built.revision;
   revision.service_id = service.id;
   revision.owner = service.owner;
+  revision.checks_owners = true;
   revision.is_global = settings_of(built.spec).is_global;
   revision.ports = *std::move(ports);
   revision.service_labels = labels_in(member_at(built.spec, {"Labels"}));

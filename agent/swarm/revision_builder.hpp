@@ -9,6 +9,7 @@
 #include "agent/network/network_service.hpp"
 #include "agent/state/host_daemon.hpp"
 #include "engine_api/networks/herd_networks.hpp"
+#include "trust/foreign_objects.hpp"
 
 namespace dockherd::agent {
 
@@ -16,6 +17,7 @@ struct BuiltRevision {
   json spec;  ///< With the ids of its networks, secrets and configs.
   TaskRevision revision;
   std::vector<std::string> warnings;
+  std::vector<trust::OwnedObject> networks;
 };
 
 class RevisionBuilder {
@@ -42,6 +44,7 @@ class RevisionBuilder {
   asio::awaitable<void> find_shared_volumes(TaskRevision& revision);
   Result<void> find_files(TaskRevision& revision) const;
   Result<json> choose_ports(const Service& service, const json& spec) const;
+  asio::awaitable<Result<void>> check_foreign_objects(const BuiltRevision& built, const json& body);
   asio::awaitable<Result<void>> check_rights(Service service, const BuiltRevision& built);
 
   Herd& herd_;

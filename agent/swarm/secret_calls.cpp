@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agent/claims/user_rules.hpp"
 #include "agent/controllers/services/spec_shapes.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/store/split_guard.hpp"
@@ -10,6 +11,7 @@
 #include "base/hex.hpp"
 #include "base/words.hpp"
 #include "trust/base64.hpp"
+#include "trust/foreign_objects.hpp"
 #include "trust/sealed_data.hpp"
 
 namespace dockherd::agent {
@@ -141,6 +143,12 @@ asio::awaitable<Result<SwarmAnswer>> SecretCalls::update(SwarmCall call, Store::
     const auto data = trust::unseal(member_at(record->body, {"sealed"}), keys_);
     const json answer{{"Changed", !data || *data != spec->data}};
     co_return SwarmAnswer{200, answer};
+  }
+  if (!spec->data.empty()) {
+    const trust::OwnedObject object{singular_of(call), find_text(record->body, "name"),
+                                    find_text(record->body, "owner")};
+    if (auto may = trust::check_overwrite(users_of(herd_), call.caller, spec->labels, object); !may)
+      co_return may.error();
   }
   const std::string token = hex_of(herd_.random());
   const RecordEdit edit = [&](json& body) -> Result<void> {

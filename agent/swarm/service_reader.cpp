@@ -3,6 +3,7 @@
 #include "agent/controllers/services/service_spec.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/swarm/swarm_filters.hpp"
+#include "trust/ownership.hpp"
 
 namespace dockherd::agent {
 
@@ -17,9 +18,11 @@ Result<const ServiceBook::Entry*> ServiceReader::find_service(const SwarmCall& c
   return &(*found)->second;
 }
 
-json ServiceReader::view_of(const Service& service) const {
+json ServiceReader::view_of(const SwarmCall& call, const Service& service) const {
   json view = service_view(service);
-  if (!herd_.is_admins(service.owner)) view["Operator"] = service.owner;
+  if (herd_.is_admins(service.owner)) return view;
+  view["Operator"] = service.owner;
+  if (call.caller.is_admin()) trust::set_owner(view["Spec"], service.owner);
   return view;
 }
 
@@ -63,7 +66,7 @@ Result<SwarmAnswer> ServiceReader::list_services(const SwarmCall& call) {
                                      (entry.settings.is_job ? "-job" : "")) ||
         !filters->shows(service.id, name, labels_in(member_at(service.spec, {"Labels"}))))
       continue;
-    json& view = list.emplace_back(view_of(service));
+    json& view = list.emplace_back(view_of(call, service));
     if (with_status)
       view["ServiceStatus"] = service_status(entry.settings, tasks_of(service, hosts));
   }
@@ -118,7 +121,7 @@ Result<SwarmAnswer> ServiceReader::serve(const SwarmCall& call) {
   }
   const auto found = find_service(call, call.name);
   if (!found) return found.error();
-  json view = view_of(*(*found)->service);
+  json view = view_of(call, *(*found)->service);
   if (engine_api::query_flag(call.query, "insertDefaults"))
     view["Spec"] = spec_with_defaults(view["Spec"]);
   return SwarmAnswer{200, std::move(view)};

@@ -23,7 +23,7 @@ class ServiceReader {
                                                  const std::string& reference) const;
 
  private:
-  json view_of(const Service& service) const;
+  json view_of(const SwarmCall& call, const Service& service) const;
   std::vector<ShownTask> tasks_of(const Service& service, const ServiceHosts& hosts) const;
   Result<ShownTask> find_task(const SwarmCall& call, const ServiceHosts& hosts) const;
   Result<SwarmAnswer> list_services(const SwarmCall& call);

@@ -1,10 +1,12 @@
 #include "agent/swarm/service_writer.hpp"
 
+#include "agent/claims/user_rules.hpp"
 #include "agent/controllers/services/service_changes.hpp"
 #include "agent/controllers/services/service_spec.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/store/split_guard.hpp"
 #include "base/hex.hpp"
+#include "trust/foreign_objects.hpp"
 #include "trust/sealed_data.hpp"
 
 namespace dockherd::agent {
@@ -18,6 +20,19 @@ constexpr std::string_view no_credentials = "e30=";
 json with_warnings(json answer, const std::vector<std::string>& warnings) {
   answer["Warnings"] = warnings.empty() ? json() : json(warnings);
   return answer;
+}
+
+/// An admin is shown the owner of an operator's service as a label. `docker service update` sends
+/// that back, whereas the deploy of an unrelated stack does not.
+Result<void> take_owner_label(const trust::UserBook& users, const trust::Principal& caller,
+                              const Service& service, json& spec) {
+  json& labels = spec["Labels"];
+  auto may = trust::check_overwrite(users, caller, labels_in(labels),
+                                    {"service", service.name, service.owner});
+  if (!users.is_admins(service.owner) &&
+      !member_at(service.spec, {"Labels"}).contains(trust::owner_label))
+    labels.erase(std::string(trust::owner_label));
+  return may;
 }
 
 }  // namespace
@@ -112,6 +127,8 @@ asio::awaitable<Result<SwarmAnswer>> ServiceWriter::update(SwarmCall call, Servi
     co_return Error(errc::bad_request, "a job cannot be rolled back");
   if (!member_at(before.spec, {"Mode"}).contains((*spec)["Mode"].begin().key()))
     co_return swarm_refusal(501, "service mode change is not allowed");
+  if (auto may = take_owner_label(users_of(herd_), call.caller, before, *spec); !may && !rolls_back)
+    co_return may.error();
   auto built = co_await builder_.build(before, *std::move(spec));
   if (!built) co_return built.error();
   const json credentials = sealed_credentials(call, built->warnings);

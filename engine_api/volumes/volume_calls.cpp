@@ -23,6 +23,7 @@
 #include "placement/volume_home.hpp"
 #include "placement/volume_policy.hpp"
 #include "trust/call_policy.hpp"
+#include "trust/foreign_objects.hpp"
 
 namespace dockherd::engine_api {
 
@@ -171,13 +172,22 @@ asio::awaitable<void> VolumeCalls::answer_no_volume(ApiRequest& request) {
 }
 
 /// Creating a volume that exists returns the existing one, so it must belong to the caller.
-asio::awaitable<bool> VolumeCalls::may_make(const ApiRequest& request, std::string volume) {
-  if (request.only_of.empty() || volume.empty()) co_return true;
+asio::awaitable<Result<void>> VolumeCalls::may_make(const ApiRequest& request, const json& body) {
+  const std::string volume = find_text(body, "Name");
+  const bool has_users = context_.users != nullptr && context_.users->in_use();
+  if ((request.only_of.empty() && !has_users) || volume.empty()) co_return Result<void>();
   NodeCall call("GET", volume_target(volume));
   const auto answers = co_await call_all(context_, std::move(call), context_.task_deadline());
-  const bool is_there =
-      std::ranges::any_of(answers, [](const HostAnswer& answer) { return answer.status == 200; });
-  co_return !is_there || is_owned(answers, request.only_of);
+  for (const HostAnswer& answer : answers) {
+    const trust::OwnedObject existing{"volume", volume, owner_of(answer.body)};
+    if (answer.status != 200 || existing.owner == request.only_of) continue;
+    if (!request.only_of.empty())
+      co_return Error(errc::declined, "a volume of that name exists already and is not yours");
+    auto may = trust::check_overwrite(*context_.users, request.exchange.caller().principal,
+                                      labels_in(member_at(body, {"Labels"})), existing);
+    if (!may) co_return may;
+  }
+  co_return Result<void>();
 }
 
 /// Writes the volume's home into the body, one of the hosts, unless the client has chosen it. All
@@ -222,10 +232,8 @@ asio::awaitable<void> VolumeCalls::create(ApiRequest& request) {
   json& body = wanted->body.value;
   if (auto policy = placement::read_volume_policy(labels_in(member_at(body, {"Labels"}))); !policy)
     co_return co_await answer_error(context_, request.exchange, policy.error());
-  const bool is_free = co_await may_make(request, find_text(body, "Name"));
-  if (!is_free)
-    co_return co_await answer_error(context_, request.exchange, 409,
-                                    "a volume of that name exists already and is not yours");
+  if (const auto may = co_await may_make(request, body); !may)
+    co_return co_await answer_error(context_, request.exchange, 409, may.error().message);
   NodeCall call("POST", request.target(request.route.path, request.query));
   call.body = wanted->body.text;
   if (!body.is_object() || !is_volume_made_everywhere(body)) {

@@ -27,7 +27,7 @@ class VolumeCalls {
     std::vector<HerdNode> silent;  ///< They did not answer and may have it.
   };
   asio::awaitable<void> answer_no_volume(ApiRequest& request);
-  asio::awaitable<bool> may_make(const ApiRequest& request, std::string volume);
+  asio::awaitable<Result<void>> may_make(const ApiRequest& request, const json& body);
   asio::awaitable<Merged> as_inspected(std::string volume, std::vector<HostAnswer> answers);
   asio::awaitable<std::string> as_created(std::string answer, bool is_of_one_host);
   asio::awaitable<Holders> holders_of(std::string volume);

@@ -39,13 +39,16 @@ struct TaskRevision {
   std::map<std::string, std::string> addresses;  ///< Its virtual IPs by network: "10.1.64.9/16".
   /// Of a job: the service's index when it was last changed, which runs it again. Else 0.
   std::int64_t iteration = 0;
+  /// False for revisions of earlier releases, which may use operators' objects without a label.
+  bool checks_owners = false;
 
   const json& container() const { return member_at(task, {"ContainerSpec"}); }
   /// The same for revisions whose containers are the same.
   std::string hash() const;
 };
 DOCKHERD_JSON_STRUCT(TaskRevision, service_id, owner, is_global, task, ports, service_labels,
-                     networks, network_definitions, shared_volumes, files, addresses, iteration)
+                     networks, network_definitions, shared_volumes, files, addresses, iteration,
+                     checks_owners)
 
 enum class DesiredState {
   running,

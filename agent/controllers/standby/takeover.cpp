@@ -123,6 +123,7 @@ asio::awaitable<Result<std::string>> Takeover::create(GroupVersion group,
   }
   // The data is here, so it goes here also when this host is cordoned. It keeps its image, too.
   action.again = true;
+  action.was_accepted = true;
   const auto owner = principal_of(herd_, text_at(action.body, {"Labels", trust::owner_label}));
   if (!owner.name.empty()) action.user = owner;
   if (action.user && !owner.is_admin())
