@@ -1,6 +1,7 @@
 #include "agent/node_assembly.hpp"
 
 #include "agent/controllers/health/cpu_controller.hpp"
+#include "agent/controllers/services/compose_duplicates.hpp"
 #include "agent/controllers/workloads/owners.hpp"
 #include "agent/runtime/replace/same_image.hpp"
 #include "agent/state/api_versions.hpp"
@@ -30,6 +31,15 @@ engine_api::ApiSettings api_settings(const NodeSettings& settings) {
   return {settings.daemon_address, settings.name_style, settings.task_timeout};
 }
 
+Result<void> check_against_services(const ComposeContainer& container,
+                                    const ServiceBook& services) {
+  if (container.service.empty() || container.volumes.empty()) return {};
+  for (const auto& [name, entry] : services.all()) {
+    if (auto checked = check_no_duplicate(container, *entry.service); !checked) return checked;
+  }
+  return {};
+}
+
 }  // namespace
 
 NodeAssembly::NodeAssembly(NodePorts node_ports, NodeSettings settings)
@@ -56,6 +66,8 @@ NodeAssembly::NodeAssembly(NodePorts node_ports, NodeSettings settings)
 asio::awaitable<Result<void>> NodeAssembly::provide_for(const CreateOneAction& action,
                                                         TimePoint deadline) {
   const json& body = action.body;
+  if (auto checked = check_against_services(compose_container_in(body), services); !checked)
+    co_return checked;
   if (auto admitted = co_await volumes.admit(action.name, body, deadline); !admitted)
     co_return admitted;
   if (member_at(body, {"Labels"}).contains(service_task_label))
@@ -66,6 +78,10 @@ asio::awaitable<Result<void>> NodeAssembly::provide_for(const CreateOneAction& a
 /// An obstacle that passes does not count: a move starts its container before the record follows.
 /// Nor does another host's volume, as this container has a namesake of it.
 Result<void> NodeAssembly::may_start(const std::string& container) const {
+  if (const auto found = mounted.all().find(container); found != mounted.all().end()) {
+    const ComposeContainer started{found->second.compose_service, found->second.volumes};
+    if (auto checked = check_against_services(started, services); !checked) return checked;
+  }
   const auto obstacle = volumes.obstacle_to(mounted.volumes_of(container));
   if (!obstacle || obstacle->passes || !obstacle->primary.empty()) return {};
   return conflict(obstacle->why);

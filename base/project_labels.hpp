@@ -9,6 +9,8 @@ inline constexpr const char* compose_project_label = "dockherd.project";
 inline constexpr const char* stack_label = "com.docker.stack.namespace";
 /// On a service: its name in the Compose file.
 inline constexpr const char* compose_service_label = "com.docker.compose.service";
+/// On the containers of Docker Compose: "True" for those of `run`, else "False".
+inline constexpr const char* compose_one_off_label = "com.docker.compose.oneoff";
 /// On a service: the names of the Compose files, without their folders.
 inline constexpr const char* compose_files_label = "com.docker.compose.project.config_files";
 

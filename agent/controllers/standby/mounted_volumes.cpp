@@ -3,6 +3,7 @@
 #include "agent/controllers/standby/volume_tools.hpp"
 #include "agent/runtime/own_containers.hpp"
 #include "base/move_names.hpp"
+#include "base/project_labels.hpp"
 #include "base/service_names.hpp"
 #include "base/text.hpp"
 #include "docker_client/docker_requests.hpp"
@@ -75,6 +76,8 @@ void MountedVolumes::listed(const docker_client::ContainerSummary& summary) {
   mounter = {summary.id, name, own.owner, summary.state, "", summary.created, {}};
   if (is_service_task(name, labels[swarm_task_label]) && labels.contains(service_task_label))
     mounter.service = labels[swarm_service_label];
+  if (mounter.service.empty() && labels[compose_one_off_label] == "False")
+    mounter.compose_service = labels[compose_service_label];
   for (const json& mount : member_at(entry, {"Mounts"})) {
     if (find_text(mount, "Type") == "volume")
       mounter.volumes[find_text(mount, "Name")] |= member_at(mount, {"RW"}) == true;

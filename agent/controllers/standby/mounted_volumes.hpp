@@ -19,6 +19,7 @@ struct Mounter {
   bool is_of_a_job = false;
   bool is_on_the_move = false;  ///< It has a temporary name.
   TimePoint last_ran = TimePoint::min();
+  std::string compose_service = {};  ///< That of a container of `docker compose up`.
 
   bool runs() const { return state == "running" || state == "paused" || state == "restarting"; }
 };

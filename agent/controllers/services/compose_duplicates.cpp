@@ -1,0 +1,59 @@
+#include "agent/controllers/services/compose_duplicates.hpp"
+
+#include <fmt/format.h>
+
+#include "agent/controllers/services/service_extensions.hpp"
+#include "base/project_labels.hpp"
+#include "base/service_names.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+json command_in(const json& settings, const char* entry_point, const char* arguments) {
+  json words = strings_in(member_at(settings, {entry_point}));
+  for (const std::string& word : strings_in(member_at(settings, {arguments})))
+    words.push_back(word);
+  return words;
+}
+
+}  // namespace
+
+ComposeContainer compose_container_in(const json& body) {
+  const json& labels = member_at(body, {"Labels"});
+  if (!labels.contains(compose_one_off_label) || labels.contains(service_task_label)) return {};
+  ComposeContainer container{find_text(labels, compose_service_label), volume_mounts_in(body)};
+  if (find_text(labels, compose_one_off_label) == "True")
+    container.command = command_in(body, "Entrypoint", "Cmd");
+  return container;
+}
+
+Result<void> check_no_duplicate(const ComposeContainer& container, const Service& service) {
+  const TaskRevision& revision = service.current();
+  const ServiceLabels& labels = revision.service_labels;
+  const bool is_same =
+      extension_text(labels, compose_service_label) == container.service ||
+      service.name == extension_text(labels, stack_label) + "_" + container.service;
+  if (container.service.empty() || !is_same || service.is_removed || !service.is_active())
+    return {};
+  if (!container.command.empty() &&
+      container.command != command_in(revision.container(), "Command", "Args"))
+    return {};
+  json body = extension_json(labels, container_extension);
+  body["HostConfig"]["Mounts"] = member_at(revision.container(), {"Mounts"});
+  for (const auto& [volume, is_writable] : volume_mounts_in(body)) {
+    const auto mount = container.volumes.find(volume);
+    if (!is_writable || mount == container.volumes.end() || !mount->second) continue;
+    Error error(
+        errc::docker_refused,
+        fmt::format(
+            "the service {} already runs on the volume {}, and a second copy could corrupt its "
+            "data. Use \"dockherd up\" to deploy, and \"dockherd exec\" to run a command",
+            service.name, volume));
+    error.docker_status = 409;
+    return error;
+  }
+  return {};
+}
+
+}  // namespace dockherd::agent
