@@ -54,6 +54,13 @@ std::vector<std::string> warnings_about(const Herd& herd, const std::string& own
   const std::string misplaced = placement::misplaced_label_warning(labels);
   std::vector<std::string> warnings{socket_warning(herd, owner, spec)};
   if (!misplaced.empty()) warnings.push_back(find_text(spec, "Name") + ": " + misplaced);
+  for (const json& preference : member_at(spec, {"TaskTemplate", "Placement", "Preferences"})) {
+    if (const std::string key = text_at(preference, {"Spread", "SpreadDescriptor"});
+        !is_label_key(key))
+      warnings.push_back(
+          find_text(spec, "Name") + ": the placement preference " + quote_json(shortened(key, 80)) +
+          " is ignored: tasks are spread only over labels, such as node.labels.zone");
+  }
   std::erase(warnings, "");
   return warnings;
 }

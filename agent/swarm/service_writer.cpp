@@ -3,6 +3,7 @@
 #include "agent/claims/user_rules.hpp"
 #include "agent/controllers/services/service_changes.hpp"
 #include "agent/controllers/services/service_spec.hpp"
+#include "agent/controllers/services/spec_shapes.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/store/split_guard.hpp"
 #include "base/hex.hpp"
@@ -17,7 +18,10 @@ constexpr std::size_t most_services = 5'000, most_services_of_an_operator = 200;
 /// "{}" in base64, which clients send when they have no credentials for the registry.
 constexpr std::string_view no_credentials = "e30=";
 
-json with_warnings(json answer, const std::vector<std::string>& warnings) {
+json with_warnings(json answer, const SwarmCall& call, std::vector<std::string> warnings) {
+  if (const auto ignored = ignored_members(call.body); !ignored.empty())
+    warnings.push_back("these fields are not supported, and were ignored: " +
+                       shortened(join(ignored), 500));
   answer["Warnings"] = warnings.empty() ? json() : json(warnings);
   return answer;
 }
@@ -110,7 +114,7 @@ asio::awaitable<Result<SwarmAnswer>> ServiceWriter::create(SwarmCall call) {
     return {};
   };
   if (auto written = co_await write(fresh.name, change); !written) co_return written.error();
-  co_return SwarmAnswer{201, with_warnings({{"ID", fresh.id}}, built->warnings)};
+  co_return SwarmAnswer{201, with_warnings({{"ID", fresh.id}}, call, built->warnings)};
 }
 
 asio::awaitable<Result<SwarmAnswer>> ServiceWriter::update(SwarmCall call, Service before) {
@@ -146,7 +150,7 @@ asio::awaitable<Result<SwarmAnswer>> ServiceWriter::update(SwarmCall call, Servi
     return {};
   };
   if (auto written = co_await write(before.name, change); !written) co_return written.error();
-  co_return SwarmAnswer{200, with_warnings(json::object(), built->warnings)};
+  co_return SwarmAnswer{200, with_warnings(json::object(), call, built->warnings)};
 }
 
 asio::awaitable<Result<void>> ServiceWriter::remove(std::string name, std::string id) {

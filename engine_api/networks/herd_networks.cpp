@@ -191,6 +191,11 @@ std::string create_body_of(std::string_view inspection, bool with_addresses) {
     if (!value.empty() && value != "null") body.set(key, std::string(value));
   }
   body.set("CheckDuplicate", "true");
+  if (!string_of(slice_at(inspection, {"ConfigFrom", "Network"})).value_or("").empty()) {
+    for (const char* inherited : {"EnableIPv4", "EnableIPv6", "Options", "Labels"})
+      body.erase(inherited);
+    return body.text();
+  }
   auto addresses = ObjectText::sliced(network.find("IPAM"));
   if (addresses) {
     if (!with_addresses) addresses->set("Config", "[]");

@@ -16,10 +16,11 @@
 #include "engine_api/herd/network_id.hpp"
 #include "engine_api/herd/owner_lookup.hpp"
 #include "engine_api/herd/swarm_port.hpp"
+#include "engine_api/networks/connect_aliases.hpp"
 #include "engine_api/networks/merge_networks.hpp"
+#include "engine_api/networks/network_adapter.hpp"
 #include "engine_api/networks/overlay_networks.hpp"
 #include "engine_api/networks/subnet_checks.hpp"
-#include "placement/volume_home.hpp"
 #include "trust/call_policy.hpp"
 #include "trust/users.hpp"
 
@@ -39,14 +40,6 @@ bool is_network_made_everywhere(const json& body) {
 
 Result<void> check_network_of_swarm(const json& body) {
   return trust::check_network(overlay_as_bridge(body));
-}
-
-std::optional<std::string> why_no_overlay(const json& body, const SwarmPort& swarm) {
-  if (member_at(body, {"Ingress"}) == true)
-    return "a herd has no ingress network to configure: every host serves published ports";
-  if (asks_for_encryption(body) && !swarm.encrypts_networks())
-    return "networks are encrypted in a herd with a key, and this one has none";
-  return std::nullopt;
 }
 
 /// Why a host cannot remove the network, in dockerd's words; nothing when no container uses it
@@ -187,17 +180,12 @@ asio::awaitable<bool> NetworkCalls::has_too_many(std::string owner) {
 }
 
 asio::awaitable<void> NetworkCalls::create(ApiRequest& request) {
-  const bool is_swarm = context_.is_swarm();
-  const auto check = is_swarm ? check_network_of_swarm : trust::check_network;
+  const auto check = context_.is_swarm() ? check_network_of_swarm : trust::check_network;
   auto wanted = co_await read_new_thing(context_, request, check);
   if (!wanted) co_return;
   json& body = wanted->body.value;
-  if (is_swarm && asks_for_overlay(body)) {
-    if (const auto why = why_no_overlay(body, *context_.swarm))
-      co_return co_await answer_error(context_, request.exchange, 400, *why);
-    body = overlay_as_bridge(std::move(body));
-    wanted->body.text = dump_json(body);
-  }
+  if (auto adapted = co_await adapt_for_daemons(context_, wanted->body); !adapted)
+    co_return co_await answer_error(context_, request.exchange, adapted.error());
   const bool is_free = co_await may_make(request, find_text(body, "Name"));
   if (!is_free)
     co_return co_await answer_error(context_, request.exchange, 409,
@@ -411,27 +399,13 @@ asio::awaitable<std::string> NetworkCalls::name_at(HerdNode host, std::string ne
   co_return search.name;
 }
 
-/// In a herd-wide network the herd answers for the names of compose's services. A
-/// daemon that knew them would answer itself, with its own host's containers only.
-asio::awaitable<void> NetworkCalls::take_service_alias(json& endpoint, std::string container) {
-  json* aliases = find_member(endpoint, "Aliases");
-  if (aliases == nullptr || !aliases->is_array() || aliases->empty()) co_return;
-  NodeCall inspect("GET", "/containers/" + container + "/json");
-  const HostAnswer answer = co_await call_host(context_, context_.herd.self(), std::move(inspect),
-                                               context_.task_deadline());
-  const auto service =
-      string_of(slice_at(answer.body, {"Config", "Labels", placement::service_label}));
-  if (!service) co_return;
-  aliases->erase(std::remove(aliases->begin(), aliases->end(), json(*service)), aliases->end());
-}
-
 /// Before a container of this host joins a network: what only the herd can check.
 asio::awaitable<Result<NetworkClaim>> NetworkCalls::prepare_connection(JsonBody& body,
                                                                        std::string container,
                                                                        std::string network) {
   if (!body.value.is_object() || !context_.herd.is_linked(network)) co_return NetworkClaim();
   json& endpoint = made_object(body.value, "EndpointConfig");
-  co_await take_service_alias(endpoint, container);
+  co_await take_service_alias(context_, endpoint, container);
   auto claim =
       co_await context_.herd.claim_address(std::move(network), endpoint, std::move(container));
   body.text = dump_json(body.value);
@@ -457,6 +431,9 @@ asio::awaitable<HostAnswer> NetworkCalls::connect_at(FoundContainer container, s
   const bool own = container.node.self;
   HostAnswer answer = co_await call_host(context_, std::move(container.node), std::move(call),
                                          change_deadline(context_));
+  if (own && answer.status < 300 && request.route.rest == "/connect")
+    answer =
+        co_await apply_ignored_aliases(context_, network, std::move(body.value), std::move(answer));
   if (own) context_.herd.changed(container.id, ContainerChange::touched);
   if (address && answer.status < 300) address->used();
   co_return answer;

@@ -27,7 +27,6 @@ class NetworkCalls {
  private:
   asio::awaitable<bool> has_too_many(std::string owner);
   asio::awaitable<bool> may_make(const ApiRequest& request, std::string network);
-  asio::awaitable<void> take_service_alias(json& endpoint, std::string container);
   asio::awaitable<Result<NetworkClaim>> prepare_connection(JsonBody& body, std::string container,
                                                            std::string network);
   asio::awaitable<HostAnswer> connect_at(FoundContainer container, std::string network,

@@ -25,7 +25,33 @@ json overlay_as_bridge(json body) {
   return body;
 }
 
+std::string config_network_of(const json& body) {
+  return text_at(body, {"ConfigFrom", "Network"});
+}
+
+json swarm_scope_as_local(json body) {
+  member_of(body, "Scope") = "";
+  // A network with ConfigFrom can have no label. This flag means nothing to a local driver.
+  member_of(body, "Attachable") = true;
+  return body;
+}
+
+json with_settings_of(const json& config_network, json body) {
+  member_of(body, "ConfigFrom") = json();
+  for (const char* member : {"IPAM", "Options", "EnableIPv6"})
+    member_of(body, member) = member_at(config_network, {member});
+  for (const auto& [key, value] : labels_in(member_at(config_network, {"Labels"})))
+    made_object(body, "Labels").emplace(key, value);
+  return body;
+}
+
 std::string shown_as_overlay(std::string_view network) {
+  if (auto shown =
+          network.find("vlan\"") == network.npos ? std::nullopt : ObjectText::sliced(network);
+      shown && shown->find("Attachable") == "true" && shown->find("Driver").ends_with("vlan\"")) {
+    shown->set("Scope", quote_json("swarm"));
+    return shown->text();
+  }
   if (network.find(overlay_label) == network.npos) return std::string(network);
   auto shown = ObjectText::sliced(network);
   auto labels = shown ? ObjectText::sliced(shown->find("Labels")) : std::nullopt;

@@ -19,6 +19,14 @@ bool asks_for_encryption(const json& body);
 /// The body for the daemons. One that asks for no overlay stays as it is.
 json overlay_as_bridge(json body);
 
+/// The network from which one takes its settings (`--config-from`); empty: none.
+std::string config_network_of(const json& body);
+/// The body for the daemons, for a network of the swarm with a driver such as macvlan. Each host
+/// gets its own.
+json swarm_scope_as_local(json body);
+/// Replaces `ConfigFrom` with that network's settings, so that the hosts can share the subnet.
+json with_settings_of(const json& config_network, json body);
+
 /// A network as its daemon describes it, with the driver and scope that were asked for.
 std::string shown_as_overlay(std::string_view network);
 

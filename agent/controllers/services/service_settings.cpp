@@ -62,6 +62,7 @@ ServiceSettings settings_of(const json& spec) {
   }
   for (const json& preference : member_at(placement, {"Preferences"}))
     settings.spread_over.push_back(text_at(preference, {"Spread", "SpreadDescriptor"}));
+  std::erase_if(settings.spread_over, [](const std::string& key) { return !is_label_key(key); });
   settings.most_on_a_host = static_cast<std::int64_t>(amount_at(placement, {"MaxReplicas"}));
   for (const json& platform : member_at(placement, {"Platforms"}))
     settings.platforms.emplace_back(find_text(platform, "OS"), find_text(platform, "Architecture"));

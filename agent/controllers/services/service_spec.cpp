@@ -155,6 +155,20 @@ void check_expansion(SpecCheck& check, const json& spec) {
   check.expect(bytes <= most_spec_bytes, "Labels", "shorter, or in fewer placeholders");
 }
 
+void check_swap(SpecCheck& check, const json& resources) {
+  const std::string where = "TaskTemplate.Resources.";
+  if (const json& swap = member_at(resources, {"SwapBytes"}); !swap.is_null()) {
+    check.expect(swap.get<std::int64_t>() >= -1, where + "SwapBytes",
+                 "a number of bytes, or -1 for no limit");
+    check.expect(amount_at(resources, {"Limits", "MemoryBytes"}) > 0, where + "SwapBytes",
+                 "left out without Limits.MemoryBytes");
+  }
+  const json& given = member_at(resources, {"MemorySwappiness"});
+  const auto swappiness = given.is_null() ? 0 : given.get<std::int64_t>();
+  check.expect(swappiness >= -1 && swappiness <= 100, where + "MemorySwappiness",
+               "from 0 to 100, or -1 for the host's");
+}
+
 void check_task_spec(SpecCheck& check, json& task) {
   const std::string where = "TaskTemplate";
   check.one_of(task, where, "Runtime", {"container"}, true);
@@ -172,11 +186,7 @@ void check_task_spec(SpecCheck& check, json& task) {
     for (const std::string& alias : strings_in(member_at(attachment, {"Aliases"})))
       check.take(check_placeholders(alias, where + ".Networks.Aliases"));
   }
-  for (const json& preference : member_at(task, {"Placement", "Preferences"})) {
-    check.expect(is_label_key(text_at(preference, {"Spread", "SpreadDescriptor"})),
-                 where + ".Placement.Preferences",
-                 "labels as node.labels.zone or engine.labels.disk");
-  }
+  check_swap(check, member_at(task, {"Resources"}));
 }
 
 /// The labels of a volume, where a mount gives them.
@@ -233,6 +243,9 @@ json spec_with_defaults(json spec) {
   const auto nanoseconds = [](Duration length) { return std::chrono::nanoseconds(length).count(); };
   json& task = made_object(spec, "TaskTemplate");
   made_object(task, "ContainerSpec")["StopGracePeriod"] = nanoseconds(settings.stop_grace);
+  made_object(task["ContainerSpec"], "DNSConfig");
+  made_object(task, "Resources");
+  made_object(task, "Placement");
   made_object(task, "RestartPolicy")
       .update({{"Condition", settings.restart.condition},
                {"Delay", nanoseconds(settings.restart.delay)},

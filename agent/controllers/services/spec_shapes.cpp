@@ -2,6 +2,7 @@
 
 #include <limits>
 
+#include "agent/controllers/services/service.hpp"
 #include "base/json_path.hpp"
 #include "base/text.hpp"
 
@@ -30,6 +31,7 @@ constexpr std::string_view container_shape = R"({
                     "ReadOnlyNonRecursive": false, "ReadOnlyForceRecursive": false},
     "VolumeOptions": {"NoCopy": false, "Labels": {"*": ""}, "Subpath": "",
                       "DriverConfig": {"Name": "", "Options": {"*": ""}}},
+    "ImageOptions": {"Subpath": ""},
     "TmpfsOptions": {"SizeBytes": 0, "Mode": 0, "Options": [[""]]}}],
   "Secrets": [{"File": {"Name": "", "UID": "", "GID": "", "Mode": 0}, "SecretID": "",
                "SecretName": ""}],
@@ -127,6 +129,22 @@ Result<json> shaped_as(const json& shape, const json& value, const std::string& 
   return shaped;
 }
 
+void add_ignored_members(const json& given, const json& shaped, const std::string& place,
+                         std::vector<std::string>& paths) {
+  if (given.is_array()) {
+    for (std::size_t i = 0; shaped.is_array() && i < std::min(given.size(), shaped.size()); ++i)
+      add_ignored_members(given[i], shaped[i], place, paths);
+  }
+  if (!given.is_object()) return;
+  for (const auto& [key, value] : given.items()) {
+    if (const json* const kept = find_member(shaped, key)) {
+      add_ignored_members(value, *kept, place + key + ".", paths);
+    } else if (value != false && !is_left_out(without_defaults(value))) {
+      paths.push_back(place + key);
+    }
+  }
+}
+
 json whole_service_shape() {
   json shape = parse_json(service_shape).value();
   shape["TaskTemplate"]["ContainerSpec"] = parse_json(container_shape).value();
@@ -140,6 +158,12 @@ json whole_service_shape() {
 Result<json> shaped_service_spec(const json& body) {
   static const json shape = whole_service_shape();
   return shaped_as(shape, body, "");
+}
+
+std::vector<std::string> ignored_members(const json& body) {
+  std::vector<std::string> paths;
+  if (const auto shaped = shaped_service_spec(body)) add_ignored_members(body, *shaped, "", paths);
+  return paths;
 }
 
 Result<json> shaped_file_spec(const json& body) {

@@ -8,6 +8,8 @@ namespace dockherd::agent {
 
 /// An error names the member whose type is wrong.
 Result<json> shaped_service_spec(const json& body);
+/// The paths of the members that this leaves out, although they ask for something.
+std::vector<std::string> ignored_members(const json& body);
 /// For a secret or a config.
 Result<json> shaped_file_spec(const json& body);
 Result<json> shaped_node_spec(const json& body);
