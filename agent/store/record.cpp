@@ -5,7 +5,10 @@
 #include <utility>
 
 #include "agent/state/reschedule_rules.hpp"
+#include "base/fnv1a.hpp"
+#include "base/hex.hpp"
 #include "base/ranking.hpp"
+#include "base/split.hpp"
 
 namespace dockherd::agent {
 
@@ -45,6 +48,9 @@ bool Record::conflicts_with(const Record& winner) const {
   // Earlier releases drop the id from each version that they write.
   if (winner.creation_id.empty())
     return hosts.size() == 1 || std::ranges::find_first_of(hosts, winner.hosts) == hosts.end();
+  const auto first_hosts = [](const std::string& id) { return halves_of(id, '@').second; };
+  if (!creation_id.empty() && first_hosts(creation_id) != first_hosts(winner.creation_id))
+    return true;
   // If two writers race on the same hosts, the loser gets an error and tries again.
   constexpr std::int64_t max_race_seconds = 60;
   const bool is_race = all_hosts() == winner.all_hosts() && former == winner.former &&
@@ -81,6 +87,11 @@ bool Record::is_known_to(const std::set<std::string>& answered,
     if (!may_reschedule(here, away) && !std::ranges::all_of(away, is_settled)) return false;
   }
   return true;
+}
+
+std::string creation_id_for(const Stamp& term, const std::set<std::string>& hosts) {
+  const auto hash = [](const json& value) { return hex_of(fnv1a(fnv1a_start, dump_json(value))); };
+  return hash(term) + "@" + hash(hosts);
 }
 
 Result<Record> record_from(const json& value, std::string_view what) {

@@ -81,6 +81,9 @@ struct Record {
 DOCKHERD_JSON_STRUCT(Record, key, stamp, hosts, former, written, body, is_sure, is_void, strays,
                      has_stray_copies, lineage, creation_id)
 
+/// "TERM@HOSTS", each as a hash.
+std::string creation_id_for(const Stamp& term, const std::set<std::string>& hosts);
+
 /// As struct_from(), and fails for a version without a stamp or without hosts, on which any hosts
 /// would agree. An empty record is valid.
 Result<Record> record_from(const json& value, std::string_view what);

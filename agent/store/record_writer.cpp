@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/fnv1a.hpp"
 #include "base/hex.hpp"
 #include "base/text.hpp"
 
@@ -224,7 +223,7 @@ asio::awaitable<Result<RecordReading>> RecordWriter::begin_term(std::string key,
     const bool spreads = outgrows_one_host(record) && !reading->stays_on_one_host;
     if ((reading->overrides_forgotten || spreads) && era == record.stamp.era()) continue;
     if (record.stamp == Stamp()) record.lineage = hex_of(herd_.random());
-    if (record.is_void) record.creation_id = hex_of(fnv1a(fnv1a_start, dump_json(term)));
+    if (record.is_void) record.creation_id = creation_id_for(term, record.all_hosts());
     if (record.creation_id.empty()) record.creation_id = unknown_creation;
     record.stamp = term;
     co_return reading;

@@ -37,6 +37,12 @@ TEST(Record, conflicts_with_a_record_that_was_created_independently) {
   EXPECT_TRUE(own.conflicts_with(created_as("y", {"a", "b", "c"}, terms_per_era)));
 }
 
+TEST(Record, conflicts_with_a_record_that_has_moved_to_its_hosts) {
+  const Record own = created_as(creation_id_for({1, "w", 0}, {"a", "b", "c"}), {"a", "b", "c"}, 1);
+  EXPECT_TRUE(
+      own.conflicts_with(created_as(creation_id_for({2, "w", 0}, {"a", "b"}), own.hosts, 2)));
+}
+
 TEST(Record, a_write_by_an_earlier_release_is_no_conflict) {
   const Record without_id = version_on({"a", "b"}, 2);
   EXPECT_FALSE(created_as("x", {"a", "b"}, 1).conflicts_with(without_id));
