@@ -2,6 +2,7 @@
 
 #include "agent/controllers/health/cpu_controller.hpp"
 #include "agent/controllers/services/compose_duplicates.hpp"
+#include "agent/controllers/services/declared_names.hpp"
 #include "agent/controllers/workloads/owners.hpp"
 #include "agent/runtime/replace/same_image.hpp"
 #include "agent/state/api_versions.hpp"
@@ -59,6 +60,10 @@ NodeAssembly::NodeAssembly(NodePorts node_ports, NodeSettings settings)
   // the files are empty.
   herd.events.image_added.connect([this] {
     if (ports.database != nullptr && !store.empty()) ports.database->flush_file_system();
+  });
+  services.changed.connect([this](const std::string& name) {
+    const ServiceBook::Entry* const entry = services.find(name);
+    networks.declare(name, entry == nullptr ? DeclaredNames() : declared_names_of(*entry->service));
   });
   keep_cpus_apart(herd, daemons, reservations.shares(), loop);
 }

@@ -3,6 +3,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "agent/network/lasting_addresses.hpp"
+#include "agent/network/name_lookup.hpp"
 #include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "base/limits.hpp"
@@ -36,6 +37,7 @@ std::vector<Endpoint> endpoints_in(const json& inspection,
     Endpoint endpoint;
     endpoint.container = find_text(inspection, "Id");
     endpoint.vni = network.vni;
+    endpoint.project = project_in(member_at(inspection, {"Config", "Labels"}));
     endpoint.names = engine_api::names_in_network(inspection, network.name);
     endpoint.address = find_text(*settings, "IPAddress");
     endpoint.address6 = find_text(*settings, "GlobalIPv6Address");

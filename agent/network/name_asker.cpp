@@ -5,6 +5,7 @@
 
 #include "base/address.hpp"
 #include "base/json_path.hpp"
+#include "base/split.hpp"
 #include "engine_api/networks/asked.hpp"
 
 namespace dockherd::agent {
@@ -57,6 +58,11 @@ NameAsker name_asker_in(const json& inspection, const std::vector<OwnNetwork>& n
   const json& host_config = member_at(inspection, {"HostConfig"});
   add_links(member_at(host_config, {"Links"}), asker);
   for (const json& endpoint : joined) add_links(member_at(endpoint, {"Links"}), asker);
+  // Each is "db:service_started:false".
+  const std::string dependencies = boost::to_lower_copy(
+      text_at(inspection, {"Config", "Labels", "com.docker.compose.depends_on"}));
+  for (const std::string_view each : split_at(dependencies, ","))
+    asker.dependencies.emplace(halves_of(each, ':').first);
 
   const std::string server = first_server(host_config, host);
   const auto first = std::ranges::find(networks, server, &OwnNetwork::gateway);

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,8 @@ struct NameAsker {
   /// Its daemon asks a server on the host's loopback for it, which cannot be redirected; or it asks
   /// nobody for names without a dot.
   bool misses_other_hosts = false;
+  std::set<std::string> dependencies =
+      {};  ///< The services of Compose's `depends_on`, in lower case.
 
   bool operator==(const NameAsker&) const = default;
 };

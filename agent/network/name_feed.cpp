@@ -13,9 +13,21 @@ void NameFeed::start(NamesPort& server) {
   herd_.tasks.spawn("name feed", run(server));
 }
 
+void NameFeed::declare(const std::string& service, DeclaredNames names) {
+  DeclaredNames& known = declared_[service];
+  has_new_declarations_ |= known != names;
+  known = std::move(names);
+  if (known.empty()) declared_.erase(service);
+}
+
 NamesUpdate NameFeed::next_update() {
   NamesUpdate update;
   update.is_first = !std::exchange(told_.is_first, true);
+  if (std::exchange(has_new_declarations_, false) || update.is_first) {
+    update.declared.emplace();
+    for (const auto& [service, names] : declared_)
+      update.declared->insert(names.begin(), names.end());
+  }
   if (linker_.has_read()) {
     std::vector<NamedNetwork> networks;
     for (const OwnNetwork& each : linker_.own()) {

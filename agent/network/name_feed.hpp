@@ -22,6 +22,8 @@ class NameFeed {
   /// `server` outlives the host's tasks.
   void start(NamesPort& server);
   void wake() { wakeup_.wake(); }
+  /// Replaces the names of that service.
+  void declare(const std::string& service, DeclaredNames names);
 
   /// Whether containers of the network can ask at its gateway. Waits a moment for a network that is
   /// new.
@@ -45,6 +47,8 @@ class NameFeed {
   Wakeup wakeup_;
   NamesUpdate told_;  // Its networks and askers; is_first: there has been an update.
   std::map<NodeId, ToldHost> told_hosts_;
+  std::map<std::string, DeclaredNames> declared_;  // By service.
+  bool has_new_declarations_ = false;
   std::set<std::string> answered_for_;  // Ids of networks.
   NamesPort::Gateways gateways_;
   std::string failure_;

@@ -34,17 +34,27 @@ bool is_within(const std::string& subnet, const std::string& address) {
   return whole && engine_api::is_in_subnet(*whole, address);
 }
 
+/// Such an answer may change once the asker and its own project are known.
+bool finds_other_project(const NetworkDirectory& directory, const std::string& name,
+                         std::uint32_t vni, const std::string& asker) {
+  const auto asking = directory.at_address(asker, vni);
+  return std::ranges::any_of(directory.named(name, vni, asker), [&asking](const Endpoint& each) {
+    return !each.project.empty() && (!asking || asking->project != each.project);
+  });
+}
+
 }  // namespace
 
 DnsAnswer answer_for(const NetworkDirectory& directory, const DnsQuestion& question,
-                     std::uint32_t vni, const std::string& asker, const IsForwarded& is_forwarded) {
+                     std::uint32_t vni, const std::string& asker, const IsForwarded& is_forwarded,
+                     bool is_dependency) {
   DnsAnswer answer;
   if (question.type == static_cast<std::uint16_t>(DnsType::ptr)) {
     answer.pointer = directory.name_at(address_in_name(question.name), vni, asker);
     answer.is_refused = answer.pointer.empty();
     return answer;
   }
-  const std::vector<Endpoint> found = directory.named(question.name, vni, asker);
+  const std::vector<Endpoint> found = directory.named(question.name, vni, asker, is_dependency);
   // A known name without an address of that type gets an empty answer: for a refusal or an error
   // some clients would give up on the name.
   answer.is_refused = found.empty();
@@ -158,7 +168,11 @@ NameServer::Reply NameServer::answer(const Served& served, std::string_view mess
     const auto link = asker->links.find(boost::to_lower_copy(question->name));
     if (link != asker->links.end()) question->name = link->second;
   }
-  bool is_early = false;
+  const bool is_young = clock_.now() - first_told_.value_or(clock_.now()) < herd_is_heard_in;
+  const std::string& asking = is_redirected ? asker->address : address;
+  bool is_early =
+      (is_young || asker == nullptr) && address != served.network.gateway &&
+      finds_other_project(table_.directory(), question->name, served.network.vni, asking);
   const auto is_forwarded = [&](const Endpoint& task) {
     const auto state = forwarder_.state_of(task.vni, task.virtual_address);
     // An asker that is not known yet may turn out to be a task of that service.
@@ -166,14 +180,14 @@ NameServer::Reply NameServer::answer(const Served& served, std::string_view mess
                (asker == nullptr && address != served.network.gateway);
     return state != AddressForwarder::State::failed;
   };
-  found = answer_for(table_.directory(), *question, served.network.vni,
-                     is_redirected ? asker->address : address, is_forwarded);
+  found = answer_for(
+      table_.directory(), *question, served.network.vni, asking, is_forwarded,
+      asker != nullptr && asker->dependencies.contains(boost::to_lower_copy(question->name)));
   std::shuffle(found.addresses.begin(), found.addresses.end(), random_);
   Reply reply{encode_dns_answer(*question, found, longest), is_early};
   if (!found.is_refused) return reply;
   const bool may_be_ours = question->name.find('.') == std::string::npos ||
                            question->name.ends_with("." + served.network.name);
-  const bool is_young = clock_.now() - first_told_.value_or(clock_.now()) < herd_is_heard_in;
   reply.is_early =
       (may_be_ours && is_young) || (asker == nullptr && (may_be_ours || outside_.need_the_agent()));
   if (is_redirected && asker->is_forwarded) reply.servers.push_back(asker->redirected_server);

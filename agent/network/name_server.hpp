@@ -30,7 +30,7 @@ using IsForwarded = std::function<bool(const Endpoint&)>;
 /// Pure. `asker`: the address of the container that asks.
 DnsAnswer answer_for(const NetworkDirectory& directory, const DnsQuestion& question,
                      std::uint32_t vni, const std::string& asker,
-                     const IsForwarded& is_forwarded = {});
+                     const IsForwarded& is_forwarded = {}, bool is_dependency = false);
 
 class NameServer final : public NamesPort {
  public:

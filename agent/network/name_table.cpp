@@ -11,6 +11,12 @@ void NameTable::apply(const NamesUpdate& update, TimePoint now) {
     askers_told_at_.reset();
   }
   if (update.networks) networks_ = *update.networks;
+  if (update.declared) {
+    DeclaredNames names = told_declared_ = *update.declared;
+    if (has_inherited_askers_)
+      names.insert(directory_.declared().begin(), directory_.declared().end());
+    directory_.set_declared(std::move(names));
+  }
   if (update.askers) {
     told_askers_ = *update.askers;
     askers_told_at_ = askers_told_at_.value_or(now);
@@ -35,6 +41,7 @@ void NameTable::drop_inherited(TimePoint now) {
       now - *askers_told_at_ >= LinkedHosts::handed_over_in) {
     has_inherited_askers_ = false;
     askers_ = told_askers_;
+    directory_.set_declared(told_declared_);
   }
   std::set<std::string> succeeded;
   for (const auto& [id, host] : hosts_) {
@@ -57,7 +64,7 @@ void NameTable::drop_inherited(TimePoint now) {
 }
 
 NamesUpdate NameTable::everything() const {
-  NamesUpdate update{true, networks_, askers_, {}};
+  NamesUpdate update{true, networks_, askers_, {}, directory_.declared()};
   for (const auto& [id, host] : hosts_)
     update.hosts[id] = {host.hostname, directory_.is_away(id), false, directory_.snapshot(id)};
   return update;

@@ -38,8 +38,11 @@ struct NamesUpdate {
   std::optional<std::vector<NamedNetwork>> networks;
   std::optional<NameAskers> askers;
   std::map<NodeId, HostNames> hosts;
+  std::optional<DeclaredNames> declared = {};
 
-  bool changes_nothing() const { return !is_first && !networks && !askers && hosts.empty(); }
+  bool changes_nothing() const {
+    return !is_first && !networks && !askers && !declared && hosts.empty();
+  }
 };
 
 class NameTable {
@@ -68,6 +71,7 @@ class NameTable {
   std::vector<NamedNetwork> networks_;
   NameAskers askers_;  // `told_askers_`, and for a while those of the previous agent.
   NameAskers told_askers_;
+  DeclaredNames told_declared_;  // The directory also has those of the previous agent, for as long.
   std::optional<TimePoint> askers_told_at_;  // When the present agent first told of askers.
   bool has_inherited_askers_ = false;
 };

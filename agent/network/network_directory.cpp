@@ -188,18 +188,27 @@ std::set<std::uint32_t> NetworkDirectory::networks_of(std::uint32_t vni,
 }
 
 std::vector<Endpoint> NetworkDirectory::named(std::string_view name, std::uint32_t vni,
-                                              std::string_view asker) const {
+                                              std::string_view asker, bool is_dependency) const {
   const std::string wanted = lower_case(name);
-  std::vector<Endpoint> found;
+  const auto asking = at_address(asker, vni);
+  const std::string project = asking ? asking->project : "";
+  std::vector<NetworkMatch> matches;
   for (const std::uint32_t network : networks_of(vni, asker)) {
+    NetworkMatch& match = matches.emplace_back();
+    match.network = network_name(network);
+    match.is_declared = declared_.contains(declared_name(project, match.network, wanted));
     auto holders = by_name_.find(Place(network, wanted));
-    const std::string suffix = "." + lower_case(network_name(network));
+    const std::string suffix = "." + lower_case(match.network);
     if (holders == by_name_.end() && suffix.size() > 1 && wanted.ends_with(suffix)) {
       holders = by_name_.find(Place(network, wanted.substr(0, wanted.size() - suffix.size())));
     }
     if (holders == by_name_.end()) continue;
-    for (const Holder& holder : holders->second) found.push_back(endpoint_of(holder));
+    for (const Holder& holder : holders->second) match.endpoints.push_back(endpoint_of(holder));
   }
+  std::ranges::sort(matches, {}, [first = network_name(vni)](const NetworkMatch& match) {
+    return std::pair(match.network != first, match.network);
+  });
+  std::vector<Endpoint> found = choose_endpoints(std::move(matches), project, is_dependency);
   prefer_healthy(found);
   return found;
 }

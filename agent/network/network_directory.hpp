@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/network/networks_notice.hpp"
+#include "agent/network/name_lookup.hpp"
 #include "base/ids.hpp"
 
 namespace dockherd::agent {
@@ -42,11 +42,13 @@ class NetworkDirectory {
   /// The addresses of these hosts in it. Hosts whose agents are away are left out.
   std::map<NodeId, std::string> gateways_of(std::uint32_t vni) const;
 
-  /// The endpoints of that name as a container at `asker` in the network sees them: in all networks
-  /// that it is in. "NAME.NETWORK" means that network only. Unhealthy ones are left out where there
-  /// are others.
-  std::vector<Endpoint> named(std::string_view name, std::uint32_t vni,
-                              std::string_view asker) const;
+  /// The endpoints of that name as a container at `asker` in the network sees them; see
+  /// choose_endpoints(). "NAME.NETWORK" means that network only. Unhealthy ones are left out where
+  /// there are others.
+  std::vector<Endpoint> named(std::string_view name, std::uint32_t vni, std::string_view asker,
+                              bool is_dependency = false) const;
+  void set_declared(DeclaredNames names) { declared_ = std::move(names); }
+  const DeclaredNames& declared() const { return declared_; }
   /// Who has the address in one of the asker's networks: "NAME.NETWORK"; empty: nobody.
   std::string name_at(std::string_view address, std::uint32_t vni, std::string_view asker) const;
 
@@ -107,6 +109,7 @@ class NetworkDirectory {
   std::map<Place, std::set<Holder>> by_address_;
   std::map<Place, std::set<Holder>> by_lasting_address_;
   std::set<std::string> replaced_;
+  DeclaredNames declared_;
   std::uint64_t changes_ = 0;
   std::set<Place> shared_;  // Those of by_address_ that have several holders.
   std::map<std::string, std::multiset<std::uint32_t>, std::less<>> by_container_;  // Its networks.

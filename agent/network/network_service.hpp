@@ -64,6 +64,10 @@ class NetworkService {
     return !directory_.named(name, vni_of(network), "").empty();
   }
 
+  void declare(const std::string& service, DeclaredNames names) {
+    feed_.declare(service, std::move(names));
+  }
+
   /// The running container with that address, on any host.
   std::optional<Endpoint> holder_of(std::uint32_t vni, const std::string& address) const {
     return directory_.at_address(address, vni);

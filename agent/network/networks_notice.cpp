@@ -33,6 +33,7 @@ Endpoint read_endpoint(const JsonReader& item) {
   item.read("address6", endpoint.address6);
   item.read("unhealthy", endpoint.is_unhealthy);
   item.read("virtual", endpoint.virtual_address);
+  item.read("project", endpoint.project);
   endpoint.former_addresses = item.strings("former", most_former_addresses);
   return endpoint;
 }
@@ -55,6 +56,7 @@ std::string encode_networks(const NetworksNotice& notice) {
     if (endpoint.is_unhealthy) item["unhealthy"] = true;
     if (!endpoint.virtual_address.empty()) item["virtual"] = endpoint.virtual_address;
     if (!endpoint.former_addresses.empty()) item["former"] = endpoint.former_addresses;
+    if (!endpoint.project.empty()) item["project"] = endpoint.project;
     endpoints.push_back(std::move(item));
   }
   json left = json::array();

@@ -30,9 +30,10 @@ struct Endpoint {
   std::string address;   ///< IPv4.
   std::string address6;  ///< Or empty.
   bool is_unhealthy = false;
-  // These two never change for a container. Older agents do not know them, so no sum has them.
+  // These three never change for a container. Older agents do not know them, so no sum has them.
   std::string virtual_address = {};                ///< Of its service; or empty.
   std::vector<std::string> former_addresses = {};  ///< Of the containers that it has replaced.
+  std::string project = {};                        ///< Its Compose project or stack; or empty.
 
   bool operator==(const Endpoint&) const = default;
 };
@@ -41,7 +42,7 @@ using EndpointKey = std::pair<std::string, std::uint32_t>;  ///< Container, VNI.
 
 /// All of a host, or what has changed there: {"all", "networks": [{"vni", "name", "gateway"}],
 /// "gone": [vni], "endpoints": [{"id", "vni", "names", "address", "address6", "unhealthy",
-/// "virtual", "former"}], "left": [{"id", "vni"}], "sum"}.
+/// "virtual", "former", "project"}], "left": [{"id", "vni"}], "sum"}.
 struct NetworksNotice {
   bool all = false;
   std::vector<LinkedNetwork> networks;

@@ -40,10 +40,10 @@ void from_json(const json& value, ProxySettings& settings) {
 
 DOCKHERD_JSON_STRUCT(NamedNetwork, id, name, vni, gateway, subnet)
 DOCKHERD_JSON_STRUCT(NameAsker, has_hosts_servers, links, redirected_server, is_forwarded, gateway,
-                     address, addresses)
+                     address, addresses, dependencies)
 DOCKHERD_JSON_STRUCT(LinkedNetwork, vni, name, gateway)
 DOCKHERD_JSON_STRUCT(Endpoint, container, vni, names, address, address6, is_unhealthy,
-                     virtual_address, former_addresses)
+                     virtual_address, former_addresses, project)
 DOCKHERD_JSON_STRUCT(NetworksNotice, all, networks, endpoints)
 DOCKHERD_JSON_STRUCT(HostNames, hostname, is_away, is_gone, all)
 DOCKHERD_JSON_STRUCT(IngressTarget, container, address, port, proxy, is_http2)
@@ -63,6 +63,7 @@ inline void to_json(json& text, const NamesUpdate& update) {
   text = {{"is_first", update.is_first},
           {"networks", update.networks},
           {"askers", update.askers},
+          {"declared", update.declared},
           {"hosts", json::object()}};
   for (const auto& [id, names] : update.hosts) text["hosts"][id.hex()] = names;
 }
@@ -71,6 +72,7 @@ inline void from_json(const json& text, NamesUpdate& update) {
   update.is_first = member_at(text, {"is_first"}) == true;
   member_at(text, {"networks"}).get_to(update.networks);
   member_at(text, {"askers"}).get_to(update.askers);
+  member_at(text, {"declared"}).get_to(update.declared);
   for (const auto& [key, names] : text.at("hosts").get<std::map<std::string, HostNames>>()) {
     if (const auto id = NodeId::from_hex(key)) update.hosts[*id] = names;
   }

@@ -70,7 +70,7 @@ TEST_F(NetworkDirectoryTest, a_container_finds_names_in_all_of_its_networks) {
   EXPECT_THAT(addresses("db", "10.77.1.3"), ElementsAre("10.78.0.2"));
   EXPECT_THAT(addresses_in(back_vni, "web", "10.78.1.3"),
               UnorderedElementsAre("10.77.0.2", "10.77.1.2"));
-  EXPECT_THAT(addresses("proxy", "10.77.1.3"), UnorderedElementsAre("10.77.1.3", "10.78.1.3"));
+  EXPECT_THAT(addresses("proxy", "10.77.1.3"), ElementsAre("10.77.1.3")) << "one network only";
   EXPECT_THAT(addresses("db", "10.77.9.9"), IsEmpty()) << "nobody that is known";
   EXPECT_THAT(addresses("web", "10.77.9.9"), UnorderedElementsAre("10.77.0.2", "10.77.1.2"));
 }
