@@ -22,6 +22,7 @@
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/network_id.hpp"
 #include "engine_api/herd/owned_view.hpp"
+#include "engine_api/networks/borrowed_address.hpp"
 #include "engine_api/networks/herd_networks.hpp"
 #include "placement/create_rules.hpp"
 #include "placement/volume_home.hpp"
@@ -79,8 +80,15 @@ void RevisionBuilder::choose_address(const Service& service,
     taken.insert(held.address);
   std::string before;
   std::set<std::string> of_earlier;
+  const auto fixed_address_of = [&network](const TaskRevision& revision) {
+    const json container = extension_json(revision.service_labels, container_extension);
+    return engine_api::address_set_in(member_at(endpoints_in_create(container), {network.name}));
+  };
+  taken.insert(fixed_address_of(built.revision));
   for (const auto& [name, entry] : book_.all()) {
     for (const auto& [hash, revision] : entry.service->revisions) {
+      if (revision.network_definitions.contains(network.name))
+        taken.insert(fixed_address_of(revision));
       const auto address = revision.addresses.find(network.name);
       if (address == revision.addresses.end()) continue;
       taken.emplace(halves_of(address->second, '/').first);

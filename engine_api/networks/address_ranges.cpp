@@ -101,11 +101,12 @@ std::optional<Subnet> choose_range(const Subnet& subnet, const std::vector<Subne
       const Subnet range = subnet_at(first, prefix, number);
       return is_free(range, taken) ? std::optional(range) : std::nullopt;
     };
-    if (auto found = first_that_fits(count / 2, count - count / 2, host, fits)) return found;
+    if (auto found = first_that_fits(count / 2, count / 2 - 1, host, fits)) return found;
     // Number 0 has the subnet's first addresses.
     if (auto found = first_that_fits(1, std::max<std::uint64_t>(count / 2, 1) - 1, host, fits)) {
       return found;
     }
+    if (auto last = fits(count - 1)) return last;
   }
   return std::nullopt;
 }

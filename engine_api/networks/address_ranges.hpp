@@ -24,8 +24,8 @@ std::optional<Subnet> choose_subnet(std::string_view network, const std::vector<
 
 /// A host's range in `subnet`, for a network on that many hosts. It overlaps none of `taken`, and
 /// never has the subnet's first addresses: people give these out themselves. As long as there is
-/// room, the first half is left free for such addresses. Different hosts mostly get different
-/// ranges, also when they do not know of each other. Nothing when there is no room.
+/// room, the first half and the end are left free for such addresses. Different hosts mostly get
+/// different ranges, also when they do not know of each other. Nothing when there is no room.
 std::optional<Subnet> choose_range(const Subnet& subnet, const std::vector<Subnet>& taken,
                                    std::size_t hosts, std::string_view host);
 

@@ -63,9 +63,17 @@ std::vector<std::string> free_addresses(const NetworkSpan& span, const std::set<
     return std::ranges::find_if(subnets, [&one](const Subnet& each) { return overlap(each, one); });
   };
   const std::uint32_t first = room->within.canonical().address().to_uint();
-  for (const bool in_ranges : {false, true}) {
-    for (std::uint32_t number = room->within.broadcast().to_uint() - 1;
-         number > first && found.size() < most; --number) {
+  const std::uint32_t end = room->within.broadcast().to_uint();
+  const std::uint32_t edge = (end - first) / 8;
+  struct Group {
+    std::uint32_t above, below;
+    bool in_ranges;
+  };
+  for (const auto& [above, below, in_ranges] :
+       {Group{first + edge, end - edge, false}, Group{first, first + edge + 1, false},
+        Group{first, end - edge, true}, Group{first, end, false}, Group{first, end, true}}) {
+    if (!found.empty()) break;
+    for (std::uint32_t number = below - 1; number > above && found.size() < most; --number) {
       const Subnet one(boost::asio::ip::address_v4(number), 32);
       const auto range = is_in_any(ranges, one);
       if (range != ranges.end() && !in_ranges)

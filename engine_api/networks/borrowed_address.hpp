@@ -32,9 +32,10 @@ std::string common_beginning(const Subnet& subnet);
 /// How many containers a daemon can give addresses of this range, at least.
 std::size_t capacity_of(const Subnet& range);
 
-/// Up to `most` addresses of the network that are not `taken`, the best first. Those outside of all
-/// hosts' ranges come before the others, and high ones before low ones: users name low addresses,
-/// and daemons give the lowest that is free.
+/// Up to `most` addresses of the network that are not `taken`, all from the first of these groups
+/// that has any: the middle of the subnet, its start, the hosts' ranges, its end. Users set fixed
+/// addresses at both ends, mostly high ones. Within a group high ones come first, as daemons give
+/// the lowest that is free.
 std::vector<std::string> free_addresses(const NetworkSpan& span, const std::set<std::string>& taken,
                                         std::size_t most);
 

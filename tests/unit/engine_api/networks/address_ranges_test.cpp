@@ -44,7 +44,7 @@ void check_range(const Subnet& within, const Subnet& range, const std::vector<Su
   }
 }
 
-/// That the first half is free as long as the second is not full.
+/// That the first half is free as long as the second has room before its last range.
 void check_first_half(const Subnet& within, const std::vector<Subnet>& ranges) {
   const std::uint64_t middle = (begin_of(within) + end_of(within)) / 2;
   std::uint64_t room = end_of(within) - middle;
@@ -52,7 +52,7 @@ void check_first_half(const Subnet& within, const std::vector<Subnet>& ranges) {
     if (begin_of(range) >= middle) {
       room -= end_of(range) - begin_of(range);
     } else {
-      EXPECT_EQ(room, 0u) << range;
+      EXPECT_LE(room, end_of(range) - begin_of(range)) << range;
     }
   }
 }
