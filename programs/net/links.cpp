@@ -70,6 +70,11 @@ Links::Link Links::read(const nlmsghdr& answer) {
     if (type != IFLA_LINKINFO) return;
     for_each_attribute(attribute, [&link](const nlattr& about) {
       if (mnl_attr_get_type(&about) == IFLA_INFO_KIND) link.kind = mnl_attr_get_str(&about);
+      if (mnl_attr_get_type(&about) != IFLA_INFO_SLAVE_DATA) return;
+      for_each_attribute(about, [&link](const nlattr& setting) {
+        if (mnl_attr_get_type(&setting) == IFLA_BRPORT_MODE)
+          link.has_hairpin = mnl_attr_get_u8(&setting) != 0;
+      });
     });
   });
   return link;
@@ -112,6 +117,7 @@ Result<void> Links::connect(const ConnectBridge& wanted) {
     change.put(IFLA_MASTER, bridge->index);
     if (const int error = netlink_.ask(change)) return failed_at(name, error);
   }
+  enable_netfilter(bridge->index);
   if (!wanted.gone.empty()) {
     if (const int error = forget_records(port->index)) return failed_at(name, error);
   }
@@ -121,14 +127,18 @@ Result<void> Links::connect(const ConnectBridge& wanted) {
 /// The bridge has a table of its own, beside the port's. A container that has come to this host and
 /// sends nothing would be looked for behind the port.
 int Links::forget_records(std::uint32_t port) {
-  NetlinkMessage flush(RTM_NEWLINK, 0);
-  flush.body<ifinfomsg>().ifi_index = static_cast<int>(port);
-  nlattr* info = flush.begin_nest(IFLA_LINKINFO);
-  nlattr* data = flush.begin_nest(IFLA_INFO_SLAVE_DATA);
-  flush.put_bytes(IFLA_BRPORT_FLUSH, "");
-  flush.end_nest(data);
-  flush.end_nest(info);
-  return netlink_.ask(flush);
+  return change_bridge_port(port, IFLA_BRPORT_FLUSH, "");
+}
+
+int Links::change_bridge_port(std::uint32_t port, std::uint16_t attribute, std::string_view value) {
+  NetlinkMessage change(RTM_NEWLINK, 0);
+  change.body<ifinfomsg>().ifi_index = static_cast<int>(port);
+  nlattr* info = change.begin_nest(IFLA_LINKINFO);
+  nlattr* data = change.begin_nest(IFLA_INFO_SLAVE_DATA);
+  change.put_bytes(attribute, value);
+  change.end_nest(data);
+  change.end_nest(info);
+  return netlink_.ask(change);
 }
 
 Result<void> Links::add_port(const ConnectBridge& wanted, std::uint32_t bridge) {
@@ -339,6 +349,33 @@ Result<void> Links::set_virtual_addresses(const Bridge& bridge, const std::set<I
     if (const int error = netlink_.ask(change)) return failed_at(address.to_string(), error);
   }
   return {};
+}
+
+bool Links::enable_netfilter(std::uint32_t bridge) {
+  if (::access("/proc/sys/net/bridge", F_OK) != 0) return false;
+  NetlinkMessage change(RTM_NEWLINK, 0);
+  change.body<ifinfomsg>().ifi_index = static_cast<int>(bridge);
+  nlattr* info = change.begin_nest(IFLA_LINKINFO);
+  change.put(IFLA_INFO_KIND, "bridge");
+  nlattr* data = change.begin_nest(IFLA_INFO_DATA);
+  change.put_bytes(IFLA_BR_NF_CALL_IPTABLES, "\1");
+  change.end_nest(data);
+  change.end_nest(info);
+  return netlink_.ask(change) == 0;
+}
+
+void Links::enable_hairpin(std::uint32_t bridge) {
+  NetlinkMessage look(RTM_GETLINK, NLM_F_DUMP);
+  ask_for_kind(look, "veth");
+  look.put(IFLA_MASTER, bridge);
+  std::vector<std::uint32_t> ports;
+  netlink_.ask(look, [&](const nlmsghdr& answer) {
+    const Link link = read(answer);
+    if (link.kind == "veth" && link.master == bridge && !link.has_hairpin)
+      ports.push_back(link.index);
+  });
+  for (const std::uint32_t port : ports)
+    change_bridge_port(port, IFLA_BRPORT_MODE, "\1");  // It may be gone by now.
 }
 
 bool Links::is_on_bridge(const IpAddress& address) {

@@ -40,6 +40,12 @@ class Links {
   /// Adds and removes addresses beside the gateway's, so that the bridge has these.
   Result<void> set_virtual_addresses(const Bridge& bridge, const std::set<IpAddress>& wanted);
 
+  /// Has the host's NAT rules see the packets that cross the bridge. False if the kernel has not
+  /// loaded br_netfilter.
+  bool enable_netfilter(std::uint32_t bridge);
+  /// Lets the bridge send a packet back to the container that it came from.
+  void enable_hairpin(std::uint32_t bridge);
+
   /// Whether a Docker bridge has the address.
   bool is_on_bridge(const IpAddress& address);
 
@@ -50,6 +56,7 @@ class Links {
     std::string kind;  ///< "bridge", "vxlan"…
     std::string remark;
     std::uint32_t master = 0;  ///< The bridge's index; 0: it is on none.
+    bool has_hairpin = false;
   };
   /// Who is behind a VXLAN port: the address of a record, or all zeros for "everybody".
   struct Neighbour {
@@ -67,6 +74,7 @@ class Links {
   int change_neighbour(std::uint16_t type, std::uint16_t flags, std::uint32_t port,
                        const Neighbour& neighbour);
   int forget_records(std::uint32_t port);
+  int change_bridge_port(std::uint32_t port, std::uint16_t attribute, std::string_view value);
   int remove(const Link& link);
   void remove_other_addresses(std::uint32_t link, const IpAddress& kept);
 

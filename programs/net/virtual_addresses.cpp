@@ -68,7 +68,23 @@ std::set<IpAddress> with_lost_targets(const std::vector<VirtualAddress>& before,
   return changed;
 }
 
-std::string forwarding_chains(const std::string& bridge, const std::vector<VirtualAddress>& all) {
+/// Answers must pass this host's NAT. With br_netfilter they do, unless a task has called itself.
+/// Otherwise the sender has to become the gateway.
+std::string masquerade_rule(const std::vector<VirtualAddress>& all, bool has_netfilter) {
+  const std::string rule = "    ct status dnat ct original ip daddr @virtual ";
+  if (!has_netfilter) return rule + "masquerade\n";
+  std::set<std::string> to_itself;
+  for (const VirtualAddress& each : all) {
+    for (const IpAddress& target : each.targets)
+      to_itself.insert(target.to_string() + " . " + target.to_string());
+  }
+  if (to_itself.empty()) return "";
+  return rule + "ip saddr . ip daddr { " + join({to_itself.begin(), to_itself.end()}) +
+         " } masquerade\n";
+}
+
+std::string forwarding_chains(const std::string& bridge, const std::vector<VirtualAddress>& all,
+                              bool has_netfilter) {
   if (all.empty()) return "";
   std::string rules;
   for (const auto& [address, targets] : all) {
@@ -86,13 +102,13 @@ std::string forwarding_chains(const std::string& bridge, const std::vector<Virtu
   const std::string from_bridge = "iifname \"" + bridge + "\" ip daddr @virtual";
   // Docker's rules for published ports have the priority -100, and would take these connections,
   // too. What has no target is dropped before the kernel remembers it, so a repeated SYN finds the
-  // next one. Answers must come back by this host, so the sender becomes its gateway.
+  // next one.
   return "  set virtual {\n    type ipv4_addr\n    elements = " + set_of(all) + "\n  }\n" +
          "  chain targets {\n" + rules + "    drop\n  }\n" +
          "  chain prerouting {\n    type nat hook prerouting priority -120; policy accept;\n    " +
          from_bridge + " goto targets\n  }\n" +
-         "  chain postrouting {\n    type nat hook postrouting priority 90; policy accept;\n"
-         "    ct status dnat ct original ip daddr @virtual masquerade\n  }\n";
+         "  chain postrouting {\n    type nat hook postrouting priority 90; policy accept;\n" +
+         masquerade_rule(all, has_netfilter) + "  }\n";
 }
 
 std::string arp_chain(std::uint32_t vni, const std::vector<VirtualAddress>& all) {
@@ -118,12 +134,14 @@ Result<void> VirtualAddresses::set(Links& links, const SetVirtualAddresses& want
   }
   const auto last = last_set_.find(wanted.vni);
   const bool is_known = last != last_set_.end();
+  if (!addresses.empty()) links.enable_hairpin(bridge->index);
   Result<void> done;
   if (!is_known || set_of(last->second) != set_of(wanted.addresses))
     done = rules_.replace(arp_table(wanted.vni), arp_chain(wanted.vni, wanted.addresses));
   if (done && (!is_known || last->second != wanted.addresses))
-    done = rules_.replace(forwarding_table(wanted.vni),
-                          forwarding_chains(bridge->name, wanted.addresses));
+    done = rules_.replace(
+        forwarding_table(wanted.vni),
+        forwarding_chains(bridge->name, wanted.addresses, links.enable_netfilter(bridge->index)));
   if (done) done = links.set_virtual_addresses(*bridge, addresses);
   const std::vector<VirtualAddress> before = std::exchange(last_set_[wanted.vni], wanted.addresses);
   if (!done) {
