@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "agent/ingress/local_targets.hpp"
 #include "programs/net/requests.hpp"
 
 namespace dockherd::agent {
@@ -44,6 +45,16 @@ HaproxyMap port_map(const IngressPlan& plan) {
   return map;
 }
 
+HaproxyMap remote_port_map(const IngressPlan& plan) {
+  HaproxyMap map;
+  for (const auto& [port, targets] : remote_targets(plan)) {
+    for (std::size_t turn = 0; !port.is_udp && turn < turns; ++turn)
+      map.emplace(std::to_string(port.port) + "r" + std::to_string(turn),
+                  map_value_of(targets[turn % targets.size()]));
+  }
+  return map;
+}
+
 /// HAProxy sees the port that the client has used, as the kernel remembers it for what it
 /// redirects. For IPv6 HAProxy does not ask the kernel, and reads the port from the address.
 ///
@@ -74,6 +85,11 @@ std::string ports_config(const HaproxySettings& settings) {
          "  tcp-request content set-var(sess.to) var(sess.port),concat(.,sess.turn),map_str(" +
          map +
          ") unless { var(sess.to) -m found }\n"
+         "  tcp-request content set-var(sess.remote) var(sess.port),concat(r,sess.turn),map_str(" +
+         map +
+         ")\n"
+         "  tcp-request content set-var(sess.to) var(sess.remote) if { var(sess.remote) -m found } "
+         "{ src 0.0.0.0/0 } !{ src_is_local }\n"
          "  tcp-request content reject unless { var(sess.to) -m found }\n"
          "  tcp-request content set-dst var(sess.to),field(1,_)\n"
          "  tcp-request content set-dst-port var(sess.to),field(2,_)\n"

@@ -31,6 +31,8 @@ using HaproxyMap = std::map<std::string, std::string>;
 /// Keys and values of the map: "8080" is "10.77.1.5_80_v2". A port of several containers has a key
 /// for each of its turns, "8080.0" to "8080.59".
 HaproxyMap port_map(const IngressPlan& plan);
+/// Further keys, for outside clients that the kernel has not given to a local container.
+HaproxyMap remote_port_map(const IngressPlan& plan);
 
 std::string ports_config(const HaproxySettings& settings);
 

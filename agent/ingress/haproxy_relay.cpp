@@ -6,6 +6,7 @@
 #include <cstring>
 #include <system_error>
 
+#include "agent/ingress/local_targets.hpp"
 #include "base/limits.hpp"
 #include "base/system_programs.hpp"
 #include "base/text.hpp"
@@ -94,7 +95,14 @@ void HaproxyRelay::resume(const RelayState& before, const IngressPlan& plan,
 asio::awaitable<Result<void>> HaproxyRelay::serve(IngressPlan plan) {
   if (auto made = make_directory(); !made) co_return made;
   plan.is_https_taken = plan.is_https_taken || in_use_.find("tcp:443") != std::string::npos;
-  auto ports = co_await serve_ports(plan);
+  net::NetRequest request = local_ports_request(plan);
+  const auto local = co_await links_.ask(std::move(request));
+  // The ports work all the same, also with the dockherd-net of an earlier release.
+  const bool shows_gateways = !local && !plan.local_targets.empty();
+  if (!std::exchange(shows_gateways_, shows_gateways) && shows_gateways)
+    log_->warn("clients of published ports appear to come from a gateway error={}",
+               loggable(local.error().message, 256));
+  auto ports = co_await serve_ports(plan, local && !local->words.empty());
   auto web = co_await web_->serve(plan);
   auto redirected = co_await redirect(plan);
   if (!ports) co_return ports;
@@ -102,9 +110,11 @@ asio::awaitable<Result<void>> HaproxyRelay::serve(IngressPlan plan) {
   co_return redirected;
 }
 
-asio::awaitable<Result<void>> HaproxyRelay::serve_ports(const IngressPlan& plan) {
+asio::awaitable<Result<void>> HaproxyRelay::serve_ports(const IngressPlan& plan,
+                                                        bool has_direct_clients) {
   const std::string file = settings_.directory + "/" + port_map_file;
   std::map<std::string, std::string> map = port_map(plan);
+  if (has_direct_clients) map.merge(remote_port_map(plan));
   if (ports_process_->runs() && !ports_are_outdated_) {
     // New keys come first, so that a port always has one.
     const MapChanges changes = map_changes(file, port_map_, map);

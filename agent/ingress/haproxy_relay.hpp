@@ -49,7 +49,7 @@ class HaproxyRelay final : public IngressRelay {
  private:
   asio::awaitable<Result<void>> guard(const IngressPlan& plan, net::RedirectPorts redirects);
   Result<void> make_directory();
-  asio::awaitable<Result<void>> serve_ports(const IngressPlan& plan);
+  asio::awaitable<Result<void>> serve_ports(const IngressPlan& plan, bool has_direct_clients);
   asio::awaitable<Result<void>> redirect(const IngressPlan& plan);
 
   Clock& clock_;
@@ -64,6 +64,7 @@ class HaproxyRelay final : public IngressRelay {
   std::map<std::string, std::string> port_map_;  // As HAProxy has it.
   std::map<std::uint16_t, std::uint16_t> datagram_ports_;
   bool ports_are_outdated_ = false;  // They need a new process.
+  bool shows_gateways_ = false;      // Logged once.
   std::string in_use_;               // Web ports that this host uses itself.
 };
 

@@ -39,6 +39,15 @@ struct IngressPort {
   auto operator<=>(const IngressPort&) const = default;
 };
 
+/// A published port of one of this host's containers, in a herd-wide network.
+struct LocalTarget {
+  IngressPort published;
+  IngressTarget target;
+  bool by_daemon = false;
+
+  bool operator==(const LocalTarget&) const = default;
+};
+
 using WebRoutes = std::map<std::string, std::vector<IngressTarget>>;  ///< By web_name().
 
 struct IngressPlan {
@@ -71,8 +80,12 @@ struct IngressPlan {
   std::map<std::string, std::vector<std::string>> passes;
   std::optional<std::vector<std::string>> trusted_proxies;
   bool has_access_log = false;
+  std::vector<LocalTarget> local_targets;
+  std::set<std::string> gateways;  ///< Of all hosts, in the networks of those targets.
 
-  bool empty() const { return ports.empty() && web.empty() && challenges.empty(); }
+  bool empty() const {
+    return ports.empty() && web.empty() && challenges.empty() && local_targets.empty();
+  }
   bool operator==(const IngressPlan&) const = default;
 };
 

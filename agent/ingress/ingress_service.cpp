@@ -5,6 +5,7 @@
 #include <boost/asio/ip/udp.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "agent/ingress/local_targets.hpp"
 #include "agent/ingress/route_limit.hpp"
 #include "agent/ingress/route_ports.hpp"
 #include "agent/ingress/route_rights.hpp"
@@ -124,6 +125,7 @@ void IngressService::make_plan() {
   if (const auto own = table_.hosts().find(herd_.self()); own != table_.hosts().end()) {
     for (const auto& [id, container] : own->second.containers)
       herd_.warn_of(id, container.owner, unserved_route, why_not_served(routes_, container));
+    add_local_targets(own->second, networks_.own(), networks_.directory(), plan_);
   }
   // All users' workspaces share one wildcard certificate.
   std::erase_if(plan_.uncertified, [this](const std::string& route) {
@@ -233,6 +235,11 @@ void IngressService::listed(const docker_client::ContainerSummary& container) {
   ServedNotice change;
   if (served) {
     if (herd_.is_admins(served->owner)) served->owner.clear();
+    // Older daemons show a gateway for internal networks, too.
+    std::ranges::stable_partition(served->addresses, [this](const NetworkAddress& each) {
+      const OwnNetwork* const network = networks_.own(each.network);
+      return network == nullptr || !network->is_internal;
+    });
     if (herd_.settings.has_private_ports)
       served->exposure = std::max(served->exposure, Exposure::private_ports);
     change.containers.push_back(std::move(*served));

@@ -79,7 +79,9 @@ void read_service_ports(std::string_view label, std::vector<PublishedPort>& port
   }
 }
 
+/// In the order in which Docker chooses the default route.
 std::vector<NetworkAddress> read_addresses(std::string_view settings) {
+  std::map<std::string, std::tuple<bool, std::int64_t, bool>> ranks;
   std::vector<NetworkAddress> addresses;
   const auto object = ObjectText::sliced(settings);
   const auto networks = object ? slice_json_object(object->find("Networks"))
@@ -90,8 +92,16 @@ std::vector<NetworkAddress> read_addresses(std::string_view settings) {
     const auto name = string_of("\"" + std::string(key) + "\"");
     std::string address = endpoint ? string_of(endpoint->find("IPAddress")).value_or("") : "";
     if (name == hosts_network) address = "127.0.0.1";
-    if (name && !address.empty()) addresses.push_back({*name, address});
+    if (!name || !endpoint || address.empty()) continue;
+    addresses.push_back({*name, address});
+    const auto has = [&endpoint](const char* member) {
+      return !string_of(endpoint->find(member)).value_or("").empty();
+    };
+    ranks[*name] = {has("Gateway"), integer_of(endpoint->find("GwPriority")).value_or(0),
+                    has("IPv6Gateway")};
   }
+  std::ranges::stable_sort(addresses, std::greater<>(),
+                           [&ranks](const NetworkAddress& each) { return ranks.at(each.network); });
   return addresses;
 }
 

@@ -53,9 +53,11 @@ DOCKHERD_JSON_STRUCT(RouteCount, by_status, open, response_ms)
 DOCKHERD_JSON_STRUCT(WebTables, numbers, maps, servers)
 DOCKHERD_JSON_STRUCT(WebState, frontends, backends, tables, certificates)
 DOCKHERD_JSON_STRUCT(IngressPort, port, is_udp)
+DOCKHERD_JSON_STRUCT(LocalTarget, published, target, by_daemon)
 DOCKHERD_JSON_STRUCT(IngressPlan, ports, web, own_web, private_ports, private_web, inside,
                      out_of_sight, options, uncertified, private_names, is_https_taken, passes,
-                     challenges, thumbprint, trusted_proxies, has_access_log)
+                     challenges, thumbprint, trusted_proxies, has_access_log, local_targets,
+                     gateways)
 DOCKHERD_JSON_STRUCT(RelayState, templates, ports_processes, web_processes, port_map, routes,
                      datagram_ports)
 

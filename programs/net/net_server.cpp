@@ -82,6 +82,7 @@ void NetServer::each_second() {
   // The kernel does not count the changes of iptables' legacy backend.
   if (rules_.heal() || ++seconds_ % seconds_between_looks == 0) {
     guard_.follow_rules();
+    local_ports_.follow_rules();
     mesh_.allow_relaying();
   }
   const auto routed = mesh_.route();
@@ -91,6 +92,7 @@ void NetServer::each_second() {
   if (seconds_alone_ != (had_client_ ? restart_seconds : boot_seconds)) return;
   if (!names_.empty()) names_.close_all();
   if (!redirects_.empty()) redirects_.remove_all();
+  local_ports_.follow_rules();
 }
 
 Error NetServer::run() {
@@ -197,7 +199,15 @@ NetServer::Answer NetServer::carry_out(const RedirectPorts& request) {
   for (Redirect& each : allowed.ports) {
     if (each.is_published && guard_.guards_ipv4_alone()) each.also_ipv6 = false;
   }
-  return {redirects_.set(allowed)};
+  auto left_out = redirects_.set(allowed);
+  local_ports_.apply();  // The next SetLocalPorts reports a failure.
+  return {std::move(left_out)};
+}
+
+NetServer::Answer NetServer::carry_out(const SetLocalPorts& request) {
+  const auto is_direct = local_ports_.set(request);
+  if (!is_direct) return {is_direct.error()};
+  return {*is_direct ? std::vector<std::string>{"direct"} : std::vector<std::string>()};
 }
 
 NetServer::Answer NetServer::carry_out(const LimitRates& request) {

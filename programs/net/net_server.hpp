@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "programs/net/links.hpp"
+#include "programs/net/local_ports.hpp"
 #include "programs/net/mesh.hpp"
 #include "programs/net/name_sockets.hpp"
 #include "programs/net/port_guard.hpp"
@@ -54,6 +55,7 @@ class NetServer {
   Answer carry_out(const GuardPorts& request);
   Answer carry_out(const CountDropped& request);
   Answer carry_out(const SetVirtualAddresses& request);
+  Answer carry_out(const SetLocalPorts& request);
 
   Links links_;
   OwnedDescriptor listener_;
@@ -61,6 +63,7 @@ class NetServer {
   NftTables rules_;
   NameSockets names_;
   Redirects redirects_{rules_};
+  LocalPorts local_ports_{rules_, redirects_};
   VirtualAddresses virtual_addresses_{rules_};
   PortGuard guard_{rules_};
   Mesh mesh_;

@@ -160,11 +160,16 @@ Result<std::vector<std::string>> Redirects::set(const RedirectPorts& wanted) {
     route_port_addresses();
   if (auto done = rules_.replace(ports_table, table); !done) return done.error();
   table_ = table;
+  public_.clear();
+  for (const Redirect& each : free) {
+    if (!each.is_private) public_.emplace(each.is_udp, each.from);
+  }
   note_udp_ports(free);
   return left_out;
 }
 
 void Redirects::remove_all() {
+  public_.clear();
   if (table_ && table_->empty()) return;
   if (rules_.replace(ports_table, "")) table_ = "";
   note_udp_ports({});

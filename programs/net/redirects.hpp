@@ -24,11 +24,14 @@ class Redirects {
   /// Without an agent nobody answers on these ports.
   void remove_all();
   bool empty() const { return !table_ || table_->empty(); }
+  /// Whether the port is redirected for all clients.
+  bool is_public(bool is_udp, std::uint16_t port) const { return public_.contains({is_udp, port}); }
 
  private:
   void note_udp_ports(const std::vector<Redirect>& ports);
 
   NftTables& rules_;
+  std::set<std::pair<bool, std::uint16_t>> public_;
   bool has_route_ = false;                                       // For port_addresses.
   std::set<std::pair<std::uint16_t, std::uint16_t>> udp_ports_;  // From and to.
   std::optional<std::string> table_;  // As it is set; nothing: this program has just started.

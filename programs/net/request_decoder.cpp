@@ -323,22 +323,45 @@ Result<NetRequest> read_mesh(Words& words) {
   return words.done(std::move(request));
 }
 
-/// Each port is "tcp:8080:10.77.0.5:80".
+/// "tcp:8080:10.77.0.5:80".
+Result<GuardedPort> read_guarded_port(std::string_view word) {
+  const auto parts = split_at(word, ":");
+  const bool is_whole = parts.size() == 4 && (parts[0] == "tcp" || parts[0] == "udp");
+  const auto published = is_whole ? parse_port(parts[1]) : std::nullopt,
+             port = is_whole ? parse_port(parts[3]) : std::nullopt;
+  const auto address = is_whole ? plain_address(parts[2]) : std::nullopt;
+  if (!published || !port || !address)
+    return wrong(word, "tcp:PORT:ADDRESS:PORT, or the same with udp");
+  return GuardedPort{parts[0] == "udp", *published, *address, *port};
+}
+
 Result<NetRequest> read_guard(Words& words) {
   GuardPorts request;
   request.first = words.port();
   request.last = words.port();
   if (request.last < request.first) words.fail("", "the first port before the last");
   while (!words.empty() && request.ports.size() <= most_redirects) {
-    const std::string_view word = words.next();
-    const auto parts = split_at(word, ":");
-    const bool is_whole = parts.size() == 4 && (parts[0] == "tcp" || parts[0] == "udp");
-    const auto published = is_whole ? parse_port(parts[1]) : std::nullopt,
-               port = is_whole ? parse_port(parts[3]) : std::nullopt;
-    const auto address = is_whole ? plain_address(parts[2]) : std::nullopt;
-    if (!published || !port || !address)
-      return wrong(word, "tcp:PORT:ADDRESS:PORT, or the same with udp");
-    request.ports.push_back({parts[0] == "udp", *published, *address, *port});
+    const auto port = read_guarded_port(words.next());
+    if (!port) return port.error();
+    request.ports.push_back(*port);
+  }
+  return words.done(std::move(request));
+}
+
+/// Each word is a gateway, or a port with "/daemon" or "/NUMBER" after it.
+Result<NetRequest> read_local_ports(Words& words) {
+  SetLocalPorts request;
+  while (!words.empty()) {
+    const auto [word, kind] = halves_of(words.next(), '/');
+    if (kind.empty()) {
+      if (!request.gateways.emplace_back(words.host_of(word)).is_v4())
+        return wrong(word, "an IPv4 address");
+      continue;
+    }
+    const auto port = read_guarded_port(word);
+    if (!port) return port.error();
+    if (kind != "daemon" && !number_of(kind)) return wrong(kind, "daemon, or a number");
+    request.ports.push_back({*port, kind == "daemon", number_of(kind).value_or(0)});
   }
   return words.done(std::move(request));
 }
@@ -375,10 +398,11 @@ Result<NetRequest> decode_request(std::string_view text) {
   if (what == "mesh") return read_mesh(words);
   if (what == "guard") return read_guard(words);
   if (what == "virtual") return read_virtual_addresses(words);
+  if (what == "local") return read_local_ports(words);
   if (what == "dropped") return read_count(words);
   return wrong(what,
                "connect, disconnect, list, only-from, tunnel, tunnel-hosts, tunnel-mtu, names, "
-               "redirect, redirect-names, rates, close, mesh, guard, virtual or dropped");
+               "redirect, redirect-names, rates, close, mesh, guard, local, virtual or dropped");
 }
 
 Result<std::vector<std::string>> decode_answer(std::string_view text) {

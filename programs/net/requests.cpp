@@ -135,15 +135,25 @@ std::string encoded(const SetMesh& request) {
   return text;
 }
 
+std::string guarded_port_word(const GuardedPort& port) {
+  return (port.is_udp ? "udp:" : "tcp:") + std::to_string(port.published) + ":" +
+         port.address.to_string() + ":" + std::to_string(port.port);
+}
+
 std::string encoded(const GuardPorts& request) {
   std::string text = "guard";
   add_word(text, request.first);
   add_word(text, request.last);
-  for (const GuardedPort& each : request.ports) {
-    add_word(text, each.is_udp ? "udp:" : "tcp:");
-    text += std::to_string(each.published) + ":" + each.address.to_string() + ":" +
-            std::to_string(each.port);
-  }
+  for (const GuardedPort& each : request.ports) add_word(text, guarded_port_word(each));
+  return text;
+}
+
+std::string encoded(const SetLocalPorts& request) {
+  std::string text = "local";
+  for (const LocalPort& each : request.ports)
+    add_word(text, guarded_port_word(each.port) + "/" +
+                       (each.by_daemon ? "daemon" : std::to_string(each.one_in)));
+  for (const IpAddress& gateway : request.gateways) add_word(text, gateway.to_string());
   return text;
 }
 

@@ -237,6 +237,28 @@ struct SetVirtualAddresses {
   bool operator==(const SetVirtualAddresses&) const = default;
 };
 
+/// A published port of a container on this host.
+struct LocalPort {
+  GuardedPort port;
+  bool by_daemon = false;  ///< Docker serves this host's own clients.
+  /// One in so many outside clients goes straight to the container; 0: none. The others are offered
+  /// to the next entry, and then redirected.
+  std::uint32_t one_in = 0;
+
+  bool operator==(const LocalPort&) const = default;
+};
+
+/// What a proxy sends from one of the `gateways` to these ports arrives from unknown_client. The
+/// answer has the word "direct" if clients can go straight to containers.
+struct SetLocalPorts {
+  std::vector<LocalPort> ports;
+  std::vector<IpAddress> gateways;
+
+  bool operator==(const SetLocalPorts&) const = default;
+};
+/// The IPv4 dummy address of RFC 7600. It is in none of the private ranges that servers trust.
+inline constexpr std::string_view unknown_client = "192.0.0.8";
+
 /// Where questions to port 53 are answered.
 inline constexpr std::uint16_t names_port = 7453;
 /// For so many published UDP ports a firewall is opened, from the ingress's first port on.
@@ -245,7 +267,7 @@ inline constexpr std::uint16_t usual_udp_ports = 256;
 using NetRequest =
     std::variant<ConnectBridge, Disconnect, ListConnected, TakeOnlyFrom, OpenTunnel, SetTunnelHosts,
                  BindNames, RedirectPorts, CloseToBridges, LimitRates, SetTunnelMtu, RedirectNames,
-                 SetMesh, GuardPorts, CountDropped, SetVirtualAddresses>;
+                 SetMesh, GuardPorts, CountDropped, SetVirtualAddresses, SetLocalPorts>;
 
 /// With this ending of a request's first word, hosts that are not named are kept.
 inline constexpr std::string_view keeps_unnamed = "-also";

@@ -1,0 +1,71 @@
+#include "agent/ingress/local_targets.hpp"
+
+#include "base/contains.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+bool gets_direct_clients(const IngressPlan& plan, const LocalTarget& local) {
+  const auto targets = plan.ports.find(local.published);
+  return targets != plan.ports.end() && contains(targets->second, local.target) &&
+         !plan.private_ports.contains(local.published);
+}
+
+}  // namespace
+
+void add_local_targets(const ServingHost& own, const std::vector<OwnNetwork>& networks,
+                       const NetworkDirectory& directory, IngressPlan& plan) {
+  std::set<std::uint32_t> used;
+  for (const auto& [id, container] : own.containers) {
+    if (container.addresses.empty()) continue;
+    const NetworkAddress& first = container.addresses.front();
+    const auto network = std::ranges::find(networks, first.network, &OwnNetwork::name);
+    if (network == networks.end() || network->is_internal || !network->has_gateway) continue;
+    for (const PublishedPort& port : container.ports) {
+      // Servers accept the PROXY protocol only from addresses that they trust.
+      if (!container.proxy.empty() && !port.is_udp) continue;
+      plan.local_targets.push_back({{port.host, port.is_udp},
+                                    {id, first.address, port.container, container.proxy},
+                                    port.by_daemon});
+      used.insert(network->vni);
+    }
+  }
+  for (const std::uint32_t vni : used) {
+    for (const auto& held : directory.addresses_in(vni)) {
+      if (held.container.empty()) plan.gateways.insert(held.address);
+    }
+  }
+}
+
+net::SetLocalPorts local_ports_request(const IngressPlan& plan) {
+  net::SetLocalPorts request;
+  std::map<IngressPort, std::size_t> earlier;
+  for (const LocalTarget& local : plan.local_targets) {
+    const auto address = net::plain_address(local.target.address);
+    if (!address) continue;
+    const IngressPort& port = local.published;
+    const std::size_t one_in =
+        gets_direct_clients(plan, local) ? plan.ports.at(port).size() - earlier[port]++ : 0;
+    request.ports.push_back({{port.is_udp, port.port, *address, local.target.port},
+                             local.by_daemon,
+                             static_cast<std::uint32_t>(one_in)});
+  }
+  for (const std::string& gateway : plan.gateways) {
+    if (const auto address = net::plain_address(gateway)) request.gateways.push_back(*address);
+  }
+  return request;
+}
+
+std::map<IngressPort, std::vector<IngressTarget>> remote_targets(const IngressPlan& plan) {
+  std::map<IngressPort, std::vector<IngressTarget>> ports;
+  for (const LocalTarget& local : plan.local_targets) {
+    if (gets_direct_clients(plan, local))
+      std::erase(ports.try_emplace(local.published, plan.ports.at(local.published)).first->second,
+                 local.target);
+  }
+  std::erase_if(ports, [](const auto& each) { return each.second.empty(); });
+  return ports;
+}
+
+}  // namespace dockherd::agent
