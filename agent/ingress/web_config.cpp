@@ -75,14 +75,31 @@ constexpr std::string_view public_rules =
   http-request redirect code 308 location https://%[req.hdr(host),field(1,:)]%[pathq] if { var(txn.rules) -m sub _redirect } !{ req.hdr(x-forwarded-proto) -i https }
 )";
 
+/// A container may take "/public/../metrics" for "/metrics", which its route does not cover. A host
+/// name with a "/" would be looked up as a path.
+constexpr std::string_view path_rules = R"(  acl is_confined var(txn.rules) -m sub _path
+  acl checks_path var(txn.rules) -m sub _path _guard _fallback
+  http-request set-var(txn.plain) path,url_dec,lower,concat(/) if checks_path
+  acl leaves_route var(txn.plain) -m sub /../ /..; /..\\ \\.. /..? /..\# %2e%2e .%2e %2e. ..%2f ..%5c
+  acl leaves_route path -m sub %00
+  @BAD_HOST@ if checks_path { req.fhdr(host) -m sub / \\ , @ % }
+  @AMBIGUOUS@ if is_confined leaves_route || is_confined !{ var(txn.plain) -m found }
+)";
+
 /// A container may take "//admin", "/%61dmin" or "/Admin" for "/admin". Such a request must not get
 /// past the limits of a route for that path by way of another route to the same application.
-constexpr std::string_view guard_rules = R"(  acl guards var(txn.rules) -m sub _guard
-  http-request set-var(txn.plain) path,url_dec,lower if guards
-  acl is_ambiguous var(txn.plain) -m sub // /./ /../ ; \\
-  acl is_ambiguous var(txn.plain) -m end /. /..
-  acl is_ambiguous var(txn.number),concat(,txn.plain,/),map_beg(@DIRECTORY@/guards.map) -m found
-  @AMBIGUOUS@ if guards is_ambiguous || guards !{ var(txn.plain) -m found }
+constexpr std::string_view guard_rules = R"(  acl may_guard var(txn.rules) -m sub _guard _fallback
+  http-request set-var(txn.name) req.hdr(host),field(1,:),rtrim(.),lower if may_guard
+  http-request set-var(txn.domain) var(txn.name),field(2,.,0) if may_guard
+  acl guards var(txn.rules) -m sub _guard
+  acl guards str(=),concat(,txn.name,/),map_beg(@DIRECTORY@/guards.map) -m found
+  acl guards str(=*.),concat(,txn.domain,/),map_beg(@DIRECTORY@/guards.map) -m found
+  acl is_ambiguous var(txn.plain) -m sub /./ /../ ; \\
+  acl is_ambiguous path,url_dec -m sub //
+  acl is_ambiguous var(txn.number),concat(,txn.plain),map_beg(@DIRECTORY@/guards.map) -m found
+  acl is_ambiguous var(txn.number),concat(=,txn.name),concat(,txn.plain),map_beg(@DIRECTORY@/guards.map) -m found
+  acl is_ambiguous var(txn.number),concat(=*.,txn.domain),concat(,txn.plain),map_beg(@DIRECTORY@/guards.map) -m found
+  @AMBIGUOUS@ if may_guard guards is_ambiguous || may_guard guards !{ var(txn.plain) -m found }
 )";
 
 /// There are no regular expressions: Debian's HAProxy compiles them to machine code, which systemd
@@ -171,7 +188,7 @@ std::string public_frontend(const HaproxySettings& settings, const WebFrontends&
                        " ssl crt-list " + settings.directory + "/" + certificate_list +
                            " ssl-min-ver TLSv1.2 alpn h2,http/1.1");
   text.append(client_rules(frontends)).append(route_lookup).append(public_rules);
-  text.append(guard_rules).append(container_rules).append(public_backend);
+  text.append(path_rules).append(guard_rules).append(container_rules).append(public_backend);
   return filled_in(text, {{"@EARLY@", std::string(early_exit)},
                           {"@CLIENT@", frontends.trusted_proxies ? "var(txn.client)" : "src"}});
 }
@@ -184,7 +201,7 @@ std::string own_frontend(const HaproxySettings& settings) {
                      "found }\n"
                      "  http-request del-header Dockherd-Prefix\n";
   text.append(route_lookup);
-  text.append(pass_rules);
+  text.append(pass_rules).append(path_rules).append(guard_rules);
   text.append(container_rules).append("  use_backend o%[var(txn.number)]\n");
   return filled_in(text, {{"@EARLY@", ""}});
 }
@@ -205,6 +222,7 @@ std::string web_frontends(const HaproxySettings& settings, const WebFrontends& f
               {"@NO_SUCH_NAME@", answer + R"(404 string "No container has this name.\n")"},
               {"@FORBIDDEN@", answer + R"(403 string "Your address is not allowed.\n")"},
               {"@AMBIGUOUS@", answer + R"(400 string "This path may stand for another one.\n")"},
+              {"@BAD_HOST@", answer + R"(400 string "The host name is not valid.\n")"},
               {"@PRIVATE@", join({std::begin(private_subnets), std::end(private_subnets)}, " ") +
                                 " ::1 fc00::/7"}});
 }

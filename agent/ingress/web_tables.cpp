@@ -28,21 +28,37 @@ std::vector<std::string> limited_paths(const IngressPlan& plan) {
   return routes;
 }
 
+/// The hosts of the routes that get a request for which that host has no route.
+std::set<std::string> fallbacks_of(const std::string& host) {
+  std::set<std::string> hosts{wildcard_of(host), ""};
+  hosts.erase(host);
+  return hosts;
+}
+
 void add_guards(WebTables& tables, const std::vector<std::string>& limited) {
   for (const std::string& route : limited) {
-    const std::size_t path = route.find('/');
-    for (std::size_t end = path; end + 1 < route.size(); end = route.find('/', end + 1)) {
-      const auto above = tables.numbers.find(route.substr(0, end + 1));
-      if (above != tables.numbers.end())
-        tables.maps[guards_map][std::to_string(above->second) + lower_case(route.substr(path))] =
-            "yes";
+    const std::string host = host_of_route(route), path = route.substr(host.size());
+    const auto guard = [&tables](const std::string& other, const std::string& key) {
+      if (const auto found = tables.numbers.find(other); found != tables.numbers.end())
+        tables.maps[guards_map][std::to_string(found->second) + lower_case(key)] = "yes";
+    };
+    if (!host.empty()) tables.maps[guards_map]["=" + host + "/"] = "yes";
+    for (std::size_t end = 0; end != path.npos; end = path.find('/', end + 1)) {
+      const std::string above = path.substr(0, end + 1);
+      if (above != path) guard(host + above, path);
+      for (const std::string& fallback : fallbacks_of(host)) guard(fallback + above, "=" + route);
     }
   }
 }
 
-/// `guards`: another path of its host name may limit its clients.
+/// The hosts with a path that limits its clients, and their fallbacks.
+struct GuardedHosts {
+  std::set<std::string> own, fallbacks;
+};
+
 std::string rules_of(const IngressPlan& plan, const std::string& route, bool has_certificate,
-                     bool guards) {
+                     const GuardedHosts& guarded) {
+  const std::string host = host_of_route(route);
   const RouteOptions& options = options_in(plan, route);
   const bool is_refused = has_certificate && plan.uncertified.contains(route);
   const bool redirects =
@@ -54,7 +70,9 @@ std::string rules_of(const IngressPlan& plan, const std::string& route, bool has
   for (const auto& [applies, word] :
        {std::pair(plan.private_web.contains(route), "_private"),
         std::pair(!options.allowed.empty(), "_allow"), std::pair(is_refused, "_notls"),
-        std::pair(guards, "_guard"), std::pair(redirects, "_redirect"),
+        std::pair(guarded.own.contains(host), "_guard"),
+        std::pair(guarded.fallbacks.contains(host), "_fallback"),
+        std::pair(path_depth(route) > 0, "_path"), std::pair(redirects, "_redirect"),
         std::pair(options.strips_prefix && path_depth(route) > 0, "_strip"),
         std::pair(options.is_sticky, "_sticky"), std::pair(retries, "_retry")}) {
     if (applies) rules += word;
@@ -96,6 +114,12 @@ void add_allowed(WebTables& tables, const IngressPlan& plan) {
   }
 }
 
+bool adds_restriction(std::string_view command) {
+  constexpr std::string_view rules[] = {"_allow", "_private", "_guard", "_fallback"};
+  return std::ranges::any_of(rules,
+                             [command](auto rule) { return command.find(rule) != command.npos; });
+}
+
 void add_server_commands(const WebTables& before, const WebTables& after,
                          std::vector<std::string>& commands) {
   for (const auto& [server, text] : after.servers) {
@@ -125,13 +149,16 @@ WebTables web_tables(const IngressPlan& plan, std::map<std::string, std::size_t>
       {{routes_map, {}}, {subnets_map, {}}, {allowed_map, {}}, {passes_map, {}}, {guards_map, {}}},
       {}};
   const std::vector<std::string> limited = limited_paths(plan);
-  std::set<std::string> guarded;
-  for (const std::string& route : limited) guarded.insert(host_of_route(route));
+  GuardedHosts guarded;
+  for (const std::string& route : limited) {
+    guarded.own.insert(host_of_route(route));
+    guarded.fallbacks.merge(fallbacks_of(host_of_route(route)));
+  }
   for (const auto& [route, targets] : plan.web) {
     const std::string number =
         std::to_string(tables.numbers.try_emplace(route, tables.numbers.size() + 1).first->second);
     const std::string host = host_of_route(route),
-                      rules = rules_of(plan, route, has_certificate(host), guarded.contains(host));
+                      rules = rules_of(plan, route, has_certificate(host), guarded);
     const bool is_simple = std::ranges::all_of(
         split_at(rules, "_"), [](auto word) { return word == "redirect" || word == "retry"; });
     tables.maps[routes_map][route] =
@@ -164,11 +191,8 @@ std::vector<std::string> web_commands(const std::string& directory, const WebTab
         map_changes(directory + "/" + file,
                     known == before.maps.end() ? HaproxyMap() : known->second, after.maps.at(file));
     for (std::string& write : changes.writes) {
-      const bool waits_for_servers =
-          std::string_view(file) == routes_map &&
-          (write.starts_with("add") ||
-           (write.find("_allow") == write.npos && write.find("_private") == write.npos &&
-            write.find("_guard") == write.npos));
+      const bool waits_for_servers = std::string_view(file) == routes_map &&
+                                     (write.starts_with("add") || !adds_restriction(write));
       (waits_for_servers ? later : commands).push_back(std::move(write));
     }
     removals.insert(removals.begin(), changes.removals.begin(), changes.removals.end());

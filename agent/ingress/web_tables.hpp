@@ -27,7 +27,8 @@ inline constexpr const char* subnets_map = "subnets.map";
 inline constexpr const char* allowed_map = "allowed.map";
 /// From "12" to the pass that is sent for that route; has "12/PASS" for each that is taken.
 inline constexpr const char* passes_map = "passes.map";
-/// Has "12/admin/" if a route that limits its clients is at that path below route 12.
+/// Has "12/admin/" if a route that limits its clients is at that path below route 12. For a limited
+/// route of a more exact name it has "12=a.example.org/admin/", and "=a.example.org/".
 inline constexpr const char* guards_map = "guards.map";
 
 struct WebTables {

@@ -48,7 +48,7 @@ TEST_F(WebTablesTest, a_route_has_rules_only_for_what_it_needs) {
   plan.web = {{"a.org/shop/", {first}}};
   plan.options["a.org/shop/"] = {
       .strips_prefix = true, .redirect = "false", .certificate = "", .allowed = {}};
-  EXPECT_EQ(value_of("a.org/shop/"), "x2_strip_1/shop/") << "no number is given twice";
+  EXPECT_EQ(value_of("a.org/shop/"), "x2_path_strip_1/shop/") << "no number is given twice";
 }
 
 TEST_F(WebTablesTest, a_restriction_comes_before_its_container_and_goes_after_it) {
