@@ -15,6 +15,7 @@
 #include "agent/controllers/jobs/job_calendar.hpp"
 #include "agent/controllers/reschedule/rescheduler.hpp"
 #include "agent/controllers/reschedule/superseded_watcher.hpp"
+#include "agent/controllers/routes/route_memory.hpp"
 #include "agent/controllers/services/secret_controller.hpp"
 #include "agent/controllers/services/service_controller.hpp"
 #include "agent/controllers/services/service_networks.hpp"
@@ -155,7 +156,9 @@ struct NodeAssembly {
   ServiceNetworks service_networks{herd, store, daemons, services, swarm_hosts, loop};
   SpareImages spare_images{herd, daemons, services, swarm_hosts, executor.images(), loop};
 
-  // Controllers of certificates.
+  // Controllers of routes and their certificates.
+  RouteRecords route_records{herd, store, ingress, ports.keys};
+  RouteMemory route_memory{herd, local, ingress};
   CertificateBook certificates{herd, store, loop, ingress, ports.keys};
   CertificateController certificate_controller{herd,         store,   loop,      swarm_hosts,
                                                certificates, webhook, ports.keys};
@@ -200,9 +203,9 @@ struct NodeAssembly {
 
   // Swarm mode's API.
   ServiceReader service_reader{herd, services, swarm_hosts, service_tasks};
-  RevisionBuilder revisions{herd, store, daemons, quotas, services, networks};
+  RevisionBuilder revisions{herd, store, daemons, quotas, services, networks, route_records};
   ServiceWriter service_writer{herd, store, services, service_reader, revisions, ports.keys};
-  SecretCalls secret_calls{herd, store, services, ports.keys};
+  SecretCalls secret_calls{herd, store, services, route_records, ports.keys};
   NodeCalls node_calls{herd, store, swarm_hosts, actions};
   SwarmEvents swarm_events{herd, store, docker_api.event_streams()};
   BackupCalls backups{herd, store, service_writer, ports.keys};

@@ -139,6 +139,10 @@ constexpr CommandEntry commands[] = {
      "dockherd certificate renew shop.example.org\n"
      "dockherd certificate credentials dns.env\n",
      &make_certificate_command},
+    {"maintenance", herd_group, "Shows a maintenance page instead of an HTTP route.",
+     "dockherd maintenance on shop.example.org --page sorry.html\n"
+     "dockherd maintenance off shop.example.org\n",
+     &make_maintenance_command},
     {"cordon", herd_group, "Keeps new containers off hosts; what runs there keeps running.",
      "dockherd cordon host3\n", &make_cordon_command},
     {"uncordon", herd_group, "Lets hosts take new containers again.", "dockherd uncordon host3\n",

@@ -5,6 +5,7 @@
 
 #include "base/contains.hpp"
 #include "base/json_path.hpp"
+#include "base/route_labels.hpp"
 #include "base/text.hpp"
 #include "base/words.hpp"
 #include "compose/project_defaults.hpp"
@@ -126,7 +127,10 @@ void drop_unused(json& model) {
   for (const char* kind : resource_kinds) {
     if (!model.contains(kind)) continue;
     std::set<std::string> used;
-    for (const json& service : model["services"]) used.merge(references_of(service, kind));
+    for (const json& service : model["services"]) {
+      used.merge(references_of(service, kind));
+      if (std::string_view(kind) == "secrets") used.insert(auth_secret_of(service));
+    }
     std::erase_if(model[kind].get_ref<json::object_t&>(),
                   [&used](const auto& each) { return !used.contains(each.first); });
   }
@@ -151,6 +155,11 @@ std::vector<std::string> services_in_order(const json& model) {
     }
   }
   return order;
+}
+
+std::string auth_secret_of(const json& service) {
+  const std::string own = text_at(service, {"labels", auth_label});
+  return own.empty() ? text_at(service, {"deploy", "labels", auth_label}) : own;
 }
 
 }  // namespace dockherd::compose

@@ -23,4 +23,8 @@ void drop_unused(json& model);
 /// Each after those that it depends on. Services in a circle are left out.
 std::vector<std::string> services_in_order(const json& model);
 
+/// The secret that the service's label dockherd.http.auth names; empty: none. It need not be one of
+/// the project's.
+std::string auth_secret_of(const json& service);
+
 }  // namespace dockherd::compose

@@ -181,10 +181,11 @@ class Planner {
     });
     RouteOptions options;
     for (const ServedContainer* each : containers) {
-      std::vector<std::string> before = std::move(options.allowed);
-      options = each->options;
-      if (options.allowed.empty()) options.allowed = std::move(before);
+      RouteOptions before = std::exchange(options, each->options);
+      if (options.allowed.empty()) options.allowed = std::move(before.allowed);
+      if (options.auth.empty()) options.auth = std::move(before.auth);
     }
+    options.ports.clear();  // They are in the targets.
     return options;
   }
 
@@ -231,12 +232,14 @@ class Planner {
 
   void add_web(bool is_own, const ServingHost& host, const ServedContainer& container,
                const std::string& direct, Fitness fitness) {
-    IngressTarget target{container.id, direct, container.web_port, "", container.options.is_http2};
-    if (direct.empty() && !is_own) {
-      target.address = host.address;
-      target.port = port_at_host(container);
-    }
     for (const std::string& name : container.web) {
+      const auto& ports = container.options.ports;
+      const std::uint16_t port = ports.contains(name) ? ports.at(name) : container.web_port;
+      IngressTarget target{container.id, direct, port, "", container.options.is_http2};
+      if (direct.empty() && !is_own) {
+        target.address = host.address;
+        target.port = port_at_host(container, port);
+      }
       // A path alone is served at everybody's host names, so it is for admins.
       if (host_of_route(name).empty() && !container.owner.empty()) continue;
       claims_.add(host_of_route(name), container, container.has_allowed_names);
@@ -247,11 +250,11 @@ class Planner {
   }
 
   /// Where other hosts reach the container's HTTP routes.
-  std::uint16_t port_at_host(const ServedContainer& container) const {
+  std::uint16_t port_at_host(const ServedContainer& container, std::uint16_t web_port) const {
     const auto is_on_host = [](const auto& each) { return each.network == hosts_network; };
-    if (std::ranges::any_of(container.addresses, is_on_host)) return container.web_port;
+    if (std::ranges::any_of(container.addresses, is_on_host)) return web_port;
     for (const PublishedPort& port : container.ports) {
-      const bool is_it = port.container == container.web_port && !port.is_udp;
+      const bool is_it = port.container == web_port && !port.is_udp;
       if (is_it && port.by_daemon) return port.host;
     }
     return own_port_;

@@ -82,9 +82,15 @@ struct IngressPlan {
   bool has_access_log = false;
   std::vector<LocalTarget> local_targets;
   std::set<std::string> gateways;  ///< Of all hosts, in the networks of those targets.
+  /// For routes with `auth`: the SHA-256 of each "USER:PASSWORD" with the route's first pass after
+  /// it. A route that is missing here keeps those that it has.
+  std::map<std::string, std::vector<std::string>> logins;
+  std::map<std::string, std::string> maintenance;  ///< Pages in base64, by route.
+  std::set<std::string> expected;  ///< Routes from before a boot, which answer 503 for a while.
 
   bool empty() const {
-    return ports.empty() && web.empty() && challenges.empty() && local_targets.empty();
+    return ports.empty() && web.empty() && challenges.empty() && local_targets.empty() &&
+           maintenance.empty() && expected.empty();
   }
   bool operator==(const IngressPlan&) const = default;
 };

@@ -132,13 +132,14 @@ void IngressService::make_plan() {
     return wildcard_of(host_of_route(route)) == "*." + herd_.settings.workspace_domain;
   });
   for (const auto& [route, options] : plan_.options) {
-    if (!options.allowed.empty()) plan_.passes[route] = passes_for(keys_, route);
+    if (options.limits_clients()) plan_.passes[route] = passes_for(keys_, route);
   }
   plan_.challenges = challenges_;
   plan_.thumbprint = thumbprint_;
   plan_.trusted_proxies = herd_.settings.trusted_proxies;
   plan_.has_access_log = herd_.settings.has_access_log;
   if (relay_->outlives_agent()) relay_->remember(table_.memory(herd_.self()));
+  completing.emit(plan_);
   planned.emit();
 }
 
@@ -168,6 +169,7 @@ asio::awaitable<RouteCounts> IngressService::count_requests() {
 /// it has merely not heard of yet.
 asio::awaitable<void> IngressService::take_over() {
   const std::string memory = co_await relay_->recall();
+  has_taken_over_ = !memory.empty();
   table_.recall(memory, herd_.clock.now());
   while (!herd_.daemon_asked() || !networks_.has_tried_to_link())
     co_await herd_.clock.sleep_for(looked_again);
@@ -236,10 +238,11 @@ void IngressService::listed(const docker_client::ContainerSummary& container) {
   if (served) {
     if (herd_.is_admins(served->owner)) served->owner.clear();
     // Older daemons show a gateway for internal networks, too.
-    std::ranges::stable_partition(served->addresses, [this](const NetworkAddress& each) {
-      const OwnNetwork* const network = networks_.own(each.network);
-      return network == nullptr || !network->is_internal;
-    });
+    std::stable_partition(served->addresses.begin(), served->addresses.end(),
+                          [this](const NetworkAddress& each) {
+                            const OwnNetwork* const network = networks_.own(each.network);
+                            return network == nullptr || !network->is_internal;
+                          });
     if (herd_.settings.has_private_ports)
       served->exposure = std::max(served->exposure, Exposure::private_ports);
     change.containers.push_back(std::move(*served));

@@ -45,6 +45,11 @@ class IngressService {
   const IngressPlan& plan() const { return plan_; }
   const RouteViews& routes() const { return routes_; }
   Signal<> planned;
+  /// Before that, listeners add what they know from records. They call wake() when it changes.
+  Signal<IngressPlan&> completing;
+  void wake();
+  /// Whether the relay has kept serving while this agent started.
+  bool has_taken_over() const { return has_taken_over_; }
 
   /// For which names ACME's HTTP challenge is to be answered, and for which account.
   void set_challenges(std::set<std::string> names, std::string thumbprint);
@@ -61,7 +66,6 @@ class IngressService {
   void tell_everything(const NodeId& to);
   Result<void> take(const NodeId& from, const std::string& notice);
   bool has_way() const;
-  void wake();
   asio::awaitable<void> run();
   asio::awaitable<void> take_over();
   void make_plan();
@@ -82,6 +86,7 @@ class IngressService {
   /// This host's containers with routes and an owner, whose rights may change.
   std::map<std::string, docker_client::ContainerSummary> owned_;
   TimePoint planned_{};
+  bool has_taken_over_ = false;
   std::set<std::string> challenges_, served_challenges_;
   std::string thumbprint_;
   std::map<std::string, std::vector<std::uint16_t>> chosen_;  // By container, running or not.

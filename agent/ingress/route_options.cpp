@@ -1,7 +1,11 @@
 #include "agent/ingress/route_options.hpp"
 
+#include "agent/ingress/served_container.hpp"
+#include "base/address.hpp"
 #include "base/contains.hpp"
+#include "base/host_names.hpp"
 #include "base/json_reader.hpp"
+#include "base/route_labels.hpp"
 #include "base/split.hpp"
 #include "base/subnet.hpp"
 #include "base/text.hpp"
@@ -38,7 +42,32 @@ std::string take_subnets(const std::string& value, std::vector<std::string>& int
   return into.empty() ? "up to 1,000 addresses or subnets, as 203.0.113.7,10.0.0.0/8" : "";
 }
 
-std::string take_option(std::string_view name, const std::string& value, RouteOptions& options) {
+/// "9000,console.example.org=9001". A number alone is not an option, but the container's web_port.
+std::string take_ports(std::string_view value, std::map<std::string, std::uint16_t>& into) {
+  if (value.find('=') == value.npos) return "";
+  for (const std::string_view entry : split_at(value, ",")) {
+    const std::size_t equals = entry.rfind('=');
+    const auto port = parse_port(trimmed(entry.substr(equals + 1)));
+    const auto route = web_name(entry.substr(0, equals));
+    const bool is_first = entry.data() == value.data();
+    if (!port || !route || (equals == entry.npos && !is_first))
+      return "a port, and then routes with theirs, as in 9000,console.example.org=9001";
+    if (equals != entry.npos) into[*route] = *port;
+  }
+  return "";
+}
+
+std::string take_option(std::string_view name, std::string_view text, RouteOptions& options) {
+  const std::string value = lower_case(text);
+  if (name == "port") return take_ports(text, options.ports);
+  if (name == "auth") {
+    options.auth = text;
+    return is_plain_name(text) ? "" : "the name of a secret";
+  }
+  if (name == "redirect-to") {
+    options.redirect_to = value;
+    return is_host_pattern(value) && !is_wildcard(value) ? "" : "a host name, such as example.org";
+  }
   if (name == "strip-prefix") return take_switch(value, options.strips_prefix);
   if (name == "sticky") return take_switch(value, options.is_sticky);
   if (name == "retry") return take_switch(value, options.retries);
@@ -59,17 +88,20 @@ Error wrong_label(std::string_view label, const std::string& expected, const std
 }
 
 Result<RouteOptions> read_route_options(const ContainerLabels& labels) {
-  const std::vector<std::string_view> known{"port",  "protocol", "strip-prefix", "sticky",
-                                            "retry", "redirect", "certificate",  "allow"};
+  const std::vector<std::string_view> known{"port",  "protocol",   "strip-prefix", "sticky",
+                                            "retry", "redirect",   "certificate",  "allow",
+                                            "auth",  "redirect-to"};
   RouteOptions options;
   for (const auto& [label, value] : labels) {
     if (!label.starts_with(option_prefix) || trimmed(value).empty()) continue;
     const std::string_view name = std::string_view(label).substr(option_prefix.size());
+    if (label == maintenance_label)
+      return bad_field("labels",
+                       "the label " + label + " is for configs: use dockherd maintenance");
     if (const auto meant = contains(known, name) ? std::nullopt : nearest_word(name, known))
       return bad_field("labels", "there is no label " + shortened(label, 80) + "; did you mean " +
                                      std::string(option_prefix).append(*meant) + "?");
-    if (const std::string expected = take_option(name, lower_case(trimmed(value)), options);
-        !expected.empty())
+    if (const std::string expected = take_option(name, trimmed(value), options); !expected.empty())
       return wrong_label(label, expected, value);
   }
   return options;
@@ -87,7 +119,24 @@ ContainerLabels labels_for(const RouteOptions& options) {
   add("redirect", options.redirect);
   add("certificate", options.certificate);
   add("allow", join(options.allowed, ","));
+  add("auth", options.auth);
+  add("redirect-to", options.redirect_to);
+  std::vector<std::string> ports;
+  for (const auto& [route, port] : options.ports)
+    ports.push_back(route + "=" + std::to_string(port));
+  add("port", join(ports, ","));
   return labels;
+}
+
+std::string missing_route_warning(const ContainerLabels& labels) {
+  const auto names = labels.find(std::string(web_label));
+  if (names != labels.end() && !trimmed(names->second).empty()) return "";
+  for (const auto& [label, value] : labels) {
+    if (label.starts_with(option_prefix) && !trimmed(value).empty())
+      return "the label " + shortened(label, 80) +
+             " has no effect without a name in the label dockherd.http";
+  }
+  return "";
 }
 
 }  // namespace dockherd::agent

@@ -20,7 +20,11 @@ struct RouteOptions {
   std::string redirect;              ///< "true", "false", or empty: when there is a certificate.
   std::string certificate;           ///< "http", "dns", "none", or empty: the herd chooses.
   std::vector<std::string> allowed;  ///< `allow`: subnets; empty: everybody.
+  std::string auth = {};         ///< The secret with users and passwords; empty: none are needed.
+  std::string redirect_to = {};  ///< `redirect-to`: where its other host names are redirected.
+  std::map<std::string, std::uint16_t> ports = {};  ///< `port`: the routes that have their own.
 
+  bool limits_clients() const { return !allowed.empty() || !auth.empty(); }
   bool operator==(const RouteOptions&) const = default;
 };
 
@@ -32,5 +36,8 @@ ContainerLabels labels_for(const RouteOptions& options);
 
 /// "the label LABEL must be EXPECTED, got GOT".
 Error wrong_label(std::string_view label, const std::string& expected, const std::string& got);
+
+/// Empty unless there are options, but no route.
+std::string missing_route_warning(const ContainerLabels& labels);
 
 }  // namespace dockherd::agent

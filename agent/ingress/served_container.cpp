@@ -6,6 +6,7 @@
 
 #include "agent/ingress/path_depth.hpp"
 #include "base/address.hpp"
+#include "base/contains.hpp"
 #include "base/host_names.hpp"
 #include "base/json_path.hpp"
 #include "base/move_names.hpp"
@@ -132,12 +133,17 @@ Result<void> check_ingress_labels(const json& body) {
   }
   const auto options = read_route_options(labels_in(*labels));
   if (!options) return options.error();
-  for (const std::string& route : read_web_names(find_text(*labels, web_label))) {
+  const std::vector<std::string> routes = read_web_names(find_text(*labels, web_label));
+  for (const std::string& route : routes) {
     if (options->strips_prefix && path_depth(route) > deepest_prefix)
       return wrong_label(web_label, "paths of up to 8 parts, as they are to be stripped", route);
   }
+  for (const auto& [route, own_port] : options->ports) {
+    if (!contains(routes, route))
+      return wrong_label(web_port_label, "about the routes in dockherd.http", route);
+  }
   const std::string port = find_text(*labels, web_port_label);
-  if (!port.empty() && !parse_port(port)) {
+  if (!port.empty() && options->ports.empty() && !parse_port(port)) {
     return wrong_label(web_port_label, "a port from 1 to 65535", port);
   }
   const std::string expose = find_text(*labels, engine_api::expose_label);
@@ -209,7 +215,8 @@ std::optional<ServedContainer> read_served(const docker_client::ContainerSummary
   served.owner = label_of(container, trust::owner_label);
   served.created = container.created;
   if (!exposed.empty()) served.web_port = *std::min_element(exposed.begin(), exposed.end());
-  served.web_port = parse_port(label_of(container, web_port_label)).value_or(served.web_port);
+  const std::string ports = label_of(container, web_port_label);
+  served.web_port = parse_port(trimmed(halves_of(ports, ',').first)).value_or(served.web_port);
   served.addresses = read_addresses(entry->find("NetworkSettings"));
   const std::string_view status = entry->find("Status");
   served.is_ready =

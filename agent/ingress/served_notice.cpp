@@ -37,6 +37,9 @@ json written(const ServedContainer& container) {
     text["routes"] = std::exchange(text["web"], json::array());
     text["options"] = labels_for(container.options);
   }
+  // Agents that know "routes" may still ignore these options.
+  if (!container.options.auth.empty() || !container.options.ports.empty())
+    text["routes2"] = std::exchange(text["routes"], json::array());
   return text;
 }
 
@@ -67,6 +70,7 @@ ServedContainer read_container(const JsonReader& reader) {
     container.addresses.push_back({address[0].get<std::string>(), address[1].get<std::string>()});
   }
   container.web = reader.strings(reader.has("routes") ? "routes" : "web", most_of_each);
+  if (reader.has("routes2")) container.web = reader.strings("routes2", most_of_each);
   if (const json* const labels = reader.any("options")) {
     const auto options = read_route_options(labels_in(*labels));
     if (options) container.options = *options;

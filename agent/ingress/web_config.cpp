@@ -58,7 +58,7 @@ constexpr std::string_view route_lookup = R"(  acl has_route var(txn.route) -m f
   http-request set-var(txn.rules) var(txn.route),field(1,/)
   http-request set-var(txn.number) var(txn.rules),field(1,_),ltrim(sx)
   acl is_challenge var(txn.rules) -m str x0_acme
-  acl limits_clients var(txn.rules) -m sub _allow
+  acl limits_clients var(txn.rules) -m sub _allow _auth
 )";
 
 /// The answer to ACME's challenge follows from its token and the account (RFC 8555, 8.3), so every
@@ -71,8 +71,20 @@ constexpr std::string_view public_rules =
   @NO_SUCH_NAME@ if is_private !from_private || is_private !to_private
   @NO_SUCH_NAME@ if { var(txn.rules) -m sub _notls } { ssl_fc }
   acl is_allowed @CLIENT@,map_ip(@DIRECTORY@/subnets.map),concat(/,txn.number),map_str(@DIRECTORY@/allowed.map) -m found
-  @FORBIDDEN@ if limits_clients !is_allowed
+  @FORBIDDEN@ if { var(txn.rules) -m sub _allow } !is_allowed
   http-request redirect code 308 location https://%[req.hdr(host),field(1,:)]%[pathq] if { var(txn.rules) -m sub _redirect } !{ req.hdr(x-forwarded-proto) -i https }
+)";
+
+/// These come after the redirect to HTTPS, so that no browser asks for a password before it.
+constexpr std::string_view option_rules = R"(  acl is_moved var(txn.rules) -m sub _moved
+  http-request set-var(txn.to) var(txn.number),concat(/to),map_str(@DIRECTORY@/options.map) if is_moved
+  http-request redirect code 308 location %[req.hdr(x-forwarded-proto)]://%[var(txn.to)]%[pathq] if is_moved !{ req.hdr(host),field(1,:),rtrim(.),lower,strcmp(txn.to) eq 0 }
+  http-request return status 503 content-type "text/html; charset=utf-8" hdr Cache-Control no-store hdr Retry-After 300 lf-string "%[var(txn.number),concat(/page),map_str(@DIRECTORY@/options.map),b64dec]" if { var(txn.rules) -m sub _maintenance }
+  acl needs_login var(txn.rules) -m sub _auth
+  http-request set-var(txn.salt) var(txn.number),map_str(@DIRECTORY@/passes.map) if needs_login
+  http-request set-var(txn.password) http_auth_pass if needs_login
+  http-request set-var(txn.hash) http_auth_user,concat(:,txn.password),concat(,txn.salt),sha2(256),hex,lower if needs_login
+  http-request return status 401 content-type text/plain hdr WWW-Authenticate 'Basic realm="Restricted", charset="UTF-8"' string "Sign in first.\n" if needs_login !{ var(txn.number),concat(/,txn.hash),map_str(@DIRECTORY@/options.map) -m found }
 )";
 
 /// A container may take "/public/../metrics" for "/metrics", which its route does not cover. A host
@@ -187,7 +199,10 @@ std::string public_frontend(const HaproxySettings& settings, const WebFrontends&
     text += bind_lines(settings, settings.secure_port,
                        " ssl crt-list " + settings.directory + "/" + certificate_list +
                            " ssl-min-ver TLSv1.2 alpn h2,http/1.1");
-  text.append(client_rules(frontends)).append(route_lookup).append(public_rules);
+  text.append(client_rules(frontends))
+      .append(route_lookup)
+      .append(public_rules)
+      .append(option_rules);
   text.append(path_rules).append(guard_rules).append(container_rules).append(public_backend);
   return filled_in(text, {{"@EARLY@", std::string(early_exit)},
                           {"@CLIENT@", frontends.trusted_proxies ? "var(txn.client)" : "src"}});

@@ -39,8 +39,14 @@ void WebRelay::resume(WebState state, const std::vector<pid_t>& processes) {
 void WebRelay::keep_names(IngressPlan& plan) {
   const TimePoint now = clock_.now();
   for (const auto& [name, targets] : plan.web) names_seen_.insert_or_assign(name, now);
+  for (const std::string& name : plan.expected) names_seen_.try_emplace(name, now);
   std::erase_if(names_seen_, [now](const auto& seen) { return now - seen.second > name_stays; });
   for (const auto& [name, seen] : names_seen_) plan.web.try_emplace(name);
+  for (const auto& [name, page] : plan.maintenance) plan.web.try_emplace(name);
+  for (const auto& [name, options] : plan.options) {
+    if (!options.auth.empty()) plan.logins.insert(logins_.extract(name));
+  }
+  logins_ = plan.logins;
 }
 
 WebTables WebRelay::tables_for(const IngressPlan& plan,

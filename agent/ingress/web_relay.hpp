@@ -58,6 +58,7 @@ class WebRelay {
   WebState state_;
   std::optional<IngressPlan> served_;
   std::map<std::string, TimePoint> names_seen_;
+  std::map<std::string, std::vector<std::string>> logins_;
   TimePoint next_deletion_{};
 };
 

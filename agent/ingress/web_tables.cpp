@@ -22,7 +22,7 @@ std::vector<std::string> limited_paths(const IngressPlan& plan) {
   std::vector<std::string> routes;
   for (const auto& [route, targets] : plan.web) {
     if (path_depth(route) > 0 &&
-        (plan.private_web.contains(route) || !options_in(plan, route).allowed.empty()))
+        (plan.private_web.contains(route) || options_in(plan, route).limits_clients()))
       routes.push_back(route);
   }
   return routes;
@@ -70,6 +70,9 @@ std::string rules_of(const IngressPlan& plan, const std::string& route, bool has
   for (const auto& [applies, word] :
        {std::pair(plan.private_web.contains(route), "_private"),
         std::pair(!options.allowed.empty(), "_allow"), std::pair(is_refused, "_notls"),
+        std::pair(!options.auth.empty(), "_auth"),
+        std::pair(plan.maintenance.contains(route), "_maintenance"),
+        std::pair(!options.redirect_to.empty() && options.redirect_to != host, "_moved"),
         std::pair(guarded.own.contains(host), "_guard"),
         std::pair(guarded.fallbacks.contains(host), "_fallback"),
         std::pair(path_depth(route) > 0, "_path"), std::pair(redirects, "_redirect"),
@@ -88,6 +91,17 @@ void add_servers(WebTables& tables, const std::string& backend,
   for (const IngressTarget& target : targets)
     tables.servers[backend + "/c" + target.container.substr(0, 12)] =
         target.address + ":" + std::to_string(target.port) + (target.is_http2 ? " proto h2" : "");
+}
+
+void add_option_values(const IngressPlan& plan, const std::string& route, const std::string& prefix,
+                       HaproxyMap& map) {
+  if (const std::string& name = options_in(plan, route).redirect_to; !name.empty())
+    map[prefix + "to"] = name;
+  if (const auto page = plan.maintenance.find(route); page != plan.maintenance.end())
+    map[prefix + "page"] = page->second;
+  if (const auto logins = plan.logins.find(route); logins != plan.logins.end()) {
+    for (const std::string& hash : logins->second) map[prefix + hash] = "yes";
+  }
 }
 
 void add_allowed(WebTables& tables, const IngressPlan& plan) {
@@ -115,7 +129,7 @@ void add_allowed(WebTables& tables, const IngressPlan& plan) {
 }
 
 bool adds_restriction(std::string_view command) {
-  constexpr std::string_view rules[] = {"_allow", "_private", "_guard", "_fallback"};
+  constexpr std::string_view rules[] = {"_allow", "_auth", "_private", "_guard", "_fallback"};
   return std::ranges::any_of(rules,
                              [command](auto rule) { return command.find(rule) != command.npos; });
 }
@@ -144,10 +158,14 @@ void add_server_commands(const WebTables& before, const WebTables& after,
 
 WebTables web_tables(const IngressPlan& plan, std::map<std::string, std::size_t> numbers,
                      const std::function<bool(const std::string&)>& has_certificate) {
-  WebTables tables{
-      std::move(numbers),
-      {{routes_map, {}}, {subnets_map, {}}, {allowed_map, {}}, {passes_map, {}}, {guards_map, {}}},
-      {}};
+  WebTables tables{std::move(numbers),
+                   {{routes_map, {}},
+                    {subnets_map, {}},
+                    {allowed_map, {}},
+                    {passes_map, {}},
+                    {guards_map, {}},
+                    {options_map, {}}},
+                   {}};
   const std::vector<std::string> limited = limited_paths(plan);
   GuardedHosts guarded;
   for (const std::string& route : limited) {
@@ -170,6 +188,7 @@ WebTables web_tables(const IngressPlan& plan, std::map<std::string, std::size_t>
         tables.maps[passes_map].emplace(join({number, pass}, "/"), "yes");
       }
     }
+    add_option_values(plan, route, number + "/", tables.maps[options_map]);
     add_servers(tables, "s" + number, targets);
     add_servers(tables, "r" + number, targets);
     if (const auto own = plan.own_web.find(route); own != plan.own_web.end())
@@ -185,7 +204,8 @@ WebTables web_tables(const IngressPlan& plan, std::map<std::string, std::size_t>
 std::vector<std::string> web_commands(const std::string& directory, const WebTables& before,
                                       const WebTables& after) {
   std::vector<std::string> commands, later, removals;
-  for (const char* const file : {guards_map, passes_map, allowed_map, subnets_map, routes_map}) {
+  for (const char* const file :
+       {options_map, guards_map, passes_map, allowed_map, subnets_map, routes_map}) {
     const auto known = before.maps.find(file);
     MapChanges changes =
         map_changes(directory + "/" + file,

@@ -8,6 +8,7 @@
 #include "agent/projects/compose_mounts.hpp"
 #include "agent/projects/compose_networks.hpp"
 #include "base/project_labels.hpp"
+#include "base/route_labels.hpp"
 #include "base/words.hpp"
 #include "compose/project_checks.hpp"
 
@@ -55,7 +56,15 @@ std::set<std::string> written_paths_in(const json& model) {
   return paths;
 }
 
+/// The label has a secret's key in the file, and the herd knows its full name.
+void draft_auth_secret(ServiceDraft& draft) {
+  const std::string key = compose::auth_secret_of(draft.service());
+  if (const json& secret = member_at(draft.model, {"secrets", key}); !secret.is_null())
+    draft.container()["Labels"][auth_label] = draft.names.of(key, secret);
+}
+
 Result<json> finished(ServiceDraft& draft) {
+  draft_auth_secret(draft);
   drop_nulls(draft.extension);
   if (!draft.extension.empty())
     draft.spec["Labels"][container_extension] = dump_json(draft.extension);

@@ -48,7 +48,7 @@ DOCKHERD_JSON_STRUCT(NetworksNotice, all, networks, endpoints)
 DOCKHERD_JSON_STRUCT(HostNames, hostname, is_away, is_gone, all)
 DOCKHERD_JSON_STRUCT(IngressTarget, container, address, port, proxy, is_http2)
 DOCKHERD_JSON_STRUCT(RouteOptions, is_http2, strips_prefix, is_sticky, retries, redirect,
-                     certificate, allowed)
+                     certificate, allowed, auth, redirect_to)
 DOCKHERD_JSON_STRUCT(RouteCount, by_status, open, response_ms)
 DOCKHERD_JSON_STRUCT(WebTables, numbers, maps, servers)
 DOCKHERD_JSON_STRUCT(WebState, frontends, backends, tables, certificates)
@@ -57,7 +57,7 @@ DOCKHERD_JSON_STRUCT(LocalTarget, published, target, by_daemon)
 DOCKHERD_JSON_STRUCT(IngressPlan, ports, web, own_web, private_ports, private_web, inside,
                      out_of_sight, options, uncertified, private_names, is_https_taken, passes,
                      challenges, thumbprint, trusted_proxies, has_access_log, local_targets,
-                     gateways)
+                     gateways, logins, maintenance, expected)
 DOCKHERD_JSON_STRUCT(RelayState, templates, ports_processes, web_processes, port_map, routes,
                      datagram_ports)
 

@@ -14,9 +14,11 @@
 #include "agent/controllers/services/virtual_address.hpp"
 #include "agent/controllers/workloads/herd_networks.hpp"
 #include "agent/controllers/workloads/owners.hpp"
+#include "agent/ingress/route_options.hpp"
 #include "agent/runtime/volume_mounts.hpp"
 #include "base/contains.hpp"
 #include "base/object_text.hpp"
+#include "base/route_labels.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
 #include "docker_client/docker_requests.hpp"
@@ -52,9 +54,11 @@ std::vector<std::string> warnings_about(const Herd& herd, const std::string& own
                                         const json& spec) {
   auto labels = labels_in(member_at(spec, {"Labels"}));
   labels.merge(labels_in(member_at(spec, {"TaskTemplate", "ContainerSpec", "Labels"})));
-  const std::string misplaced = placement::misplaced_label_warning(labels);
   std::vector<std::string> warnings{socket_warning(herd, owner, spec)};
-  if (!misplaced.empty()) warnings.push_back(find_text(spec, "Name") + ": " + misplaced);
+  for (const std::string& warning :
+       {placement::misplaced_label_warning(labels), missing_route_warning(labels)}) {
+    if (!warning.empty()) warnings.push_back(find_text(spec, "Name") + ": " + warning);
+  }
   for (const json& preference : member_at(spec, {"TaskTemplate", "Placement", "Preferences"})) {
     if (const std::string key = text_at(preference, {"Spread", "SpreadDescriptor"});
         !is_label_key(key))
@@ -253,6 +257,10 @@ asio::awaitable<Result<void>> RevisionBuilder::check_rights(Service service,
   const json body = service_task_body({service, task, host}, settings);
   if (auto checked = check_container(herd_, service.owner, body); !checked) co_return checked;
   if (auto checked = co_await check_foreign_objects(built, body); !checked) co_return checked;
+  if (const std::string secret(trimmed(text_at(body, {"Labels", auth_label}))); !secret.empty()) {
+    if (auto logins = routes_.logins_of(secret, service.owner); !logins)
+      co_return bad_field("Labels", std::string(auth_label) + ": " + logins.error().message);
+  }
   // A privileged command has all capabilities, whatever its container has.
   for (const json& hooks : extension_json(built.revision.service_labels, hooks_extension)) {
     for (const json& hook : hooks) {

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "agent/claims/quota_arbiter.hpp"
+#include "agent/controllers/routes/route_records.hpp"
 #include "agent/controllers/services/service_book.hpp"
 #include "agent/network/network_service.hpp"
 #include "agent/state/host_daemon.hpp"
@@ -23,13 +24,14 @@ struct BuiltRevision {
 class RevisionBuilder {
  public:
   RevisionBuilder(Herd& herd, Store& store, const Daemons& daemons, QuotaArbiter& quotas,
-                  ServiceBook& book, const NetworkService& networks)
+                  ServiceBook& book, const NetworkService& networks, const RouteRecords& routes)
       : herd_(herd),
         store_(store),
         daemons_(daemons),
         quotas_(quotas),
         book_(book),
-        networks_(networks) {}
+        networks_(networks),
+        routes_(routes) {}
 
   /// `service` is as it was before; a new one has its id, name and owner. `spec` has passed
   /// read_service_spec(). Also creates the network that its published ports may need.
@@ -53,6 +55,7 @@ class RevisionBuilder {
   QuotaArbiter& quotas_;
   ServiceBook& book_;
   const NetworkService& networks_;
+  const RouteRecords& routes_;
 };
 
 }  // namespace dockherd::agent

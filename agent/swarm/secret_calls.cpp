@@ -9,6 +9,7 @@
 #include "agent/swarm/service_views.hpp"
 #include "agent/swarm/swarm_filters.hpp"
 #include "base/hex.hpp"
+#include "base/route_labels.hpp"
 #include "base/words.hpp"
 #include "trust/base64.hpp"
 #include "trust/foreign_objects.hpp"
@@ -36,7 +37,7 @@ struct FileSpec {
   std::string data;  ///< Empty: the body has none.
 };
 
-Result<FileSpec> read_file_spec(const SwarmCall& call) {
+Result<FileSpec> read_file_spec(const SwarmCall& call, const RouteRecords& routes) {
   const auto spec = shaped_file_spec(call.body);
   if (!spec) return spec.error();
   for (const char* member : {"Driver", "Templating"}) {
@@ -50,6 +51,12 @@ Result<FileSpec> read_file_spec(const SwarmCall& call) {
     return bad_field("Data", "Data must have at most " + std::to_string(most) + " bytes");
   if (dump_json(member_at(*spec, {"Labels"})).size() > most_file_label_bytes)
     return bad_field("Labels", "Labels must have less than 64 KiB");
+  if (member_at(*spec, {"Labels"}).contains(maintenance_label)) {
+    if (call.kind == "secrets") return bad_field("Labels", "a maintenance page must be a config");
+    const std::string label = text_at(*spec, {"Labels", maintenance_label});
+    if (auto checked = routes.check_page(label, *data, call.caller.name); !checked)
+      return checked.error();
+  }
   return FileSpec{find_text(*spec, "Name"), labels_in(member_at(*spec, {"Labels"})),
                   *std::move(data)};
 }
@@ -99,7 +106,7 @@ asio::awaitable<Result<SwarmAnswer>> SecretCalls::create(SwarmCall call) {
     co_return swarm_refusal(501,
                             "secrets are encrypted with the herd's key, and this herd has none: "
                             "see \"dockherd keygen\"");
-  const auto spec = read_file_spec(call);
+  const auto spec = read_file_spec(call, routes_);
   if (!spec) co_return spec.error();
   if (!is_plain_name(spec->name) || spec->name.size() > longest_file_name)
     co_return bad_field("Name",
@@ -137,7 +144,7 @@ asio::awaitable<Result<SwarmAnswer>> SecretCalls::create(SwarmCall call) {
 
 /// Unlike in Swarm mode the data may change, too. The services that have it are updated then.
 asio::awaitable<Result<SwarmAnswer>> SecretCalls::update(SwarmCall call, Store::Version record) {
-  const auto spec = read_file_spec(call);
+  const auto spec = read_file_spec(call, routes_);
   if (!spec) co_return spec.error();
   if (engine_api::query_flag(call.query, "dry-run")) {
     const auto data = trust::unseal(member_at(record->body, {"sealed"}), keys_);

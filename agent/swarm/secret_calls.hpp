@@ -1,6 +1,7 @@
 // The calls below /secrets and /configs.
 #pragma once
 
+#include "agent/controllers/routes/route_records.hpp"
 #include "agent/controllers/services/secret.hpp"
 #include "agent/controllers/services/service_book.hpp"
 #include "agent/swarm/swarm_call.hpp"
@@ -10,8 +11,9 @@ namespace dockherd::agent {
 
 class SecretCalls {
  public:
-  SecretCalls(Herd& herd, Store& store, ServiceBook& book, const trust::HerdKeys& keys)
-      : herd_(herd), store_(store), book_(book), keys_(keys) {}
+  SecretCalls(Herd& herd, Store& store, ServiceBook& book, const RouteRecords& routes,
+              const trust::HerdKeys& keys)
+      : herd_(herd), store_(store), book_(book), routes_(routes), keys_(keys) {}
 
   asio::awaitable<Result<SwarmAnswer>> serve(SwarmCall call);
 
@@ -25,6 +27,7 @@ class SecretCalls {
   Herd& herd_;
   Store& store_;
   ServiceBook& book_;
+  const RouteRecords& routes_;
   const trust::HerdKeys& keys_;
 };
 

@@ -13,6 +13,7 @@
 #include "base/text.hpp"
 #include "base/text_file.hpp"
 #include "cli/herd/api_calls.hpp"
+#include "compose/project_checks.hpp"
 #include "compose/project_defaults.hpp"
 
 namespace dockherd::cli {
@@ -101,6 +102,7 @@ Result<std::string> contents_of_file(const json& resource, const compose::Variab
 
 bool is_granted(const json& model, const std::string& kind, const std::string& key) {
   for (const json& service : model["services"]) {
+    if (kind == "secrets" && compose::auth_secret_of(service) == key) return true;
     for (const json& grant : member_at(service, {kind}))
       if (find_text(grant, "source") == key) return true;
   }

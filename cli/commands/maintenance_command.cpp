@@ -1,0 +1,104 @@
+// `dockherd maintenance on|off|ls`: shows a page instead of a route. The page is a config.
+#include <CLI/CLI.hpp>
+
+#include "agent/ingress/served_container.hpp"
+#include "base/json_path.hpp"
+#include "base/limits.hpp"
+#include "base/route_labels.hpp"
+#include "base/text_file.hpp"
+#include "cli/commands/commands.hpp"
+#include "cli/herd/api_calls.hpp"
+#include "cli/herd/herd_command.hpp"
+#include "cli/output/complaint.hpp"
+#include "cli/output/terminal.hpp"
+#include "trust/base64.hpp"
+#include "trust/token.hpp"
+
+namespace dockherd::cli {
+
+namespace {
+
+constexpr const char* default_maintenance_page = R"(<!doctype html>
+<html lang="en">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>Down for maintenance</title>
+<body style="font-family: sans-serif; text-align: center; margin-top: 20vh">
+<h1>Down for maintenance</h1>
+<p>Please try again in a few minutes.</p>
+)";
+
+class MaintenanceCommand final : public HerdCommand {
+ protected:
+  void declare_own(CLI::App& app) override {
+    app.add_option("ACTION", action_, "on, off or ls")
+        ->required()
+        ->check(CLI::IsMember({"on", "off", "ls"}).description(""));
+    app.add_option("ROUTE", route_, "a host name, with or without a path");
+    app.add_option("--page", page_file_, "for on: an HTML file of up to 32 KiB")->type_name("FILE");
+  }
+
+  int ask(HerdClient& herd) override {
+    const auto route = agent::web_name(route_);
+    if (action_ != "ls" && !route)
+      return complain("ROUTE must be a name such as shop.example.org or example.org/shop",
+                      exit_code::usage);
+    const auto pages = call_api(herd, "GET", "/configs?" + with_labels({maintenance_label}));
+    if (!pages) return complain(pages.error());
+    std::vector<std::string> earlier;
+    for (const json& page : *pages) {
+      const std::string label = text_at(page, {"Spec", "Labels", maintenance_label});
+      if (action_ == "ls") print(printable(label) + "\n");
+      if (route && agent::read_web_names(label) == std::vector{*route})
+        earlier.push_back(find_text(page, "ID"));
+    }
+    if (action_ == "ls") return exit_code::done;
+    if (action_ == "off" && earlier.empty())
+      return complain(route_ + " has no maintenance page of its own: see dockherd maintenance ls",
+                      exit_code::failed);
+    if (action_ == "on") {
+      if (const auto created = create_page(herd); !created) return complain(created.error());
+      remark_if_unknown(herd, *route);
+    }
+    for (const std::string& id : earlier) {
+      if (const auto removed = call_api(herd, "DELETE", "/configs/" + id); !removed)
+        return complain(removed.error());
+    }
+    print("Maintenance is " + action_ + " for " + printable(route_) + ".\n");
+    return exit_code::done;
+  }
+
+ private:
+  Result<json> create_page(HerdClient& herd) const {
+    const Result<std::string> page = page_file_ ? read_text_file(*page_file_, limits::json_bytes)
+                                                : std::string(default_maintenance_page);
+    if (!page) return about("--page", page.error());
+    const std::string name = "maintenance-" + trust::hash_of(trust::new_token()).substr(0, 12);
+    return call_api(herd, "POST", "/configs/create",
+                    {{"Name", name},
+                     {"Labels", {{maintenance_label, route_}}},
+                     {"Data", trust::to_base64(*page)}});
+  }
+
+  static void remark_if_unknown(HerdClient& herd, const std::string& route) {
+    const auto answer = herd.action(json{{"action", "list-routes"}});
+    const std::string host = agent::host_of_route(route);
+    const auto has_host = [&host](const json& each) {
+      return agent::host_of_route(find_text(each, "route")) == host;
+    };
+    if (answer && std::ranges::none_of(member_at(*answer, {"routes"}), has_host))
+      remark(
+          "no running container has a route with that name; check its spelling with dockherd "
+          "ports");
+  }
+
+  std::string action_, route_;
+  std::optional<std::string> page_file_;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_maintenance_command() {
+  return std::make_unique<MaintenanceCommand>();
+}
+
+}  // namespace dockherd::cli
