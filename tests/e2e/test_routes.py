@@ -1,6 +1,8 @@
 """What applications expect of HTTP routes: streams that stay, and what their labels ask for."""
 
+import base64
 import json
+import pathlib
 import socket
 import time
 from collections.abc import Iterator
@@ -14,7 +16,9 @@ from herdlab.host import Host
 from linked_herd import ECHO, machines_programs
 from prometheus import Metrics
 from routed_herd import RoutedHerd, routed_herd
+from swarming import IDLE, SERVICES
 from test_ingress import HANDSHAKE, get
+from test_up import write
 
 SEND_BY_IPV6 = "import socket, sys; s = socket.socket(10, 2); s.settimeout(2); s.sendto(b'ping', (sys.argv[1], 9053)); print(s.recv(99).decode())"
 
@@ -132,6 +136,84 @@ def test_no_spelling_of_a_limited_path_gets_to_the_route_above_it(routed: Routed
         assert routed.fetch(routed.hosts[1], f"http://example.org{path}").status == 400, path
     for url in ("example.org/", "example.org/administrator", "example.org/a%20b/.c/?d=//;", "other.example.org//admin"):
         assert routed.fetch(routed.hosts[1], f"http://{url}").echo["name"] == "public"
+
+
+def test_no_request_leaves_a_path_or_reaches_a_limited_one_by_a_wildcard(routed: RoutedHerd) -> None:
+    routed.serve(routed.hosts[0], "public", "p.example.net/public,*.wild.example.net,/any", network="bridge")
+    routed.name("admin", "a.wild.example.net/admin,b.example.net/any/admin", "allow=192.0.2.0/24")
+    routed.everywhere("http://p.example.net/public")
+    routed.everywhere("http://a.wild.example.net/admin", 403)
+    leaving = ("../metrics", "%2e%2E/metrics", "..%2fmetrics", "..;/metrics", "..\\metrics", "%252e%252e/metrics", "..", "%zz/../../metrics", "%00/../../a")
+    for host, port in ((routed.hosts[1], 80), (routed.hosts[0], 7483)):
+        for url in (*(f"p.example.net/public/{path}" for path in leaving), "a.wild.example.net//admin", "a.wild.example.net/%61dmin", "b.example.net/any/Admin"):
+            assert routed.fetch(host, f"http://{url}", port=port).status == 400, url
+        for name in ("p.example.net/public", "P.example.net/public:80", "/any"):
+            assert routed.fetch(host, "http://any/metrics", {"Host": name}, port).status == 400, name
+        for url in ("p.example.net/public//a..b;c/%2F...?d=/../", "b.wild.example.net//admin", "a.wild.example.net/other/"):
+            assert routed.fetch(host, f"http://{url}", port=port).echo["name"] == "public"
+
+
+def test_names_have_their_own_ports_or_redirect_and_show_a_maintenance_page(routed: RoutedHerd, tmp_path: pathlib.Path) -> None:
+    dockherd, front = routed.dockherd(), routed.hosts[0]
+    routed.name("store", "s3.example.com,console.example.com", "port=80,console.example.com=9001")
+    routed.docker("exec", "store", "httpd", "-p", "9001", "-h", "/")
+    routed.name("site", "example.com,www.example.com,example.com/api", "redirect-to=example.com")
+    for url in ("s3.example.com/passwd", "console.example.com/etc/passwd", "example.com/passwd"):
+        routed.everywhere(f"http://{url}")
+    moved = routed.fetch(front, "http://www.example.com/a?b")
+    assert (moved.status, moved.headers["Location"]) == (308, "http://example.com/a?b")
+    assert "no effect without a name" in routed.docker("create", "-l=dockherd.http.port=80", "busybox").err
+
+    page = "<h1>Zurück um 5; 100% %[src]</h1>\n" + "x" * 32_000
+    assert "belongs to another user" in routed.dockherd("bob")("maintenance", "on", "example.com", check=False).err
+    dockherd("maintenance", "on", "example.com", "--page", write(tmp_path, {"page": page}) / "page")
+    routed.everywhere("http://example.com/api/a", 503)
+    assert routed.fetch(front, "http://example.com/").text == page and dockherd("maintenance", "ls").lines == ["example.com"]
+    before = routed.web_processes(front)
+    front.run("kill", *before)  # The next process reads the page from a file.
+    until(lambda: routed.web_processes(front) - before and routed.fetch(front, "http://example.com/").text == page, 30)
+    dockherd("maintenance", "off", "example.com")
+    routed.everywhere("http://example.com/passwd")
+
+
+def test_a_route_asks_for_the_passwords_of_a_secret(routed: RoutedHerd, tmp_path: pathlib.Path) -> None:
+    def statuses(login: str, name: str = "staging") -> set[int]:
+        headers = {"Authorization": "Basic " + base64.b64encode(login.encode()).decode()}
+        return {routed.fetch(host, f"http://{name}.example.com/passwd", headers).status for host in routed.hosts}
+
+    dockherd = routed.dockherd()
+    project = write(tmp_path / "staging", {"testers": "ann:$apr1$a$b", "compose.yaml": f"""
+services:
+  web:
+    image: busybox
+    command: [sh, -c, "httpd -h /etc; {IDLE}"]
+    labels: {{dockherd.http: staging.example.com, dockherd.http.auth: testers}}
+secrets: {{testers: {{file: testers}}}}"""})
+    assert "not the hashes of htpasswd" in dockherd("up", project, check=False).err
+    dockherd("up", write(project, {"testers": "\ufeffann:pä:ss word\r\nbob:other\r\n"}))
+    routed.everywhere("http://staging.example.com/passwd", 401)
+    until(lambda: statuses("ann:pä:ss word") == {200}, 30)
+    assert statuses("ann:other") | statuses("ann:") | statuses("") == {401}
+    assert {routed.fetch(host, "http://staging.example.com/passwd", port=7483).status for host in routed.hosts} == {403}
+    routed.name("guess", "guess.example.com", "auth=staging_testers", user="bob")
+    until(lambda: "nobody can sign in" in dockherd("warnings").out and statuses("bob:other", "guess") == {401}, 30)
+    assert "USER:PASSWORD" in dockherd("up", write(project, {"testers": "bob"}), check=False).err and statuses("bob:other") == {200}
+    assert "is in use" in routed.herd.ask("root")("DELETE", "/secrets/staging_testers", **SERVICES).text
+    dockherd("up", write(project, {"testers": "bob:other"}))
+    until(lambda: (statuses("ann:pä:ss word"), statuses("bob:other")) == ({401}, {200}), 30)
+    dockherd("down", "staging")
+
+
+@pytest.mark.long  # The test of deploys has the 503 for a route without containers.
+def test_a_booting_host_knows_its_routes(routed: RoutedHerd) -> None:
+    host = routed.hosts[2]
+    routed.name("web", "boot.example.net")
+    routed.everywhere("http://boot.example.net/passwd")
+    until(lambda: any(b"boot.example.net" in file.read_bytes() for file in routed.herd.agents[2].state_directory.glob("state.db*")), 30)
+    host.off()
+    routed.herd.repair()
+    assert until(lambda: routed.fetch(host, "http://boot.example.net/").status, 30) == 503
+    assert routed.fetch(host, "http://never.example.net/").status == 404
 
 
 def test_a_container_that_listens_at_another_port_is_warned_of(routed: RoutedHerd) -> None:

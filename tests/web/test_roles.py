@@ -3,6 +3,9 @@
 import json
 import re
 import signal
+import subprocess
+import types
+from typing import Any
 
 import pytest
 
@@ -33,6 +36,22 @@ def test_a_stranger_is_asked_for_his_token_and_told_when_it_is_nobodys(web, visi
     page.button("Sign out").click()
     page.get_by_label("Token").wait_for()
     assert "host1" not in page.locator("body").inner_text()
+
+
+def test_dockherd_ui_opens_the_page_signed_in(web: Any, visit: Any) -> None:
+    command = [web.program, "--herd", web.agents[0].url, "ui", "--no-browser"]
+    with subprocess.Popen(command, env={"DOCKHERD_TOKEN": web.tokens["ann"]}, stdout=subprocess.PIPE, text=True) as relay:
+        try:
+            assert relay.stdout
+            origin, _, screen = relay.stdout.readline().strip().partition("/ui/#/")
+            page = visit(types.SimpleNamespace(url=origin), screen)
+            page.go("containers")
+            page.button("Actions for web").click()
+            page.get_by_role("dialog").get_by_role("button", name="Start", exact=True).click()
+            until(lambda: web.ask("ann")("GET", "/containers/web/json").json["State"]["Running"], 30)
+            page.goto("about:blank")
+        finally:
+            relay.terminate()
 
 
 def test_the_next_user_of_a_tab_sees_nothing_of_the_last_one_s(web, visit):

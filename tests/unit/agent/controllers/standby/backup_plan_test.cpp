@@ -35,6 +35,14 @@ TEST(BackupPlan, forgets_only_this_volume_s_scheduled_snapshots) {
             "--tag=scheduled,owner=ann,volume=db,volumes=cache+db --keep-daily=2");
 }
 
+TEST(BackupPlan, an_owner_s_label_becomes_no_option_and_no_further_tag) {
+  VolumeGroup group = backed_up_daily();
+  group.owner = "x --tag=a,b\n";
+  for (const std::string& command :
+       {backup_command(group, "herd", true), forget_command(group, "herd")})
+    EXPECT_THAT(command, testing::HasSubstr("owner=x%20--tag%3Da%2Cb%0A"));
+}
+
 TEST(BackupPlan, latest_is_refused_when_it_could_be_another_herd_s_or_user_s) {
   const auto called = [](const Snapshot& last, const std::string& wanted) {
     const auto found = snapshot_called({{"a1", "", "ours", "ann", {}}, last}, wanted, "db");

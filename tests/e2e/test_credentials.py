@@ -1,0 +1,125 @@
+"""Tokens travel only over the encrypted connection that the user has asked for, also when dockherd starts other programs."""
+
+import contextlib
+import pathlib
+import select
+import shlex
+import signal
+import socket
+import socketserver
+import ssl
+import subprocess
+import threading
+import urllib.parse
+from collections.abc import Iterator
+
+import pytest
+
+from certificates import Authority, openssl
+from docker_cli import Cli
+from herdlab import client
+from swarming import IDLE
+from test_up import write
+from working import command_of
+from working_herd import TOKENS, working_herd
+
+RENEW = pathlib.Path(__file__).resolve().parents[2] / "packaging/renew-certificate"
+TLS_HANDSHAKE = b"\x16\x03"
+
+
+class RecordingRelay(socketserver.ThreadingTCPServer):
+    """Stands for the network before an https herd. It keeps the first bytes of each connection."""
+
+    daemon_threads = True
+
+    def __init__(self, files: pathlib.Path, agent: tuple[str, int]) -> None:
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(files / "cert.pem", files / "key.pem")
+        recorded: list[bytes] = []
+
+        class Handler(socketserver.BaseRequestHandler):
+            def handle(self) -> None:
+                recorded.append(self.request.recv(4096, socket.MSG_PEEK))
+                with contextlib.suppress(OSError), context.wrap_socket(self.request, server_side=True) as user, socket.create_connection(agent) as herd:
+                    peers = {user: herd, herd: user}
+                    while herd in peers:
+                        for source in select.select(list(peers), [], [])[0]:
+                            if data := source.recv(65536):
+                                peers[source].sendall(data)
+                            else:
+                                peers.pop(source).shutdown(socket.SHUT_WR)
+
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.recorded = recorded
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+
+@pytest.fixture(scope="module")
+def behind_tls(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Cli, RecordingRelay]]:
+    """The command runs with the test's authority in place of the system's, so it needs no --tls-ca."""
+    home = tmp_path_factory.mktemp("credentials")
+    files = Authority(home / "authority").issue(home / "server", "server", "127.0.0.1")
+    with working_herd(1) as herd, RecordingRelay(files, (herd.agents[0].address, herd.agents[0].port)) as relay:
+        dockherd = command_of("root", herd, home)
+        script = f'mount --bind {files}/ca.pem /etc/ssl/certs/ca-certificates.crt && exec {dockherd.program} "$@"'
+        dockherd.program = write(home, {"trusting": f'#!/bin/sh\nexec unshare --mount sh -c {shlex.quote(script)} sh "$@"\n'}) / "trusting"
+        dockherd.program.chmod(0o755)
+        dockherd.environment["DOCKHERD_HOST"] = f"https://127.0.0.1:{relay.server_address[1]}"
+        yield dockherd, relay
+        relay.shutdown()
+
+
+def test_no_command_sends_a_token_unencrypted(behind_tls: tuple[Cli, RecordingRelay], tmp_path: pathlib.Path) -> None:
+    dockherd, relay = behind_tls
+    shop = write(tmp_path / "shop", {"compose.yaml": "services: {web: {build: .}}", "large": "x" * 5_000_000,
+                                     "Dockerfile": f'FROM busybox\nCOPY large /\nCMD ["sh", "-c", "{IDLE}"]\n'})
+    deployed = dockherd("up", shop, check=False)
+    assert not [each for each in relay.recorded if TOKENS["root"].encode() in each]
+    assert deployed.code == 0, deployed
+    (container,) = dockherd("docker", "ps", "-q").lines
+    assert dockherd("docker", "exec", "-i", container, "sh", "-c", "cat; cat /large", stdin="in").out == "in" + "x" * 5_000_000
+    assert dockherd("docker", "exec", container, "false", check=False).code == 1
+    for command in (["exec", container, "true"], ["logs", "shop/web"], ["backup", tmp_path / "backup"], ["doctor"], ["down", "shop"],
+                    ["--herd", f"https://127.0.0.1:1,127.0.0.1:{relay.server_address[1]}", "nodes"]):
+        before = len(relay.recorded)
+        dockherd(*command, check=False)
+        assert len(relay.recorded) > before, command
+    assert {each[:2] for each in relay.recorded} == {TLS_HANDSHAKE}
+
+
+def test_buildkit_builds_with_a_token(behind_tls: tuple[Cli, RecordingRelay], tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    dockherd, _ = behind_tls
+    monkeypatch.setitem(dockherd.environment, "DOCKER_BUILDKIT", "1")
+    monkeypatch.setitem(dockherd.environment, "PATH", "/usr/bin:/bin")  # Debian's docker command has BuildKit.
+    dockherd("docker", "build", "-t", "built", write(tmp_path, {"Dockerfile": "FROM scratch\nCOPY --chmod=600 Dockerfile /\n"}))
+    assert dockherd("docker", "images", "-q", "built").lines
+
+
+def test_the_port_of_the_web_ui_needs_its_key(behind_tls: tuple[Cli, RecordingRelay]) -> None:
+    dockherd, _ = behind_tls
+    with dockherd.begin("ui") as running:
+        (url,) = running.expect_lines(1)
+        assert TOKENS["root"] not in url
+
+        def status(target: str, key: str = "") -> int:
+            return int(client.request("127.0.0.1", urllib.parse.urlsplit(url).port, "GET", target, None, {"Authorization": f"Bearer {key}"}).status)
+
+        assert [status(target) for target in ("/ui/", "/containers/json", "/ui/../containers/json")] == [200, 401, 401]
+        assert status("/containers/json", url.rpartition("=")[2]) == 200
+        running.signal(signal.SIGINT)
+        assert running.wait() == 0
+
+
+def test_only_the_herds_own_certificates_are_renewed(tmp_path: pathlib.Path) -> None:
+    def renewed(folder: pathlib.Path) -> bool:
+        return b"renewed" in subprocess.check_output([RENEW, folder], timeout=60)
+
+    for name in ("another authority", "dockherd authority"):
+        folder = Authority(tmp_path / name, name).issue(tmp_path / name, "dockherd", "192.0.2.1")
+        (folder / "cert.pem").rename(folder / "host.pem")
+        (folder / "key.pem").rename(folder / "host.key")
+        assert [renewed(folder), renewed(folder)] == [name == "dockherd authority", False]
+    openssl("verify", "-CAfile", folder / "ca.pem", "-verify_ip", "192.0.2.1", folder / "host.pem")
+    ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(folder / "host.pem", folder / "host.key")
+    shown = subprocess.run(["openssl", "x509", "-in", folder / "host.pem", "-noout", "-text", "-checkend", str(398 * 86400)], capture_output=True, check=False)
+    assert b"TLS Web Server Authentication" in shown.stdout and b"will expire" in shown.stdout
