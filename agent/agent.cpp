@@ -124,9 +124,12 @@ Result<void> Agent::reload_users() {
   const trust::Users before = users_.users();
   if (auto reloaded = users_.reload(); !reloaded) return reloaded;
   for (const auto& [name, user] : before) {
-    if (node_ && user.role == trust::Role::admin && !users_.is_admins(name) &&
-        !users_.has_role(name, trust::Role::operator_))
+    if (user.role != trust::Role::admin || users_.is_admins(name)) continue;
+    if (users_.has_role(name, trust::Role::operator_)) {
+      log_->warn("an admin is an operator now, and keeps all of their objects user={}", name);
+    } else if (node_) {
       node_->transfer_to_admins(name);
+    }
   }
   return {};
 }

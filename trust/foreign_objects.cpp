@@ -24,9 +24,13 @@ Error belongs_to_operator(const OwnedObject& object, std::string_view label) {
 
 }  // namespace
 
+bool is_operators(const UserBook& users, const std::string& owner) {
+  return is_user_name(owner) && !users.is_admins(owner);
+}
+
 Result<void> check_use(const UserBook& users, const ObjectLabels& labels,
                        const OwnedObject& object) {
-  if (!users.has_role(object.owner, Role::operator_) ||
+  if (!is_operators(users, object.owner) ||
       contains(split_at(value_in(labels, trust_label), ", "), object.owner))
     return {};
   return belongs_to_operator(object, trust_label);
@@ -34,7 +38,7 @@ Result<void> check_use(const UserBook& users, const ObjectLabels& labels,
 
 Result<void> check_overwrite(const UserBook& users, const Principal& caller,
                              const ObjectLabels& labels, const OwnedObject& object) {
-  if (!users.has_role(object.owner, Role::operator_) || caller.name == object.owner ||
+  if (!is_operators(users, object.owner) || caller.name == object.owner ||
       value_in(labels, owner_label) == object.owner)
     return {};
   return belongs_to_operator(object, owner_label);

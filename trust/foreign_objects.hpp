@@ -18,6 +18,9 @@ struct OwnedObject {
   std::string kind, name, owner;
 };
 
+/// Also true for a removed operator, whose containers may still run.
+bool is_operators(const UserBook& users, const std::string& owner);
+
 /// Whether an admin's container or service with these labels may use the object. Fails with a 409.
 Result<void> check_use(const UserBook& users, const ObjectLabels& labels,
                        const OwnedObject& object);

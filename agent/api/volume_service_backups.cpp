@@ -7,6 +7,7 @@
 #include "base/own_volumes.hpp"
 #include "base/text.hpp"
 #include "base/words.hpp"
+#include "trust/foreign_objects.hpp"
 
 namespace dockherd::agent {
 
@@ -99,6 +100,12 @@ asio::awaitable<Result<std::string>> VolumeService::place_restore(RestoreOrder& 
       co_return trust::forbidden("the volume " + target + " is not yours");
     if (row.is_null()) continue;
     order.owners[target] = is_own_volume(target) ? "" : find_text(row, "owner");
+    if (const std::string& owner = order.owners[target];
+        caller.is_admin() && owner != order.owner && trust::is_operators(users_of(herd_), owner))
+      co_return trust::forbidden(
+          fmt::format("the volume {} belongs to the operator {}, and the snapshot does not. Remove "
+                      "that volume, or choose another name with --as",
+                      target, owner));
     const bool is_anonymous = is_anonymous_volume(target);
     if (!caller.is_admin() && row["owner"] != caller.name &&
         !(is_anonymous && order.owners[target].empty()))

@@ -104,15 +104,22 @@ asio::awaitable<Result<CreateGuard::Checked>> CreateGuard::check_for_admin(Check
   json body = action.body;
   if (const auto rules = placement::read_create_rules(body)) {
     for (const std::string& name : rules->networks) objects.push_back({"network", name, ""});
+    for (const std::string& name : rules->dependencies) objects.push_back({"container", name, ""});
   }
   for (trust::OwnedObject& object : objects) {
-    DockerRequest request("GET", "/" + object.kind + "s/" + docker_client::url_encode(object.name),
+    DockerRequest request("GET",
+                          "/" + object.kind + "s/" + docker_client::url_encode(object.name) +
+                              (object.kind == "container" ? "/json" : ""),
                           deadline);
     const auto inspection = co_await ask(std::move(request));
     if (!inspection) co_return inspection.error();
     object.owner = owner_of(*inspection);
   }
   objects.push_back(trust::image_object(users, find_text(body, "Image")));
+  for (const json& mount : member_at(body, {"HostConfig", "Mounts"})) {
+    if (find_text(mount, "Type") == "image")
+      objects.push_back(trust::image_object(users, find_text(mount, "Source")));
+  }
 
   const bool is_deployed =
       labels.contains(service_task_label) || labels.contains(compose_service_label);

@@ -22,6 +22,7 @@
 #include "base/split.hpp"
 #include "base/text.hpp"
 #include "docker_client/docker_requests.hpp"
+#include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/network_id.hpp"
 #include "engine_api/herd/owned_view.hpp"
 #include "engine_api/networks/borrowed_address.hpp"
@@ -33,6 +34,21 @@
 namespace dockherd::agent {
 
 namespace {
+
+constexpr std::chrono::seconds volume_owners_timeout{2};
+
+/// A service of an earlier release can still be updated and rolled back with the objects it has.
+bool was_used_unchecked(const Service& service, const trust::OwnedObject& object) {
+  return std::ranges::any_of(service.revisions, [&object](const auto& each) {
+    const TaskRevision& revision = each.second;
+    if (revision.checks_owners) return false;
+    if (object.kind == "network") return contains(networks_of(revision), object.name);
+    if (object.kind == "volume")
+      return volume_mounts_in(mounts_body_of(revision)).contains(object.name);
+    if (object.kind == "image") return find_text(revision.container(), "Image") == object.name;
+    return revision.files.contains(object.kind + "/" + object.name);
+  });
+}
 
 std::string socket_warning(const Herd& herd, const std::string& owner, const json& spec) {
   const bool is_admins = herd.is_admins(owner);
@@ -217,8 +233,9 @@ Result<json> RevisionBuilder::choose_ports(const Service& service, const json& s
   return ports_of(spec, service.revision.empty() ? json() : service.current().ports, taken);
 }
 
-/// `body` is that of a task. Its host checks again, also the volumes that this host does not know.
-asio::awaitable<Result<void>> RevisionBuilder::check_foreign_objects(const BuiltRevision& built,
+/// `body` is that of a task. Its host checks again, as a volume may be created in between.
+asio::awaitable<Result<void>> RevisionBuilder::check_foreign_objects(const Service& service,
+                                                                     BuiltRevision& built,
                                                                      const json& body) {
   const trust::UserBook& users = users_of(herd_);
   if (!users.in_use() || !users.is_admins(built.revision.owner)) co_return Result<void>();
@@ -229,23 +246,28 @@ asio::awaitable<Result<void>> RevisionBuilder::check_foreign_objects(const Built
     if (const Store::Version record = store_.find(key))
       objects.push_back({std::string(kind), std::string(name), find_text(record->body, "owner")});
   }
-  const HostDaemon own = daemons_.own();
   const VolumeMounts volumes = volume_mounts_in(body);
+  const TimePoint deadline = herd_.clock.now() + volume_owners_timeout;
   for (const auto& mount : volumes) {
-    const auto volume = co_await own.find("/volumes/" + docker_client::url_encode(mount.first));
-    if (volume)
-      objects.push_back({"volume", mount.first, text_at(*volume, {"Labels", trust::owner_label})});
+    engine_api::NodeCall call("GET", "/volumes/" + docker_client::url_encode(mount.first));
+    const auto answers = co_await engine_api::call_all(daemons_.api(), std::move(call), deadline);
+    for (const engine_api::HostAnswer& answer : answers)
+      objects.push_back({"volume", mount.first, engine_api::owner_of(answer.body)});
   }
   const trust::ObjectLabels labels = labels_in(member_at(body, {"Labels"}));
   for (const trust::OwnedObject& object : objects) {
-    if (auto may = trust::check_use(users, labels, object); !may) co_return may;
+    auto may = trust::check_use(users, labels, object);
+    if (may) continue;
+    if (!was_used_unchecked(service, object)) co_return may;
+    built.revision.checks_owners = false;
+    if (!contains(built.warnings, may.error().message))
+      built.warnings.push_back(may.error().message);
   }
   co_return Result<void>();
 }
 
 /// Refuses at once what every host would refuse.
-asio::awaitable<Result<void>> RevisionBuilder::check_rights(Service service,
-                                                            const BuiltRevision& built) {
+asio::awaitable<Result<void>> RevisionBuilder::check_rights(Service service, BuiltRevision& built) {
   const std::size_t before = settings_of(service.spec).replicas;
   const ServiceSettings settings = settings_of(built.spec);
   ServiceTask task;
@@ -256,7 +278,8 @@ asio::awaitable<Result<void>> RevisionBuilder::check_rights(Service service,
   task.partner = "partner";  // Its host checks whose container that is.
   const json body = service_task_body({service, task, host}, settings);
   if (auto checked = check_container(herd_, service.owner, body); !checked) co_return checked;
-  if (auto checked = co_await check_foreign_objects(built, body); !checked) co_return checked;
+  if (auto checked = co_await check_foreign_objects(service, built, body); !checked)
+    co_return checked;
   if (const std::string secret(trimmed(text_at(body, {"Labels", auth_label}))); !secret.empty()) {
     if (auto logins = routes_.logins_of(secret, service.owner); !logins)
       co_return bad_field("Labels", std::string(auth_label) + ": " + logins.error().message);

@@ -46,8 +46,9 @@ class RevisionBuilder {
   asio::awaitable<void> find_shared_volumes(TaskRevision& revision);
   Result<void> find_files(TaskRevision& revision) const;
   Result<json> choose_ports(const Service& service, const json& spec) const;
-  asio::awaitable<Result<void>> check_foreign_objects(const BuiltRevision& built, const json& body);
-  asio::awaitable<Result<void>> check_rights(Service service, const BuiltRevision& built);
+  asio::awaitable<Result<void>> check_foreign_objects(const Service& service, BuiltRevision& built,
+                                                      const json& body);
+  asio::awaitable<Result<void>> check_rights(Service service, BuiltRevision& built);
 
   Herd& herd_;
   Store& store_;

@@ -16,7 +16,7 @@
 #include "engine_api/herd/network_id.hpp"
 #include "engine_api/herd/owner_lookup.hpp"
 #include "engine_api/herd/swarm_port.hpp"
-#include "engine_api/networks/connect_aliases.hpp"
+#include "engine_api/networks/local_connect.hpp"
 #include "engine_api/networks/merge_networks.hpp"
 #include "engine_api/networks/network_adapter.hpp"
 #include "engine_api/networks/overlay_networks.hpp"
@@ -403,6 +403,8 @@ asio::awaitable<std::string> NetworkCalls::name_at(HerdNode host, std::string ne
 asio::awaitable<Result<NetworkClaim>> NetworkCalls::prepare_connection(JsonBody& body,
                                                                        std::string container,
                                                                        std::string network) {
+  if (auto may = co_await check_network_owner(context_, network, container); !may)
+    co_return may.error();
   if (!body.value.is_object() || !context_.herd.is_linked(network)) co_return NetworkClaim();
   json& endpoint = made_object(body.value, "EndpointConfig");
   co_await take_service_alias(context_, endpoint, container);

@@ -265,4 +265,10 @@ json service_task_body(const TaskContext& context, const ServiceSettings& settin
   return body;
 }
 
+json mounts_body_of(const TaskRevision& revision) {
+  json body = extension_json(revision.service_labels, container_extension);
+  body["HostConfig"]["Mounts"] = member_at(revision.container(), {"Mounts"});
+  return body;
+}
+
 }  // namespace dockherd::agent

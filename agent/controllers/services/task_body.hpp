@@ -33,4 +33,7 @@ json service_task_body(const TaskContext& context, const ServiceSettings& settin
 /// 25 this has it check often until then, without counting failures. `image` is its inspection.
 void check_health_early(json& body, const json& image);
 
+/// The part of a task's body that has its mounts, with their placeholders.
+json mounts_body_of(const TaskRevision& revision);
+
 }  // namespace dockherd::agent

@@ -1,10 +1,12 @@
-#include "engine_api/networks/connect_aliases.hpp"
+#include "engine_api/networks/local_connect.hpp"
 
 #include "base/contains.hpp"
 #include "base/json_path.hpp"
 #include "base/object_text.hpp"
 #include "docker_client/docker_requests.hpp"
+#include "engine_api/herd/owner_lookup.hpp"
 #include "placement/volume_home.hpp"
+#include "trust/foreign_objects.hpp"
 
 namespace dockherd::engine_api {
 
@@ -26,6 +28,19 @@ asio::awaitable<HostAnswer> post_to_own_daemon(ApiContext& context, std::string 
 }
 
 }  // namespace
+
+asio::awaitable<Result<void>> check_network_owner(ApiContext& context, std::string network,
+                                                  std::string container) {
+  if (context.users == nullptr || !context.users->in_use()) co_return Result<void>();
+  const json inspection = co_await inspect_own_container(context, std::move(container));
+  const json& labels = member_at(inspection, {"Config", "Labels"});
+  if (!labels.contains(placement::service_label) ||
+      !context.users->is_admins(find_text(labels, trust::owner_label)))
+    co_return Result<void>();
+  const std::string owner =
+      co_await thing_owner(context, "/networks/" + docker_client::url_encode(network));
+  co_return trust::check_use(*context.users, labels_in(labels), {"network", network, owner});
+}
 
 asio::awaitable<void> take_service_alias(ApiContext& context, json& endpoint,
                                          std::string container) {

@@ -1,9 +1,13 @@
-// The aliases with which a container of this host is connected to a network.
+// The steps around connecting a container of this host to a network.
 #pragma once
 
 #include "engine_api/herd/herd_calls.hpp"
 
 namespace dockherd::engine_api {
+
+/// Older versions of Compose attach further networks by a connect. See trust::check_use().
+asio::awaitable<Result<void>> check_network_owner(ApiContext& context, std::string network,
+                                                  std::string container);
 
 /// In a herd-wide network the herd answers for the names of Compose's services. A daemon that knew
 /// them would answer itself, with its own host's containers only.
