@@ -41,6 +41,16 @@ Result<void> check_against_services(const ComposeContainer& container,
   return {};
 }
 
+Result<void> check_against_containers(const Service& service, const MountedVolumes& mounted) {
+  for (const auto& [id, each] : mounted.all()) {
+    if (each.runs() && !each.compose_service.empty() &&
+        !check_no_duplicate({each.compose_service, each.volumes}, service))
+      return conflict("the Compose container " + each.name +
+                      " runs on its volume: remove that first");
+  }
+  return {};
+}
+
 }  // namespace
 
 NodeAssembly::NodeAssembly(NodePorts node_ports, NodeSettings settings)
@@ -73,6 +83,10 @@ asio::awaitable<Result<void>> NodeAssembly::provide_for(const CreateOneAction& a
   const json& body = action.body;
   if (auto checked = check_against_services(compose_container_in(body), services); !checked)
     co_return checked;
+  if (const auto* entry = services.find(text_at(body, {"Labels", swarm_service_label}))) {
+    if (auto checked = check_against_containers(*entry->service, mounted); !checked)
+      co_return checked;
+  }
   if (auto admitted = co_await volumes.admit(action.name, body, deadline); !admitted)
     co_return admitted;
   if (member_at(body, {"Labels"}).contains(service_task_label))

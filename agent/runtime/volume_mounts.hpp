@@ -11,6 +11,7 @@ namespace dockherd::agent {
 /// For each volume, whether the container may write to it.
 using VolumeMounts = std::map<std::string, bool>;
 
-VolumeMounts volume_mounts_in(const json& body);
+/// `with_folders` adds the host's folders by their paths, except those of the system.
+VolumeMounts volume_mounts_in(const json& body, bool with_folders = false);
 
 }  // namespace dockherd::agent

@@ -132,6 +132,11 @@ volumes: {{rows: }}"""})
     pair.docker("rm", "books-db-1")
     assert "dockherd exec" in docker("compose", "run", "-T", "app", "true", where="books", check=False).stderr
     assert docker("compose", "run", "-T", "--rm", "db", "cat", "/rows/log", where="books").stdout == "start\n"
+    pair.update("books_db", "--replicas=0")
+    until(lambda: not pair.containers(), 30)
+    docker("compose", "up", "-d", where="books")
+    pair.update("books_db", "--replicas=1")
+    pair.tells("books_db", "books-db-1 runs on its volume")
 
 
 def test_aliases_of_a_second_connect_count(pair: Swarm) -> None:
@@ -156,13 +161,13 @@ def test_networks_take_their_settings_from_another_one(pair: Swarm) -> None:
 
 
 def test_no_field_of_a_service_is_dropped_silently(pair: Swarm) -> None:
-    def create(**task: object) -> Any:
+    def create(**task: Any) -> Any:
         spec = {"Name": "fields", "Mode": {"Replicated": {"Replicas": 0}}, "TaskTemplate": {"ContainerSpec": {"Image": "busybox"}, **task}}
         return pair.herd.ask("root")("POST", "/services/create", spec)
 
-    for resources in ({"SwapBytes": 1 << 20}, {"SwapBytes": -2, "Limits": {"MemoryBytes": 1 << 30}}, {"MemorySwappiness": 101}):
-        assert f"Resources.{next(iter(resources))} must be" in create(Resources=resources).text
-    mount = {"Type": "image", "Source": "busybox", "Target": "/tools", "ImageOptions": {"Subpath": "bin"}}
+    for name, value, memory in (("SwapBytes", 1 << 20, 0), ("SwapBytes", -2, 1 << 30), ("MemorySwappiness", 101, 0)):
+        assert f"Resources.{name} must be" in create(Resources={name: value, "Limits": {"MemoryBytes": memory}}).text
+    mount: dict[str, Any] = {"Type": "image", "Source": "busybox", "Target": "/tools", "ImageOptions": {"Subpath": "bin"}}
     preference, field = create(ContainerSpec={"Image": "busybox", "mounts": [{**mount, "Later": 1, "Unset": False}]},
                                Placement={"Preferences": [{"Spread": {"SpreadDescriptor": "node.hostname"}}]}).json["Warnings"]
     assert '"node.hostname" is ignored' in preference and field.endswith("ignored: TaskTemplate.ContainerSpec.mounts.Later")

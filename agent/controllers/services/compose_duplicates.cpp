@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include "agent/controllers/services/service_extensions.hpp"
+#include "agent/controllers/services/task_body.hpp"
+#include "agent/network/name_lookup.hpp"
 #include "base/project_labels.hpp"
 #include "base/service_names.hpp"
 
@@ -22,7 +24,9 @@ json command_in(const json& settings, const char* entry_point, const char* argum
 ComposeContainer compose_container_in(const json& body) {
   const json& labels = member_at(body, {"Labels"});
   if (!labels.contains(compose_one_off_label) || labels.contains(service_task_label)) return {};
-  ComposeContainer container{find_text(labels, compose_service_label), volume_mounts_in(body)};
+  ComposeContainer container{find_text(labels, compose_service_label),
+                             volume_mounts_in(body, true)};
+  container.project = project_in(labels);
   if (find_text(labels, compose_one_off_label) == "True")
     container.command = command_in(body, "Entrypoint", "Cmd");
   return container;
@@ -39,17 +43,17 @@ Result<void> check_no_duplicate(const ComposeContainer& container, const Service
   if (!container.command.empty() &&
       container.command != command_in(revision.container(), "Command", "Args"))
     return {};
-  json body = extension_json(labels, container_extension);
-  body["HostConfig"]["Mounts"] = member_at(revision.container(), {"Mounts"});
-  for (const auto& [volume, is_writable] : volume_mounts_in(body)) {
+  // Unrelated projects may well share a folder.
+  const bool is_same_project = container.project == extension_text(labels, stack_label);
+  for (const auto& [volume, is_writable] :
+       volume_mounts_in(mounts_body_of(revision), is_same_project)) {
     const auto mount = container.volumes.find(volume);
     if (!is_writable || mount == container.volumes.end() || !mount->second) continue;
     Error error(
         errc::docker_refused,
-        fmt::format(
-            "the service {} already runs on the volume {}, and a second copy could corrupt its "
-            "data. Use \"dockherd up\" to deploy, and \"dockherd exec\" to run a command",
-            service.name, volume));
+        fmt::format("the service {} already runs on {}, and a second copy could corrupt its "
+                    "data. Use \"dockherd up\" to deploy, and \"dockherd exec\" to run a command",
+                    service.name, volume));
     error.docker_status = 409;
     return error;
   }

@@ -11,6 +11,7 @@ struct ComposeContainer {
   std::string service;  ///< Its name in the Compose file; empty: Compose has not created it.
   VolumeMounts volumes;
   json command = {};  ///< The entry point and arguments of a one-off container; else null.
+  std::string project = {};
 };
 
 ComposeContainer compose_container_in(const json& body);
