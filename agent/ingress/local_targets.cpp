@@ -1,6 +1,7 @@
 #include "agent/ingress/local_targets.hpp"
 
 #include "base/contains.hpp"
+#include "base/json_path.hpp"
 
 namespace dockherd::agent {
 
@@ -12,13 +13,21 @@ bool gets_direct_clients(const IngressPlan& plan, const LocalTarget& local) {
          !plan.private_ports.contains(local.published);
 }
 
+std::string named_gateway_of(const OwnNetwork& network) {
+  for (const json& pool : network.span.pools) {
+    if (std::string gateway = find_text(pool, "Gateway"); parse_ip(gateway, IpVersion::four))
+      return gateway;
+  }
+  return "";
+}
+
 }  // namespace
 
 void add_local_targets(const ServingHost& own, const std::vector<OwnNetwork>& networks,
                        const NetworkDirectory& directory, IngressPlan& plan) {
   std::set<std::uint32_t> used;
   for (const auto& [id, container] : own.containers) {
-    if (container.addresses.empty()) continue;
+    if (container.addresses.empty() || container.sees_gateways) continue;
     const NetworkAddress& first = container.addresses.front();
     const auto network = std::ranges::find(networks, first.network, &OwnNetwork::name);
     if (network == networks.end() || network->is_internal || !network->has_gateway) continue;
@@ -31,8 +40,14 @@ void add_local_targets(const ServingHost& own, const std::vector<OwnNetwork>& ne
       used.insert(network->vni);
     }
   }
-  for (const std::uint32_t vni : used) {
-    for (const auto& held : directory.addresses_in(vni)) {
+  for (const OwnNetwork& network : networks) {
+    if (!used.contains(network.vni)) continue;
+    // The directory lacks the hosts that this agent has not heard from yet.
+    for (const auto& [host, range] : network.span.ranges) {
+      const std::string named = host == network.span.gateway_host ? named_gateway_of(network) : "";
+      plan.gateways.insert(named.empty() ? range.hosts().begin()->to_string() : named);
+    }
+    for (const auto& held : directory.addresses_in(network.vni)) {
       if (held.container.empty()) plan.gateways.insert(held.address);
     }
   }

@@ -149,6 +149,9 @@ Result<void> check_ingress_labels(const json& body) {
   const std::string expose = find_text(*labels, engine_api::expose_label);
   if (!expose.empty() && expose != "public" && expose != "private")
     return wrong_label(engine_api::expose_label, "public or private", expose);
+  const std::string client = find_text(*labels, client_address_label);
+  if (!client.empty() && client != "gateway")
+    return wrong_label(client_address_label, "gateway, or left out", client);
   const std::string proxy = find_text(*labels, engine_api::proxy_label);
   for (const char* known : {"", "v1", "v2", "1", "2", "true", "false"}) {
     if (proxy == known) return {};
@@ -225,6 +228,7 @@ std::optional<ServedContainer> read_served(const docker_client::ContainerSummary
   const std::string expose = label_of(container, engine_api::expose_label);
   if (!expose.empty() && expose != "public") served.exposure = Exposure::all_private;
   served.proxy = engine_api::proxy_version(label_of(container, engine_api::proxy_label));
+  served.sees_gateways = label_of(container, client_address_label) == "gateway";
   return served;
 }
 

@@ -18,6 +18,8 @@ namespace dockherd::agent {
 /// by commas; and which of its ports answers.
 inline constexpr std::string_view web_label = "dockherd.http";
 inline constexpr std::string_view web_port_label = "dockherd.http.port";
+/// "gateway": the clients of its published ports come through the proxy, from its own subnet.
+inline constexpr std::string_view client_address_label = "dockherd.client-address";
 
 /// Whom the other hosts serve.
 enum class Exposure {
@@ -59,6 +61,7 @@ struct ServedContainer {
   Exposure exposure = Exposure::everybody;
   RouteOptions options;
   bool has_allowed_names = false;  ///< An admin has allowed its operator the names in `web`.
+  bool sees_gateways = false;      ///< See client_address_label. Only its own host knows this.
 
   bool operator==(const ServedContainer&) const = default;
 };

@@ -11,6 +11,7 @@
 #include <set>
 
 #include <algorithm>
+#include <map>
 #include "base/address.hpp"
 
 namespace dockherd::net {
@@ -353,15 +354,17 @@ Result<void> Links::set_virtual_addresses(const Bridge& bridge, const std::set<I
 
 bool Links::enable_netfilter(std::uint32_t bridge) {
   if (::access("/proc/sys/net/bridge", F_OK) != 0) return false;
+  const char* const setting = std::getenv("DOCKHERD_BRIDGE_NETFILTER");
+  const bool is_wanted = setting == nullptr || std::string_view(setting) != "off";
   NetlinkMessage change(RTM_NEWLINK, 0);
   change.body<ifinfomsg>().ifi_index = static_cast<int>(bridge);
   nlattr* info = change.begin_nest(IFLA_LINKINFO);
   change.put(IFLA_INFO_KIND, "bridge");
   nlattr* data = change.begin_nest(IFLA_INFO_DATA);
-  change.put_bytes(IFLA_BR_NF_CALL_IPTABLES, "\1");
+  change.put_bytes(IFLA_BR_NF_CALL_IPTABLES, std::string(1, is_wanted ? '\1' : '\0'));
   change.end_nest(data);
   change.end_nest(info);
-  return netlink_.ask(change) == 0;
+  return netlink_.ask(change) == 0 && is_wanted;
 }
 
 void Links::enable_hairpin(std::uint32_t bridge) {
@@ -376,6 +379,23 @@ void Links::enable_hairpin(std::uint32_t bridge) {
   });
   for (const std::uint32_t port : ports)
     change_bridge_port(port, IFLA_BRPORT_MODE, "\1");  // It may be gone by now.
+}
+
+std::set<std::string> Links::uplink_bridges() {
+  NetlinkMessage look(RTM_GETLINK, NLM_F_DUMP);
+  look.body<ifinfomsg>();
+  std::map<std::uint32_t, std::string> bridges;
+  std::set<std::uint32_t> masters;
+  netlink_.ask(look, [&](const nlmsghdr& answer) {
+    const Link link = read(answer);
+    if (link.kind == "bridge") bridges[link.index] = link.name;
+    if (link.kind != "veth" && link.kind != "vxlan") masters.insert(link.master);
+  });
+  std::set<std::string> names;
+  for (const auto& [index, name] : bridges) {
+    if (masters.contains(index)) names.insert(name);
+  }
+  return names;
 }
 
 bool Links::is_on_bridge(const IpAddress& address) {

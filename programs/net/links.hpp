@@ -46,6 +46,9 @@ class Links {
   /// Lets the bridge send a packet back to the container that it came from.
   void enable_hairpin(std::uint32_t bridge);
 
+  /// The names of the bridges that have one of the host's own network cards.
+  std::set<std::string> uplink_bridges();
+
   /// Whether a Docker bridge has the address.
   bool is_on_bridge(const IpAddress& address);
 

@@ -34,13 +34,15 @@ std::string direct_rule(const LocalPort& local) {
 
 /// It comes after Docker's rules, and before the redirects. Docker would not let a container's
 /// packet into another network, so those go through the proxy.
-std::string direct_chain(const std::string& rules) {
+std::string direct_chain(const std::string& rules, const std::set<std::string>& uplinks) {
   if (rules.empty()) return "";
-  return "  chain prerouting {\n    type nat hook prerouting priority -95; policy accept;\n"
-         "    meta iifkind \"bridge\" return\n    fib daddr type != local return\n" +
-         rules + "  }\n";
+  std::string from_container = "    meta iifkind \"bridge\"";
+  for (const std::string& name : uplinks) from_container += " iifname != \"" + name + "\"";
+  return "  chain prerouting {\n    type nat hook prerouting priority -95; policy accept;\n" +
+         from_container + " return\n    fib daddr type != local return\n" + rules + "  }\n";
 }
 
+/// It leaves a connection alone that the kernel only begins to track while it is open.
 std::string unknown_client_chain(const SetLocalPorts& wanted) {
   if (wanted.ports.empty() || wanted.gateways.empty()) return "";
   std::set<std::string> gateways;
@@ -50,7 +52,8 @@ std::string unknown_client_chain(const SetLocalPorts& wanted) {
     targets[by_daemon].insert(fmt::format("{} . {} . {}", port.address.to_string(),
                                           port.is_udp ? "udp" : "tcp", port.port));
   std::string text =
-      "  chain postrouting {\n    type nat hook postrouting priority 90; policy accept;\n";
+      "  chain postrouting {\n    type nat hook postrouting priority 90; policy accept;\n"
+      "    tcp flags & (syn | ack) != syn return\n";
   for (const auto& [by_daemon, ports] : targets)
     text += fmt::format(
         "    ip saddr {{ {} }} ip daddr . meta l4proto . th dport {{ {} }}{} snat to {}\n",
@@ -78,12 +81,15 @@ Result<void> LocalPorts::apply() {
   std::set<std::pair<std::uint16_t, IpAddress>> udp_targets;
   for (const LocalPort& each : wanted_->ports) {
     if (each.one_in == 0 || !redirects_.is_public(each.port.is_udp, each.port.published)) continue;
-    if (!is_accepted_.has_value()) is_accepted_ = accept_marked_connections();
+    if (!is_accepted_.has_value()) {
+      is_accepted_ = accept_marked_connections();
+      uplinks_ = links_.uplink_bridges();
+    }
     if (!*is_accepted_) break;
     rules += direct_rule(each);
     if (each.port.is_udp) udp_targets.emplace(each.port.published, each.port.address);
   }
-  const std::string table = direct_chain(rules) + unknown_client_chain(*wanted_);
+  const std::string table = direct_chain(rules, uplinks_) + unknown_client_chain(*wanted_);
   if (table == table_) return {};
   if (auto done = rules_.replace("ip dockherd_local_ports", table); !done) return done;
   table_ = table;

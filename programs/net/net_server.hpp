@@ -63,7 +63,7 @@ class NetServer {
   NftTables rules_;
   NameSockets names_;
   Redirects redirects_{rules_};
-  LocalPorts local_ports_{rules_, redirects_};
+  LocalPorts local_ports_{links_, rules_, redirects_};
   VirtualAddresses virtual_addresses_{rules_};
   PortGuard guard_{rules_};
   Mesh mesh_;
