@@ -38,6 +38,7 @@ void Node::start() {
   status.is_after_0_1 = true;
   status.knows_exposure = true;
   status.runs_services = true;
+  status.knows_route_auth = true;
   status.has_database = parts_->local.has_database();
   status.is_linking = parts_->networks.will_link();
   herd.nodes.put(herd.self(), std::move(status));

@@ -127,6 +127,7 @@ HerdNode DockerHerd::node_of(const NodeId& id, const NodeStatus& status) const {
   node.is_after_0_1 = status.is_after_0_1;
   node.knows_exposure = status.knows_exposure;
   node.runs_services = status.runs_services;
+  node.knows_route_auth = status.knows_route_auth;
   node.links_networks = !status.link_address.empty();
   node.is_linking = status.is_linking;
   // Older agents carry what a link of 1500 does.

@@ -83,10 +83,14 @@ struct IngressPlan {
   std::vector<LocalTarget> local_targets;
   std::set<std::string> gateways;  ///< Of all hosts, in the networks of those targets.
   /// For routes with `auth`: the SHA-256 of each "USER:PASSWORD" with the route's first pass after
-  /// it. A route that is missing here keeps those that it has.
+  /// it.
   std::map<std::string, std::vector<std::string>> logins;
   std::map<std::string, std::string> maintenance;  ///< Pages in base64, by route.
   std::set<std::string> expected;  ///< Routes from before a boot, which answer 503 for a while.
+  /// The agent has just started. The relay keeps the logins and pages that are missing here.
+  bool may_lack_records = false;
+  /// The relay adds these: routes without containers that may have limited their clients.
+  std::set<std::string> formerly_limited;
 
   bool empty() const {
     return ports.empty() && web.empty() && challenges.empty() && local_targets.empty() &&

@@ -79,7 +79,7 @@ constexpr std::string_view public_rules =
 constexpr std::string_view option_rules = R"(  acl is_moved var(txn.rules) -m sub _moved
   http-request set-var(txn.to) var(txn.number),concat(/to),map_str(@DIRECTORY@/options.map) if is_moved
   http-request redirect code 308 location %[req.hdr(x-forwarded-proto)]://%[var(txn.to)]%[pathq] if is_moved !{ req.hdr(host),field(1,:),rtrim(.),lower,strcmp(txn.to) eq 0 }
-  http-request return status 503 content-type "text/html; charset=utf-8" hdr Cache-Control no-store hdr Retry-After 300 lf-string "%[var(txn.number),concat(/page),map_str(@DIRECTORY@/options.map),b64dec]" if { var(txn.rules) -m sub _maintenance }
+  http-request return status 503 content-type "text/html; charset=utf-8" hdr Cache-Control no-store hdr Retry-After 300 lf-string "@PAGE@" if { var(txn.rules) -m sub _maintenance }
   acl needs_login var(txn.rules) -m sub _auth
   http-request set-var(txn.salt) var(txn.number),map_str(@DIRECTORY@/passes.map) if needs_login
   http-request set-var(txn.password) http_auth_pass if needs_login
@@ -204,7 +204,12 @@ std::string public_frontend(const HaproxySettings& settings, const WebFrontends&
       .append(public_rules)
       .append(option_rules);
   text.append(path_rules).append(guard_rules).append(container_rules).append(public_backend);
+  std::string page;
+  for (int part = 0; part < max_page_parts; ++part)
+    page += "%[var(txn.number),concat(/page" + std::to_string(part) +
+            "),map_str(@DIRECTORY@/options.map),b64dec]";
   return filled_in(text, {{"@EARLY@", std::string(early_exit)},
+                          {"@PAGE@", page},
                           {"@CLIENT@", frontends.trusted_proxies ? "var(txn.client)" : "src"}});
 }
 

@@ -41,12 +41,22 @@ void WebRelay::keep_names(IngressPlan& plan) {
   for (const auto& [name, targets] : plan.web) names_seen_.insert_or_assign(name, now);
   for (const std::string& name : plan.expected) names_seen_.try_emplace(name, now);
   std::erase_if(names_seen_, [now](const auto& seen) { return now - seen.second > name_stays; });
-  for (const auto& [name, seen] : names_seen_) plan.web.try_emplace(name);
-  for (const auto& [name, page] : plan.maintenance) plan.web.try_emplace(name);
+  limited_.insert(plan.expected.begin(), plan.expected.end());
+  std::erase_if(limited_, [&](const std::string& name) {
+    return plan.web.contains(name) || !names_seen_.contains(name);
+  });
+  plan.formerly_limited = limited_;
   for (const auto& [name, options] : plan.options) {
-    if (!options.auth.empty()) plan.logins.insert(logins_.extract(name));
+    if (options.limits_clients()) limited_.insert(name);
+  }
+  if (plan.may_lack_records) {
+    plan.logins.merge(logins_);
+    plan.maintenance.merge(pages_);
   }
   logins_ = plan.logins;
+  pages_ = plan.maintenance;
+  for (const auto& [name, seen] : names_seen_) plan.web.try_emplace(name);
+  for (const auto& [name, page] : plan.maintenance) plan.web.try_emplace(name);
 }
 
 WebTables WebRelay::tables_for(const IngressPlan& plan,

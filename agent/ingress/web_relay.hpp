@@ -59,6 +59,8 @@ class WebRelay {
   std::optional<IngressPlan> served_;
   std::map<std::string, TimePoint> names_seen_;
   std::map<std::string, std::vector<std::string>> logins_;
+  std::map<std::string, std::string> pages_;
+  std::set<std::string> limited_;
   TimePoint next_deletion_{};
 };
 

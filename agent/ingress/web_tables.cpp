@@ -22,7 +22,8 @@ std::vector<std::string> limited_paths(const IngressPlan& plan) {
   std::vector<std::string> routes;
   for (const auto& [route, targets] : plan.web) {
     if (path_depth(route) > 0 &&
-        (plan.private_web.contains(route) || options_in(plan, route).limits_clients()))
+        (plan.private_web.contains(route) || plan.formerly_limited.contains(route) ||
+         options_in(plan, route).limits_clients()))
       routes.push_back(route);
   }
   return routes;
@@ -97,8 +98,13 @@ void add_option_values(const IngressPlan& plan, const std::string& route, const 
                        HaproxyMap& map) {
   if (const std::string& name = options_in(plan, route).redirect_to; !name.empty())
     map[prefix + "to"] = name;
-  if (const auto page = plan.maintenance.find(route); page != plan.maintenance.end())
-    map[prefix + "page"] = page->second;
+  if (const auto page = plan.maintenance.find(route); page != plan.maintenance.end()) {
+    // HAProxy cuts the lines of a map's file at 16 KiB, whatever its buffers' size is.
+    constexpr std::size_t part_length = 12'000;
+    for (std::size_t part = 0; part * part_length < page->second.size(); ++part)
+      map[prefix + "page" + std::to_string(part)] =
+          page->second.substr(part * part_length, part_length);
+  }
   if (const auto logins = plan.logins.find(route); logins != plan.logins.end()) {
     for (const std::string& hash : logins->second) map[prefix + hash] = "yes";
   }

@@ -57,7 +57,7 @@ DOCKHERD_JSON_STRUCT(LocalTarget, published, target, by_daemon)
 DOCKHERD_JSON_STRUCT(IngressPlan, ports, web, own_web, private_ports, private_web, inside,
                      out_of_sight, options, uncertified, private_names, is_https_taken, passes,
                      challenges, thumbprint, trusted_proxies, has_access_log, local_targets,
-                     gateways, logins, maintenance, expected)
+                     gateways, logins, maintenance, expected, may_lack_records)
 DOCKHERD_JSON_STRUCT(RelayState, templates, ports_processes, web_processes, port_map, routes,
                      datagram_ports)
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "agent/claims/user_rules.hpp"
+#include "agent/controllers/routes/route_files.hpp"
+#include "agent/controllers/services/service_extensions.hpp"
 #include "agent/controllers/services/spec_shapes.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/store/split_guard.hpp"
@@ -65,6 +67,14 @@ std::string_view text_in(const json& body, const char* member) {
   const json& text = member_at(body, {member});
   return text.is_string() ? std::string_view(text.get_ref<const std::string&>())
                           : std::string_view();
+}
+
+/// Whether the service's routes take their passwords from that record.
+bool signs_in_with(const Service& service, const std::string& key) {
+  const TaskRevision& revision = service.current();
+  std::string secret = text_at(revision.container(), {"Labels", auth_label});
+  if (secret.empty()) secret = extension_text(revision.service_labels, auth_label);
+  return !service.is_removed && key == secrets_prefix + secret;
 }
 
 }  // namespace
@@ -156,6 +166,12 @@ asio::awaitable<Result<SwarmAnswer>> SecretCalls::update(SwarmCall call, Store::
                                     find_text(record->body, "owner")};
     if (auto may = trust::check_overwrite(users_of(herd_), call.caller, spec->labels, object); !may)
       co_return may.error();
+    const auto has_logins = [&record](const auto& each) {
+      return signs_in_with(*each.second.service, record->key);
+    };
+    if (const auto logins = read_logins(spec->data);
+        !logins && std::ranges::any_of(book_.all(), has_logins))
+      co_return bad_field("Data", "the secret " + object.name + " " + logins.error().message);
   }
   const std::string token = hex_of(herd_.random());
   const RecordEdit edit = [&](json& body) -> Result<void> {
@@ -192,8 +208,9 @@ asio::awaitable<Result<SwarmAnswer>> SecretCalls::remove(SwarmCall call, Store::
     const auto needs_it = [&](const ServiceTask& task) {
       return task.is_wanted() && service.revision_of(task).files.contains(record->key);
     };
-    if (!service.is_removed && (service.current().files.contains(record->key) ||
-                                std::ranges::any_of(service.tasks, needs_it)))
+    if (!service.is_removed &&
+        (service.current().files.contains(record->key) || signs_in_with(service, record->key) ||
+         std::ranges::any_of(service.tasks, needs_it)))
       users.push_back(call.sees(service.owner) ? name : "an admin's");
   }
   if (!users.empty())

@@ -5,6 +5,7 @@
 #include "base/contains.hpp"
 #include "base/json_path.hpp"
 #include "base/limits.hpp"
+#include "base/route_labels.hpp"
 #include "base/service_names.hpp"
 #include "base/text.hpp"
 #include "base/workload_names.hpp"
@@ -203,6 +204,9 @@ void HostFinder::leave_out_older(HostChoice& choice, const json& body) const {
     require(&HerdNode::knows_exposure, std::string(expose_label) + "=private");
   // Older agents would serve the route without its options, to clients that are not allowed, too.
   for (const auto& [label, value] : labels_in(labels)) {
+    if (label == auth_label || label == "dockherd.http.redirect-to" ||
+        (label == "dockherd.http.port" && value.find('=') != value.npos))
+      require(&HerdNode::knows_route_auth, label);
     if (label.starts_with("dockherd.http.")
             ? label != "dockherd.http.port"
             : label == "dockherd.http" && value.find('*') != value.npos)

@@ -42,9 +42,10 @@ struct HerdNode {
   std::string daemon_error;  ///< Why it is not up.
   std::string api_version;   ///< Between its agent and its daemon; empty: not known yet.
   std::string docker_version;
-  bool is_after_0_1 = false;    ///< Its agent knows BuildKit, chains of images and moves.
-  bool knows_exposure = false;  ///< Its agent understands the label dockherd.expose.
-  bool runs_services = false;   ///< Its agent knows services.
+  bool is_after_0_1 = false;      ///< Its agent knows BuildKit, chains of images and moves.
+  bool knows_exposure = false;    ///< Its agent understands the label dockherd.expose.
+  bool runs_services = false;     ///< Its agent knows services.
+  bool knows_route_auth = false;  ///< Its agent knows the route options `auth` and `redirect-to`.
   /// It has dockherd-net, which connects its networks with those of other hosts.
   bool links_networks = false;
   bool is_linking = false;       ///< Its agent has just started: links_networks is not known yet.

@@ -1,6 +1,5 @@
 #include "agent/controllers/routes/route_records.hpp"
 
-#include "agent/controllers/leader.hpp"
 #include "agent/controllers/routes/route_files.hpp"
 #include "agent/controllers/services/secret.hpp"
 #include "agent/ingress/route_rights.hpp"
@@ -15,6 +14,7 @@ namespace {
 
 /// Records change often, and few of them concern routes.
 constexpr std::chrono::milliseconds route_records_delay{200};
+constexpr std::chrono::seconds records_arrive_within{15};
 constexpr std::size_t max_routes_in_maintenance = 200;
 
 }  // namespace
@@ -23,6 +23,8 @@ RouteRecords::RouteRecords(Herd& herd, Store& store, IngressService& ingress,
                            const trust::HerdKeys& keys)
     : herd_(herd), store_(store), ingress_(ingress), keys_(keys) {
   ingress.completing.connect([this](IngressPlan& plan) {
+    plan.may_lack_records =
+        ingress_.has_taken_over() && herd_.clock.now() < herd_.started + records_arrive_within;
     add_logins(plan);
     add_pages(plan);
   });
@@ -48,7 +50,7 @@ std::vector<Store::Version> RouteRecords::pages() const {
   std::erase_if(configs, [](const Store::Version& each) {
     return !member_at(each->body, {"labels"}).contains(maintenance_label);
   });
-  std::ranges::stable_partition(configs, [this](const Store::Version& each) {
+  std::stable_partition(configs.begin(), configs.end(), [this](const Store::Version& each) {
     return herd_.is_admins(find_text(each->body, "owner"));
   });
   return configs;
@@ -70,12 +72,11 @@ Result<std::vector<std::string>> RouteRecords::logins_of(const std::string& secr
 }
 
 void RouteRecords::add_logins(IngressPlan& plan) {
-  const bool may_arrive = herd_.clock.now() < herd_.started + records_known_after;
   for (const auto& [route, options] : plan.options) {
     if (options.auth.empty()) continue;
     const RouteView& view = ingress_.routes().at(route);
     const auto logins = logins_of(options.auth, view.owner);
-    if (!logins && may_arrive) continue;
+    if (!logins && plan.may_lack_records) continue;
     for (const RouteView::Container& container : view.containers) {
       if (container.node == herd_.self())
         herd_.warn_of(container.id, view.owner, "passwords",
