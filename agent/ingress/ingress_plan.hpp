@@ -89,8 +89,6 @@ struct IngressPlan {
   std::set<std::string> expected;  ///< Routes from before a boot, which answer 503 for a while.
   /// The agent has just started. The relay keeps the logins and pages that are missing here.
   bool may_lack_records = false;
-  /// The relay adds these: routes without containers that may have limited their clients.
-  std::set<std::string> formerly_limited;
 
   bool empty() const {
     return ports.empty() && web.empty() && challenges.empty() && local_targets.empty() &&

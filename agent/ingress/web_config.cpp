@@ -79,12 +79,15 @@ constexpr std::string_view public_rules =
 constexpr std::string_view option_rules = R"(  acl is_moved var(txn.rules) -m sub _moved
   http-request set-var(txn.to) var(txn.number),concat(/to),map_str(@DIRECTORY@/options.map) if is_moved
   http-request redirect code 308 location %[req.hdr(x-forwarded-proto)]://%[var(txn.to)]%[pathq] if is_moved !{ req.hdr(host),field(1,:),rtrim(.),lower,strcmp(txn.to) eq 0 }
-  http-request return status 503 content-type "text/html; charset=utf-8" hdr Cache-Control no-store hdr Retry-After 300 lf-string "@PAGE@" if { var(txn.rules) -m sub _maintenance }
-  acl needs_login var(txn.rules) -m sub _auth
+@PAGES@  acl needs_login var(txn.rules) -m sub _auth
   http-request set-var(txn.salt) var(txn.number),map_str(@DIRECTORY@/passes.map) if needs_login
   http-request set-var(txn.password) http_auth_pass if needs_login
   http-request set-var(txn.hash) http_auth_user,concat(:,txn.password),concat(,txn.salt),sha2(256),hex,lower if needs_login
   http-request return status 401 content-type text/plain hdr WWW-Authenticate 'Basic realm="Restricted", charset="UTF-8"' string "Sign in first.\n" if needs_login !{ var(txn.number),concat(/,txn.hash),map_str(@DIRECTORY@/options.map) -m found }
+)";
+
+constexpr std::string_view page_rule =
+    R"(  http-request return status 503 content-type "text/html; charset=utf-8" hdr Cache-Control no-store hdr Retry-After 300 file @DIRECTORY@/@FILE@ if { var(txn.rules) -m sub _maintenance } { var(txn.number),concat(/page),map_str(@DIRECTORY@/options.map) -m str @ID@ }
 )";
 
 /// A container may take "/public/../metrics" for "/metrics", which its route does not cover. A host
@@ -204,12 +207,12 @@ std::string public_frontend(const HaproxySettings& settings, const WebFrontends&
       .append(public_rules)
       .append(option_rules);
   text.append(path_rules).append(guard_rules).append(container_rules).append(public_backend);
-  std::string page;
-  for (int part = 0; part < max_page_parts; ++part)
-    page += "%[var(txn.number),concat(/page" + std::to_string(part) +
-            "),map_str(@DIRECTORY@/options.map),b64dec]";
+  std::string pages;
+  for (const std::string& id : frontends.pages)
+    pages += filled_in(std::string(page_rule),
+                       {{"@ID@", id}, {"@FILE@", page_file(frontends.pages, id)}});
   return filled_in(text, {{"@EARLY@", std::string(early_exit)},
-                          {"@PAGE@", page},
+                          {"@PAGES@", pages},
                           {"@CLIENT@", frontends.trusted_proxies ? "var(txn.client)" : "src"}});
 }
 
@@ -227,6 +230,10 @@ std::string own_frontend(const HaproxySettings& settings) {
 }
 
 }  // namespace
+
+std::string page_file(const std::set<std::string>& pages, const std::string& id) {
+  return "page-" + std::to_string(std::distance(pages.begin(), pages.find(id))) + ".html";
+}
 
 std::string web_frontends(const HaproxySettings& settings, const WebFrontends& frontends) {
   std::string by_depth;

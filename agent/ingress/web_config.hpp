@@ -16,7 +16,13 @@ struct WebFrontends {
   bool has_certificates = false;
   std::optional<std::vector<std::string>> trusted_proxies;
   bool has_access_log = false;
+  /// The ids of the maintenance pages. They are files, as HAProxy escapes line ends in a map's
+  /// values.
+  std::set<std::string> pages = {};
 };
+
+/// The files are numbered, so that later pages replace earlier ones.
+std::string page_file(const std::set<std::string>& pages, const std::string& id);
 
 /// All but the backends.
 std::string web_frontends(const HaproxySettings& settings, const WebFrontends& frontends);

@@ -7,6 +7,7 @@
 #include "base/text.hpp"
 #include "base/text_file.hpp"
 #include "trust/atomic_file.hpp"
+#include "trust/base64.hpp"
 
 namespace dockherd::agent {
 
@@ -41,14 +42,6 @@ void WebRelay::keep_names(IngressPlan& plan) {
   for (const auto& [name, targets] : plan.web) names_seen_.insert_or_assign(name, now);
   for (const std::string& name : plan.expected) names_seen_.try_emplace(name, now);
   std::erase_if(names_seen_, [now](const auto& seen) { return now - seen.second > name_stays; });
-  limited_.insert(plan.expected.begin(), plan.expected.end());
-  std::erase_if(limited_, [&](const std::string& name) {
-    return plan.web.contains(name) || !names_seen_.contains(name);
-  });
-  plan.formerly_limited = limited_;
-  for (const auto& [name, options] : plan.options) {
-    if (options.limits_clients()) limited_.insert(name);
-  }
   if (plan.may_lack_records) {
     plan.logins.merge(logins_);
     plan.maintenance.merge(pages_);
@@ -73,7 +66,8 @@ asio::awaitable<Result<void>> WebRelay::serve(IngressPlan plan) {
   }
   if (certificates_.refresh()) served_.reset();
   std::string frontends = web_frontends(
-      settings_, {!certificates_.wanted().empty(), plan.trusted_proxies, plan.has_access_log});
+      settings_,
+      {!certificates_.wanted().empty(), plan.trusted_proxies, plan.has_access_log, page_ids(plan)});
   Result<void> done;
   const bool can_change = process_.runs() && frontends == state_.frontends;
   if (can_change) done = co_await change(plan);
@@ -149,6 +143,9 @@ asio::awaitable<Result<void>> WebRelay::replace_process(const IngressPlan& plan,
   std::map<std::string, std::string> files;
   for (const auto& [file, map] : next.tables.maps) files[file] = map_text(map);
   for (const auto& [file, hash] : next.certificates) files[certificate_list] += file + "\n";
+  const std::set<std::string> pages = page_ids(plan);
+  for (const auto& [route, page] : plan.maintenance)
+    files[page_file(pages, page_id(page))] = trust::from_base64(page).value_or("");
   for (const auto& [file, text] : files) {
     if (!trust::replace_file(settings_.directory + "/" + file, text))
       co_return Error(errc::internal, settings_.directory + ": " + std::strerror(errno));

@@ -60,7 +60,6 @@ class WebRelay {
   std::map<std::string, TimePoint> names_seen_;
   std::map<std::string, std::vector<std::string>> logins_;
   std::map<std::string, std::string> pages_;
-  std::set<std::string> limited_;
   TimePoint next_deletion_{};
 };
 

@@ -6,6 +6,7 @@
 #include "base/split.hpp"
 #include "base/subnet.hpp"
 #include "base/text.hpp"
+#include "trust/token.hpp"
 
 namespace dockherd::agent {
 
@@ -22,8 +23,7 @@ std::vector<std::string> limited_paths(const IngressPlan& plan) {
   std::vector<std::string> routes;
   for (const auto& [route, targets] : plan.web) {
     if (path_depth(route) > 0 &&
-        (plan.private_web.contains(route) || plan.formerly_limited.contains(route) ||
-         options_in(plan, route).limits_clients()))
+        (plan.private_web.contains(route) || options_in(plan, route).limits_clients()))
       routes.push_back(route);
   }
   return routes;
@@ -98,13 +98,8 @@ void add_option_values(const IngressPlan& plan, const std::string& route, const 
                        HaproxyMap& map) {
   if (const std::string& name = options_in(plan, route).redirect_to; !name.empty())
     map[prefix + "to"] = name;
-  if (const auto page = plan.maintenance.find(route); page != plan.maintenance.end()) {
-    // HAProxy cuts the lines of a map's file at 16 KiB, whatever its buffers' size is.
-    constexpr std::size_t part_length = 12'000;
-    for (std::size_t part = 0; part * part_length < page->second.size(); ++part)
-      map[prefix + "page" + std::to_string(part)] =
-          page->second.substr(part * part_length, part_length);
-  }
+  if (const auto page = plan.maintenance.find(route); page != plan.maintenance.end())
+    map[prefix + "page"] = page_id(page->second);
   if (const auto logins = plan.logins.find(route); logins != plan.logins.end()) {
     for (const std::string& hash : logins->second) map[prefix + hash] = "yes";
   }
@@ -235,6 +230,16 @@ bool were_carried_out(std::string_view answer) {
                                           "no need to change"};
     return std::ranges::any_of(usual, [line](auto words) { return line.find(words) != line.npos; });
   });
+}
+
+std::string page_id(const std::string& page) {
+  return trust::hash_of(page);
+}
+
+std::set<std::string> page_ids(const IngressPlan& plan) {
+  std::set<std::string> ids;
+  for (const auto& [route, page] : plan.maintenance) ids.insert(page_id(page));
+  return ids;
 }
 
 }  // namespace dockherd::agent

@@ -30,10 +30,9 @@ inline constexpr const char* passes_map = "passes.map";
 /// Has "12/admin/" if a route that limits its clients is at that path below route 12. For a limited
 /// route of a more exact name it has "12=a.example.org/admin/", and "=a.example.org/".
 inline constexpr const char* guards_map = "guards.map";
-/// From "12/to" to the host name that route 12 redirects to, and from "12/page0" and so on to its
-/// maintenance page. Has "12/HASH" for each of its logins.
+/// From "12/to" to the host name that route 12 redirects to, and from "12/page" to a page_id(). Has
+/// "12/HASH" for each of its logins.
 inline constexpr const char* options_map = "options.map";
-inline constexpr int max_page_parts = 4;
 
 struct WebTables {
   /// By route, from 1. A process never gives a number to another route, as it counts requests by
@@ -55,5 +54,9 @@ std::vector<std::string> web_commands(const std::string& directory, const WebTab
 
 /// Whether HAProxy's answer to those commands has no complaint.
 bool were_carried_out(std::string_view answer);
+
+/// Identifies a maintenance page by its contents.
+std::string page_id(const std::string& page);
+std::set<std::string> page_ids(const IngressPlan& plan);
 
 }  // namespace dockherd::agent

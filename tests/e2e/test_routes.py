@@ -169,11 +169,12 @@ def test_names_have_their_own_ports_or_redirect_and_show_a_maintenance_page(rout
     dockherd("maintenance", "on", "example.com", "--page", write(tmp_path, {"page": page}) / "page")
     routed.everywhere("http://example.com/api/a", 503)
     assert routed.fetch(front, "http://example.com/").text == page and dockherd("maintenance", "ls").lines == ["example.com"]
-    before = routed.web_processes(front)
-    front.run("kill", *before)  # The next process reads the page from a file.
-    until(lambda: routed.web_processes(front) - before and routed.fetch(front, "http://example.com/").text == page, 30)
+    assert routed.herd.agents[0].stop() == 0
+    routed.herd.agents[0].start()
+    throughout(lambda: routed.fetch(front, "http://example.com/").text == page, 2)
+    routed.herd.repair()
     dockherd("maintenance", "off", "example.com")
-    routed.everywhere("http://example.com/passwd")
+    until(lambda: routed.fetch(routed.hosts[1], "http://example.com/passwd").status == 200, 30)
 
 
 def test_a_route_asks_for_the_passwords_of_a_secret(routed: RoutedHerd, tmp_path: pathlib.Path) -> None:

@@ -11,7 +11,7 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::size_t max_logins = 1'000, max_maintenance_routes = 100;
-/// In base64 it must fit into one of HAProxy's buffers.
+/// It must fit into one of HAProxy's buffers.
 constexpr std::size_t max_page_bytes = 32u << 10;
 
 bool looks_hashed(std::string_view password) {
