@@ -16,6 +16,8 @@ SHELLS = ("bus/zmq_transport.cpp", "bus/peer_link.hpp", "bus/beacon_discovery.cp
           "bus/gossip_discovery.cpp", "agent/agent.cpp", "programs/net/net_server.cpp")
 # Programs of their own that block in calls of the file system. They have no event loop, and no simulation runs them.
 FILE_PROGRAMS = ("programs/shared_fs/", "programs/volume_sync/")
+# The command line has no event loop either. It waits for a program while ssh may ask for a password.
+LOCAL_RELAY = ("cli/herd/local_relay.cpp", "cli/herd/local_relay.hpp")
 
 # (pattern in code without comments, folders where it is banned, what to use, files and folders exempt)
 BANNED = (
@@ -31,7 +33,7 @@ BANNED = (
     (r"\.dump\((?=\)|-?\d)(?![^;\n]*::replace\))", PRODUCT, "dump_json(): dump() throws on bad UTF-8",
      ("base/json_reader.cpp",)),
     (r"\bstd::(thread|jthread|async|mutex|recursive_mutex|shared_mutex|condition_variable)\b",
-     PRODUCT, "the one io_context; a thread pool for long computations", ("base/spdlog_library.cpp", *FILE_PROGRAMS)),
+     PRODUCT, "the one io_context; a thread pool for long computations", ("base/spdlog_library.cpp", *FILE_PROGRAMS, *LOCAL_RELAY)),
     (r"(?<!clock\.)(?<!clock_\.)(?<!clock->)\bsleep_(for|until)\b(?=\s*\()|\bstd::this_thread\b|(?<![\w:.>])u?sleep\s*\(",
      ("bus", "docker_client", "placement", "http", "http_api", "engine_api", "herd_api", "programs", "agent"),
      "Clock::sleep_for (base/clock.hpp)", FILE_PROGRAMS),
