@@ -58,6 +58,8 @@ void ServedTable::update(const NodeTable& nodes, TimePoint now) {
     known->second.hostname = status.hostname;
     known->second.address = address_of(status);
     known->second.away_since.reset();
+    // Without its daemon, an agent does not know which of its containers still run.
+    if (!status.daemon_error.empty()) known->second.away_since = now;
     known->second.succeeded_since.reset();
   }
   for (auto& [id, host] : hosts_) {

@@ -45,11 +45,13 @@ NamesUpdate NameFeed::next_update() {
   std::string replaced;
   for (const std::string& container : directory_.replaced()) replaced += container.substr(0, 12);
   for (auto& [id, told] : told_hosts_) {
-    const bool is_gone = !directory_.has(id) && herd_.nodes.find(id) == nullptr;
+    const NodeStatus* const status = herd_.nodes.find(id);
+    const bool is_gone = !directory_.has(id) && status == nullptr;
+    const bool is_away = directory_.is_away(id) || (status != nullptr && !status->daemon_up);
     std::string sum = directory_.sum(id) + replaced;
-    if (!is_gone && told.sum == sum && told.is_away == directory_.is_away(id)) continue;
+    if (!is_gone && told.sum == sum && told.is_away == is_away) continue;
     told.sum = std::move(sum);
-    told.is_away = directory_.is_away(id);
+    told.is_away = is_away;
     NetworksNotice names = directory_.snapshot(id);
     std::erase_if(names.endpoints, [this](const Endpoint& each) {
       return directory_.replaced().contains(each.container);

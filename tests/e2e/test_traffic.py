@@ -101,6 +101,18 @@ def test_outside_clients_never_come_from_the_subnet(pair: Swarm) -> None:
         until(lambda host=host: {seen_through(host, 2525) for _ in range(30)} == {here, UNKNOWN_CLIENT}, 30, what="both tasks get clients")
 
 
+@pytest.mark.long  # test_service_faults.py has the replacement of such a host's tasks.
+def test_the_tasks_of_a_stopped_daemon_get_no_clients(pair: Swarm) -> None:
+    pair.create("web", "--mode=global", "--network=shared", "-p=8099:80", script=f"httpd -h /etc; {IDLE}")
+    pair.runs_on("web", "host1", "host2")
+    caller = pair.docker("run", "-d", "-l=plain", *on(pair.hosts[1]), "--network=shared", "busybox", "sleep", "600").text
+    pair.hosts[0].crash_dockerd()
+    pair.hosts[0].run("pkill", "-x", "httpd")
+    for target in ("web", *(f"{host.address}:8099" for host in pair.hosts)):
+        script = f"for i in $(seq 30); do timeout 1 wget -qO- {target}/passwd || exit 1; done"
+        until(lambda script=script: pair.docker("exec", caller, "sh", "-c", script), 20, what=f"{target} always answers", interval=0.5)
+
+
 def test_a_project_never_reaches_another_projects_database(pair: Swarm, tmp_path: pathlib.Path) -> None:
     def service(name: str, networks: str) -> str:
         return f'  {name}: {{image: busybox, networks: [{networks}], command: [sh, -c, "echo $COMPOSE_PROJECT_NAME >/index.html; httpd; {IDLE}"]}}\n'
