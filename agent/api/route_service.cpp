@@ -64,6 +64,7 @@ json RouteService::route_row(const std::string& route, const RouteView& view) co
       {"route", route.substr(0, route.size() - 1)},
       {"owner", view.owner},
       {"containers", std::move(containers)},
+      {"maintenance", plan.maintenance.contains(route)},
       {"private", plan.private_web.contains(route)},
       {"labels", options == plan.options.end() ? ContainerLabels() : labels_for(options->second)},
       {"certificate",

@@ -52,7 +52,8 @@ std::string take_ports(std::string_view value, std::map<std::string, std::uint16
     const bool is_first = entry.data() == value.data();
     if (!port || !route || (equals == entry.npos && !is_first))
       return "a port, and then routes with theirs, as in 9000,console.example.org=9001";
-    if (equals != entry.npos) into[*route] = *port;
+    if (equals != entry.npos && !into.emplace(*route, *port).second)
+      return "a list with each route once";
   }
   return "";
 }
@@ -128,7 +129,10 @@ ContainerLabels labels_for(const RouteOptions& options) {
   return labels;
 }
 
-std::string missing_route_warning(const ContainerLabels& labels) {
+std::string unused_option_warning(const ContainerLabels& labels) {
+  if (const auto auth = labels.find(auth_label);
+      auth != labels.end() && trimmed(auth->second).empty())
+    return "the label dockherd.http.auth is empty, so its routes need no password";
   const auto names = labels.find(std::string(web_label));
   if (names != labels.end() && !trimmed(names->second).empty()) return "";
   for (const auto& [label, value] : labels) {

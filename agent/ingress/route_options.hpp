@@ -37,7 +37,7 @@ ContainerLabels labels_for(const RouteOptions& options);
 /// "the label LABEL must be EXPECTED, got GOT".
 Error wrong_label(std::string_view label, const std::string& expected, const std::string& got);
 
-/// Empty unless there are options, but no route.
-std::string missing_route_warning(const ContainerLabels& labels);
+/// Empty unless an option has no effect.
+std::string unused_option_warning(const ContainerLabels& labels);
 
 }  // namespace dockherd::agent

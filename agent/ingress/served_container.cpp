@@ -140,7 +140,8 @@ Result<void> check_ingress_labels(const json& body) {
   }
   for (const auto& [route, own_port] : options->ports) {
     if (!contains(routes, route))
-      return wrong_label(web_port_label, "about the routes in dockherd.http", route);
+      return wrong_label(web_port_label, "about the routes in dockherd.http",
+                         route.substr(0, route.size() - 1));
   }
   const std::string port = find_text(*labels, web_port_label);
   if (!port.empty() && options->ports.empty() && !parse_port(port)) {

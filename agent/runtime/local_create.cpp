@@ -208,7 +208,7 @@ asio::awaitable<ActionReply> ActionExecutor::create_checked(CreateGuard::Checked
     warnings.push_back(
         placement::misplaced_label_warning(labels_in(member_at(action.body, {"Labels"}))));
     warnings.insert(warnings.end(), checked.warnings.begin(), checked.warnings.end());
-    warnings.push_back(missing_route_warning(labels_in(member_at(action.body, {"Labels"}))));
+    warnings.push_back(unused_option_warning(labels_in(member_at(action.body, {"Labels"}))));
     std::erase(warnings, "");
     response->body = docker_client::with_warnings(std::move(response->body), warnings);
   }

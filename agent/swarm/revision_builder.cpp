@@ -72,7 +72,7 @@ std::vector<std::string> warnings_about(const Herd& herd, const std::string& own
   labels.merge(labels_in(member_at(spec, {"TaskTemplate", "ContainerSpec", "Labels"})));
   std::vector<std::string> warnings{socket_warning(herd, owner, spec)};
   for (const std::string& warning :
-       {placement::misplaced_label_warning(labels), missing_route_warning(labels)}) {
+       {placement::misplaced_label_warning(labels), unused_option_warning(labels)}) {
     if (!warning.empty()) warnings.push_back(find_text(spec, "Name") + ": " + warning);
   }
   for (const json& preference : member_at(spec, {"TaskTemplate", "Placement", "Preferences"})) {

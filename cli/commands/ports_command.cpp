@@ -32,7 +32,8 @@ RouteRows route_rows(HerdClient& herd) {
       rows[{url, text_member(each, "host"), text_member(each, "name")}] = {
           {"Port", is_secure ? "https://" + name : url},
           {"Allowed", text_member(member(route, "labels"), "dockherd.http.allow")},
-          {"Health", text_member(each, "state")},
+          {"Health",
+           member(route, "maintenance") == true ? "maintenance" : text_member(each, "state")},
           {"Certificate", certificate_text(certificate)}};
   }
   return rows;

@@ -163,12 +163,14 @@ def test_names_have_their_own_ports_or_redirect_and_show_a_maintenance_page(rout
     moved = routed.fetch(front, "http://www.example.com/a?b")
     assert (moved.status, moved.headers["Location"]) == (308, "http://example.com/a?b")
     assert "no effect without a name" in routed.docker("create", "-l=dockherd.http.port=80", "busybox").err
+    assert "need no password" in routed.docker("create", "-l=dockherd.http=a.example.com", "-l=dockherd.http.auth=", "busybox").err
 
     page = "<h1>Zurück um 5; 100% %[src]</h1>\n" + "x" * 32_000
     assert "belongs to another user" in routed.dockherd("bob")("maintenance", "on", "example.com", check=False).err
     dockherd("maintenance", "on", "example.com", "--page", write(tmp_path, {"page": page}) / "page")
     routed.everywhere("http://example.com/api/a", 503)
     assert routed.fetch(front, "http://example.com/").text == page and dockherd("maintenance", "ls").lines == ["example.com"]
+    assert "maintenance" in dockherd("ports").out
     assert routed.herd.agents[0].stop() == 0
     routed.herd.agents[0].start()
     throughout(lambda: routed.fetch(front, "http://example.com/").text == page, 2)
