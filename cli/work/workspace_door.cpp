@@ -20,10 +20,15 @@ namespace {
 
 using asio::ip::tcp;
 
-void show_address(const std::string& url) {
+void show_address(const HerdClient& herd, const std::string& url) {
   print(printable(url) + "\n");
   std::fflush(stdout);
-  open_in_browser(url);
+  const bool wants_encryption = herd.address().ssh || herd.address().base_url.starts_with("https");
+  if (wants_encryption && !url.starts_with("https")) {
+    remark("No browser was opened: this address sends the workspace's token unencrypted.");
+  } else {
+    open_in_browser(url);
+  }
 }
 
 asio::awaitable<void> pass_bytes(std::shared_ptr<tcp::socket> from,
@@ -63,7 +68,7 @@ asio::awaitable<void> let_in(tcp::acceptor& door, tcp::resolver::results_type en
 int open_workspace(HerdClient& herd, const json& answer) {
   const std::string name = text_member(answer, "host"), base = herd.address().base_url;
   if (!name.ends_with(".localhost")) {
-    show_address(text_member(answer, "url"));
+    show_address(herd, text_member(answer, "url"));
     return exit_code::done;
   }
   const auto node = parse_host_port(base.substr(base.rfind('/') + 1), 80);
@@ -74,8 +79,8 @@ int open_workspace(HerdClient& herd, const json& answer) {
         node && herd.address().socket_path.empty() ? node->host : "127.0.0.1",
         dump_json(member(answer, "entry_port")));
     tcp::acceptor door(loop, {asio::ip::address_v4::loopback(), 0});
-    show_address("http://" + name + ":" + std::to_string(door.local_endpoint().port()) +
-                 text_member(answer, "path"));
+    show_address(herd, "http://" + name + ":" + std::to_string(door.local_endpoint().port()) +
+                           text_member(answer, "path"));
     remark(
         "This address works until Ctrl-C, without encryption. The herd's workspaceDomain gives "
         "lasting ones.");
