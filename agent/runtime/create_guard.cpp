@@ -85,8 +85,8 @@ asio::awaitable<Result<CreateGuard::Checked>> CreateGuard::check(CreateOneAction
   co_return checked;
 }
 
-/// A deploy takes whatever has the right name, and so does a volume mount. Other uses of an
-/// operator's object are probably deliberate, and only get a warning.
+/// A deploy takes whatever has the right name. With `docker run`, admins look after operators'
+/// objects on purpose, so they only get a warning.
 asio::awaitable<Result<CreateGuard::Checked>> CreateGuard::check_for_admin(Checked checked,
                                                                            TimePoint deadline) {
   const trust::UserBook& users = users_of(herd_);
@@ -126,7 +126,7 @@ asio::awaitable<Result<CreateGuard::Checked>> CreateGuard::check_for_admin(Check
   for (const trust::OwnedObject& object : objects) {
     const auto may = trust::check_use(users, labels, object);
     if (may) continue;
-    if (is_deployed || (object.kind == "volume" && volumes.at(object.name))) co_return may.error();
+    if (is_deployed) co_return may.error();
     checked.warnings.push_back(may.error().message);
   }
   co_return checked;

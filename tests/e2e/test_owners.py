@@ -46,11 +46,11 @@ def test_an_admin_uses_an_operators_objects_on_purpose(pair: Swarm) -> None:
     bob("network", "create", "bobs")
     root("create", "--name=composed", "-l=com.docker.compose.service=db", "busybox")
     bob(*CREATE, "--name=worker", "busybox")
-    for refused in (["volume", "create", "notes"], ["create", "-v=notes:/notes", "busybox"], [*CREATE, "ann/tool"],
+    for refused in (["volume", "create", "notes"], ["create", "-l=com.docker.compose.service=db", "-v=notes:/notes", "busybox"], [*CREATE, "ann/tool"],
                     [*CREATE, "--mount=src=far,dst=/far", "busybox"], ["network", "connect", "bobs", "composed"]):
         said = root(*refused, check=False)
         assert said.code != 0 and "belongs to the operator" in said.err, said
-    assert "belongs to the operator" in root("create", "-v=notes:/notes:ro", "busybox").err
+    assert "belongs to the operator" in root("create", "-v=notes:/notes", "busybox").err
     assert root("create", "-v=notes:/notes", "-l=dockherd.trust=bob", "busybox").err == ""
     pair.update("worker", "--env-add=A=1")
     assert bob("service", "inspect", "-f", "{{.Spec.TaskTemplate.ContainerSpec.Env}} {{.Spec.Labels}}", "worker").text == "[A=1] map[]"
