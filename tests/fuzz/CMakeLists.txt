@@ -10,7 +10,7 @@ set(pure
          agent/actions/action_encoding.cpp agent/actions/action_user.cpp agent/actions/actions.cpp
          agent/ingress/ingress_plan.cpp agent/ingress/haproxy_files.cpp agent/ingress/served_container.cpp
          agent/ingress/served_notice.cpp agent/ingress/served_table.cpp agent/ingress/web_tables.cpp
-         agent/ingress/route_options.cpp base/subnet.cpp
+         agent/ingress/local_targets.cpp agent/ingress/route_options.cpp agent/network/name_lookup.cpp base/subnet.cpp
          agent/network/dns_message.cpp agent/network/network_directory.cpp agent/network/networks_notice.cpp
          programs/net/request_decoder.cpp programs/net/requests.cpp
          agent/actions/workload_actions.cpp agent/controllers/workloads/cluster.cpp agent/controllers/workloads/fields.cpp
