@@ -85,6 +85,18 @@ def test_a_repeat_changes_nothing(herd: Site) -> None:
     assert [server.run(STATE).stdout for server in herd.servers.values()] == before
 
 
+def test_a_certificate_is_renewed_and_served_before_it_expires(herd: Site) -> None:
+    server = herd.servers["web1"]
+    served = "openssl s_client -connect 127.0.0.1:8080 </dev/null 2>/dev/null | openssl x509 -noout -serial -ext extendedKeyUsage"
+    before = server.run(served).stdout
+    assert "Server Authentication" in before
+    server.run("cd /etc/dockherd && openssl x509 -in host.pem -x509toreq -key host.key -copy_extensions copy -ext subjectAltName,extendedKeyUsage |"
+               " openssl x509 -req -copy_extensions copy -CA ca.pem -CAkey ca.key -set_serial 1 -days 30 -out soon && cat soon >host.pem && rm soon")
+    server.run("systemctl is-active dockherd-certificate.timer && systemctl start dockherd-certificate.service")
+    until(lambda: server.run(served).stdout != before, 30, interval=0.5)
+    server.run("openssl x509 -in /etc/dockherd/host.pem -noout -checkend 30000000")
+
+
 def test_a_new_token_opens_every_host_by_tls(herd: Site) -> None:
     token = herd.follow("Users and settings", slice(0, 1)).strip()
     for address in (ADDRESSES[name] for name in herd.servers):
