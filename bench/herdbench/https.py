@@ -1,5 +1,7 @@
 """Requests by name beside other proxies, and how soon a new name is served."""
 
+import contextlib
+import functools
 import http.client
 import pathlib
 import re
@@ -8,8 +10,9 @@ import ssl
 import subprocess
 import threading
 import time
+from collections.abc import Iterator
 
-from herdlab import Lab
+from herdlab import Lab, releases
 from herdlab.agent import Agent
 from herdlab.host import Host
 from herdlab.lab import herd_is_whole
@@ -61,6 +64,7 @@ CADDY = """
 PORTS = {"http": {"entry": 80, "HAProxy set up by hand": 9180, "Debian's Caddy": 9280},
          "https": {"entry": 443, "HAProxy set up by hand": 9143, "Debian's Caddy": 9243}}
 TARGETS = {"HAProxy set up by hand": 0.95, "Debian's Caddy": 1.5}
+EARLIER = releases.RELEASES[3]
 
 
 def create(agent: Agent, host: Host, labels: dict[str, str]) -> str:
@@ -140,14 +144,42 @@ def one_more_name(bench: Bench, agent: Agent, hosts: list[Host]) -> None:
     bench.report.add(Row("requests that are lost meanwhile", seen.count(False), unit="requests", target=0, note=f"of {len(seen)}"))
 
 
-def run(bench: Bench) -> None:
-    with Lab(binaries=bench.binaries, linked=True) as lab, Pebble(f"{lab.network.base}.1", lab.directory / "pebble") as pebble:
-        hosts, directory = lab.up(3), pathlib.Path(lab.directory)
+@contextlib.contextmanager
+def herd_with_authority(binaries: pathlib.Path, size: int) -> Iterator[tuple[list[Host], list[Agent], Pebble]]:
+    with Lab(binaries=binaries, linked=True) as lab, Pebble(f"{lab.network.base}.1", lab.directory / "pebble") as pebble:
+        hosts, directory = lab.up(size), pathlib.Path(lab.directory)
         subprocess.run([lab.program("dockherd"), "keygen", directory / "herd.key"], check=True, capture_output=True)
         agents = lab.start_agents(conf={"limits": UNLIMITED, "key": str(directory / "herd.key"), **pebble.settings})
         herd_is_whole(agents)
         (directory / "server.cfg").write_text(SERVER)
         call(agents[0], "POST", "/networks/create", {"Name": "shop"})
+        yield hosts, agents, pebble
+
+
+def compare_with_earlier_release(bench: Bench) -> None:
+    """Both herds run at once and take many short turns, as separate runs differ by more than the releases do."""
+    name = "one.example.org"
+    with contextlib.ExitStack() as stack:
+        herds = {}
+        for version, binaries in {"ours": bench.binaries, EARLIER: releases.built(EARLIER) / "bin"}.items():
+            herds[version], agents, pebble = stack.enter_context(herd_with_authority(binaries, 2))
+            front = herds[version][0]
+            pebble.point(name, front.address)
+            start(agents[0], front, {"dockherd.http": name, "dockherd.http.redirect": "false"})
+            until(functools.partial(answers, front, name, ssl.create_default_context(cafile=pebble.root)), 60)
+        for scheme in PORTS:
+            speeds = interleave(bench.rounds * 6, {version: functools.partial(per_second, client, f"{scheme}://{front.address}/", name, 1)
+                                                   for version, (front, client) in herds.items()})
+            speed = medians(speeds)
+            bench.report.add(Row(f"requests by {scheme.upper()} to a route without options", speed["ours"], speed[EARLIER], "/s", 1,
+                                 more_is_better=True, reference_name=EARLIER, rounds=speeds))
+
+
+def run(bench: Bench) -> None:
+    if not bench.quick:
+        compare_with_earlier_release(bench)
+    with herd_with_authority(bench.binaries, 3) as (hosts, agents, pebble):
+        directory = pathlib.Path(hosts[0].lab.directory)
         trusting = ssl.create_default_context(cafile=pebble.root)
         names = [f"new{number}.example.org" for number in range(bench.rounds)]
         for name in (*names, "one.example.org", "two.example.org"):
