@@ -32,6 +32,10 @@ constexpr CommandEntry commands[] = {
      "dockherd exec -it web-1 sh\n"
      "dockherd exec -l app=web -- cat /etc/hostname\n",
      &make_exec_command},
+    {"port-forward", containers_group, "Forwards a local port to a container.",
+     "dockherd port-forward shop/db 5432\n"
+     "dockherd port-forward web-1 8000:80\n",
+     &make_port_forward_command},
     {"create", containers_group, "Creates containers, spread over the hosts.",
      "dockherd create --image busybox --start sleep 600\n"
      "dockherd create -n 100 --template web --name 'web-{n}' -e STAGE=test --start\n"

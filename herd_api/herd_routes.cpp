@@ -11,6 +11,7 @@ constexpr HerdRoute table[] = {
     {"GET", "/ui", HerdCall::web_root},        {"GET", "/ui/", HerdCall::web},
     {"GET", "/metrics", HerdCall::metrics},    {"GET", "/openapi.json", HerdCall::openapi},
     {"GET", "/herd/events", HerdCall::events}, {"GET", "/herd/exec", HerdCall::console},
+    {"GET", "/herd/port", HerdCall::port},
 };
 
 bool is_at(const HerdRoute& entry, std::string_view path) {

@@ -14,6 +14,7 @@ enum class HerdCall {
   web,           ///< GET /ui/…: the web UI's files.
   events,        ///< GET /herd/events: of all hosts, as a stream.
   console,       ///< GET /herd/exec: a program in any container, by a WebSocket.
+  port,          ///< GET /herd/port: a TCP connection to a container.
   metrics,       ///< GET /metrics: this host and its containers, for Prometheus.
   openapi,       ///< GET /openapi.json: all of this and the actions, for programs.
   wrong_method,  ///< The path is ours, but not with this method: 405 and allowed_methods().

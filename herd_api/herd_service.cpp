@@ -5,6 +5,7 @@
 #include "base/json_reader.hpp"
 #include "herd_api/herd_routes.hpp"
 #include "herd_api/openapi.hpp"
+#include "herd_api/port_tunnel.hpp"
 #include "http_api/responses.hpp"
 #include "http_api/routes.hpp"
 
@@ -53,6 +54,8 @@ asio::awaitable<void> HerdService::serve(http_api::Exchange& exchange) {
       co_return co_await events_.serve(exchange);
     case HerdCall::console:
       co_return co_await consoles_.serve(exchange);
+    case HerdCall::port:
+      co_return co_await serve_port_tunnel(context_.api, exchange);
     case HerdCall::metrics:
       co_return co_await metrics_.serve(exchange);
     case HerdCall::openapi: {

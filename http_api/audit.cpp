@@ -26,7 +26,7 @@ std::string audit_line(const Caller& caller, const AuditEntry& entry) {
 
 bool is_change(std::string_view method, std::string_view path) {
   if (method != "GET" && method != "HEAD" && method != "OPTIONS") return true;
-  return path.ends_with("/attach/ws") || path == "/herd/exec";
+  return path.ends_with("/attach/ws") || path == "/herd/exec" || path == "/herd/port";
 }
 
 void AuditLog::note(const Caller& caller, const AuditEntry& entry) {

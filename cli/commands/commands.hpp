@@ -25,6 +25,7 @@ CommandMaker make_complete_command;  ///< Not in the table: for the scripts of `
 CommandMaker make_version_command;
 CommandMaker make_whoami_command;
 CommandMaker make_ui_command;
+CommandMaker make_port_forward_command;
 CommandMaker make_maintenance_command;
 CommandMaker make_docker_command;
 

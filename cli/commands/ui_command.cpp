@@ -1,8 +1,6 @@
 // `dockherd ui`: serves the web UI on a local port, through this program's connection.
 #include <CLI/CLI.hpp>
 #include <atomic>
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
 
 #include "cli/commands/commands.hpp"
 #include "cli/herd/herd_command.hpp"
@@ -27,17 +25,9 @@ class UiCommand final : public HerdCommand {
   int ask(HerdClient& herd) override {
     if (const auto caller = herd.action(json{{"action", "whoami"}}); !caller)
       return complain(caller.error());
-    try {
-      boost::asio::io_context loop;
-      boost::asio::ip::tcp::acceptor listener(loop,
-                                              {boost::asio::ip::address_v4::loopback(), port_});
-      port_ = listener.local_endpoint().port();
-      serve(herd, OwnedDescriptor(listener.release()));
-    } catch (const boost::system::system_error& failure) {
-      return complain(
-          "cannot listen on port " + std::to_string(port_) + ": " + failure.code().message(),
-          exit_code::failed);
-    }
+    auto listener = listen_on_loopback(port_);
+    if (!listener) return complain(listener.error().message, exit_code::failed);
+    serve(herd, *std::move(listener));
     return exit_code::done;
   }
 

@@ -4,6 +4,8 @@
 #include <poll.h>
 #include <sys/socket.h>
 #include <array>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
 #include <csignal>
 #include <future>
 #include <list>
@@ -35,9 +37,25 @@ bool wait_until_readable(int socket, int stopped, int timeout_ms) {
 
 }  // namespace
 
-LocalRelay::LocalRelay(const HerdClient& herd, OwnedDescriptor listener, RewriteRules rules)
+Result<OwnedDescriptor> listen_on_loopback(std::uint16_t& port) {
+  using boost::asio::ip::tcp;
+  try {
+    boost::asio::io_context loop;
+    tcp::acceptor listener(loop, {boost::asio::ip::address_v4::loopback(), port});
+    listener.set_option(tcp::no_delay(true));  // Its connections inherit this.
+    port = listener.local_endpoint().port();
+    return OwnedDescriptor(listener.release());
+  } catch (const boost::system::system_error& failure) {
+    return Error(errc::declined, "cannot listen on local port " + std::to_string(port) + ": " +
+                                     failure.code().message());
+  }
+}
+
+LocalRelay::LocalRelay(const HerdClient& herd, OwnedDescriptor listener, RewriteRules rules,
+                       Opener opener)
     : target_(herd.target()),
       rules_(std::move(rules)),
+      opener_(std::move(opener)),
       listener_(std::move(listener)),
       current_(static_cast<std::size_t>(&herd.address() - herd.target().addresses.data())) {
   const std::string& url = herd.address().base_url;
@@ -80,9 +98,11 @@ std::unique_ptr<HijackedConnection> LocalRelay::connect() {
   for (std::size_t tried = 0; tried < target_.addresses.size(); ++tried) {
     const HerdAddress& address = target_.addresses[current_];
     auto connection = std::make_unique<HijackedConnection>();
-    const auto connected = connection->connect(target_, address);
+    const auto connected =
+        opener_ ? opener_(*connection, address) : connection->connect(target_, address);
     if (connected) return connection;
     remark(address.text() + ": " + connected.error().message);
+    if (connected.error().docker_status != 0) break;  // Other hosts would refuse, too.
     current_ = (current_ + 1) % target_.addresses.size();
   }
   return nullptr;
@@ -91,7 +111,7 @@ std::unique_ptr<HijackedConnection> LocalRelay::connect() {
 void LocalRelay::serve(OwnedDescriptor client) {
   RequestRewriter rewriter(rules_);
   std::string request;
-  while (request.empty() && rewriter.response().empty()) {
+  while (!opener_ && request.empty() && rewriter.response().empty()) {
     if (!wait_until_readable(client.get(), stopped_.get(), first_request_timeout_ms)) return;
     const std::string bytes = read_available(client.get());
     if (bytes.empty()) return;
@@ -131,7 +151,7 @@ void LocalRelay::pass_on(int client, RequestRewriter& rewriter, HijackedConnecti
       const std::string bytes = read_available(client);
       has_input = !bytes.empty();
       if (!has_input) herd.end_sending();
-      to_herd = unsent = rewriter.feed(bytes);
+      to_herd = unsent = opener_ ? bytes : rewriter.feed(bytes);
     }
   }
 }

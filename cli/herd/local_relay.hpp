@@ -11,11 +11,19 @@
 
 namespace dockherd::cli {
 
+/// Listens on 127.0.0.1. A `port` of 0 is replaced by the one that the system has chosen.
+Result<OwnedDescriptor> listen_on_loopback(std::uint16_t& port);
+
 /// Serves each connection on a thread of its own, until it is destroyed.
 class LocalRelay {
  public:
-  /// The host and the token in `rules` are taken from `herd`.
-  LocalRelay(const HerdClient& herd, OwnedDescriptor listener, RewriteRules rules = {});
+  /// Opens a connection through that host. Calls come from several threads, but never overlap.
+  using Opener = std::function<Result<void>(HijackedConnection&, const HerdAddress&)>;
+
+  /// Relays HTTP. With an `opener` it relays bytes unchanged. The host and the token in `rules` are
+  /// taken from `herd`.
+  LocalRelay(const HerdClient& herd, OwnedDescriptor listener, RewriteRules rules = {},
+             Opener opener = nullptr);
   ~LocalRelay();
   LocalRelay(const LocalRelay&) = delete;
   LocalRelay& operator=(const LocalRelay&) = delete;
@@ -28,6 +36,7 @@ class LocalRelay {
 
   const HerdTarget target_;
   RewriteRules rules_;
+  Opener opener_;
   OwnedDescriptor listener_;
   OwnedDescriptor stopped_, stopper_;  // Closing the second wakes all that poll the first.
   std::mutex connecting_;              // ssh may ask for a password.

@@ -1,6 +1,7 @@
 """Tokens travel only over the encrypted connection that the user has asked for, also when dockherd starts other programs."""
 
 import contextlib
+import json
 import pathlib
 import select
 import shlex
@@ -17,13 +18,14 @@ import pytest
 
 from certificates import Authority, openssl
 from docker_cli import Cli
-from herdlab import client
+from herdlab import client, until
 from swarming import IDLE
 from test_up import write
 from working import command_of
 from working_herd import TOKENS, working_herd
 
 RENEW = pathlib.Path(__file__).resolve().parents[2] / "packaging/renew-certificate"
+WORKSPACE = {"Image": "busybox", "Labels": {"dockherd.http.port": "80"}, "Cmd": ["sh", "-c", f"httpd -h /etc; echo hush >/tmp/workspace-token; {IDLE}"]}
 TLS_HANDSHAKE = b"\x16\x03"
 
 
@@ -59,7 +61,8 @@ def behind_tls(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Cli, 
     """The command runs with the test's authority in place of the system's, so it needs no --tls-ca."""
     home = tmp_path_factory.mktemp("credentials")
     files = Authority(home / "authority").issue(home / "server", "server", "127.0.0.1")
-    with working_herd(1) as herd, RecordingRelay(files, (herd.agents[0].address, herd.agents[0].port)) as relay:
+    with working_herd(2, templates=str(write(home / "templates", {"plain.json": json.dumps(WORKSPACE)}))) as herd, \
+            RecordingRelay(files, (herd.agents[0].address, herd.agents[0].port)) as relay:
         dockherd = command_of("root", herd, home)
         script = f'mount --bind {files}/ca.pem /etc/ssl/certs/ca-certificates.crt && exec {dockherd.program} "$@"'
         dockherd.program = write(home, {"trusting": f'#!/bin/sh\nexec unshare --mount sh -c {shlex.quote(script)} sh "$@"\n'}) / "trusting"
@@ -106,6 +109,32 @@ def test_the_port_of_the_web_ui_needs_its_key(behind_tls: tuple[Cli, RecordingRe
 
         assert [status(target) for target in ("/ui/", "/containers/json", "/ui/../containers/json")] == [200, 401, 401]
         assert status("/containers/json", url.rpartition("=")[2]) == 200
+        running.signal(signal.SIGINT)
+        assert running.wait() == 0
+
+
+def test_a_workspace_is_reached_through_the_encrypted_connection(behind_tls: tuple[Cli, RecordingRelay]) -> None:
+    dockherd, relay = behind_tls
+    dockherd("cluster", "create", "lab", "--image=busybox", "--workspace-template=plain", "--wait")
+    until(lambda: dockherd("exec", "lab/workspace-1", "cat", "/tmp/workspace-token"), 30)
+    with dockherd.begin("cluster", "open", "lab") as running:
+        url, before = urllib.parse.urlsplit(running.expect_lines(1)[0]), len(relay.recorded)
+        assert "root:" in client.request("127.0.0.1", url.port, "GET", f"/passwd?{url.query}", None, {"Host": url.netloc}).text
+        assert [each[:2] for each in relay.recorded[before:]] == [TLS_HANDSHAKE]
+
+
+@pytest.mark.parametrize("host", ["host1", "host2"])
+def test_a_forwarded_port_carries_any_bytes_in_both_directions(behind_tls: tuple[Cli, RecordingRelay], host: str) -> None:
+    dockherd, _ = behind_tls
+    server = dockherd("docker", "run", "-d", f"-econstraint:node=={host}", "busybox", "nc", "-ll", "-p", "7", "-e", "sh", "-c", "echo hello; wc -c").text
+    assert "accepts no connections on port 8" in dockherd("port-forward", server, "0:8", check=False).err
+    assert dockherd("port-forward", server, "70000", check=False).code == 2
+    with dockherd.begin("port-forward", server, "0:7") as running:
+        with socket.create_connection(("127.0.0.1", int(running.expect_lines(1)[0].partition(":")[2])), 30) as connection, connection.makefile() as answer:
+            assert answer.readline() == "hello\n"
+            connection.sendall(bytes(range(256)) * 20_000)
+            connection.shutdown(socket.SHUT_WR)
+            assert answer.read() == "5120000\n"
         running.signal(signal.SIGINT)
         assert running.wait() == 0
 

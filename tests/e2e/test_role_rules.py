@@ -32,7 +32,7 @@ LOWEST_ROLES = {
         GET:/images/*/json GET:/images/*/history GET:/images/*/attestations GET:/services/*/logs GET:/tasks/*/logs
         inspect-container list-templates inspect-job job-logs list-snapshots wait-volume""",
     "operator": """
-        POST:/auth GET:/images/search GET:/distribution/*/json POST:/images/create GET:/herd/exec
+        POST:/auth GET:/images/search GET:/distribution/*/json POST:/images/create GET:/herd/exec GET:/herd/port
         POST:/containers/create DELETE:/containers/* GET:/containers/*/export GET:/containers/*/attach/ws
         GET:/containers/*/archive HEAD:/containers/*/archive PUT:/containers/*/archive POST:/containers/*/copy
         POST:/containers/*/start POST:/containers/*/stop POST:/containers/*/restart POST:/containers/*/kill POST:/containers/*/pause
@@ -57,6 +57,7 @@ LOWEST_ROLES = {
 RULES = {call: role for role, calls in LOWEST_ROLES.items() for call in calls.split()}
 NOT_FOR_OPERATORS = {"GET:/system/volume-conflicts"}  # It names other users' volumes.
 WEBSOCKET = {"Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Version": "13", "Sec-WebSocket-Key": "A" * 22 + "=="}
+HEADERS = {"GET:/herd/exec": WEBSOCKET, "GET:/herd/port": {"Connection": "Upgrade", "Upgrade": "tcp"}}
 SHARED_KINDS = {"images", "distribution", "plugins", "nodes"}
 CREATING_ACTIONS = {"create-container", "create-raw-container", "run-job", "create-cluster", "up"}
 ACTIONS = json.loads((ROOT / "herd_api/openapi_actions.json").read_text())["actions"]
@@ -94,9 +95,11 @@ def request_for(call: str, names: dict[str, str]) -> Request:
     kind = path.split("/")[1]
     name = names.get(kind, "MISSING")  # No image can have that name, so no registry is asked.
     query = {"/events": "until=1", "/herd/events": "filters=wrong", "/images/create": "fromImage=MISSING", "/images/search": "limit=wrong",
-             "/herd/exec": "container=missing&cmd=true"}.get(path, "stream=0&stdout=1&path=/&name=other&version=1")
+             "/herd/exec": "container=missing&cmd=true", "/herd/port": f"container={names.get('containers', 'missing')}&port=80",
+             }.get(path, "stream=0&stdout=1&path=/&name=other&version=1")
     body = {"/auth": [], "/networks/*/connect": {"Container": name}, "/networks/*/disconnect": {"Container": name}}.get(path, {})
-    return Request(method, f"{path.replace('*', name)}?{query}", body if method == "POST" else None, "*" in path and kind not in SHARED_KINDS)
+    names_an_object = path == "/herd/port" or ("*" in path and kind not in SHARED_KINDS)
+    return Request(method, f"{path.replace('*', name)}?{query}", body if method == "POST" else None, names_an_object)
 
 
 def create_targets(swarm: Swarm) -> dict[str, str]:
@@ -142,7 +145,7 @@ def test_every_role_gets_what_its_rules_allow_and_nothing_else(tmp_path: pathlib
                 ask = herd.ask(user, at) if user else Asked(herd.agents[at], "")
                 for call in RULES:
                     request = request_for(call, {} if role == "admin" else names)
-                    reply = ask(request.method, request.target, request.body, **(WEBSOCKET if call == "GET:/herd/exec" else {}))
+                    reply = ask(request.method, request.target, request.body, **HEADERS.get(call, {}))
                     if violation := violation_of(role, call, request, reply):
                         violations.append(f"{role}: {call} {violation}: {reply.status} {reply.text[:150]}")
         assert not violations, "\n".join(dict.fromkeys(violations))

@@ -4,6 +4,7 @@
 #include "agent/controllers/clusters/cluster_setup.hpp"
 #include "agent/controllers/workloads/deletion.hpp"
 #include "agent/controllers/workloads/owners.hpp"
+#include "agent/ingress/served_container.hpp"
 #include "agent/runtime/transfers.hpp"
 #include "base/split.hpp"
 #include "docker_client/docker_requests.hpp"
@@ -127,10 +128,14 @@ asio::awaitable<Result<json>> open_workspace(Herd& herd, const Store& store, con
   const bool has_wildcard = !settings.acme.email.empty() && !settings.acme.dns_provider.empty();
   const bool is_secure =
       (!settings.web_certificates.empty() || has_wildcard) && cluster.domain != "localhost";
+  const std::string port =
+      text_at(cluster.services[workspace_service].container, {"Labels", web_port_label});
   const std::string path = "/?token=" + docker_client::url_encode(words.front());
   co_return json{{"url", (is_secure ? "https://" : "http://") + cluster.workspace_host() + path},
                  {"host", cluster.workspace_host()},
                  {"path", path},
+                 {"container", workspace->id},
+                 {"port", std::max<std::int64_t>(digits_of(port), 0)},
                  {"entry_port", settings.ingress_port + 1}};
 }
 

@@ -1,0 +1,62 @@
+// `dockherd port-forward`: leads a local port to a port of a container.
+#include <CLI/CLI.hpp>
+
+#include "base/split.hpp"
+#include "cli/commands/commands.hpp"
+#include "cli/containers/cluster_members.hpp"
+#include "cli/herd/forwarded_port.hpp"
+#include "cli/herd/herd_command.hpp"
+#include "cli/output/complaint.hpp"
+#include "cli/output/terminal.hpp"
+
+namespace dockherd::cli {
+
+namespace {
+
+class PortForwardCommand final : public HerdCommand {
+ protected:
+  void declare_own(CLI::App& app) override {
+    app.add_option("CONTAINER", name_, "a name, an id, or PROJECT/SERVICE")
+        ->required()
+        ->type_name("");
+    app.add_option("PORT", ports_, "[LOCAL:]PORT; a local port of 0 is any free one")
+        ->required()
+        ->type_name("");
+  }
+
+  int ask(HerdClient& herd) override {
+    const std::int64_t local =
+                           ports_.starts_with(':') ? 0 : digits_of(halves_of(ports_, ':').first),
+                       remote = digits_of(ports_.substr(ports_.find(':') + 1));
+    if (local < 0 || remote < 1 || std::max(local, remote) > 65'535)
+      return complain("PORT must be a TCP port such as 5432, or 15432:5432 with a local one",
+                      exit_code::usage);
+    if (const auto caller = herd.action(json{{"action", "whoami"}}); !caller)
+      return complain(caller.error());
+    // The name is resolved for each connection, as a deploy replaces a service's containers.
+    const LocalRelay::Opener opener = [&](HijackedConnection& connection, const HerdAddress& host) {
+      const std::string container = with_members_resolved(herd, {name_}).front();
+      return container_port_opener(herd.target(), container, static_cast<std::uint16_t>(remote))(
+          connection, host);
+    };
+    if (const auto opened = try_opener(herd, opener); !opened)
+      return complain(name_ + ": " + opened.error().message, exit_code::failed);
+    return forward_port(herd, static_cast<std::uint16_t>(local), opener,
+                        [&](const std::string& port) {
+                          print("127.0.0.1:" + port + "\n");
+                          remark("Forwarding to port " + std::to_string(remote) + " of " + name_ +
+                                 " until you press Ctrl-C.");
+                        });
+  }
+
+ private:
+  std::string name_, ports_;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_port_forward_command() {
+  return std::make_unique<PortForwardCommand>();
+}
+
+}  // namespace dockherd::cli
