@@ -10,12 +10,11 @@
 #include "agent/controllers/services/task_body.hpp"
 #include "agent/controllers/services/task_needs.hpp"
 #include "agent/controllers/services/task_secrets.hpp"
-#include "agent/controllers/services/task_socket.hpp"
 #include "agent/controllers/services/virtual_address.hpp"
 #include "agent/controllers/workloads/herd_networks.hpp"
 #include "agent/controllers/workloads/owners.hpp"
-#include "agent/ingress/route_options.hpp"
 #include "agent/runtime/volume_mounts.hpp"
+#include "agent/swarm/service_warnings.hpp"
 #include "base/contains.hpp"
 #include "base/object_text.hpp"
 #include "base/route_labels.hpp"
@@ -25,11 +24,9 @@
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/network_id.hpp"
 #include "engine_api/herd/owned_view.hpp"
-#include "engine_api/networks/borrowed_address.hpp"
 #include "engine_api/networks/herd_networks.hpp"
 #include "placement/create_rules.hpp"
 #include "placement/volume_home.hpp"
-#include "placement/volume_policy.hpp"
 
 namespace dockherd::agent {
 
@@ -50,42 +47,6 @@ bool was_used_unchecked(const Service& service, const trust::OwnedObject& object
   });
 }
 
-std::string socket_warning(const Herd& herd, const std::string& owner, const json& spec) {
-  const bool is_admins = herd.is_admins(owner);
-  json body{{"HostConfig", member_at(json_or_null(text_at(spec, {"Labels", container_extension})),
-                                     {"HostConfig"})}};
-  if (const json& mounts = member_at(spec, {"TaskTemplate", "ContainerSpec", "Mounts"});
-      mounts.is_array())
-    body["HostConfig"]["Mounts"] = mounts;
-  if (take_socket_mounts(body, "").empty() || (is_admins && !herd.settings.manager_socket.empty()))
-    return "";
-  return find_text(spec, "Name") +
-         " gets its host's own daemon by docker.sock, which knows no services and no other "
-         "hosts: " +
-         (is_admins ? "the agent runs without dockherd-manager.socket"
-                    : "the herd's socket is for admins");
-}
-
-std::vector<std::string> warnings_about(const Herd& herd, const std::string& owner,
-                                        const json& spec) {
-  auto labels = labels_in(member_at(spec, {"Labels"}));
-  labels.merge(labels_in(member_at(spec, {"TaskTemplate", "ContainerSpec", "Labels"})));
-  std::vector<std::string> warnings{socket_warning(herd, owner, spec)};
-  for (const std::string& warning :
-       {placement::misplaced_label_warning(labels), unused_option_warning(labels)}) {
-    if (!warning.empty()) warnings.push_back(find_text(spec, "Name") + ": " + warning);
-  }
-  for (const json& preference : member_at(spec, {"TaskTemplate", "Placement", "Preferences"})) {
-    if (const std::string key = text_at(preference, {"Spread", "SpreadDescriptor"});
-        !is_label_key(key))
-      warnings.push_back(
-          find_text(spec, "Name") + ": the placement preference " + quote_json(shortened(key, 80)) +
-          " is ignored: tasks are spread only over labels, such as node.labels.zone");
-  }
-  std::erase(warnings, "");
-  return warnings;
-}
-
 }  // namespace
 
 void RevisionBuilder::choose_address(const Service& service,
@@ -100,15 +61,11 @@ void RevisionBuilder::choose_address(const Service& service,
     taken.insert(held.address);
   std::string before;
   std::set<std::string> of_earlier;
-  const auto fixed_address_of = [&network](const TaskRevision& revision) {
-    const json container = extension_json(revision.service_labels, container_extension);
-    return engine_api::address_set_in(member_at(endpoints_in_create(container), {network.name}));
-  };
-  taken.insert(fixed_address_of(built.revision));
+  std::set<std::string> fixed{fixed_addresses_of(built.revision)[network.name]};
   for (const auto& [name, entry] : book_.all()) {
     for (const auto& [hash, revision] : entry.service->revisions) {
       if (revision.network_definitions.contains(network.name))
-        taken.insert(fixed_address_of(revision));
+        fixed.insert(fixed_addresses_of(revision)[network.name]);
       const auto address = revision.addresses.find(network.name);
       if (address == revision.addresses.end()) continue;
       taken.emplace(halves_of(address->second, '/').first);
@@ -118,7 +75,9 @@ void RevisionBuilder::choose_address(const Service& service,
     }
   }
   // Two that were created at once may have chosen the same. The first by name keeps it.
-  if (of_earlier.contains(before)) before.clear();
+  if (of_earlier.contains(before) || fixed.contains(before.substr(0, before.find('/'))))
+    before.clear();
+  taken.merge(fixed);
   const std::string address =
       span ? choose_virtual_address(*span, service.name, before, taken) : "";
   if (!address.empty()) {
@@ -311,13 +270,25 @@ asio::awaitable<Result<void>> RevisionBuilder::check_rights(Service service, Bui
                                          static_cast<std::uint32_t>(settings.replicas - before));
 }
 
+void RevisionBuilder::add_warnings(const Service& service, BuiltRevision& built) const {
+  const SocketAccess access{herd_.is_admins(service.owner), !herd_.settings.manager_socket.empty()};
+  std::vector<std::string> known;  // An update does not repeat these.
+  if (!service.revision.empty()) known = warnings_about(service.name, service.current(), access);
+  for (const std::string& warning : warnings_about(service.name, built.revision, access)) {
+    if (!contains(known, warning)) built.warnings.push_back(warning);
+  }
+  for (const auto& [network, address] : fixed_addresses_of(built.revision)) {
+    for (const auto& [name, entry] : book_.all()) {
+      if (name != service.name && has_virtual_address(*entry.service, network, address))
+        built.warnings.push_back(fmt::format(
+            "{0} cannot start while {1} is the virtual IP of {2}. Updating {2} frees that address",
+            service.name, address, name));
+    }
+  }
+}
+
 asio::awaitable<Result<BuiltRevision>> RevisionBuilder::build(Service service, json spec) {
   BuiltRevision built;
-  built.warnings = warnings_about(herd_, service.owner, spec);
-  // An update repeats no warning.
-  const std::vector<std::string> known = warnings_about(herd_, service.owner, service.spec);
-  std::erase_if(built.warnings,
-                [&known](const std::string& each) { return contains(known, each); });
   auto ports = choose_ports(service, spec);
   if (!ports) co_return ports.error();
   built.spec = std::move(spec);
@@ -336,6 +307,7 @@ asio::awaitable<Result<BuiltRevision>> RevisionBuilder::build(Service service, j
   co_await find_shared_volumes(revision);
   if (auto checked = co_await check_rights(service, built); !checked) co_return checked.error();
   if (auto checked = check_container_name(service, revision); !checked) co_return checked.error();
+  add_warnings(service, built);
   if (revision.networks.empty() && !networks_of(revision).empty()) {
     const auto provided =
         co_await provide_network(daemons_.api(), ingress_network_of(service.owner), service.owner);

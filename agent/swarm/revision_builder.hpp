@@ -44,6 +44,7 @@ class RevisionBuilder {
   void fill_file_ids(const std::string& owner, json& container) const;
   Result<void> check_container_name(const Service& service, const TaskRevision& revision);
   asio::awaitable<void> find_shared_volumes(TaskRevision& revision);
+  void add_warnings(const Service& service, BuiltRevision& built) const;
   Result<void> find_files(TaskRevision& revision) const;
   Result<json> choose_ports(const Service& service, const json& spec) const;
   asio::awaitable<Result<void>> check_foreign_objects(const Service& service, BuiltRevision& built,

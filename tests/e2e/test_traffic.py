@@ -1,5 +1,6 @@
 """Which container a name leads to, and which address that container sees."""
 
+import json
 import pathlib
 import socket
 from collections.abc import Iterator
@@ -77,6 +78,23 @@ def test_a_virtual_ip_keeps_the_callers_address(pair: Swarm) -> None:
     for caller, member in callers.items():
         seen = until(lambda caller=caller: pair.docker("exec", caller, "/usr/bin/python3", "-c", CLIENT, virtual).lines, 30)
         assert set(seen) == {pair.docker("inspect", "-f", "{{.NetworkSettings.Networks.shared.%s}}" % member, caller).text}
+
+
+def test_a_virtual_ip_gives_way_to_a_fixed_address(pair: Swarm) -> None:
+    pair.create("first", "--network=shared")
+    address = pair.get("/services/first")["Endpoint"]["VirtualIPs"][0]["Addr"].partition("/")[0]
+    container = {"NetworkingConfig": {"EndpointsConfig": {"shared": {"IPAMConfig": {"IPv4Address": address}}}}}
+    said = pair.docker("service", "create", "-d", "--no-resolve-image", "--name=fixed", "--network=shared",
+                       f"-l=dockherd.service.container={json.dumps(container)}", "busybox", "sh", "-c", IDLE)
+    assert "Updating first frees that address" in said.err
+    pair.update("first", "--force")
+    assert f"{address}/" in pair.shell(pair.runs_on("fixed", "*")[0], "ip -4 address")
+
+
+def test_a_port_of_a_service_with_only_internal_networks_gets_a_warning(pair: Swarm) -> None:
+    create = ["service", "create", "-d", "--no-resolve-image", "--replicas=0", "-p=25", "--network=private"]
+    assert "its own subnet" in pair.docker(*create, "busybox").err
+    assert pair.docker(*create, "--network=shared", "busybox").err == ""
 
 
 def test_outside_clients_never_come_from_the_subnet(pair: Swarm) -> None:

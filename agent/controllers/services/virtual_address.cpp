@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agent/controllers/services/service_extensions.hpp"
 #include "base/fnv1a.hpp"
 #include "base/json_path.hpp"
 #include "base/split.hpp"
@@ -41,6 +42,23 @@ std::string choose_virtual_address(const engine_api::NetworkSpan& span, const st
       return address.append(suffix);
   }
   return "";
+}
+
+std::map<std::string, std::string> fixed_addresses_of(const TaskRevision& revision) {
+  std::map<std::string, std::string> addresses;
+  const json container = extension_json(revision.service_labels, container_extension);
+  for (const auto& [network, endpoint] : endpoints_in_create(container).items()) {
+    if (std::string address = engine_api::address_set_in(endpoint); !address.empty())
+      addresses[network] = std::move(address);
+  }
+  return addresses;
+}
+
+bool has_virtual_address(const Service& service, const std::string& network,
+                         const std::string& address) {
+  const auto& addresses = service.current().addresses;
+  return !service.is_removed && addresses.contains(network) &&
+         addresses.at(network).starts_with(address + "/");
 }
 
 }  // namespace dockherd::agent

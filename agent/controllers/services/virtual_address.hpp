@@ -4,6 +4,7 @@
 #include <set>
 #include <string>
 
+#include "agent/controllers/services/service.hpp"
 #include "engine_api/networks/network_span.hpp"
 
 namespace dockherd::agent {
@@ -14,5 +15,11 @@ namespace dockherd::agent {
 /// different services mostly get different ones.
 std::string choose_virtual_address(const engine_api::NetworkSpan& span, const std::string& service,
                                    const std::string& before, const std::set<std::string>& taken);
+
+/// The IPv4 addresses that the user has set, by network.
+std::map<std::string, std::string> fixed_addresses_of(const TaskRevision& revision);
+
+bool has_virtual_address(const Service& service, const std::string& network,
+                         const std::string& address);
 
 }  // namespace dockherd::agent

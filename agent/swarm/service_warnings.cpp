@@ -1,0 +1,62 @@
+#include "agent/swarm/service_warnings.hpp"
+
+#include "agent/controllers/services/constraints.hpp"
+#include "agent/controllers/services/task_body.hpp"
+#include "agent/controllers/services/task_socket.hpp"
+#include "agent/ingress/route_options.hpp"
+#include "base/text.hpp"
+#include "placement/volume_policy.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+std::string socket_warning(const TaskRevision& revision, SocketAccess access) {
+  json body = mounts_body_of(revision);
+  if (json& mounts = body["HostConfig"]["Mounts"]; mounts.is_null()) mounts = json::array();
+  if (take_socket_mounts(body, "").empty() || (access.is_admins && access.has_manager_socket))
+    return "";
+  return std::string(
+             " gets its host's own daemon by docker.sock, which knows no services and no other "
+             "hosts: ") +
+         (access.is_admins ? "the agent runs without dockherd-manager.socket"
+                           : "the herd's socket is for admins");
+}
+
+/// Without a default route, a task can only answer addresses of its own subnet.
+std::string internal_networks_warning(const TaskRevision& revision) {
+  const auto is_internal = [](const auto& network) {
+    return member_at(network.second, {"Internal"}) == true;
+  };
+  if (revision.network_definitions.empty() ||
+      !std::ranges::all_of(revision.network_definitions, is_internal) ||
+      std::none_of(revision.ports.begin(), revision.ports.end(), is_ingress_port))
+    return "";
+  return "all its networks are internal, so clients of its published ports appear to come from its "
+         "own subnet. Add a network that is not internal";
+}
+
+}  // namespace
+
+std::vector<std::string> warnings_about(const std::string& name, const TaskRevision& revision,
+                                        SocketAccess access) {
+  auto labels = revision.service_labels;
+  labels.merge(labels_in(member_at(revision.container(), {"Labels"})));
+  std::vector<std::string> warnings{placement::misplaced_label_warning(labels),
+                                    unused_option_warning(labels),
+                                    internal_networks_warning(revision)};
+  for (const json& preference : member_at(revision.task, {"Placement", "Preferences"})) {
+    if (const std::string key = text_at(preference, {"Spread", "SpreadDescriptor"});
+        !is_label_key(key))
+      warnings.push_back(
+          "the placement preference " + quote_json(shortened(key, 80)) +
+          " is ignored: tasks are spread only over labels, such as node.labels.zone");
+  }
+  std::erase(warnings, "");
+  for (std::string& warning : warnings) warning.insert(0, name + ": ");
+  if (const std::string warning = socket_warning(revision, access); !warning.empty())
+    warnings.push_back(name + warning);
+  return warnings;
+}
+
+}  // namespace dockherd::agent
