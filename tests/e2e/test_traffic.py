@@ -1,5 +1,6 @@
 """Which container a name leads to, and which address that container sees."""
 
+import ipaddress
 import json
 import pathlib
 import socket
@@ -117,6 +118,25 @@ def test_outside_clients_never_come_from_the_subnet(pair: Swarm) -> None:
     pair.update("mail", "--constraint-rm=node.hostname==host1", "--replicas=2")
     for host in pair.hosts:
         until(lambda host=host: {seen_through(host, 2525) for _ in range(30)} == {here, UNKNOWN_CLIENT}, 30, what="both tasks get clients")
+
+
+@pytest.mark.long  # The two tests of callers' and clients' addresses have the defaults.
+def test_a_service_and_a_host_can_go_back_to_gateways(pair: Swarm, monkeypatch: pytest.MonkeyPatch) -> None:
+    first, second = pair.hosts
+    subnet = ipaddress.ip_network(pair.get("/networks/shared")["IPAM"]["Config"][0]["Subnet"])
+    try:
+        with monkeypatch.context() as patch:
+            patch.setitem(second.environment, "DOCKHERD_BRIDGE_NETFILTER", "off")
+            second.start_net(second.net_program)
+        serve(pair, "mail", "-p=2525:25", "-l=dockherd.client-address=gateway")
+        for host in (first, second):
+            assert ipaddress.ip_address(until(lambda host=host: seen_through(host, 2525), 30)) in subnet
+        caller = pair.docker("run", "-d", "-l=plain", *on(second), "--network=shared", *machines_programs(second), "busybox", "sleep", "600").text
+        virtual = pair.get("/services/mail")["Endpoint"]["VirtualIPs"][0]["Addr"].partition("/")[0]
+        seen = until(lambda: pair.docker("exec", caller, "/usr/bin/python3", "-c", CLIENT, virtual).lines, 30)
+        assert set(seen) == {pair.docker("inspect", "-f", "{{.NetworkSettings.Networks.shared.Gateway}}", caller).text}
+    finally:
+        second.start_net(second.net_program)
 
 
 @pytest.mark.long  # test_service_faults.py has the replacement of such a host's tasks.

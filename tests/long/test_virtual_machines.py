@@ -2,6 +2,7 @@
 Run it on a machine that has nothing else to do."""
 
 import dataclasses
+import re
 from collections.abc import Iterator
 
 import pytest
@@ -63,6 +64,17 @@ def test_the_herd_works_by_the_kernels_wireguard_and_with_cgroup_v2(site: Site) 
     assert site.second.run("docker exec client /bin/busybox cat /sys/fs/cgroup/memory.max").stdout == f"{64 << 20}\n"
 
 
+def test_a_service_sees_the_addresses_of_its_callers_and_clients(site: Site) -> None:
+    site.first.run(f"{HERD} swarm init && {HERD} service create -d --no-resolve-image --init --name logging --network shop -p 9091:80 "
+                   "--constraint node.hostname==vm2 busybox /bin/busybox httpd -vf -h /")
+    until(lambda: site.second.run("docker exec client /bin/busybox timeout 20 /bin/busybox wget -qO- http://logging/", check=False).stdout, 300, interval=2)
+    for machine in (site.first, site.second):
+        until(lambda machine=machine: site.laptop.run("curl", "-sm", "10", f"http://{machine.address}:9091/", check=False).stdout, 300, interval=2)
+    caller = site.second.run("docker inspect -f '{{.NetworkSettings.Networks.shop.IPAddress}}' client").stdout.strip()
+    log = site.first.run(f"{HERD} service logs --raw logging 2>&1; {HERD} service rm logging").stdout
+    assert set(re.findall(r"\d+\.\d+\.\d+\.\d+", log)) == {caller, "10.99.0.1", "192.0.0.8"}
+
+
 def test_names_and_ports_outlive_the_agent_and_a_reload_of_firewalld(site: Site) -> None:
     site.second.run("systemctl stop dockherd.socket dockherd.service && firewall-cmd --reload")
     try:
@@ -79,3 +91,11 @@ def test_all_is_back_after_a_boot(site: Site) -> None:
     site.wait_until_served()
     said = site.dockherd("doctor", check=False)
     assert "every host sees all others" in said and "problem" not in said, said
+
+
+def test_bridge_netfilter_is_loaded_without_filtering_other_bridges(site: Site) -> None:
+    """The machine has an old Docker, so a script gives the version of a new one."""
+    site.first.run("mkdir new && printf '#!/bin/sh\\necho Docker version 28.0.1, build 1' >new/dockerd && chmod +x new/dockerd")
+    for path, expected in (("$PWD/new:$PATH", "0"), ("$PATH", "1")):
+        loading = f"rmmod br_netfilter && PATH={path} $(dpkg -L dockherd | grep load-bridge-netfilter)"
+        assert site.first.run(f"{loading} && sysctl -n net.bridge.bridge-nf-call-iptables").stdout.strip() == expected
