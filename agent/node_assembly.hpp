@@ -186,8 +186,8 @@ struct NodeAssembly {
                     primaries, volume_groups, replicator, own_containers, restic};
 
   // The JSON actions, by HTTP and by the bus.
-  WorkloadService workloads{herd,      store,    helpers,      book,           jobs,
-                            task_host, clusters, cluster_host, member_replacer};
+  WorkloadService workloads{herd, store,     daemons,  helpers,      book,
+                            jobs, task_host, clusters, cluster_host, member_replacer};
   MoveService moves{herd, daemons, own_containers, mover, updates, host_switch, workloads};
   HostService hosts{herd, store, executor, moves};
   RouteService routes{herd, ingress, certificates, certificate_controller};

@@ -1,7 +1,9 @@
 #include "agent/api/workload_service.hpp"
 
+#include "agent/claims/user_rules.hpp"
 #include "agent/controllers/jobs/job_files.hpp"
 #include "agent/controllers/workloads/fields.hpp"
+#include "agent/controllers/workloads/used_objects.hpp"
 #include "agent/store/agent_steps.hpp"
 
 namespace dockherd::agent {
@@ -15,12 +17,13 @@ Error bad_step(Error malformed) {
 
 }  // namespace
 
-WorkloadService::WorkloadService(Herd& herd, Store& store, const HelperContainers& helpers,
-                                 JobBook& book, JobActions& jobs, TaskHost& task_host,
-                                 ClusterActions& clusters, ClusterHost& cluster_host,
-                                 MemberReplacer& replacer)
+WorkloadService::WorkloadService(Herd& herd, Store& store, const Daemons& daemons,
+                                 const HelperContainers& helpers, JobBook& book, JobActions& jobs,
+                                 TaskHost& task_host, ClusterActions& clusters,
+                                 ClusterHost& cluster_host, MemberReplacer& replacer)
     : herd_(herd),
       store_(store),
+      daemons_(daemons),
       helpers_(helpers),
       book_(book),
       jobs_(jobs),
@@ -121,6 +124,28 @@ std::vector<WorkloadData> WorkloadService::data_here() {
   return data;
 }
 
+/// As with `docker run`, an admin is warned of each operator's object that a job or a cluster uses.
+asio::awaitable<std::set<std::string>> WorkloadService::warnings_about_owners(bool is_job,
+                                                                              std::string name) {
+  std::vector<json> bodies;
+  if (is_job) {
+    if (const auto job = store_.read<Job>(jobs_prefix + name)) bodies.push_back(job->container);
+  } else if (const auto cluster = store_.read<Cluster>(clusters_prefix + name)) {
+    for (const auto& service : cluster->services) bodies.push_back(service.second.container);
+  }
+  std::set<std::string> warnings;
+  for (const json& body : bodies) {
+    const std::vector<trust::OwnedObject> objects = co_await objects_used_by(herd_, daemons_, body);
+    for (const trust::OwnedObject& object : objects) {
+      if (auto may =
+              trust::check_use(users_of(herd_), labels_in(member_at(body, {"Labels"})), object);
+          !may)
+        warnings.insert(may.error().message);
+    }
+  }
+  co_return warnings;
+}
+
 asio::awaitable<Result<json>> WorkloadService::serve(WorkloadAction action,
                                                      trust::Principal caller) {
   if (action.operation == "work") {
@@ -128,9 +153,17 @@ asio::awaitable<Result<json>> WorkloadService::serve(WorkloadAction action,
     co_return co_await take_step(find_text(action.fields, "step"), std::move(body));
   }
   co_await herd_.clock.sleep_until(herd_.started + records_known_after);
-  if (action.operation.find("job") != std::string::npos)
-    co_return co_await jobs_.serve(std::move(action), std::move(caller));
-  co_return co_await clusters_.serve(std::move(action), std::move(caller));
+  const std::string operation = action.operation, name = find_text(action.fields, "name");
+  const bool is_job = operation.find("job") != std::string::npos;
+  auto serving =
+      is_job ? jobs_.serve(std::move(action), caller) : clusters_.serve(std::move(action), caller);
+  auto answer = co_await std::move(serving);
+  if (answer && caller.is_admin() && users_of(herd_).in_use() &&
+      (operation == "run-job" || operation == "create-cluster" || operation == "up")) {
+    const auto warnings = co_await warnings_about_owners(is_job, full_name(name, caller.name));
+    if (!warnings.empty()) (*answer)["warnings"] = warnings;
+  }
+  co_return answer;
 }
 
 }  // namespace dockherd::agent

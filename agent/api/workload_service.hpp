@@ -12,8 +12,8 @@ namespace dockherd::agent {
 
 class WorkloadService {
  public:
-  WorkloadService(Herd& herd, Store& store, const HelperContainers& helpers, JobBook& book,
-                  JobActions& jobs, TaskHost& task_host, ClusterActions& clusters,
+  WorkloadService(Herd& herd, Store& store, const Daemons& daemons, const HelperContainers& helpers,
+                  JobBook& book, JobActions& jobs, TaskHost& task_host, ClusterActions& clusters,
                   ClusterHost& cluster_host, MemberReplacer& replacer);
 
   asio::awaitable<Result<json>> serve(WorkloadAction action, trust::Principal caller);
@@ -25,10 +25,12 @@ class WorkloadService {
  private:
   asio::awaitable<Result<json>> take_step(std::string step, json body);
   asio::awaitable<Result<json>> take_step_on_body(std::string step, json body);
+  asio::awaitable<std::set<std::string>> warnings_about_owners(bool is_job, std::string name);
   bool forget(const std::string& host);
 
   Herd& herd_;
   Store& store_;
+  const Daemons& daemons_;
   const HelperContainers& helpers_;
   JobBook& book_;
   JobActions& jobs_;

@@ -13,6 +13,7 @@
 #include "agent/controllers/services/virtual_address.hpp"
 #include "agent/controllers/workloads/herd_networks.hpp"
 #include "agent/controllers/workloads/owners.hpp"
+#include "agent/controllers/workloads/used_objects.hpp"
 #include "agent/runtime/volume_mounts.hpp"
 #include "agent/swarm/service_warnings.hpp"
 #include "base/contains.hpp"
@@ -31,8 +32,6 @@
 namespace dockherd::agent {
 
 namespace {
-
-constexpr std::chrono::seconds volume_owners_timeout{2};
 
 /// A service of an earlier release can still be updated and rolled back with the objects it has.
 bool was_used_unchecked(const Service& service, const trust::OwnedObject& object) {
@@ -195,23 +194,16 @@ Result<json> RevisionBuilder::choose_ports(const Service& service, const json& s
 /// `body` is that of a task. Its host checks again, as a volume may be created in between.
 asio::awaitable<Result<void>> RevisionBuilder::check_foreign_objects(const Service& service,
                                                                      BuiltRevision& built,
-                                                                     const json& body) {
+                                                                     json body) {
   const trust::UserBook& users = users_of(herd_);
   if (!users.in_use() || !users.is_admins(built.revision.owner)) co_return Result<void>();
-  std::vector<trust::OwnedObject> objects = built.networks;
-  objects.push_back(trust::image_object(users, find_text(body, "Image")));
+  body["HostConfig"].erase("NetworkMode");  // The networks' owners are known already.
+  std::vector<trust::OwnedObject> objects = co_await objects_used_by(herd_, daemons_, body);
+  objects.insert(objects.begin(), built.networks.begin(), built.networks.end());
   for (const auto& [key, version] : built.revision.files) {
     const auto [kind, name] = halves_of(key, '/');
     if (const Store::Version record = store_.find(key))
       objects.push_back({std::string(kind), std::string(name), find_text(record->body, "owner")});
-  }
-  const VolumeMounts volumes = volume_mounts_in(body);
-  const TimePoint deadline = herd_.clock.now() + volume_owners_timeout;
-  for (const auto& mount : volumes) {
-    engine_api::NodeCall call("GET", "/volumes/" + docker_client::url_encode(mount.first));
-    const auto answers = co_await engine_api::call_all(daemons_.api(), std::move(call), deadline);
-    for (const engine_api::HostAnswer& answer : answers)
-      objects.push_back({"volume", mount.first, engine_api::owner_of(answer.body)});
   }
   const trust::ObjectLabels labels = labels_in(member_at(body, {"Labels"}));
   for (const trust::OwnedObject& object : objects) {

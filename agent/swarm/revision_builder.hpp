@@ -48,7 +48,7 @@ class RevisionBuilder {
   Result<void> find_files(TaskRevision& revision) const;
   Result<json> choose_ports(const Service& service, const json& spec) const;
   asio::awaitable<Result<void>> check_foreign_objects(const Service& service, BuiltRevision& built,
-                                                      const json& body);
+                                                      json body);
   asio::awaitable<Result<void>> check_rights(Service service, BuiltRevision& built);
 
   Herd& herd_;

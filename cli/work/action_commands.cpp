@@ -104,6 +104,8 @@ int ActionCommands::ask(HerdClient& herd) {
 
 int ActionCommands::send(HerdClient& herd) {
   const auto answer = carry_out(herd);
+  if (answer && (request_["action"] == "run-job" || request_["action"] == "create-cluster"))
+    print_warnings(*answer);
   return answer ? show_(herd, *answer) : complain_of_work(answer.error());
 }
 
@@ -139,6 +141,13 @@ int follow(HerdClient& herd, const json& question,
 std::string from_now(double time) {
   const std::int64_t ahead = static_cast<std::int64_t>(time) - now_nano() / 1'000'000'000;
   return time == 0 ? "" : ahead > 0 ? "in " + duration_text(ahead) : duration_text(-ahead) + " ago";
+}
+
+void print_warnings(const json& answer) {
+  for (const char* field : {"warnings", "Warnings"}) {
+    for (const std::string& warning : strings_in(member(answer, field)))
+      remark("warning: " + warning);
+  }
 }
 
 }  // namespace dockherd::cli

@@ -63,4 +63,7 @@ int follow(HerdClient& herd, const json& question,
 /// "in 7h59m", "3m ago"; empty for 0.
 std::string from_now(double time);
 
+/// Prints the warnings in the answer to a new job, cluster or service.
+void print_warnings(const json& answer);
+
 }  // namespace dockherd::cli

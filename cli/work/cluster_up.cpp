@@ -5,6 +5,7 @@
 #include "base/split.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
+#include "cli/work/action_commands.hpp"
 #include "cli/work/compose_file.hpp"
 #include "cli/work/share_upload.hpp"
 
@@ -82,6 +83,7 @@ int bring_up_cluster(HerdClient& herd, ClusterFile file, const ClusterWait& wait
   }
   const auto answer = herd.action(up);
   if (!answer) return complain(Error(answer.error()).at_field(""));
+  print_warnings(*answer);
   remark_on_new(cluster_in(*answer));
   const int code = wait.tell(herd, *answer);
   for (const auto& [service, settings] : member(file.body, "services").items()) {

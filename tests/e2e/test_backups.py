@@ -89,6 +89,13 @@ def test_a_restore_stops_and_starts_the_containers(standbys: Standbys, tmp_path:
 
 
 @pytest.mark.long  # The first test has backup and restore.
+def test_an_admins_snapshot_is_not_restored_into_an_operators_volume(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+    back_up_and_stop(standbys, tmp_path / "repository")
+    standbys.docker("volume", "create", "--label=dockherd.owner=bob", "host1/copy")
+    assert "belongs to the operator bob" in standbys.dockherd("volume", "restore", "-y", "db", "--as", "copy", check=False).err
+
+
+@pytest.mark.long  # The first test has backup and restore.
 def test_a_backup_waits_for_one_that_is_under_way(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
     give_repository(standbys, tmp_path / "repository")
     standbys.write("db", **{"dockherd.standby": "0"})

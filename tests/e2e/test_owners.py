@@ -52,6 +52,8 @@ def test_an_admin_uses_an_operators_objects_on_purpose(pair: Swarm) -> None:
         assert said.code != 0 and "belongs to the operator" in said.err, said
     assert "belongs to the operator" in root("create", "-v=notes:/notes", "busybox").err
     assert root("create", "-v=notes:/notes", "-l=dockherd.trust=bob", "busybox").err == ""
+    for command in (["job", "run", "reading"], ["cluster", "create", "reading"]):
+        assert "belongs to the operator bob" in pair.dockherd()(*command, "--image=busybox", "-v", "notes:/notes").err
     pair.update("worker", "--env-add=A=1")
     assert bob("service", "inspect", "-f", "{{.Spec.TaskTemplate.ContainerSpec.Env}} {{.Spec.Labels}}", "worker").text == "[A=1] map[]"
 
