@@ -45,6 +45,7 @@ asio::awaitable<Result<SwarmAnswer>> BackupCalls::restore(json item) {
     create.caller = principal_of(herd_, owner);
     create.registry_auth = *data;
     SwarmCall call(std::move(create));
+    call.predates_owner_checks = member_at(item, {"checks_owners"}) != true;
     co_return co_await services_.serve(std::move(call));
   }
   std::string home = find_text(item, "host");

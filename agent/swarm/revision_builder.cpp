@@ -209,7 +209,7 @@ asio::awaitable<Result<void>> RevisionBuilder::check_foreign_objects(const Servi
   for (const trust::OwnedObject& object : objects) {
     auto may = trust::check_use(users, labels, object);
     if (may) continue;
-    if (!was_used_unchecked(service, object)) co_return may;
+    if (!built.predates_owner_checks && !was_used_unchecked(service, object)) co_return may;
     built.revision.checks_owners = false;
     if (!contains(built.warnings, may.error().message))
       built.warnings.push_back(may.error().message);
@@ -279,8 +279,10 @@ void RevisionBuilder::add_warnings(const Service& service, BuiltRevision& built)
   }
 }
 
-asio::awaitable<Result<BuiltRevision>> RevisionBuilder::build(Service service, json spec) {
+asio::awaitable<Result<BuiltRevision>> RevisionBuilder::build(Service service, json spec,
+                                                              bool predates_owner_checks) {
   BuiltRevision built;
+  built.predates_owner_checks = predates_owner_checks;
   auto ports = choose_ports(service, spec);
   if (!ports) co_return ports.error();
   built.spec = std::move(spec);

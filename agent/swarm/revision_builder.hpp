@@ -19,6 +19,7 @@ struct BuiltRevision {
   TaskRevision revision;
   std::vector<std::string> warnings;
   std::vector<trust::OwnedObject> networks;
+  bool predates_owner_checks = false;  ///< See SwarmCall.
 };
 
 class RevisionBuilder {
@@ -35,7 +36,8 @@ class RevisionBuilder {
 
   /// `service` is as it was before; a new one has its id, name and owner. `spec` has passed
   /// read_service_spec(). Also creates the network that its published ports may need.
-  asio::awaitable<Result<BuiltRevision>> build(Service service, json spec);
+  asio::awaitable<Result<BuiltRevision>> build(Service service, json spec,
+                                               bool predates_owner_checks = false);
 
  private:
   asio::awaitable<Result<void>> find_networks(const Service& service, BuiltRevision& built);

@@ -95,7 +95,7 @@ asio::awaitable<Result<SwarmAnswer>> ServiceWriter::create(SwarmCall call) {
     co_return taken;
   if (auto may = may_create_record(herd_, store_, services_prefix + fresh.name); !may)
     co_return may.error();
-  auto built = co_await builder_.build(fresh, *std::move(spec));
+  auto built = co_await builder_.build(fresh, *std::move(spec), call.predates_owner_checks);
   if (!built) co_return built.error();
   fresh.sealed = sealed_credentials(call, built->warnings);
   fresh.registry = registry_of(find_text(built->revision.container(), "Image"));

@@ -28,6 +28,9 @@ struct SwarmCall : engine_api::SwarmRequest {
   Result<void> check_version(std::int64_t index) const;
 
   std::string kind, name, action;
+  /// For a restored service of an earlier release, which keeps using operators' objects with a
+  /// warning.
+  bool predates_owner_checks = false;
 };
 
 /// Takes the variables out of a service, a task, or a list of them.

@@ -13,6 +13,7 @@
 #include "cli/output/json_access.hpp"
 #include "cli/output/terminal.hpp"
 #include "cli/projects/project_changes.hpp"
+#include "cli/work/action_commands.hpp"
 #include "cli/work/work_commands.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/swarm_port.hpp"
@@ -156,6 +157,7 @@ class RestoreCommand final : public HerdCommand {
         const std::string seeded = text_at(item, {"body", "labels", seeded_volume_label});
         if (kind_of_item(key) != kind || (!seeded.empty() && !volumes_.contains(seeded))) continue;
         const auto done = restore(herd, std::move(item));
+        if (done) print_warnings(*done);
         if (done || done.error().message.find("already exists") != std::string::npos) {
           print(printable(key) + (done ? ": restored\n" : ": is there, and stays as it is\n"));
         } else if (code = complain(about(key, done.error())); code >= exit_code::no_herd) {

@@ -58,6 +58,16 @@ def test_an_admin_uses_an_operators_objects_on_purpose(pair: Swarm) -> None:
     assert bob("service", "inspect", "-f", "{{.Spec.TaskTemplate.ContainerSpec.Env}} {{.Spec.Labels}}", "worker").text == "[A=1] map[]"
 
 
+def test_only_an_earlier_releases_backup_is_restored_onto_an_operators_volume(pair: Swarm) -> None:
+    pair.docker(*CREATE, "--name=saved", "--mount=src=later,dst=/later", "busybox")
+    item = pair.get("/swarm/backup?key=service/saved")
+    pair.docker("service", "rm", "saved")
+    pair.docker_of("bob")("volume", "create", "later")
+    assert "belongs to the operator" in pair.herd.ask("root")("POST", "/swarm/backup", item).json["message"]
+    del item["checks_owners"]
+    assert "belongs to the operator" in pair.herd.ask("root")("POST", "/swarm/backup", item).json["Warnings"][0]
+
+
 def test_a_removed_admins_project_keeps_running_and_belongs_to_the_others(pair: Swarm, tmp_path: pathlib.Path) -> None:
     root, alice = pair.dockherd(), pair.dockherd()
     alice.environment["DOCKHERD_TOKEN"] = root("user", "add", "alice", "--role=admin").text
