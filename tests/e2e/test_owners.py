@@ -82,6 +82,8 @@ services:
     deploy: {{update_config: {{monitor: 1s}}}}
 secrets: {{word: {{file: word}}}}"""})
     alice("up", shop)
+    alice("cluster", "create", "lab", "--image=busybox", "--share=/files", "--wait")
+    alice("exec", "lab/node-1", "touch", "/files/hers")
     until(lambda: serves(pair, 80), 30)
     assert "service shop_web" in root("user", "set", "alice", "--role=operator", check=False).err
     assert "(admin)" in alice("whoami").out
@@ -89,6 +91,7 @@ secrets: {{word: {{file: word}}}}"""})
     assert all(text in said for text in ("belong to the admins", "service shop_web", "secret shop_word", "network shop_default")), said
     assert "alice2 (operator)" in alice("whoami").out and alice("ps", "-q").lines == []
     assert "objects of the admins" in root("user", "add", "alice", "--role=operator", check=False).err
+    root("job", "run", "inherited", "--cluster=lab.alice", "--wait", "--", "cat", "/files/hers")
     (before,) = pair.tasks("shop_web")
     root("up", write(shop, {"word": "2"}))
     until(lambda: before["ID"] not in [task["ID"] for task in pair.tasks("shop_web")], 60)

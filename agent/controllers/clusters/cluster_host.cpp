@@ -5,6 +5,7 @@
 #include "agent/controllers/clusters/shared_files.hpp"
 #include "agent/controllers/workloads/helper_containers.hpp"
 #include "agent/controllers/workloads/herd_networks.hpp"
+#include "agent/controllers/workloads/owners.hpp"
 #include "agent/runtime/own_containers.hpp"
 #include "agent/store/agent_steps.hpp"
 #include "base/move_names.hpp"
@@ -49,11 +50,12 @@ ClusterHost::ClusterHost(Herd& herd, const Store& store, const Daemons& daemons,
 std::map<std::string, WorkloadContainer> ClusterHost::containers_of(const Cluster& cluster) const {
   std::map<std::string, WorkloadContainer> own;
   for (const auto& [id, each] : containers_.all()) {
-    if (each.label(cluster_label) != cluster.name ||
-        each.label(trust::owner_label) != cluster.owner)
-      continue;
-    if (!node_name(cluster, each).empty() || is_task(each.name, each.label(task_label)) ||
-        is_leaving(each.name, id) || serves_a_move(each.name, each.label(move_label)))
+    if (each.label(cluster_label) != cluster.name) continue;
+    const std::string owner(each.label(trust::owner_label));
+    const bool is_job = is_task(each.name, each.label(task_label));
+    if (is_job ? !is_same_owner(herd_, owner, cluster.owner) : owner != cluster.owner) continue;
+    if (!node_name(cluster, each).empty() || is_job || is_leaving(each.name, id) ||
+        serves_a_move(each.name, each.label(move_label)))
       own.emplace(id, each);
   }
   return own;
@@ -66,7 +68,7 @@ asio::awaitable<Result<void>> ClusterHost::provide_for(const json& body, TimePoi
   auto cluster = store_.read<Cluster>(clusters_prefix + name);
   if (!cluster) co_return cluster.error();
   if (cluster->id.empty() || cluster->deleted != 0 ||
-      text_at(body, {"Labels", trust::owner_label}) != cluster->owner)
+      !is_same_owner(herd_, text_at(body, {"Labels", trust::owner_label}), cluster->owner))
     co_return Error(errc::not_found, "it knows no cluster " + name);
   co_return co_await provide(std::move(*cluster), deadline);
 }

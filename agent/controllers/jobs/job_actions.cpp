@@ -102,8 +102,8 @@ Result<Job> JobActions::read_request(Fields& fields, const trust::Principal& cal
     auto read = body_of<Cluster>(**record);
     if (!read) return read.error();
     cluster = std::move(*read);
-    fields.expect(cluster.owner == caller.name && cluster.deleted == 0, "cluster",
-                  "one of your own");
+    fields.expect(is_same_owner(herd_, cluster.owner, caller.name) && cluster.deleted == 0,
+                  "cluster", "one of your own");
     fields.expect(!fields.has("network"), "network", "left out in a cluster");
   }
   Job job = read_job(fields, fields.container(cluster.inheritance()));

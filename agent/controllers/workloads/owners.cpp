@@ -40,6 +40,10 @@ trust::Quota quota_of(const Herd& herd, const std::string& owner) {
   return user == nullptr ? trust::Quota() : user->quota;
 }
 
+bool is_same_owner(const Herd& herd, const std::string& one, const std::string& other) {
+  return one == other || (herd.is_admins(one) && herd.is_admins(other));
+}
+
 bool may_see(const trust::Principal& caller, const Record& record) {
   return caller.role != trust::Role::operator_ || find_text(record.body, "owner") == caller.name;
 }

@@ -14,6 +14,8 @@ namespace dockherd::agent {
 trust::Principal principal_of(const Herd& herd, const std::string& owner);
 trust::Quota quota_of(const Herd& herd, const std::string& owner);
 
+/// What one admin owns belongs to all admins.
+bool is_same_owner(const Herd& herd, const std::string& one, const std::string& other);
 bool may_see(const trust::Principal& caller, const Record& record);
 /// Finds the caller's own by "sim", or anybody's by "sim.ann". `field` is for the error.
 Result<RecordTable::Version> find_workload(const Store& store, const trust::Principal& caller,
