@@ -38,7 +38,7 @@ constexpr WorkFields work_fields[] = {
     {"open-cluster", true, "name"},
     {"save-node", true, "name node image"},
     {"delete-cluster", true, "name"},
-    {"list-routes", false, ""},
+    {"list-routes", false, "maintenance"},
     {"renew-certificate", true, "name"},
     {"set-acme-credentials", true, "variables"},
     {"list-volumes", false, "name sizes sizes_age"},

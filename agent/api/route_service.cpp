@@ -10,6 +10,7 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::size_t most_credential_bytes = 32u << 10;
+constexpr const char* maintenance_step = "maintenance";
 
 const char* state_of_certificate(const Certificate& certificate, std::int64_t now) {
   if (!certificate.sealed.is_null()) return now < certificate.not_after ? "valid" : "expired";
@@ -19,9 +20,10 @@ const char* state_of_certificate(const Certificate& certificate, std::int64_t no
 }  // namespace
 
 bool RouteService::serves(const WorkloadAction& action) {
+  const std::string step = find_text(action.fields, "step");
   return action.operation == "list-routes" || action.operation == "renew-certificate" ||
          action.operation == "set-acme-credentials" ||
-         (action.operation == "work" && find_text(action.fields, "step") == challenge_step);
+         (action.operation == "work" && (step == challenge_step || step == maintenance_step));
 }
 
 json RouteService::certificate_row(const std::string& host, bool is_of_api) const {
@@ -86,6 +88,26 @@ json RouteService::list(const trust::Principal& caller) const {
   return answer;
 }
 
+/// Also asks each host that serves routes whether it shows a route's maintenance page.
+asio::awaitable<Result<json>> RouteService::list_with_maintenance(json fields,
+                                                                  trust::Principal caller) {
+  const auto route = web_name(find_text(fields, "maintenance"));
+  if (!route)
+    co_return bad_field("maintenance", "maintenance must be a route such as example.org/shop");
+  std::set<std::string> hosts;
+  for (const auto& [node, status] : herd_.nodes.nodes()) hosts.insert(status.hostname);
+  const StepAnswers answers =
+      co_await ask_hosts(herd_, hosts, maintenance_step, json(*route), herd_.settings.task_timeout);
+  json answer = list(caller);
+  json& shown = answer["maintenance"] = json::object();
+  for (const auto& [host, said] : answers) {
+    if (said && !said->is_null()) shown[host] = *said;
+    // An agent of an earlier release refuses the step, and has no maintenance pages.
+    if (!said) shown[host] = said.error().code == errc::bad_request ? json(false) : json();
+  }
+  co_return answer;
+}
+
 asio::awaitable<Result<json>> RouteService::renew(json fields) {
   const JsonReader reader(fields);
   const std::string host = lower_case(reader.required("name", "a host name"));
@@ -125,8 +147,14 @@ asio::awaitable<Result<json>> RouteService::set_credentials(json fields) {
 }
 
 asio::awaitable<Result<json>> RouteService::serve(WorkloadAction action, trust::Principal caller) {
+  if (action.operation == "list-routes" && action.fields.contains("maintenance"))
+    co_return co_await list_with_maintenance(std::move(action.fields), caller);
   if (action.operation == "list-routes") co_return list(caller);
   if (!caller.is_admin()) co_return trust::forbidden("the herd's certificates are for admins");
+  if (action.operation == "work" && find_text(action.fields, "step") == maintenance_step) {
+    if (!ingress_.is_open()) co_return json();
+    co_return json(ingress_.shows_maintenance(find_text(action.fields, "body")));
+  }
   if (action.operation == "work")
     co_return json(ingress_.is_ready_for_challenge(text_at(action.fields, {"body", "name"})));
   co_await herd_.clock.sleep_until(herd_.started + records_known_after);

@@ -19,6 +19,7 @@ class RouteService {
   json list(const trust::Principal& caller) const;
   json route_row(const std::string& route, const RouteView& view) const;
   json certificate_row(const std::string& host, bool is_of_api) const;
+  asio::awaitable<Result<json>> list_with_maintenance(json fields, trust::Principal caller);
   asio::awaitable<Result<json>> renew(json fields);
   asio::awaitable<Result<json>> set_credentials(json fields);
 

@@ -194,7 +194,11 @@ asio::awaitable<void> IngressService::run() {
                         loggable(failure, 512));
       }
       failure_ = failure;
-      if (served) served_challenges_ = plan_.challenges;
+      if (served) {
+        served_challenges_ = plan_.challenges;
+        served_maintenance_.clear();
+        for (const auto& page : plan_.maintenance) served_maintenance_.insert(page.first);
+      }
       if (!served) pause = tried_again;
       // A container that has just ended may still have had its port.
       if (served && served_ != changes) pause = looked_again;

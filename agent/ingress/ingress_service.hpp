@@ -55,6 +55,10 @@ class IngressService {
   void set_challenges(std::set<std::string> names, std::string thumbprint);
   /// False while this host's ingress has yet to be told of that challenge.
   bool is_ready_for_challenge(const std::string& name) const;
+  /// Whether this host's clients get a maintenance page at that route.
+  bool shows_maintenance(const std::string& route) const {
+    return served_maintenance_.contains(route);
+  }
   void add_certificate(const std::string& name, const std::string& pem);
   asio::awaitable<RouteCounts> count_requests();
 
@@ -87,7 +91,7 @@ class IngressService {
   std::map<std::string, docker_client::ContainerSummary> owned_;
   TimePoint planned_{};
   bool has_taken_over_ = false;
-  std::set<std::string> challenges_, served_challenges_;
+  std::set<std::string> challenges_, served_challenges_, served_maintenance_;
   std::string thumbprint_;
   std::map<std::string, std::vector<std::uint16_t>> chosen_;  // By container, running or not.
   std::uint16_t next_port_ = 0;

@@ -5,6 +5,7 @@
 #include "base/json_path.hpp"
 #include "base/limits.hpp"
 #include "base/route_labels.hpp"
+#include "base/text.hpp"
 #include "base/text_file.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/herd/api_calls.hpp"
@@ -17,6 +18,9 @@
 namespace dockherd::cli {
 
 namespace {
+
+constexpr std::chrono::seconds maintenance_timeout{15};
+constexpr std::chrono::milliseconds maintenance_poll_interval{150};
 
 constexpr const char* default_maintenance_page = R"(<!doctype html>
 <html lang="en">
@@ -63,11 +67,39 @@ class MaintenanceCommand final : public HerdCommand {
       if (const auto removed = call_api(herd, "DELETE", "/configs/" + id); !removed)
         return complain(removed.error());
     }
-    print("Maintenance is " + action_ + " for " + printable(route_) + ".\n");
-    return exit_code::done;
+    return wait_for_hosts(herd);
   }
 
  private:
+  int wait_for_hosts(HerdClient& herd) const {
+    using std::chrono::steady_clock;
+    const bool is_on = action_ == "on";
+    std::vector<std::string> late;
+    for (const auto deadline = steady_clock::now() + maintenance_timeout;
+         steady_clock::now() < deadline; herd.pause(maintenance_poll_interval)) {
+      const auto answer = herd.action(json{{"action", "list-routes"}, {"maintenance", route_}});
+      if (!answer)
+        return complain(about("the change is stored, but could not be confirmed", answer.error()));
+      const json& hosts = member_at(*answer, {"maintenance"});
+      if (is_on && hosts.empty())
+        return complain("the page is stored, but no host serves HTTP routes: see dockherd doctor",
+                        exit_code::failed);
+      late.clear();
+      for (const auto& [host, shows_page] : hosts.items()) {
+        if (shows_page != is_on) late.push_back(host);
+      }
+      if (!late.empty()) continue;
+      print("Maintenance is " + action_ + " for " + printable(route_) + ".\n");
+      return exit_code::done;
+    }
+    return complain(is_on
+                        ? "the page is stored, but these hosts do not show it: " + join(late) +
+                              ". They may need an upgrade: see dockherd doctor"
+                        : "the page is removed, but these hosts may still show one: " + join(late) +
+                              ". Another page may cover this route: see dockherd maintenance ls",
+                    exit_code::failed);
+  }
+
   Result<json> create_page(HerdClient& herd) const {
     const Result<std::string> page = page_file_ ? read_text_file(*page_file_, limits::json_bytes)
                                                 : std::string(default_maintenance_page);

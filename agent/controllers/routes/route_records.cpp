@@ -17,6 +17,15 @@ constexpr std::chrono::milliseconds route_records_delay{200};
 constexpr std::chrono::seconds records_arrive_within{15};
 constexpr std::size_t max_routes_in_maintenance = 200;
 
+/// A page also covers the routes below its own.
+std::set<std::string> routes_covered_by(const IngressPlan& plan, const std::string& route) {
+  std::set<std::string> routes{route};
+  for (auto each = plan.web.lower_bound(route);
+       each != plan.web.end() && each->first.starts_with(route); ++each)
+    routes.insert(each->first);
+  return routes;
+}
+
 }  // namespace
 
 RouteRecords::RouteRecords(Herd& herd, Store& store, IngressService& ingress,
@@ -100,15 +109,19 @@ Result<void> RouteRecords::check_page(const std::string& label, std::string_view
                                       const std::string& owner) const {
   const auto routes = read_maintenance_routes(label, page);
   if (!routes) return routes.error();
+  std::set<std::string> covered;
+  for (const auto& shown : ingress_.plan().maintenance) covered.insert(shown.first);
   for (const std::string& route : *routes) {
     if (auto may = check_page_route(owner, route); !may) return may;
+    covered.merge(routes_covered_by(ingress_.plan(), route));
   }
-  if (ingress_.plan().maintenance.size() + routes->size() > max_routes_in_maintenance)
-    return Error(errc::too_large, "up to 200 routes can show a maintenance page");
+  if (covered.size() > max_routes_in_maintenance)
+    return Error(
+        errc::too_large,
+        "up to 200 routes can show a maintenance page, including those with a path below another");
   return {};
 }
 
-/// A page also covers the routes below its own.
 void RouteRecords::add_pages(IngressPlan& plan) const {
   for (const Store::Version& record : pages()) {
     const std::string owner = find_text(record->body, "owner");
@@ -124,10 +137,7 @@ void RouteRecords::add_pages(IngressPlan& plan) const {
     for (const std::string& route : *routes) {
       if (!check_page_route(owner, route)) continue;
       if (!herd_.is_admins(owner) && !has_domains(herd_, owner)) plan.uncertified.insert(route);
-      show_at(route);
-      for (auto each = plan.web.lower_bound(route);
-           each != plan.web.end() && each->first.starts_with(route); ++each)
-        show_at(each->first);
+      std::ranges::for_each(routes_covered_by(plan, route), show_at);
     }
   }
 }
