@@ -33,6 +33,18 @@ std::string_view host_of_server(std::string_view server) {
   return halves_of(server, '/').first;
 }
 
+std::filesystem::path docker_settings_folder() {
+  const char *given = std::getenv("DOCKER_CONFIG"), *home = std::getenv("HOME");
+  if (given != nullptr && *given != '\0') return given;
+  return std::filesystem::path(home == nullptr ? "/" : home) / ".docker";
+}
+
+json docker_settings() {
+  const auto text = read_text_file(docker_settings_folder() / "config.json", most_settings_bytes);
+  const json settings = text ? json_or_null(*text) : json();
+  return settings.is_object() ? settings : json::object();
+}
+
 json credentials_for(const std::string& server) {
   const json settings = docker_settings();
   std::string helper = text_at(settings, {"credHelpers", server});
@@ -57,18 +69,6 @@ json credentials_for(const std::string& server) {
 }
 
 }  // namespace
-
-std::filesystem::path docker_settings_folder() {
-  const char *given = std::getenv("DOCKER_CONFIG"), *home = std::getenv("HOME");
-  if (given != nullptr && *given != '\0') return given;
-  return std::filesystem::path(home == nullptr ? "/" : home) / ".docker";
-}
-
-json docker_settings() {
-  const auto text = read_text_file(docker_settings_folder() / "config.json", most_settings_bytes);
-  const json settings = text ? json_or_null(*text) : json();
-  return settings.is_object() ? settings : json::object();
-}
 
 std::vector<std::string> registry_headers(const std::string& image) {
   // A helper may ask for a password each time.
