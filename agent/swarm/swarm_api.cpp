@@ -7,6 +7,7 @@
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/controllers/services/task_body.hpp"
 #include "agent/store/split_guard.hpp"
+#include "agent/swarm/swarm_roles.hpp"
 #include "base/contains.hpp"
 #include "base/hex.hpp"
 #include "base/project_labels.hpp"
@@ -17,17 +18,6 @@ namespace {
 
 constexpr std::chrono::minutes longest_wait_for_tasks{2};
 constexpr std::chrono::milliseconds stopping_tasks_look{50};
-
-Result<void> check_role(const SwarmCall& call) {
-  const bool is_for_admins =
-      (call.kind == "swarm" && call.path != engine_api::compose_plan_path) || call.kind == "nodes";
-  if ((call.method == "GET" && call.path != engine_api::backup_path) ||
-      call.caller.role >= (is_for_admins ? trust::Role::admin : trust::Role::operator_))
-    return {};
-  return swarm_refusal(403, "the role " + std::string(to_string(call.caller.role)) + " of " +
-                                call.caller.name + " does not permit " + call.method + " " +
-                                shortened(call.path, 200));
-}
 
 /// The networks of the revisions that tasks have or will get.
 std::set<std::string> networks_needed_by(const Service& service) {
@@ -172,10 +162,9 @@ asio::awaitable<Result<SwarmAnswer>> SwarmApi::call(engine_api::SwarmRequest req
 
 Result<std::vector<engine_api::TaskLog>> SwarmApi::logs_for(
     const engine_api::SwarmRequest& request) {
-  if (request.caller.role == trust::Role::monitor)
-    return swarm_refusal(403,
-                         "the role monitor of " + request.caller.name + " does not permit logs");
-  return reader_.logs_for(SwarmCall(request));
+  const SwarmCall call(request);
+  if (auto allowed = check_role(call); !allowed) return allowed.error();
+  return reader_.logs_for(call);
 }
 
 std::set<std::string> SwarmApi::networks_in_use() {

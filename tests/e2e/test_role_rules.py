@@ -58,17 +58,19 @@ RULES = {call: role for role, calls in LOWEST_ROLES.items() for call in calls.sp
 NOT_FOR_OPERATORS = {"GET:/system/volume-conflicts"}  # It names other users' volumes.
 WEBSOCKET = {"Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Version": "13", "Sec-WebSocket-Key": "A" * 22 + "=="}
 HEADERS = {"GET:/herd/exec": WEBSOCKET, "GET:/herd/port": {"Connection": "Upgrade", "Upgrade": "tcp"}}
+PLUGIN_CALLS = ["GET:/plugins/*/json", "POST:/plugins/*/enable"]  # One handler answers all of their kind.
 SHARED_KINDS = {"images", "distribution", "plugins", "nodes"}
 CREATING_ACTIONS = {"create-container", "create-raw-container", "run-job", "create-cluster", "up"}
 ACTIONS = json.loads((ROOT / "herd_api/openapi_actions.json").read_text())["actions"]
 
 
 def routed_calls() -> Iterator[str]:
-    """Swarm mode's API has one entry for all methods of a kind, so those are matched by their prefix."""
+    """Docker's table has one entry for all calls of a kind of Swarm mode's objects. Those have a table of their own."""
+    swarm_calls = [":".join(each) for each in re.findall(r'\{"([A-Z]+)",\s+"(.*?)",', (ROOT / "agent/swarm/swarm_roles.cpp").read_text())]
     table = (ROOT / "engine_api/herd/docker_routes.cpp").read_text()
     for method, prefix, suffix, is_named in re.findall(r'\{"([A-Z*]+)",\s+"(.*?)",\s+"(.*?)",\s+(true|false),', table):
         call = f"{method}:{prefix}{'*' if is_named == 'true' else ''}{suffix}"
-        yield from [each for each in RULES if method == "*" and f":{prefix}" in each] or [call]
+        yield from [each for each in swarm_calls + PLUGIN_CALLS if method == "*" and f":{prefix}" in each] or [call]
     yield from map(":".join, re.findall(r'\{"([A-Z]+)",\s+"(.*?)",\s+HerdCall', (ROOT / "herd_api/herd_routes.cpp").read_text()))
     yield from re.findall(r'ActionEntry\{"(.*?)"', (ROOT / "agent/actions/actions.cpp").read_text())
 
@@ -121,9 +123,9 @@ def violation_of(role: str, call: str, request: Request, reply: Any) -> str:
     if ranks.index(role) < ranks.index(RULES[call]) or (role == "operator" and call in NOT_FOR_OPERATORS):
         return "" if reply.status in ((401, 429) if role == "nobody" else (403,)) else "is not refused"
     if role == "operator" and call == "update-containers":
-        return ""  # It only queues the names. Each is checked as in update-container.
+        return "" if reply.status == 200 else "is refused"  # It only queues the names, so the test checks their outcome.
     if role == "operator" and request.names_an_object:
-        return "" if reply.status >= 400 or (call.startswith("list-") and "target" not in reply.text) else "reaches another user's object"
+        return "" if reply.status in (403, 404) or (call.startswith("list-") and "target" not in reply.text) else "reaches another user's object"
     hidden = [DATA, base64.b64encode(DATA.encode()).decode(), *{"monitor": [VARIABLE], "operator": [VARIABLE, "target"]}.get(role, [])]
     if role != "admin" and call != "GET:/openapi.json" and any(text in reply.text for text in hidden):
         return "reveals another user's data"
@@ -139,6 +141,7 @@ def test_every_role_gets_what_its_rules_allow_and_nothing_else(tmp_path: pathlib
         swarm = Swarm(herd, tmp_path)
         swarm.docker("swarm", "init")
         names, violations = create_targets(swarm), []
+        before = swarm.docker("container", "inspect", "-f", "{{.Id}}", "target").text
         for role, user in CALLERS.items():
             # One of the two agents has to pass each call on.
             for at in [0] if role in ("nobody", "admin") else [0, 1]:
@@ -150,3 +153,5 @@ def test_every_role_gets_what_its_rules_allow_and_nothing_else(tmp_path: pathlib
                         violations.append(f"{role}: {call} {violation}: {reply.status} {reply.text[:150]}")
         assert not violations, "\n".join(dict.fromkeys(violations))
         assert swarm.docker("container", "inspect", "-f", "{{.State.Status}}", "target").text == "running"
+        assert swarm.docker("container", "inspect", "-f", "{{.Id}}", "target").text == before
+        assert not herd.action("list-updates", "bob")
