@@ -75,6 +75,14 @@ constexpr std::string_view public_rules =
   http-request redirect code 308 location https://%[req.hdr(host),field(1,:)]%[pathq] if { var(txn.rules) -m sub _redirect } !{ req.hdr(x-forwarded-proto) -i https }
 )";
 
+/// None of the later rules concern a route without a path or options.
+constexpr std::string_view simple_exit = R"(  acl is_stream req.hdr(upgrade) -m found
+  acl is_stream req.fhdr(accept) -m sub event-stream
+  http-request disable-l7-retry if is_simple !METH_GET
+  http-request set-var(txn.route) str(r),concat(,txn.number) if is_simple { var(txn.rules) -m sub _retry } !is_stream !is_busy
+  http-request allow if { var(txn.rules) -m beg s }
+)";
+
 /// These come after the redirect to HTTPS, so that no browser asks for a password before it.
 constexpr std::string_view option_rules = R"(  acl is_moved var(txn.rules) -m sub _moved
   http-request set-var(txn.to) var(txn.number),concat(/to),map_str(@DIRECTORY@/options.map) if is_moved
@@ -137,8 +145,6 @@ constexpr std::string_view depth_rules =
 constexpr std::string_view public_backend =
     R"(  http-request set-header Dockherd-Prefix /%[var(txn.prefix)] if strips
   http-request set-header Dockherd-Pass %[var(txn.number),map_str(@DIRECTORY@/passes.map)] if limits_clients
-  acl is_stream req.hdr(upgrade) -m found
-  acl is_stream req.fhdr(accept) -m sub event-stream
   http-request set-var(txn.route) str(s),concat(,txn.number)
   http-request set-var(txn.route) str(r),concat(,txn.number) if { var(txn.rules) -m sub _retry } !is_stream !is_busy
   use_backend %[var(txn.route),field(1,_)]
@@ -205,6 +211,7 @@ std::string public_frontend(const HaproxySettings& settings, const WebFrontends&
   text.append(client_rules(frontends))
       .append(route_lookup)
       .append(public_rules)
+      .append(simple_exit)
       .append(option_rules);
   text.append(path_rules).append(guard_rules).append(container_rules).append(public_backend);
   std::string pages;
