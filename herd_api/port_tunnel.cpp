@@ -1,8 +1,8 @@
 #include "herd_api/port_tunnel.hpp"
 
-#include <boost/asio/experimental/awaitable_operators.hpp>
-
+#include "base/address.hpp"
 #include "base/limits.hpp"
+#include "base/run_both.hpp"
 #include "base/split.hpp"
 #include "base/with_deadline.hpp"
 #include "docker_client/docker_requests.hpp"
@@ -20,7 +20,7 @@ namespace {
 using SharedConnection = std::shared_ptr<http::Connection>;
 
 constexpr std::size_t tunnel_read_bytes = 128u << 10;
-constexpr std::chrono::seconds half_closed_poll_interval{5};
+constexpr std::chrono::seconds tunnel_client_poll_interval{5};
 constexpr std::string_view tunnel_opened =
     "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n";
 
@@ -46,13 +46,33 @@ asio::awaitable<void> copy_until_closed(http::Connection& from, http::Connection
   }
 }
 
-/// A client may close its side and still wait for the answer. Returns when it is gone altogether.
+/// Never returns, as a client may close its side and still wait for the answer.
 asio::awaitable<void> copy_from_client(Clock& clock, http::Connection& client,
                                        http::Connection& container) {
   co_await copy_until_closed(client, container);
-  container.shut_send();
+  if (client.has_ended_whole()) {
+    container.shut_send();
+  } else {
+    container.abandon();  // It must not take a part of the input for the whole.
+  }
+  for (;;) co_await clock.sleep_for(std::chrono::hours(1));
+}
+
+/// Copying does not notice this while the container neither reads nor writes.
+asio::awaitable<void> wait_until_broken(Clock& clock, http::Connection& client) {
   while (client.is_open() && client.far_end() != http::Connection::FarEnd::broken)
-    co_await clock.sleep_for(half_closed_poll_interval);
+    co_await clock.sleep_for(tunnel_client_poll_interval);
+}
+
+Error has_no_tunnel(std::string reason) {
+  Error error(errc::docker_refused, std::move(reason));
+  error.docker_status = 501;
+  return error;
+}
+
+bool is_on_this_machine(const std::string& daemon) {
+  const auto tcp = parse_host_port(daemon, docker_port);
+  return http::UpstreamDialer::is_local(daemon) || (tcp && is_loopback(tcp->host));
 }
 
 asio::awaitable<Result<PortTarget>> find_port_target(engine_api::ApiContext& context,
@@ -77,6 +97,8 @@ asio::awaitable<Result<SharedConnection>> connect_to_container(engine_api::ApiCo
   if (target && !target->network_container.empty())
     target = co_await find_port_target(context, request, target->network_container);
   if (!target) co_return target.error();
+  if (!is_on_this_machine(context.settings.daemon))
+    co_return has_no_tunnel("the container's daemon is not on the same machine as its agent");
   http::UpstreamDialer dialer(context.tasks.executor(), context.clock, {});
   std::string reason = "no answer";
   for (const std::string& address : target->addresses) {
@@ -94,7 +116,6 @@ asio::awaitable<Result<SharedConnection>> connect_to_container(engine_api::ApiCo
 
 asio::awaitable<Result<void>> open_tunnel(engine_api::ApiContext& context,
                                           http_api::Exchange& exchange, TunnelRequest request) {
-  using namespace asio::experimental::awaitable_operators;
   if (request.container.empty())
     co_return bad_field("container", "container must be a name or an id");
   if (request.port < 1 || request.port > 65'535)
@@ -109,6 +130,9 @@ asio::awaitable<Result<void>> open_tunnel(engine_api::ApiContext& context,
   if (!found || (was_forwarded && !found->node.self)) co_return request.not_found();
   exchange.set_subject(found->id, found->node.view.name);
   if (!found->node.self) {
+    // Tunnels came with the same release as those route options.
+    if (!found->node.knows_route_auth)
+      co_return has_no_tunnel("the container's host needs an upgrade to forward ports");
     http_api::RelayOrder order(
         found->node.called_at,
         engine_api::passed_head(exchange, std::string(exchange.target()), true));
@@ -120,9 +144,10 @@ asio::awaitable<Result<void>> open_tunnel(engine_api::ApiContext& context,
   if (!container) co_return container.error();
   const SharedConnection client = co_await exchange.take_over(101);
   const bool is_open = co_await client->write(tunnel_opened, "");
-  if (is_open)
-    co_await (copy_from_client(context.clock, *client, **container) ||
-              copy_until_closed(**container, *client));
+  if (!is_open) co_return Result<void>();
+  auto copying = until_one_ends(copy_from_client(context.clock, *client, **container),
+                                copy_until_closed(**container, *client));
+  co_await until_one_ends(std::move(copying), wait_until_broken(context.clock, *client));
   co_return Result<void>();
 }
 

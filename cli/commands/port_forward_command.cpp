@@ -33,15 +33,13 @@ class PortForwardCommand final : public HerdCommand {
                       exit_code::usage);
     if (const auto caller = herd.action(json{{"action", "whoami"}}); !caller)
       return complain(caller.error());
-    // The name is resolved for each connection, as a deploy replaces a service's containers.
-    const LocalRelay::Opener opener = [&](HijackedConnection& connection, const HerdAddress& host) {
-      const std::string container = with_members_resolved(herd, {name_}).front();
-      return container_port_opener(herd.target(), container, static_cast<std::uint16_t>(remote))(
-          connection, host);
+    const auto make_opener = [&] {
+      return container_port_opener(herd.target(), container(herd),
+                                   static_cast<std::uint16_t>(remote));
     };
-    if (const auto opened = try_opener(herd, opener); !opened)
+    if (const auto opened = try_opener(herd, make_opener()); !opened)
       return complain(name_ + ": " + opened.error().message, exit_code::failed);
-    return forward_port(herd, static_cast<std::uint16_t>(local), opener,
+    return forward_port(herd, static_cast<std::uint16_t>(local), make_opener,
                         [&](const std::string& port) {
                           print("127.0.0.1:" + port + "\n");
                           remark("Forwarding to port " + std::to_string(remote) + " of " + name_ +
@@ -50,7 +48,18 @@ class PortForwardCommand final : public HerdCommand {
   }
 
  private:
-  std::string name_, ports_;
+  /// A deploy replaces a service's containers, so a name is remembered only for a burst of
+  /// connections.
+  std::string container(HerdClient& herd) {
+    if (std::chrono::steady_clock::now() >= expires_) {
+      container_ = with_members_resolved(herd, {name_}).front();
+      expires_ = std::chrono::steady_clock::now() + std::chrono::seconds(1);
+    }
+    return container_;
+  }
+
+  std::string name_, ports_, container_;
+  std::chrono::steady_clock::time_point expires_;
 };
 
 }  // namespace

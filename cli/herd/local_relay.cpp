@@ -52,10 +52,10 @@ Result<OwnedDescriptor> listen_on_loopback(std::uint16_t& port) {
 }
 
 LocalRelay::LocalRelay(const HerdClient& herd, OwnedDescriptor listener, RewriteRules rules,
-                       Opener opener)
+                       OpenerFactory make_opener)
     : target_(herd.target()),
       rules_(std::move(rules)),
-      opener_(std::move(opener)),
+      make_opener_(std::move(make_opener)),
       listener_(std::move(listener)),
       current_(static_cast<std::size_t>(&herd.address() - herd.target().addresses.data())) {
   const std::string& url = herd.address().base_url;
@@ -86,24 +86,33 @@ void LocalRelay::accept_clients() {
     connections.remove_if([](const std::future<void>& each) {
       return each.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
     });
-    if (client.is_open() && connections.size() < max_relayed_connections)
+    if (connections.size() >= max_relayed_connections) {
+      remark("a connection was refused: " + std::to_string(connections.size()) +
+             " are open already");
+    } else if (client.is_open()) {
       connections.push_back(
           std::async(std::launch::async, &LocalRelay::serve, this, std::move(client)));
+    }
   }
 }
 
 /// Null when no host answers.
 std::unique_ptr<HijackedConnection> LocalRelay::connect() {
-  const std::lock_guard lock(connecting_);
-  for (std::size_t tried = 0; tried < target_.addresses.size(); ++tried) {
-    const HerdAddress& address = target_.addresses[current_];
+  for (std::size_t first = current_, tried = 0; tried < target_.addresses.size(); ++tried) {
+    const std::size_t index = (first + tried) % target_.addresses.size();
+    const HerdAddress& address = target_.addresses[index];
+    std::unique_lock lock(connecting_);
+    if (wait_until_readable(stopped_.get(), -1, 0)) break;
+    const Opener open = make_opener_ ? make_opener_() : nullptr;
+    if (!address.ssh) lock.unlock();
     auto connection = std::make_unique<HijackedConnection>();
     const auto connected =
-        opener_ ? opener_(*connection, address) : connection->connect(target_, address);
-    if (connected) return connection;
+        open ? open(*connection, address) : connection->connect(target_, address);
+    if (connected) {
+      current_ = index;
+      return connection;
+    }
     remark(address.text() + ": " + connected.error().message);
-    if (connected.error().docker_status != 0) break;  // Other hosts would refuse, too.
-    current_ = (current_ + 1) % target_.addresses.size();
   }
   return nullptr;
 }
@@ -111,7 +120,7 @@ std::unique_ptr<HijackedConnection> LocalRelay::connect() {
 void LocalRelay::serve(OwnedDescriptor client) {
   RequestRewriter rewriter(rules_);
   std::string request;
-  while (!opener_ && request.empty() && rewriter.response().empty()) {
+  while (!make_opener_ && request.empty() && rewriter.response().empty()) {
     if (!wait_until_readable(client.get(), stopped_.get(), first_request_timeout_ms)) return;
     const std::string bytes = read_available(client.get());
     if (bytes.empty()) return;
@@ -151,7 +160,7 @@ void LocalRelay::pass_on(int client, RequestRewriter& rewriter, HijackedConnecti
       const std::string bytes = read_available(client);
       has_input = !bytes.empty();
       if (!has_input) herd.end_sending();
-      to_herd = unsent = opener_ ? bytes : rewriter.feed(bytes);
+      to_herd = unsent = make_opener_ ? bytes : rewriter.feed(bytes);
     }
   }
 }

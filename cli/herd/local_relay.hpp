@@ -2,6 +2,7 @@
 // sees the token, and cannot send it without TLS or ssh.
 #pragma once
 
+#include <atomic>
 #include <mutex>
 #include <thread>
 
@@ -17,13 +18,15 @@ Result<OwnedDescriptor> listen_on_loopback(std::uint16_t& port);
 /// Serves each connection on a thread of its own, until it is destroyed.
 class LocalRelay {
  public:
-  /// Opens a connection through that host. Calls come from several threads, but never overlap.
+  /// Opens a connection through that host. It is called from several threads.
   using Opener = std::function<Result<void>(HijackedConnection&, const HerdAddress&)>;
+  /// Is called for each connection, by one thread at a time.
+  using OpenerFactory = std::function<Opener()>;
 
-  /// Relays HTTP. With an `opener` it relays bytes unchanged. The host and the token in `rules` are
-  /// taken from `herd`.
+  /// Relays HTTP. With `make_opener` it relays bytes unchanged. The host and the token in `rules`
+  /// are taken from `herd`.
   LocalRelay(const HerdClient& herd, OwnedDescriptor listener, RewriteRules rules = {},
-             Opener opener = nullptr);
+             OpenerFactory make_opener = nullptr);
   ~LocalRelay();
   LocalRelay(const LocalRelay&) = delete;
   LocalRelay& operator=(const LocalRelay&) = delete;
@@ -36,11 +39,11 @@ class LocalRelay {
 
   const HerdTarget target_;
   RewriteRules rules_;
-  Opener opener_;
+  OpenerFactory make_opener_;
   OwnedDescriptor listener_;
   OwnedDescriptor stopped_, stopper_;  // Closing the second wakes all that poll the first.
   std::mutex connecting_;              // ssh may ask for a password.
-  std::size_t current_;                // The address that answered last.
+  std::atomic<std::size_t> current_;   // The address that answered last.
   std::thread acceptor_;
 };
 

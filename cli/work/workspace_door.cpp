@@ -51,14 +51,15 @@ int open_workspace(HerdClient& herd, const json& answer) {
       port != 0 && (is_local || (would_expose_token && ::isatty(STDOUT_FILENO) != 0));
   if (uses_tunnel) {
     const auto opened = try_opener(herd, opener);
-    uses_tunnel = opened || opened.error().docker_status != 404;
+    uses_tunnel = opened || opened.error().docker_status != 501;
   }
   if (!uses_tunnel && !is_local) {
     show_address(url, would_expose_token);
     return exit_code::done;
   }
   if (!uses_tunnel) opener = ingress_opener(herd.target(), dump_json(member(answer, "entry_port")));
-  return forward_port(herd, 0, opener, [&](const std::string& local_port) {
+  const auto make_opener = [&opener] { return opener; };
+  return forward_port(herd, 0, make_opener, [&](const std::string& local_port) {
     show_address("http://" + name.substr(0, name.find('.')) + ".localhost:" + local_port +
                      text_member(answer, "path"),
                  would_expose_token && !uses_tunnel);

@@ -134,7 +134,7 @@ asio::awaitable<Result<json>> open_workspace(Herd& herd, const Store& store, con
   co_return json{{"url", (is_secure ? "https://" : "http://") + cluster.workspace_host() + path},
                  {"host", cluster.workspace_host()},
                  {"path", path},
-                 {"container", workspace->id},
+                 {"container", cluster.container_of(std::string(workspace_service) + "-1")},
                  {"port", std::max<std::int64_t>(digits_of(port), 0)},
                  {"entry_port", settings.ingress_port + 1}};
 }
