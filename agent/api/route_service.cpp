@@ -103,7 +103,7 @@ asio::awaitable<Result<json>> RouteService::list_with_maintenance(json fields,
   for (const auto& [host, said] : answers) {
     if (said && !said->is_null()) shown[host] = *said;
     // An agent of an earlier release refuses the step, and has no maintenance pages.
-    if (!said) shown[host] = said.error().code == errc::bad_request ? json(false) : json();
+    if (!said) shown[host] = said.error().code == errc::bad_request ? json("") : json();
   }
   co_return answer;
 }
@@ -152,8 +152,10 @@ asio::awaitable<Result<json>> RouteService::serve(WorkloadAction action, trust::
   if (action.operation == "list-routes") co_return list(caller);
   if (!caller.is_admin()) co_return trust::forbidden("the herd's certificates are for admins");
   if (action.operation == "work" && find_text(action.fields, "step") == maintenance_step) {
-    if (!ingress_.is_open()) co_return json();
-    co_return json(ingress_.shows_maintenance(find_text(action.fields, "body")));
+    if (!ingress_.has_ingress()) co_return json();
+    const auto page = ingress_.maintenance_page(find_text(action.fields, "body"));
+    if (!page) co_return Error(errc::busy, "the ingress is not up to date");
+    co_return json(*page);
   }
   if (action.operation == "work")
     co_return json(ingress_.is_ready_for_challenge(text_at(action.fields, {"body", "name"})));

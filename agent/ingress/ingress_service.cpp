@@ -19,6 +19,8 @@
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/networks/asked.hpp"
 #include "engine_api/networks/published_ports.hpp"
+#include "trust/base64.hpp"
+#include "trust/token.hpp"
 
 namespace dockherd::agent {
 
@@ -118,6 +120,7 @@ asio::awaitable<void> IngressService::wait_for_wake() {
 
 void IngressService::make_plan() {
   planned_ = herd_.clock.now();
+  is_plan_served_ = false;
   table_.update(herd_.nodes, planned_);
   table_.drop(replaced_);
   const auto is_linked = [this](const std::string& name) { return networks_.is_connected(name); };
@@ -152,6 +155,14 @@ void IngressService::set_challenges(std::set<std::string> names, std::string thu
 
 bool IngressService::is_ready_for_challenge(const std::string& name) const {
   return !is_open() || served_challenges_.contains(name);
+}
+
+std::optional<std::string> IngressService::maintenance_page(const std::string& route) const {
+  if (!is_plan_served_) return std::nullopt;
+  if (const auto page = plan_.maintenance.find(route); page != plan_.maintenance.end())
+    return trust::hash_of(trust::from_base64(page->second).value_or(""));
+  if (plan_.may_lack_records) return std::nullopt;  // The relay still has the pages from before.
+  return "";
 }
 
 void IngressService::add_certificate(const std::string& name, const std::string& pem) {
@@ -194,16 +205,13 @@ asio::awaitable<void> IngressService::run() {
                         loggable(failure, 512));
       }
       failure_ = failure;
-      if (served) {
-        served_challenges_ = plan_.challenges;
-        served_maintenance_.clear();
-        for (const auto& page : plan_.maintenance) served_maintenance_.insert(page.first);
-      }
+      if (served) served_challenges_ = plan_.challenges;
       if (!served) pause = tried_again;
       // A container that has just ended may still have had its port.
       if (served && served_ != changes) pause = looked_again;
     }
     served_ = changes;
+    is_plan_served_ = failure_.empty();
     co_await with_deadline(herd_.clock, wait_for_wake(), herd_.clock.now() + pause);
   }
 }

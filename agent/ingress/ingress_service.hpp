@@ -55,10 +55,11 @@ class IngressService {
   void set_challenges(std::set<std::string> names, std::string thumbprint);
   /// False while this host's ingress has yet to be told of that challenge.
   bool is_ready_for_challenge(const std::string& name) const;
-  /// Whether this host's clients get a maintenance page at that route.
-  bool shows_maintenance(const std::string& route) const {
-    return served_maintenance_.contains(route);
-  }
+  /// Whether this host has an ingress, even one that is failing.
+  bool has_ingress() const { return has_way() && relay_->is_there(); }
+  /// The hash of the maintenance page that this host's clients get at that route; empty: none.
+  /// Nothing while that is not known.
+  std::optional<std::string> maintenance_page(const std::string& route) const;
   void add_certificate(const std::string& name, const std::string& pem);
   asio::awaitable<RouteCounts> count_requests();
 
@@ -91,7 +92,8 @@ class IngressService {
   std::map<std::string, docker_client::ContainerSummary> owned_;
   TimePoint planned_{};
   bool has_taken_over_ = false;
-  std::set<std::string> challenges_, served_challenges_, served_maintenance_;
+  std::set<std::string> challenges_, served_challenges_;
+  bool is_plan_served_ = false;
   std::string thumbprint_;
   std::map<std::string, std::vector<std::uint16_t>> chosen_;  // By container, running or not.
   std::uint16_t next_port_ = 0;

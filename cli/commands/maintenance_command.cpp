@@ -19,7 +19,7 @@ namespace dockherd::cli {
 
 namespace {
 
-constexpr std::chrono::seconds maintenance_timeout{15};
+constexpr std::chrono::seconds maintenance_timeout{30};
 constexpr std::chrono::milliseconds maintenance_poll_interval{150};
 
 constexpr const char* default_maintenance_page = R"(<!doctype html>
@@ -85,8 +85,8 @@ class MaintenanceCommand final : public HerdCommand {
         return complain("the page is stored, but no host serves HTTP routes: see dockherd doctor",
                         exit_code::failed);
       late.clear();
-      for (const auto& [host, shows_page] : hosts.items()) {
-        if (shows_page != is_on) late.push_back(host);
+      for (const auto& [host, page_hash] : hosts.items()) {
+        if (page_hash != page_hash_) late.push_back(host);
       }
       if (!late.empty()) continue;
       print("Maintenance is " + action_ + " for " + printable(route_) + ".\n");
@@ -100,10 +100,11 @@ class MaintenanceCommand final : public HerdCommand {
                     exit_code::failed);
   }
 
-  Result<json> create_page(HerdClient& herd) const {
+  Result<json> create_page(HerdClient& herd) {
     const Result<std::string> page = page_file_ ? read_text_file(*page_file_, limits::json_bytes)
                                                 : std::string(default_maintenance_page);
     if (!page) return about("--page", page.error());
+    page_hash_ = trust::hash_of(*page);
     const std::string name = "maintenance-" + trust::hash_of(trust::new_token()).substr(0, 12);
     return call_api(herd, "POST", "/configs/create",
                     {{"Name", name},
@@ -124,6 +125,7 @@ class MaintenanceCommand final : public HerdCommand {
   }
 
   std::string action_, route_;
+  std::string page_hash_;  // Empty for "off".
   std::optional<std::string> page_file_;
 };
 

@@ -167,6 +167,7 @@ def test_names_have_their_own_ports_or_redirect_and_show_a_maintenance_page(rout
 
     page = "<h1>Zurück um 5; 100% %[src]</h1>\n" + "x" * 32_000
     assert "belongs to another user" in routed.dockherd("bob")("maintenance", "on", "example.com", check=False).err
+    dockherd("maintenance", "on", "example.com")
     dockherd("maintenance", "on", "example.com", "--page", write(tmp_path, {"page": page}) / "page")
     assert {routed.fetch(host, "http://example.com/api/a").status for host in routed.hosts} == {503}
     routed.name("many", ",".join(f"many.example.com/{number}" for number in range(200)))
@@ -179,7 +180,7 @@ def test_names_have_their_own_ports_or_redirect_and_show_a_maintenance_page(rout
     throughout(lambda: routed.fetch(front, "http://example.com/").text == page, 2)
     routed.herd.repair()
     dockherd("maintenance", "off", "example.com")
-    assert routed.fetch(routed.hosts[1], "http://example.com/passwd").status == 200
+    assert {routed.fetch(host, "http://example.com/passwd").status for host in routed.hosts} == {200}
 
 
 def test_a_route_asks_for_the_passwords_of_a_secret(routed: RoutedHerd, tmp_path: pathlib.Path) -> None:

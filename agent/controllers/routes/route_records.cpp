@@ -53,11 +53,14 @@ asio::awaitable<void> RouteRecords::look_for_changes() {
   if (std::exchange(seen_, records) != records) ingress_.wake();
 }
 
-/// The admins' come first.
+/// The admins' come first. A page for a path comes before the one for its whole name.
 std::vector<Store::Version> RouteRecords::pages() const {
   std::vector<Store::Version> configs = store_.all(configs_prefix);
   std::erase_if(configs, [](const Store::Version& each) {
     return !member_at(each->body, {"labels"}).contains(maintenance_label);
+  });
+  std::ranges::stable_sort(configs, std::greater(), [](const Store::Version& each) {
+    return text_at(each->body, {"labels", maintenance_label}).size();
   });
   std::stable_partition(configs.begin(), configs.end(), [this](const Store::Version& each) {
     return herd_.is_admins(find_text(each->body, "owner"));
