@@ -18,7 +18,7 @@ import pytest
 
 from certificates import Authority, openssl
 from docker_cli import Cli
-from herdlab import client, until
+from herdlab import client, recent, until
 from swarming import IDLE
 from test_up import write
 from working import command_of
@@ -90,12 +90,18 @@ def test_no_command_sends_a_token_unencrypted(behind_tls: tuple[Cli, RecordingRe
     assert {each[:2] for each in relay.recorded} == {TLS_HANDSHAKE}
 
 
-def test_buildkit_builds_with_a_token(behind_tls: tuple[Cli, RecordingRelay], tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize("has_buildx", [False, True])
+def test_buildkit_builds_with_a_token(behind_tls: tuple[Cli, RecordingRelay], tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, has_buildx: bool) -> None:
     dockherd, _ = behind_tls
+    if has_buildx:  # Debian 12's docker command has BuildKit built in.
+        write(tmp_path, {"docker": f'#!/bin/sh\nexec {shlex.join(recent.entered(tmp_path, tmp_path, "/usr/bin/docker"))} "$@"\n'})
+        (tmp_path / "docker").chmod(0o755)
     monkeypatch.setitem(dockherd.environment, "DOCKER_BUILDKIT", "1")
-    monkeypatch.setitem(dockherd.environment, "PATH", "/usr/bin:/bin")  # Debian's docker command has BuildKit.
-    dockherd("docker", "build", "-t", "built", write(tmp_path, {"Dockerfile": "FROM scratch\nCOPY --chmod=600 Dockerfile /\n"}))
-    assert dockherd("docker", "images", "-q", "built").lines
+    monkeypatch.setitem(dockherd.environment, "PATH", f"{tmp_path}:/usr/sbin:/usr/bin:/bin")
+    name = "buildx" if has_buildx else "builtin"
+    dockherd("up", write(tmp_path / name, {"Dockerfile": "FROM scratch\nCOPY --chmod=600 Dockerfile /\n",
+                                           "compose.yaml": f"services: {{app: {{build: ., image: {name}, scale: 0}}}}"}))
+    assert dockherd("docker", "images", "-q", name).lines
 
 
 def test_the_port_of_the_web_ui_needs_its_key(behind_tls: tuple[Cli, RecordingRelay]) -> None:

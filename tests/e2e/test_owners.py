@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from herdlab import processes, throughout, until
+from herdlab import client, processes, throughout, until
 from service_clients import serves
 from swarming import IDLE, Swarm
 from test_up import idle, write
@@ -97,6 +97,22 @@ secrets: {{word: {{file: word}}}}"""})
     until(lambda: before["ID"] not in [task["ID"] for task in pair.tasks("shop_web")], 60)
     assert pair.shell(pair.runs_on("shop_web", "*")[0], "cat /index.html") == "2"
     throughout(lambda: serves(pair, 80), 2)
+
+
+@pytest.mark.long  # The test above has an admin who is renamed and demoted.
+def test_a_removed_admins_site_and_backups_go_on(pair: Swarm, tmp_path: pathlib.Path) -> None:
+    root, carol = pair.dockherd(), pair.dockherd()
+    carol.environment["DOCKHERD_TOKEN"] = root("user", "add", "carol", "--role=admin").text
+    carol("docker", "secret", "create", "dockherd-backup", "-", stdin=f"RESTIC_REPOSITORY={tmp_path}\nRESTIC_PASSWORD=hush\n")
+    carol("docker", "run", "-d", "-v=carols:/data", "-l=dockherd.http=*.example.com", "busybox", "httpd", "-f", "-h", "/etc")
+
+    def is_served() -> bool:
+        return all(client.request(host.address, 80, "GET", "/passwd", None, {"Host": "a.example.com"}).status == 200 for host in pair.hosts)
+
+    until(is_served, 30)
+    assert "secret dockherd-backup" in root("user", "rm", "carol").err
+    throughout(is_served, 8)  # Rights to routes are checked every 5 s.
+    assert [root("volume", "backup", "carols").text] == root("volume", "snapshots", "-q", "carols").lines
 
 
 def test_a_removed_operators_objects_are_listed_and_transferred_on_request(pair: Swarm) -> None:

@@ -125,7 +125,7 @@ def violation_of(role: str, call: str, request: Request, reply: Any) -> str:
     if role == "operator" and call == "update-containers":
         return "" if reply.status == 200 else "is refused"  # It only queues the names, so the test checks their outcome.
     if role == "operator" and request.names_an_object:
-        return "" if reply.status in (403, 404) or (call.startswith("list-") and "target" not in reply.text) else "reaches another user's object"
+        return "" if reply.status == 404 or (call.startswith("list-") and "target" not in reply.text) else "does not hide another user's object"
     hidden = [DATA, base64.b64encode(DATA.encode()).decode(), *{"monitor": [VARIABLE], "operator": [VARIABLE, "target"]}.get(role, [])]
     if role != "admin" and call != "GET:/openapi.json" and any(text in reply.text for text in hidden):
         return "reveals another user's data"
@@ -140,6 +140,8 @@ def test_every_role_gets_what_its_rules_allow_and_nothing_else(tmp_path: pathlib
     with working_herd(2) as herd:
         swarm = Swarm(herd, tmp_path)
         swarm.docker("swarm", "init")
+        (tmp_path / "backups").mkdir()
+        swarm.docker("secret", "create", "dockherd-backup", "-", stdin=f"RESTIC_REPOSITORY={tmp_path}/backups\nRESTIC_PASSWORD=hush\n")
         names, violations = create_targets(swarm), []
         before = swarm.docker("container", "inspect", "-f", "{{.Id}}", "target").text
         for role, user in CALLERS.items():
@@ -153,5 +155,5 @@ def test_every_role_gets_what_its_rules_allow_and_nothing_else(tmp_path: pathlib
                         violations.append(f"{role}: {call} {violation}: {reply.status} {reply.text[:150]}")
         assert not violations, "\n".join(dict.fromkeys(violations))
         assert swarm.docker("container", "inspect", "-f", "{{.State.Status}}", "target").text == "running"
+        until(lambda: {row["state"] for row in herd.action("list-updates", "bob")["moves"]} == {"failed"}, 30)
         assert swarm.docker("container", "inspect", "-f", "{{.Id}}", "target").text == before
-        assert not herd.action("list-updates", "bob")

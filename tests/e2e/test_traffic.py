@@ -191,7 +191,8 @@ volumes: {{rows: }}"""})
 
 def test_aliases_of_a_second_connect_count(pair: Swarm) -> None:
     pair.docker("create", "-l=plain", "--name=twice", "--network=shared", "busybox", "httpd", "-f", "-h", "/etc")
-    assert pair.herd.ask("root")("POST", "/v1.41/networks/shared/connect", {"Container": "twice", "EndpointConfig": {"Aliases": ["later"]}}).status == 200
+    version = min("1.43", pair.get("/version")["ApiVersion"])
+    assert pair.herd.ask("root")("POST", f"/v{version}/networks/shared/connect", {"Container": "twice", "EndpointConfig": {"Aliases": ["later"]}}).status == 200
     pair.docker("start", "twice")
     assert "root:" in pair.docker("exec", "twice", "wget", "-qO-", "later/passwd").out
 

@@ -90,6 +90,8 @@ def test_a_certificate_is_renewed_and_served_before_it_expires(herd: Site) -> No
     served = "openssl s_client -connect 127.0.0.1:8080 </dev/null 2>/dev/null | openssl x509 -noout -serial -ext extendedKeyUsage"
     before = server.run(served).stdout
     assert "Server Authentication" in before
+    issued = server.run(f"openssl x509 -in /etc/dockherd/host.pem -noout -text -checkend {398 * 86400}", check=False).stdout
+    assert "TLS Web Server Authentication" in issued and "will expire" in issued
     server.run("cd /etc/dockherd && openssl x509 -in host.pem -x509toreq -key host.key -copy_extensions copy -ext subjectAltName,extendedKeyUsage |"
                " openssl x509 -req -copy_extensions copy -CA ca.pem -CAkey ca.key -set_serial 1 -days 30 -out soon && cat soon >host.pem && rm soon")
     server.run("systemctl is-active dockherd-certificate.timer && systemctl start dockherd-certificate.service")
