@@ -130,6 +130,17 @@ TEST(TaskBody, has_the_specification_in_the_words_of_a_container) {
       "StopTimeout": 2, "ExposedPorts": {"80/tcp": {}, "53/udp": {}},
       "HostConfig": {"Memory": 100, "MemorySwap": 120, "NanoCpus": 5, "ExtraHosts": ["db:10.0.0.5", "store:10.0.0.5"],
         "SecurityOpt": ["no-new-privileges"], "NetworkMode": "dockherd-ingress", "PortBindings": {"53/udp": [{"HostPort": "53"}]}}})"));
+
+  const json options{{"Subpath", "bin"}};
+  web.service.revisions.at(web.service.revision)
+      .task["ContainerSpec"]["Mounts"]
+      .push_back({{"Type", "image"},
+                  {"Source", "tools"},
+                  {"Target", "/tools"},
+                  {"ImageOptions", options}});
+  body = service_task_body({web.service, web.service.tasks.front(), web.hosts["a"]},
+                           settings_of(web.service.spec));
+  EXPECT_EQ(body["HostConfig"]["Mounts"][0]["ImageOptions"], options);
 }
 
 }  // namespace
