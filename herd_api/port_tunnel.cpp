@@ -20,7 +20,7 @@ namespace {
 using SharedConnection = std::shared_ptr<http::Connection>;
 
 constexpr std::size_t tunnel_read_bytes = 128u << 10;
-constexpr std::chrono::seconds tunnel_client_poll_interval{5};
+constexpr std::chrono::seconds tunnel_client_poll_interval{2};
 constexpr std::string_view tunnel_opened =
     "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n";
 
@@ -58,10 +58,18 @@ asio::awaitable<void> copy_from_client(Clock& clock, http::Connection& client,
   for (;;) co_await clock.sleep_for(std::chrono::hours(1));
 }
 
-/// Copying does not notice this while the container neither reads nor writes.
-asio::awaitable<void> wait_until_broken(Clock& clock, http::Connection& client) {
-  while (client.is_open() && client.far_end() != http::Connection::FarEnd::broken)
-    co_await clock.sleep_for(tunnel_client_poll_interval);
+bool still_has_role(const trust::UserBook* users, const trust::Principal& caller) {
+  const auto now = users == nullptr ? caller : users->vouched_for(caller);
+  return now && now->role == caller.role;
+}
+
+/// Returns when the user has been removed or demoted, or the client is gone. Copying does not
+/// notice the latter while the container neither reads nor writes.
+asio::awaitable<void> watch_client(engine_api::ApiContext& context, const trust::Principal& caller,
+                                   http::Connection& client) {
+  while (client.is_open() && client.far_end() != http::Connection::FarEnd::broken &&
+         still_has_role(context.users, caller))
+    co_await context.clock.sleep_for(tunnel_client_poll_interval);
 }
 
 Error has_no_tunnel(std::string reason) {
@@ -147,7 +155,8 @@ asio::awaitable<Result<void>> open_tunnel(engine_api::ApiContext& context,
   if (!is_open) co_return Result<void>();
   auto copying = until_one_ends(copy_from_client(context.clock, *client, **container),
                                 copy_until_closed(**container, *client));
-  co_await until_one_ends(std::move(copying), wait_until_broken(context.clock, *client));
+  co_await until_one_ends(std::move(copying),
+                          watch_client(context, exchange.caller().principal, *client));
   co_return Result<void>();
 }
 
@@ -161,6 +170,9 @@ asio::awaitable<void> serve_port_tunnel(engine_api::ApiContext& context,
   request.port = digits_of(engine_api::query_value(query, "port").value_or(""));
   const std::string path = "/containers/" + docker_client::url_encode(request.container) + "/exec";
   engine_api::ApiRequest exec(exchange, engine_api::find_docker_route("POST", path));
+  if (exchange.caller().principal.only_reads())
+    co_return co_await answer_error(context, exchange, 403,
+                                    "only admins and operators may forward ports");
   const bool is_admitted = co_await admit(context, exec);
   if (!is_admitted) co_return;
   request.required_owner = exec.only_of;

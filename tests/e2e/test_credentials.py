@@ -145,6 +145,18 @@ def test_a_forwarded_port_carries_any_bytes_in_both_directions(behind_tls: tuple
         assert running.wait() == 0
 
 
+def test_a_removed_users_forwarded_connection_is_closed(behind_tls: tuple[Cli, RecordingRelay], tmp_path: pathlib.Path) -> None:
+    dockherd, _ = behind_tls
+    server = dockherd("docker", "run", "-d", "busybox", "nc", "-ll", "-p", "7", "-e", "cat").text
+    write(tmp_path, {"token": dockherd("user", "add", "eve", "--role=admin").text})
+    with dockherd.begin("port-forward", "--token-file", tmp_path / "token", server, "0:7") as running, \
+            socket.create_connection(("127.0.0.1", int(running.expect_lines(1)[0].partition(":")[2])), 30) as connection:
+        connection.send(b"a")
+        assert connection.recv(1) == b"a"
+        dockherd("user", "rm", "eve")
+        assert connection.recv(1) == b""
+
+
 def test_only_the_herds_own_certificates_are_renewed(tmp_path: pathlib.Path) -> None:
     def renewed(folder: pathlib.Path) -> bool:
         return b"renewed" in subprocess.check_output([RENEW, folder], timeout=60)
