@@ -49,11 +49,19 @@ class MaintenanceCommand final : public HerdCommand {
     const auto pages = call_api(herd, "GET", "/configs?" + with_labels({maintenance_label}));
     if (!pages) return complain(pages.error());
     std::vector<std::string> earlier;
+    std::string covering;  // Another page that is also shown at this route.
     for (const json& page : *pages) {
       const std::string label = text_at(page, {"Spec", "Labels", maintenance_label});
       if (action_ == "ls") print(printable(label) + "\n");
-      if (route && agent::read_web_names(label) == std::vector{*route})
+      if (!route) continue;
+      const std::vector<std::string> routes = agent::read_web_names(label);
+      if (routes == std::vector{*route}) {
         earlier.push_back(find_text(page, "ID"));
+      } else if (std::ranges::any_of(routes, [&route](const std::string& each) {
+                   return route->starts_with(each);
+                 })) {
+        covering = label;
+      }
     }
     if (action_ == "ls") return exit_code::done;
     if (action_ == "off" && earlier.empty())
@@ -67,6 +75,10 @@ class MaintenanceCommand final : public HerdCommand {
       if (const auto removed = call_api(herd, "DELETE", "/configs/" + id); !removed)
         return complain(removed.error());
     }
+    if (action_ == "off" && !covering.empty())
+      return complain(
+          "the page is removed, but the one for " + covering + " also covers this route",
+          exit_code::failed);
     return wait_for_hosts(herd);
   }
 
@@ -78,6 +90,10 @@ class MaintenanceCommand final : public HerdCommand {
     for (const auto deadline = steady_clock::now() + maintenance_timeout;
          steady_clock::now() < deadline; herd.pause(maintenance_poll_interval)) {
       const auto answer = herd.action(json{{"action", "list-routes"}, {"maintenance", route_}});
+      if (!answer && answer.error().docker_status == 400)
+        return complain("the change is stored, but " + herd.address().text() +
+                            " needs an upgrade to show maintenance pages",
+                        exit_code::failed);
       if (!answer)
         return complain(about("the change is stored, but could not be confirmed", answer.error()));
       const json& hosts = member_at(*answer, {"maintenance"});
@@ -92,11 +108,10 @@ class MaintenanceCommand final : public HerdCommand {
       print("Maintenance is " + action_ + " for " + printable(route_) + ".\n");
       return exit_code::done;
     }
-    return complain(is_on
-                        ? "the page is stored, but these hosts do not show it: " + join(late) +
-                              ". They may need an upgrade: see dockherd doctor"
-                        : "the page is removed, but these hosts may still show one: " + join(late) +
-                              ". Another page may cover this route: see dockherd maintenance ls",
+    return complain(is_on ? "the page is stored, but these hosts do not show it: " + join(late) +
+                                ". They may need an upgrade: see dockherd doctor"
+                          : "the page is removed, but these hosts may still show one: " +
+                                join(late) + ". See dockherd doctor",
                     exit_code::failed);
   }
 

@@ -174,6 +174,9 @@ def test_names_have_their_own_ports_or_redirect_and_show_a_maintenance_page(rout
     routed.everywhere("http://many.example.com/1/../passwd", 400)
     assert "up to 200 routes" in dockherd("maintenance", "on", "many.example.com", check=False).err
     assert routed.fetch(front, "http://example.com/").text == page and dockherd("maintenance", "ls").lines == ["example.com"]
+    dockherd("maintenance", "on", "example.com/api")
+    assert "Down for maintenance" in routed.fetch(front, "http://example.com/api/a").text
+    assert "for example.com also covers" in dockherd("maintenance", "off", "example.com/api", check=False).err
     assert "maintenance" in dockherd("ports").out
     assert routed.herd.agents[0].stop() == 0
     routed.herd.agents[0].start()
