@@ -1,1 +1,1 @@
-dockherd_folder(compose LINKS dockherd_config)
+dockherd_folder(compose LINKS dockherd_base_yaml)

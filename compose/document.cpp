@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "base/split.hpp"
-#include "config/yaml_reader.hpp"
+#include "base/yaml/yaml_reader.hpp"
 
 namespace dockherd::compose {
 
@@ -136,7 +136,7 @@ class DocumentReader {
 Result<Document> read_document(std::string_view text, const std::string& file,
                                const Variables& variables, std::set<std::string>& unset,
                                Scalars scalars) {
-  const auto parsed = config::parse_yaml(text, file);
+  const auto parsed = parse_yaml(text, file);
   if (!parsed) return Error(errc::bad_request, parsed.error().message);
   DocumentReader reader(file, variables, unset, scalars);
   auto content = reader.convert(parsed->root);
@@ -146,7 +146,7 @@ Result<Document> read_document(std::string_view text, const std::string& file,
 
 Result<std::string> name_in_document(std::string_view text, const std::string& file,
                                      const Variables& variables) {
-  const auto parsed = config::parse_yaml(text, file);
+  const auto parsed = parse_yaml(text, file);
   if (!parsed) return Error(errc::bad_request, parsed.error().message);
   if (!parsed->root.IsMap()) return std::string();
   std::set<std::string> unset;

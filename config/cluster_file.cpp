@@ -7,9 +7,9 @@
 #include "base/json_reader.hpp"
 #include "base/split.hpp"
 #include "base/text_file.hpp"
+#include "base/yaml/yaml_reader.hpp"
 #include "config/agent_config.hpp"
 #include "config/conf_file.hpp"
-#include "config/yaml_reader.hpp"
 
 namespace dockherd::config {
 

@@ -16,8 +16,6 @@ namespace dockherd::agent {
 
 namespace {
 
-using engine_api::ArchivedFile;
-
 constexpr std::size_t bundle_part_bytes = 1'000u << 10, most_service_mounts = 250;
 
 /// Images declare volumes there for speed, and not for what is to be kept.

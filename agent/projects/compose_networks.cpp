@@ -4,8 +4,8 @@
 
 #include "agent/controllers/services/service_extensions.hpp"
 #include "base/contains.hpp"
+#include "base/network_names.hpp"
 #include "base/split.hpp"
-#include "engine_api/herd/owned_view.hpp"
 
 namespace dockherd::agent {
 
@@ -67,7 +67,7 @@ bool draft_attachments(ServiceDraft& draft) {
     const json &attachment = attachments[key], &network = member_at(draft.model, {"networks", key});
     const std::string name = draft.names.of(key, network);
     json& added = draft.task()["Networks"].emplace_back(json{{"Target", name}});
-    if (engine_api::is_predefined_network(name)) continue;
+    if (is_predefined_network(name)) continue;
     added["Aliases"] = aliases_of(draft, attachment);
     if (attachment.contains("driver_opts"))
       added["DriverOpts"] = texts_in(attachment["driver_opts"]);

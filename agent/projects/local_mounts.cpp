@@ -11,7 +11,7 @@ namespace dockherd::agent {
 
 namespace {
 
-using FileKind = engine_api::ArchivedFile::Kind;
+using FileKind = ArchivedFile::Kind;
 
 /// Leaves room for a task's other files.
 constexpr std::size_t most_bytes_that_travel = most_file_bytes_of_a_task / 4 * 3;
@@ -45,7 +45,7 @@ Result<std::map<std::string, LocalUse>> local_uses_in(const json& model) {
 }
 
 /// People keep empty folders in git by such files.
-bool is_placeholder(const engine_api::ArchivedFile& file) {
+bool is_placeholder(const ArchivedFile& file) {
   return file.name == ".gitkeep" || file.name == ".keep" || file.name == ".gitignore";
 }
 

@@ -4,9 +4,9 @@
 #include "base/limits.hpp"
 #include "base/object_text.hpp"
 #include "base/run_both.hpp"
+#include "base/tar_writer.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/host_failures.hpp"
-#include "engine_api/images/tar_writer.hpp"
 
 namespace dockherd::agent {
 
@@ -89,7 +89,7 @@ asio::awaitable<Result<void>> HostDaemon::import_program(std::string image, std:
                                                          std::string_view program) const {
   engine_api::NodeCall request("POST", "/images/create?fromSrc=-&repo=" + image);
   request.content_type = "application/x-tar";
-  request.body = engine_api::archive_of({{file, std::string(program)}});
+  request.body = archive_of({{file, std::string(program)}});
   const auto answer = co_await call(std::move(request));
   if (!answer) co_return answer.error();
   if (answer->find("errorDetail") == answer->npos) co_return Result<void>();

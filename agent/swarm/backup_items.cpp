@@ -8,6 +8,7 @@
 #include "agent/controllers/workloads/cluster.hpp"
 #include "agent/runtime/volume_group.hpp"
 #include "base/host_names.hpp"
+#include "base/network_names.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
 #include "base/words.hpp"
@@ -26,7 +27,7 @@ void note_needs(json container, json& item) {
   for (const std::string& volume : rules->volumes)
     if (!volume.starts_with("dockherd-")) item["volumes"].push_back(volume);
   for (const std::string& network : rules->networks) {
-    if (!engine_api::is_predefined_network(network) && !network.starts_with(network_of_cluster("")))
+    if (!is_predefined_network(network) && !network.starts_with(network_of_cluster("")))
       item["networks"].push_back(network);
   }
 }
@@ -40,7 +41,7 @@ Result<json> item_of_service(const Record& record) {
       service->registry == registry_of(find_text(service->current().container(), "Image")))
     item["sealed"] = service->sealed;
   for (const auto& [id, name] : service->current().networks)
-    if (!engine_api::is_predefined_network(name)) item["networks"].push_back(name);
+    if (!is_predefined_network(name)) item["networks"].push_back(name);
   for (const auto& [key, host] : service->homes) {
     const std::string volume(halves_of(key, '#').first);
     // Services are also tied to folders, and to host-local networks.

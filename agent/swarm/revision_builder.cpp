@@ -17,6 +17,7 @@
 #include "agent/runtime/volume_mounts.hpp"
 #include "agent/swarm/service_warnings.hpp"
 #include "base/contains.hpp"
+#include "base/network_names.hpp"
 #include "base/object_text.hpp"
 #include "base/route_labels.hpp"
 #include "base/split.hpp"
@@ -100,7 +101,7 @@ asio::awaitable<Result<void>> RevisionBuilder::find_networks(const Service& serv
                           "TaskTemplate.Networks.Target must be the name or the id of a network");
     const auto search =
         co_await engine_api::find_network(daemons_.api(), target, engine_api::Query());
-    const bool is_predefined = engine_api::is_predefined_network(search.name);
+    const bool is_predefined = is_predefined_network(search.name);
     if (search.name.empty() ||
         !(is_predefined || herd_.is_admins(owner) || engine_api::is_owned(search.answers, owner)))
       co_return Error(errc::not_found, "network " + shortened(target, 120) + " not found");

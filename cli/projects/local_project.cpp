@@ -21,7 +21,6 @@ namespace dockherd::cli {
 namespace {
 
 using compose::Path;
-using engine_api::ArchivedFile;
 
 constexpr std::size_t most_local_bytes = 256u << 20, most_local_files = 10'000;
 

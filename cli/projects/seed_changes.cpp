@@ -6,9 +6,9 @@ SeedChanges seed_changes(const agent::LocalMount& mount, const SeedManifest& cop
                          SeedScope scope) {
   const bool is_new_volume = scope == SeedScope::new_volume;
   if (!is_new_volume && !mount.has_contents()) return {copied, {}, {}};
-  using Kind = engine_api::ArchivedFile::Kind;
+  using Kind = ArchivedFile::Kind;
   SeedChanges changes;
-  for (engine_api::ArchivedFile file : mount.files) {
+  for (ArchivedFile file : mount.files) {
     if (file.name.empty()) file.name = mount.file_name;
     if (file.name.empty()) {
       // Later its owner and mode are the containers' business, as a database's are.

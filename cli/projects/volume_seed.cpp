@@ -40,7 +40,7 @@ Result<void> check_for_conflicts(HerdClient& herd, const std::string& container,
                                  const SeedOrder& order) {
   std::vector<std::string> paths = order.changes.removed, changed;
   for (const auto& file : order.changes.written)
-    if (file.kind != engine_api::ArchivedFile::Kind::folder) paths.push_back(file.name);
+    if (file.kind != ArchivedFile::Kind::folder) paths.push_back(file.name);
   for (const std::string& path : paths) {
     const auto reply = herd.call(
         {"GET",
@@ -50,7 +50,7 @@ Result<void> check_for_conflicts(HerdClient& herd, const std::string& container,
     if (!reply) return reply.error();
     if (reply->status == 404) continue;
     if (reply->status >= 400) return refusal_of(*reply);
-    const auto files = engine_api::files_in(reply->body);
+    const auto files = files_in(reply->body);
     if (!files.empty() &&
         is_changed_by_container(path, files.begin()->second, order.copied, order.changes))
       changed.push_back(path);
@@ -66,11 +66,11 @@ Result<void> fill_seed(HerdClient& herd, const std::string& container, const See
   if (!order.overwrites)
     if (auto checked = check_for_conflicts(herd, container, order); !checked) return checked;
   std::string archive;
-  for (engine_api::ArchivedFile file : order.changes.written) {
+  for (ArchivedFile file : order.changes.written) {
     file.name = place_in_seed(file.name);
-    archive += engine_api::archived(file);
+    archive += archived(file);
   }
-  archive += engine_api::archive_with({});
+  archive += archive_with({});
   const auto reply = herd.call({"PUT", container + "/archive?path=/", std::move(archive), {}});
   if (!reply) return reply.error();
   if (reply->status >= 400) return refusal_of(*reply);

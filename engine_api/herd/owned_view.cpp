@@ -1,5 +1,6 @@
 #include "engine_api/herd/owned_view.hpp"
 
+#include "base/network_names.hpp"
 #include "base/object_text.hpp"
 #include "engine_api/herd/list_query.hpp"
 #include "trust/users.hpp"
@@ -26,10 +27,6 @@ std::string owner_of(std::string_view object) {
   if (!thing) return {};
   const auto config = ObjectText::sliced(thing->find("Config"));
   return owner_in(config ? config->find("Labels") : thing->find("Labels"));
-}
-
-bool is_predefined_network(std::string_view name) {
-  return name == "bridge" || name == "host" || name == "none";
 }
 
 std::string only_owned(std::string_view list, const std::string& owner) {

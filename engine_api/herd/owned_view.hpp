@@ -20,9 +20,6 @@ std::string owner_of(std::string_view object);
 /// Whether some host has the thing, and all hosts that have it say that it is `owner`'s.
 bool is_owned(const std::vector<HostAnswer>& answers, const std::string& owner);
 
-/// bridge, host and none: everybody may look at them.
-bool is_predefined_network(std::string_view name);
-
 /// The list with only `owner`'s things, and with the networks that are everybody's. Text that is no
 /// list becomes an empty list.
 std::string only_owned(std::string_view list, const std::string& owner);

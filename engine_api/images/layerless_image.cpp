@@ -2,7 +2,7 @@
 
 #include "base/json_path.hpp"
 #include "base/json_reader.hpp"
-#include "engine_api/images/tar_writer.hpp"
+#include "base/tar_writer.hpp"
 
 namespace dockherd::engine_api {
 

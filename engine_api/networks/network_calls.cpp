@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/network_names.hpp"
 #include "base/object_text.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"

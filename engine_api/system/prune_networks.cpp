@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "base/limits.hpp"
+#include "base/network_names.hpp"
 #include "base/parallel.hpp"
 #include "base/text.hpp"
 #include "docker_client/docker_requests.hpp"

@@ -35,7 +35,7 @@ set(pure
          bus/beacon_codec.cpp bus/envelope.cpp bus/gossip_codec.cpp bus/zre_codec.cpp
          config/cluster_file.cpp config/conf_file.cpp config/conf_options.cpp
          config/herd_settings.cpp config/resolve_config.cpp config/settings_store.cpp
-         config/tls_conf.cpp config/tunnel_hosts.cpp config/yaml_reader.cpp
+         config/tls_conf.cpp config/tunnel_hosts.cpp base/yaml/yaml_reader.cpp
          docker_client/api_version.cpp docker_client/container_stats.cpp docker_client/create_body.cpp
          docker_client/docker.cpp docker_client/docker_codec.cpp docker_client/docker_requests.cpp docker_client/docker_status.cpp
          docker_client/container_health.cpp docker_client/output_frames.cpp

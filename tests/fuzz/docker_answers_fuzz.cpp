@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/json_reader.hpp"
+#include "base/network_names.hpp"
 #include "base/object_text.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "engine_api/containers/container_view.hpp"

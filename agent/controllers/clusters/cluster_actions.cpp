@@ -7,9 +7,9 @@
 #include "agent/ingress/served_container.hpp"
 #include "agent/runtime/transfers.hpp"
 #include "base/split.hpp"
+#include "base/tar_writer.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/images/own_images.hpp"
-#include "engine_api/images/tar_writer.hpp"
 
 namespace dockherd::agent {
 
@@ -119,7 +119,7 @@ asio::awaitable<Result<json>> open_workspace(Herd& herd, const Store& store, con
       co_await find_node(herd, store, daemons, cluster, std::string(workspace_service) + "-1");
   if (!workspace) co_return workspace.error();
   const auto archive = co_await read_small_file(daemons.api(), workspace->id, token_file);
-  const auto files = engine_api::files_in(archive ? *archive : std::string_view());
+  const auto files = files_in(archive ? *archive : std::string_view());
   const auto words =
       split_at(files.empty() ? "" : files.begin()->second.substr(0, longest_token), " \r\n");
   if (words.empty())

@@ -5,8 +5,8 @@
 #include "agent/controllers/workloads/helper_containers.hpp"
 #include "agent/runtime/transfers.hpp"
 #include "base/split.hpp"
+#include "base/tar_writer.hpp"
 #include "base/workload_names.hpp"
-#include "engine_api/images/tar_writer.hpp"
 
 namespace dockherd::agent {
 
@@ -24,7 +24,7 @@ asio::awaitable<Result<void>> write_files(const HelperContainers& helpers, std::
                                           std::map<std::string, std::string> files) {
   engine_api::NodeCall upload("PUT", "/containers/" + writer + "/archive?path=/files");
   upload.content_type = "application/x-tar";
-  upload.body = engine_api::archive_of(files);
+  upload.body = archive_of(files);
   const HostDaemon own = helpers.daemon();
   if (auto written = co_await own.call(std::move(upload)); !written) co_return written.error();
   co_return Result<void>();
@@ -149,8 +149,7 @@ asio::awaitable<Result<json>> read_log(const HelperContainers& helpers, Job job,
                                         std::to_string(task));
   co_await own.discard(reader);
   if (!archive && archive.error().docker_status != 404) co_return archive.error();
-  const auto files =
-      engine_api::files_in(archive ? std::string_view(*archive) : std::string_view());
+  const auto files = files_in(archive ? std::string_view(*archive) : std::string_view());
   for (const auto& [path, log] : files)
     take(digits_of(halves_of(path, '/').second), log, files.contains(path + ".cut"));
   co_return newest;

@@ -10,7 +10,7 @@ namespace dockherd::agent {
 
 namespace {
 
-using EntryKind = engine_api::ArchivedFile::Kind;
+using EntryKind = ArchivedFile::Kind;
 
 constexpr std::size_t longest_bundled_path = 1'024;
 
@@ -38,7 +38,7 @@ bool has_its_place(const std::string& name, const std::map<std::string, EntryKin
 std::string bundle_of(const BundledFiles& files) {
   json entries = json::array();
   std::string contents;
-  for (const engine_api::ArchivedFile& file : files) {
+  for (const ArchivedFile& file : files) {
     entries.push_back(json::array({file.name, static_cast<char>(file.kind) - '0', file.mode,
                                    file.user, file.group, file.contents.size()}));
     contents += file.contents;

@@ -9,13 +9,13 @@
 #include <vector>
 
 #include "base/error.hpp"
-#include "engine_api/images/tar_writer.hpp"
+#include "base/tar_writer.hpp"
 
 namespace dockherd::agent {
 
 /// The first is the file or the folder itself, and has no name. The others follow their folders,
 /// and are called by their paths below the first: "css", "css/site.css".
-using BundledFiles = std::vector<engine_api::ArchivedFile>;
+using BundledFiles = std::vector<ArchivedFile>;
 
 /// Of a task's secrets, configs and bundles together.
 inline constexpr std::size_t most_file_bytes_of_a_task = 8u << 20;

@@ -1,6 +1,7 @@
 #include "agent/controllers/services/service_networks.hpp"
 
 #include "agent/controllers/services/task_body.hpp"
+#include "base/network_names.hpp"
 #include "base/service_names.hpp"
 #include "engine_api/herd/host_failures.hpp"
 #include "engine_api/herd/owned_view.hpp"
@@ -16,7 +17,7 @@ constexpr std::size_t max_definitions_added_per_check = 16;
 std::vector<std::string> undefined_networks(const TaskRevision& revision) {
   std::vector<std::string> names = networks_of(revision);
   std::erase_if(names, [&revision](const std::string& name) {
-    return engine_api::is_predefined_network(name) || revision.network_definitions.contains(name);
+    return is_predefined_network(name) || revision.network_definitions.contains(name);
   });
   return names;
 }

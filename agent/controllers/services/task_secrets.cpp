@@ -42,9 +42,8 @@ std::vector<json> TaskSecrets::mounts_of(const std::vector<TaskFile>& files) {
 }
 
 /// As one file, whose time is that of the last change.
-Result<engine_api::ArchivedFile> TaskSecrets::read(const TaskRevision& revision,
-                                                   const TaskFile& file) const {
-  engine_api::ArchivedFile whole{file.source, "", file.mode, file.user, file.group};
+Result<ArchivedFile> TaskSecrets::read(const TaskRevision& revision, const TaskFile& file) const {
+  ArchivedFile whole{file.source, "", file.mode, file.user, file.group};
   for (const std::string& key : file.keys) {
     const auto stored = store_.read<StoredFile>(key);
     const auto wanted = revision.files.find(key);
@@ -78,13 +77,13 @@ Result<std::string> TaskSecrets::archive_for(const TaskRevision& revision,
     if (!bundled) return Error(errc::declined, file.keys.front() + ": " + bundled.error().message);
     if (archived.size() + bundled->size() > most_file_bytes_of_a_task / bytes_of_a_bundled_file)
       return Error(errc::too_large, "its configs have more than 8,192 files");
-    for (engine_api::ArchivedFile& each : *bundled) {
+    for (ArchivedFile& each : *bundled) {
       each.name = each.name.empty() ? file.source : file.source + "/" + each.name;
       each.modified = whole->modified;
       archived.push_back(std::move(each));
     }
   }
-  return engine_api::archive_with(archived);
+  return archive_with(archived);
 }
 
 asio::awaitable<Result<void>> TaskSecrets::run_helper(std::string mode, std::string folder,

@@ -43,7 +43,7 @@ class TaskSecrets {
   bool keep_only(const std::set<std::string>& tasks, const std::set<std::string>& with_files);
 
  private:
-  Result<engine_api::ArchivedFile> read(const TaskRevision& revision, const TaskFile& file) const;
+  Result<ArchivedFile> read(const TaskRevision& revision, const TaskFile& file) const;
   Result<std::string> archive_for(const TaskRevision& revision, const ServiceTask& task) const;
   asio::awaitable<Result<void>> run_helper(std::string mode, std::string folder,
                                            std::string archive);

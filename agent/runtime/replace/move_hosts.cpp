@@ -1,6 +1,7 @@
 #include "agent/runtime/replace/move_hosts.hpp"
 
 #include <algorithm>
+#include "base/network_names.hpp"
 #include "engine_api/herd/owned_view.hpp"
 #include "placement/scheduler.hpp"
 
@@ -145,7 +146,7 @@ asio::awaitable<Result<void>> MoveHosts::share_networks() const {
   for (const json& network : *list) {
     placement::CreateRules rules;
     rules.networks.push_back(find_text(network, "Name"));
-    if (engine_api::is_predefined_network(rules.networks.front())) continue;
+    if (is_predefined_network(rules.networks.front())) continue;
     // Choosing hosts for a container creates its networks there, as a side effect.
     BulkPlan choice;
     const auto chosen = co_await chooser_.choose(choice, std::move(rules), json::object(), "",

@@ -15,7 +15,7 @@ using testing::HasSubstr;
 
 class ProjectSpecsTest : public testing::Test {
  protected:
-  using Kind = engine_api::ArchivedFile::Kind;
+  using Kind = ArchivedFile::Kind;
 
   ProjectSpecsTest() { facts.directory = "/shop"; }
 

@@ -11,8 +11,8 @@ namespace {
 using testing::ElementsAre;
 
 TEST(SeedChanges, are_the_files_that_differ_from_the_last_copy) {
-  using Kind = engine_api::ArchivedFile::Kind;
-  const engine_api::ArchivedFile top{"", "", 0755, 0, 0, Kind::folder};
+  using Kind = ArchivedFile::Kind;
+  const ArchivedFile top{"", "", 0755, 0, 0, Kind::folder};
   const SeedChanges first = seed_changes({{top, {"a", "1"}, {"b", "1"}, {"c", "1"}}, "./data"}, {},
                                          SeedScope::new_volume);
   EXPECT_EQ(first.written.size(), 4u);

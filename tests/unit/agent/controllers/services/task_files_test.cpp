@@ -9,8 +9,8 @@ namespace dockherd::agent {
 namespace {
 
 TEST(FileBundle, gives_its_files_back_and_none_that_lead_out_of_its_folder) {
-  using Kind = engine_api::ArchivedFile::Kind;
-  const engine_api::ArchivedFile top{"", "", 0755, 0, 0, Kind::folder},
+  using Kind = ArchivedFile::Kind;
+  const ArchivedFile top{"", "", 0755, 0, 0, Kind::folder},
       link{"out", "/etc", 0777, 0, 0, Kind::link};
   const std::string bundle = bundle_of({top, {"a", std::string("x\0\n", 3), 0640, 33, 34}, link});
   EXPECT_EQ(bundle_of(files_in_bundle(bundle).value()), bundle);

@@ -13,7 +13,7 @@
 
 #include "base/error.hpp"
 
-namespace dockherd::config {
+namespace dockherd {
 
 /// A wrapper, because YAML::Node accepts any type and so cannot stand in a Result by itself.
 struct YamlDocument {
@@ -67,4 +67,4 @@ class YamlReader {
   Result<void>& outcome_;
 };
 
-}  // namespace dockherd::config
+}  // namespace dockherd

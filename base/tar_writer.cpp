@@ -1,11 +1,11 @@
-#include "engine_api/images/tar_writer.hpp"
+#include "base/tar_writer.hpp"
 
 #include <fmt/format.h>
 #include <algorithm>
 #include <charconv>
 #include <numeric>
 
-namespace dockherd::engine_api {
+namespace dockherd {
 
 namespace {
 
@@ -94,4 +94,4 @@ std::map<std::string, std::string_view> files_in(std::string_view archive) {
   return files;
 }
 
-}  // namespace dockherd::engine_api
+}  // namespace dockherd

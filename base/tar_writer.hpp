@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace dockherd::engine_api {
+namespace dockherd {
 
 struct ArchivedFile {
   enum class Kind : char { file = '0', link = '2', folder = '5' };
@@ -27,4 +27,4 @@ std::string archive_of(const std::map<std::string, std::string>& files);
 /// The regular files, by the first 100 bytes of their names; as far as the archive is understood.
 std::map<std::string, std::string_view> files_in(std::string_view archive);
 
-}  // namespace dockherd::engine_api
+}  // namespace dockherd

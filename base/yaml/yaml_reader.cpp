@@ -1,4 +1,4 @@
-#include "config/yaml_reader.hpp"
+#include "base/yaml/yaml_reader.hpp"
 
 #include <yaml-cpp/eventhandler.h>
 
@@ -13,7 +13,7 @@
 #include "base/text.hpp"
 #include "base/words.hpp"
 
-namespace dockherd::config {
+namespace dockherd {
 
 namespace {
 
@@ -223,4 +223,4 @@ std::vector<std::string> YamlReader::strings(std::string_view key, std::size_t m
   return items;
 }
 
-}  // namespace dockherd::config
+}  // namespace dockherd
