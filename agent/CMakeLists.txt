@@ -16,7 +16,7 @@ dockherd_folder(agent/controllers/drain WITH agent/controllers LINKS dockherd_ag
 dockherd_folder(agent/controllers/updates WITH agent/controllers LINKS dockherd_agent_controllers)
 dockherd_folder(agent/controllers/reschedule WITH agent/controllers LINKS dockherd_agent_controllers)
 
-dockherd_folder(agent/controllers/workloads LINKS dockherd_agent_controllers dockherd_shared_fs_program)
+dockherd_folder(agent/controllers/workloads LINKS dockherd_agent_controllers dockherd_model dockherd_shared_fs_program)
 dockherd_folder(agent/controllers/jobs WITH agent/controllers/workloads LINKS dockherd_agent_controllers_workloads)
 dockherd_folder(agent/controllers/clusters WITH agent/controllers/workloads LINKS dockherd_agent_controllers_jobs)
 

@@ -19,7 +19,7 @@ function(dockherd_unit_tests folder)
   dockherd_tests(unit_${folder} DIR ${CMAKE_CURRENT_SOURCE_DIR}/unit/${folder} WITH_FOLDERS ${ARGN}
                  LINKS dockherd_${folder} dockherd_fakes)
 endfunction()
-foreach(folder base trust bus docker_client placement http http_api config compose cli)
+foreach(folder base trust bus docker_client placement model http http_api config compose cli)
   dockherd_unit_tests(${folder})
 endforeach()
 set(servers_on_loopback unit/http_api/loopback.cpp unit/http_api/scripted_upstream.cpp)

@@ -2,8 +2,8 @@
 
 #include <numeric>
 
-#include "agent/controllers/services/service_extensions.hpp"
 #include "base/text.hpp"
+#include "model/service_extensions.hpp"
 
 namespace dockherd::agent {
 
@@ -19,10 +19,10 @@ bool is_one_for_each_host(const ServiceDraft& draft) {
 /// Its ties, itself, and the service whose namespaces it shares.
 std::set<std::string> bonds_of(const ServiceDraft& draft) {
   std::set<std::string> bonds = draft.ties;
-  bonds.insert(std::string(service_mode_prefix) + draft.names.of(draft.key));
-  for (const char* member : namespace_modes) {
+  bonds.insert(std::string(model::service_mode_prefix) + draft.names.of(draft.key));
+  for (const char* member : model::namespace_modes) {
     const std::string mode = text_at(draft.extension, {"HostConfig", member});
-    if (mode.starts_with(service_mode_prefix)) bonds.insert(mode);
+    if (mode.starts_with(model::service_mode_prefix)) bonds.insert(mode);
   }
   return bonds;
 }
@@ -51,7 +51,7 @@ void colocate(std::vector<ServiceDraft>& drafts) {
     const std::set<std::string>& all = ties[group_of(at)];
     if (all.empty()) continue;
     const std::string list = join({all.begin(), all.end()}, ",");
-    drafts[at].spec["Labels"][colocate_extension] = list;
+    drafts[at].spec["Labels"][model::colocate_extension] = list;
     if (replicas_in(drafts[at].service()) > 1)
       drafts[at].remark("all its replicas run on the host that has " + shortened(list, 200));
   }

@@ -1,9 +1,9 @@
 #include "agent/projects/compose_container.hpp"
 
-#include "agent/controllers/services/placeholders.hpp"
-#include "agent/controllers/services/service_extensions.hpp"
 #include "base/project_labels.hpp"
 #include "base/split.hpp"
+#include "model/placeholders.hpp"
+#include "model/service_extensions.hpp"
 #include "placement/volume_home.hpp"
 
 namespace dockherd::agent {
@@ -124,8 +124,9 @@ void draft_host_config(ServiceDraft& draft) {
        ComposeKeys{{"annotations", "Annotations"}, {"storage_opt", "StorageOpt"}})
     if (service.contains(composes)) config[dockers] = texts_in(service[composes]);
   for (const char* member : {"PidMode", "IpcMode"}) {
-    if (const std::string mode = find_text(config, member); mode.starts_with(service_mode_prefix))
-      config[member] = "service:" + draft.names.of(mode.substr(service_mode_prefix.size()));
+    if (const std::string mode = find_text(config, member);
+        mode.starts_with(model::service_mode_prefix))
+      config[member] = "service:" + draft.names.of(mode.substr(model::service_mode_prefix.size()));
   }
   for (const std::string& option : strings_in(member_at(service, {"security_opt"}))) {
     if (option == "systempaths=unconfined" || option == "systempaths:unconfined") {
@@ -151,13 +152,13 @@ void draft_hooks(ServiceDraft& draft) {
                  {"working_dir", "WorkingDir"}});
     }
   }
-  if (!hooks.is_null()) draft.spec["Labels"][hooks_extension] = dump_json(hooks);
+  if (!hooks.is_null()) draft.spec["Labels"][model::hooks_extension] = dump_json(hooks);
 }
 
 }  // namespace
 
 std::string with_other_braces_escaped(const std::string& text) {
-  return check_placeholders(text, "") ? text : as_plain_text(text);
+  return model::check_placeholders(text, "") ? text : model::as_plain_text(text);
 }
 
 Result<void> draft_container(ServiceDraft& draft) {

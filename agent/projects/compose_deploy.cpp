@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <cmath>
 
-#include "agent/controllers/services/service_extensions.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
+#include "model/service_extensions.hpp"
 
 namespace dockherd::agent {
 
@@ -155,7 +155,7 @@ void draft_start_order(ServiceDraft& draft) {
     if (member_at(need, {"required"}) != false)
       needs.push_back(draft.names.of(other) + ":" + find_text(need, "condition"));
   }
-  if (!needs.empty()) draft.spec["Labels"][depends_on_extension] = join(needs, ",");
+  if (!needs.empty()) draft.spec["Labels"][model::depends_on_extension] = join(needs, ",");
 }
 
 }  // namespace

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
-#include "agent/controllers/services/service_extensions.hpp"
-#include "agent/controllers/services/service_settings.hpp"
 #include "agent/projects/compose_container.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
 #include "base/words.hpp"
 #include "compose/project_loader.hpp"
+#include "model/service_extensions.hpp"
+#include "model/service_settings.hpp"
 #include "placement/create_rules.hpp"
 #include "placement/volume_home.hpp"
 
@@ -52,7 +52,7 @@ class MountDrafter {
       if (files.empty()) files.push_back({"", "", 0755, 0, 0, ArchivedFile::Kind::folder});
       if (files.front().kind == ArchivedFile::Kind::folder) add_mount_points(target, files);
       bytes += bytes_in_memory(files);
-      const std::string bundle = bundle_of(files);
+      const std::string bundle = model::bundle_of(files);
       for (std::size_t at = 0; at < bundle.size(); at += bundle_part_bytes) {
         std::string part = bundle.substr(at, bundle_part_bytes);
         const std::string name = draft_.names.of("files-" + fingerprint_of(part));
@@ -60,11 +60,11 @@ class MountDrafter {
         bundles[name] = std::move(part);
       }
     }
-    if (bytes > most_file_bytes_of_a_task)
+    if (bytes > model::most_file_bytes_of_a_task)
       return draft_.refusal(
           "volumes",
           " must have less than 8 MiB of local files that are only read: put some into the image");
-    if (!by_target.is_null()) draft_.spec["Labels"][files_extension] = dump_json(by_target);
+    if (!by_target.is_null()) draft_.spec["Labels"][model::files_extension] = dump_json(by_target);
     return {};
   }
 
@@ -75,7 +75,7 @@ class MountDrafter {
       json file{{"Name", source}, {"UID", "0"}, {"GID", "0"}, {"Mode", 0444}};
       copy_keys(grant, file,
                 {{"target", "Name"}, {"uid", "UID"}, {"gid", "GID"}, {"mode", "Mode"}});
-      targets_.emplace(file_target(kind + "s", file["Name"]), false);
+      targets_.emplace(model::file_target(kind + "s", file["Name"]), false);
       draft_.container()[kind + "s"].push_back(
           {{kind + "Name", draft_.names.of(source, member_at(draft_.model, {list, source}))},
            {"File", std::move(file)}});
@@ -226,7 +226,7 @@ class MountDrafter {
     json& options = mount["VolumeOptions"] = {{"Labels", draft_.names.labels()}};
     if (local.has_contents()) {
       options["NoCopy"] = true;
-      seeds_ += fingerprint_of(bundle_of(local.files));
+      seeds_ += fingerprint_of(model::bundle_of(local.files));
     }
     if (!local.file_name.empty()) options["Subpath"] = local.file_name;
     draft_.ties.insert(local.volume);
@@ -235,7 +235,7 @@ class MountDrafter {
   }
 
   /// Docker cannot create them in a folder that is read-only.
-  void add_mount_points(const std::string& folder, BundledFiles& files) const {
+  void add_mount_points(const std::string& folder, model::BundledFiles& files) const {
     std::set<std::string> there;
     for (const ArchivedFile& file : files) there.insert(file.name);
     for (const auto& [target, is_for_folder] : targets_) {
@@ -253,8 +253,8 @@ class MountDrafter {
 
   ServiceDraft& draft_;
   const LocalMounts& local_;
-  std::map<std::string, bool> targets_;            // Whether each is a folder.
-  std::map<std::string, BundledFiles> traveling_;  // By target.
+  std::map<std::string, bool> targets_;                   // Whether each is a folder.
+  std::map<std::string, model::BundledFiles> traveling_;  // By target.
   std::set<std::string, std::less<>> visited_;
   std::string seeds_;  // The fingerprints of the local files in its volumes.
 };

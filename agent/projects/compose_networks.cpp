@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "agent/controllers/services/service_extensions.hpp"
 #include "base/contains.hpp"
 #include "base/network_names.hpp"
 #include "base/split.hpp"
+#include "model/service_extensions.hpp"
 
 namespace dockherd::agent {
 
@@ -176,8 +176,8 @@ Result<void> draft_networks(ServiceDraft& draft) {
   const bool is_shared = mode.find(':') != mode.npos;
   if (is_shared) {
     draft.extension["HostConfig"]["NetworkMode"] =
-        mode.starts_with(service_mode_prefix)
-            ? "service:" + draft.names.of(mode.substr(service_mode_prefix.size()))
+        mode.starts_with(model::service_mode_prefix)
+            ? "service:" + draft.names.of(mode.substr(model::service_mode_prefix.size()))
             : mode;
   } else if (!mode.empty()) {
     draft.task()["Networks"].push_back({{"Target", mode == "default" ? "bridge" : mode}});

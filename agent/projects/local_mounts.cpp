@@ -14,7 +14,7 @@ namespace {
 using FileKind = ArchivedFile::Kind;
 
 /// Leaves room for a task's other files.
-constexpr std::size_t most_bytes_that_travel = most_file_bytes_of_a_task / 4 * 3;
+constexpr std::size_t most_bytes_that_travel = model::most_file_bytes_of_a_task / 4 * 3;
 
 struct LocalUse {
   bool is_writable = false;
@@ -49,16 +49,16 @@ bool is_placeholder(const ArchivedFile& file) {
   return file.name == ".gitkeep" || file.name == ".keep" || file.name == ".gitignore";
 }
 
-bool is_folder(const BundledFiles& files) {
+bool is_folder(const model::BundledFiles& files) {
   return files.empty() || files.front().kind == FileKind::folder;
 }
 
-bool is_blank(const BundledFiles& files) {
+bool is_blank(const model::BundledFiles& files) {
   if (!is_folder(files)) return files.front().contents.empty();
   return files.empty() || std::all_of(files.begin() + 1, files.end(), is_placeholder);
 }
 
-bool is_data(const LocalUse& use, const BundledFiles& files, bool has_volume) {
+bool is_data(const LocalUse& use, const model::BundledFiles& files, bool has_volume) {
   if (use.is_called_data) return true;
   if (use.is_called_files) return false;
   // Its writer may be in a profile that is not active.
@@ -67,7 +67,7 @@ bool is_data(const LocalUse& use, const BundledFiles& files, bool has_volume) {
 }
 
 /// Takes out what is at that path below the folder, but for the place where it was.
-void leave_out(BundledFiles& files, const std::string& inner) {
+void leave_out(model::BundledFiles& files, const std::string& inner) {
   std::erase_if(files, [&inner](const auto& file) { return file.name.starts_with(inner + "/"); });
 }
 
@@ -99,10 +99,10 @@ std::set<std::string> local_sources_in(const json& model) {
   return sources;
 }
 
-std::size_t bytes_in_memory(const BundledFiles& files) {
+std::size_t bytes_in_memory(const model::BundledFiles& files) {
   std::size_t bytes = 0;
   for (const auto& file : files)
-    bytes += std::max(file.contents.size() + file.name.size(), bytes_of_a_bundled_file);
+    bytes += std::max(file.contents.size() + file.name.size(), model::bytes_of_a_bundled_file);
   return bytes;
 }
 
@@ -119,7 +119,7 @@ Result<LocalMounts> plan_local_mounts(const json& model, const ProjectFacts& fac
     const std::filesystem::path path(source);
     const std::string relative = path.lexically_relative(facts.directory);
     const auto found = facts.local_files.find(source);
-    LocalMount mount{found == facts.local_files.end() ? BundledFiles() : found->second,
+    LocalMount mount{found == facts.local_files.end() ? model::BundledFiles() : found->second,
                      relative.starts_with("..") || relative == "." ? relative : "./" + relative};
     for (const auto& [inner, other] : mounts) {
       if (other.volume.empty() || !inner.starts_with(source + "/") || !uses->at(inner).is_writable)

@@ -10,7 +10,7 @@
 namespace dockherd::agent {
 
 struct LocalMount {
-  BundledFiles files;          ///< Without those of other data that is inside of it.
+  model::BundledFiles files;   ///< Without those of other data that is inside of it.
   std::string shown;           ///< "./html".
   std::string volume = {};     ///< Empty: it travels.
   std::string file_name = {};  ///< For a single file in a volume: what it is called there.
@@ -28,6 +28,6 @@ Result<LocalMounts> plan_local_mounts(const json& model, const ProjectFacts& fac
                                       const ProjectNames& names, std::set<std::string>& remarks);
 
 /// What the files need of a host's memory.
-std::size_t bytes_in_memory(const BundledFiles& files);
+std::size_t bytes_in_memory(const model::BundledFiles& files);
 
 }  // namespace dockherd::agent

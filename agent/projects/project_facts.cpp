@@ -1,7 +1,7 @@
 #include "agent/projects/project_facts.hpp"
 
-#include "agent/controllers/workloads/owners.hpp"
 #include "agent/projects/service_draft.hpp"
+#include "model/default_limits.hpp"
 
 namespace dockherd::agent {
 
@@ -44,7 +44,7 @@ json default_limits_of_project(const trust::Quota& quota, const json& model) {
   for (const json& service : member_at(model, {"services"}))
     containers += std::clamp<std::int64_t>(replicas_in(service), 1, most_counted);
   json limits;
-  copy_keys(default_limits(quota, 2 * std::max<std::int64_t>(containers, 1)), limits,
+  copy_keys(model::default_limits(quota, 2 * std::max<std::int64_t>(containers, 1)), limits,
             {{"NanoCpus", "NanoCPUs"}, {"Memory", "MemoryBytes"}});
   return limits;
 }

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/controllers/services/file_bundle.hpp"
 #include "base/json_reader.hpp"
+#include "model/file_bundle.hpp"
 #include "trust/users.hpp"
 
 namespace dockherd::agent {
@@ -32,7 +32,7 @@ struct ProjectFacts {
   std::string directory;   ///< Of the Compose file.
   std::string file_names;  ///< See compose_files_label.
   /// By the sources of local mounts; empty where there is no such file.
-  std::map<std::string, BundledFiles> local_files;
+  std::map<std::string, model::BundledFiles> local_files;
   std::map<std::string, std::string> contents;  ///< By "secrets.KEY" and "configs.KEY".
 
   std::map<std::string, ProjectImage> images;  ///< By service.

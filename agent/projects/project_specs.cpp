@@ -1,7 +1,5 @@
 #include "agent/projects/project_specs.hpp"
 
-#include "agent/controllers/services/service_extensions.hpp"
-#include "agent/controllers/services/service_spec.hpp"
 #include "agent/projects/colocation.hpp"
 #include "agent/projects/compose_container.hpp"
 #include "agent/projects/compose_deploy.hpp"
@@ -11,6 +9,8 @@
 #include "base/route_labels.hpp"
 #include "base/words.hpp"
 #include "compose/project_checks.hpp"
+#include "model/service_extensions.hpp"
+#include "model/service_spec.hpp"
 
 namespace dockherd::agent {
 
@@ -44,7 +44,7 @@ void draft_names(ServiceDraft& draft) {
                                : draft.key + "-1." + draft.names.project() +
                                      (draft.facts.user.empty() ? "" : "." + draft.facts.user);
   if (service.contains("container_name") || (is_plain_name(name) && !draft.is_global()))
-    labels[container_name_extension] = name;
+    labels[model::container_name_extension] = name;
 }
 
 std::set<std::string> written_paths_in(const json& model) {
@@ -67,9 +67,9 @@ Result<json> finished(ServiceDraft& draft) {
   draft_auth_secret(draft);
   drop_nulls(draft.extension);
   if (!draft.extension.empty())
-    draft.spec["Labels"][container_extension] = dump_json(draft.extension);
+    draft.spec["Labels"][model::container_extension] = dump_json(draft.extension);
   drop_nulls(draft.spec);
-  auto spec = read_service_spec(draft.spec);
+  auto spec = model::read_service_spec(draft.spec);
   return spec ? spec
               : Error(errc::bad_request, "services." + draft.key + ": " + spec.error().message);
 }

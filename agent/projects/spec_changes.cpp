@@ -2,10 +2,10 @@
 
 #include <array>
 
-#include "agent/controllers/services/service_extensions.hpp"
 #include "agent/projects/service_draft.hpp"
 #include "base/split.hpp"
 #include "engine_api/herd/network_id.hpp"
+#include "model/service_extensions.hpp"
 
 namespace dockherd::agent {
 
@@ -59,9 +59,9 @@ json comparable(json spec) {
   for (const std::string& variable : strings_in(member_at(container, {"Env"})))
     variables[std::string(halves_of(variable, '=').first)] = variable;
   container["Env"] = std::move(variables);
-  json extension = json_or_null(find_text(spec["Labels"], container_extension));
+  json extension = json_or_null(find_text(spec["Labels"], model::container_extension));
   made_object(extension = extension.is_object() ? extension : json::object(), "HostConfig");
-  made_object(spec, "Labels").erase(container_extension);
+  made_object(spec, "Labels").erase(model::container_extension);
   spec["Container"] = std::move(container);
   spec["Extension"] = std::move(extension);
   return spec;

@@ -1,10 +1,10 @@
 #include "agent/swarm/node_calls.hpp"
 
-#include "agent/controllers/services/spec_shapes.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/store/agent_steps.hpp"
 #include "agent/swarm/service_views.hpp"
 #include "agent/swarm/swarm_filters.hpp"
+#include "model/spec_shapes.hpp"
 
 namespace dockherd::agent {
 
@@ -77,7 +77,7 @@ asio::awaitable<Result<SwarmAnswer>> NodeCalls::act(std::string action, std::str
 }
 
 asio::awaitable<Result<SwarmAnswer>> NodeCalls::update(SwarmCall call, ServiceHost host) {
-  const auto spec = shaped_node_spec(call.body);
+  const auto spec = model::shaped_node_spec(call.body);
   if (!spec) co_return spec.error();
   if (find_text(*spec, "Role") == "worker")
     co_return swarm_refusal(501, "all hosts of a herd are equal, and count as managers");

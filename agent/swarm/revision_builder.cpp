@@ -5,7 +5,6 @@
 #include "agent/claims/user_rules.hpp"
 #include "agent/controllers/services/secret.hpp"
 #include "agent/controllers/services/service_changes.hpp"
-#include "agent/controllers/services/service_extensions.hpp"
 #include "agent/controllers/services/service_networks.hpp"
 #include "agent/controllers/services/task_body.hpp"
 #include "agent/controllers/services/task_needs.hpp"
@@ -27,6 +26,7 @@
 #include "engine_api/herd/network_id.hpp"
 #include "engine_api/herd/owned_view.hpp"
 #include "engine_api/networks/herd_networks.hpp"
+#include "model/service_extensions.hpp"
 #include "placement/create_rules.hpp"
 #include "placement/volume_home.hpp"
 
@@ -169,7 +169,8 @@ void RevisionBuilder::fill_file_ids(const std::string& owner, json& container) c
 
 Result<void> RevisionBuilder::check_container_name(const Service& service,
                                                    const TaskRevision& revision) {
-  const std::string name = extension_text(revision.service_labels, container_name_extension);
+  const std::string name =
+      model::extension_text(revision.service_labels, model::container_name_extension);
   if (!herd_.is_admins(service.owner) && !name.empty())
     if (auto may = trust::may_take_name(users_of(herd_), service.owner, name); !may) return may;
   const Service* const holder = book_.with_container_name(name);
@@ -220,8 +221,8 @@ asio::awaitable<Result<void>> RevisionBuilder::check_foreign_objects(const Servi
 
 /// Refuses at once what every host would refuse.
 asio::awaitable<Result<void>> RevisionBuilder::check_rights(Service service, BuiltRevision& built) {
-  const std::size_t before = settings_of(service.spec).replicas;
-  const ServiceSettings settings = settings_of(built.spec);
+  const std::size_t before = model::settings_of(service.spec).replicas;
+  const model::ServiceSettings settings = model::settings_of(built.spec);
   ServiceTask task;
   task.slot = 1;
   service.revisions[task.revision] = built.revision;
@@ -237,7 +238,8 @@ asio::awaitable<Result<void>> RevisionBuilder::check_rights(Service service, Bui
       co_return bad_field("Labels", std::string(auth_label) + ": " + logins.error().message);
   }
   // A privileged command has all capabilities, whatever its container has.
-  for (const json& hooks : extension_json(built.revision.service_labels, hooks_extension)) {
+  for (const json& hooks :
+       model::extension_json(built.revision.service_labels, model::hooks_extension)) {
     for (const json& hook : hooks) {
       if (member_at(hook, {"Privileged"}) == true && !herd_.is_admins(service.owner))
         co_return trust::forbidden("only an admin's hooks may be privileged");
@@ -291,10 +293,10 @@ asio::awaitable<Result<BuiltRevision>> RevisionBuilder::build(Service service, j
   revision.service_id = service.id;
   revision.owner = service.owner;
   revision.checks_owners = true;
-  revision.is_global = settings_of(built.spec).is_global;
+  revision.is_global = model::settings_of(built.spec).is_global;
   revision.ports = *std::move(ports);
   revision.service_labels = labels_in(member_at(built.spec, {"Labels"}));
-  if (settings_of(built.spec).is_job) revision.iteration = service.index + 1;
+  if (model::settings_of(built.spec).is_job) revision.iteration = service.index + 1;
   if (auto found = co_await find_networks(service, built); !found) co_return found.error();
   fill_file_ids(service.owner, built.spec["TaskTemplate"]["ContainerSpec"]);
   revision.task = built.spec["TaskTemplate"];

@@ -4,8 +4,6 @@
 
 #include "agent/claims/user_rules.hpp"
 #include "agent/controllers/routes/route_files.hpp"
-#include "agent/controllers/services/service_extensions.hpp"
-#include "agent/controllers/services/spec_shapes.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/store/split_guard.hpp"
 #include "agent/swarm/service_views.hpp"
@@ -13,6 +11,8 @@
 #include "base/hex.hpp"
 #include "base/route_labels.hpp"
 #include "base/words.hpp"
+#include "model/service_extensions.hpp"
+#include "model/spec_shapes.hpp"
 #include "trust/base64.hpp"
 #include "trust/foreign_objects.hpp"
 #include "trust/sealed_data.hpp"
@@ -40,7 +40,7 @@ struct FileSpec {
 };
 
 Result<FileSpec> read_file_spec(const SwarmCall& call, const RouteRecords& routes) {
-  const auto spec = shaped_file_spec(call.body);
+  const auto spec = model::shaped_file_spec(call.body);
   if (!spec) return spec.error();
   for (const char* member : {"Driver", "Templating"}) {
     if (!text_at(*spec, {member, "Name"}).empty())
@@ -73,7 +73,7 @@ std::string_view text_in(const json& body, const char* member) {
 bool signs_in_with(const Service& service, const std::string& key) {
   const TaskRevision& revision = service.current();
   std::string secret = text_at(revision.container(), {"Labels", auth_label});
-  if (secret.empty()) secret = extension_text(revision.service_labels, auth_label);
+  if (secret.empty()) secret = model::extension_text(revision.service_labels, auth_label);
   return !service.is_removed && key == secrets_prefix + secret;
 }
 

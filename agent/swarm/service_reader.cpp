@@ -1,8 +1,8 @@
 #include "agent/swarm/service_reader.hpp"
 
-#include "agent/controllers/services/service_spec.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/swarm/swarm_filters.hpp"
+#include "model/service_spec.hpp"
 #include "trust/ownership.hpp"
 
 namespace dockherd::agent {
@@ -123,7 +123,7 @@ Result<SwarmAnswer> ServiceReader::serve(const SwarmCall& call) {
   if (!found) return found.error();
   json view = view_of(call, *(*found)->service);
   if (engine_api::query_flag(call.query, "insertDefaults"))
-    view["Spec"] = spec_with_defaults(view["Spec"]);
+    view["Spec"] = model::spec_with_defaults(view["Spec"]);
   return SwarmAnswer{200, std::move(view)};
 }
 

@@ -107,7 +107,7 @@ json task_view(const ShownTask& shown) {
   return view;
 }
 
-json service_status(const ServiceSettings& settings, const std::vector<ShownTask>& tasks) {
+json service_status(const model::ServiceSettings& settings, const std::vector<ShownTask>& tasks) {
   std::set<SlotKey> running, wanted;
   std::size_t completed = 0;
   for (const ShownTask& shown : tasks) {

@@ -5,8 +5,8 @@
 
 #include "agent/controllers/services/service.hpp"
 #include "agent/controllers/services/service_host.hpp"
-#include "agent/controllers/services/service_settings.hpp"
 #include "agent/controllers/services/task_report.hpp"
+#include "model/service_settings.hpp"
 
 namespace dockherd::agent {
 
@@ -30,7 +30,7 @@ json swarm_object(const std::string& id, std::int64_t index, std::int64_t create
 json service_view(const Service& service);
 json task_view(const ShownTask& shown);
 /// The member ServiceStatus.
-json service_status(const ServiceSettings& settings, const std::vector<ShownTask>& tasks);
+json service_status(const model::ServiceSettings& settings, const std::vector<ShownTask>& tasks);
 
 /// Without those of slots that were scaled away, and of an earlier service of that name: clients
 /// expect them to vanish.

@@ -1,10 +1,10 @@
 #include "agent/swarm/service_warnings.hpp"
 
-#include "agent/controllers/services/constraints.hpp"
 #include "agent/controllers/services/task_body.hpp"
 #include "agent/controllers/services/task_socket.hpp"
 #include "agent/ingress/route_options.hpp"
 #include "base/text.hpp"
+#include "model/constraints.hpp"
 #include "placement/volume_policy.hpp"
 
 namespace dockherd::agent {
@@ -47,7 +47,7 @@ std::vector<std::string> warnings_about(const std::string& name, const TaskRevis
                                     internal_networks_warning(revision)};
   for (const json& preference : member_at(revision.task, {"Placement", "Preferences"})) {
     if (const std::string key = text_at(preference, {"Spread", "SpreadDescriptor"});
-        !is_label_key(key))
+        !model::is_label_key(key))
       warnings.push_back(
           "the placement preference " + quote_json(shortened(key, 80)) +
           " is ignored: tasks are spread only over labels, such as node.labels.zone");

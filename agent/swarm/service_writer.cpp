@@ -2,11 +2,11 @@
 
 #include "agent/claims/user_rules.hpp"
 #include "agent/controllers/services/service_changes.hpp"
-#include "agent/controllers/services/service_spec.hpp"
-#include "agent/controllers/services/spec_shapes.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/store/split_guard.hpp"
 #include "base/hex.hpp"
+#include "model/service_spec.hpp"
+#include "model/spec_shapes.hpp"
 #include "trust/foreign_objects.hpp"
 #include "trust/sealed_data.hpp"
 
@@ -19,7 +19,7 @@ constexpr std::size_t most_services = 5'000, most_services_of_an_operator = 200;
 constexpr std::string_view no_credentials = "e30=";
 
 json with_warnings(json answer, const SwarmCall& call, std::vector<std::string> warnings) {
-  if (const auto ignored = ignored_members(call.body); !ignored.empty())
+  if (const auto ignored = model::ignored_members(call.body); !ignored.empty())
     warnings.push_back("these fields are not supported, and were ignored: " +
                        shortened(join(ignored), 500));
   answer["Warnings"] = warnings.empty() ? json() : json(warnings);
@@ -82,7 +82,7 @@ json ServiceWriter::sealed_credentials(const SwarmCall& call,
 }
 
 asio::awaitable<Result<SwarmAnswer>> ServiceWriter::create(SwarmCall call) {
-  auto spec = read_service_spec(call.body);
+  auto spec = model::read_service_spec(call.body);
   if (!spec) co_return spec.error();
   if (auto counted = check_count(call.caller); !counted) co_return counted.error();
   Service fresh;
@@ -122,7 +122,7 @@ asio::awaitable<Result<SwarmAnswer>> ServiceWriter::update(SwarmCall call, Servi
   // What a rollback leads to is checked again: its ports may be taken, and its secrets gone.
   if (rolls_back && before.previous_spec.is_null())
     co_return Error(errc::bad_request, "service " + before.name + " does not have a previous spec");
-  auto spec = read_service_spec(rolls_back ? before.previous_spec : call.body);
+  auto spec = model::read_service_spec(rolls_back ? before.previous_spec : call.body);
   if (!spec) co_return spec.error();
   if (find_text(*spec, "Name").empty()) (*spec)["Name"] = before.name;
   if ((*spec)["Name"] != before.name)

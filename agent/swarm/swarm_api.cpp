@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "agent/controllers/leader.hpp"
-#include "agent/controllers/services/service_extensions.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/controllers/services/task_body.hpp"
 #include "agent/store/split_guard.hpp"
@@ -11,6 +10,7 @@
 #include "base/contains.hpp"
 #include "base/hex.hpp"
 #include "base/project_labels.hpp"
+#include "model/service_extensions.hpp"
 
 namespace dockherd::agent {
 

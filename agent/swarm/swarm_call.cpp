@@ -1,7 +1,7 @@
 #include "agent/swarm/swarm_call.hpp"
 
-#include "agent/controllers/services/service_extensions.hpp"
 #include "base/split.hpp"
+#include "model/service_extensions.hpp"
 
 namespace dockherd::agent {
 
@@ -31,7 +31,7 @@ void drop_variables(json& view) {
   if (!view.is_structured()) return;
   // Hooks have variables, too.
   if (view.is_object())
-    for (const char* member : {"Env", hooks_extension}) view.erase(member);
+    for (const char* member : {"Env", model::hooks_extension}) view.erase(member);
   for (json& member : view) drop_variables(member);
 }
 

@@ -3,6 +3,7 @@
 #include "agent/controllers/leader.hpp"
 #include "agent/controllers/services/secret.hpp"
 #include "agent/controllers/services/service.hpp"
+#include "model/spec_shapes.hpp"
 
 namespace dockherd::agent {
 
@@ -49,7 +50,7 @@ void SwarmEvents::tell(const std::string& key, const json& before, const json& a
                               std::initializer_list<std::string_view> path) {
     const json &old = member_at(before, path), &now = member_at(after, path);
     for (const auto& [suffix, value] : {std::pair(".old", &old), std::pair(".new", &now)}) {
-      if (old != now && (value->is_number() || !is_left_out(*value)))
+      if (old != now && (value->is_number() || !model::is_left_out(*value)))
         event.attributes[name + suffix] =
             value->is_string() ? value->get<std::string>() : dump_json(*value);
     }

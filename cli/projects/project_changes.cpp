@@ -1,6 +1,5 @@
 #include "cli/projects/project_changes.hpp"
 
-#include "agent/controllers/services/service_extensions.hpp"
 #include "base/json_path.hpp"
 #include "base/project_labels.hpp"
 #include "base/split.hpp"
@@ -10,6 +9,7 @@
 #include "cli/output/complaint.hpp"
 #include "cli/output/terminal.hpp"
 #include "cli/projects/docker_settings.hpp"
+#include "model/service_extensions.hpp"
 
 namespace dockherd::cli {
 
@@ -40,7 +40,7 @@ ProjectServices in_start_order(ProjectServices services) {
   for (const ProjectService& each : services) left.insert(each.name());
   const auto is_free = [&left](const ProjectService& each) {
     const std::string needs =
-        text_at(each.service, {"Spec", "Labels", agent::depends_on_extension});
+        text_at(each.service, {"Spec", "Labels", model::depends_on_extension});
     return std::ranges::none_of(split_at(needs, ","), [&left](std::string_view need) {
       return left.contains(std::string(halves_of(need, ':').first));
     });

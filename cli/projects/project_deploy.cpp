@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "agent/controllers/services/service_extensions.hpp"
 #include "agent/ingress/served_container.hpp"
 #include "agent/projects/spec_changes.hpp"
 #include "base/project_labels.hpp"
@@ -14,6 +13,7 @@
 #include "cli/projects/local_project.hpp"
 #include "cli/projects/project_changes.hpp"
 #include "docker_client/docker_requests.hpp"
+#include "model/service_extensions.hpp"
 
 namespace dockherd::cli {
 
@@ -36,7 +36,7 @@ json labels_of_tasks(const json& spec) {
 
 /// Its tasks are given hosts, and then wait for a service that never exists.
 json held_back(json spec) {
-  json& needs = spec["Labels"][agent::depends_on_extension];
+  json& needs = spec["Labels"][model::depends_on_extension];
   needs = "its local files" + (needs.is_string() ? "," + needs.get<std::string>() : "");
   return spec;
 }

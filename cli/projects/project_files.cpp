@@ -1,8 +1,8 @@
 #include "cli/projects/project_files.hpp"
 
-#include "agent/controllers/services/service_extensions.hpp"
 #include "cli/herd/api_calls.hpp"
 #include "cli/projects/project_changes.hpp"
+#include "model/service_extensions.hpp"
 #include "trust/base64.hpp"
 
 namespace dockherd::cli {
@@ -83,7 +83,7 @@ void StoredProjectFiles::remove_old_bundles(const ProjectServices& present) {
   for (const ProjectService& each : present) {
     for (const char* spec : {"Spec", "PreviousSpec"}) {
       for (const json& parts :
-           json_or_null(text_at(each.service, {spec, "Labels", agent::files_extension})))
+           json_or_null(text_at(each.service, {spec, "Labels", model::files_extension})))
         for (std::string& name : strings_in(parts)) needed.insert(std::move(name));
     }
   }

@@ -11,7 +11,7 @@ using SeedManifest = std::map<std::string, std::string>;
 struct SeedChanges {
   SeedManifest manifest;  ///< When they are made.
   /// Called by their paths in the volume. Folders are among them only when they are new.
-  agent::BundledFiles written;
+  model::BundledFiles written;
   std::vector<std::string>
       removed;  ///< Files only, as containers may have put others into a folder.
 

@@ -21,11 +21,8 @@ set(pure
          agent/projects/colocation.cpp agent/projects/compose_container.cpp agent/projects/compose_deploy.cpp
          agent/projects/compose_mounts.cpp agent/projects/compose_networks.cpp agent/projects/local_mounts.cpp
          agent/projects/project_names.cpp agent/projects/project_specs.cpp
-         agent/controllers/services/constraints.cpp agent/controllers/services/file_bundle.cpp
-         agent/controllers/services/placeholders.cpp agent/controllers/services/service.cpp
-         agent/controllers/services/service_extensions.cpp agent/controllers/services/service_settings.cpp
-         agent/controllers/services/service_spec.cpp agent/controllers/services/spec_shapes.cpp
-         agent/controllers/services/swarm_ids.cpp
+         model/constraints.cpp model/file_bundle.cpp model/placeholders.cpp model/service_extensions.cpp
+         model/service_settings.cpp model/service_spec.cpp model/spec_shapes.cpp
          compose/document.cpp compose/merge.cpp compose/project_checks.cpp compose/project_defaults.cpp
          compose/project_files.cpp compose/project_loader.cpp compose/schema.cpp compose/short_syntax.cpp compose/variables.cpp
          base/address.cpp base/commented_json.cpp base/error.cpp base/hex.cpp base/ids.cpp
@@ -71,7 +68,7 @@ set(pure
          trust/users_file.cpp)
 add_library(dockherd_fuzzed STATIC EXCLUDE_FROM_ALL ${CMAKE_SOURCE_DIR}/base/json_syntax.cpp)
 foreach(source ${pure})
-  if(source MATCHES "^(compose|agent/projects|agent/controllers/services)/")
+  if(source MATCHES "^(compose|agent/projects|model)/")
     set(unit fuzzed_projects)
   elseif(source MATCHES "^(agent|programs)/")
     set(unit fuzzed_agent)

@@ -1,7 +1,7 @@
 // Any text as the Compose file of a project, as an env file, and as a bundle of files.
-#include "agent/controllers/services/service_spec.hpp"
 #include "agent/projects/project_specs.hpp"
 #include "compose/project_loader.hpp"
+#include "model/service_spec.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 
 namespace compose_project_fuzz {
@@ -12,7 +12,7 @@ void run_input(const std::uint8_t* data, std::size_t size) {
   std::set<std::string> unset;
   compose::Variables variables;
   compose::read_env_file(text, {}, variables, unset);
-  if (const auto files = agent::files_in_bundle(text)) {
+  if (const auto files = model::files_in_bundle(text)) {
     for (const auto& file : *files)
       fuzz::require(("/" + file.name + "/").find("/../") == std::string::npos);
   }
@@ -29,7 +29,7 @@ void run_input(const std::uint8_t* data, std::size_t size) {
   if (!specs) return;
   // Or `up` would find a change each time.
   for (const json& spec : specs->services)
-    fuzz::require(agent::read_service_spec(spec).value() == spec);
+    fuzz::require(model::read_service_spec(spec).value() == spec);
 }
 
 const dockherd::fuzz::Target target("compose_project", run_input);

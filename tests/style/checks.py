@@ -23,7 +23,7 @@ LOCAL_RELAY = ("cli/herd/local_relay.cpp", "cli/herd/local_relay.hpp")
 BANNED = (
     (r"\bdetached\b", EVERYWHERE, "a TaskGroup: an exception in a detached coroutine vanishes", ()),
     (r"\bstd::(cout|cerr|clog)\b|(?<![:\w])f?printf\s*\(|\bstd::f?printf\b",
-     ("base", "trust", "bus", "docker_client", "placement", "http", "http_api", "engine_api", "herd_api",
+     ("base", "trust", "bus", "docker_client", "placement", "model", "http", "http_api", "engine_api", "herd_api",
       "config", "compose"),
      "the folder's logger (base/log.hpp)", ()),
     (r"\busing\s+namespace\s+std\s*;", EVERYWHERE, "the names you need, one by one", ()),
@@ -35,7 +35,7 @@ BANNED = (
     (r"\bstd::(thread|jthread|async|mutex|recursive_mutex|shared_mutex|condition_variable)\b",
      PRODUCT, "the one io_context; a thread pool for long computations", ("base/spdlog_library.cpp", *FILE_PROGRAMS, *LOCAL_RELAY)),
     (r"(?<!clock\.)(?<!clock_\.)(?<!clock->)\bsleep_(for|until)\b(?=\s*\()|\bstd::this_thread\b|(?<![\w:.>])u?sleep\s*\(",
-     ("bus", "docker_client", "placement", "http", "http_api", "engine_api", "herd_api", "programs", "agent"),
+     ("bus", "docker_client", "placement", "model", "http", "http_api", "engine_api", "herd_api", "programs", "agent"),
      "Clock::sleep_for (base/clock.hpp)", FILE_PROGRAMS),
     (r"(?<![\w.>])(::|std::)?(system|popen|vfork)\s*\(", PRODUCT,
      "a library call: a shell is never needed", ()),
@@ -43,7 +43,7 @@ BANNED = (
      "the node's seeded generator, so that a run can be repeated", ()),
     (r"\b(io|ioc|io_|io_context|io_context_|context|context_)\.stop\s*\(\s*\)", PRODUCT,
      "closing the task groups: stop() abandons what is under way", ()),
-    (r"\b(steady|system|high_resolution)_clock::now\s*\(", ("trust", "bus", "placement", "engine_api", "herd_api", "programs", "agent"),
+    (r"\b(steady|system|high_resolution)_clock::now\s*\(", ("trust", "bus", "placement", "model", "engine_api", "herd_api", "programs", "agent"),
      "the Clock port (base/clock.hpp), so that time can be virtual", SHELLS + FILE_PROGRAMS),
 )
 

@@ -6,7 +6,7 @@ import re
 import subprocess
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-LIBRARIES = ("base", "trust", "bus", "docker_client", "placement", "http", "http_api", "engine_api", "herd_api",
+LIBRARIES = ("base", "trust", "bus", "docker_client", "placement", "model", "http", "http_api", "engine_api", "herd_api",
              "config", "compose", "programs", "agent", "cli")
 
 

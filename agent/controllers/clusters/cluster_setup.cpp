@@ -12,6 +12,7 @@
 #include "base/durations.hpp"
 #include "base/text.hpp"
 #include "docker_client/docker_requests.hpp"
+#include "model/default_limits.hpp"
 #include "trust/token.hpp"
 
 namespace dockherd::agent {
@@ -83,8 +84,8 @@ Result<void> take_request(Herd& herd, const Daemons& daemons, const ClusterReque
   }
   // Half of the quota is left for tasks.
   if (cluster.limits.empty())
-    cluster.limits = default_limits(quota_of(herd, cluster.owner),
-                                    2 * std::max<std::int64_t>(std::ssize(cluster.nodes()), 2));
+    cluster.limits = model::default_limits(
+        quota_of(herd, cluster.owner), 2 * std::max<std::int64_t>(std::ssize(cluster.nodes()), 2));
   cluster.start(wall_seconds(herd));
   if (!request.starts) cluster.stop("it has not been started yet");
   return {};

@@ -4,6 +4,7 @@
 #include "agent/controllers/workloads/owners.hpp"
 #include "base/fnv1a.hpp"
 #include "base/hex.hpp"
+#include "model/default_limits.hpp"
 #include "trust/ownership.hpp"
 
 namespace dockherd::agent {
@@ -59,7 +60,7 @@ Result<Job> prepare_job(Herd& herd, const Store& store, const trust::Principal& 
     job.container = cluster->joined(std::move(job.container));
   }
   const json limits =
-      default_limits(quota_of(herd, job.owner), std::min<std::int64_t>(job.tasks, 4));
+      model::default_limits(quota_of(herd, job.owner), std::min<std::int64_t>(job.tasks, 4));
   for (const auto& [key, limit] : limits.items()) job.container["HostConfig"].emplace(key, limit);
   // Run with an init process, so that signals reach the program.
   job.container["HostConfig"].emplace("Init", true);

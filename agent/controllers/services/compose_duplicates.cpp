@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
-#include "agent/controllers/services/service_extensions.hpp"
 #include "agent/controllers/services/task_body.hpp"
 #include "agent/network/name_lookup.hpp"
 #include "base/project_labels.hpp"
 #include "base/service_names.hpp"
+#include "model/service_extensions.hpp"
 
 namespace dockherd::agent {
 
@@ -34,17 +34,17 @@ ComposeContainer compose_container_in(const json& body) {
 
 Result<void> check_no_duplicate(const ComposeContainer& container, const Service& service) {
   const TaskRevision& revision = service.current();
-  const ServiceLabels& labels = revision.service_labels;
+  const model::ServiceLabels& labels = revision.service_labels;
   const bool is_same =
-      extension_text(labels, compose_service_label) == container.service ||
-      service.name == extension_text(labels, stack_label) + "_" + container.service;
+      model::extension_text(labels, compose_service_label) == container.service ||
+      service.name == model::extension_text(labels, stack_label) + "_" + container.service;
   if (container.service.empty() || !is_same || service.is_removed || !service.is_active())
     return {};
   if (!container.command.empty() &&
       container.command != command_in(revision.container(), "Command", "Args"))
     return {};
   // Unrelated projects may well share a folder.
-  const bool is_same_project = container.project == extension_text(labels, stack_label);
+  const bool is_same_project = container.project == model::extension_text(labels, stack_label);
   for (const auto& [volume, is_writable] :
        volume_mounts_in(mounts_body_of(revision), is_same_project)) {
     const auto mount = container.volumes.find(volume);

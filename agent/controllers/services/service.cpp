@@ -2,10 +2,11 @@
 
 #include <algorithm>
 
-#include "agent/controllers/services/service_extensions.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "base/fnv1a.hpp"
 #include "base/hex.hpp"
+#include "model/service_extensions.hpp"
+#include "model/spec_shapes.hpp"
 
 namespace dockherd::agent {
 
@@ -35,32 +36,17 @@ void for_task_members(const auto& visit) {
 
 }  // namespace
 
-json without_defaults(const json& value) {
-  if (!value.is_structured()) return value;
-  json kept = value.is_array() ? json::array() : json::object();
-  for (const auto& [key, member] : value.items()) {
-    json inner = without_defaults(member);
-    const bool is_default = is_left_out(inner) || inner == false;
-    if (value.is_array()) {
-      kept.push_back(std::move(inner));
-    } else if (!is_default) {
-      kept[key] = std::move(inner);
-    }
-  }
-  return kept;
-}
-
 std::string TaskRevision::hash() const {
   json settings = task;
   // These are read from the service's specification each time, or change nothing.
   for (const char* member : {"Placement", "RestartPolicy", "Runtime"}) settings.erase(member);
   json& of_container = made_object(settings, "ContainerSpec");
   for (const char* member : {"StopGracePeriod", "Isolation"}) of_container.erase(member);
-  json all{without_defaults(settings), without_defaults(ports), files, service_id};
+  json all{model::without_defaults(settings), model::without_defaults(ports), files, service_id};
   // An empty value counts here.
   all.push_back(labels_in(member_at(of_container, {"Labels"})));
   for (const auto& [key, value] : service_labels) {
-    if (shapes_containers(key)) all.push_back(json::array({key, value}));
+    if (model::shapes_containers(key)) all.push_back(json::array({key, value}));
   }
   if (!addresses.empty()) all.push_back(addresses);
   if (iteration != 0) all.push_back(iteration);

@@ -15,15 +15,6 @@ namespace dockherd::agent {
 
 inline const std::string services_prefix = "service/";
 
-/// Whether it is null, 0, or an empty text, list or object. Swarm's API leaves such members out.
-inline bool is_left_out(const json& value) {
-  return value.is_string() ? value.get_ref<const std::string&>().empty()
-                           : value.empty() || value == 0;
-}
-
-/// Without the members that are empty, zero or false: clients differ in which of these they send.
-json without_defaults(const json& value);
-
 /// All that a task's container is created from. A change of it replaces the tasks.
 struct TaskRevision {
   std::string service_id, owner;

@@ -1,6 +1,6 @@
 #include "agent/controllers/services/service_book.hpp"
 
-#include "agent/controllers/services/service_extensions.hpp"
+#include "model/service_extensions.hpp"
 
 namespace dockherd::agent {
 
@@ -21,7 +21,7 @@ void ServiceBook::refresh() {
     const std::string& name = names.emplace_back(record->key.substr(services_prefix.size()));
     entries_.erase(name);
     if (auto service = service_from(record->body, record->key)) {
-      ServiceSettings settings = settings_of(service->spec);
+      model::ServiceSettings settings = model::settings_of(service->spec);
       entries_[name] = {record, std::make_shared<const Service>(*std::move(service)),
                         std::move(settings)};
     } else {
@@ -53,8 +53,8 @@ const Service* ServiceBook::with_container_name(const std::string& name) {
   if (!by_container_name_) {
     by_container_name_.emplace();
     for (const auto& [key, entry] : entries_) {
-      const std::string own =
-          extension_text(entry.service->current().service_labels, container_name_extension);
+      const std::string own = model::extension_text(entry.service->current().service_labels,
+                                                    model::container_name_extension);
       if (!own.empty() && !entry.service->is_removed)
         by_container_name_->emplace(own, entry.service);
     }

@@ -7,8 +7,8 @@
 #include <string>
 
 #include "agent/controllers/services/service.hpp"
-#include "agent/controllers/services/service_settings.hpp"
 #include "agent/store/store.hpp"
+#include "model/service_settings.hpp"
 
 namespace dockherd::agent {
 
@@ -17,7 +17,7 @@ class ServiceBook {
   struct Entry {
     Store::Version record;
     std::shared_ptr<const Service> service;
-    ServiceSettings settings;
+    model::ServiceSettings settings;
   };
 
   ServiceBook(Herd& herd, Store& store);

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "agent/controllers/leader.hpp"
+#include "agent/controllers/services/service_host.hpp"
 #include "agent/controllers/services/swarm_hosts.hpp"
 #include "agent/controllers/services/task_scheduler.hpp"
 #include "agent/controllers/services/task_table.hpp"

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "agent/controllers/services/service_extensions.hpp"
 #include "agent/controllers/services/update_plan.hpp"
 #include "base/contains.hpp"
+#include "model/service_extensions.hpp"
 
 namespace dockherd::agent {
 
@@ -113,7 +113,7 @@ void check_dependencies(Service& service, const ServiceFacts& facts) {
   service.waits_for.clear();
   // One that is scaled to nothing starts in order again.
   if (member_at(service.spec, {"Mode", "Replicated", "Replicas"}) == 0 &&
-      service.current().service_labels.contains(depends_on_extension))
+      service.current().service_labels.contains(model::depends_on_extension))
     return service.released_revision.clear();
   if (service.is_removed || service.released_revision == service.revision) return;
   service.waits_for = unmet_dependency(service, facts.find, facts.seen);

@@ -21,7 +21,7 @@ std::string spare_host_for(const Service& service, const ServiceHosts& hosts,
   if (!service.used.contains(self) || !service.is_active() || !service.homes.empty() ||
       std::ranges::any_of(service.tasks, runs_elsewhere))
     return "";
-  const ServiceSettings settings = settings_of(service.spec);
+  const model::ServiceSettings settings = model::settings_of(service.spec);
   std::vector<std::string> fitting;
   for (const auto& [name, host] : hosts) {
     if (name != self && host.presence == Presence::up && host.is_schedulable &&

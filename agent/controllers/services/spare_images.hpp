@@ -2,6 +2,7 @@
 // may have been built here, or its registry may refuse the next pull.
 #pragma once
 
+#include "agent/controllers/services/service_host.hpp"
 #include "agent/controllers/services/swarm_hosts.hpp"
 #include "agent/runtime/image_check.hpp"
 #include "agent/state/host_daemon.hpp"

@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "agent/controllers/services/service_extensions.hpp"
 #include "agent/controllers/services/task_slots.hpp"
 #include "base/split.hpp"
+#include "model/service_extensions.hpp"
 
 namespace dockherd::agent {
 
@@ -39,14 +39,15 @@ std::string what_is_left(const Service& other, std::string_view condition, const
     if (!is_met) return left;
     ++met;
   }
-  const ServiceSettings settings = settings_of(other.spec);
+  const model::ServiceSettings settings = model::settings_of(other.spec);
   return met < (settings.is_global ? 1 : settings.replicas) ? left : "";
 }
 
 }  // namespace
 
 std::string unmet_dependency(const Service& service, const FindService& find, const SeeTask& seen) {
-  const std::string list = extension_text(service.current().service_labels, depends_on_extension);
+  const std::string list =
+      model::extension_text(service.current().service_labels, model::depends_on_extension);
   for (const std::string_view item : split_at(list, ",")) {
     const auto [name, condition] = halves_of(item, ':');
     const Service* const other = find(std::string(name));

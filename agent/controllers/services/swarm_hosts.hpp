@@ -6,6 +6,7 @@
 
 #include "agent/controllers/control_loop.hpp"
 #include "agent/controllers/services/service_book.hpp"
+#include "agent/controllers/services/service_host.hpp"
 #include "agent/controllers/services/swarm_record.hpp"
 
 namespace dockherd::agent {

@@ -2,11 +2,12 @@
 
 #include <algorithm>
 
-#include "agent/controllers/services/service_extensions.hpp"
 #include "agent/controllers/services/task_needs.hpp"
 #include "base/service_names.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
+#include "model/service_extensions.hpp"
+#include "model/spec_shapes.hpp"
 #include "trust/base64.hpp"
 #include "trust/ownership.hpp"
 
@@ -20,7 +21,7 @@ using MemberNames = std::initializer_list<std::pair<const char*, const char*>>;
 void copy_members(const json& from, json& to, MemberNames names) {
   for (const auto& [swarms, dockers] : names) {
     const json& value = member_at(from, {swarms});
-    if (!is_left_out(value)) to[dockers] = value;
+    if (!model::is_left_out(value)) to[dockers] = value;
   }
 }
 
@@ -96,7 +97,7 @@ json labels_of_task(const TaskContext& context) {
   json labels = labels_in(member_at(revision.container(), {"Labels"}));
   // Stack files have the labels for proxies under `deploy`, which are the service's.
   for (const auto& [key, value] : revision.service_labels) {
-    if (key.starts_with("dockherd.") && !key.starts_with(extension_prefix))
+    if (key.starts_with("dockherd.") && !key.starts_with(model::extension_prefix))
       labels.emplace(key, value);
   }
   for (const char* own : {global_service_label, service_ports_label, virtual_addresses_label})
@@ -167,11 +168,11 @@ void extend(json& body, const json& extension) {
 }
 
 void add_extension(const TaskContext& context, json& body) {
-  const json extension =
-      extension_json(context.service.revision_of(context.task).service_labels, container_extension);
+  const json extension = model::extension_json(
+      context.service.revision_of(context.task).service_labels, model::container_extension);
   if (extension.is_object()) extend(body, extension);
-  for (const char* mode : namespace_modes) {
-    if (text_at(body, {"HostConfig", mode}).starts_with(service_mode_prefix))
+  for (const char* mode : model::namespace_modes) {
+    if (text_at(body, {"HostConfig", mode}).starts_with(model::service_mode_prefix))
       body["HostConfig"][mode] =
           "container:" + std::string(halves_of(context.task.partner, '#').first);
   }
@@ -189,14 +190,14 @@ std::vector<TaskFile> files_of(const TaskRevision& revision, const ServiceTask& 
       added.keys = {prefix + find_text(reference, std::string(kind) + "Name")};
       added.id = find_text(reference, std::string(kind) + "ID");
       added.source = task.id + "/" + std::to_string(files.size());
-      added.target = file_target(list, find_text(file, "Name"));
+      added.target = model::file_target(list, find_text(file, "Name"));
       if (file.contains("Mode"))
         added.mode = static_cast<std::uint32_t>(amount_at(file, {"Mode"}) & 0777);
       added.user = number_of<std::uint32_t>(find_text(file, "UID")).value_or(0);
       added.group = number_of<std::uint32_t>(find_text(file, "GID")).value_or(0);
     }
   }
-  const json bundles = extension_json(revision.service_labels, files_extension);
+  const json bundles = model::extension_json(revision.service_labels, model::files_extension);
   for (const auto& [target, configs] : bundles.items()) {
     TaskFile& added = files.emplace_back();
     for (const std::string& name : strings_in(configs)) added.keys.push_back("config/" + name);
@@ -226,19 +227,20 @@ void check_health_early(json& body, const json& image) {
   constexpr std::uint64_t usual_interval = 30'000'000'000, shortest = 250'000'000, checks = 30;
   const auto setting = [&](const char* member) {
     const json& own = member_at(body, {"Healthcheck", member});
-    return is_left_out(own) ? member_at(image, {"Config", "Healthcheck", member}) : own;
+    return model::is_left_out(own) ? member_at(image, {"Config", "Healthcheck", member}) : own;
   };
   const json test = setting("Test");
-  if (test.empty() || test.front() == "NONE" || !is_left_out(setting("StartInterval"))) return;
+  if (test.empty() || test.front() == "NONE" || !model::is_left_out(setting("StartInterval")))
+    return;
   std::uint64_t interval = amount_at(setting("Interval"), {});
   if (interval == 0) interval = usual_interval;
   if (interval <= shortest) return;
-  if (is_left_out(setting("StartPeriod"))) body["Healthcheck"]["StartPeriod"] = interval;
+  if (model::is_left_out(setting("StartPeriod"))) body["Healthcheck"]["StartPeriod"] = interval;
   body["Healthcheck"]["StartInterval"] =
       std::max(std::min(interval, usual_interval) / checks, shortest);
 }
 
-json service_task_body(const TaskContext& context, const ServiceSettings& settings) {
+json service_task_body(const TaskContext& context, const model::ServiceSettings& settings) {
   const TaskRevision& revision = context.service.revision_of(context.task);
   const json& container = revision.container();
   json body{{"Labels", labels_of_task(context)},
@@ -266,7 +268,7 @@ json service_task_body(const TaskContext& context, const ServiceSettings& settin
 }
 
 json mounts_body_of(const TaskRevision& revision) {
-  json body = extension_json(revision.service_labels, container_extension);
+  json body = model::extension_json(revision.service_labels, model::container_extension);
   body["HostConfig"]["Mounts"] = member_at(revision.container(), {"Mounts"});
   return body;
 }

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/controllers/services/placeholders.hpp"
-#include "agent/controllers/services/service_settings.hpp"
+#include "agent/controllers/services/task_context.hpp"
+#include "model/service_settings.hpp"
 
 namespace dockherd::agent {
 
@@ -27,7 +27,7 @@ std::string ingress_network_of(const std::string& owner);
 std::vector<std::string> networks_of(const TaskRevision& revision);
 
 /// Without the mounts of its files, which the owner could not ask for.
-json service_task_body(const TaskContext& context, const ServiceSettings& settings);
+json service_task_body(const TaskContext& context, const model::ServiceSettings& settings);
 
 /// Docker first checks a container's health after a whole interval, 30 s by default. From version
 /// 25 this has it check often until then, without counting failures. `image` is its inspection.

@@ -1,10 +1,10 @@
 #include "agent/controllers/services/task_needs.hpp"
 
 #include <fmt/format.h>
-#include "agent/controllers/services/placeholders.hpp"
-#include "agent/controllers/services/service_extensions.hpp"
+#include "agent/controllers/services/task_context.hpp"
 #include "base/contains.hpp"
 #include "base/split.hpp"
+#include "model/service_extensions.hpp"
 #include "placement/create_rules.hpp"
 
 namespace dockherd::agent {
@@ -17,7 +17,7 @@ std::string at_address(const std::string& address) {
 }
 
 void add_extended_needs(const TaskRevision& revision, TaskNeeds& needs) {
-  const json container = extension_json(revision.service_labels, container_extension);
+  const json container = model::extension_json(revision.service_labels, model::container_extension);
   const json& host_config = member_at(container, {"HostConfig"});
   for (const auto& [port, bindings] : member_at(host_config, {"PortBindings"}).items()) {
     for (const json& binding : bindings) {
@@ -42,7 +42,8 @@ void add_extended_needs(const TaskRevision& revision, TaskNeeds& needs) {
                              host_config.contains("NetworkMode");
   for (const json& endpoint : endpoints_in_create(container))
     needs.wants_to_be_alone |= endpoint.contains("IPAMConfig") || endpoint.contains("MacAddress");
-  const std::string others = extension_text(revision.service_labels, colocate_extension);
+  const std::string others =
+      model::extension_text(revision.service_labels, model::colocate_extension);
   for (const std::string_view volume : split_at(others, ",")) {
     if (!revision.is_global && !contains(needs.volumes, volume)) needs.volumes.emplace_back(volume);
   }
@@ -74,7 +75,7 @@ TaskNeeds needs_of(const TaskRevision& revision) {
     const bool is_local =
         (find_text(driver, "Name").empty() || find_text(driver, "Name") == "local") &&
         member_at(driver, {"Options"}).empty();
-    if (is_volume && is_local && !revision.is_global && !differs_within_a_slot(source) &&
+    if (is_volume && is_local && !revision.is_global && !model::differs_within_a_slot(source) &&
         !revision.shared_volumes.contains(source))
       needs.volumes.push_back(source);
   }

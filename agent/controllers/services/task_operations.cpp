@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <algorithm>
 
-#include "agent/controllers/services/service_extensions.hpp"
 #include "agent/controllers/services/service_networks.hpp"
 #include "agent/controllers/services/task_hooks.hpp"
 #include "agent/controllers/services/task_scheduler.hpp"
@@ -15,6 +14,7 @@
 #include "base/project_labels.hpp"
 #include "base/service_names.hpp"
 #include "base/text.hpp"
+#include "model/service_extensions.hpp"
 #include "trust/sealed_data.hpp"
 
 namespace dockherd::agent {
@@ -30,7 +30,8 @@ constexpr std::chrono::minutes longest_post_start{5};
 
 json hooks_of(const TaskOrder& order) {
   if (order.service == nullptr) return {};
-  return extension_json(order.service->revision_of(order.task).service_labels, hooks_extension);
+  return model::extension_json(order.service->revision_of(order.task).service_labels,
+                               model::hooks_extension);
 }
 
 bool has_answered(const std::vector<placement::HostFacts>& facts, const std::string& host) {

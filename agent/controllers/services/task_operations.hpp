@@ -19,7 +19,7 @@ struct TaskOrder {
   TaskStep step = TaskStep::none;
   std::shared_ptr<const Service> service;  ///< Null for a container whose task is not known.
   ServiceTask task;
-  ServiceSettings settings;
+  model::ServiceSettings settings;
   TaskContainer container;
 };
 

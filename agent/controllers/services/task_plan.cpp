@@ -35,7 +35,7 @@ TaskPlan trying(TaskMemory& memory, TaskStep step, std::string state) {
 }
 
 void note_end(const TaskSight& sight, TaskMemory& memory, const std::string& error) {
-  const RestartPolicy& policy = sight.restart;
+  const model::RestartPolicy& policy = sight.restart;
   while (policy.window > Duration() && !memory.restarts.empty() &&
          sight.now - memory.restarts.front() > policy.window)
     memory.restarts.pop_front();

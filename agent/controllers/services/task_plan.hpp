@@ -8,9 +8,9 @@
 #include <string>
 
 #include "agent/controllers/services/service.hpp"
-#include "agent/controllers/services/service_settings.hpp"
 #include "agent/controllers/services/task_report.hpp"
 #include "docker_client/docker_types.hpp"
+#include "model/service_settings.hpp"
 
 namespace dockherd::agent {
 
@@ -66,7 +66,7 @@ struct TaskMemory {
 
 struct TaskSight {
   const ServiceTask& task;
-  const RestartPolicy& restart;
+  const model::RestartPolicy& restart;
   std::string name;                          ///< That of its container.
   const TaskContainer* container = nullptr;  ///< Null: this host has none.
   std::string elsewhere = {};                ///< Another host that has a container of that name.

@@ -3,12 +3,12 @@
 #include <algorithm>
 
 #include "agent/controllers/leader.hpp"
-#include "agent/controllers/services/service_extensions.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/controllers/services/task_needs.hpp"
 #include "agent/network/port_probe.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
+#include "model/service_extensions.hpp"
 
 namespace dockherd::agent {
 
@@ -29,7 +29,7 @@ std::size_t most_at_once(TaskStep step) {
 std::pair<TaskStep, std::string> queue_of(const TaskOrder& order) {
   const bool has_hooks =
       order.service != nullptr &&
-      order.service->revision_of(order.task).service_labels.contains(hooks_extension);
+      order.service->revision_of(order.task).service_labels.contains(model::hooks_extension);
   return {order.step, has_hooks ? "hooks of " + order.service->owner : ""};
 }
 

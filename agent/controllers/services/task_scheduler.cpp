@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/controllers/services/host_match.hpp"
 #include "base/contains.hpp"
 #include "base/text.hpp"
 #include "engine_api/images/architecture.hpp"
@@ -60,9 +61,10 @@ void TaskLedger::count_all(const Service& service) {
   }
 }
 
-std::string why_excluded(const ServiceSettings& settings, const ServiceHost& host) {
-  for (const Constraint& constraint : settings.constraints) {
-    if (!constraint.is_met_by(host)) return "constraint " + constraint.text() + " is not met";
+std::string why_excluded(const model::ServiceSettings& settings, const ServiceHost& host) {
+  for (const model::Constraint& constraint : settings.constraints) {
+    if (!meets_constraint(host, constraint))
+      return "constraint " + constraint.text() + " is not met";
   }
   const auto runs_there = [&host](const auto& platform) {
     const auto& [system, architecture] = platform;
@@ -76,7 +78,7 @@ std::string why_excluded(const ServiceSettings& settings, const ServiceHost& hos
   return "the image is not for its platform";
 }
 
-TaskScheduler::TaskScheduler(const Service& service, const ServiceSettings& settings,
+TaskScheduler::TaskScheduler(const Service& service, const model::ServiceSettings& settings,
                              const ServiceHosts& hosts, TaskLedger& ledger)
     : service_(service), settings_(settings), hosts_(hosts), ledger_(ledger) {
   for (const ServiceTask& task : service.tasks) tasks_on_[task.host] += takes_room(task) ? 1 : 0;

@@ -7,8 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "agent/controllers/services/service_settings.hpp"
+#include "agent/controllers/services/service_host.hpp"
 #include "agent/controllers/services/task_needs.hpp"
+#include "model/service_settings.hpp"
 
 namespace dockherd::agent {
 
@@ -39,13 +40,13 @@ struct TaskLedger {
 };
 
 /// Why the service's constraints or platforms exclude the host; empty: they do not.
-std::string why_excluded(const ServiceSettings& settings, const ServiceHost& host);
+std::string why_excluded(const model::ServiceSettings& settings, const ServiceHost& host);
 
 /// For one service, whose tasks are in the ledger already. Borrows its arguments.
 class TaskScheduler {
  public:
-  TaskScheduler(const Service& service, const ServiceSettings& settings, const ServiceHosts& hosts,
-                TaskLedger& ledger);
+  TaskScheduler(const Service& service, const model::ServiceSettings& settings,
+                const ServiceHosts& hosts, TaskLedger& ledger);
 
   /// With `only_on`, one of those. An error says why no host fits.
   Result<std::string> choose(const ServiceTask& task, const std::vector<std::string>& only_on);
@@ -70,7 +71,7 @@ class TaskScheduler {
   void keep_least_used(Hosts& hosts, const std::string& key) const;
 
   const Service& service_;
-  const ServiceSettings& settings_;
+  const model::ServiceSettings& settings_;
   const ServiceHosts& hosts_;
   TaskLedger& ledger_;
   std::map<std::string, TaskNeeds> needs_;         // By revision.

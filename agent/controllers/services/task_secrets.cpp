@@ -54,28 +54,29 @@ Result<ArchivedFile> TaskSecrets::read(const TaskRevision& revision, const TaskF
     if (!data) return Error(errc::declined, key + ": " + data.error().message);
     whole.contents += *data;
     whole.modified = stored->version / 1'000;
-    if (whole.contents.size() > most_file_bytes_of_a_task) break;
+    if (whole.contents.size() > model::most_file_bytes_of_a_task) break;
   }
   return whole;
 }
 
 Result<std::string> TaskSecrets::archive_for(const TaskRevision& revision,
                                              const ServiceTask& task) const {
-  BundledFiles archived;
+  model::BundledFiles archived;
   std::size_t bytes = 0;
   for (const TaskFile& file : files_of(revision, task)) {
     auto whole = read(revision, file);
     if (!whole) return whole.error();
     bytes += whole->contents.size();
-    if (bytes > most_file_bytes_of_a_task)
+    if (bytes > model::most_file_bytes_of_a_task)
       return Error(errc::too_large, "its secrets and configs have more than 8 MiB");
     if (!file.is_bundle) {
       archived.push_back(*std::move(whole));
       continue;
     }
-    auto bundled = files_in_bundle(whole->contents);
+    auto bundled = model::files_in_bundle(whole->contents);
     if (!bundled) return Error(errc::declined, file.keys.front() + ": " + bundled.error().message);
-    if (archived.size() + bundled->size() > most_file_bytes_of_a_task / bytes_of_a_bundled_file)
+    if (archived.size() + bundled->size() >
+        model::most_file_bytes_of_a_task / model::bytes_of_a_bundled_file)
       return Error(errc::too_large, "its configs have more than 8,192 files");
     for (ArchivedFile& each : *bundled) {
       each.name = each.name.empty() ? file.source : file.source + "/" + each.name;

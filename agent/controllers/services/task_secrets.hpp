@@ -7,11 +7,11 @@
 #include <string>
 
 #include "agent/controllers/control_loop.hpp"
-#include "agent/controllers/services/file_bundle.hpp"
 #include "agent/controllers/services/secret.hpp"
 #include "agent/controllers/services/service_book.hpp"
 #include "agent/controllers/services/task_body.hpp"
 #include "agent/controllers/workloads/helper_containers.hpp"
+#include "model/file_bundle.hpp"
 #include "trust/herd_key.hpp"
 
 namespace dockherd::agent {

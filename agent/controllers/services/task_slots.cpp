@@ -2,15 +2,15 @@
 
 #include <algorithm>
 
-#include "agent/controllers/services/service_extensions.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
+#include "model/service_extensions.hpp"
 
 namespace dockherd::agent {
 
 TaskSlots::TaskSlots(Service& planned, const ServiceFacts& known, TaskLedger& ledger)
     : service(planned),
       facts(known),
-      settings(settings_of(planned.spec)),
+      settings(model::settings_of(planned.spec)),
       scheduler(planned, settings, known.hosts, ledger) {
   for (ServiceTask& task : service.tasks) {
     if (task.is_wanted()) all[slot_of(task)].push_back(&task);
@@ -20,7 +20,7 @@ TaskSlots::TaskSlots(Service& planned, const ServiceFacts& known, TaskLedger& le
   for (const auto& [slot, tasks] : all) {
     if (tasks.size() > 1) scheduler.set_replaced(*tasks.front(), true);
   }
-  partner_service_ = partner_service(service.current().service_labels);
+  partner_service_ = model::partner_service(service.current().service_labels);
   if (const Service* const other = facts.find(partner_service_))
     partners_ = partners_among(*other, facts.seen);
 }

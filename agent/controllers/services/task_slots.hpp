@@ -7,6 +7,7 @@
 #include <optional>
 #include <vector>
 
+#include "agent/controllers/services/service_host.hpp"
 #include "agent/controllers/services/start_order.hpp"
 #include "agent/controllers/services/task_scheduler.hpp"
 
@@ -59,7 +60,7 @@ class TaskSlots {
 
   Service& service;
   const ServiceFacts& facts;
-  const ServiceSettings settings;
+  const model::ServiceSettings settings;
   TaskScheduler scheduler;
   std::map<SlotKey, Tasks> all;  ///< A slot stays when its last task is stopped.
   std::optional<Duration> again;

@@ -189,7 +189,7 @@ class UpdatePlanner {
   TaskSlots& slots_;
   Service& service_;
   ServiceUpdate& update_;
-  const UpdatePolicy& policy_;
+  const model::UpdatePolicy& policy_;
 };
 
 }  // namespace

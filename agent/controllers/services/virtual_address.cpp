@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "agent/controllers/services/service_extensions.hpp"
 #include "base/fnv1a.hpp"
 #include "base/json_path.hpp"
 #include "base/split.hpp"
 #include "engine_api/networks/borrowed_address.hpp"
+#include "model/service_extensions.hpp"
 
 namespace dockherd::agent {
 
@@ -46,7 +46,7 @@ std::string choose_virtual_address(const engine_api::NetworkSpan& span, const st
 
 std::map<std::string, std::string> fixed_addresses_of(const TaskRevision& revision) {
   std::map<std::string, std::string> addresses;
-  const json container = extension_json(revision.service_labels, container_extension);
+  const json container = model::extension_json(revision.service_labels, model::container_extension);
   for (const auto& [network, endpoint] : endpoints_in_create(container).items()) {
     if (std::string address = engine_api::address_set_in(endpoint); !address.empty())
       addresses[network] = std::move(address);

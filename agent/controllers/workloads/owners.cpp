@@ -15,9 +15,6 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::size_t most_records = 10'000, most_container_bytes = 128u << 10;
-constexpr std::int64_t default_nano_cpus = 500'000'000, default_memory = 512 << 20;
-/// Docker's minimum.
-constexpr std::int64_t fewest_nano_cpus = 10'000'000, least_memory = 6 << 20;
 
 std::string kind_of(const std::string& prefix) {
   return prefix.substr(0, prefix.size() - 1);
@@ -98,17 +95,6 @@ Result<Workload> new_workload(Herd& herd, const Store& store, const trust::Princ
   if (may_reschedule(here, lost)) return work;
   return Error(errc::declined, "too many hosts are lost: " + shortened(join(lost), 200) +
                                    " (\"dockherd forget\" those that are gone for good)");
-}
-
-json default_limits(const trust::Quota& quota, std::int64_t count) {
-  json limits = json::object();
-  if (quota.nano_cpus)
-    limits["NanoCpus"] = std::clamp(*quota.nano_cpus / count / fewest_nano_cpus * fewest_nano_cpus,
-                                    fewest_nano_cpus, default_nano_cpus);
-  if (quota.memory_bytes)
-    limits["Memory"] =
-        std::clamp(*quota.memory_bytes / count >> 20 << 20, least_memory, default_memory);
-  return limits;
 }
 
 Result<void> check_container(const Herd& herd, const std::string& owner, json body) {

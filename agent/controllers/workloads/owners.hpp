@@ -30,9 +30,6 @@ Result<Workload> new_workload(Herd& herd, const Store& store, const trust::Princ
 /// A 409.
 Error conflict(std::string message);
 
-/// The part of a HostConfig for containers without the limits that the quota needs, so that `count`
-/// of them fit.
-json default_limits(const trust::Quota& quota, std::int64_t count);
 /// Refuses at once a create body that every host would refuse.
 Result<void> check_container(const Herd& herd, const std::string& owner, json body);
 

@@ -1,10 +1,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "agent/controllers/services/service_extensions.hpp"
 #include "agent/projects/pasted_project.hpp"
 #include "agent/projects/spec_changes.hpp"
 #include "engine_api/herd/network_id.hpp"
+#include "model/service_extensions.hpp"
 #include "tests/unit/compose/written_project.hpp"
 
 namespace dockherd::agent {
@@ -27,7 +27,7 @@ class ProjectSpecsTest : public testing::Test {
     return specs_of("services:\n  web: {image: shop, " + keys + "}").value().services.back();
   }
   static json extension_of(const json& spec) {
-    return json::parse(text_at(spec, {"Labels", container_extension}));
+    return json::parse(text_at(spec, {"Labels", model::container_extension}));
   }
   static const json& mounts_of(const json& spec) {
     return member_at(spec, {"TaskTemplate", "ContainerSpec", "Mounts"});
@@ -79,7 +79,7 @@ TEST_F(ProjectSpecsTest, servers_always_come_back_and_what_is_awaited_never) {
                          "service_completed_successfully}}}, z: {image: z}}")
                          .value();
   EXPECT_EQ(condition(specs.services[0]), "none");
-  EXPECT_EQ(specs.services[1]["Labels"][depends_on_extension],
+  EXPECT_EQ(specs.services[1]["Labels"][model::depends_on_extension],
             "shop_z:service_completed_successfully");
 }
 
@@ -91,12 +91,12 @@ TEST_F(ProjectSpecsTest, what_is_only_read_travels_and_what_is_written_to_is_a_v
       "volumes: ['./html:/srv:ro', './site.conf:/etc/site.conf', './uploads:/srv/up/loads', "
       "'./rows:/rows']";
   const auto specs = specs_of("services: {web: {image: a, " + keys + "}}").value();
-  const json bundles = json::parse(text_at(specs.services[0], {"Labels", files_extension}));
+  const json bundles = json::parse(text_at(specs.services[0], {"Labels", model::files_extension}));
   ASSERT_EQ(bundles.size(), 2u);
   const auto html =
       std::ranges::find(specs.files, bundles["/srv"][0].get<std::string>(), &ProjectFile::name);
   std::vector<std::string> names;
-  for (const auto& file : BundledFiles(files_in_bundle(html->data).value()))
+  for (const auto& file : model::BundledFiles(model::files_in_bundle(html->data).value()))
     names.push_back(file.name);
   EXPECT_THAT(names, ElementsAre("", "index.html", "up", "up/loads"))
       << "with a place for the inner mount";
@@ -106,7 +106,8 @@ TEST_F(ProjectSpecsTest, what_is_only_read_travels_and_what_is_written_to_is_a_v
 
   const json before = web_with(keys);
   put_folder("/shop/html", "index.html", "two");
-  EXPECT_NE(web_with(keys)["Labels"][files_extension], before["Labels"][files_extension]);
+  EXPECT_NE(web_with(keys)["Labels"][model::files_extension],
+            before["Labels"][model::files_extension]);
 }
 
 TEST_F(ProjectSpecsTest, a_folder_that_has_become_a_volume_stays_one_with_more_replicas) {
@@ -146,7 +147,7 @@ volumes: {x: {}, y: {}, nas: {driver_opts: {type: nfs, device: ':/n', o: addr=na
   std::vector<std::string> ties;
   ties.reserve(specs.services.size());
   for (const json& spec : specs.services)
-    ties.push_back(text_at(spec, {"Labels", colocate_extension}));
+    ties.push_back(text_at(spec, {"Labels", model::colocate_extension}));
   EXPECT_THAT(ties, ElementsAre("shop_x,shop_y", "shop_x,shop_y", "shop_x,shop_y", ""));
 }
 
@@ -155,12 +156,12 @@ TEST_F(ProjectSpecsTest, a_reader_of_a_host_s_folder_runs_beside_its_writer) {
                          "services: {a: {image: a, volumes: ['/srv/x:/x']}, b: {image: a, volumes: "
                          "['/srv/x:/x:ro', '/etc/y:/y:ro']}}")
                          .value();
-  EXPECT_EQ(specs.services[1]["Labels"][colocate_extension], "/srv/x");
+  EXPECT_EQ(specs.services[1]["Labels"][model::colocate_extension], "/srv/x");
 }
 
 TEST_F(ProjectSpecsTest, a_project_keeps_its_default_limits_and_its_volumes_of_one_file) {
   facts.default_limits = {{"MemoryBytes", 1 << 28}};
-  facts.local_files["/shop/acme.json"] = BundledFiles(1);
+  facts.local_files["/shop/acme.json"] = model::BundledFiles(1);
   const std::string keys = "volumes: ['./acme.json:/acme.json']";
   const json before = web_with(keys);
   facts.default_limits = {{"MemoryBytes", 1 << 27}};
@@ -173,7 +174,7 @@ TEST_F(ProjectSpecsTest, a_project_keeps_its_default_limits_and_its_volumes_of_o
 TEST_F(ProjectSpecsTest, without_herd_wide_networks_all_runs_on_one_host_with_its_own_ports) {
   facts.links_networks = false;
   const json spec = web_with("ports: ['80:80']");
-  EXPECT_EQ(spec["Labels"][colocate_extension], "shop_default");
+  EXPECT_EQ(spec["Labels"][model::colocate_extension], "shop_default");
   EXPECT_EQ(spec["EndpointSpec"]["Ports"][0]["PublishMode"], "host");
 }
 

@@ -5,7 +5,7 @@
 
 #include "agent/controllers/services/service_changes.hpp"
 #include "agent/controllers/services/service_plan.hpp"
-#include "agent/controllers/services/service_spec.hpp"
+#include "model/service_spec.hpp"
 
 namespace dockherd::agent {
 
@@ -25,10 +25,10 @@ class PlannedService {
                                       "Mode": {"Replicated": {"Replicas": 3}}})")
             : service.spec;
     spec.merge_patch(json::parse(patch));
-    spec = read_service_spec(spec).value();
+    spec = model::read_service_spec(spec).value();
     TaskRevision revision;
     revision.service_id = service.id;
-    revision.is_global = settings_of(spec).is_global;
+    revision.is_global = model::settings_of(spec).is_global;
     revision.task = spec["TaskTemplate"];
     revision.service_labels = labels_in(spec["Labels"]);
     revision.ports = ports_of(spec, json(), {}).value();

@@ -1,9 +1,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "agent/controllers/services/file_bundle.hpp"
 #include "agent/controllers/services/task_body.hpp"
 #include "agent/controllers/services/task_socket.hpp"
+#include "model/file_bundle.hpp"
 
 namespace dockherd::agent {
 namespace {
@@ -12,12 +12,13 @@ TEST(FileBundle, gives_its_files_back_and_none_that_lead_out_of_its_folder) {
   using Kind = ArchivedFile::Kind;
   const ArchivedFile top{"", "", 0755, 0, 0, Kind::folder},
       link{"out", "/etc", 0777, 0, 0, Kind::link};
-  const std::string bundle = bundle_of({top, {"a", std::string("x\0\n", 3), 0640, 33, 34}, link});
-  EXPECT_EQ(bundle_of(files_in_bundle(bundle).value()), bundle);
+  const std::string bundle =
+      model::bundle_of({top, {"a", std::string("x\0\n", 3), 0640, 33, 34}, link});
+  EXPECT_EQ(model::bundle_of(model::files_in_bundle(bundle).value()), bundle);
   for (const char* name : {"../a", "/a", "b/a", "out/passwd", "out", "..", ""})
-    EXPECT_FALSE(files_in_bundle(bundle_of({top, link, {name, "x"}}))) << name;
-  EXPECT_FALSE(files_in_bundle(bundle_of({{"", "/etc", 0777, 0, 0, Kind::link}})));
-  EXPECT_FALSE(files_in_bundle(bundle.substr(0, bundle.size() - 1)));
+    EXPECT_FALSE(model::files_in_bundle(model::bundle_of({top, link, {name, "x"}}))) << name;
+  EXPECT_FALSE(model::files_in_bundle(model::bundle_of({{"", "/etc", 0777, 0, 0, Kind::link}})));
+  EXPECT_FALSE(model::files_in_bundle(bundle.substr(0, bundle.size() - 1)));
 }
 
 TEST(TaskSocket, takes_the_place_of_docker_sock_in_both_kinds_of_mounts) {

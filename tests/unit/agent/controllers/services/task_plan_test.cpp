@@ -23,7 +23,7 @@ class TaskPlanTest : public testing::Test {
   }
 
   ServiceTask task;
-  RestartPolicy restart;
+  model::RestartPolicy restart;
   TaskContainer container;
   TaskSight sight{task, restart, "web.1.id"};
   TaskMemory memory;

@@ -1,12 +1,11 @@
-#include "agent/controllers/services/spec_shapes.hpp"
+#include "model/spec_shapes.hpp"
 
 #include <limits>
 
-#include "agent/controllers/services/service.hpp"
 #include "base/json_path.hpp"
 #include "base/text.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::model {
 
 namespace {
 
@@ -184,4 +183,19 @@ Result<void> check_extension_shape(std::string_view kind, const json& value) {
                    " is not among its members");
 }
 
-}  // namespace dockherd::agent
+json without_defaults(const json& value) {
+  if (!value.is_structured()) return value;
+  json kept = value.is_array() ? json::array() : json::object();
+  for (const auto& [key, member] : value.items()) {
+    json inner = without_defaults(member);
+    const bool is_default = is_left_out(inner) || inner == false;
+    if (value.is_array()) {
+      kept.push_back(std::move(inner));
+    } else if (!is_default) {
+      kept[key] = std::move(inner);
+    }
+  }
+  return kept;
+}
+
+}  // namespace dockherd::model

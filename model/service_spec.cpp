@@ -1,19 +1,19 @@
-#include "agent/controllers/services/service_spec.hpp"
+#include "model/service_spec.hpp"
 
 #include <algorithm>
 #include <set>
 
-#include "agent/controllers/services/constraints.hpp"
-#include "agent/controllers/services/placeholders.hpp"
-#include "agent/controllers/services/service_extensions.hpp"
-#include "agent/controllers/services/service_settings.hpp"
-#include "agent/controllers/services/spec_shapes.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
 #include "base/words.hpp"
+#include "model/constraints.hpp"
+#include "model/placeholders.hpp"
+#include "model/service_extensions.hpp"
+#include "model/service_settings.hpp"
+#include "model/spec_shapes.hpp"
 #include "placement/volume_policy.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::model {
 
 namespace {
 
@@ -262,4 +262,4 @@ json spec_with_defaults(json spec) {
   return spec;
 }
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::model

@@ -5,7 +5,7 @@
 
 #include "base/json_reader.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::model {
 
 inline constexpr std::uint64_t most_replicas = 2'000;
 
@@ -15,4 +15,4 @@ Result<json> read_service_spec(const json& body);
 /// With the defaults written out, for `docker service inspect`.
 json spec_with_defaults(json spec);
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::model

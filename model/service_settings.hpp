@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
-#include "agent/controllers/services/constraints.hpp"
 #include "base/clock.hpp"
 #include "base/json_path.hpp"
+#include "model/constraints.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::model {
 
 struct RestartPolicy {
   std::string condition = "any";  ///< Or "on-failure", "none".
@@ -50,4 +50,4 @@ ServiceSettings settings_of(const json& spec);
 /// Where a container has the file of that name. `list`: "Secrets" or "Configs".
 std::string file_target(std::string_view list, const std::string& name);
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::model

@@ -1,10 +1,10 @@
-#include "agent/controllers/services/service_settings.hpp"
+#include "model/service_settings.hpp"
 
 #include <algorithm>
 
 #include "base/project_labels.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::model {
 
 namespace {
 
@@ -74,4 +74,4 @@ std::string file_target(std::string_view list, const std::string& name) {
   return (list == "Secrets" ? "/run/secrets/" : "/") + name;
 }
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::model

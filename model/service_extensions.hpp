@@ -8,7 +8,7 @@
 
 #include "base/json_path.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::model {
 
 /// All of them begin with this, and are not passed on to the containers.
 inline constexpr std::string_view extension_prefix = "dockherd.service.";
@@ -46,4 +46,4 @@ bool shapes_containers(const std::string& label);
 /// The service whose namespaces it shares; empty when there is none.
 std::string partner_service(const ServiceLabels& labels);
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::model

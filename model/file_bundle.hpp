@@ -11,7 +11,7 @@
 #include "base/error.hpp"
 #include "base/tar_writer.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::model {
 
 /// The first is the file or the folder itself, and has no name. The others follow their folders,
 /// and are called by their paths below the first: "css", "css/site.css".
@@ -26,4 +26,4 @@ inline constexpr std::size_t bytes_of_a_bundled_file = 1'024;
 std::string bundle_of(const BundledFiles& files);
 Result<BundledFiles> files_in_bundle(std::string_view bundle);
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::model

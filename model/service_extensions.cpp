@@ -1,14 +1,14 @@
-#include "agent/controllers/services/service_extensions.hpp"
+#include "model/service_extensions.hpp"
 
 #include <set>
 
-#include "agent/controllers/services/spec_shapes.hpp"
 #include "base/hex.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
 #include "base/words.hpp"
+#include "model/spec_shapes.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::model {
 
 namespace {
 
@@ -99,4 +99,4 @@ std::string partner_service(const ServiceLabels& labels) {
   return partners.empty() ? "" : *partners.begin();
 }
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::model

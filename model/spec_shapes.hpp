@@ -4,7 +4,7 @@
 
 #include "base/json_reader.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::model {
 
 /// An error names the member whose type is wrong.
 Result<json> shaped_service_spec(const json& body);
@@ -17,4 +17,13 @@ Result<json> shaped_node_spec(const json& body);
 /// For the label "dockherd.service.KIND". It must have Docker's spelling, and no other members.
 Result<void> check_extension_shape(std::string_view kind, const json& value);
 
-}  // namespace dockherd::agent
+/// Whether it is null, 0, or an empty text, list or object. Swarm's API leaves such members out.
+inline bool is_left_out(const json& value) {
+  return value.is_string() ? value.get_ref<const std::string&>().empty()
+                           : value.empty() || value == 0;
+}
+
+/// Without the members that are empty, zero or false: clients differ in which of these they send.
+json without_defaults(const json& value);
+
+}  // namespace dockherd::model

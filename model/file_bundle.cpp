@@ -1,4 +1,4 @@
-#include "agent/controllers/services/file_bundle.hpp"
+#include "model/file_bundle.hpp"
 
 #include <algorithm>
 #include <map>
@@ -6,7 +6,7 @@
 #include "base/json_reader.hpp"
 #include "base/split.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::model {
 
 namespace {
 
@@ -70,4 +70,4 @@ Result<BundledFiles> files_in_bundle(std::string_view bundle) {
   return files;
 }
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::model

@@ -1,0 +1,1 @@
+dockherd_folder(model LINKS dockherd_placement)
