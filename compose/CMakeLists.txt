@@ -1,1 +1,2 @@
 dockherd_folder(compose LINKS dockherd_base_yaml)
+dockherd_folder(compose/translation LINKS dockherd_compose dockherd_model)

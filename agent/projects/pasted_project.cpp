@@ -20,7 +20,8 @@ Error needs_up(const std::string& what) {
                    what + " needs the files of your machine: deploy it with \"dockherd up\"");
 }
 
-Result<void> read_pasted_facts(const json& model, const json& request, ProjectFacts& facts) {
+Result<void> read_pasted_facts(const json& model, const json& request,
+                               compose::ProjectFacts& facts) {
   facts.directory = "/";
   facts.file_names = pasted_file;
   facts.links_networks = facts.serves_ports = member_at(request, {"links_networks"}) != false;
@@ -28,14 +29,14 @@ Result<void> read_pasted_facts(const json& model, const json& request, ProjectFa
     facts.volumes.insert(std::move(name));
   for (const auto& [name, network] : member_at(request, {"networks"}).items())
     facts.networks[name] = network.contains("Ranges");
-  if (!local_sources_in(model).empty()) return needs_up("a mount that begins with . or ~");
+  if (!compose::local_sources_in(model).empty()) return needs_up("a mount that begins with . or ~");
   if (model.contains("x-dockherd")) return needs_up("a cluster");
   for (const auto& [key, service] : model["services"].items()) {
     if (!service.contains("image")) return needs_up("services." + key + ".build");
     if (service.contains("x-dockherd")) return needs_up("a cluster");
     const std::string image = service["image"];
     if (const json& inspection = member_at(request, {"images", image}); inspection.is_object())
-      facts.images[key] = project_image(image, inspection);
+      facts.images[key] = compose::project_image(image, inspection);
   }
   for (const std::string kind : {"secrets", "configs"}) {
     for (const auto& [key, resource] : member_at(model, {kind}).items()) {
@@ -55,8 +56,8 @@ json plan_step(std::string text, const char* method, std::string path, json body
           {"body", std::move(body)}};
 }
 
-void add_preparations(const json& model, const ProjectSpecs& specs, const ProjectFacts& facts,
-                      json& plan) {
+void add_preparations(const json& model, const compose::ProjectSpecs& specs,
+                      const compose::ProjectFacts& facts, json& plan) {
   std::set<std::string> images;
   for (const auto& [key, service] : model["services"].items()) {
     const std::string image = service["image"];
@@ -78,14 +79,14 @@ void add_preparations(const json& model, const ProjectSpecs& specs, const Projec
   for (json& step : plan["steps"]) step["prepares"] = true;
 }
 
-void add_file_step(const ProjectFile& file, const std::string& subject,
+void add_file_step(const compose::ProjectFile& file, const std::string& subject,
                    const PresentProject& present, json& steps) {
   const json body{
       {"Name", file.name}, {"Labels", file.labels}, {"Data", trust::to_base64(file.data)}};
   const auto before = present.files.find(file.kind + "/" + file.name);
   if (before == present.files.end()) {
     steps.push_back(plan_step("store " + subject, "POST", file.kind + "/create", body));
-  } else if (before->second.second != fingerprint_of(file.data)) {
+  } else if (before->second.second != compose::fingerprint_of(file.data)) {
     steps.push_back(
         plan_step("store " + subject, "POST",
                   before->first + "/update?version=" + std::to_string(before->second.first), body));
@@ -115,7 +116,7 @@ void add_service_steps(json spec, const PresentProject& present, json& steps) {
 }  // namespace
 
 Result<PastedProject> read_pasted_project(const json& request, const trust::Quota& quota,
-                                          ProjectFacts& facts) {
+                                          compose::ProjectFacts& facts) {
   const std::string text = find_text(request, "file");
   if (text.empty() || text.size() > most_pasted_bytes)
     return bad_field("file", "file must be the text of a Compose file, up to 128 KiB");
@@ -141,26 +142,26 @@ Result<PastedProject> read_pasted_project(const json& request, const trust::Quot
     return bad_field("file", std::move(message));
   }
   if (auto done = read_pasted_facts(project->model, request, facts); !done) return done.error();
-  facts.default_limits = default_limits_of_project(quota, project->model);
+  facts.default_limits = compose::default_limits_of_project(quota, project->model);
   return PastedProject{*std::move(project), text};
 }
 
-Result<json> plan_pasted_project(const PastedProject& project, const ProjectFacts& facts,
+Result<json> plan_pasted_project(const PastedProject& project, const compose::ProjectFacts& facts,
                                  const PresentProject& present) {
-  auto specs = specs_of_project(project.model, facts);
+  auto specs = compose::specs_of_project(project.model, facts);
   if (!specs) return bad_field("file", specs.error().message);
   for (const std::string& volume : specs->external["volumes"]) {
     if (!facts.volumes.contains(volume))
       return bad_field("file",
                        "the volume " + volume + " is external, and the herd does not have it");
   }
-  const ProjectNames names = names_of_project(project.model, facts);
+  const compose::ProjectNames names = compose::names_of_project(project.model, facts);
   specs->remarks.insert(project.warnings.begin(), project.warnings.end());
   json plan{
       {"name", names.full()}, {"networks", specs->external["networks"]}, {"steps", json::array()}};
   add_preparations(project.model, *specs, facts, plan);
   json& steps = plan["steps"];
-  for (const ProjectFile& file : specs->files)
+  for (const compose::ProjectFile& file : specs->files)
     add_file_step(file, "the " + file.kind.substr(0, file.kind.size() - 1) + " " + file.name,
                   present, steps);
   for (const auto& [name, service] : present.services) {

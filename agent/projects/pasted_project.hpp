@@ -2,8 +2,8 @@
 // Pure.
 #pragma once
 
-#include "agent/projects/project_specs.hpp"
 #include "compose/project_loader.hpp"
+#include "compose/translation/project_specs.hpp"
 
 namespace dockherd::agent {
 
@@ -15,7 +15,7 @@ struct PastedProject : compose::Project {
 /// inspection by name, the names of all "volumes", and "links_networks". They go into `facts`.
 /// Refuses what needs files beside the Compose file.
 Result<PastedProject> read_pasted_project(const json& request, const trust::Quota& quota,
-                                          ProjectFacts& facts);
+                                          compose::ProjectFacts& facts);
 
 /// What the herd has of a project, each with its Version.Index.
 struct PresentProject {
@@ -26,7 +26,7 @@ struct PresentProject {
 
 /// {"name", "images", "networks", "remarks", "steps"}. A step is {"text", "method", "path",
 /// "body"}; those that have "prepares" come first, and the plan is to be made anew after them.
-Result<json> plan_pasted_project(const PastedProject& project, const ProjectFacts& facts,
+Result<json> plan_pasted_project(const PastedProject& project, const compose::ProjectFacts& facts,
                                  const PresentProject& present);
 
 }  // namespace dockherd::agent

@@ -2,8 +2,8 @@
 
 #include <array>
 
-#include "agent/projects/service_draft.hpp"
 #include "base/split.hpp"
+#include "compose/translation/service_draft.hpp"
 #include "engine_api/herd/network_id.hpp"
 #include "model/service_extensions.hpp"
 
@@ -51,7 +51,8 @@ json comparable(json spec) {
   json& task = spec["TaskTemplate"];
   task.erase("ForceUpdate");
   json container = std::exchange(task["ContainerSpec"], json());
-  for (const auto& [list, id] : ComposeKeys{{"Secrets", "SecretID"}, {"Configs", "ConfigID"}}) {
+  for (const auto& [list, id] :
+       compose::ComposeKeys{{"Secrets", "SecretID"}, {"Configs", "ConfigID"}}) {
     if (!container.contains(list)) continue;
     for (json& reference : container[list]) reference.erase(id);
   }

@@ -9,12 +9,12 @@
 namespace dockherd::agent {
 
 Result<SwarmAnswer> PlanCalls::serve(const SwarmCall& call) const {
-  ProjectFacts facts;
+  compose::ProjectFacts facts;
   facts.user = call.caller.name;
   facts.is_operator = !call.caller.is_admin();
   auto project = read_pasted_project(call.body, quota_of(herd_, facts.user), facts);
   if (!project) return project.error();
-  const std::string full_name = names_of_project(project->model, facts).full();
+  const std::string full_name = compose::names_of_project(project->model, facts).full();
   const auto is_own = [&](const std::string& owner) {
     return facts.is_operator ? owner == facts.user : herd_.is_admins(owner);
   };
@@ -26,7 +26,8 @@ Result<SwarmAnswer> PlanCalls::serve(const SwarmCall& call) const {
         text_at(service.spec, {"Labels", stack_label}) == full_name)
       present.services[name] = {service.index, service.spec};
   }
-  for (const auto& [name, service] : present.services) keep_facts_of(service.second, facts);
+  for (const auto& [name, service] : present.services)
+    compose::keep_facts_of(service.second, facts);
   for (const std::string kind : {"secret", "config"}) {
     for (const Store::Version& record : store_.all(kind + "/")) {
       const json& body = record->body;
@@ -34,7 +35,8 @@ Result<SwarmAnswer> PlanCalls::serve(const SwarmCall& call) const {
         continue;
       const auto data = trust::unseal(member_at(body, {"sealed"}), keys_);
       present.files[kind + "s/" + find_text(body, "name")] = {
-          static_cast<std::int64_t>(amount_at(body, {"index"})), fingerprint_of(data ? *data : "")};
+          static_cast<std::int64_t>(amount_at(body, {"index"})),
+          compose::fingerprint_of(data ? *data : "")};
     }
   }
   auto plan = plan_pasted_project(*project, facts, present);

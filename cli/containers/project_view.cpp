@@ -1,9 +1,9 @@
 #include "cli/containers/project_view.hpp"
 
-#include "agent/projects/project_names.hpp"
 #include "base/project_labels.hpp"
 #include "cli/herd/api_calls.hpp"
 #include "cli/output/json_access.hpp"
+#include "compose/translation/project_names.hpp"
 
 namespace dockherd::cli {
 
@@ -56,7 +56,7 @@ Result<HostNames> read_host_names(HerdClient& herd) {
 Result<std::string> own_project_name(HerdClient& herd, std::string_view name) {
   const auto caller = herd.action({{"action", "whoami"}});
   if (!caller) return caller.error();
-  return agent::full_project_name(
+  return compose::full_project_name(
       name, text_member(*caller, "role") == "operator" ? text_member(*caller, "name") : "");
 }
 

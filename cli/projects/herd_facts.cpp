@@ -7,7 +7,7 @@
 namespace dockherd::cli {
 
 Result<std::vector<std::string>> read_herd_facts(HerdClient& herd, const json& model,
-                                                 agent::ProjectFacts& facts) {
+                                                 compose::ProjectFacts& facts) {
   const auto caller = herd.action({{"action", "whoami"}});
   if (!caller) return caller.error();
   facts.user = text_member(*caller, "name");
@@ -16,7 +16,7 @@ Result<std::vector<std::string>> read_herd_facts(HerdClient& herd, const json& m
   trust::Quota quota;
   if (given.contains("nano_cpus")) quota.nano_cpus = amount_at(given, {"nano_cpus"});
   if (given.contains("memory_bytes")) quota.memory_bytes = amount_at(given, {"memory_bytes"});
-  facts.default_limits = agent::default_limits_of_project(quota, model);
+  facts.default_limits = compose::default_limits_of_project(quota, model);
   const auto nodes = herd.action({{"action", "list-nodes"}});
   if (!nodes) return nodes.error();
   facts.links_networks = facts.serves_ports = false;
@@ -36,7 +36,7 @@ Result<std::vector<std::string>> read_herd_facts(HerdClient& herd, const json& m
 }
 
 Result<json> look_at_network(HerdClient& herd, const std::string& name,
-                             agent::ProjectFacts& facts) {
+                             compose::ProjectFacts& facts) {
   auto network = call_api(herd, "GET", "/networks/" + docker_client::url_encode(name));
   if (!network && is_not_found(network.error())) return json();
   if (network) facts.networks[name] = network->contains("Ranges");
@@ -44,7 +44,7 @@ Result<json> look_at_network(HerdClient& herd, const std::string& name,
 }
 
 Result<void> check_surroundings(HerdClient& herd, const std::string& project,
-                                const agent::ProjectSpecs& specs, agent::ProjectFacts& facts) {
+                                const compose::ProjectSpecs& specs, compose::ProjectFacts& facts) {
   for (const auto& [kind, names] : specs.external) {
     const std::string subject = "the " + kind.substr(0, kind.size() - 1) + " ";
     for (const std::string& name : names) {

@@ -1,21 +1,22 @@
 // What a project's specifications need to know of the herd.
 #pragma once
 
-#include "agent/projects/project_specs.hpp"
 #include "cli/herd/herd_client.hpp"
+#include "compose/translation/project_specs.hpp"
 
 namespace dockherd::cli {
 
 /// Fills in who calls, what the hosts can do, and which volumes there are. Returns the hosts
 /// that do not answer.
 Result<std::vector<std::string>> read_herd_facts(HerdClient& herd, const json& model,
-                                                 agent::ProjectFacts& facts);
+                                                 compose::ProjectFacts& facts);
 
 /// Null when there is none. Notes in the facts whether it is herd-wide.
-Result<json> look_at_network(HerdClient& herd, const std::string& name, agent::ProjectFacts& facts);
+Result<json> look_at_network(HerdClient& herd, const std::string& name,
+                             compose::ProjectFacts& facts);
 
 /// Refuses a project whose external parts are missing, or that `docker compose` runs.
 Result<void> check_surroundings(HerdClient& herd, const std::string& project,
-                                const agent::ProjectSpecs& specs, agent::ProjectFacts& facts);
+                                const compose::ProjectSpecs& specs, compose::ProjectFacts& facts);
 
 }  // namespace dockherd::cli

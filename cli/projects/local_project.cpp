@@ -7,7 +7,6 @@
 #include <cstring>
 #include <fstream>
 
-#include "agent/projects/local_mounts.hpp"
 #include "base/json_path.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
@@ -15,6 +14,7 @@
 #include "cli/herd/api_calls.hpp"
 #include "compose/project_checks.hpp"
 #include "compose/project_defaults.hpp"
+#include "compose/translation/local_mounts.hpp"
 
 namespace dockherd::cli {
 
@@ -138,12 +138,12 @@ Result<compose::Project> load_local_project(const compose::ProjectFiles& files) 
 }
 
 Result<void> read_local_facts(const compose::ProjectFiles& files, json& model,
-                              agent::ProjectFacts& facts) {
+                              compose::ProjectFacts& facts) {
   facts.directory = files.directory;
   std::vector<std::string> names;
   for (const Path& file : files.files) names.push_back(file.filename());
   facts.file_names = join(names, ",");
-  for (const std::string& source : agent::local_sources_in(model)) {
+  for (const std::string& source : compose::local_sources_in(model)) {
     std::size_t room = most_local_bytes;
     auto done = read_tree(source, "", facts.local_files[source], room);
     if (!done && done.error().code == errc::too_large)

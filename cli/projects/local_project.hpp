@@ -1,8 +1,8 @@
 // Reads a Compose project from this machine's disk.
 #pragma once
 
-#include "agent/projects/project_facts.hpp"
 #include "compose/project_loader.hpp"
+#include "compose/translation/project_facts.hpp"
 
 namespace dockherd::cli {
 
@@ -13,6 +13,6 @@ Result<compose::Project> load_local_project(const compose::ProjectFiles& files);
 /// Fills in the facts about this machine: what is mounted from it, and its secrets and configs.
 /// Seccomp profiles go into the model.
 Result<void> read_local_facts(const compose::ProjectFiles& files, json& model,
-                              agent::ProjectFacts& facts);
+                              compose::ProjectFacts& facts);
 
 }  // namespace dockherd::cli

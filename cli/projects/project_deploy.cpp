@@ -41,8 +41,8 @@ json held_back(json spec) {
   return spec;
 }
 
-std::string manifest_name(const agent::ProjectNames& names, const std::string& volume) {
-  return names.of("copied-" + agent::fingerprint_of(volume));
+std::string manifest_name(const compose::ProjectNames& names, const std::string& volume) {
+  return names.of("copied-" + compose::fingerprint_of(volume));
 }
 
 bool is_as_asked(const json& network, const json& body) {
@@ -78,7 +78,7 @@ Result<void> ProjectDeploy::read_herd() {
   auto services = read_project(herd_, full_name());
   if (!services) return services.error();
   present_ = *std::move(services);
-  stored_.emplace(herd_, agent::names_of_project(project_.model, facts_));
+  stored_.emplace(herd_, compose::names_of_project(project_.model, facts_));
   if (auto done = stored_->read(facts_.user); !done) return done;
   std::set<std::string> known = stored_->seeded_volumes();
   // Such a name, as that of prod.yaml, may be another folder's, too.
@@ -86,9 +86,9 @@ Result<void> ProjectDeploy::read_herd() {
       !files_.is_named && files_.files.front().stem().string().find("compose") == std::string::npos;
   for (const ProjectService& each : present_) {
     if (auto own = check_is_own(each.service, facts_.user); !own) return own;
-    known.merge(agent::keep_facts_of(each.service["Spec"], facts_));
+    known.merge(compose::keep_facts_of(each.service["Spec"], facts_));
     const std::string folder =
-        text_at(each.service, {"Spec", "Labels", agent::project_folder_label});
+        text_at(each.service, {"Spec", "Labels", compose::project_folder_label});
     if (is_called_like_file && !folder.empty() && folder != files_.directory.filename())
       return Error(errc::declined, "the project " + files_.name + " is from the folder " + folder +
                                        ": say -p " + files_.name +
@@ -139,7 +139,7 @@ Result<void> ProjectDeploy::provide_networks() {
 
 Result<void> ProjectDeploy::provide_files() {
   using Step = StoredProjectFiles::Step;
-  for (const agent::ProjectFile& file : specs_.files) {
+  for (const compose::ProjectFile& file : specs_.files) {
     const auto step = stored_->step_for(file);
     if (!step) return step.error();
     if (!options_.images.is_dry_run)
@@ -154,7 +154,7 @@ Result<void> ProjectDeploy::provide_files() {
 
 /// Each volume is filled for the first service that mounts it.
 Result<std::vector<SeedOrder>> ProjectDeploy::seeds_for(const json& spec) {
-  const agent::ProjectNames names = agent::names_of_project(project_.model, facts_);
+  const compose::ProjectNames names = compose::names_of_project(project_.model, facts_);
   const json& task = spec["TaskTemplate"];
   std::vector<SeedOrder> orders;
   if (has_mode(spec, "Global") || has_mode(spec, "GlobalJob")) return orders;
@@ -186,10 +186,10 @@ Result<std::vector<SeedOrder>> ProjectDeploy::seeds_for(const json& spec) {
 Result<void> ProjectDeploy::seed(const SeedOrder& order) {
   if (!options_.images.is_dry_run) {
     if (auto done = seed_volume(herd_, order); !done) return done;
-    const agent::ProjectNames names = agent::names_of_project(project_.model, facts_);
-    const agent::ProjectFile manifest{"configs", manifest_name(names, order.volume),
-                                      dump_json(order.changes.manifest),
-                                      names.labels({{seeded_volume_label, order.volume}})};
+    const compose::ProjectNames names = compose::names_of_project(project_.model, facts_);
+    const compose::ProjectFile manifest{"configs", manifest_name(names, order.volume),
+                                        dump_json(order.changes.manifest),
+                                        names.labels({{seeded_volume_label, order.volume}})};
     if (order.changes.manifest == order.copied) return {};
     const auto step = stored_->step_for(manifest);
     if (auto stored = step ? stored_->store(manifest, *step) : step.error(); !stored) return stored;
@@ -308,7 +308,7 @@ Result<void> ProjectDeploy::remove_orphans() {
 
 Result<void> ProjectDeploy::run() {
   const auto translate = [this]() -> Result<void> {
-    auto specs = agent::specs_of_project(project_.model, facts_);
+    auto specs = compose::specs_of_project(project_.model, facts_);
     if (!specs) return specs.error();
     specs_ = *std::move(specs);
     return {};

@@ -29,7 +29,7 @@ class ProjectDeploy {
   /// When the services have settled: removes the builds and local files of earlier versions.
   void clean_up();
 
-  std::string full_name() const { return agent::names_of_project(project_.model, facts_).full(); }
+  std::string full_name() const { return compose::names_of_project(project_.model, facts_).full(); }
   /// The names of the services that it has created or updated.
   const std::set<std::string>& changed() const { return changed_; }
   /// "web: port 8080/tcp on every host", for each published port; and the same for HTTP routes.
@@ -53,10 +53,10 @@ class ProjectDeploy {
   compose::ProjectFiles files_;
   compose::Project project_;
   DeployOptions options_;
-  agent::ProjectFacts facts_;
+  compose::ProjectFacts facts_;
   ProjectImages images_{herd_, project_.model, files_.variables, options_.images, facts_};
   std::optional<StoredProjectFiles> stored_;
-  agent::ProjectSpecs specs_;
+  compose::ProjectSpecs specs_;
   ProjectServices present_;
   std::set<std::string> changed_, updated_files_;
   std::vector<std::string> away_;         // Hosts that do not answer.

@@ -9,7 +9,7 @@ namespace dockherd::cli {
 
 namespace {
 
-json body_of_file(const agent::ProjectFile& file) {
+json body_of_file(const compose::ProjectFile& file) {
   return {{"Name", file.name}, {"Labels", file.labels}, {"Data", trust::to_base64(file.data)}};
 }
 
@@ -36,7 +36,7 @@ Result<void> StoredProjectFiles::read(const std::string& caller) {
   return {};
 }
 
-Result<json> StoredProjectFiles::send_update(const agent::ProjectFile& file,
+Result<json> StoredProjectFiles::send_update(const compose::ProjectFile& file,
                                              const std::string& query) {
   const json& known = known_[file.kind][file.name];
   return call_api(herd_, "POST",
@@ -45,7 +45,7 @@ Result<json> StoredProjectFiles::send_update(const agent::ProjectFile& file,
                   body_of_file(file));
 }
 
-Result<StoredProjectFiles::Step> StoredProjectFiles::step_for(const agent::ProjectFile& file) {
+Result<StoredProjectFiles::Step> StoredProjectFiles::step_for(const compose::ProjectFile& file) {
   const auto known = known_[file.kind].find(file.name);
   if (known == known_[file.kind].end()) return Step::create;
   if (member_at(known->second, {"Spec", "Labels"}) != file.labels) return Step::update;
@@ -55,7 +55,7 @@ Result<StoredProjectFiles::Step> StoredProjectFiles::step_for(const agent::Proje
   return member_at(*answer, {"Changed"}) == true ? Step::update : Step::none;
 }
 
-Result<void> StoredProjectFiles::store(const agent::ProjectFile& file, Step step) {
+Result<void> StoredProjectFiles::store(const compose::ProjectFile& file, Step step) {
   if (step == Step::none) return {};
   const auto answer = step == Step::update ? send_update(file, "")
                                            : call_api(herd_, "POST", "/" + file.kind + "/create",

@@ -1,8 +1,8 @@
 // The secrets and configs that the herd has for a project.
 #pragma once
 
-#include "agent/projects/project_specs.hpp"
 #include "cli/containers/project_view.hpp"
+#include "compose/translation/project_specs.hpp"
 
 namespace dockherd::cli {
 
@@ -15,13 +15,13 @@ class StoredProjectFiles {
  public:
   enum class Step { none, create, update };
 
-  StoredProjectFiles(HerdClient& herd, agent::ProjectNames names)
+  StoredProjectFiles(HerdClient& herd, compose::ProjectNames names)
       : herd_(herd), names_(std::move(names)) {}
 
   Result<void> read(const std::string& caller);
   /// What store() would do.
-  Result<Step> step_for(const agent::ProjectFile& file);
-  Result<void> store(const agent::ProjectFile& file, Step step);
+  Result<Step> step_for(const compose::ProjectFile& file);
+  Result<void> store(const compose::ProjectFile& file, Step step);
   /// The data of a config; empty when there is none.
   std::string config(const std::string& name) const;
 
@@ -35,10 +35,10 @@ class StoredProjectFiles {
   void remove_old_bundles(const ProjectServices& present);
 
  private:
-  Result<json> send_update(const agent::ProjectFile& file, const std::string& query);
+  Result<json> send_update(const compose::ProjectFile& file, const std::string& query);
 
   HerdClient& herd_;
-  agent::ProjectNames names_;
+  compose::ProjectNames names_;
   std::map<std::string, std::map<std::string, json>> known_;  // By kind and name.
 };
 

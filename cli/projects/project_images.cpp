@@ -29,12 +29,12 @@ std::string with_tag(const std::string& image) {
 
 }  // namespace
 
-Result<agent::ProjectImage> ProjectImages::inspect(const std::string& image) {
+Result<compose::ProjectImage> ProjectImages::inspect(const std::string& image) {
   if (!is_alphanumeric(image, "_.-:/@") || image.find("..") != image.npos)
     return Error(errc::bad_request, quote_json(image) + " is not the name of an image");
   const auto inspection = call_api(herd_, "GET", "/images/" + image + "/json");
   if (!inspection) return inspection.error();
-  return agent::project_image(image, *inspection);
+  return compose::project_image(image, *inspection);
 }
 
 bool ProjectImages::is_built(const json& service) const {
@@ -71,7 +71,7 @@ Result<void> ProjectImages::build(const std::string& key) {
     if (auto done = build_image(herd_, order); !done) return done;
   auto image = inspect(order.image);
   const bool is_missing = !image && is_not_found(image.error());
-  if (is_missing && options_.is_dry_run) image = agent::ProjectImage{order.image};
+  if (is_missing && options_.is_dry_run) image = compose::ProjectImage{order.image};
   if (!image) return is_missing ? Error(errc::not_found, "it has not been built") : image.error();
   const std::string repository = repository_of(order.image),
                     tag = std::string(build_tag_prefix) + image->fingerprint;
@@ -119,7 +119,7 @@ Result<void> ProjectImages::find_or_pull(const std::string& key) {
   if (is_renewed || (!image && policy != "never")) {
     print(printable(key + (options_.is_dry_run ? ": would pull " : ": pulling ") + name) + "\n");
     if (options_.is_dry_run) {
-      if (!image) image = agent::ProjectImage{name};
+      if (!image) image = compose::ProjectImage{name};
     } else if (auto pulled = pull(name, find_text(service, "platform")); !pulled) {
       return pulled;
     } else {

@@ -1,9 +1,9 @@
 // Gets the herd the images of a project, and finds out what each name means now.
 #pragma once
 
-#include "agent/projects/project_facts.hpp"
-#include "agent/projects/project_names.hpp"
 #include "cli/containers/project_view.hpp"
+#include "compose/translation/project_facts.hpp"
+#include "compose/translation/project_names.hpp"
 #include "compose/variables.hpp"
 
 namespace dockherd::cli {
@@ -18,7 +18,7 @@ struct ImageOptions {
 class ProjectImages {
  public:
   ProjectImages(HerdClient& herd, const json& model, const compose::Variables& variables,
-                const ImageOptions& options, agent::ProjectFacts& facts)
+                const ImageOptions& options, compose::ProjectFacts& facts)
       : herd_(herd), model_(model), variables_(variables), options_(options), facts_(facts) {}
 
   /// Fills in the facts' images. A dry run says what it would build and pull. It takes a build to
@@ -33,15 +33,15 @@ class ProjectImages {
   Result<void> build(const std::string& key);
   Result<void> find_or_pull(const std::string& key);
   Result<void> pull(const std::string& image, const std::string& platform);
-  Result<agent::ProjectImage> inspect(const std::string& image);
+  Result<compose::ProjectImage> inspect(const std::string& image);
 
   HerdClient& herd_;
   const json& model_;
   const compose::Variables& variables_;
   const ImageOptions& options_;
-  agent::ProjectFacts& facts_;
+  compose::ProjectFacts& facts_;
   std::set<std::string> begun_;  // The services whose builds have.
-  std::map<std::string, agent::ProjectImage>
+  std::map<std::string, compose::ProjectImage>
       by_name_;  // By the names in the file, with their tags.
 };
 

@@ -2,7 +2,7 @@
 
 namespace dockherd::cli {
 
-SeedChanges seed_changes(const agent::LocalMount& mount, const SeedManifest& copied,
+SeedChanges seed_changes(const compose::LocalMount& mount, const SeedManifest& copied,
                          SeedScope scope) {
   const bool is_new_volume = scope == SeedScope::new_volume;
   if (!is_new_volume && !mount.has_contents()) return {copied, {}, {}};
@@ -18,7 +18,7 @@ SeedChanges seed_changes(const agent::LocalMount& mount, const SeedManifest& cop
     const std::string& mark = changes.manifest[file.name] =
         file.kind == Kind::folder
             ? ""
-            : agent::fingerprint_of(file.contents) + ":" + std::to_string(file.mode);
+            : compose::fingerprint_of(file.contents) + ":" + std::to_string(file.mode);
     const auto before = copied.find(file.name);
     if (is_new_volume || (scope == SeedScope::all_files && !mark.empty()) ||
         before == copied.end() || before->second != mark)
@@ -33,7 +33,7 @@ SeedChanges seed_changes(const agent::LocalMount& mount, const SeedManifest& cop
 
 bool is_changed_by_container(const std::string& path, std::string_view contents_in_volume,
                              const SeedManifest& copied, const SeedChanges& changes) {
-  const std::string found = agent::fingerprint_of(contents_in_volume);
+  const std::string found = compose::fingerprint_of(contents_in_volume);
   const auto has_it = [&](const SeedManifest& manifest) {
     return manifest.contains(path) && manifest.at(path).starts_with(found);
   };

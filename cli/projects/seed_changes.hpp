@@ -1,7 +1,7 @@
 // Which local files have changed since they were last copied into their volume. Pure.
 #pragma once
 
-#include "agent/projects/local_mounts.hpp"
+#include "compose/translation/local_mounts.hpp"
 
 namespace dockherd::cli {
 
@@ -21,7 +21,7 @@ struct SeedChanges {
 enum class SeedScope { changes, all_files, new_volume };
 
 /// A folder that is empty here, as in a fresh checkout, removes nothing.
-SeedChanges seed_changes(const agent::LocalMount& mount, const SeedManifest& copied,
+SeedChanges seed_changes(const compose::LocalMount& mount, const SeedManifest& copied,
                          SeedScope scope);
 
 /// Whether a container has changed the file, so that writing or removing it would lose that.

@@ -18,9 +18,9 @@ set(pure
          agent/controllers/jobs/task_log.cpp
          agent/controllers/clusters/cluster_plan.cpp agent/controllers/clusters/cluster_request.cpp agent/controllers/clusters/compose_service.cpp
          base/durations.cpp placement/hours.cpp placement/schedule.cpp placement/volume_policy.cpp
-         agent/projects/colocation.cpp agent/projects/compose_container.cpp agent/projects/compose_deploy.cpp
-         agent/projects/compose_mounts.cpp agent/projects/compose_networks.cpp agent/projects/local_mounts.cpp
-         agent/projects/project_names.cpp agent/projects/project_specs.cpp
+         compose/translation/colocation.cpp compose/translation/compose_container.cpp compose/translation/compose_deploy.cpp
+         compose/translation/compose_mounts.cpp compose/translation/compose_networks.cpp compose/translation/local_mounts.cpp
+         compose/translation/project_names.cpp compose/translation/project_specs.cpp
          model/constraints.cpp model/file_bundle.cpp model/placeholders.cpp model/service_extensions.cpp
          model/service_settings.cpp model/service_spec.cpp model/spec_shapes.cpp
          compose/document.cpp compose/merge.cpp compose/project_checks.cpp compose/project_defaults.cpp
@@ -68,7 +68,7 @@ set(pure
          trust/users_file.cpp)
 add_library(dockherd_fuzzed STATIC EXCLUDE_FROM_ALL ${CMAKE_SOURCE_DIR}/base/json_syntax.cpp)
 foreach(source ${pure})
-  if(source MATCHES "^(compose|agent/projects|model)/")
+  if(source MATCHES "^(compose|model)/")
     set(unit fuzzed_projects)
   elseif(source MATCHES "^(agent|programs)/")
     set(unit fuzzed_agent)

@@ -1,6 +1,6 @@
 // Any text as the Compose file of a project, as an env file, and as a bundle of files.
-#include "agent/projects/project_specs.hpp"
 #include "compose/project_loader.hpp"
+#include "compose/translation/project_specs.hpp"
 #include "model/service_spec.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 
@@ -23,9 +23,9 @@ void run_input(const std::uint8_t* data, std::size_t size) {
   const auto files = compose::find_project_files({}, "/shop", {{"A", "a"}}, read);
   const auto project = files ? compose::load_project(*files, read) : files.error();
   if (!project) return;
-  agent::ProjectFacts facts;
+  compose::ProjectFacts facts;
   facts.directory = "/shop";
-  const auto specs = agent::specs_of_project(project->model, facts);
+  const auto specs = compose::specs_of_project(project->model, facts);
   if (!specs) return;
   // Or `up` would find a change each time.
   for (const json& spec : specs->services)

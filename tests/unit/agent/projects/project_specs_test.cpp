@@ -19,8 +19,9 @@ class ProjectSpecsTest : public testing::Test {
 
   ProjectSpecsTest() { facts.directory = "/shop"; }
 
-  Result<ProjectSpecs> specs_of(const std::string& text) const {
-    return specs_of_project(compose::load_written({{"compose.yaml", text}}).value().model, facts);
+  Result<compose::ProjectSpecs> specs_of(const std::string& text) const {
+    return compose::specs_of_project(compose::load_written({{"compose.yaml", text}}).value().model,
+                                     facts);
   }
   /// Of a service with that image and these keys.
   json web_with(const std::string& keys) const {
@@ -36,7 +37,7 @@ class ProjectSpecsTest : public testing::Test {
     facts.local_files[path] = {{"", "", 0755, 0, 0, Kind::folder}, {file, contents}};
   }
 
-  ProjectFacts facts;
+  compose::ProjectFacts facts;
 };
 
 TEST_F(ProjectSpecsTest, a_service_has_what_swarm_s_specification_has_and_the_rest_in_a_label) {
@@ -93,8 +94,8 @@ TEST_F(ProjectSpecsTest, what_is_only_read_travels_and_what_is_written_to_is_a_v
   const auto specs = specs_of("services: {web: {image: a, " + keys + "}}").value();
   const json bundles = json::parse(text_at(specs.services[0], {"Labels", model::files_extension}));
   ASSERT_EQ(bundles.size(), 2u);
-  const auto html =
-      std::ranges::find(specs.files, bundles["/srv"][0].get<std::string>(), &ProjectFile::name);
+  const auto html = std::ranges::find(specs.files, bundles["/srv"][0].get<std::string>(),
+                                      &compose::ProjectFile::name);
   std::vector<std::string> names;
   for (const auto& file : model::BundledFiles(model::files_in_bundle(html->data).value()))
     names.push_back(file.name);
@@ -166,7 +167,7 @@ TEST_F(ProjectSpecsTest, a_project_keeps_its_default_limits_and_its_volumes_of_o
   const json before = web_with(keys);
   facts.default_limits = {{"MemoryBytes", 1 << 27}};
   facts.local_files.clear();
-  facts.volumes = keep_facts_of(before, facts);
+  facts.volumes = compose::keep_facts_of(before, facts);
   EXPECT_EQ(web_with(keys)["TaskTemplate"]["Resources"], before["TaskTemplate"]["Resources"]);
   EXPECT_EQ(mounts_of(web_with(keys)), mounts_of(before));
 }

@@ -10,7 +10,7 @@
 #include "model/file_bundle.hpp"
 #include "trust/users.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::compose {
 
 struct ProjectImage {
   std::string name;
@@ -51,4 +51,4 @@ inline constexpr const char* project_folder_label = "com.docker.compose.project.
 /// that it mounts.
 std::set<std::string> keep_facts_of(const json& spec, ProjectFacts& facts);
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::compose

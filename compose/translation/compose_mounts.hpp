@@ -1,10 +1,10 @@
 // The volumes, local files, secrets and configs of a Compose service. Pure.
 #pragma once
 
-#include "agent/projects/local_mounts.hpp"
-#include "agent/projects/service_draft.hpp"
+#include "compose/translation/local_mounts.hpp"
+#include "compose/translation/service_draft.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::compose {
 
 /// On a container: the fingerprint of the local files in its volumes, so that a change rolls it.
 inline constexpr const char* files_fingerprint_label = "dockherd.project.files";
@@ -17,4 +17,4 @@ std::string volume_name(const ProjectNames& names, const ProjectFacts& facts,
 Result<void> draft_mounts(ServiceDraft& draft, const LocalMounts& local,
                           std::map<std::string, std::string>& bundles);
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::compose

@@ -1,9 +1,9 @@
-#include "agent/projects/project_facts.hpp"
+#include "compose/translation/project_facts.hpp"
 
-#include "agent/projects/service_draft.hpp"
+#include "compose/translation/service_draft.hpp"
 #include "model/default_limits.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::compose {
 
 ProjectImage project_image(std::string name, const json& inspection) {
   // Only what is the same in both of Docker's image stores, which give an image different ids.
@@ -49,4 +49,4 @@ json default_limits_of_project(const trust::Quota& quota, const json& model) {
   return limits;
 }
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::compose

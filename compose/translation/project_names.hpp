@@ -6,7 +6,7 @@
 
 #include "base/json_reader.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::compose {
 
 /// "shop", and "shop-ann" for the operator Ann's: the names of services are unique among all users.
 std::string full_project_name(std::string_view project, std::string_view operator_name);
@@ -33,4 +33,4 @@ class ProjectNames {
   std::string project_, full_;
 };
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::compose

@@ -4,12 +4,12 @@
 
 #include <vector>
 
-#include "agent/projects/service_draft.hpp"
+#include "compose/translation/service_draft.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::compose {
 
 /// Gives each service all that its group is tied to, so that whichever is placed first goes to the
 /// host that has the data of the others.
 void colocate(std::vector<ServiceDraft>& drafts);
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::compose

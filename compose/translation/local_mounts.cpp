@@ -1,13 +1,13 @@
-#include "agent/projects/local_mounts.hpp"
+#include "compose/translation/local_mounts.hpp"
 
 #include <algorithm>
 #include <filesystem>
 
-#include "agent/projects/service_draft.hpp"
 #include "base/text.hpp"
 #include "compose/project_loader.hpp"
+#include "compose/translation/service_draft.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::compose {
 
 namespace {
 
@@ -27,7 +27,7 @@ Result<std::map<std::string, LocalUse>> local_uses_in(const json& model) {
   std::map<std::string, LocalUse> uses;
   for (const auto& [key, service] : member_at(model, {"services"}).items()) {
     for (const json& mount : member_at(service, {"volumes"})) {
-      if (!mount.contains(compose::local_mark)) continue;
+      if (!mount.contains(local_mark)) continue;
       LocalUse& use = uses[find_text(mount, "source")];
       const bool writes = member_at(mount, {"read_only"}) != true;
       use.is_writable |= writes;
@@ -94,7 +94,7 @@ std::set<std::string> local_sources_in(const json& model) {
   std::set<std::string> sources;
   for (const json& service : member_at(model, {"services"})) {
     for (const json& mount : member_at(service, {"volumes"}))
-      if (mount.contains(compose::local_mark)) sources.insert(find_text(mount, "source"));
+      if (mount.contains(local_mark)) sources.insert(find_text(mount, "source"));
   }
   return sources;
 }
@@ -159,4 +159,4 @@ Result<LocalMounts> plan_local_mounts(const json& model, const ProjectFacts& fac
   return mounts;
 }
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::compose

@@ -1,4 +1,4 @@
-#include "agent/projects/project_names.hpp"
+#include "compose/translation/project_names.hpp"
 
 #include <openssl/sha.h>
 
@@ -10,7 +10,7 @@
 #include "base/project_labels.hpp"
 #include "base/words.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::compose {
 
 namespace {
 
@@ -63,4 +63,4 @@ json ProjectNames::labels(const json& own) const {
   return all;
 }
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::compose

@@ -1,11 +1,11 @@
-#include "agent/projects/colocation.hpp"
+#include "compose/translation/colocation.hpp"
 
 #include <numeric>
 
 #include "base/text.hpp"
 #include "model/service_extensions.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::compose {
 
 namespace {
 
@@ -57,4 +57,4 @@ void colocate(std::vector<ServiceDraft>& drafts) {
   }
 }
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::compose

@@ -1,4 +1,4 @@
-#include "agent/projects/compose_deploy.hpp"
+#include "compose/translation/compose_deploy.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -7,7 +7,7 @@
 #include "base/text.hpp"
 #include "model/service_extensions.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::compose {
 
 namespace {
 
@@ -169,4 +169,4 @@ Result<void> draft_deploy(ServiceDraft& draft) {
   return draft_restart_policy(draft);
 }
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::compose

@@ -2,10 +2,10 @@
 // they are restarted and updated. Pure.
 #pragma once
 
-#include "agent/projects/service_draft.hpp"
+#include "compose/translation/service_draft.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::compose {
 
 Result<void> draft_deploy(ServiceDraft& draft);
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::compose

@@ -1,18 +1,18 @@
-#include "agent/projects/project_specs.hpp"
+#include "compose/translation/project_specs.hpp"
 
-#include "agent/projects/colocation.hpp"
-#include "agent/projects/compose_container.hpp"
-#include "agent/projects/compose_deploy.hpp"
-#include "agent/projects/compose_mounts.hpp"
-#include "agent/projects/compose_networks.hpp"
 #include "base/project_labels.hpp"
 #include "base/route_labels.hpp"
 #include "base/words.hpp"
 #include "compose/project_checks.hpp"
+#include "compose/translation/colocation.hpp"
+#include "compose/translation/compose_container.hpp"
+#include "compose/translation/compose_deploy.hpp"
+#include "compose/translation/compose_mounts.hpp"
+#include "compose/translation/compose_networks.hpp"
 #include "model/service_extensions.hpp"
 #include "model/service_spec.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::compose {
 
 namespace {
 
@@ -58,7 +58,7 @@ std::set<std::string> written_paths_in(const json& model) {
 
 /// The label has a secret's key in the file, and the herd knows its full name.
 void draft_auth_secret(ServiceDraft& draft) {
-  const std::string key = compose::auth_secret_of(draft.service());
+  const std::string key = auth_secret_of(draft.service());
   if (const json& secret = member_at(draft.model, {"secrets", key}); !secret.is_null())
     draft.container()["Labels"][auth_label] = draft.names.of(key, secret);
 }
@@ -118,7 +118,7 @@ Result<ProjectSpecs> specs_of_project(const json& model, const ProjectFacts& fac
   const std::set<std::string> written_paths = written_paths_in(model);
   std::vector<ServiceDraft> drafts;
   std::map<std::string, std::string> bundles, keys_by_name;
-  for (const std::string& key : compose::services_in_order(model)) {
+  for (const std::string& key : services_in_order(model)) {
     ServiceDraft draft{model, facts, names, written_paths, specs.remarks, key};
     if (const auto [other, is_new] = keys_by_name.emplace(names.of(key), key); !is_new)
       return Error(errc::bad_request, "the services " + key + " and " + other->second +
@@ -145,4 +145,4 @@ Result<ProjectSpecs> specs_of_project(const json& model, const ProjectFacts& fac
   return specs;
 }
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::compose

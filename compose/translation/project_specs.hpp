@@ -1,9 +1,9 @@
 // All that the herd is to have for a Compose project. Pure.
 #pragma once
 
-#include "agent/projects/local_mounts.hpp"
+#include "compose/translation/local_mounts.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::compose {
 
 struct ProjectFile {
   std::string kind;  ///< "secrets" or "configs".
@@ -23,9 +23,9 @@ struct ProjectSpecs {
   std::set<std::string> remarks;
 };
 
-/// `model` is a compose::Project's. An error names the key of the Compose file.
+/// `model` is a Project's. An error names the key of the Compose file.
 Result<ProjectSpecs> specs_of_project(const json& model, const ProjectFacts& facts);
 
 ProjectNames names_of_project(const json& model, const ProjectFacts& facts);
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::compose

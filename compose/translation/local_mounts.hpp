@@ -4,10 +4,10 @@
 // data: it becomes a volume, which begins with the local files.
 #pragma once
 
-#include "agent/projects/project_facts.hpp"
-#include "agent/projects/project_names.hpp"
+#include "compose/translation/project_facts.hpp"
+#include "compose/translation/project_names.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::compose {
 
 struct LocalMount {
   model::BundledFiles files;   ///< Without those of other data that is inside of it.
@@ -30,4 +30,4 @@ Result<LocalMounts> plan_local_mounts(const json& model, const ProjectFacts& fac
 /// What the files need of a host's memory.
 std::size_t bytes_in_memory(const model::BundledFiles& files);
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::compose

@@ -1,9 +1,9 @@
 // The keys of a Compose service that say what runs in its containers, and with which rights. Pure.
 #pragma once
 
-#include "agent/projects/service_draft.hpp"
+#include "compose/translation/service_draft.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::compose {
 
 /// On a container: the fingerprint of its image, so that a new image under the old name rolls it.
 inline constexpr const char* image_fingerprint_label = "dockherd.project.image";
@@ -13,4 +13,4 @@ Result<void> draft_container(ServiceDraft& draft);
 /// Swarm mode's placeholders stay what they are. Any other braces are text.
 std::string with_other_braces_escaped(const std::string& text);
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::compose

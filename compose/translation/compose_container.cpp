@@ -1,4 +1,4 @@
-#include "agent/projects/compose_container.hpp"
+#include "compose/translation/compose_container.hpp"
 
 #include "base/project_labels.hpp"
 #include "base/split.hpp"
@@ -6,7 +6,7 @@
 #include "model/service_extensions.hpp"
 #include "placement/volume_home.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::compose {
 
 namespace {
 
@@ -187,4 +187,4 @@ Result<void> draft_container(ServiceDraft& draft) {
   return {};
 }
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::compose

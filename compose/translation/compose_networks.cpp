@@ -1,4 +1,4 @@
-#include "agent/projects/compose_networks.hpp"
+#include "compose/translation/compose_networks.hpp"
 
 #include <algorithm>
 
@@ -7,7 +7,7 @@
 #include "base/split.hpp"
 #include "model/service_extensions.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::compose {
 
 namespace {
 
@@ -202,4 +202,4 @@ Result<void> draft_networks(ServiceDraft& draft) {
   return draft_exposed(draft);
 }
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::compose

@@ -1,18 +1,18 @@
-#include "agent/projects/compose_mounts.hpp"
+#include "compose/translation/compose_mounts.hpp"
 
 #include <algorithm>
 
-#include "agent/projects/compose_container.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
 #include "base/words.hpp"
 #include "compose/project_loader.hpp"
+#include "compose/translation/compose_container.hpp"
 #include "model/service_extensions.hpp"
 #include "model/service_settings.hpp"
 #include "placement/create_rules.hpp"
 #include "placement/volume_home.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::compose {
 
 namespace {
 
@@ -130,7 +130,7 @@ class MountDrafter {
     if (!targets_.emplace(target, true).second) return {};
     json mount{{"Type", type}, {"Target", target}};
     if (member_at(given, {"read_only"}) == true) mount["ReadOnly"] = true;
-    if (given.contains(compose::local_mark)) return add_local(local_.at(source), std::move(mount));
+    if (given.contains(local_mark)) return add_local(local_.at(source), std::move(mount));
     if (type == "bind") return add_bind(given, std::move(mount));
     if (type == "volume") {
       fill_volume(key, given, mount);
@@ -278,4 +278,4 @@ Result<void> draft_mounts(ServiceDraft& draft, const LocalMounts& local,
   return drafter.add_bundles(bundles);
 }
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::compose

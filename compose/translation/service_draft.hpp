@@ -3,12 +3,12 @@
 
 #include <initializer_list>
 
-#include "agent/projects/project_facts.hpp"
-#include "agent/projects/project_names.hpp"
 #include "base/durations.hpp"
 #include "base/json_path.hpp"
+#include "compose/translation/project_facts.hpp"
+#include "compose/translation/project_names.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::compose {
 
 /// Borrows its first five members.
 struct ServiceDraft {
@@ -73,4 +73,4 @@ inline json texts_in(json pairs) {
   return pairs;
 }
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::compose
