@@ -13,6 +13,7 @@
 #include "base/with_deadline.hpp"
 #include "engine_api/networks/address_ranges.hpp"
 #include "engine_api/networks/borrowed_address.hpp"
+#include "engine_api/networks/one_off_name.hpp"
 #include "engine_api/networks/served_names.hpp"
 
 namespace dockherd::agent {
@@ -54,7 +55,10 @@ DnsAnswer answer_for(const NetworkDirectory& directory, const DnsQuestion& quest
     answer.is_refused = answer.pointer.empty();
     return answer;
   }
-  const std::vector<Endpoint> found = directory.named(question.name, vni, asker, is_dependency);
+  std::vector<Endpoint> found = directory.named(question.name, vni, asker, is_dependency);
+  // Passed as a dependency, so that it never leads to another project.
+  if (found.empty())
+    found = directory.named(engine_api::one_off_name(question.name), vni, asker, true);
   // A known name without an address of that type gets an empty answer: for a refusal or an error
   // some clients would give up on the name.
   answer.is_refused = found.empty();

@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "base/contains.hpp"
+#include "base/project_labels.hpp"
 #include "engine_api/networks/asked.hpp"
+#include "engine_api/networks/one_off_name.hpp"
 
 namespace dockherd::engine_api {
 
@@ -19,6 +21,15 @@ void add_names(std::vector<std::string>& names, const json* list) {
   if (list == nullptr || !list->is_array()) return;
   for (const json& name : *list)
     if (name.is_string()) names.push_back(name.get<std::string>());
+}
+
+void add_service_name(std::vector<std::string>& names, const json& labels) {
+  const std::string service = find_text(labels, service_label);
+  const bool is_one_off = find_text(labels, compose_one_off_label) == "True";
+  // Compose 1 creates it with that alias even without --use-aliases.
+  if (is_one_off && find_text(labels, "com.docker.compose.version").starts_with("1."))
+    names.erase(std::remove(names.begin() + 1, names.end(), service), names.end());
+  names.push_back(is_one_off ? one_off_name(service) : service);
 }
 
 std::vector<std::string> own_list_or(const json& host_config, std::string_view member,
@@ -102,7 +113,7 @@ std::vector<std::string> names_in_network(const json& inspection, const std::str
     const auto in_network = aliases->find(network);
     if (in_network != aliases->end()) add_names(names, &*in_network);
   }
-  if (labels != nullptr) names.push_back(find_text(*labels, service_label));
+  if (labels != nullptr) add_service_name(names, *labels);
   std::vector<std::string> each;
   for (std::string& name : names) {
     const bool is_new = !contains(each, name);

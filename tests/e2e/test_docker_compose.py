@@ -207,6 +207,14 @@ def test_a_service_of_one_host_finds_another_by_name(project):
     assert re.search(r"[0-9a-f]{12}", said), said
 
 
+def test_a_one_off_container_has_its_services_name_only_while_it_is_alone(project) -> None:
+    project("run", "-d", "web", "sh", "-c", "echo one-off >/index.html; exec httpd -f")
+    ask = ("run", "--rm", "-T", "--no-deps", "cache", "sh", "-ec", "for i in $(seq 20); do wget -qO- web; done")
+    assert project(*ask).count("one-off") == 20
+    project("up", "-d")
+    assert "one-off" not in project(*ask)
+
+
 PLAIN = """
 version: "3.7"
 services:
