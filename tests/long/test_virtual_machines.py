@@ -68,11 +68,16 @@ def test_a_service_sees_the_addresses_of_its_callers_and_clients(site: Site) -> 
     site.first.run(f"{HERD} swarm init && {HERD} service create -d --no-resolve-image --init --name logging --network shop -p 9091:80 "
                    "--constraint node.hostname==vm2 busybox /bin/busybox httpd -vf -h /")
     until(lambda: site.second.run("docker exec client /bin/busybox timeout 20 /bin/busybox wget -qO- http://logging/", check=False).stdout, 300, interval=2)
-    for machine in (site.first, site.second):
-        until(lambda machine=machine: site.laptop.run("curl", "-sm", "10", f"http://{machine.address}:9091/", check=False).stdout, 300, interval=2)
     caller = site.second.run("docker inspect -f '{{.NetworkSettings.Networks.shop.IPAddress}}' client").stdout.strip()
-    log = site.first.run(f"{HERD} service logs --raw logging 2>&1; {HERD} service rm logging").stdout
-    assert set(re.findall(r"\d+\.\d+\.\d+\.\d+", log)) == {caller, "10.99.0.1", "192.0.0.8"}
+
+    def logged_addresses() -> set[str]:
+        for machine in (site.first, site.second):
+            site.laptop.run("curl", "-sm", "10", f"http://{machine.address}:9091/", check=False)
+        return set(re.findall(r"\d+\.\d+\.\d+\.\d+", site.first.run(f"{HERD} service logs --raw logging 2>&1").stdout))
+
+    # A new port is served through the proxy until dockherd-net has added its rule for local tasks.
+    until(lambda: logged_addresses() == {caller, "10.99.0.1", "192.0.0.8"}, 120, interval=2)
+    site.first.run(f"{HERD} service rm logging")
 
 
 def test_names_and_ports_outlive_the_agent_and_a_reload_of_firewalld(site: Site) -> None:
