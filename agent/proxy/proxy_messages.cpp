@@ -1,6 +1,6 @@
 #include "agent/proxy/proxy_messages.hpp"
 
-#include "agent/state/json_structs.hpp"
+#include "base/json_structs.hpp"
 #include "base/large_json.hpp"
 
 namespace nlohmann {

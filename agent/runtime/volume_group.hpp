@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/state/json_structs.hpp"
+#include "base/json_structs.hpp"
 #include "placement/volume_policy.hpp"
 
 namespace dockherd::agent {

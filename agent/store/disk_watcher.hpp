@@ -4,8 +4,8 @@
 // each other. When two meet, each tells the other what it remembers.
 #pragma once
 
-#include "agent/state/json_structs.hpp"
 #include "agent/store/local_store.hpp"
+#include "base/json_structs.hpp"
 
 namespace dockherd::agent {
 

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/state/json_structs.hpp"
+#include "base/json_structs.hpp"
 
 namespace dockherd::agent {
 

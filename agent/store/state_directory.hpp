@@ -4,8 +4,8 @@
 
 #include <set>
 
-#include "agent/state/json_structs.hpp"
 #include "agent/store/sqlite_file.hpp"
+#include "base/json_structs.hpp"
 #include "base/log.hpp"
 
 namespace dockherd::agent {

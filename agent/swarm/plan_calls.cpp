@@ -1,8 +1,8 @@
 #include "agent/swarm/plan_calls.hpp"
 
+#include "agent/controllers/projects/pasted_project.hpp"
 #include "agent/controllers/services/secret.hpp"
 #include "agent/controllers/workloads/owners.hpp"
-#include "agent/projects/pasted_project.hpp"
 #include "base/project_labels.hpp"
 #include "trust/sealed_data.hpp"
 

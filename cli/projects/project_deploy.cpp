@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "agent/controllers/projects/spec_changes.hpp"
 #include "agent/ingress/served_container.hpp"
-#include "agent/projects/spec_changes.hpp"
 #include "base/project_labels.hpp"
 #include "base/text.hpp"
 #include "cli/herd/api_calls.hpp"

@@ -183,7 +183,7 @@ def test_a_backup_brings_all_back_to_an_empty_herd(plain: Swarm, tmp_path: pathl
     dockherd("down", "shop", "-v")
 
 
-@pytest.mark.long  # tests/unit/agent/projects has what these keys become.
+@pytest.mark.long  # tests/unit/agent/controllers/projects has what these keys become.
 def test_namespaces_hooks_and_docker_sock(plain: Swarm, tmp_path: pathlib.Path) -> None:
     dockherd = plain.dockherd()
     file = idle("post_start: [{command: touch /started}], volumes: ['/var/run/docker.sock:/docker.sock:ro'], environment: [RELEASE]")

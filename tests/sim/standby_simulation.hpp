@@ -155,7 +155,7 @@ class StandbySimulation {
   void note_replica(const json& replica) {
     if (!find_text(replica, "key").starts_with(agent::volume_groups_prefix)) return;
     if (const auto group =
-            agent::struct_from<agent::VolumeGroup>(member_at(replica, {"card", "body"}), "")) {
+            struct_from<agent::VolumeGroup>(member_at(replica, {"card", "body"}), "")) {
       checker.note_record(*group, world.time.now());
       primary = group->primary;
     }

@@ -80,12 +80,12 @@ TEST_P(StoredByRelease, every_member_of_its_records_is_read) {
   std::set<std::string> keys;
   for (const json& volume : labelled("volumes", "dockherd.card")) {
     const json stored = json::parse(find_text(volume["Labels"], "dockherd.card"));
-    const auto copy = agent::struct_from<agent::Replica>(stored, "copy").value();
+    const auto copy = struct_from<agent::Replica>(stored, "copy").value();
     EXPECT_EQ(changes_but_additions(stored, copy), json::array());
     const json& body = copy.record.body;
     const json read = copy.key.starts_with("job/")
-                          ? json(agent::struct_from<agent::Job>(body, "job").value())
-                          : json(agent::struct_from<agent::Cluster>(body, "cluster").value());
+                          ? json(struct_from<agent::Job>(body, "job").value())
+                          : json(struct_from<agent::Cluster>(body, "cluster").value());
     EXPECT_EQ(changes_but_additions(body, read), json::array()) << copy.key;
     keys.insert(copy.key);
   }

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/state/json_structs.hpp"
 #include "base/clock.hpp"
+#include "base/json_structs.hpp"
 
 namespace dockherd::agent {
 

@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "agent/state/json_structs.hpp"
+#include "base/json_structs.hpp"
 
 namespace dockherd::agent {
 

@@ -1,6 +1,6 @@
-#include "agent/projects/pasted_project.hpp"
+#include "agent/controllers/projects/pasted_project.hpp"
 
-#include "agent/projects/spec_changes.hpp"
+#include "agent/controllers/projects/spec_changes.hpp"
 #include "base/json_path.hpp"
 #include "base/project_labels.hpp"
 #include "base/text.hpp"

@@ -1,8 +1,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "agent/projects/pasted_project.hpp"
-#include "agent/projects/spec_changes.hpp"
+#include "agent/controllers/projects/pasted_project.hpp"
+#include "agent/controllers/projects/spec_changes.hpp"
 #include "engine_api/herd/network_id.hpp"
 #include "model/service_extensions.hpp"
 #include "tests/unit/compose/written_project.hpp"

@@ -1,4 +1,4 @@
-#include "agent/projects/spec_changes.hpp"
+#include "agent/controllers/projects/spec_changes.hpp"
 
 #include <array>
 

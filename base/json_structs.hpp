@@ -6,7 +6,7 @@
 
 #include "base/json_path.hpp"
 
-namespace dockherd::agent {
+namespace dockherd {
 
 /// The names of these members are a stored format. One that is missing has its default, and one
 /// that is unknown is ignored, so that other releases can add members.
@@ -34,4 +34,4 @@ Result<Body> struct_from(const json& value, std::string_view what) {
   }
 }
 
-}  // namespace dockherd::agent
+}  // namespace dockherd
