@@ -89,12 +89,14 @@ struct ServiceUpdate {
   std::int64_t started = 0, completed = 0;
   std::int64_t after_serial = 0;  ///< Tasks with a higher one belong to the update.
   std::int64_t failures = 0;
+  std::string output = {};  ///< That of the last task that has failed; see TaskReport.
 
   bool is_rollback() const { return state.starts_with("rollback"); }
   bool is_under_way() const { return state == "updating" || state == "rollback_started"; }
   bool is_paused() const { return state.ends_with("paused"); }
 };
-DOCKHERD_JSON_STRUCT(ServiceUpdate, state, message, started, completed, after_serial, failures)
+DOCKHERD_JSON_STRUCT(ServiceUpdate, state, message, started, completed, after_serial, failures,
+                     output)
 
 /// It has no member "deleted", because agents of 0.2 would delete such a record as a cluster.
 struct Service {
@@ -120,6 +122,7 @@ struct Service {
   std::map<std::string, std::string> homes;
   /// Those of them that its current tasks have had data in. No task starts without them.
   std::set<std::string> volumes_in_use;
+  bool has_listened = false;   ///< One of its tasks has accepted a connection.
   std::set<std::string> used;  ///< The hosts of `tasks` and `homes`, which `forget` looks for.
 
   const TaskRevision& revision_of(const ServiceTask& task) const {
@@ -138,7 +141,7 @@ struct Service {
 DOCKHERD_JSON_STRUCT(Service, id, name, owner, created, updated, index, last_change, spec,
                      previous_spec, revision, previous_revision, revisions, sealed, registry,
                      update, released_revision, waits_for, is_removed, tasks, last_serial, homes,
-                     volumes_in_use, used)
+                     volumes_in_use, has_listened, used)
 
 /// The volume's name, and for a slot that has its own of that name also the slot: "rows#2".
 inline std::string home_key(const std::string& volume, const ServiceTask& task) {

@@ -40,6 +40,7 @@ void take_reports(TaskSlots& slots) {
       slots.change(task, [&] { task.outcome = seen.report->state; });
       task.error = seen.report->error;
     }
+    if (seen.report != nullptr && seen.report->is_listening) service.has_listened = true;
     if (seen.report != nullptr) note_home(slots, task, *seen.report);
   }
   std::erase_if(service.homes, [&slots](const auto& home) {

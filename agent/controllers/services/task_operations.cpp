@@ -5,6 +5,7 @@
 
 #include "agent/controllers/services/service_networks.hpp"
 #include "agent/controllers/services/task_hooks.hpp"
+#include "agent/controllers/services/task_output.hpp"
 #include "agent/controllers/services/task_scheduler.hpp"
 #include "agent/controllers/services/task_socket.hpp"
 #include "agent/controllers/workloads/owners.hpp"
@@ -331,6 +332,13 @@ asio::awaitable<Result<void>> TaskOperations::shut_down(const TaskOrder& order) 
     done = co_await own.discard(helpers_.name_for("drain", container.id.substr(0, 12)));
   if (done) done = co_await own.discard(container.id);
   co_return done;
+}
+
+asio::awaitable<std::string> TaskOperations::read_output(std::string container) {
+  const HostDaemon own = daemons_.own();
+  const auto log = co_await own.get("/containers/" + container + "/logs?stdout=1&stderr=1&tail=20");
+  const auto inspection = co_await own.inspect(container);
+  co_return task_output(log ? *log : "", inspection ? *inspection : json());
 }
 
 }  // namespace dockherd::agent

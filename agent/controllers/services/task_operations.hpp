@@ -45,6 +45,8 @@ class TaskOperations {
   /// while the image is on its way. `rejection` outlives the call, and is told when the task's
   /// volumes are elsewhere.
   asio::awaitable<Result<void>> carry_out(TaskOrder order, TaskRejection& rejection);
+  /// See task_output(). Leaves out what the daemon does not provide.
+  asio::awaitable<std::string> read_output(std::string container);
 
  private:
   struct FoundImage {

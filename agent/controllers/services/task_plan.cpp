@@ -2,9 +2,13 @@
 
 #include <algorithm>
 
+#include "agent/ingress/served_container.hpp"
+#include "base/hex.hpp"
 #include "base/move_names.hpp"
 #include "base/service_names.hpp"
 #include "base/split.hpp"
+#include "base/text.hpp"
+#include "base/words.hpp"
 
 namespace dockherd::agent {
 
@@ -16,6 +20,14 @@ constexpr std::chrono::milliseconds shortest_restart_delay{100}, move_look{250},
 /// What keeps exiting by itself is a script after all, though it has listened on a port.
 constexpr int max_quick_exits = 3;
 constexpr std::chrono::hours quick_exit_within{1};
+/// Then the container is replaced, as its own files may be the cause: a stale pid file, for
+/// example.
+constexpr int max_quick_failures = 5;
+constexpr std::chrono::minutes quick_failure_within{1};
+/// For a task that may never open its ports.
+constexpr std::chrono::seconds uncertain_port_timeout{30};
+constexpr std::chrono::seconds slow_output_interval{15}, closed_ports_reported_after{3};
+constexpr std::size_t anonymous_volume_digits = 64;
 
 TaskPlan reported(TaskMemory& memory, std::string state, std::string error = "",
                   TaskPlan plan = {}) {
@@ -45,6 +57,9 @@ void note_end(const TaskSight& sight, TaskMemory& memory, const std::string& err
   if (was_seen && error.empty() && !memory.was_stopped)
     memory.quick_exits =
         sight.now - *memory.started < quick_exit_within ? memory.quick_exits + 1 : 0;
+  const bool failed_quickly =
+      was_seen && !error.empty() && sight.now - *memory.started < quick_failure_within;
+  memory.quick_failures = failed_quickly ? memory.quick_failures + 1 : 0;
   const bool is_server = memory.is_server && memory.quick_exits < max_quick_exits;
   const bool was_interrupted = policy.is_guessed && (memory.was_stopped || is_server);
   const bool is_done = error.empty() && ((was_seen && !was_interrupted) || sight.is_job);
@@ -66,18 +81,58 @@ void note_end(const TaskSight& sight, TaskMemory& memory, const std::string& err
   memory.was_unhealthy = memory.was_stopped = false;
 }
 
+std::string closed_ports_text(const TaskContainer& container) {
+  std::vector<std::string> numbers;
+  for (const std::uint16_t port : ports_to_probe(container))
+    numbers.push_back(std::to_string(port));
+  return "it accepts no connections on port " + shortened(join(numbers, " or "), 100);
+}
+
+/// Only a service that has listened before can be required to do so again.
+bool waits_for_port(const TaskSight& sight, const TaskMemory& memory, Duration uptime) {
+  const TaskContainer& container = *sight.container;
+  const bool is_new =
+      memory.was_started_here || container.name != sight.name || sight.task.replaces != 0;
+  if (!sight.is_of_project || !is_new || memory.ready || memory.ports == TaskPorts::open ||
+      memory.ports == TaskPorts::unreachable || ports_to_probe(container).empty())
+    return false;
+  const bool has_clients = !container.served_ports.empty();
+  if (sight.has_listened && has_clients) return true;
+  return (sight.has_listened || (has_clients && !sight.task.starts_first)) &&
+         uptime < uncertain_port_timeout;
+}
+
+TaskPlan plan_slow_start(const TaskSight& sight, TaskMemory& memory, std::string reason) {
+  memory.report.is_slow = true;
+  const bool is_due =
+      !memory.output_read || sight.now - *memory.output_read >= slow_output_interval;
+  return reported(memory, "starting", std::move(reason),
+                  {is_due ? TaskStep::read_output : TaskStep::none, slow_output_interval});
+}
+
 TaskPlan plan_running(const TaskSight& sight, TaskMemory& memory) {
   using docker_client::Health;
   const TaskContainer& container = *sight.container;
   const TimePoint started = *(memory.started = memory.started.value_or(sight.now));
   memory.restart_at.reset();
   memory.report.is_final = false;
+  memory.has_final_output = false;
+  // A restart would only begin a slow start, or a database's recovery, all over again.
+  if (container.health == Health::unhealthy && sight.is_of_project && !memory.ready)
+    return plan_slow_start(sight, memory, "its health check has not passed yet");
   if (container.health == Health::unhealthy && container.state == "running")
     return reported(memory, "failed", "task: unhealthy container", {TaskStep::stop_unhealthy});
   if (container.health == Health::starting) return reported(memory, "starting");
+  if (container.health == Health::none && waits_for_port(sight, memory, sight.now - started))
+    return sight.now - started < closed_ports_reported_after
+               ? reported(memory, "starting")
+               : plan_slow_start(sight, memory, closed_ports_text(container));
+  if (container.health == Health::none && memory.ports == TaskPorts::closed &&
+      !container.served_ports.empty())
+    memory.report.warning = closed_ports_text(container);
   const bool lacks_name = container.name != sight.name;
-  if (container.health == Health::none && (lacks_name || sight.task.replaces != 0) &&
-      sight.now < started + ready_without_check)
+  if (container.health == Health::none && memory.ports != TaskPorts::open &&
+      (lacks_name || sight.task.replaces != 0) && sight.now < started + ready_without_check)
     return reported(memory, "starting", "",
                     {TaskStep::none, started + ready_without_check - sight.now});
   if (lacks_name) return reported(memory, "starting", "", {TaskStep::publish});
@@ -98,6 +153,12 @@ TaskPlan plan_stopped(const TaskSight& sight, TaskMemory& memory) {
   }
   if (container.state == "created") return trying(memory, TaskStep::start, "starting");
   if (!memory.restart_at) {
+    const bool may_have_failed =
+        container.exit_code != 0 || memory.was_unhealthy || sight.restart.condition == "any";
+    if (sight.is_of_project && may_have_failed) {
+      if (!std::exchange(memory.has_final_output, true)) memory.output_read.reset();
+      if (!memory.output_read) return reported(memory, "starting", "", {TaskStep::read_output});
+    }
     const std::string code = std::to_string(container.exit_code);
     note_end(sight, memory,
              memory.was_unhealthy       ? "task: unhealthy container"
@@ -108,6 +169,10 @@ TaskPlan plan_stopped(const TaskSight& sight, TaskMemory& memory) {
   if (memory.report.is_final || container.state == "removing") return {};
   if (sight.now < restart_at) return {TaskStep::none, restart_at - sight.now};
   if (container.state == "dead") return {TaskStep::shut_down};  // Then it is created again.
+  // A new container needs the record, and would not get the data in anonymous volumes.
+  if (memory.quick_failures >= max_quick_failures && sight.is_sure &&
+      !container.has_anonymous_volumes)
+    return {TaskStep::shut_down};
   return trying(memory, TaskStep::start, "starting");
 }
 
@@ -124,7 +189,24 @@ TaskPlan plan_without_container(const TaskSight& sight, TaskMemory& memory) {
   return trying(memory, sight.is_sure ? TaskStep::create : TaskStep::none, "preparing");
 }
 
+std::set<std::uint16_t> served_ports_of(const docker_client::ContainerSummary& listed) {
+  std::set<std::uint16_t> ports;
+  const std::optional<ServedContainer> served = read_served(listed);
+  if (!served) return ports;
+  if (!served->web.empty()) ports.insert(served->web_port);
+  for (const auto& [route, port] : served->options.ports) ports.insert(port);
+  for (const PublishedPort& port : served->ports) {
+    if (!port.is_udp) ports.insert(port.container);
+  }
+  return ports;
+}
+
 }  // namespace
+
+std::set<std::uint16_t> ports_to_probe(const TaskContainer& container) {
+  if (container.addresses.empty()) return {};
+  return container.served_ports.empty() ? container.exposed_ports : container.served_ports;
+}
 
 std::optional<TaskContainer> task_container_of(const docker_client::ContainerSummary& listed) {
   const auto label = [&listed](const char* key) {
@@ -154,9 +236,13 @@ std::optional<TaskContainer> task_container_of(const docker_client::ContainerSum
       container.addresses[network] =
           address + "/" + std::to_string(amount_at(endpoint, {"IPPrefixLen"}));
   }
-  for (const json& mount : member_at(entry, {"Mounts"}))
+  for (const json& mount : member_at(entry, {"Mounts"})) {
     container.has_volumes |=
         find_text(mount, "Type") == "volume" || member_at(mount, {"RW"}) == true;
+    const std::string volume = find_text(mount, "Name");
+    container.has_anonymous_volumes |= volume.size() == anonymous_volume_digits && is_hex(volume);
+  }
+  container.served_ports = served_ports_of(listed);
   std::set<json> ports;  // Each is listed for IPv4 and for IPv6, and in any order.
   for (const json& port : member_at(entry, {"Ports"})) {
     if (find_text(port, "Type") == "tcp")
@@ -175,8 +261,15 @@ void TaskMemory::note_done(TaskStep step, TimePoint now) {
   rejection.reset();
   if (step == TaskStep::prepare) is_prepared = true;
   if (step == TaskStep::stop_unhealthy) was_unhealthy = true;
+  if (step == TaskStep::read_output) output_read = now;
+  if (step == TaskStep::create) quick_failures = 0;
   if (step != TaskStep::create && step != TaskStep::start) return;
   started = now;
+  was_started_here = true;
+  has_final_output = false;
+  ports = TaskPorts::not_probed;
+  ready.reset();
+  output_read.reset();
   restart_at.reset();
 }
 
@@ -188,7 +281,9 @@ TaskPlan plan_task(const TaskSight& sight, TaskMemory& memory) {
   report.exit_code = container.exit_code;
   report.addresses = container.addresses;
   report.ports = container.ports;
-  report.waits_for_data = false;
+  report.is_listening = memory.ports == TaskPorts::open;
+  report.warning.clear();
+  report.waits_for_data = report.is_slow = false;
   report.only_on.clear();
   if (sight.is_moving) {
     memory.started.reset();

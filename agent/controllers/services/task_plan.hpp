@@ -23,7 +23,8 @@ struct TaskContainer {
   std::map<std::string, std::string> addresses;  ///< See TaskReport.
   json ports = json::array();
   std::set<std::uint16_t> exposed_ports;  ///< Those for TCP, as its image declares them.
-  bool has_volumes = false;
+  std::set<std::uint16_t> served_ports;   ///< The TCP ports that are published, or have a route.
+  bool has_volumes = false, has_anonymous_volumes = false;
   bool is_arriving = false;  ///< A move is bringing it here.
 
   bool runs() const { return state == "running" || state == "paused"; }
@@ -37,10 +38,14 @@ enum class TaskStep {
   prepare,  ///< Fetch its image, and see that its secrets are there.
   create,   ///< And start it.
   start,
-  publish,  ///< Give it its name, so that it gets clients.
+  publish,      ///< Give it its name, so that it gets clients.
+  read_output,  ///< Fetch its last log lines, before the container can be removed.
   stop_unhealthy,
   shut_down,  ///< Stop and remove it.
 };
+
+/// What the last probe of a task's ports has found.
+enum class TaskPorts { not_probed, closed, open, unreachable };
 
 struct TaskRejection {
   std::string error;
@@ -56,6 +61,12 @@ struct TaskMemory {
   bool was_stopped = false;  ///< From outside, so an exit code of 0 does not mean that it is done.
   bool is_server = false;    ///< It has accepted a connection, so it is not expected to complete.
   int quick_exits = 0;       ///< In a row, with 0 and by itself.
+  int quick_failures = 0;    ///< In a row, in its current container.
+  bool was_started_here =
+      false;  ///< By this agent, which therefore knows that the start is recent.
+  TaskPorts ports = TaskPorts::not_probed;
+  std::optional<TimePoint> output_read;    ///< Since its last start.
+  bool has_final_output = false;           ///< The output was requested after the container's exit.
   std::optional<TaskRejection> rejection;  ///< Why the last step has failed.
   std::optional<TimePoint> started, ready, restart_at;
   std::deque<TimePoint> restarts;
@@ -77,6 +88,8 @@ struct TaskSight {
   TimePoint now = {};
   bool is_job = false;
   std::string waits_for_volume = {};  ///< Why it must not start yet, although its data is here.
+  bool is_of_project = false;         ///< Other tasks start as they do in Swarm mode.
+  bool has_listened = false;          ///< See Service.
 };
 
 struct TaskPlan {
@@ -86,5 +99,8 @@ struct TaskPlan {
 
 /// Writes `memory.report`, too.
 TaskPlan plan_task(const TaskSight& sight, TaskMemory& memory);
+
+/// The ports on which the task is expected to listen. Empty if it cannot be probed.
+std::set<std::uint16_t> ports_to_probe(const TaskContainer& container);
 
 }  // namespace dockherd::agent

@@ -6,6 +6,7 @@
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/controllers/services/task_needs.hpp"
 #include "agent/network/port_probe.hpp"
+#include "base/project_labels.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
 #include "model/service_extensions.hpp"
@@ -16,7 +17,7 @@ namespace {
 
 constexpr std::chrono::seconds step_tried_again_after{2}, waiting_look{1},
     record_arrives_within{30};
-constexpr std::chrono::milliseconds own_daemon_look{200}, min_probe_interval{500};
+constexpr std::chrono::milliseconds own_daemon_look{200}, min_probe_interval{100};
 constexpr std::chrono::seconds max_probe_interval{60}, task_probe_timeout{1};
 constexpr std::size_t max_probed_ports = 16;
 
@@ -75,13 +76,13 @@ void TaskRunner::note_signal(const docker_client::DockerEvent& event) {
   if (task != tasks_.end()) task->second->memory.was_stopped = true;
 }
 
-/// A database that is shut down exits with 0, like a script that has finished. But it has listened
-/// on a port before. The longer a task runs without doing so, the less often it is probed.
+/// An open port shows that a task without a health check is ready. It also tells a database, which
+/// exits with 0 when it is shut down, from a script that has finished. The longer a task runs
+/// without listening, the less often it is probed.
 void TaskRunner::probe_if_due(const std::shared_ptr<Running>& running,
                               const TaskContainer& container, Round& round) {
   const TaskMemory& memory = running->memory;
-  if (memory.is_server || !memory.started || !container.has_volumes ||
-      container.exposed_ports.empty() || container.addresses.empty())
+  if (memory.ports == TaskPorts::open || !memory.started || ports_to_probe(container).empty())
     return;
   const TimePoint now = herd_.clock.now();
   if (now >= running->next_probe) {
@@ -95,12 +96,22 @@ void TaskRunner::probe_if_due(const std::shared_ptr<Running>& running,
 asio::awaitable<Result<void>> TaskRunner::probe(std::shared_ptr<Running> running,
                                                 TaskContainer container) {
   const std::string address(halves_of(container.addresses.begin()->second, '/').first);
+  TaskMemory& memory = running->memory;
+  const std::optional<TimePoint> started = memory.started;
+  const std::set<std::uint16_t> ports = ports_to_probe(container);
+  TaskPorts found = TaskPorts::unreachable;
   std::size_t tried = 0;
-  for (const std::uint16_t port : container.exposed_ports) {
-    if (running->memory.is_server || ++tried > max_probed_ports) break;
+  for (const std::uint16_t port : ports) {
+    if (found == TaskPorts::open || ++tried > max_probed_ports) break;
     const PortState state = co_await probe_port(herd_.clock, address, port, task_probe_timeout);
-    running->memory.is_server = state == PortState::open;
+    if (state != PortState::unknown)
+      found = state == PortState::open ? TaskPorts::open : TaskPorts::closed;
   }
+  // A port that has refused a connection can be reached, so a later timeout says nothing.
+  if (memory.started == started &&
+      (found != TaskPorts::unreachable || memory.ports != TaskPorts::closed))
+    memory.ports = found;
+  if (found == TaskPorts::open && container.has_volumes) memory.is_server = true;
   co_return Result<void>();
 }
 
@@ -176,6 +187,9 @@ void TaskRunner::tend(const ServiceBook::Entry& entry, const ServiceTask& task, 
     sight.is_moving = !running->container.empty() && mover_.is_busy(running->container);
     sight.is_switched_off = host_switch_.keeps_stopped();
     sight.is_sure = entry.record->is_sure;
+    sight.is_of_project =
+        entry.service->revision_of(task).service_labels.contains(compose_project_label);
+    sight.has_listened = entry.service->has_listened;
     sight.is_job = entry.settings.is_job;
     sight.now = herd_.clock.now();
     sight.waits_for_volume = wait_for_volume(*entry.service, sight);
@@ -183,7 +197,8 @@ void TaskRunner::tend(const ServiceBook::Entry& entry, const ServiceTask& task, 
     const TaskPlan plan = plan_task(sight, running->memory);
     report.service = entry.service->name;
     if (report.state != before) report.since = wall_milliseconds(herd_.clock);
-    if (sight.restart.is_guessed && sight.container != nullptr)
+    if (sight.is_of_project && sight.container != nullptr &&
+        (sight.restart.is_guessed || sight.container->health == docker_client::Health::none))
       probe_if_due(running, *sight.container, round);
     if (plan.again) round.run_again(*plan.again);
     if (plan.step != TaskStep::none)
@@ -236,7 +251,13 @@ asio::awaitable<Result<void>> TaskRunner::take_step(std::shared_ptr<Running> run
   const auto queue = queue_of(order);
   const std::string id = order.task.id;
   TaskRejection rejection;
-  const Result<void> done = co_await operations_.carry_out(std::move(order), rejection);
+  Result<void> done;
+  if (step == TaskStep::read_output) {
+    running->memory.report.output = co_await operations_.read_output(order.container.id);
+  } else {
+    done = co_await operations_.carry_out(std::move(order), rejection);
+  }
+  if (step == TaskStep::create || step == TaskStep::start) running->next_probe = {};
   --under_way_[queue];
   running->is_busy = false;
   controller_.wake();

@@ -54,7 +54,9 @@ std::int64_t TaskTable::containers_on(const std::string& host) const {
 
 void TaskTable::put(OfHost& host, const std::string& id, TaskReport report) {
   Heard& heard = host.tasks[id];
-  if (heard.report.state != report.state) heard.since = herd_.clock.now();
+  if (heard.report.state != report.state || heard.report.failures != report.failures ||
+      heard.report.is_slow != report.is_slow)
+    heard.since = herd_.clock.now();
   heard.report = std::move(report);
   changed.emit(heard.report.service);
 }

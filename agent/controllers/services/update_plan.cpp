@@ -50,13 +50,17 @@ class UpdatePlanner {
     return task.serial > update_.after_serial && task.revision == service_.revision;
   }
 
-  std::optional<std::string> failure_of(const ServiceTask& task) const {
+  std::optional<std::string> failure_of(const ServiceTask& task) {
     using std::chrono::milliseconds;
     if (task.host.empty() && task.replaces != 0 &&
         milliseconds(slots_.facts.now - task.created) >= policy_.monitor)
       return task.error;
     const SeenTask now = seen(task);
     if (now.report == nullptr) return std::nullopt;
+    if (now.report->is_slow) {
+      if (now.age >= slow_start_timeout) return now.report->error;
+      slots_.plan_again(slow_start_timeout - now.age);
+    }
     const bool ends_early =
         now.report->failures > 0 && milliseconds(now.report->first_failure_after) < policy_.monitor;
     return ends_early || now.is("rejected") ? std::optional(now.report->error) : std::nullopt;
@@ -71,6 +75,7 @@ class UpdatePlanner {
       if (!failure) continue;
       task.has_failed = true;
       ++update_.failures;
+      if (const TaskReport* const report = seen(task).report) update_.output = report->output;
       last_failure = " due to failure or early termination of task " + task.id + ": " +
                      shortened(*failure, 300);
     }
@@ -81,7 +86,9 @@ class UpdatePlanner {
     // A new version of a secret has no previous specification to go back to.
     const bool rolls_back = policy_.failure_action == "rollback" && !update_.is_rollback() &&
                             service_.current().files == files_before();
+    const std::string output = update_.output;
     if (rolls_back && roll_back(service_, "update rolled back" + last_failure, slots_.facts.now)) {
+      update_.output = output;
       service_.previous_spec = json();
       service_.previous_revision.clear();
       return false;

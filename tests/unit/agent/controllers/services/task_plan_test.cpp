@@ -103,5 +103,55 @@ TEST_F(TaskPlanTest, leaves_a_moving_container_alone_and_tells_where_it_went) {
   EXPECT_EQ(memory.report.moved_to, "b");
 }
 
+TEST_F(TaskPlanTest, waits_for_the_port_of_a_service_that_has_listened_before) {
+  sight.is_of_project = sight.has_listened = true;
+  container.name += "-starting";
+  container.addresses = {{"shop", "10.0.0.2/24"}};
+  container.served_ports = {80};
+  memory.ports = TaskPorts::closed;
+  step_when("running");
+  EXPECT_NE(step_when("running", 1h), TaskStep::publish);
+  EXPECT_TRUE(memory.report.is_slow);
+  sight.has_listened = false;
+  EXPECT_EQ(step_when("running"), TaskStep::publish);
+  EXPECT_EQ(memory.report.warning, "it accepts no connections on port 80");
+  sight.has_listened = true;
+  memory.ports = TaskPorts::open;
+  EXPECT_EQ(step_when("running"), TaskStep::publish);
+  EXPECT_EQ(memory.report.warning, "");
+}
+
+TEST_F(TaskPlanTest, stops_a_project_s_unhealthy_task_only_if_it_has_been_healthy) {
+  sight.is_of_project = true;
+  container.health = docker_client::Health::unhealthy;
+  EXPECT_EQ(step_when("running"), TaskStep::read_output);
+  container.health = docker_client::Health::healthy;
+  step_when("running", 1h);
+  container.health = docker_client::Health::unhealthy;
+  EXPECT_EQ(step_when("running"), TaskStep::stop_unhealthy);
+}
+
+TEST_F(TaskPlanTest, reports_a_failure_only_with_its_output) {
+  sight.is_of_project = true;
+  container.exit_code = 3;
+  step_when("running");
+  EXPECT_EQ(step_when("exited"), TaskStep::read_output);
+  EXPECT_EQ(memory.report.failures, 0);
+  memory.note_done(TaskStep::read_output, sight.now);
+  step_when("exited");
+  EXPECT_EQ(memory.report.failures, 1);
+}
+
+TEST_F(TaskPlanTest, replaces_a_container_that_keeps_failing_unless_that_would_lose_a_volume) {
+  container.exit_code = 1;
+  for (int failure = 1; failure <= 5; ++failure) {
+    memory.note_done(TaskStep::start, sight.now);
+    step_when("exited");
+    EXPECT_EQ(step_when("exited", 5s), failure < 5 ? TaskStep::start : TaskStep::shut_down);
+  }
+  container.has_anonymous_volumes = true;
+  EXPECT_EQ(step_when("exited"), TaskStep::start);
+}
+
 }  // namespace
 }  // namespace dockherd::agent
