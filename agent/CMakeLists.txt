@@ -20,7 +20,8 @@ dockherd_folder(agent/controllers/workloads LINKS dockherd_agent_controllers doc
 dockherd_folder(agent/controllers/jobs WITH agent/controllers/workloads LINKS dockherd_agent_controllers_workloads)
 dockherd_folder(agent/controllers/clusters WITH agent/controllers/workloads LINKS dockherd_agent_controllers_jobs)
 
-dockherd_folder(agent/controllers/services LINKS dockherd_agent_controllers_workloads dockherd_agent_controllers_drain dockherd_task_helper_program)
+dockherd_folder(agent/controllers/services LINKS dockherd_agent_controllers_workloads dockherd_agent_controllers_drain dockherd_task_helper_program
+                dockherd_compose_translation)
 dockherd_folder(agent/controllers/certificates LINKS dockherd_agent_controllers_services)
 dockherd_folder(agent/controllers/routes WITH agent/controllers/certificates LINKS dockherd_agent_controllers_services)
 dockherd_folder(agent/controllers/standby LINKS dockherd_agent_controllers_services dockherd_compose)

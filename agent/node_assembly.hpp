@@ -147,10 +147,11 @@ struct NodeAssembly {
   SecretController secret_controller{herd, store, leader, loop, swarm_hosts, ports.keys};
   HelperContainers task_helpers{herd, daemons, networks, task_helper_program()};
   TaskSecrets task_secrets{herd, store, loop, services, task_helpers, ports.keys};
+  PinnedImages pinned_images{herd, daemons, services, executor.images(), loop};
   TaskOperations task_operations{
-      herd,   daemons,      executor,    ingress,      docker_api.host_finder(),
-      quotas, task_helpers, swarm_hosts, task_secrets, ports.keys,
-      volumes};
+      herd,    daemons,      executor,    ingress,      docker_api.host_finder(),
+      quotas,  task_helpers, swarm_hosts, task_secrets, ports.keys,
+      volumes, pinned_images};
   TaskRunner task_runner{herd,         store, loop,        services, service_tasks, task_operations,
                          task_secrets, mover, host_switch, volumes};
   ServiceNetworks service_networks{herd, store, daemons, services, swarm_hosts, loop};

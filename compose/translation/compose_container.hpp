@@ -5,9 +5,6 @@
 
 namespace dockherd::compose {
 
-/// On a container: the fingerprint of its image, so that a new image under the old name rolls it.
-inline constexpr const char* image_fingerprint_label = "dockherd.project.image";
-
 Result<void> draft_container(ServiceDraft& draft);
 
 /// Swarm mode's placeholders stay what they are. Any other braces are text.

@@ -18,6 +18,9 @@ struct ProjectImage {
   std::vector<std::string> volumes = {};  ///< Its VOLUME paths.
 };
 
+/// On a project's containers: the fingerprint of the image that their release was deployed with.
+inline constexpr const char* image_fingerprint_label = "dockherd.project.image";
+
 ProjectImage project_image(std::string name, const json& inspection);
 
 /// They leave half of the quota to the successors in an update.

@@ -7,6 +7,7 @@
 #include "base/json_path.hpp"
 #include "base/move_names.hpp"
 #include "base/object_text.hpp"
+#include "base/pinned_image_names.hpp"
 #include "engine_api/images/image_ids.hpp"
 #include "engine_api/images/merge_images.hpp"
 
@@ -56,7 +57,9 @@ void add_version(const ObjectText& image, std::size_t index,
     return;
   const WallTime last = time_in(*metadata, "LastTagTime");
   version.got_any_tag = std::max(version.got_any_tag, last);
-  if (tags->size() == 1) version.tagged = std::max(version.tagged, last);
+  // A release pins an image only while its tag means that image.
+  const auto is_users = [](std::string_view tag) { return tag.find(pinned_image_prefix) != 1; };
+  if (std::ranges::count_if(*tags, is_users) == 1) version.tagged = std::max(version.tagged, last);
 }
 
 const ImageVersion& meant_version(const std::map<std::string, ImageVersion>& versions) {

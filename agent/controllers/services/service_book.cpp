@@ -1,5 +1,6 @@
 #include "agent/controllers/services/service_book.hpp"
 
+#include "agent/controllers/services/pinned_images.hpp"
 #include "model/service_extensions.hpp"
 
 namespace dockherd::agent {
@@ -67,8 +68,11 @@ std::set<std::string> ServiceBook::images() const {
   std::set<std::string> images;
   for (const auto& [name, entry] : entries_) {
     if (entry.service->is_removed) continue;
-    for (const auto& [hash, revision] : entry.service->revisions)
-      images.insert(find_text(revision.container(), "Image"));
+    for (const auto& [hash, revision] : entry.service->revisions) {
+      const ImageReference image = image_reference_of(revision.task);
+      images.insert(image.name);
+      if (!image.pin.empty()) images.insert(image.pin);
+    }
   }
   return images;
 }

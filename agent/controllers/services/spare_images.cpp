@@ -1,5 +1,6 @@
 #include "agent/controllers/services/spare_images.hpp"
 
+#include "agent/controllers/services/pinned_images.hpp"
 #include "agent/controllers/services/task_scheduler.hpp"
 #include "agent/runtime/replace/same_image.hpp"
 #include "base/ranking.hpp"
@@ -44,9 +45,12 @@ SpareImages::SpareImages(Herd& herd, const Daemons& daemons, ServiceBook& book, 
 asio::awaitable<Result<void>> SpareImages::copy_all() {
   const ServiceHosts hosts = hosts_.all();
   std::map<std::string, std::set<std::string>> images_by_host;
-  for (const auto& [name, entry] : book_.all())
-    images_by_host[spare_host_for(*entry.service, hosts, herd_.settings.hostname)].insert(
-        find_text(entry.service->current().container(), "Image"));
+  for (const auto& [name, entry] : book_.all()) {
+    const ImageReference image = image_reference_of(entry.service->current().task);
+    auto& images = images_by_host[spare_host_for(*entry.service, hosts, herd_.settings.hostname)];
+    images.insert(image.name);
+    if (!image.pin.empty()) images.insert(image.pin);
+  }
   Result<void> outcome;
   const std::vector<engine_api::HerdNode> nodes = daemons_.hosts().nodes();
   for (const engine_api::HerdNode& node : nodes) {

@@ -92,7 +92,10 @@ asio::awaitable<Result<void>> TaskOperations::prepare(const TaskOrder& order) {
 asio::awaitable<Result<TaskOperations::FoundImage>> TaskOperations::find_image(
     const TaskOrder& order) {
   const std::string image = find_text(order.service->revision_of(order.task).container(), "Image");
-  std::vector<std::string> names{image, digest_alias_of(image)};
+  const auto deployed =
+      co_await pins_.resolve(image_reference_of(order.service->revision_of(order.task).task));
+  if (!deployed) co_return deployed.error();
+  std::vector<std::string> names{*deployed, digest_alias_of(image)};
   std::erase(names, "");
   for (const auto& [key, group] : volumes_.all()) {
     for (const GroupContainer& container : group->containers) {
@@ -219,7 +222,9 @@ asio::awaitable<Result<void>> TaskOperations::create(const TaskOrder& order,
   action.was_accepted = !revision.checks_owners;
   if (auto exist = co_await check_volumes_exist(order, action.body, rejection); !exist)
     co_return exist;
-  if (const auto image = co_await find_image(order); image && !image->name.empty()) {
+  const auto image = co_await find_image(order);
+  if (!image) co_return image.error();
+  if (!image->name.empty()) {
     action.body["Image"] = image->name;
     check_health_early(action.body, image->inspection);
   }

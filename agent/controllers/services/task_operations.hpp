@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "agent/claims/quota_arbiter.hpp"
+#include "agent/controllers/services/pinned_images.hpp"
 #include "agent/controllers/services/swarm_hosts.hpp"
 #include "agent/controllers/services/task_plan.hpp"
 #include "agent/controllers/services/task_secrets.hpp"
@@ -28,7 +29,7 @@ class TaskOperations {
   TaskOperations(Herd& herd, const Daemons& daemons, ActionExecutor& executor,
                  IngressService& ingress, engine_api::HostFinder& finder, QuotaArbiter& quotas,
                  const HelperContainers& helpers, SwarmHosts& hosts, TaskSecrets& secrets,
-                 const trust::HerdKeys& keys, const VolumeBook& volumes)
+                 const trust::HerdKeys& keys, const VolumeBook& volumes, PinnedImages& pins)
       : herd_(herd),
         daemons_(daemons),
         executor_(executor),
@@ -39,7 +40,8 @@ class TaskOperations {
         hosts_(hosts),
         secrets_(secrets),
         keys_(keys),
-        volumes_(volumes) {}
+        volumes_(volumes),
+        pins_(pins) {}
 
   /// When it returns, this agent's list of containers shows the outcome. Fails with image_pulling
   /// while the image is on its way. `rejection` outlives the call, and is told when the task's
@@ -80,6 +82,7 @@ class TaskOperations {
   TaskSecrets& secrets_;
   const trust::HerdKeys& keys_;
   const VolumeBook& volumes_;
+  PinnedImages& pins_;
 };
 
 }  // namespace dockherd::agent
