@@ -1,0 +1,111 @@
+#include "model/release.hpp"
+
+#include "base/json_fields.hpp"
+#include "base/project_labels.hpp"
+#include "base/text.hpp"
+#include "model/service_settings.hpp"
+#include "model/service_spec.hpp"
+#include "trust/base64.hpp"
+
+namespace dockherd::model {
+
+namespace {
+
+constexpr std::size_t max_release_services = 500, max_release_names = 2'000, max_origin_bytes = 500;
+
+ReleaseService read_release_service(const JsonReader& reader) {
+  reader.only({"spec", "registry_auth"});
+  ReleaseService service;
+  reader.read("registry_auth", service.registry_auth);
+  auto spec = read_service_spec(member_at(reader.whole(), {"spec"}));
+  if (spec) {
+    service.spec = *std::move(spec);
+  } else {
+    reader.refuse("spec", "is not valid: " + spec.error().message);
+  }
+  reader.require(!service.name().empty(), "spec.Name", "the name of a service");
+  return service;
+}
+
+ReleaseFile read_release_file(const JsonReader& reader) {
+  reader.only({"kind", "name", "labels", "data"});
+  ReleaseFile file;
+  reader.read("kind", file.kind);
+  reader.expect(file.kind == "secret" || file.kind == "config", "kind", "secret or config");
+  file.name = reader.required("name", "the name of a secret or a config");
+  const json& labels = member_at(reader.whole(), {"labels"});
+  file.labels = labels_in(labels);
+  reader.check(labels.size() == file.labels.size(), "labels", "an object of strings");
+  const auto data = trust::from_base64(reader.required("data", "base64"));
+  if (!data) reader.refuse("data", "must be base64");
+  file.data = trust::to_base64(data.value_or(""));
+  return file;
+}
+
+std::set<std::string> volumes_shared_by_replicas(const json& spec) {
+  std::set<std::string> volumes;
+  const ServiceSettings settings = settings_of(spec);
+  if (settings.replicas < 2 || settings.most_on_a_host == 1 || settings.is_job) return volumes;
+  for (const json& mount : member_at(spec, {"TaskTemplate", "ContainerSpec", "Mounts"})) {
+    const std::string source = find_text(mount, "Source");
+    if (find_text(mount, "Type") == "volume" && member_at(mount, {"ReadOnly"}) != true &&
+        !source.empty() && source.find("{{") == source.npos)
+      volumes.insert(source);
+  }
+  return volumes;
+}
+
+}  // namespace
+
+Result<ReleaseRequest> read_release_request(const json& body) {
+  const JsonReader reader(body);
+  reader.only({"services", "files", "keep", "remove_orphans", "commit", "directory", "strict",
+               "dry_run", "new_networks", "new_configs"});
+  ReleaseRequest request;
+  for (const json& each : reader.list("services", max_release_services)) {
+    const std::string place = "services[" + std::to_string(request.services.size()) + "]";
+    request.services.push_back(read_release_service(reader.element(each, place)));
+  }
+  reader.require(!request.services.empty(), "services", "a list of services");
+  for (const json& each : reader.list("files", max_release_names)) {
+    const std::string place = "files[" + std::to_string(request.files.size()) + "]";
+    request.files.push_back(read_release_file(reader.element(each, place)));
+  }
+  const auto names = [&reader](std::string_view key) {
+    const std::vector<std::string> list = reader.strings(key, max_release_names);
+    return std::set(list.begin(), list.end());
+  };
+  request.keep = names("keep");
+  request.new_networks = names("new_networks");
+  request.new_configs = names("new_configs");
+  request.commit = shortened(reader.string("commit").value_or(""), max_origin_bytes);
+  request.directory = shortened(reader.string("directory").value_or(""), max_origin_bytes);
+  reader.read("remove_orphans", request.remove_orphans);
+  reader.read("strict", request.strict);
+  reader.read("dry_run", request.dry_run);
+  return reader.result(std::move(request));
+}
+
+std::string ReleaseChange::text(bool is_dry_run) const {
+  return subject + (is_dry_run ? ": would be " : ": ") + verb +
+         (details.empty() ? "" : " (" + details + ")");
+}
+
+std::string service_key_of(const json& spec) {
+  const json& labels = member_at(spec, {"Labels"});
+  if (labels.contains(compose_service_label)) return find_text(labels, compose_service_label);
+  const std::string name = find_text(spec, "Name"), prefix = find_text(labels, stack_label) + "_";
+  return name.substr(name.starts_with(prefix) ? prefix.size() : 0);
+}
+
+std::string shared_volume_risk(const json& before, const json& spec) {
+  const std::set<std::string> known = volumes_shared_by_replicas(before);
+  for (const std::string& volume : volumes_shared_by_replicas(spec)) {
+    if (!known.contains(volume))
+      return "several replicas of " + service_key_of(spec) + " will write to the volume " + volume +
+             ", which would corrupt a database";
+  }
+  return "";
+}
+
+}  // namespace dockherd::model
