@@ -25,10 +25,10 @@ dockherd_folder(agent/controllers/services LINKS dockherd_agent_controllers_work
 dockherd_folder(agent/controllers/certificates LINKS dockherd_agent_controllers_services)
 dockherd_folder(agent/controllers/routes WITH agent/controllers/certificates LINKS dockherd_agent_controllers_services)
 dockherd_folder(agent/controllers/standby LINKS dockherd_agent_controllers_services dockherd_compose)
-dockherd_folder(agent/controllers/projects LINKS dockherd_compose_translation dockherd_engine_api_herd)
+dockherd_folder(agent/controllers/projects LINKS dockherd_agent_controllers_routes)
 
 dockherd_folder(agent/api LINKS dockherd_agent_controllers_clusters dockherd_agent_controllers_drain dockherd_agent_controllers_updates
                 dockherd_agent_controllers_certificates dockherd_agent_controllers_standby dockherd_herd_api)
 dockherd_folder(agent/swarm LINKS dockherd_agent_api dockherd_agent_controllers_routes dockherd_agent_controllers_projects)
-dockherd_folder(agent WITH agent/swarm LINKS dockherd_agent_swarm dockherd_agent_controllers_health dockherd_agent_controllers_reschedule
+dockherd_folder(agent LINKS dockherd_agent_swarm dockherd_agent_controllers_health dockherd_agent_controllers_reschedule
                 dockherd_agent_proxy dockherd_herd_api)

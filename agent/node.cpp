@@ -39,6 +39,7 @@ void Node::start() {
   status.knows_exposure = true;
   status.runs_services = true;
   status.knows_route_auth = true;
+  status.applies_releases = true;
   status.has_database = parts_->local.has_database();
   status.is_linking = parts_->networks.will_link();
   herd.nodes.put(herd.self(), std::move(status));

@@ -113,7 +113,7 @@ std::string NodeAssembly::task_named(const std::string& name) {
 
 std::vector<std::string> NodeAssembly::images_needed() {
   std::vector<std::string> needed = workloads.images_needed();
-  for (const std::string& image : services.images()) {
+  for (const std::string& image : projects.needed_images()) {
     needed.push_back(image);
     if (std::string alias = digest_alias_of(image); !alias.empty())
       needed.push_back(std::move(alias));

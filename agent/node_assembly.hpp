@@ -13,6 +13,8 @@
 #include "agent/controllers/health/health_controller.hpp"
 #include "agent/controllers/jobs/dispatcher.hpp"
 #include "agent/controllers/jobs/job_calendar.hpp"
+#include "agent/controllers/projects/project_controller.hpp"
+#include "agent/controllers/projects/release_cleaner.hpp"
 #include "agent/controllers/reschedule/rescheduler.hpp"
 #include "agent/controllers/reschedule/superseded_watcher.hpp"
 #include "agent/controllers/routes/route_memory.hpp"
@@ -210,9 +212,17 @@ struct NodeAssembly {
   NodeCalls node_calls{herd, store, swarm_hosts, actions};
   SwarmEvents swarm_events{herd, store, docker_api.event_streams()};
   BackupCalls backups{herd, store, service_writer, ports.keys};
-  PlanCalls plans{herd, store, services, ports.keys};
+  ProjectBook projects{herd, store, services, swarm_hosts, service_tasks, ports.keys};
+  ReleaseWriter release_writer{herd,      store,          projects,     services,
+                               revisions, service_writer, secret_calls, ports.keys};
+  ReleaseStarter release_starter{
+      herd, store, daemons, projects, services, service_controller, release_writer};
+  ProjectController project_controller{herd,    store,    leader,        loop,
+                                       daemons, projects, service_tasks, release_writer};
+  ReleaseCleaner release_cleaner{herd, store, loop, projects, pinned_images};
+  ProjectCalls project_calls{herd, store, projects, release_starter};
   SwarmApi swarm{herd,         store,      services, service_reader, service_writer,
-                 secret_calls, node_calls, backups,  plans};
+                 secret_calls, node_calls, backups,  project_calls};
 };
 
 }  // namespace dockherd::agent

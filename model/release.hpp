@@ -19,7 +19,10 @@ inline constexpr const char* seeded_volume_label = "dockherd.project.volume";
 
 /// A bundle of local files is a config that is named after its contents, and so never changes.
 inline bool is_bundle_name(const std::string& project, const std::string& name) {
-  return name.starts_with(project + "_files-");
+  const std::string prefix = project + "_files-";
+  constexpr std::size_t hash_digits = 16;
+  return name.starts_with(prefix) && name.size() >= prefix.size() + hash_digits &&
+         name.find_first_not_of("0123456789abcdef-", prefix.size()) == name.npos;
 }
 
 struct ReleaseService {

@@ -36,7 +36,8 @@ void add_listed_objects(const std::string& kind, std::string_view answer,
 asio::awaitable<std::set<std::string>> SettingsService::objects_of(std::string user,
                                                                    TimePoint deadline) const {
   std::set<std::string> objects;
-  const std::vector<std::string> record_kinds{"service", "secret", "config", "job", "cluster"};
+  const std::vector<std::string> record_kinds{"project", "service", "secret",
+                                              "config",  "job",     "cluster"};
   for (const std::string& kind : record_kinds) {
     for (const Store::Version& record : store_.all(kind + "/")) {
       if (find_text(record->body, "owner") == user)

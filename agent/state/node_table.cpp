@@ -36,6 +36,7 @@ std::string encode_status(const NodeStatus& status) {
                         {"relays_builds", status.is_after_0_1},
                         {"knows_exposure", status.knows_exposure},
                         {"runs_services", status.runs_services},
+                        {"applies_releases", status.applies_releases},
                         {"knows_route_auth", status.knows_route_auth},
                         {"has_database", status.has_database},
                         {"link_address", status.link_address},
@@ -71,6 +72,7 @@ Result<NodeStatus> decode_status(const std::string& text) {
   reader.read("relays_builds", status.is_after_0_1);
   reader.read("knows_exposure", status.knows_exposure);
   reader.read("runs_services", status.runs_services);
+  reader.read("applies_releases", status.applies_releases);
   reader.read("knows_route_auth", status.knows_route_auth);
   reader.read("has_database", status.has_database);
   reader.read("link_address", status.link_address);

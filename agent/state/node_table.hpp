@@ -37,6 +37,7 @@ struct NodeStatus {
   bool is_after_0_1 = false;      ///< Its agent is newer than 0.1.0. On the bus: "relays_builds".
   bool knows_exposure = false;    ///< Its agent understands the label dockherd.expose.
   bool runs_services = false;     ///< Its agent knows services.
+  bool applies_releases = false;  ///< Its agent knows the releases of projects.
   bool knows_route_auth = false;  ///< Its agent knows the route options `auth` and `redirect-to`.
   bool has_database = false;      ///< It keeps records there, and remembers the disks of its peers.
   /// Where other hosts send what containers in common networks say to each other; empty: this host

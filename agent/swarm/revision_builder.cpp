@@ -99,6 +99,10 @@ asio::awaitable<Result<void>> RevisionBuilder::find_networks(const Service& serv
     if (target.empty())
       co_return bad_field("TaskTemplate.Networks",
                           "TaskTemplate.Networks.Target must be the name or the id of a network");
+    if (built.planned.networks.contains(target)) {
+      built.revision.networks[target] = target;
+      continue;
+    }
     const auto search =
         co_await engine_api::find_network(daemons_.api(), target, engine_api::Query());
     const bool is_predefined = is_predefined_network(search.name);
@@ -138,16 +142,22 @@ asio::awaitable<void> RevisionBuilder::find_shared_volumes(TaskRevision& revisio
   }
 }
 
-Result<void> RevisionBuilder::find_files(TaskRevision& revision) const {
+Result<void> RevisionBuilder::find_files(const Service& service, BuiltRevision& built) const {
+  TaskRevision& revision = built.revision;
   for (const TaskFile& file : files_of(revision, ServiceTask())) {
     for (const std::string& key : file.keys) {
       const auto stored = store_.read<StoredFile>(key);
+      const bool is_planned = built.planned.files.contains(key);
+      if (is_planned && stored && stored->id.empty()) continue;
       if (!stored || !may_mount(herd_, revision, file, *stored))
         return Error(
             errc::bad_request,
             shortened(key, 120) + " not found" +
                 (file.id.empty() ? "" : " with the id " + quote_json(shortened(file.id, 60))));
-      revision.files[key] = stored->version;
+      revision.files[key] = is_planned ? built.planned.files[key] : stored->version;
+      // Scaling a service must not take away a version that its release has not published yet.
+      if (!is_planned && !service.revision.empty() && service.current().files.contains(key))
+        revision.files[key] = std::max(stored->version, service.current().files.at(key));
     }
   }
   return {};
@@ -168,17 +178,22 @@ void RevisionBuilder::fill_file_ids(const std::string& owner, json& container) c
 }
 
 Result<void> RevisionBuilder::check_container_name(const Service& service,
-                                                   const TaskRevision& revision) {
+                                                   const BuiltRevision& built) {
   const std::string name =
-      model::extension_text(revision.service_labels, model::container_name_extension);
+      model::extension_text(built.revision.service_labels, model::container_name_extension);
   if (!herd_.is_admins(service.owner) && !name.empty())
     if (auto may = trust::may_take_name(users_of(herd_), service.owner, name); !may) return may;
   const Service* const holder = book_.with_container_name(name);
-  if (holder == nullptr || holder->name == service.name) return {};
+  if (holder == nullptr || holder->name == service.name ||
+      built.planned.services.contains(holder->name))
+    return {};
   return conflict("another service has the container name " + name);
 }
 
-Result<json> RevisionBuilder::choose_ports(const Service& service, const json& spec) const {
+Result<json> RevisionBuilder::choose_ports(const Service& service, const json& spec,
+                                           const PlannedObjects& planned) const {
+  std::set<std::string> asked;
+  for (const json& port : member_at(spec, {"EndpointSpec", "Ports"})) asked.insert(port_name(port));
   std::map<std::string, std::string> taken;
   for (const auto& [name, entry] : book_.all()) {
     if (name == service.name || entry.service->is_removed) continue;
@@ -186,7 +201,8 @@ Result<json> RevisionBuilder::choose_ports(const Service& service, const json& s
     if (herd_.is_admins(service.owner) && !herd_.is_admins(entry.service->owner)) continue;
     const bool may_know = herd_.is_admins(service.owner) || entry.service->owner == service.owner;
     for (const json& port : entry.service->current().ports) {
-      if (is_ingress_port(port))
+      if (is_ingress_port(port) &&
+          !(planned.services.contains(name) && asked.contains(port_name(port))))
         taken[port_name(port)] = may_know ? "service " + name : "another user's service";
     }
   }
@@ -233,7 +249,8 @@ asio::awaitable<Result<void>> RevisionBuilder::check_rights(Service service, Bui
   if (auto checked = check_container(herd_, service.owner, body); !checked) co_return checked;
   if (auto checked = co_await check_foreign_objects(service, built, body); !checked)
     co_return checked;
-  if (const std::string secret(trimmed(text_at(body, {"Labels", auth_label}))); !secret.empty()) {
+  if (const std::string secret(trimmed(text_at(body, {"Labels", auth_label})));
+      !secret.empty() && !built.planned.files.contains(secrets_prefix + secret)) {
     if (auto logins = routes_.logins_of(secret, service.owner); !logins)
       co_return bad_field("Labels", std::string(auth_label) + ": " + logins.error().message);
   }
@@ -283,10 +300,12 @@ void RevisionBuilder::add_warnings(const Service& service, BuiltRevision& built)
 }
 
 asio::awaitable<Result<BuiltRevision>> RevisionBuilder::build(Service service, json spec,
-                                                              bool predates_owner_checks) {
+                                                              bool predates_owner_checks,
+                                                              const PlannedObjects* planned) {
   BuiltRevision built;
   built.predates_owner_checks = predates_owner_checks;
-  auto ports = choose_ports(service, spec);
+  if (planned != nullptr) built.planned = *planned;
+  auto ports = choose_ports(service, spec, built.planned);
   if (!ports) co_return ports.error();
   built.spec = std::move(spec);
   TaskRevision& revision = built.revision;
@@ -300,10 +319,10 @@ asio::awaitable<Result<BuiltRevision>> RevisionBuilder::build(Service service, j
   if (auto found = co_await find_networks(service, built); !found) co_return found.error();
   fill_file_ids(service.owner, built.spec["TaskTemplate"]["ContainerSpec"]);
   revision.task = built.spec["TaskTemplate"];
-  if (auto found = find_files(revision); !found) co_return found.error();
+  if (auto found = find_files(service, built); !found) co_return found.error();
   co_await find_shared_volumes(revision);
   if (auto checked = co_await check_rights(service, built); !checked) co_return checked.error();
-  if (auto checked = check_container_name(service, revision); !checked) co_return checked.error();
+  if (auto checked = check_container_name(service, built); !checked) co_return checked.error();
   add_warnings(service, built);
   if (revision.networks.empty() && !networks_of(revision).empty()) {
     const auto provided =

@@ -14,12 +14,22 @@
 
 namespace dockherd::agent {
 
+/// What a release brings along with a service.
+struct PlannedObjects {
+  std::map<std::string, std::int64_t>
+      files;                       ///< The versions to use, by key. They need not exist yet.
+  std::set<std::string> networks;  ///< Those that do not exist yet.
+  /// The project's services, which may hand their ports and container names over to each other.
+  std::set<std::string> services;
+};
+
 struct BuiltRevision {
   json spec;  ///< With the ids of its networks, secrets and configs.
   TaskRevision revision;
   std::vector<std::string> warnings;
   std::vector<trust::OwnedObject> networks;
   bool predates_owner_checks = false;  ///< See SwarmCall.
+  PlannedObjects planned;
 };
 
 class RevisionBuilder {
@@ -37,18 +47,20 @@ class RevisionBuilder {
   /// `service` is as it was before; a new one has its id, name and owner. `spec` has passed
   /// read_service_spec(). Also creates the network that its published ports may need.
   asio::awaitable<Result<BuiltRevision>> build(Service service, json spec,
-                                               bool predates_owner_checks = false);
+                                               bool predates_owner_checks = false,
+                                               const PlannedObjects* planned = nullptr);
 
  private:
   asio::awaitable<Result<void>> find_networks(const Service& service, BuiltRevision& built);
   void choose_address(const Service& service, const engine_api::NetworkSearch& network,
                       BuiltRevision& built) const;
   void fill_file_ids(const std::string& owner, json& container) const;
-  Result<void> check_container_name(const Service& service, const TaskRevision& revision);
+  Result<void> check_container_name(const Service& service, const BuiltRevision& built);
   asio::awaitable<void> find_shared_volumes(TaskRevision& revision);
   void add_warnings(const Service& service, BuiltRevision& built) const;
-  Result<void> find_files(TaskRevision& revision) const;
-  Result<json> choose_ports(const Service& service, const json& spec) const;
+  Result<void> find_files(const Service& service, BuiltRevision& built) const;
+  Result<json> choose_ports(const Service& service, const json& spec,
+                            const PlannedObjects& planned) const;
   asio::awaitable<Result<void>> check_foreign_objects(const Service& service, BuiltRevision& built,
                                                       json body);
   asio::awaitable<Result<void>> check_rights(Service service, BuiltRevision& built);

@@ -110,28 +110,33 @@ Result<SwarmAnswer> SecretCalls::list(const SwarmCall& call) const {
   return SwarmAnswer{200, std::move(list)};
 }
 
-asio::awaitable<Result<SwarmAnswer>> SecretCalls::create(SwarmCall call) {
+Result<void> SecretCalls::check_create(const SwarmCall& call) const {
   const std::string kind = singular_of(call);
   if (kind == "secret" && keys_.empty())
-    co_return swarm_refusal(501,
-                            "secrets are encrypted with the herd's key, and this herd has none: "
-                            "see \"dockherd keygen\"");
+    return swarm_refusal(501,
+                         "secrets are encrypted with the herd's key, and this herd has none: "
+                         "see \"dockherd keygen\"");
   const auto spec = read_file_spec(call, routes_);
-  if (!spec) co_return spec.error();
+  if (!spec) return spec.error();
   if (!is_plain_name(spec->name) || spec->name.size() > longest_file_name)
-    co_return bad_field("Name",
-                        "Name must be up to 64 letters, digits, \"-\", \"_\" and \".\", got " +
-                            quote_json(shortened(spec->name, 80)));
-  if (spec->data.empty()) co_return bad_field("Data", "Data must not be empty");
+    return bad_field("Name", "Name must be up to 64 letters, digits, \"-\", \"_\" and \".\", got " +
+                                 quote_json(shortened(spec->name, 80)));
+  if (spec->data.empty()) return bad_field("Data", "Data must not be empty");
+  if (store_.find(kind + "/" + spec->name) != nullptr) return {};
   const auto all = store_.all(kind + "/");
   const auto own = std::ranges::count_if(all, [&call](const Store::Version& each) {
     return call.sees(find_text(each->body, "owner"));
   });
   if (all.size() >= most_stored_files ||
       (!call.caller.is_admin() && static_cast<std::size_t>(own) >= most_files_of_an_operator))
-    co_return swarm_refusal(409, "there are too many " + call.kind + ": remove some first");
-  if (auto may = may_create_record(herd_, store_, kind + "/" + spec->name); !may)
-    co_return may.error();
+    return swarm_refusal(409, "there are too many " + call.kind + ": remove some first");
+  return may_create_record(herd_, store_, kind + "/" + spec->name);
+}
+
+asio::awaitable<Result<SwarmAnswer>> SecretCalls::create(SwarmCall call) {
+  if (auto checked = check_create(call); !checked) co_return checked.error();
+  const std::string kind = singular_of(call);
+  const auto spec = read_file_spec(call, routes_);
   StoredFile file;
   file.id = swarm_id_of(hex_of(herd_.random()));
   file.name = spec->name;

@@ -41,7 +41,6 @@ Result<void> take_owner_label(const trust::UserBook& users, const trust::Princip
 
 }  // namespace
 
-/// `change` gets an empty service when there is no record.
 asio::awaitable<Result<void>> ServiceWriter::write(std::string name, Change change) {
   const std::string token = hex_of(herd_.random()), key = services_prefix + name;
   const RecordEdit edit = [&](json& body) -> Result<void> {
@@ -102,14 +101,7 @@ asio::awaitable<Result<SwarmAnswer>> ServiceWriter::create(SwarmCall call) {
   fresh.created = wall_milliseconds(herd_.clock);
   const Change change = [&](Service& service) -> Result<void> {
     if (!service.id.empty() && !service.is_removed) return taken;
-    Service removed = std::exchange(service, fresh);
-    service.tasks = std::move(removed.tasks);
-    for (ServiceTask& task : service.tasks) task.desired = DesiredState::shutdown;
-    service.revisions = std::move(removed.revisions);
-    service.used = std::move(removed.used);
-    service.homes = std::move(removed.homes);
-    // From the clock, so that it is above those of containers that a forgotten host brings back.
-    service.last_serial = std::max(removed.last_serial, fresh.created * 10);
+    start_over(service, fresh);
     set_spec(service, built->spec, built->revision, fresh.created);
     return {};
   };

@@ -10,20 +10,21 @@ namespace dockherd::agent {
 
 class ServiceWriter {
  public:
+  using Change = std::function<Result<void>(Service& service)>;
+
   ServiceWriter(Herd& herd, Store& store, ServiceBook& book, ServiceReader& reader,
                 RevisionBuilder& builder, const trust::HerdKeys& keys)
       : herd_(herd), store_(store), book_(book), reader_(reader), builder_(builder), keys_(keys) {}
 
   asio::awaitable<Result<SwarmAnswer>> serve(SwarmCall call);
   asio::awaitable<Result<void>> remove(std::string name, std::string id);
-
- private:
-  using Change = std::function<Result<void>(Service& service)>;
-
-  asio::awaitable<Result<SwarmAnswer>> create(SwarmCall call);
-  asio::awaitable<Result<SwarmAnswer>> update(SwarmCall call, Service before);
+  /// `change` gets an empty service when there is no record.
   asio::awaitable<Result<void>> write(std::string name, Change change);
   Result<void> check_count(const trust::Principal& caller) const;
+
+ private:
+  asio::awaitable<Result<SwarmAnswer>> create(SwarmCall call);
+  asio::awaitable<Result<SwarmAnswer>> update(SwarmCall call, Service before);
   json sealed_credentials(const SwarmCall& call, std::vector<std::string>& warnings) const;
 
   Herd& herd_;

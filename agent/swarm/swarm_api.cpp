@@ -130,6 +130,7 @@ asio::awaitable<Result<SwarmAnswer>> SwarmApi::leave(bool is_forced) {
 asio::awaitable<Result<SwarmAnswer>> SwarmApi::call(engine_api::SwarmRequest request) {
   SwarmCall call(std::move(request));
   if (auto allowed = check_role(call); !allowed) co_return allowed.error();
+  if (call.kind == "projects") co_return co_await projects_.serve(std::move(call));
   if (call.kind == "nodes") co_return co_await nodes_.serve(std::move(call));
   if (call.kind == "secrets" || call.kind == "configs")
     co_return co_await secrets_.serve(std::move(call));
@@ -139,7 +140,7 @@ asio::awaitable<Result<SwarmAnswer>> SwarmApi::call(engine_api::SwarmRequest req
     co_return answer;
   }
   if (call.path == engine_api::compose_plan_path && call.method == "POST")
-    co_return plans_.serve(call);
+    co_return co_await projects_.plan_file(std::move(call));
   if (call.path == engine_api::backup_path) co_return co_await backups_.serve(std::move(call));
   if (call.kind == "services") co_return co_await writer_.serve(std::move(call));
   if (call.kind != "swarm") co_return no_such_page();

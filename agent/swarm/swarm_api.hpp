@@ -3,7 +3,7 @@
 
 #include "agent/swarm/backup_calls.hpp"
 #include "agent/swarm/node_calls.hpp"
-#include "agent/swarm/plan_calls.hpp"
+#include "agent/swarm/project_calls.hpp"
 #include "agent/swarm/secret_calls.hpp"
 #include "agent/swarm/service_writer.hpp"
 
@@ -13,7 +13,7 @@ class SwarmApi final : public engine_api::SwarmPort {
  public:
   SwarmApi(Herd& herd, Store& store, ServiceBook& book, ServiceReader& reader,
            ServiceWriter& writer, SecretCalls& secrets, NodeCalls& nodes, BackupCalls& backups,
-           PlanCalls& plans)
+           ProjectCalls& projects)
       : herd_(herd),
         store_(store),
         book_(book),
@@ -22,7 +22,7 @@ class SwarmApi final : public engine_api::SwarmPort {
         secrets_(secrets),
         nodes_(nodes),
         backups_(backups),
-        plans_(plans) {}
+        projects_(projects) {}
 
   bool is_active() const override;
   asio::awaitable<void> wait_until_known() override;
@@ -47,7 +47,7 @@ class SwarmApi final : public engine_api::SwarmPort {
   SecretCalls& secrets_;
   NodeCalls& nodes_;
   BackupCalls& backups_;
-  PlanCalls& plans_;
+  ProjectCalls& projects_;
 };
 
 }  // namespace dockherd::agent

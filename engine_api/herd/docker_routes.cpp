@@ -115,6 +115,7 @@ constexpr RouteEntry route_table[] = {
     {"*", "/nodes/", "", true, Call::swarm},
     {"*", "/tasks/", "", true, Call::swarm},
     {"*", "/secrets/", "", true, Call::swarm},
+    {"*", "/projects/", "", true, Call::swarm},
     {"*", "/configs/", "", true, Call::swarm},
     {"GET", "/plugins/", "/json", true, Call::no_plugin},
     {"*", "/plugins/", "", true, Call::not_offered},

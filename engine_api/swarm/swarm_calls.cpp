@@ -1,5 +1,6 @@
 #include "engine_api/swarm/swarm_calls.hpp"
 
+#include "base/large_json.hpp"
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/json_body.hpp"
 #include "engine_api/swarm/service_logs.hpp"
@@ -7,6 +8,9 @@
 namespace dockherd::engine_api {
 
 namespace {
+
+/// A release has all secrets and configs of its project.
+constexpr std::size_t max_release_bytes = 16u << 20;
 
 /// Begins with the words of a daemon that is in no swarm: clients and SDKs expect them.
 std::string without_swarm(const DockerRoute& route) {
@@ -28,8 +32,9 @@ asio::awaitable<void> serve_swarm(ApiContext& context, ApiRequest& request) {
   if (context.swarm != nullptr) co_await context.swarm->wait_until_known();
   const bool is_of_swarm = route.path.starts_with("/swarm") ||
                            (route.path.starts_with("/nodes") && exchange.method() != "GET");
-  const bool needs_no_swarm = route.path == "/swarm/init" || route.path == backup_path ||
-                              route.path == compose_plan_path ||
+  const bool is_of_project = route.path.starts_with("/projects/");
+  const bool needs_no_swarm = is_of_project || route.path == "/swarm/init" ||
+                              route.path == backup_path || route.path == compose_plan_path ||
                               (!is_of_swarm && !exchange.header(services_header).empty());
   if (!context.is_swarm() && (context.swarm == nullptr || !needs_no_swarm))
     co_return co_await answer_error(context, exchange, 503, without_swarm(route));
@@ -39,7 +44,13 @@ asio::awaitable<void> serve_swarm(ApiContext& context, ApiRequest& request) {
   asked.registry_auth = exchange.header("X-Registry-Auth");
   if (asked.method == "GET" && route.name.ends_with("/logs"))
     co_return co_await serve_service_logs(context, request, std::move(asked));
-  if (asked.method == "POST" && route.path != "/swarm/leave") {
+  if (asked.method == "POST" && is_of_project) {
+    const auto text = co_await exchange.read_body(max_release_bytes);
+    if (!text) co_return co_await answer_error(context, exchange, text.error());
+    auto body = parse_large_json(text->empty() ? "{}" : *text, max_release_bytes);
+    if (!body) co_return co_await answer_error(context, exchange, body.error());
+    asked.body = *std::move(body);
+  } else if (asked.method == "POST" && route.path != "/swarm/leave") {
     auto body = co_await read_json_body(context, request);
     if (!body) co_return;
     if (auto parsed = parse_json(body->text); !parsed && !body->text.empty())

@@ -25,7 +25,7 @@ LOWEST_ROLES = {
         GET:/version GET:/info GET:/system/df GET:/events GET:/metrics GET:/openapi.json GET:/herd/events
         GET:/containers/json GET:/containers/ps GET:/containers/*/stats GET:/images/json GET:/networks GET:/networks/ GET:/networks/*
         GET:/volumes GET:/system/volume-conflicts GET:/plugins/*/json POST:/plugins/*/enable
-        GET:/swarm GET:/nodes GET:/nodes/* GET:/services GET:/services/* GET:/tasks GET:/tasks/* GET:/secrets GET:/secrets/* GET:/configs GET:/configs/*
+        GET:/swarm GET:/nodes GET:/nodes/* GET:/services GET:/services/* GET:/tasks GET:/tasks/* GET:/secrets GET:/secrets/* GET:/configs GET:/configs/* GET:/projects/*
         whoami list-containers list-images list-nodes list-moves list-updates list-warnings list-jobs list-clusters list-routes list-volumes""",
     "viewer": """
         GET:/containers/*/json GET:/containers/*/top GET:/containers/*/logs GET:/containers/*/changes GET:/volumes/*
@@ -40,6 +40,7 @@ LOWEST_ROLES = {
         POST:/containers/*/attach POST:/containers/*/exec POST:/exec/*/start POST:/exec/*/resize GET:/exec/*/json
         POST:/networks/create POST:/networks/*/connect POST:/networks/*/disconnect DELETE:/networks/* POST:/volumes/create DELETE:/volumes/*
         POST:/services/create POST:/services/*/update DELETE:/services/* POST:/swarm/plan
+        POST:/projects/*/releases DELETE:/projects/*/releases POST:/projects/*/rollback
         POST:/secrets/create POST:/secrets/*/update DELETE:/secrets/* POST:/configs/create POST:/configs/*/update DELETE:/configs/*
         create-container create-raw-container start-container stop-container restart-container kill-container pause-container unpause-container
         delete-container shutdown-container move-container update-container update-containers cancel-updates switch-off switch-on
@@ -110,11 +111,11 @@ def create_targets(swarm: Swarm) -> dict[str, str]:
     docker("run", "-d", "--name=target", f"-eKEY={VARIABLE}", "-v=target:/data", "--network=target", "busybox", "sleep", "3600")
     for kind in ("secret", "config"):
         docker(kind, "create", "target", "-", stdin=DATA)
-    docker("service", "create", "-d", "--no-resolve-image", "--name=target", f"-eKEY={VARIABLE}", "busybox", "sleep", "3600")
+    docker("service", "create", "-d", "--no-resolve-image", "--name=target", "-l=com.docker.stack.namespace=target", f"-eKEY={VARIABLE}", "busybox", "sleep", "3600")
     herd.run("target", "true", "dora", env=[f"KEY={VARIABLE}"])
     herd.action("up", "dora", name="target", body={"services": {"app": {"image": "busybox", "environment": [f"KEY={VARIABLE}"]}}}, start=False)
     (task,) = until(lambda: swarm.tasks("target"), 30)
-    return {**dict.fromkeys(("containers", "networks", "volumes", "secrets", "configs", "services"), "target"), "jobs": "target.dora",
+    return {**dict.fromkeys(("containers", "networks", "volumes", "secrets", "configs", "services", "projects"), "target"), "jobs": "target.dora",
             "tasks": task["ID"], "exec": herd.ask("dora")("POST", "/containers/target/exec", {"Cmd": ["true"]}).json["Id"]}
 
 

@@ -1,11 +1,10 @@
 #include "agent/controllers/projects/pasted_project.hpp"
 
-#include "agent/controllers/projects/spec_changes.hpp"
 #include "base/json_path.hpp"
 #include "base/project_labels.hpp"
 #include "base/text.hpp"
+#include "compose/translation/project_release.hpp"
 #include "docker_client/docker_requests.hpp"
-#include "trust/base64.hpp"
 
 namespace dockherd::agent {
 
@@ -79,40 +78,6 @@ void add_preparations(const json& model, const compose::ProjectSpecs& specs,
   for (json& step : plan["steps"]) step["prepares"] = true;
 }
 
-void add_file_step(const compose::ProjectFile& file, const std::string& subject,
-                   const PresentProject& present, json& steps) {
-  const json body{
-      {"Name", file.name}, {"Labels", file.labels}, {"Data", trust::to_base64(file.data)}};
-  const auto before = present.files.find(file.kind + "/" + file.name);
-  if (before == present.files.end()) {
-    steps.push_back(plan_step("store " + subject, "POST", file.kind + "/create", body));
-  } else if (before->second.second != compose::fingerprint_of(file.data)) {
-    steps.push_back(
-        plan_step("store " + subject, "POST",
-                  before->first + "/update?version=" + std::to_string(before->second.first), body));
-  }
-}
-
-void add_service_steps(json spec, const PresentProject& present, json& steps) {
-  const std::string name = spec["Name"], key = text_at(spec, {"Labels", compose_service_label});
-  const auto before = present.services.find(name);
-  if (before != present.services.end()) {
-    const auto& [index, old] = before->second;
-    const std::set<std::string> changes = changes_between(old, spec);
-    if (changes.empty()) return;
-    if (member_at(old, {"Mode"}).contains(spec["Mode"].begin().key())) {
-      spec["TaskTemplate"]["ForceUpdate"] = amount_at(old, {"TaskTemplate", "ForceUpdate"});
-      steps.push_back(plan_step(
-          "update " + key + ": " + shortened(join({changes.begin(), changes.end()}), 300), "POST",
-          "services/" + name + "/update?version=" + std::to_string(index), std::move(spec)));
-      return;
-    }
-    steps.push_back(
-        plan_step("remove " + key + ", as its mode changes", "DELETE", "services/" + name));
-  }
-  steps.push_back(plan_step("create " + key, "POST", "services/create", std::move(spec)));
-}
-
 }  // namespace
 
 Result<PastedProject> read_pasted_project(const json& request, const trust::Quota& quota,
@@ -146,10 +111,11 @@ Result<PastedProject> read_pasted_project(const json& request, const trust::Quot
   return PastedProject{*std::move(project), text};
 }
 
-Result<json> plan_pasted_project(const PastedProject& project, const compose::ProjectFacts& facts,
-                                 const PresentProject& present) {
+Result<PastedRelease> release_of_pasted_project(const PastedProject& project,
+                                                const compose::ProjectFacts& facts) {
   auto specs = compose::specs_of_project(project.model, facts);
   if (!specs) return bad_field("file", specs.error().message);
+  if (specs->services.empty()) return bad_field("file", "the file has no services");
   for (const std::string& volume : specs->external["volumes"]) {
     if (!facts.volumes.contains(volume))
       return bad_field("file",
@@ -160,25 +126,32 @@ Result<json> plan_pasted_project(const PastedProject& project, const compose::Pr
   json plan{
       {"name", names.full()}, {"networks", specs->external["networks"]}, {"steps", json::array()}};
   add_preparations(project.model, *specs, facts, plan);
-  json& steps = plan["steps"];
-  for (const compose::ProjectFile& file : specs->files)
-    add_file_step(file, "the " + file.kind.substr(0, file.kind.size() - 1) + " " + file.name,
-                  present, steps);
-  for (const auto& [name, service] : present.services) {
-    const json& labels = member_at(service.second, {"Labels"});
-    const std::string key = find_text(labels, compose_service_label);
-    if (project.model["services"].contains(key)) continue;
-    if (find_text(labels, compose_files_label) == pasted_file) {
-      steps.push_back(plan_step("remove " + key, "DELETE", "services/" + name));
-    } else {
-      specs->remarks.insert(name + " is from another file, and stays");
-    }
-  }
-  for (const json& spec : specs->services) add_service_steps(spec, present, steps);
-  add_file_step({"configs", names.of("compose-file"), project.text, names.labels()},
-                "this file, for the next edit", present, steps);
   plan["remarks"] = specs->remarks;
-  return plan;
+  // The web UI offers it for the next edit.
+  specs->files.push_back({"configs", names.of("compose-file"), project.text, names.labels()});
+  PastedRelease release{compose::release_of(*specs, names, facts), std::move(plan)};
+  release.request.dry_run = true;
+  return release;
+}
+
+json describe_pasted_release(PastedRelease release, const model::ReleasePlan& plan) {
+  json description = std::move(release.description);
+  std::vector<std::string> changes;
+  changes.reserve(plan.changes.size());
+  for (const model::ReleaseChange& change : plan.changes) {
+    const std::string imperative = change.verb.substr(0, change.verb.size() - 1);
+    changes.push_back(imperative + " " + change.subject +
+                      (change.details.empty() ? "" : ": " + change.details));
+  }
+  for (const std::string& warning : plan.warnings) description["remarks"].push_back(warning);
+  description["changes"] = changes;
+  description["risks"] = plan.risks;
+  release.request.dry_run = false;
+  if (!changes.empty())
+    description["steps"].push_back(
+        plan_step(join(changes, "; "), "POST",
+                  "projects/" + find_text(description, "name") + "/releases", release.request));
+  return description;
 }
 
 }  // namespace dockherd::agent

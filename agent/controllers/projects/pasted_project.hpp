@@ -4,6 +4,7 @@
 
 #include "compose/project_loader.hpp"
 #include "compose/translation/project_specs.hpp"
+#include "model/release.hpp"
 
 namespace dockherd::agent {
 
@@ -17,16 +18,16 @@ struct PastedProject : compose::Project {
 Result<PastedProject> read_pasted_project(const json& request, const trust::Quota& quota,
                                           compose::ProjectFacts& facts);
 
-/// What the herd has of a project, each with its Version.Index.
-struct PresentProject {
-  std::map<std::string, std::pair<std::int64_t, json>> services;  ///< Specifications.
-  std::map<std::string, std::pair<std::int64_t, std::string>>
-      files;  ///< Fingerprints, by "secrets/NAME".
+struct PastedRelease {
+  model::ReleaseRequest request;  ///< A dry run.
+  json description;  ///< All of describe_pasted_release() that does not depend on the plan.
 };
+Result<PastedRelease> release_of_pasted_project(const PastedProject& project,
+                                                const compose::ProjectFacts& facts);
 
-/// {"name", "images", "networks", "remarks", "steps"}. A step is {"text", "method", "path",
-/// "body"}; those that have "prepares" come first, and the plan is to be made anew after them.
-Result<json> plan_pasted_project(const PastedProject& project, const compose::ProjectFacts& facts,
-                                 const PresentProject& present);
+/// {"name", "images", "networks", "changes", "risks", "remarks", "steps"}. A step is {"text",
+/// "method", "path", "body"}. Those that have "prepares" come first, and the file must be planned
+/// again after them. The last step starts the release.
+json describe_pasted_release(PastedRelease release, const model::ReleasePlan& plan);
 
 }  // namespace dockherd::agent

@@ -11,7 +11,8 @@ namespace dockherd::agent {
 
 inline const std::string secrets_prefix = "secret/", configs_prefix = "config/";
 /// Of other records that have a member "sealed".
-inline const std::string certificates_prefix = "certificate/";
+inline const std::string certificates_prefix = "certificate/", releases_prefix = "release/",
+                         file_versions_prefix = "file-version/";
 
 struct StoredFile {
   std::string id, name, owner;
@@ -24,5 +25,17 @@ struct StoredFile {
 };
 DOCKHERD_JSON_STRUCT(StoredFile, id, name, owner, created, updated, index, version, last_change,
                      labels, sealed)
+
+/// A record that never changes: the contents of a release, or one version of a secret or a config.
+struct SealedRecord {
+  std::string owner;
+  json sealed;
+};
+DOCKHERD_JSON_STRUCT(SealedRecord, owner, sealed)
+
+/// `key` is that of the secret or the config.
+inline std::string file_version_key(const std::string& key, std::int64_t version) {
+  return file_versions_prefix + key + "/" + std::to_string(version);
+}
 
 }  // namespace dockherd::agent

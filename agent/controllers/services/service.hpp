@@ -98,6 +98,17 @@ struct ServiceUpdate {
 DOCKHERD_JSON_STRUCT(ServiceUpdate, state, message, started, completed, after_serial, failures,
                      output)
 
+/// What the last release of its project has done to a service.
+struct ReleaseMark {
+  /// Grows with each release and rollback. A write with a lower or equal step is ignored, so a new
+  /// leader can repeat one, and a former leader can do no harm.
+  std::int64_t step = 0;
+  std::int64_t index = 0;  ///< The service's index and revision right after the write.
+  std::string revision;
+  bool was_changed = false;
+};
+DOCKHERD_JSON_STRUCT(ReleaseMark, step, index, revision, was_changed)
+
 /// It has no member "deleted", because agents of 0.2 would delete such a record as a cluster.
 struct Service {
   std::string id, name, owner;
@@ -110,6 +121,7 @@ struct Service {
   json sealed;           ///< The registry's credentials; see trust::seal().
   std::string registry;  ///< They are sent to no other than this one.
   ServiceUpdate update;
+  ReleaseMark release;
   /// The last revision for which the services that it depends on were ready. Tasks of a later one
   /// do not start, and `waits_for` says why.
   std::string released_revision, waits_for;
@@ -141,7 +153,7 @@ struct Service {
 DOCKHERD_JSON_STRUCT(Service, id, name, owner, created, updated, index, last_change, spec,
                      previous_spec, revision, previous_revision, revisions, sealed, registry,
                      update, released_revision, waits_for, is_removed, tasks, last_serial, homes,
-                     volumes_in_use, has_listened, used)
+                     volumes_in_use, has_listened, used, release)
 
 /// The volume's name, and for a slot that has its own of that name also the slot: "rows#2".
 inline std::string home_key(const std::string& volume, const ServiceTask& task) {

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/controllers/services/task_needs.hpp"
+#include "agent/controllers/services/task_slots.hpp"
 #include "base/fnv1a.hpp"
 
 namespace dockherd::agent {
@@ -109,6 +111,53 @@ Result<json> ports_of(const json& spec, const json& before,
     if (is_open()) return Error(errc::declined, "all ports from 30000 to 32767 are in use");
   }
   return ports;
+}
+
+void start_over(Service& service, const Service& fresh) {
+  Service removed = std::exchange(service, fresh);
+  service.tasks = std::move(removed.tasks);
+  for (ServiceTask& task : service.tasks) task.desired = DesiredState::shutdown;
+  service.revisions = std::move(removed.revisions);
+  service.used = std::move(removed.used);
+  service.homes = std::move(removed.homes);
+  // From the clock, so that it is above those of containers that a forgotten host brings back.
+  service.last_serial = std::max(removed.last_serial, fresh.created * 10);
+}
+
+void skip_run(Service& service, std::int64_t now) {
+  std::map<SlotKey, std::string> hosts;
+  for (auto slot = static_cast<std::int64_t>(model::settings_of(service.spec).replicas); slot > 0;
+       --slot)
+    hosts.try_emplace({slot, ""});
+  for (ServiceTask& task : service.tasks) {
+    if (!task.is_wanted()) continue;
+    hosts[slot_of(task)] = task.host;
+    task.desired = DesiredState::shutdown;
+    if (task.host.empty()) task.gone = now;
+  }
+  for (const auto& [slot, host] : hosts) {
+    ServiceTask& task = service.tasks.emplace_back();
+    task.serial = ++service.last_serial;
+    task.id = swarm_id_of(service.id + "/" + std::to_string(task.serial));
+    task.slot = slot.first;
+    task.host = host;
+    task.revision = service.revision;
+    task.created = now;
+    task.outcome = "complete";
+  }
+  service.update = {};
+  service.released_revision = service.revision;
+  service.waits_for.clear();
+}
+
+void mark_as_rollback(Service& service, std::string reason) {
+  service.previous_spec = json();
+  service.previous_revision.clear();
+  service.released_revision = service.revision;
+  service.waits_for.clear();
+  if (!service.update.is_under_way()) return;
+  service.update.state = "rollback_started";
+  service.update.message = std::move(reason);
 }
 
 }  // namespace dockherd::agent

@@ -25,4 +25,14 @@ void follow_files(Service& service, const std::map<std::string, std::int64_t>& v
 Result<json> ports_of(const json& spec, const json& before,
                       const std::map<std::string, std::string>& taken);
 
+/// Makes `service` the new service `fresh`, which inherits the tasks that are still to be stopped
+/// and the hosts of the volumes. Call set_spec() next.
+void start_over(Service& service, const Service& fresh);
+
+/// Counts the current revision as completed without running it.
+void skip_run(Service& service, std::int64_t now);
+
+/// After set_spec(): makes the update a rollback, which waits for no other service.
+void mark_as_rollback(Service& service, std::string reason);
+
 }  // namespace dockherd::agent

@@ -154,4 +154,19 @@ asio::awaitable<Result<void>> ServiceController::write(Store::Version from, std:
   co_return written;
 }
 
+std::map<std::string, std::string> ServiceController::preview_hosts(std::vector<Service> services) {
+  const ServiceHosts hosts = hosts_.all();
+  const ServiceFacts facts{hosts, std::bind_front(&TaskTable::seen, &tasks_),
+                           wall_milliseconds(herd_.clock)};
+  TaskLedger taken = ledger();
+  std::map<std::string, std::string> chosen;
+  for (Service& service : services) {
+    plan_service(service, facts, taken);
+    for (const ServiceTask& task : service.tasks) {
+      if (task.is_wanted() && !task.host.empty()) chosen.emplace(service.name, task.host);
+    }
+  }
+  return chosen;
+}
+
 }  // namespace dockherd::agent

@@ -20,6 +20,9 @@ class ServiceController {
   ServiceController(Herd& herd, Store& store, Leader& leader, ControlLoop& loop, ServiceBook& book,
                     SwarmHosts& hosts, TaskTable& tasks, VolumeBook& volumes);
 
+  /// By name, the host on which the first task of each service runs, or would be placed.
+  std::map<std::string, std::string> preview_hosts(std::vector<Service> services);
+
  private:
   using FileVersions = std::map<std::string, std::int64_t>;
 

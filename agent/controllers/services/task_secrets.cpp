@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agent/controllers/workloads/owners.hpp"
 #include "base/service_names.hpp"
 #include "trust/sealed_data.hpp"
 
@@ -45,8 +46,17 @@ std::vector<json> TaskSecrets::mounts_of(const std::vector<TaskFile>& files) {
 Result<ArchivedFile> TaskSecrets::read(const TaskRevision& revision, const TaskFile& file) const {
   ArchivedFile whole{file.source, "", file.mode, file.user, file.group};
   for (const std::string& key : file.keys) {
-    const auto stored = store_.read<StoredFile>(key);
+    auto stored = store_.read<StoredFile>(key);
     const auto wanted = revision.files.find(key);
+    if (stored && wanted != revision.files.end()) {
+      // A release keeps the version that its tasks were deployed with.
+      const auto kept = store_.read<SealedRecord>(file_version_key(key, wanted->second));
+      if (stored->version != wanted->second && kept && !kept->sealed.is_null() &&
+          is_same_owner(herd_, kept->owner, stored->owner)) {
+        stored->sealed = kept->sealed;
+        stored->version = wanted->second;
+      }
+    }
     if (!stored || !may_mount(herd_, revision, file, *stored) || wanted == revision.files.end() ||
         stored->version < wanted->second)
       return Error(errc::not_found, key + " is not known here");

@@ -83,9 +83,13 @@ class UpdatePlanner {
     if (last_failure.empty() || static_cast<double>(update_.failures) <= allowed ||
         policy_.failure_action == "continue")
       return true;
+    // A release takes all of its services back together, and knows which must not run again.
+    const ReleaseMark& mark = service_.release;
+    const bool is_of_release =
+        mark.was_changed && mark.index == service_.index && mark.revision == service_.revision;
     // A new version of a secret has no previous specification to go back to.
     const bool rolls_back = policy_.failure_action == "rollback" && !update_.is_rollback() &&
-                            service_.current().files == files_before();
+                            !is_of_release && service_.current().files == files_before();
     const std::string output = update_.output;
     if (rolls_back && roll_back(service_, "update rolled back" + last_failure, slots_.facts.now)) {
       update_.output = output;

@@ -1,4 +1,4 @@
-// Deploys a Compose file: the host plans the steps, and the page sends them.
+// Deploys a Compose file: the page pulls images and creates networks, and the herd applies the release.
 import { getJson, HerdError, request, sendAction } from "../api/http";
 import { servicesHeader as headers } from "./services";
 
@@ -15,6 +15,9 @@ export interface Plan {
   name: string;
   images: string[];
   networks: string[];
+  changes: string[];
+  /** Likely mistakes, which the user has to confirm. */
+  risks: string[];
   remarks: string[];
   steps: Step[];
 }
@@ -45,7 +48,7 @@ export async function planDeploy(name: string, file: string): Promise<Plan> {
   });
 }
 
-async function takeStep({ text, method, path, body }: Step): Promise<void> {
+async function takeStep({ text, method, path, body }: Step): Promise<string> {
   const answer = await request(path, { method, headers, ...(body ? { body } : {}) }).then(
     (response) => response.text(),
     (error: Error) => Promise.reject(new Error(`It could not ${text}: ${error.message}`)),
@@ -53,19 +56,44 @@ async function takeStep({ text, method, path, body }: Step): Promise<void> {
   // A pull tells of its failure in its last line.
   const last = answer.trim().split("\n").at(-1) ?? "";
   if (last.includes('"errorDetail"')) throw new Error(`It could not ${text}: ${(JSON.parse(last) as { error: string }).error}`);
+  return answer;
 }
 
-/** `onStep` is told each step before it is taken. */
-export async function deploy(name: string, file: string, plan: Plan, onStep: (text: string) => void): Promise<void> {
-  const takeAll = async (steps: readonly Step[]) => {
-    for (const step of steps) {
-      onStep(step.text);
-      await takeStep(step);
+interface ProjectStatus {
+  releases: { number: number; state: string; failures: { message: string; output: string }[] }[];
+  services: { key: string; state: string }[];
+}
+
+const pollIntervalMs = 500;
+const maxPolls = 1200;
+
+async function waitForRelease(project: string, number: number, onStep: (text: string) => void): Promise<void> {
+  for (let poll = 0; poll < maxPolls; poll += 1) {
+    const { releases, services } = await getJson<ProjectStatus>(`projects/${encodeURIComponent(project)}`);
+    const release = releases.find((each) => each.number === number);
+    if (release?.state === "succeeded") return;
+    if (release?.state === "failed" || release?.state === "rolled back") {
+      const outcome = `Release ${number} has failed${release.state === "failed" ? "" : ", and was rolled back"}.`;
+      throw new Error([outcome, ...release.failures.flatMap((failure) => [failure.message, failure.output])].join("\n"));
     }
-  };
-  const first = plan.steps.filter((step) => step.prepares);
-  await takeAll(first);
-  await takeAll((first.length > 0 ? await planDeploy(name, file) : plan).steps);
+    const pending = services.filter((service) => service.state !== "ready").map((service) => service.key);
+    onStep(`${release?.state ?? "deploying"} ${pending.join(", ")}`);
+    await new Promise((resolve) => setTimeout(resolve, pollIntervalMs));
+  }
+  throw new Error(`Release ${number} is still in progress. The herd continues with it.`);
+}
+
+/** Resolves when the release is serving. `onStep` is told what is going on. */
+export async function deploy(name: string, file: string, plan: Plan, onStep: (text: string) => void): Promise<void> {
+  const preparations = plan.steps.filter((step) => step.prepares);
+  for (const step of preparations) {
+    onStep(step.text);
+    await takeStep(step);
+  }
+  const release = (preparations.length > 0 ? await planDeploy(name, file) : plan).steps.find((step) => !step.prepares);
+  if (!release) return;
+  const { number } = JSON.parse(await takeStep({ ...release, text: "start the release" })) as { number: number };
+  if (number > 0) await waitForRelease(plan.name, number, onStep);
 }
 
 /** The text that was last deployed from this page. */

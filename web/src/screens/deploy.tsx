@@ -14,10 +14,12 @@ function typedName(stack: string): string {
 }
 
 function PlanCard({ plan }: { plan: Plan }) {
+  const steps = [...plan.steps.filter((step) => step.prepares).map((step) => step.text), ...plan.changes];
   return (
     <section class="card" aria-label="Plan">
       <h2>{plan.steps.length > 0 ? `Plan for ${plan.name}` : "Nothing would change"}</h2>
-      <ol class="plan">{plan.steps.map((step) => <li key={step.text}>{step.text}</li>)}</ol>
+      <ol class="plan">{steps.map((step) => <li key={step}>{step}</li>)}</ol>
+      {plan.risks.map((risk) => <p key={risk} class="problem" role="alert">Warning: {risk}.</p>)}
       {plan.remarks.map((remark) => <p key={remark} class="hint">{remark}</p>)}
     </section>
   );
@@ -59,9 +61,11 @@ export function DeployScreen() {
         <Field name="file" label="Compose file" mistake={mistake} hint={<>For builds, and files beside it, use <code>dockherd up</code>.</>}
           input={(props) => <textarea {...props} rows={18} value={file} readOnly={doing !== ""} onInput={typed(setFile)} />} />
         {plan && <PlanCard plan={plan} />}
-        {error && !mistake && <p class="problem" role="alert">{error.message}</p>}
+        {error && !mistake && <p class="problem" role="alert">{error.message.split("\n").map((line, index) => <span key={index}>{line}<br /></span>)}</p>}
         <div class="actions">
-          <button type="submit" class="button primary" disabled={doing !== "" || plan?.steps.length === 0}>{plan ? "Deploy" : "Show the plan"}</button>
+          <button type="submit" class="button primary" disabled={doing !== "" || plan?.steps.length === 0}>
+            {!plan ? "Show the plan" : plan.risks.length > 0 ? "Deploy anyway" : "Deploy"}
+          </button>
           <p role="status">{doing && `Now: ${doing}…`}</p>
         </div>
       </form>

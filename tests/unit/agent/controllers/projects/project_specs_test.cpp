@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "agent/controllers/projects/pasted_project.hpp"
+#include "agent/controllers/projects/release_plan.hpp"
 #include "agent/controllers/projects/spec_changes.hpp"
 #include "engine_api/herd/network_id.hpp"
 #include "model/service_extensions.hpp"
@@ -195,13 +196,17 @@ TEST_F(ProjectSpecsTest, changes_are_named_without_the_values_of_variables) {
 TEST_F(ProjectSpecsTest, a_pasted_file_is_planned_and_must_not_need_other_files) {
   const auto plan_of = [this](const std::string& file) -> Result<json> {
     const auto project = read_pasted_project({{"name", "shop"}, {"file", file}}, {}, facts);
-    return project ? plan_pasted_project(*project, facts, {}) : project.error();
+    const auto release = project ? release_of_pasted_project(*project, facts) : project.error();
+    if (!release) return release.error();
+    model::ReleasePlan plan;
+    plan.changes = plan_release(contents_for_request(release->request, {}, 1, plan.warnings), {});
+    return describe_pasted_release(*release, plan);
   };
   std::vector<std::string> steps;
   for (const json& step : json(plan_of("services: {web: {image: shop}}").value()["steps"]))
     steps.push_back(step["text"]);
-  EXPECT_THAT(steps, ElementsAre("pull shop", "create the network shop_default", "create web",
-                                 "store this file, for the next edit"));
+  EXPECT_THAT(steps, ElementsAre("pull shop", "create the network shop_default",
+                                 "create config shop_compose-file; create web"));
   for (const char* service :
        {"{build: .}", "{image: a, volumes: ['./a:/a']}", "{image: a, env_file: /etc/passwd}",
         "{image: a, env_file: web-ui.yaml}"})

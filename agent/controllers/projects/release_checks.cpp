@@ -1,0 +1,108 @@
+#include "agent/controllers/projects/release_checks.hpp"
+
+#include <fmt/format.h>
+
+#include "agent/controllers/routes/route_files.hpp"
+#include "agent/controllers/services/secret.hpp"
+#include "agent/controllers/services/task_needs.hpp"
+#include "agent/ingress/served_container.hpp"
+#include "base/contains.hpp"
+#include "base/project_labels.hpp"
+#include "base/route_labels.hpp"
+#include "base/split.hpp"
+#include "base/text.hpp"
+#include "model/service_extensions.hpp"
+#include "trust/base64.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+/// The labels of routes may be the service's or its containers'.
+std::string route_label_of(const json& spec, std::string_view label) {
+  const std::string own = text_at(spec, {"TaskTemplate", "ContainerSpec", "Labels", label});
+  return own.empty() ? text_at(spec, {"Labels", label}) : own;
+}
+
+/// What no other service may have: "the port 80/tcp".
+std::set<std::string> exclusive_parts_of(const model::ReleaseService& service) {
+  std::set<std::string> parts{"the name " + service.name()};
+  if (const std::string name = text_at(service.spec, {"Labels", model::container_name_extension});
+      !name.empty())
+    parts.insert("the container name " + name);
+  for (const json& port : member_at(service.spec, {"EndpointSpec", "Ports"})) {
+    if (is_ingress_port(port) && amount_at(port, {"PublishedPort"}) != 0)
+      parts.insert("the port " + port_name(port));
+  }
+  return parts;
+}
+
+std::string other_project_risk(const ReleaseContents& contents, const ObservedServices& services,
+                               const ReleaseSurroundings& surroundings) {
+  const std::string& previous = surroundings.previous_directory;
+  if (contents.removed.empty() || (previous.empty() ? contents.removed.size() < services.size()
+                                                    : previous == surroundings.directory))
+    return "";
+  return fmt::format(
+      "this removes {}{}. If it is another application, give it its own name with -p",
+      shortened(join({contents.removed.begin(), contents.removed.end()}), 200),
+      previous.empty() ? "" : ", and the project was last deployed from " + previous);
+}
+
+}  // namespace
+
+std::vector<std::string> routes_of_spec(const json& spec) {
+  return read_web_names(route_label_of(spec, web_label));
+}
+
+Result<void> check_release(const std::string& project, const ReleaseContents& contents) {
+  const auto lacks_label = [&project](const char* field, const std::string& name) {
+    return bad_field(field, fmt::format("{} must have the label {}={}", shortened(name, 80),
+                                        stack_label, project));
+  };
+  for (const auto& [key, file] : contents.files) {
+    if (model::extension_text(file.labels, stack_label) != project)
+      return lacks_label("files", key);
+  }
+  std::map<std::string, std::string> holders;
+  for (const model::ReleaseService& service : contents.services) {
+    const std::string key = model::service_key_of(service.spec);
+    if (text_at(service.spec, {"Labels", stack_label}) != project)
+      return lacks_label("services", service.name());
+    for (const std::string& part : exclusive_parts_of(service)) {
+      if (const auto [other, is_new] = holders.emplace(part, key); !is_new)
+        return bad_field("services",
+                         fmt::format("{} and {} both have {}", other->second, key, part));
+    }
+    const auto secret = contents.files.find(
+        secrets_prefix + std::string(trimmed(route_label_of(service.spec, auth_label))));
+    if (secret == contents.files.end()) continue;
+    if (const auto logins = read_logins(trust::from_base64(secret->second.data).value_or(""));
+        !logins)
+      return bad_field("files", fmt::format("{}: the secret {} {}", key, secret->second.name,
+                                            logins.error().message));
+  }
+  return {};
+}
+
+std::vector<std::string> risks_of(const ReleaseContents& contents, const ObservedServices& services,
+                                  const ReleaseSurroundings& surroundings) {
+  std::vector<std::string> risks{other_project_risk(contents, services, surroundings)};
+  for (const model::ReleaseService& service : contents.services) {
+    const json before =
+        services.contains(service.name()) ? services.at(service.name()).record->spec : json();
+    risks.push_back(model::shared_volume_risk(before, service.spec));
+    const std::vector<std::string> known = routes_of_spec(before);
+    for (const std::string& route : routes_of_spec(service.spec)) {
+      const auto other = surroundings.routes.find(route);
+      if (other != surroundings.routes.end() && !contains(known, route))
+        risks.push_back(fmt::format("{} will get a share of the requests for {}, which {} serves",
+                                    model::service_key_of(service.spec),
+                                    route.substr(0, route.size() - 1), other->second));
+    }
+  }
+  std::erase(risks, "");
+  return risks;
+}
+
+}  // namespace dockherd::agent

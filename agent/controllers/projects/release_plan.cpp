@@ -1,0 +1,200 @@
+#include "agent/controllers/projects/release_plan.hpp"
+
+#include "agent/controllers/projects/service_status.hpp"
+#include "agent/controllers/projects/spec_changes.hpp"
+#include "base/project_labels.hpp"
+#include "base/split.hpp"
+#include "base/text.hpp"
+#include "model/service_extensions.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+/// Without the ids that the herd has filled in.
+model::ReleaseService as_requested(const ObservedService& observed) {
+  json spec = observed.record->spec;
+  json& task = spec["TaskTemplate"];
+  auto networks = observed.record->current().networks;
+  if (task.contains("Networks")) {
+    for (json& attachment : task["Networks"])
+      attachment["Target"] = networks[find_text(attachment, "Target")];
+  }
+  for (const std::string kind : {"Secret", "Config"}) {
+    if (!task["ContainerSpec"].contains(kind + "s")) continue;
+    for (json& reference : task["ContainerSpec"][kind + "s"]) reference.erase(kind + "ID");
+  }
+  return {std::move(spec), observed.registry_auth};
+}
+
+void add_after_dependencies(const std::string& name, ObservedServices& left,
+                            ReleaseContents& contents) {
+  const auto service = left.extract(name);
+  if (!service) return;
+  const std::string needs =
+      text_at(service.mapped().record->spec, {"Labels", model::depends_on_extension});
+  for (const std::string_view need : split_at(needs, ","))
+    add_after_dependencies(std::string(halves_of(need, ':').first), left, contents);
+  contents.services.push_back(as_requested(service.mapped()));
+}
+
+void choose_file_versions(ReleaseContents& contents, const ObservedProject& observed,
+                          std::int64_t now) {
+  for (const auto& [key, file] : contents.files) {
+    std::int64_t& version = contents.file_versions[key] = now;
+    if (const auto before = observed.files.find(key); before != observed.files.end())
+      version = before->second.file.data == file.data ? before->second.version
+                                                      : std::max(now, before->second.version + 1);
+  }
+}
+
+std::set<std::string> one_off_services_of(const ReleaseContents& contents) {
+  std::set<std::string> names;
+  for (const model::ReleaseService& service : contents.services)
+    names.merge(one_off_services_in(service.spec));
+  return names;
+}
+
+}  // namespace
+
+ReleaseContents snapshot_of(const ObservedProject& observed) {
+  ReleaseContents contents;
+  ObservedServices left = observed.services;
+  for (const auto& [name, service] : observed.services) {
+    add_after_dependencies(name, left, contents);
+    if (service.status.completed > 0 && service.status.completed == service.status.wanted)
+      contents.skipped.insert(name);
+  }
+  for (const auto& [key, each] : observed.files) {
+    contents.files[key] = each.file;
+    contents.file_versions[key] = each.version;
+  }
+  return contents;
+}
+
+ReleaseContents contents_for_request(const model::ReleaseRequest& request,
+                                     const ObservedProject& observed, std::int64_t now,
+                                     std::vector<std::string>& warnings) {
+  ReleaseContents contents;
+  contents.services = request.services;
+  for (const model::ReleaseFile& file : request.files) contents.files[file.key()] = file;
+  const std::string compose_files =
+      text_at(request.services.front().spec, {"Labels", compose_files_label});
+  for (const auto& [name, service] : observed.services) {
+    if (contents.find(name) != nullptr) {
+      if (service.status.state == model::ServiceState::failed) contents.retried.insert(name);
+      continue;
+    }
+    if (!request.keep.contains(service.status.key)) {
+      // With other files, as with one of several -f, the user may not mean to remove the rest.
+      if (request.remove_orphans ||
+          text_at(service.record->spec, {"Labels", compose_files_label}) == compose_files) {
+        contents.removed.insert(name);
+        continue;
+      }
+      warnings.push_back(service.status.key +
+                         " is from other files, and stays: --remove-orphans removes it");
+    }
+    contents.services.push_back(as_requested(service));
+    for (const auto& [key, version] : service.record->current().files) {
+      if (observed.files.contains(key)) contents.files.emplace(key, observed.files.at(key).file);
+    }
+  }
+  choose_file_versions(contents, observed, now);
+  return contents;
+}
+
+ReleaseContents contents_for_rollback(ReleaseContents earlier,
+                                      const std::set<std::string>& completed,
+                                      const ObservedProject& observed, std::int64_t now) {
+  earlier.skipped = completed;
+  ReleaseContents contents = fallback_from(snapshot_of(observed), std::move(earlier));
+  choose_file_versions(contents, observed, now);
+  for (model::ReleaseService& service : contents.services) {
+    const auto present = observed.services.find(service.name());
+    if (present == observed.services.end()) continue;
+    if (present->second.status.state == model::ServiceState::failed)
+      contents.retried.insert(service.name());
+    // The old credentials may have been revoked.
+    if (!present->second.registry_auth.empty() &&
+        present->second.record->registry ==
+            registry_of(text_at(service.spec, {"TaskTemplate", "ContainerSpec", "Image"})))
+      service.registry_auth = present->second.registry_auth;
+  }
+  return contents;
+}
+
+ReleaseContents fallback_from(const ReleaseContents& failed, ReleaseContents earlier) {
+  earlier.retried.clear();
+  earlier.removed.clear();
+  earlier.watches_all = false;
+  earlier.skipped.merge(one_off_services_of(earlier));
+  const std::set<std::string> one_offs = one_off_services_of(failed);
+  for (const model::ReleaseService& service : failed.services) {
+    if (earlier.find(service.name()) != nullptr) continue;
+    earlier.removed.insert(service.name());
+    if (one_offs.contains(service.name())) earlier.skipped.insert(service.name());
+  }
+  return earlier;
+}
+
+void keep_manual_scaling(ReleaseContents& target, const ReleaseContents& deployed,
+                         const ObservedServices& services) {
+  for (model::ReleaseService& service : target.services) {
+    const model::ReleaseService* const before = deployed.find(service.name());
+    if (before == nullptr || !services.contains(service.name())) continue;
+    const json& now = services.at(service.name()).record->spec;
+    const json& mode = member_at(now, {"Mode"});
+    if (mode == member_at(before->spec, {"Mode"}) || !mode.contains("Replicated") ||
+        !service.spec["Mode"].contains("Replicated"))
+      continue;
+    service.spec["Mode"] = mode;
+    service.spec["Labels"].erase(model::stopped_replicas_label);
+    if (const json& count = member_at(now, {"Labels", model::stopped_replicas_label});
+        !count.is_null())
+      service.spec["Labels"][model::stopped_replicas_label] = count;
+  }
+}
+
+std::set<std::string> changes_of_service(const ReleaseContents& contents, const json& spec,
+                                         const Service& service) {
+  std::set<std::string> changes = changes_between(service.spec, spec);
+  if (contents.retried.contains(service.name)) changes.insert("it had failed");
+  for (const auto& [key, version] : service.current().files) {
+    const auto wanted = contents.file_versions.find(key);
+    if (wanted != contents.file_versions.end() && wanted->second != version)
+      changes.emplace(halves_of(key, '/').second);
+  }
+  return changes;
+}
+
+std::vector<model::ReleaseChange> plan_release(const ReleaseContents& contents,
+                                               const ObservedProject& observed) {
+  std::vector<model::ReleaseChange> plan;
+  for (const auto& [key, file] : contents.files) {
+    const auto before = observed.files.find(key);
+    if (before == observed.files.end() || before->second.file != file)
+      plan.push_back(
+          {file.kind + " " + file.name, before == observed.files.end() ? "created" : "updated"});
+  }
+  for (const auto& [name, service] : observed.services) {
+    if (contents.find(name) == nullptr) plan.push_back({service.status.key, "removed"});
+  }
+  for (const model::ReleaseService& service : contents.services) {
+    const std::string key = model::service_key_of(service.spec);
+    const auto before = observed.services.find(service.name());
+    if (before == observed.services.end()) {
+      plan.push_back({key, "created"});
+    } else if (const auto changes =
+                   changes_of_service(contents, service.spec, *before->second.record);
+               !changes.empty()) {
+      plan.push_back({key, "updated",
+                      contents.skipped.contains(service.name())
+                          ? "without running it again"
+                          : shortened(join({changes.begin(), changes.end()}), 300)});
+    }
+  }
+  return plan;
+}
+
+}  // namespace dockherd::agent
