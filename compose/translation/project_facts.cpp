@@ -1,7 +1,9 @@
 #include "compose/translation/project_facts.hpp"
 
+#include "base/project_labels.hpp"
 #include "compose/translation/service_draft.hpp"
 #include "model/default_limits.hpp"
+#include "model/service_extensions.hpp"
 
 namespace dockherd::compose {
 
@@ -25,6 +27,8 @@ std::set<std::string> keep_facts_of(const json& spec, ProjectFacts& facts) {
   const json limits = json_or_null(text_at(spec, {"Labels", default_limits_label}));
   if (limits.is_object() && limits.size() == facts.default_limits.size())
     facts.default_limits = limits;
+  facts.container_names[text_at(spec, {"Labels", compose_service_label})] =
+      text_at(spec, {"Labels", model::container_name_extension});
   std::set<std::string> volumes;
   for (const json& mount : member_at(spec, {"TaskTemplate", "ContainerSpec", "Mounts"})) {
     std::string name = find_text(mount, "Source");

@@ -32,8 +32,9 @@ struct ProjectFacts {
   json default_limits;  ///< NanoCPUs and MemoryBytes for containers without any of their own.
   bool links_networks = true, serves_ports = true;
 
-  std::string directory;   ///< Of the Compose file.
-  std::string file_names;  ///< See compose_files_label.
+  std::map<std::string, std::string> container_names;  ///< Those that its services have now.
+  std::string directory;                               ///< Of the Compose file.
+  std::string file_names;                              ///< See compose_files_label.
   /// By the sources of local mounts; empty where there is no such file.
   std::map<std::string, model::BundledFiles> local_files;
   std::map<std::string, std::string> contents;  ///< By "secrets.KEY" and "configs.KEY".

@@ -28,6 +28,16 @@ void drop_nulls(json& value) {
   if (value.empty()) value = json();
 }
 
+/// The name that it would have in a cluster. It stays when another admin deploys the project.
+std::string default_container_name(const ServiceDraft& draft) {
+  const std::string name = draft.key + "-1." + draft.names.project();
+  const auto present = draft.facts.container_names.find(draft.key);
+  if (present != draft.facts.container_names.end() &&
+      (present->second + ".").starts_with(name + "."))
+    return present->second;
+  return draft.facts.user.empty() ? name : name + "." + draft.facts.user;
+}
+
 void draft_names(ServiceDraft& draft) {
   const json& service = draft.service();
   draft.spec["Name"] = draft.names.of(draft.key);
@@ -38,11 +48,8 @@ void draft_names(ServiceDraft& draft) {
   labels[project_folder_label] = draft.facts.directory.substr(draft.facts.directory.rfind('/') + 1);
   if (!draft.facts.default_limits.empty())
     labels[default_limits_label] = dump_json(draft.facts.default_limits);
-  // Otherwise it answers to the name that it would have in a cluster.
-  const std::string name = service.contains("container_name")
-                               ? find_text(service, "container_name")
-                               : draft.key + "-1." + draft.names.project() +
-                                     (draft.facts.user.empty() ? "" : "." + draft.facts.user);
+  const std::string name = service.contains("container_name") ? find_text(service, "container_name")
+                                                              : default_container_name(draft);
   if (service.contains("container_name") || (is_plain_name(name) && !draft.is_global()))
     labels[model::container_name_extension] = name;
 }
