@@ -4,6 +4,7 @@
 #include "cli/herd/api_calls.hpp"
 #include "cli/output/json_access.hpp"
 #include "compose/translation/project_names.hpp"
+#include "model/release.hpp"
 
 namespace dockherd::cli {
 
@@ -12,10 +13,7 @@ std::string ProjectService::name() const {
 }
 
 std::string ProjectService::key() const {
-  const json& labels = member_at(service, {"Spec", "Labels"});
-  if (labels.contains(compose_service_label)) return find_text(labels, compose_service_label);
-  const std::string prefix = find_text(labels, stack_label) + "_";
-  return name().substr(name().starts_with(prefix) ? prefix.size() : 0);
+  return model::service_key_of(member_at(service, {"Spec"}));
 }
 
 std::string project_selector(const std::string& full_name) {
@@ -42,6 +40,14 @@ Result<ProjectServices> read_project(HerdClient& herd, const std::string& full_n
   auto projects = read_projects(herd, full_name);
   if (!projects) return projects.error();
   return std::move((*projects)[full_name]);
+}
+
+Result<ProjectServices> read_project_specs(HerdClient& herd, const std::string& full_name) {
+  auto listed = call_api(herd, "GET", "/services?" + with_labels({project_selector(full_name)}));
+  if (!listed) return listed.error();
+  ProjectServices services;
+  for (json& service : *listed) services.emplace_back().service = std::move(service);
+  return services;
 }
 
 Result<HostNames> read_host_names(HerdClient& herd) {
@@ -88,6 +94,7 @@ json project_as_cluster(const std::string& name, const ProjectServices& services
                      : state == "complete" || state == "failed" ? "exited"
                                                                 : state},
            {"id", id},
+           {"completed", state == "complete" && progress.complete > 0},
            {"container", each.name() + "." + (slot.empty() ? text_member(task, "NodeID") : slot) +
                              "." + text_member(task, "ID")}});
     }

@@ -29,6 +29,8 @@ std::string project_selector(const std::string& full_name);
 Result<std::map<std::string, ProjectServices>> read_projects(HerdClient& herd,
                                                              const std::string& full_name = "");
 Result<ProjectServices> read_project(HerdClient& herd, const std::string& full_name);
+/// The same without tasks, and so without progress.
+Result<ProjectServices> read_project_specs(HerdClient& herd, const std::string& full_name);
 Result<HostNames> read_host_names(HerdClient& herd);
 
 /// The full name of the caller's project of that name.

@@ -29,14 +29,13 @@ bool note_trouble(const json& service, const std::vector<json>& tasks, ServicePr
     const bool is_over = find_text(*task, "DesiredState") == "shutdown";
     progress.restarts += amount_at(*task, {"Status", "Restarts"});
     std::string error = text_at(*task, {"Status", "Err"});
-    if (state == "complete" && find_text(*task, "DesiredState") == "running")
+    if (state == "complete" && find_text(*task, "DesiredState") == "running" &&
+        amount_at(*task, {"Status", "Restarts"}) > 0)
       error = "it has ended, and is restarted: a program that is to end needs restart: \"no\"";
     if (error.empty() || is_final) continue;
     is_final = is_over && state == "failed";
     progress.waits_for_other = state == "ready" && error.starts_with("it waits for");
     progress.trouble = std::move(error);
-    progress.troubled_container =
-        state == "failed" ? text_at(*task, {"Status", "ContainerStatus", "ContainerID"}) : "";
   }
   return is_final;
 }

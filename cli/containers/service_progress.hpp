@@ -17,7 +17,6 @@ struct ServiceProgress {
   bool is_rolled_back = false;  ///< Its last update has failed, and the rest is about the rollback.
   bool waits_for_other = false;  ///< For a service that it depends on.
   std::string trouble;           ///< Why a task does not run; empty when nothing is wrong.
-  std::string troubled_container;
 
   /// "2 of 3 run: task: non-zero exit (1)".
   std::string text() const;

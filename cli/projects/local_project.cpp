@@ -12,6 +12,7 @@
 #include "base/text.hpp"
 #include "base/text_file.hpp"
 #include "cli/herd/api_calls.hpp"
+#include "cli/herd/programs.hpp"
 #include "compose/project_checks.hpp"
 #include "compose/project_defaults.hpp"
 #include "compose/translation/local_mounts.hpp"
@@ -164,6 +165,12 @@ Result<void> read_local_facts(const compose::ProjectFiles& files, json& model,
   for (json& service : model["services"])
     if (auto done = read_seccomp_profiles(files.directory, service); !done) return done;
   return {};
+}
+
+std::string git_commit_of(const std::string& directory) {
+  const auto output = ask_program(
+      {"git", "-C", directory, "describe", "--always", "--dirty", "--abbrev=12", "--exclude=*"});
+  return output && output->code == 0 ? std::string(halves_of(output->out, '\n').first) : "";
 }
 
 }  // namespace dockherd::cli

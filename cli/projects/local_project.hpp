@@ -15,4 +15,7 @@ Result<compose::Project> load_local_project(const compose::ProjectFiles& files);
 Result<void> read_local_facts(const compose::ProjectFiles& files, json& model,
                               compose::ProjectFacts& facts);
 
+/// The commit that is checked out there, with "-dirty" if files differ from it. Empty without git.
+std::string git_commit_of(const std::string& directory);
+
 }  // namespace dockherd::cli

@@ -9,6 +9,7 @@
 #include "cli/output/complaint.hpp"
 #include "cli/output/terminal.hpp"
 #include "cli/projects/docker_settings.hpp"
+#include "model/release.hpp"
 #include "model/service_extensions.hpp"
 
 namespace dockherd::cli {
@@ -19,8 +20,6 @@ constexpr int most_update_tries = 5;
 constexpr std::chrono::milliseconds removal_look{200};
 /// Beside the time that its containers may take to stop.
 constexpr std::chrono::seconds removal_takes_at_most{30};
-/// On a service that is stopped: how many replicas it had.
-constexpr const char* stopped_replicas_label = "dockherd.project.stopped-replicas";
 
 Result<void> send_spec(HerdClient& herd, const std::string& target, const json& spec) {
   const auto answer =
@@ -109,7 +108,7 @@ std::size_t remove_all_of(HerdClient& herd, const std::string& kind, const std::
   for (const json& thing : !listed            ? json()
                            : kind == "volume" ? member_at(*listed, {"Volumes"})
                                               : *listed) {
-    if (!with_volumes && member_at(thing, {"Spec", "Labels"}).contains(seeded_volume_label))
+    if (!with_volumes && member_at(thing, {"Spec", "Labels"}).contains(model::seeded_volume_label))
       continue;
     ++count;
     remove_named(herd, kind, find_text(thing.contains("Spec") ? thing["Spec"] : thing, "Name"),
@@ -119,10 +118,6 @@ std::size_t remove_all_of(HerdClient& herd, const std::string& kind, const std::
 }
 
 }  // namespace
-
-Result<void> create_service(HerdClient& herd, const json& spec) {
-  return send_spec(herd, "/services/create", spec);
-}
 
 Result<void> update_service(HerdClient& herd, const std::string& name,
                             const std::function<void(json& spec)>& change) {
@@ -144,15 +139,16 @@ Result<void> update_service(HerdClient& herd, const std::string& name,
 Result<void> stop_project(HerdClient& herd, const std::string& full_name) {
   return change_each_service(herd, full_name, [](json& spec) {
     const json replicas = std::exchange(spec["Mode"]["Replicated"]["Replicas"], 0);
-    if (replicas != 0) spec["Labels"][stopped_replicas_label] = dump_json(replicas);
+    if (replicas != 0) spec["Labels"][model::stopped_replicas_label] = dump_json(replicas);
   });
 }
 
 Result<void> start_project(HerdClient& herd, const std::string& full_name) {
   return change_each_service(herd, full_name, [](json& spec) {
-    const std::int64_t replicas = digits_of(find_text(spec["Labels"], stopped_replicas_label));
+    const std::int64_t replicas =
+        digits_of(find_text(spec["Labels"], model::stopped_replicas_label));
     if (replicas > 0) spec["Mode"]["Replicated"]["Replicas"] = replicas;
-    spec["Labels"].erase(stopped_replicas_label);
+    spec["Labels"].erase(model::stopped_replicas_label);
   });
 }
 
@@ -174,6 +170,10 @@ Result<void> scale_project(HerdClient& herd, const std::string& full_name, const
 }
 
 Result<void> remove_project(HerdClient& herd, const std::string& full_name, bool with_volumes) {
+  // First, or a release in progress would create the services again.
+  if (const auto ended = call_api(herd, "DELETE", "/projects/" + full_name + "/releases");
+      !ended && !is_not_found(ended.error()))
+    return ended.error();
   const std::string filter = with_labels({project_selector(full_name)});
   const auto services = read_project(herd, full_name);
   if (!services) return services.error();

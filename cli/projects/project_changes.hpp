@@ -10,7 +10,6 @@ namespace dockherd::cli {
 /// `change` gets the present specification, and again when somebody else was quicker.
 Result<void> update_service(HerdClient& herd, const std::string& name,
                             const std::function<void(json& spec)>& change);
-Result<void> create_service(HerdClient& herd, const json& spec);
 
 /// Scales all services to no replicas, or back to what they had.
 Result<void> stop_project(HerdClient& herd, const std::string& full_name);
@@ -19,11 +18,8 @@ Result<void> start_project(HerdClient& herd, const std::string& full_name);
 Result<void> scale_project(HerdClient& herd, const std::string& full_name, const std::string& key,
                            std::int64_t replicas);
 
-/// On the config that says which local files a volume has got. It stays as long as that does.
-inline constexpr const char* seeded_volume_label = "dockherd.project.volume";
-
-/// Removes services, containers, networks, secrets and configs, and prints each. Fails with
-/// not_found when there is nothing.
+/// Removes releases, services, containers, networks, secrets and configs, and prints each. Fails
+/// with not_found when there is nothing.
 Result<void> remove_project(HerdClient& herd, const std::string& full_name, bool with_volumes);
 
 }  // namespace dockherd::cli

@@ -1,6 +1,7 @@
-// Makes the herd have what a Compose project says, or tells what that would change.
+// The client's part of `up`: reads, builds and uploads a project, and asks the herd for a release.
 #pragma once
 
+#include "cli/projects/project_calls.hpp"
 #include "cli/projects/project_files.hpp"
 #include "cli/projects/project_images.hpp"
 #include "cli/projects/volume_seed.hpp"
@@ -12,9 +13,10 @@ struct DeployOptions {
   ImageOptions images;  ///< Its is_dry_run counts for all steps.
   bool removes_orphans = false;
   bool overwrites = false;  ///< See SeedOrder.
+  bool is_strict = false, assumes_yes = false;
 };
 
-/// Borrows the client. Each step leaves the herd so that a repeat goes on from there.
+/// Borrows the client.
 class ProjectDeploy {
  public:
   ProjectDeploy(HerdClient& herd, compose::ProjectFiles files, compose::Project project,
@@ -24,29 +26,27 @@ class ProjectDeploy {
         project_(std::move(project)),
         options_(std::move(options)) {}
 
-  /// Refuses what it can before it changes anything. Prints each change.
-  Result<void> run();
-  /// When the services have settled: removes the builds and local files of earlier versions.
+  /// Prints each change. Returns the number of the release, or 0 if none is needed. `timeout`
+  /// limits the wait for an earlier release.
+  Result<std::int64_t> run(std::chrono::seconds timeout);
+  /// Removes the builds and local files that no release needs any more.
   void clean_up();
 
-  std::string full_name() const { return compose::names_of_project(project_.model, facts_).full(); }
-  /// The names of the services that it has created or updated.
-  const std::set<std::string>& changed() const { return changed_; }
+  ProjectName name() const { return {files_.name, names().full()}; }
   /// "web: port 8080/tcp on every host", for each published port; and the same for HTTP routes.
   std::vector<std::string> ports();
 
  private:
+  compose::ProjectNames names() const { return compose::names_of_project(project_.model, facts_); }
   Result<void> read_herd();
+  Result<void> translate();
   Result<void> check_herd();
+  Result<model::ReleasePlan> send(bool is_dry_run, std::chrono::seconds timeout = {});
+  Result<model::ReleasePlan> prepare();
+  Result<void> upload(const model::ReleasePlan& plan);
   Result<void> provide_networks();
-  Result<void> provide_files();
-  Result<void> provide_service(const json& spec);
   Result<std::vector<SeedOrder>> seeds_for(const json& spec);
   Result<void> seed(const SeedOrder& order);
-  Result<void> write_service(const json& spec, bool exists, bool is_forced);
-  Result<std::string> host_of_task(const std::string& service);
-  Result<void> remove_orphans();
-  const ProjectService* present(const std::string& name) const;
   void tell(const std::string& subject, const char* verb, const std::string& details = "");
 
   HerdClient& herd_;
@@ -55,10 +55,8 @@ class ProjectDeploy {
   DeployOptions options_;
   compose::ProjectFacts facts_;
   ProjectImages images_{herd_, project_.model, files_.variables, options_.images, facts_};
-  std::optional<StoredProjectFiles> stored_;
+  StoredProjectFiles stored_{herd_};
   compose::ProjectSpecs specs_;
-  ProjectServices present_;
-  std::set<std::string> changed_, updated_files_;
   std::vector<std::string> away_;         // Hosts that do not answer.
   std::set<std::string> unseen_volumes_;  // Those that it has had, and only these hosts may have.
   bool has_told_ = false;

@@ -6,6 +6,7 @@
 #include "cli/output/terminal.hpp"
 #include "cli/projects/docker_settings.hpp"
 #include "cli/projects/image_build.hpp"
+#include "cli/projects/project_calls.hpp"
 #include "compose/project_defaults.hpp"
 #include "docker_client/docker_requests.hpp"
 
@@ -66,7 +67,7 @@ Result<void> ProjectImages::build(const std::string& key) {
   }
   const bool builds = options_.builds && !options_.is_dry_run;
   if (options_.builds)
-    print(printable(key + (builds ? ": building " : ": would build ") + order.image) + "\n");
+    print_progress(key + (builds ? ": building " : ": would build ") + order.image);
   if (builds)
     if (auto done = build_image(herd_, order); !done) return done;
   auto image = inspect(order.image);
@@ -117,7 +118,7 @@ Result<void> ProjectImages::find_or_pull(const std::string& key) {
   auto image = inspect(name);
   if (!image && !is_not_found(image.error())) return image.error();
   if (is_renewed || (!image && policy != "never")) {
-    print(printable(key + (options_.is_dry_run ? ": would pull " : ": pulling ") + name) + "\n");
+    print_progress(key + (options_.is_dry_run ? ": would pull " : ": pulling ") + name);
     if (options_.is_dry_run) {
       if (!image) image = compose::ProjectImage{name};
     } else if (auto pulled = pull(name, find_text(service, "platform")); !pulled) {
@@ -143,21 +144,20 @@ Result<void> ProjectImages::provide() {
   return {};
 }
 
-void ProjectImages::untag_old_builds(const ProjectServices& present) {
-  std::set<std::string> needed;
-  for (const ProjectService& each : present) {
-    for (const char* spec : {"Spec", "PreviousSpec"})
-      needed.insert(text_at(each.service, {spec, "TaskTemplate", "ContainerSpec", "Image"}));
-  }
-  for (const std::string& key : begun_) {
+void ProjectImages::untag_old_builds(const std::set<std::string>& needed) {
+  for (const auto& [key, service] : model_["services"].items()) {
     // Under a name of the file's choice, another project may have builds, too.
-    if (model_["services"][key].contains("image")) continue;
+    if (service.contains("image")) continue;
     const std::string prefix =
         repository_of(name_to_build(key)) + ":" + std::string(build_tag_prefix);
     const json filters{{"reference", json::array({prefix + "*"})}};
     const auto images =
         call_api(herd_, "GET", "/images/json?filters=" + url_encode(dump_json(filters)));
     for (const json& image : images ? *images : json()) {
+      // Another `up` may have built it, and be waiting for its turn.
+      const std::chrono::seconds created(amount_at(image, {"Created"}));
+      if (std::chrono::system_clock::now().time_since_epoch() - created < std::chrono::hours(1))
+        continue;
       for (const std::string& name : strings_in(member_at(image, {"RepoTags"})))
         if (name.starts_with(prefix) && !needed.contains(name))
           call_api(herd_, "DELETE", "/images/" + name);

@@ -24,8 +24,8 @@ class ProjectImages {
   /// Fills in the facts' images. A dry run says what it would build and pull. It takes a build to
   /// give what the last one gave.
   Result<void> provide();
-  /// Takes the tags off earlier builds that neither a service nor its rollback needs.
-  void untag_old_builds(const ProjectServices& present);
+  /// Takes the tags off earlier builds that are not `needed`.
+  void untag_old_builds(const std::set<std::string>& needed);
 
  private:
   bool is_built(const json& service) const;

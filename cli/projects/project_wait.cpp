@@ -2,148 +2,155 @@
 
 #include <fmt/format.h>
 
-#include "base/json_path.hpp"
 #include "base/split.hpp"
-#include "cli/herd/api_calls.hpp"
 #include "cli/output/command.hpp"
 #include "cli/output/complaint.hpp"
-#include "cli/output/terminal.hpp"
-#include "docker_client/output_frames.hpp"
 
 namespace dockherd::cli {
 
 namespace {
 
-using Moment = std::chrono::steady_clock::time_point;
-using ServiceState = ServiceProgress::State;
+using model::ReleaseState;
+using model::ServiceState;
 
-constexpr std::chrono::milliseconds project_look{200};
-/// A container that has run for so long has not crashed at its start.
-constexpr std::chrono::seconds settled_after{2};
-/// A program may fail a few times until its database answers.
-constexpr std::chrono::seconds given_up_after{30};
-constexpr std::chrono::seconds longest_silence{30};
-
-/// Its last lines, each indented; empty when there are none.
-std::string last_output_of(HerdClient& herd, const std::string& container) {
-  const auto reply = herd.call({"GET",
-                                "/containers/" + container + "/logs?stdout=1&stderr=1&tail=10",
-                                "",
-                                {},
-                                true,
-                                question_limit});
-  if (!reply || reply->status != 200) return "";
-  std::string text, lines;
-  docker_client::OutputFrames frames;
-  std::string_view rest = reply->body;
-  while (const auto piece = frames.next(rest)) text += piece->bytes;
-  for (const std::string_view line : split_at(text.empty() ? reply->body : text, "\r\n"))
-    lines += "  | " + printable(line) + "\n";
-  return lines;
-}
+constexpr std::chrono::milliseconds project_poll_interval{100};
+constexpr std::chrono::seconds max_herd_silence{30}, max_record_delay{5};
 
 class ProjectWatch {
  public:
-  ProjectWatch(HerdClient& herd, const ProjectWait& wait) : herd_(herd), wait_(wait) {}
+  explicit ProjectWatch(const ProjectWait& wait) : wait_(wait) {}
 
-  /// Nothing while it goes on.
-  std::optional<int> look(const ProjectServices& services, Moment now) {
-    std::size_t failed = 0, busy = 0, waiting = 0, running = 0;
-    for (const ProjectService& service : services) {
-      const ServiceProgress progress = service.progress();
-      const ServiceState state = note(service, progress, now);
-      running += progress.running;
-      if (state == ServiceState::failed) ++failed;
-      if (state == ServiceState::under_way) ++(progress.waits_for_other ? waiting : busy);
+  /// Returns the exit code, or nothing while the wait goes on.
+  std::optional<int> update(model::ProjectStatus status, std::chrono::nanoseconds elapsed) {
+    std::erase_if(status.services, [this](const model::ServiceStatus& service) {
+      return !wait_.services.empty() && !wait_.services.contains(service.name);
+    });
+    if (wait_.release == 0) return judge_services(status.services, elapsed);
+    const auto release =
+        std::ranges::find(status.releases, wait_.release, &model::ReleaseStatus::number);
+    if (release == status.releases.end())
+      return std::nullopt;  // This host has not heard of it yet.
+    if (created_.value_or(release->created) != release->created)
+      return complain("the project was removed meanwhile", exit_code::failed);
+    created_ = release->created;
+    show_release(*release);
+    if (wait_.detaches && release->is_written && release->failures.empty()) return exit_code::done;
+    if (release->is_in_progress()) {
+      if (release->is_written || !release->failures.empty()) show_services(status.services);
+      return std::nullopt;
     }
-    // The host that answers may not have heard of a new service yet.
-    for (const std::string& name : wait_.changed) busy += seen_.contains(name) ? 0u : 1u;
-    if (busy > 0 || (waiting > 0 && failed == 0)) return std::nullopt;
-    if (failed == 0) {
-      print(fmt::format("{}: {}, {} {}\n", wait_.name, running > 0 ? "ready" : "stopped", running,
-                        running == 1 ? "container runs" : "containers run"));
-      return exit_code::done;
-    }
-    for (const auto& [name, seen] : seen_)
-      if (seen.has_failed)
-        remark(seen.key + " has failed: " + (seen.trouble.empty() ? seen.line : seen.trouble));
-    return complain(wait_.name + " is not as its file says: see \"dockherd ls " + wait_.name + "\"",
-                    exit_code::failed);
+    const ReleaseState expected =
+        wait_.expects_rollback ? ReleaseState::rolled_back : ReleaseState::succeeded;
+    if (release->state != expected)
+      return complain(outcome_of(*release, status.current), exit_code::failed);
+    if (release + 1 == status.releases.end()) return judge_services(status.services, elapsed);
+    print_progress(fmt::format("release {} has begun since", status.releases.back().number));
+    return exit_code::done;
   }
 
  private:
-  struct Seen {
-    std::string key, line, trouble;
-    std::set<std::string> told;
-    std::optional<Moment> settled_since, troubled_since;
-    std::size_t restarts = 0;
-    bool has_failed = false, has_shown_output = false;
-  };
-
-  ServiceState note(const ProjectService& service, const ServiceProgress& progress, Moment now) {
-    const auto [entry, is_first] = seen_.try_emplace(service.name());
-    Seen& seen = entry->second;
-    seen.key = service.key();
-    const bool is_changed = wait_.changed.contains(service.name());
-    const bool is_settled = progress.state == ServiceState::settled;
-    if (is_first && is_settled && !is_changed && progress.restarts == 0)
-      seen.settled_since = now - settled_after;
-    seen.line = progress.text();
-    if (progress.state == ServiceState::under_way &&
-        text_at(service.service, {"UpdateStatus", "State"}) == "updating")
-      seen.line = "updating, " + seen.line;
-    if (!progress.trouble.empty() && !progress.waits_for_other) {
-      seen.trouble = progress.trouble;
-      seen.troubled_since = seen.troubled_since.value_or(now);
-    }
-    // The failed task may have come and gone between two looks.
-    if (seen.trouble.empty() && is_settled && progress.is_rolled_back)
-      seen.trouble = text_at(service.service, {"UpdateStatus", "Message"});
-    if (std::exchange(seen.restarts, progress.restarts) != progress.restarts || !is_settled)
-      seen.settled_since.reset();
-    if (is_settled) seen.settled_since = seen.settled_since.value_or(now);
-    const bool is_stable =
-        is_settled && (progress.running == 0 ||
-                       (service.service.contains("UpdateStatus") && progress.restarts == 0) ||
-                       now - *seen.settled_since >= settled_after);
-    if (is_stable) seen.troubled_since.reset();
-    if ((is_changed || !is_stable || !seen.told.empty()) && seen.told.insert(seen.line).second)
-      print(printable(seen.key + ": " + seen.line) + "\n");
-    if (!progress.troubled_container.empty() && !seen.has_shown_output) {
-      const std::string output = last_output_of(herd_, progress.troubled_container);
-      seen.has_shown_output = !output.empty();
-      print(output);
-    }
-    const bool is_hopeless = !progress.trouble.empty() && !is_settled &&
-                             now - seen.troubled_since.value_or(now) >= given_up_after;
-    seen.has_failed = progress.state == ServiceState::failed || is_hopeless ||
-                      (is_settled && is_changed && progress.is_rolled_back);
-    return seen.has_failed ? ServiceState::failed
-           : is_stable     ? ServiceState::settled
-                           : ServiceState::under_way;
+  std::string outcome_of(const model::ReleaseStatus& release, std::int64_t current) const {
+    const std::string& name = wait_.project.shown;
+    if (release.state == ReleaseState::succeeded)
+      return fmt::format("release {} succeeded before it could be canceled", release.number);
+    if (release.state == ReleaseState::rolled_back)
+      return fmt::format(
+          "release {} has failed, and {} runs as before. Changes to its data are not rolled back",
+          release.number, name);
+    return fmt::format(
+        "release {} has failed, and its services were left as they are: {}", release.number,
+        current == 0
+            ? "see \"dockherd ls " + name + "\""
+            : fmt::format("\"dockherd rollback {}\" goes back to release {}", name, current));
   }
 
-  HerdClient& herd_;
+  void show_release(const model::ReleaseStatus& release) {
+    while (shown_failures_ < release.failures.size())
+      print_failure(release.failures[shown_failures_++]);
+    if (std::exchange(state_, release.state) != release.state)
+      print_progress(
+          fmt::format("release {}: {}", release.number, json(release.state).get<std::string>()));
+  }
+
+  void show_services(const std::vector<model::ServiceStatus>& services) {
+    for (const model::ServiceStatus& service : services) {
+      std::set<std::string>& shown = shown_lines_[service.name];
+      if ((service.state != ServiceState::ready || !shown.empty()) &&
+          shown.insert(service.text()).second)
+        print_progress(service.key + ": " + service.text());
+    }
+  }
+
+  /// Also covers the services that a release has not changed.
+  std::optional<int> judge_services(std::vector<model::ServiceStatus>& services,
+                                    std::chrono::nanoseconds elapsed) {
+    show_services(services);
+    std::map<ServiceState, std::size_t> count;
+    std::size_t running = 0, completed = 0;
+    for (model::ServiceStatus& service : services) {
+      timer_.apply(service, elapsed);
+      if (wait_.has_updated_them && service.was_rolled_back && service.state == ServiceState::ready)
+        service.state = ServiceState::failed;
+      ++count[service.state];
+      running += service.running;
+      completed += service.completed;
+    }
+    if (count[ServiceState::failed] == 0 && count[ServiceState::ready] < services.size())
+      return std::nullopt;
+    std::string subject = wait_.project.shown;
+    for (const model::ServiceStatus& service : services) {
+      if (!service.warning.empty()) remark("warning: " + service.key + ": " + service.warning);
+      if (service.state == ServiceState::failed)
+        print_failure({service.key + " has failed: " + service.message, service.output});
+    }
+    if (services.empty() || count[ServiceState::failed] > 0)
+      return complain(
+          fmt::format("{0} is not running as it should: see \"dockherd ls {0}\"", subject),
+          exit_code::failed);
+    if (wait_.services.size() == 1) subject += "/" + services.front().key;
+    print_progress(fmt::format("{}: {}, {} {}", subject,
+                               running > 0     ? "ready"
+                               : completed > 0 ? "completed"
+                                               : "stopped",
+                               running, running == 1 ? "container runs" : "containers run"));
+    return exit_code::done;
+  }
+
   const ProjectWait& wait_;
-  std::map<std::string, Seen> seen_;
+  model::FailureTimer timer_;
+  std::optional<std::int64_t> created_;  // Tells the release from a later one with its number.
+  std::optional<ReleaseState> state_;
+  std::size_t shown_failures_ = 0;
+  std::map<std::string, std::set<std::string>> shown_lines_;
 };
 
 }  // namespace
 
+void print_failure(const model::ReleaseFailure& failure) {
+  remark(failure.message);
+  for (const std::string_view line : split_at(failure.output, "\r\n"))
+    remark("  | " + std::string(line));
+}
+
 int wait_for_project(HerdClient& herd, const ProjectWait& wait) {
-  ProjectWatch watch(herd, wait);
-  const Moment began = std::chrono::steady_clock::now();
-  for (Moment answered = began;; herd.pause(project_look)) {
-    const auto services = read_project(herd, wait.full_name);
-    const Moment now = std::chrono::steady_clock::now();
-    if (services) answered = now;
-    if (!services &&
-        (services.error().docker_status / 100 == 4 || now - answered > longest_silence))
-      return complain(services.error());
-    if (const auto code = services ? watch.look(*services, now) : std::nullopt) return *code;
-    if (now - began > wait.longest)
+  ProjectWatch watch(wait);
+  const auto began = std::chrono::steady_clock::now();
+  for (auto answered = began;; herd.pause(project_poll_interval)) {
+    const auto status = read_project_status(herd, wait.project);
+    const auto now = std::chrono::steady_clock::now();
+    if (status) {
+      answered = now;
+      if (const auto code = watch.update(*status, now - began)) return *code;
+    } else if (const int http = status.error().docker_status;
+               http == 401 || http == 403 ||
+               now - answered > (http == 404 ? max_record_delay : max_herd_silence)) {
+      if (wait.release != 0 && http != 404)
+        remark("the herd continues with the release: see \"dockherd releases\"");
+      return complain(status.error());
+    }
+    if (now - began > wait.timeout)
       return complain(
-          "the time is over, and the herd goes on: see \"dockherd ls " + wait.name + "\"",
+          "timed out, but the herd continues: see \"dockherd ls " + wait.project.shown + "\"",
           exit_code::time_is_over);
   }
 }

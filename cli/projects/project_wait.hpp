@@ -1,19 +1,24 @@
-// Tells how the services of a project get on, until all have settled or one has failed.
+// Shows the progress of a project until it is ready or has failed.
 #pragma once
 
-#include <set>
-
-#include "cli/containers/project_view.hpp"
+#include "cli/projects/project_calls.hpp"
 
 namespace dockherd::cli {
 
 struct ProjectWait {
-  std::string name, full_name;
-  std::set<std::string> changed;  ///< The services that have just been created or updated.
-  std::chrono::seconds longest{600};
+  ProjectName project;
+  std::chrono::seconds timeout{600};
+  std::int64_t release = 0;             ///< The release to wait for, if any.
+  bool expects_rollback = false;        ///< The user has canceled that release.
+  bool detaches = false;                ///< Wait only until the release's services exist.
+  std::set<std::string> services = {};  ///< Wait only for the services of these names.
+  bool has_updated_them = false;        ///< Then it is a failure if one is rolled back.
 };
 
 /// Returns the exit code.
 int wait_for_project(HerdClient& herd, const ProjectWait& wait);
+
+/// On standard error, with its output indented.
+void print_failure(const model::ReleaseFailure& failure);
 
 }  // namespace dockherd::cli

@@ -17,6 +17,7 @@
 #include "cli/work/work_commands.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/swarm_port.hpp"
+#include "model/release.hpp"
 #include "trust/atomic_file.hpp"
 #include "trust/sealed_data.hpp"
 
@@ -154,7 +155,7 @@ class RestoreCommand final : public HerdCommand {
       for (json& item : *items) {
         const std::string key = text_member(item, "key");
         // It says which local files the volume has, so `up` would not fill a new one.
-        const std::string seeded = text_at(item, {"body", "labels", seeded_volume_label});
+        const std::string seeded = text_at(item, {"body", "labels", model::seeded_volume_label});
         if (kind_of_item(key) != kind || (!seeded.empty() && !volumes_.contains(seeded))) continue;
         const auto done = restore(herd, std::move(item));
         if (done) print_warnings(*done);

@@ -66,9 +66,8 @@ int ClusterWait::tell(HerdClient& herd, const json& answer) const {
     return exit_code::done;
   }
   if (member(cluster_in(answer), "project") == true)
-    return wait_for_project(
-        herd,
-        {name, text_member(cluster_in(answer), "full_name"), {}, std::chrono::seconds(seconds)});
+    return wait_for_project(herd, {{name, text_member(cluster_in(answer), "full_name")},
+                                   std::chrono::seconds(seconds)});
   const auto began = steady_clock::now();
   auto told = began;
   return follow(herd, {{"action", "list-clusters"}, {"name", name}},

@@ -28,10 +28,12 @@ json project_row(const json& cluster, const char* kind) {
   const json &nodes = list_member(cluster, "nodes"), &missing = list_member(cluster, "missing");
   const auto running = std::ranges::count_if(
       nodes, [](const json& node) { return member(node, "state") == "running"; });
+  const auto wanted = std::ranges::count_if(
+      nodes, [](const json& node) { return member(node, "completed") != true; });
   return {{"Name", member(cluster, "name")},
           {"Kind", kind},
           {"State", member(cluster, "state")},
-          {"Running", std::to_string(running) + "/" + std::to_string(nodes.size())},
+          {"Running", std::to_string(running) + "/" + std::to_string(wanted)},
           {"Remark", missing.empty() ? json("") : missing.front()}};
 }
 

@@ -35,6 +35,9 @@ class UpCommand final : public HerdCommand {
                  "also remove services that other files of the project made");
     app.add_flag("--overwrite", deploy_.overwrites,
                  "copy all local files into their volumes, over what containers wrote");
+    app.add_flag("--strict", deploy_.is_strict,
+                 "refuse likely mistakes, such as another project's route");
+    app.add_flag("-y,--yes", deploy_.assumes_yes, "do not ask about likely mistakes");
     app.add_flag("--cluster", as_cluster_, "make a cluster of it, as of a file with x-dockherd");
     app.add_flag("-d,--detach", detaches_, "do not wait for the services");
     wait_.declare(app);
@@ -72,7 +75,7 @@ class UpCommand final : public HerdCommand {
       return file.name +
              " is a cluster, until \"dockherd down\" has removed it with all but its named volumes";
     if (known.error().docker_status == 0) return "";
-    const auto services = read_project(herd, file.name);
+    const auto services = read_project_specs(herd, file.name);
     const int status = services ? 0 : services.error().docker_status;
     return status == 501 || status == 503 ? "the agent is too old for anything but a cluster" : "";
   }
@@ -112,14 +115,16 @@ class UpCommand final : public HerdCommand {
                           : "all its services have profiles: choose one with --profile",
                       exit_code::usage);
     ProjectDeploy deploy(herd, files, std::move(project), deploy_);
-    if (auto done = deploy.run(); !done) return complain(done.error());
+    const std::chrono::seconds timeout(wait_.seconds);
+    const auto release = deploy.run(timeout);
+    if (!release) return complain(release.error());
     if (deploy_.images.is_dry_run) return exit_code::done;
-    int code = exit_code::done;
-    if (wait_.waits || !detaches_)
-      code = wait_for_project(herd, {files.name, deploy.full_name(), deploy.changed(),
-                                     std::chrono::seconds(wait_.seconds)});
+    ProjectWait wait{deploy.name(), timeout, *release};
+    wait.detaches = detaches_ && !wait_.waits;
+    const int code =
+        wait.detaches && *release == 0 ? exit_code::done : wait_for_project(herd, wait);
     if (code != exit_code::done) return code;
-    deploy.clean_up();
+    if (*release != 0) deploy.clean_up();
     for (const std::string& line : deploy.ports()) print(printable(line) + "\n");
     return code;
   }

@@ -1,0 +1,29 @@
+// The calls below /projects, with their answers as types.
+#pragma once
+
+#include "cli/herd/herd_client.hpp"
+#include "model/project_status.hpp"
+
+namespace dockherd::cli {
+
+struct ProjectName {
+  std::string shown;  ///< As the user types it.
+  std::string full;   ///< An operator's has their name at the end.
+};
+
+Result<model::ProjectStatus> read_project_status(HerdClient& herd, const ProjectName& project);
+
+/// `action` is "releases" or "rollback". While another release is in progress, this waits for up to
+/// `timeout`.
+Result<model::ReleasePlan> request_release(HerdClient& herd, const ProjectName& project,
+                                           const char* action, const json& body,
+                                           std::chrono::seconds timeout);
+
+/// Prints a line of progress at once, also into a pipe.
+void print_progress(const std::string& line);
+/// Prints the plan's changes and warnings.
+void print_plan(const model::ReleasePlan& plan, bool is_dry_run);
+/// Prints them as warnings. If it `asks` and there is a terminal, it fails unless the user agrees.
+Result<void> confirm_risks(const std::vector<std::string>& risks, bool asks);
+
+}  // namespace dockherd::cli
