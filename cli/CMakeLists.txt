@@ -3,9 +3,9 @@ dockherd_folder(cli/herd WITH cli/output LINKS dockherd_cli_output PkgConfig::CU
 dockherd_folder(cli/containers WITH cli/output LINKS dockherd_cli_herd dockherd_agent_ingress dockherd_compose_translation)
 dockherd_folder(cli/streams WITH cli/output LINKS dockherd_cli_containers)
 dockherd_folder(cli/health WITH cli/output LINKS dockherd_cli_containers dockherd_agent)
-dockherd_folder(cli/commands LINKS dockherd_cli_streams dockherd_cli_health)
 dockherd_folder(cli/projects LINKS dockherd_cli_streams)
 dockherd_folder(cli/work WITH cli/projects LINKS dockherd_cli_projects dockherd_cli_health)
+dockherd_folder(cli/commands LINKS dockherd_cli_projects dockherd_cli_health)
 dockherd_folder(cli/hosts LINKS dockherd_cli_health)
 dockherd_folder(cli WITH cli/commands LINKS dockherd_cli_commands dockherd_cli_hosts dockherd_cli_work EXCLUDE main.cpp)
 

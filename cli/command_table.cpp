@@ -5,6 +5,7 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/hosts/host_command.hpp"
+#include "cli/projects/project_commands.hpp"
 #include "cli/work/work_commands.hpp"
 
 namespace dockherd::cli {
@@ -45,17 +46,21 @@ constexpr CommandEntry commands[] = {
      "dockherd wait --for healthy --timeout 60 -l app=web\n"
      "dockherd wait --for exited backup\n",
      &make_wait_command},
-    {"start", containers_group, "Starts containers.",
+    {"start", containers_group, "Starts containers, services or projects.",
+     "dockherd start shop/worker\n"
      "dockherd start web-1 web-2\n"
      "dockherd start --template web --state exited\n",
      &make_start_command},
-    {"stop", containers_group, "Stops containers.",
+    {"stop", containers_group, "Stops containers, services or projects.",
+     "dockherd stop shop/worker\n"
      "dockherd stop web-1\n"
      "dockherd stop -l app=web --time 30\n"
      "dockherd stop --host host3 -y\n",
      &make_stop_command},
-    {"restart", containers_group, "Stops containers and starts them again.",
-     "dockherd restart -l app=web\n", &make_restart_command},
+    {"restart", containers_group, "Restarts containers, or the replicas of a service one by one.",
+     "dockherd restart shop/web\n"
+     "dockherd restart -l app=web\n",
+     &make_restart_command},
     {"kill", containers_group, "Sends a signal to containers.",
      "dockherd kill web-1\n"
      "dockherd kill -s HUP -l app=proxy\n",
@@ -95,6 +100,16 @@ constexpr CommandEntry commands[] = {
      "dockherd ls\n"
      "dockherd ls shop\n",
      &make_ls_command},
+    {"releases", project_group, "Lists the releases of a project.",
+     "dockherd releases shop\n"
+     "dockherd releases shop 7\n",
+     &make_releases_command},
+    {"rollback", project_group, "Goes back to an earlier release, or cancels one in progress.",
+     "dockherd rollback shop\n"
+     "dockherd rollback shop 5\n",
+     &make_rollback_command},
+    {"scale", project_group, "Sets the number of a service's replicas.",
+     "dockherd scale shop/web=5\n", &make_scale_command},
 
     {"cluster", work_group, "Manages clusters: containers with a network and files of their own.",
      "dockherd cluster create lab -n 4 --image python --share /files --workspace --wait\n"

@@ -13,6 +13,7 @@
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/terminal.hpp"
+#include "cli/projects/project_commands.hpp"
 
 namespace dockherd::cli {
 
@@ -26,7 +27,8 @@ struct ContainerOperation {
   const char* event;        ///< Docker's event when it is done.
   bool takes_time = false;  ///< --time, and --signal.
   bool takes_signal = false;
-  bool removes = false;  ///< --force and --volumes.
+  bool removes = false;                            ///< --force and --volumes.
+  std::optional<ServiceAction> for_services = {};  ///< If it also takes projects and services.
 };
 
 std::string count_of(std::size_t number, const std::string& thing) {
@@ -42,6 +44,7 @@ class ContainerCommand final : public HerdCommand {
   int ask(HerdClient& herd) override;
 
  private:
+  int act_on_named_services(HerdClient& herd);
   json request_with(const json& selection) const;
   int ask_selected(HerdClient& herd, json request) const;
   bool is_wanted(const json& selected) const;
@@ -83,14 +86,29 @@ json ContainerCommand::request_with(const json& selection) const {
   return request;
 }
 
+/// Takes the projects and services out of the references. Returns the exit code for them.
+int ContainerCommand::act_on_named_services(HerdClient& herd) {
+  int code = exit_code::done;
+  if (!action_.for_services || selection_.selects()) return code;
+  for (ServiceTarget& target : take_service_targets(herd, selection_.references)) {
+    if (time_ || signal_)
+      remark("--time and --signal do not apply to services: set stop_grace_period and stop_signal");
+    code = std::max(code, run_service_action(herd, *action_.for_services, std::move(target)));
+  }
+  return code;
+}
+
 int ContainerCommand::ask(HerdClient& herd) {
+  const bool had_references = !selection_.references.empty();
+  const int code = act_on_named_services(herd);
+  if (had_references && selection_.references.empty()) return code;
   selection_.references = with_members_resolved(herd, selection_.references);
   const auto selection = selection_of(selection_);
   if (!selection) return complain(selection.error());
   json request = request_with(*selection);
   if (selection_.selects()) return ask_selected(herd, std::move(request));
   const auto answer = herd.action(request);
-  return answer ? tell_items(*answer, {}, force_) : tell_failure(answer.error());
+  return std::max(code, answer ? tell_items(*answer, {}, force_) : tell_failure(answer.error()));
 }
 
 int ContainerCommand::tell_failure(const Error& error) const {
@@ -145,18 +163,19 @@ int ContainerCommand::ask_selected(HerdClient& herd, json request) const {
 }  // namespace
 
 std::unique_ptr<Command> make_start_command() {
-  return std::make_unique<ContainerCommand>(
-      ContainerOperation{"start-container", "Start", "started", "start"});
+  return std::make_unique<ContainerCommand>(ContainerOperation{
+      "start-container", "Start", "started", "start", false, false, false, ServiceAction::start});
 }
 
 std::unique_ptr<Command> make_stop_command() {
-  return std::make_unique<ContainerCommand>(
-      ContainerOperation{"stop-container", "Stop", "stopped", "stop", true, true});
+  return std::make_unique<ContainerCommand>(ContainerOperation{
+      "stop-container", "Stop", "stopped", "stop", true, true, false, ServiceAction::stop});
 }
 
 std::unique_ptr<Command> make_restart_command() {
-  return std::make_unique<ContainerCommand>(
-      ContainerOperation{"restart-container", "Restart", "restarted", "restart", true, true});
+  return std::make_unique<ContainerCommand>(ContainerOperation{"restart-container", "Restart",
+                                                               "restarted", "restart", true, true,
+                                                               false, ServiceAction::restart});
 }
 
 std::unique_ptr<Command> make_kill_command() {

@@ -11,14 +11,6 @@ namespace dockherd::cli {
 
 namespace {
 
-/// Lost hosts count, and so does any name when the hosts cannot be listed.
-bool may_be_host(HerdClient& herd, std::string_view name) {
-  const auto hosts = herd.action({{"action", "list-nodes"}});
-  return !hosts || std::ranges::any_of(list_member(*hosts, "nodes"), [name](const json& each) {
-    return text_member(each, "hostname") == name;
-  });
-}
-
 /// "web-1", or "web" for the first of that service. Null when there is none.
 const json& member_named(const json& cluster, std::string_view name) {
   static const json none;
@@ -49,6 +41,13 @@ std::vector<std::string> with_members_resolved(HerdClient& herd,
     if (!found.is_null()) reference = text_member(found, "container");
   }
   return references;
+}
+
+bool may_be_host(HerdClient& herd, std::string_view name) {
+  const auto hosts = herd.action({{"action", "list-nodes"}});
+  return !hosts || std::ranges::any_of(list_member(*hosts, "nodes"), [name](const json& each) {
+    return text_member(each, "hostname") == name;
+  });
 }
 
 }  // namespace dockherd::cli

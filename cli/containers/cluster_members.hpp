@@ -10,4 +10,7 @@ namespace dockherd::cli {
 std::vector<std::string> with_members_resolved(HerdClient& herd,
                                                std::vector<std::string> references);
 
+/// Lost hosts count, and so does any name when the hosts cannot be listed.
+bool may_be_host(HerdClient& herd, std::string_view name);
+
 }  // namespace dockherd::cli

@@ -9,6 +9,7 @@
 #include "cli/output/complaint.hpp"
 #include "cli/output/terminal.hpp"
 #include "cli/projects/docker_settings.hpp"
+#include "cli/projects/project_calls.hpp"
 #include "model/release.hpp"
 #include "model/service_extensions.hpp"
 
@@ -65,18 +66,17 @@ std::set<std::string> own_volumes_of(const ProjectServices& services) {
   return volumes;
 }
 
-Result<void> change_each_service(HerdClient& herd, const std::string& full_name,
-                                 const std::function<void(json& spec)>& change) {
-  const auto services = read_project(herd, full_name);
-  if (!services) return services.error();
-  for (const ProjectService& each : in_start_order(*services)) {
-    if (!member_at(each.service, {"Spec", "Mode"}).contains("Replicated")) {
-      remark(each.key() + " stays as it is, as it is global or a job");
-    } else if (auto done = update_service(herd, each.name(), change); !done) {
-      return done;
-    }
+void apply_action(ServiceAction action, json& spec) {
+  if (action == ServiceAction::stop) {
+    const json replicas = std::exchange(spec["Mode"]["Replicated"]["Replicas"], 0);
+    if (replicas != 0) spec["Labels"][model::stopped_replicas_label] = dump_json(replicas);
+    return;
   }
-  return {};
+  if (action == ServiceAction::restart)
+    spec["TaskTemplate"]["ForceUpdate"] = amount_at(spec, {"TaskTemplate", "ForceUpdate"}) + 1;
+  const std::int64_t replicas = digits_of(find_text(spec["Labels"], model::stopped_replicas_label));
+  if (replicas > 0) spec["Mode"]["Replicated"]["Replicas"] = replicas;
+  spec["Labels"].erase(model::stopped_replicas_label);
 }
 
 Result<void> wait_for_no_containers(HerdClient& herd, const std::string& filter,
@@ -136,24 +136,31 @@ Result<void> update_service(HerdClient& herd, const std::string& name,
   }
 }
 
-Result<void> stop_project(HerdClient& herd, const std::string& full_name) {
-  return change_each_service(herd, full_name, [](json& spec) {
-    const json replicas = std::exchange(spec["Mode"]["Replicated"]["Replicas"], 0);
-    if (replicas != 0) spec["Labels"][model::stopped_replicas_label] = dump_json(replicas);
-  });
+Result<std::set<std::string>> act_on_services(HerdClient& herd, ServiceAction action,
+                                              const ProjectServices& services) {
+  std::set<std::string> changed;
+  for (const ProjectService& each : in_start_order(services)) {
+    if (action != ServiceAction::restart &&
+        !member_at(each.service, {"Spec", "Mode"}).contains("Replicated")) {
+      remark(each.key() + " stays as it is, as it is global or a job");
+      continue;
+    }
+    if (auto done = update_service(herd, each.name(), std::bind_front(apply_action, action)); !done)
+      return done.error();
+    changed.insert(each.name());
+  }
+  return changed;
 }
 
-Result<void> start_project(HerdClient& herd, const std::string& full_name) {
-  return change_each_service(herd, full_name, [](json& spec) {
-    const std::int64_t replicas =
-        digits_of(find_text(spec["Labels"], model::stopped_replicas_label));
-    if (replicas > 0) spec["Mode"]["Replicated"]["Replicas"] = replicas;
-    spec["Labels"].erase(model::stopped_replicas_label);
-  });
+Result<void> act_on_project(HerdClient& herd, ServiceAction action, const std::string& full_name) {
+  const auto services = read_project(herd, full_name);
+  const auto changed = services ? act_on_services(herd, action, *services) : services.error();
+  if (!changed) return changed.error();
+  return {};
 }
 
 Result<void> scale_project(HerdClient& herd, const std::string& full_name, const std::string& key,
-                           std::int64_t replicas) {
+                           std::int64_t replicas, bool asks) {
   const auto services = read_project(herd, full_name);
   if (!services) return services.error();
   std::vector<std::string> keys;
@@ -162,9 +169,17 @@ Result<void> scale_project(HerdClient& herd, const std::string& full_name, const
     if (each.key() != key && (!key.empty() || services->size() > 1)) continue;
     if (!member_at(each.service, {"Spec", "Mode"}).contains("Replicated"))
       return Error(errc::bad_request, each.key() + " is global or a job, and has no replicas");
-    return update_service(herd, each.name(), [replicas](json& spec) {
+    const auto scale = [replicas](json& spec) {
       spec["Mode"]["Replicated"]["Replicas"] = replicas;
-    });
+      spec["Labels"].erase(model::stopped_replicas_label);
+    };
+    json scaled = each.service["Spec"];
+    scale(scaled);
+    if (const std::string risk = model::shared_volume_risk(each.service["Spec"], scaled);
+        !risk.empty()) {
+      if (auto confirmed = confirm_risks({risk}, asks); !confirmed) return confirmed;
+    }
+    return update_service(herd, each.name(), scale);
   }
   return Error(errc::bad_request, "--service must be one of " + shortened(join(keys), 300));
 }

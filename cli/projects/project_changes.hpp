@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <set>
 
 #include "cli/containers/project_view.hpp"
 
@@ -11,12 +12,16 @@ namespace dockherd::cli {
 Result<void> update_service(HerdClient& herd, const std::string& name,
                             const std::function<void(json& spec)>& change);
 
-/// Scales all services to no replicas, or back to what they had.
-Result<void> stop_project(HerdClient& herd, const std::string& full_name);
-Result<void> start_project(HerdClient& herd, const std::string& full_name);
-/// `key` may be empty when it has one service only.
+/// A stopped service has no replicas, and remembers how many it had.
+enum class ServiceAction { stop, start, restart };
+
+/// Returns the names of the services that it has changed.
+Result<std::set<std::string>> act_on_services(HerdClient& herd, ServiceAction action,
+                                              const ProjectServices& services);
+Result<void> act_on_project(HerdClient& herd, ServiceAction action, const std::string& full_name);
+/// `key` may be empty when it has one service only. For `asks`, see confirm_risks().
 Result<void> scale_project(HerdClient& herd, const std::string& full_name, const std::string& key,
-                           std::int64_t replicas);
+                           std::int64_t replicas, bool asks = true);
 
 /// Removes releases, services, containers, networks, secrets and configs, and prints each. Fails
 /// with not_found when there is nothing.

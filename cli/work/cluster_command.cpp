@@ -109,8 +109,8 @@ class ClusterCommand final : public ActionCommands {
         errc::bad_request,
         name + " is a project, and this needs a cluster: \"dockherd up --cluster\" makes one");
     if (action == "delete-cluster") done = remove_project(herd, full_name, false);
-    if (action == "stop-cluster") done = stop_project(herd, full_name);
-    if (action == "start-cluster") done = start_project(herd, full_name);
+    if (action == "stop-cluster") done = act_on_project(herd, ServiceAction::stop, full_name);
+    if (action == "start-cluster") done = act_on_project(herd, ServiceAction::start, full_name);
     if (action == "scale-cluster")
       done = replicas < 0
                  ? Error(errc::bad_request, "NODES must be a number")

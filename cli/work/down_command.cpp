@@ -2,6 +2,7 @@
 #include "cli/output/complaint.hpp"
 #include "cli/output/terminal.hpp"
 #include "cli/projects/local_project.hpp"
+#include "cli/projects/project_calls.hpp"
 #include "cli/projects/project_changes.hpp"
 #include "cli/work/cluster_up.hpp"
 #include "cli/work/project_options.hpp"
@@ -18,6 +19,7 @@ class DownCommand final : public HerdCommand {
     add_project_options(app, options_, "-f,--file");
     app.get_option("--file")->allow_extra_args(false);
     app.add_flag("-v,--volumes", with_volumes_, "also delete its volumes, with all their data");
+    app.add_flag("-y,--yes", assumes_yes_, "do not ask before deleting volumes");
     app.add_flag("--remove-orphans")->description("as without it");
   }
 
@@ -46,6 +48,12 @@ class DownCommand final : public HerdCommand {
         return exit_code::done;
       }
     }
+    if (with_volumes_ && !assumes_yes_) {
+      if (auto confirmed =
+              confirm_risks({"this deletes the volumes of " + name + " with all their data"}, true);
+          !confirmed)
+        return complain(confirmed.error());
+    }
     const auto removed = remove_project(herd, *full_name, with_volumes_);
     if (removed) return exit_code::done;
     if (removed.error().code != errc::not_found) return complain(removed.error());
@@ -56,7 +64,7 @@ class DownCommand final : public HerdCommand {
  private:
   compose::ProjectOptions options_;
   std::string named_;
-  bool with_volumes_ = false;
+  bool with_volumes_ = false, assumes_yes_ = false;
 };
 
 }  // namespace
