@@ -120,3 +120,40 @@ def test_a_herd_keeps_its_records_through_a_downgrade_and_the_next_upgrade() -> 
             herd.wait_until_whole()
             check_work(herd, 0, jobs, f"step{step}")
             check_project(herd, 0, f"step{step}")
+
+
+def test_a_project_of_the_last_release_gets_releases_without_a_restart(tmp_path: pathlib.Path) -> None:
+    def deploy(word: str, program: pathlib.Path | None) -> int:
+        (tmp_path / "word").write_text(word)
+        return int(herd.dockherd(program=program)("up", tmp_path / "shop.yaml", check=False, timeout=300).code)
+
+    def words() -> list[str]:
+        return [host.docker("exec", container, "cat", "/word") for host in herd.hosts for container in host.docker("ps", "-qf", "name=shop_app").split()]
+
+    (tmp_path / "shop.yaml").write_text("""
+services:
+  app:
+    image: busybox
+    init: true
+    command: sh -c 'grep -v bad /run/secrets/word > /word && exec sleep 3600'
+    secrets: [word]
+    deploy: {mode: global, update_config: {parallelism: 0}}
+secrets: {word: {file: word}}""")
+    today = find_binaries() / "dockherd"
+    with Lab() as lab:
+        herd = ReleasedHerd(lab, 3)
+        assert deploy("one", None) == 0
+        assert "dockherd host upgrade" in herd.dockherd(program=today)("up", tmp_path / "shop.yaml", check=False).err
+        before = running(herd)
+        herd.upgrade(0, find_binaries())
+        assert deploy("one", today) == 0 and running(herd) == before
+        assert herd.dockherd(program=today)("releases", "shop", "-q").lines == ["1"]
+        for word, code in (("two", 0), ("bad", 1)):
+            assert deploy(word, today) == code
+            until(lambda: words() == ["two"] * 3, 60, interval=1)
+        for index in (1, 2):
+            herd.upgrade(index, find_binaries())
+        assert deploy("three", None) == 0
+        until(lambda: words() == ["three"] * 3, 60, interval=1)
+        herd.dockherd(program=today)("rollback", "shop", 1)
+        until(lambda: words() == ["one"] * 3, 60, interval=1)

@@ -61,7 +61,9 @@ REWORDED = {
     '"docs/rest.md"': '"docs/reference/rest.md"',
 }
 # These files of 4737167's fail as projects, too, and with the same exit code, but in other words than a cluster's.
-REWORDED['"-p", name, "--wait"'] = '"-p", name, "--cluster", "--wait"'
+FAILING_UP = '"-p", name, "--wait", check=False)\n        assert failed.code == 1 and '
+REWORDED[FAILING_UP + "missing in failed.out"] = (
+    FAILING_UP + '{"ill": "non-zero exit (3)", "typo": "bysubox", "loop": "ehco"}[name] in failed.out + failed.err')
 # Debian 12's docker command replaces the daemon's message with its own.
 REWORDED['("service", "rm", "mine"), "not found"'] = '("service", "rm", "mine"), "No such service"'
 REWORDED['"bobs", "busybox"), "not found"'] = '"bobs", "busybox"), "No such network"'

@@ -4,6 +4,7 @@
 #include <boost/asio/co_spawn.hpp>
 
 #include "base/json_path.hpp"
+#include "base/project_labels.hpp"
 #include "base/service_names.hpp"
 #include "engine_api/herd/swarm_port.hpp"
 #include "tests/sim/seeds.hpp"
@@ -174,6 +175,61 @@ TEST(Swarm, services_end_as_they_were_asked_for_many_seeds) {
     for (const auto& host : simulation.world.hosts) containers += host->made().size();
   }
   EXPECT_GE(containers, 5 * seeds.size());
+}
+
+/// Three services whose containers have `version` as their label. The last one of a broken version
+/// finds no host.
+engine_api::SwarmRequest release_request(int version, bool is_broken) {
+  engine_api::SwarmRequest request{"POST", "/projects/shop/releases"};
+  request.body["commit"] = std::to_string(version);
+  for (const std::string name : {"shop_api", "shop_web", "shop_worker"}) {
+    json spec{{"Name", name},
+              {"Labels", {{stack_label, "shop"}}},
+              {"UpdateConfig", {{"Parallelism", 1}, {"FailureAction", "rollback"}}}};
+    spec["Mode"]["Replicated"]["Replicas"] = 2;
+    spec["TaskTemplate"]["ContainerSpec"] = {{"Image", "busybox"},
+                                             {"Labels", {{"release", std::to_string(version)}}}};
+    if (is_broken && name == "shop_worker")
+      spec["TaskTemplate"]["Resources"]["Reservations"]["MemoryBytes"] = std::int64_t{1} << 50;
+    request.body["services"].emplace_back()["spec"] = spec;
+  }
+  return request;
+}
+
+TEST(Swarm, a_project_ends_on_its_last_good_release_for_many_seeds) {
+  std::set<std::string> outcomes;
+  for (const std::uint64_t seed : seeds_to_run(4, 1)) {
+    SCOPED_TRACE("seed " + std::to_string(seed));
+    SwarmSimulation simulation(seed);
+    WiredHerd& world = simulation.world;
+    for (int version = 1; version <= 12; ++version) {
+      if (SimHost& host = world.any_host(); host.alive())
+        simulation.call(host, release_request(version, version % 2 == 0));
+      // The first good and the first broken release are left in peace.
+      world.time.run_for(version <= 2 ? Duration(40s) : world.random.between(0s, 3s));
+      if (version > 1 && world.random.chance(0.5)) world.break_something();
+      if (version > 1 && world.random.chance(0.1)) world.split();
+      world.time.run_for(world.random.between(0s, 20s));
+      if (world.random.chance(0.5)) world.heal();
+    }
+    world.heal();
+    world.time.run_for(150s);
+    const json project =
+        simulation.call(*world.hosts.front(), {"GET", "/projects/shop"}).at("body");
+    int good = 0;
+    for (const json& release : project["releases"]) {
+      outcomes.insert(find_text(release, "state"));
+      EXPECT_EQ(release["was_adopted"], false) << project;
+      if (release["state"] != "succeeded" || release["was_adopted"] == true) continue;
+      good = std::stoi(find_text(release, "commit"));
+      EXPECT_EQ(good % 2, 1) << project;
+    }
+    const auto is_good = testing::Field(&SwarmSimulation::Copy::release, good);
+    for (const char* name : {"shop_api", "shop_web", "shop_worker"})
+      EXPECT_THAT(simulation.copies_of(name), testing::ElementsAre(is_good, is_good)) << project;
+  }
+  outcomes.erase("failed");  // A rollback can time out while hosts are away.
+  EXPECT_THAT(outcomes, testing::ElementsAre("rolled back", "succeeded"));
 }
 
 TEST(Swarm, the_checker_complains_of_a_missing_copy) {
