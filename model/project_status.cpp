@@ -13,7 +13,11 @@ std::string ServiceStatus::text() const {
 }
 
 void FailureTimer::apply(ServiceStatus& service, std::chrono::nanoseconds now) {
-  if (service.state == ServiceState::ready || service.state == ServiceState::waiting)
+  std::size_t& max_ready = max_ready_[service.name];
+  const bool has_progressed =
+      service.ready > std::exchange(max_ready, std::max(max_ready, service.ready));
+  if (has_progressed || service.state == ServiceState::ready ||
+      service.state == ServiceState::waiting)
     failing_since_.erase(service.name);
   if (service.state == ServiceState::failing &&
       now - failing_since_.try_emplace(service.name, now).first->second >= timeout)

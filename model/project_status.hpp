@@ -25,6 +25,8 @@ struct ServiceStatus {
   std::string name, key;  ///< "shop_web" and "web".
   ServiceState state = ServiceState::ready;
   std::size_t wanted = 0, running = 0, completed = 0;
+  std::size_t ready = 0;  ///< Tasks that have its current specification, and have settled.
+  bool has_live_containers = false;  ///< Including those that are not ready.
   bool is_updating = false;
   bool was_rolled_back = false;  ///< Its last update was.
   std::string message;           ///< Why it is not ready.
@@ -34,8 +36,8 @@ struct ServiceStatus {
   /// "2 of 3 running: task: non-zero exit (1)".
   std::string text() const;
 };
-DOCKHERD_JSON_STRUCT(ServiceStatus, name, key, state, wanted, running, completed, is_updating,
-                     was_rolled_back, message, warning, output)
+DOCKHERD_JSON_STRUCT(ServiceStatus, name, key, state, wanted, running, completed, ready,
+                     has_live_containers, is_updating, was_rolled_back, message, warning, output)
 
 /// Decides when a failing service has failed. A program may crash a few times until its database
 /// answers.
@@ -43,12 +45,13 @@ class FailureTimer {
  public:
   static constexpr std::chrono::seconds timeout{30};
 
-  /// Marks the service as failed if it began to fail `timeout` ago and has not been ready since.
+  /// Marks the service as failed if it began to fail `timeout` ago and has made no progress since.
   /// `now` counts from any fixed moment.
   void apply(ServiceStatus& service, std::chrono::nanoseconds now);
 
  private:
   std::map<std::string, std::chrono::nanoseconds> failing_since_;
+  std::map<std::string, std::size_t> max_ready_;
 };
 
 enum class ReleaseState { deploying, rolling_back, succeeded, rolled_back, failed };

@@ -20,8 +20,9 @@ inline constexpr const char* seeded_volume_label = "dockherd.project.volume";
 /// A bundle of local files is a config that is named after its contents, and so never changes.
 inline bool is_bundle_name(const std::string& project, const std::string& name) {
   const std::string prefix = project + "_files-";
-  constexpr std::size_t hash_digits = 16;
-  return name.starts_with(prefix) && name.size() >= prefix.size() + hash_digits &&
+  constexpr std::size_t hash_digits = 16, max_name_length = 63;
+  return name.starts_with(prefix) &&
+         name.size() == std::min(prefix.size() + hash_digits, max_name_length) &&
          name.find_first_not_of("0123456789abcdef-", prefix.size()) == name.npos;
 }
 

@@ -101,7 +101,8 @@ asio::awaitable<Result<void>> ReleaseStarter::record_present_state(Draft& draft)
   }
   const StoredRelease* const current = project.current();
   for (StoredRelease& release : project.releases) {
-    if (&release == current && !project.is_broken()) release.completed = earlier->skipped;
+    if (&release == current && !project.is_broken())
+      release.completed.insert(earlier->skipped.begin(), earlier->skipped.end());
   }
   // After a failure that was not rolled back, the last good release is the better place to go.
   if (was_broken && current != nullptr) {
@@ -167,6 +168,10 @@ asio::awaitable<Result<model::ReleasePlan>> ReleaseStarter::deploy(Project proje
   draft.observed = projects_.observe(draft.project);
   draft.contents = contents_for_request(request, draft.observed, wall_milliseconds(herd_.clock),
                                         draft.plan.warnings);
+  if (draft.project.is_broken()) {
+    if (const auto failed = projects_.read_contents(draft.project.releases.back().contents))
+      keep_unpublished_versions(draft.contents, *failed, draft.observed);
+  }
   if (auto checked = check_release(draft.project.name, draft.contents); !checked)
     co_return checked.error();
   PlannedObjects planned;
@@ -184,6 +189,32 @@ asio::awaitable<Result<model::ReleasePlan>> ReleaseStarter::deploy(Project proje
   if (!request.dry_run) co_return co_await start(std::move(draft));
   draft.plan.hosts = scheduler_.preview_hosts(*std::move(services));
   co_return draft.plan;
+}
+
+/// Fills in the draft's contents and changes, and returns the release that they lead back to.
+Result<const StoredRelease*> ReleaseStarter::plan_rollback(Draft& draft,
+                                                           std::int64_t number) const {
+  const Project& project = draft.project;
+  const StoredRelease* target = number != 0                    ? project.find(number)
+                                : runs_unrecorded_state(draft) ? project.current()
+                                                               : project.previous();
+  for (; target != nullptr && target->status.state == model::ReleaseState::succeeded;
+       target = project.last_good_before(target->status.number)) {
+    auto earlier = projects_.read_contents(target->contents);
+    if (!earlier) return earlier.error();
+    draft.contents = contents_for_rollback(*std::move(earlier), target->completed, draft.observed,
+                                           wall_milliseconds(herd_.clock));
+    const StoredRelease* const running =
+        project.is_broken() ? &project.releases.back() : project.current();
+    if (const auto deployed = projects_.read_contents(running == nullptr ? "" : running->contents))
+      keep_manual_scaling(draft.contents, *deployed, draft.observed.services);
+    draft.plan.changes = plan_release(draft.contents, draft.observed);
+    // An `up` that only undid a `stop` has the same contents as the release before it.
+    if (!draft.plan.changes.empty() || number != 0 || project.is_broken()) return target;
+  }
+  return conflict(
+      fmt::format("{} has no successful release {} to go back to: see \"dockherd releases\"",
+                  project.name, number == 0 ? "before the current one" : std::to_string(number)));
 }
 
 /// Without its own image, a service would run whatever the image's name means now.
@@ -217,8 +248,9 @@ asio::awaitable<Result<model::ReleasePlan>> ReleaseStarter::cancel(const Project
                                                                    std::string user) {
   const StoredRelease& release = project.releases.back();
   const std::function end = [&user](StoredRelease& stored) {
-    stored.fail({model::ReleaseFailure{"it was canceled" + (user.empty() ? "" : " by " + user)}},
-                true);
+    if (!stored.is_going_back())
+      stored.fail({model::ReleaseFailure{"it was canceled" + (user.empty() ? "" : " by " + user)}},
+                  true);
   };
   if (auto ended = co_await projects_.change_release(project.name, release.current_step(), end);
       !ended)
@@ -239,22 +271,9 @@ asio::awaitable<Result<model::ReleasePlan>> ReleaseStarter::roll_back(Project pr
   Draft draft;
   draft.project = project;
   draft.observed = projects_.observe(project);
-  const StoredRelease* const current = project.current();
-  const StoredRelease* const target = number != 0                    ? project.find(number)
-                                      : runs_unrecorded_state(draft) ? current
-                                                                     : project.previous();
-  if (current == nullptr || target == nullptr ||
-      target->status.state != model::ReleaseState::succeeded)
-    co_return conflict(
-        fmt::format("{} has no successful release {} to go back to: see \"dockherd releases\"",
-                    project.name, number == 0 ? "before the current one" : std::to_string(number)));
-  auto earlier = projects_.read_contents(target->contents);
-  if (!earlier) co_return earlier.error();
-  draft.contents = contents_for_rollback(*std::move(earlier), target->completed, draft.observed,
-                                         wall_milliseconds(herd_.clock));
-  if (const auto deployed = projects_.read_contents(
-          (project.is_broken() ? project.releases.back() : *current).contents))
-    keep_manual_scaling(draft.contents, *deployed, draft.observed.services);
+  const auto chosen = plan_rollback(draft, number);
+  if (!chosen) co_return chosen.error();
+  const StoredRelease* const target = *chosen;
   if (auto present = co_await check_images(draft.contents); !present) {
     // `docker service update --image` leaves a fingerprint that says nothing about the new image.
     if (!target->status.was_adopted) co_return present.error();
@@ -264,7 +283,6 @@ asio::awaitable<Result<model::ReleasePlan>> ReleaseStarter::roll_back(Project pr
   if (auto checked = co_await writer_.check(project, draft.contents, planned, draft.plan.warnings);
       !checked)
     co_return checked.error();
-  draft.plan.changes = plan_release(draft.contents, draft.observed);
   draft.plan.restores = draft.release.status.restores = target->status.number;
   draft.release.status.user = caller.name;
   draft.release.status.commit = target->status.commit;

@@ -34,6 +34,7 @@ class ReleaseStarter {
   };
 
   std::vector<std::string> risks_of_draft(const Draft& draft) const;
+  Result<const StoredRelease*> plan_rollback(Draft& draft, std::int64_t number) const;
   bool runs_unrecorded_state(const Draft& draft) const;
   asio::awaitable<Result<void>> check_images(const ReleaseContents& contents);
   asio::awaitable<Result<void>> record_present_state(Draft& draft);

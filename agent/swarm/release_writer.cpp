@@ -1,5 +1,6 @@
 #include "agent/swarm/release_writer.hpp"
 
+#include "agent/controllers/projects/release_order.hpp"
 #include "agent/controllers/projects/release_plan.hpp"
 #include "agent/controllers/services/secret.hpp"
 #include "agent/controllers/services/service_changes.hpp"
@@ -26,14 +27,6 @@ void add_planned(const ReleaseContents& contents, PlannedObjects& planned) {
     planned.services.insert(service.name());
 }
 
-/// A migration that is killed halfway may leave a database in a state that no version can use.
-bool must_finish_first(const std::string& name, const ReleaseContents& contents,
-                       const ObservedServices& services) {
-  const auto found = services.find(name);
-  return contents.skipped.contains(name) && found != services.end() &&
-         found->second.status.running > 0;
-}
-
 }  // namespace
 
 Result<void> ReleaseWriter::check_belongs(const Project& project, const std::string& key,
@@ -47,12 +40,12 @@ Result<void> ReleaseWriter::check_belongs(const Project& project, const std::str
                   ": remove it, or give the project another name with -p");
 }
 
-Result<void> ReleaseWriter::check_file(const Project& project,
-                                       const model::ReleaseFile& file) const {
+Result<void> ReleaseWriter::check_file(const Project& project, const model::ReleaseFile& file,
+                                       std::size_t also_new) const {
   engine_api::SwarmRequest create{"POST", "/" + file.kind + "s/create"};
   create.body = {{"Name", file.name}, {"Labels", file.labels}, {"Data", file.data}};
   create.caller = principal_of(herd_, project.owner);
-  if (auto checked = secrets_.check_create(SwarmCall(std::move(create))); !checked)
+  if (auto checked = secrets_.check_create(SwarmCall(std::move(create)), also_new); !checked)
     return about_part(shortened(file.name, 80), checked.error());
   const Store::Version record = store_.find(file.key());
   if (!record) return {};
@@ -105,14 +98,23 @@ asio::awaitable<Result<ReleaseWriter::PreparedService>> ReleaseWriter::prepare(
 asio::awaitable<Result<std::vector<Service>>> ReleaseWriter::check(
     const Project& project, const ReleaseContents& contents, PlannedObjects planned,
     std::vector<std::string>& warnings) {
+  std::map<std::string, std::size_t> added;  // By kind.
   for (const auto& [key, file] : contents.files) {
-    if (auto checked = check_file(project, file); !checked) co_return checked.error();
+    if (auto checked = check_file(project, file, added[file.kind]); !checked)
+      co_return checked.error();
+    if (store_.find(key) == nullptr) ++added[file.kind];
   }
   add_planned(contents, planned);
   std::vector<Service> services;
   for (const model::ReleaseService& wanted : contents.services) {
     auto prepared = co_await prepare(project, contents, wanted.spec, planned);
     if (!prepared) co_return prepared.error();
+    if (prepared->replaced_id.empty()) {
+      if (auto counted =
+              services_.check_count(principal_of(herd_, project.owner), added["service"]++);
+          !counted)
+        co_return counted.error();
+    }
     Service& service = services.emplace_back(std::move(prepared->base));
     if (const std::optional<BuiltRevision>& built = prepared->built) {
       warnings.insert(warnings.end(), built->warnings.begin(), built->warnings.end());
@@ -150,7 +152,7 @@ asio::awaitable<Result<std::int64_t>> ReleaseWriter::write_file(const Project& p
     const auto before = trust::unseal(stored->sealed, keys_);
     const bool has_data = before && *before == data;
     used = has_data ? stored->version : std::max(version, stored->version + 1);
-    const bool can_wait = !publishes && !body.is_null() && used == version;
+    const bool can_wait = !publishes && !body.is_null();
     if (can_wait || (has_data && stored->labels == file.labels)) return {};
     stored->sealed = trust::seal(data, keys_);
     stored->version = used;
@@ -223,36 +225,50 @@ asio::awaitable<Result<void>> ReleaseWriter::remove_service(const Project& proje
   co_return removed;
 }
 
-asio::awaitable<Result<bool>> ReleaseWriter::write_services(const Project& project,
-                                                            ReleaseContents contents) {
-  for (const auto& each : contents.files) {
-    const auto used = co_await write_file(project, each.second, contents.file_versions[each.first],
-                                          projects_.has_older_hosts());
-    if (!used) co_return used.error();
-    contents.file_versions[each.first] = *used;
-  }
+asio::awaitable<Result<void>> ReleaseWriter::write_each(const Project& project,
+                                                        const ReleaseContents& contents,
+                                                        const std::vector<std::string>& names) {
   PlannedObjects planned;
   add_planned(contents, planned);
-  // Removals come first, as a service that is renamed has the ports and volumes of the old one.
-  std::vector<std::string> names(contents.removed.begin(), contents.removed.end());
-  for (const model::ReleaseService& service : contents.services) names.push_back(service.name());
-  const bool goes_back = project.releases.back().is_going_back();
-  const ObservedServices observed = projects_.services_of(project);
-  Result<bool> outcome = true;
+  Result<void> outcome;
   for (const std::string& name : names) {
     Result<void> done;
-    if (goes_back && must_finish_first(name, contents, observed)) {
-      if (outcome) outcome = false;
-    } else if (const model::ReleaseService* const wanted = contents.find(name)) {
+    if (const model::ReleaseService* const wanted = contents.find(name)) {
       done = co_await write_service(project, contents, *wanted, planned);
     } else {
       done = co_await remove_service(project, name);
     }
-    if (!done) outcome = done.error();
+    if (!done) outcome = done;
     // On the way back, one service must not hold up the others.
-    if (!done && !goes_back) break;
+    if (!done && !project.releases.back().is_going_back()) break;
   }
   co_return outcome;
+}
+
+asio::awaitable<Result<bool>> ReleaseWriter::write_services(const Project& project,
+                                                            ReleaseContents contents) {
+  bool publishes_now = false;  // Some tasks could not get their version from its own record.
+  for (const auto& each : contents.files) {
+    std::int64_t& version = contents.file_versions[each.first];
+    const auto used = co_await write_file(project, each.second, version, false);
+    if (!used) co_return used.error();
+    publishes_now |= std::exchange(version, *used) != *used || projects_.has_older_hosts();
+  }
+  const StoredRelease& release = project.releases.back();
+  const WriteOrder order = order_of_writes(release, contents, projects_.services_of(project));
+  if (order.waits_for_migration && (publishes_now || !release.is_going_back())) co_return false;
+  Result<void> done = co_await write_each(project, contents, order.first);
+  if (done && !order.waits_for_migration) done = co_await write_each(project, contents, order.last);
+  if (done && publishes_now) done = co_await publish_files(project, contents);
+  if (!done) co_return done.error();
+  co_return !order.waits_for_migration;
+}
+
+asio::awaitable<Result<void>> ReleaseWriter::complete(const Project& project,
+                                                      const ReleaseContents& contents) {
+  const std::vector<std::string> removed(contents.removed.begin(), contents.removed.end());
+  if (auto done = co_await write_each(project, contents, removed); !done) co_return done;
+  co_return co_await publish_files(project, contents);
 }
 
 asio::awaitable<Result<void>> ReleaseWriter::publish_files(const Project& project,

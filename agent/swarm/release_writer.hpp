@@ -30,8 +30,8 @@ class ReleaseWriter final : public ReleasePort {
 
   asio::awaitable<Result<bool>> write_services(const Project& project,
                                                ReleaseContents contents) override;
-  asio::awaitable<Result<void>> publish_files(const Project& project,
-                                              const ReleaseContents& contents) override;
+  asio::awaitable<Result<void>> complete(const Project& project,
+                                         const ReleaseContents& contents) override;
 
  private:
   struct PreparedService {
@@ -42,7 +42,8 @@ class ReleaseWriter final : public ReleasePort {
 
   Result<void> check_belongs(const Project& project, const std::string& key,
                              const std::string& owner, const std::string& stack) const;
-  Result<void> check_file(const Project& project, const model::ReleaseFile& file) const;
+  Result<void> check_file(const Project& project, const model::ReleaseFile& file,
+                          std::size_t also_new = 0) const;
   Result<void> check_still_in_progress(const Project& project) const;
   asio::awaitable<Result<PreparedService>> prepare(const Project& project,
                                                    const ReleaseContents& contents, json spec,
@@ -51,6 +52,10 @@ class ReleaseWriter final : public ReleasePort {
                                               const ReleaseContents& contents,
                                               const model::ReleaseService& wanted,
                                               const PlannedObjects& planned);
+  asio::awaitable<Result<void>> write_each(const Project& project, const ReleaseContents& contents,
+                                           const std::vector<std::string>& names);
+  asio::awaitable<Result<void>> publish_files(const Project& project,
+                                              const ReleaseContents& contents);
   asio::awaitable<Result<void>> remove_service(const Project& project, std::string name);
   asio::awaitable<Result<std::int64_t>> write_file(const Project& project,
                                                    const model::ReleaseFile& file,

@@ -110,7 +110,7 @@ Result<SwarmAnswer> SecretCalls::list(const SwarmCall& call) const {
   return SwarmAnswer{200, std::move(list)};
 }
 
-Result<void> SecretCalls::check_create(const SwarmCall& call) const {
+Result<void> SecretCalls::check_create(const SwarmCall& call, std::size_t also_new) const {
   const std::string kind = singular_of(call);
   if (kind == "secret" && keys_.empty())
     return swarm_refusal(501,
@@ -127,8 +127,9 @@ Result<void> SecretCalls::check_create(const SwarmCall& call) const {
   const auto own = std::ranges::count_if(all, [&call](const Store::Version& each) {
     return call.sees(find_text(each->body, "owner"));
   });
-  if (all.size() >= most_stored_files ||
-      (!call.caller.is_admin() && static_cast<std::size_t>(own) >= most_files_of_an_operator))
+  if (all.size() + also_new >= most_stored_files ||
+      (!call.caller.is_admin() &&
+       static_cast<std::size_t>(own) + also_new >= most_files_of_an_operator))
     return swarm_refusal(409, "there are too many " + call.kind + ": remove some first");
   return may_create_record(herd_, store_, kind + "/" + spec->name);
 }

@@ -16,8 +16,8 @@ class SecretCalls {
       : herd_(herd), store_(store), book_(book), routes_(routes), keys_(keys) {}
 
   asio::awaitable<Result<SwarmAnswer>> serve(SwarmCall call);
-  /// Checks a create, except for whether its name is taken.
-  Result<void> check_create(const SwarmCall& call) const;
+  /// Checks a create, except for whether its name is taken. `also_new` others count as existing.
+  Result<void> check_create(const SwarmCall& call, std::size_t also_new = 0) const;
 
  private:
   json view_of(const SwarmCall& call, const json& body) const;

@@ -96,6 +96,7 @@ json task_view(const ShownTask& shown) {
       {"ContainerID", report->container}, {"PID", 0}, {"ExitCode", report->exit_code}};
   // Swarm mode would have a task for each.
   if (report->failures > 0 && task.outcome.empty()) status["Restarts"] = report->failures;
+  if (report->is_unstable && task.is_active()) status["Unstable"] = true;
   if (!report->ports.empty()) status["PortStatus"]["Ports"] = report->ports;
   for (const auto& [name, address] : report->addresses) {
     if (name == "bridge") continue;

@@ -56,14 +56,15 @@ asio::awaitable<Result<void>> ServiceWriter::write(std::string name, Change chan
   co_return co_await store_.change(key, edit);
 }
 
-Result<void> ServiceWriter::check_count(const trust::Principal& caller) const {
-  std::size_t own = 0;
+Result<void> ServiceWriter::check_count(const trust::Principal& caller,
+                                        std::size_t also_new) const {
+  std::size_t own = also_new;
   for (const auto& [name, entry] : book_.all())
     own += entry.service->owner == caller.name ? 1u : 0u;
   if (!caller.is_admin() && own >= most_services_of_an_operator)
     return swarm_refusal(
         403, "you have " + std::to_string(own) + " services, as many as an operator may have");
-  if (book_.all().size() >= most_services)
+  if (book_.all().size() + also_new >= most_services)
     return swarm_refusal(
         409, "the herd has " + std::to_string(most_services) + " services, which is the limit");
   return {};

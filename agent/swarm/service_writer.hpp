@@ -20,7 +20,7 @@ class ServiceWriter {
   asio::awaitable<Result<void>> remove(std::string name, std::string id);
   /// `change` gets an empty service when there is no record.
   asio::awaitable<Result<void>> write(std::string name, Change change);
-  Result<void> check_count(const trust::Principal& caller) const;
+  Result<void> check_count(const trust::Principal& caller, std::size_t also_new = 0) const;
 
  private:
   asio::awaitable<Result<SwarmAnswer>> create(SwarmCall call);

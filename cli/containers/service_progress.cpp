@@ -32,6 +32,10 @@ bool note_trouble(const json& service, const std::vector<json>& tasks, ServicePr
     if (state == "complete" && find_text(*task, "DesiredState") == "running" &&
         amount_at(*task, {"Status", "Restarts"}) > 0)
       error = "it has ended, and is restarted: a program that is to end needs restart: \"no\"";
+    if (error.empty() && member_at(*task, {"Status", "Unstable"}) == true) {
+      error = "it keeps crashing";
+      progress.is_unstable = true;
+    }
     if (error.empty() || is_final) continue;
     is_final = is_over && state == "failed";
     progress.waits_for_other = state == "ready" && error.starts_with("it waits for");
@@ -80,7 +84,7 @@ ServiceProgress progress_of(const json& service, const std::vector<json>& tasks)
     progress.trouble = "no host has taken it";
   } else if (has_failed && (!has_all || (is_global && !progress.is_rolled_back))) {
     progress.state = State::failed;
-  } else if (has_all) {
+  } else if (has_all && !progress.is_unstable) {
     progress.state = State::settled;
   }
   return progress;

@@ -1,5 +1,6 @@
 #include "cli/projects/project_calls.hpp"
 
+#include <fmt/format.h>
 #include <cstdio>
 
 #include "cli/herd/api_calls.hpp"
@@ -13,15 +14,24 @@ namespace {
 constexpr std::chrono::milliseconds release_retry_interval{500};
 
 template <typename Answer>
-Result<Answer> call_project(HerdClient& herd, const char* method, const std::string& path,
+Result<Answer> call_project(HerdClient& herd, const std::string& method, const std::string& path,
                             const json& body) {
-  const auto answer = call_api(herd, method, "/projects/" + path, body);
-  if (answer) return struct_from<Answer>(*answer, "the herd's answer");
-  Error error = answer.error();
-  // Earlier agents answer as Docker does to a path that it does not know.
-  if (is_not_found(error) && error.message.find("no project") == std::string::npos)
+  HerdRequest request{method, "/projects/" + path, body.is_null() ? "" : dump_json(body), {}};
+  request.repeatable = method == "GET";
+  if (request.repeatable) request.time_limit = question_limit;
+  const auto reply = herd.call(std::move(request));
+  if (!reply) return reply.error();
+  if (reply->status < 400)
+    return reply->body.empty()
+               ? Answer()
+               : struct_from<Answer>(json_or_null(reply->body), "the herd's answer");
+  Error error = refusal_of(*reply).at_field("");
+  // An earlier agent does not know the path, and so is taken for a plain Docker daemon.
+  if (error.docker_status == 0) {
     error.message = "the agent at " + herd.address().text() +
                     " is too old for releases: run \"dockherd host upgrade\"";
+    error.docker_status = agent_too_old_status;
+  }
   return error;
 }
 
@@ -38,17 +48,33 @@ Result<model::ReleasePlan> request_release(HerdClient& herd, const ProjectName& 
   for (;;) {
     auto plan = call_project<model::ReleasePlan>(herd, "POST", project.full + "/" + action, body);
     if (plan || plan.error().docker_status != model::release_in_progress_status) return plan;
-    print_progress("waiting: " + plan.error().message + " (\"dockherd rollback " + project.shown +
-                   "\" cancels it)");
-    for (bool is_busy = true; is_busy;) {
-      if (std::chrono::steady_clock::now() > deadline)
-        return Error(errc::timeout, plan.error().message + ", so yours was not started");
-      herd.pause(release_retry_interval);
-      const auto status = read_project_status(herd, project);
-      is_busy =
-          status && std::ranges::any_of(status->releases, &model::ReleaseStatus::is_in_progress);
-    }
+    herd.pause(release_retry_interval);
+    if (auto idle = wait_for_turn(herd, project, deadline); !idle) return idle.error();
   }
+}
+
+Result<void> wait_for_turn(HerdClient& herd, const ProjectName& project,
+                           std::chrono::steady_clock::time_point deadline) {
+  for (std::string shown; std::chrono::steady_clock::now() <= deadline;
+       herd.pause(release_retry_interval)) {
+    const auto status = read_project_status(herd, project);
+    if (!status || status->releases.empty() || !status->releases.back().is_in_progress()) return {};
+    const model::ReleaseStatus& release = status->releases.back();
+    const std::string line = fmt::format(
+        R"(waiting: release {}{} is in progress; "dockherd rollback {}" cancels it)",
+        release.number, release.user.empty() ? "" : " by " + release.user, project.shown);
+    if (std::exchange(shown, line) != line) print_progress(line);
+  }
+  return Error(errc::timeout, "another release is still in progress, so nothing was changed");
+}
+
+Result<void> remove_releases(HerdClient& herd, const std::string& full_name) {
+  const auto removed =
+      call_project<model::ProjectStatus>(herd, "DELETE", full_name + "/releases", json());
+  if (removed || is_not_found(removed.error()) ||
+      removed.error().docker_status == agent_too_old_status)
+    return {};
+  return removed.error();
 }
 
 void print_progress(const std::string& line) {

@@ -6,6 +6,9 @@
 
 namespace dockherd::cli {
 
+/// The docker_status of the error when the agent does not know releases.
+inline constexpr int agent_too_old_status = 501;
+
 struct ProjectName {
   std::string shown;  ///< As the user types it.
   std::string full;   ///< An operator's has their name at the end.
@@ -18,6 +21,12 @@ Result<model::ProjectStatus> read_project_status(HerdClient& herd, const Project
 Result<model::ReleasePlan> request_release(HerdClient& herd, const ProjectName& project,
                                            const char* action, const json& body,
                                            std::chrono::seconds timeout);
+
+/// Returns when no release is in progress.
+Result<void> wait_for_turn(HerdClient& herd, const ProjectName& project,
+                           std::chrono::steady_clock::time_point deadline);
+/// Also succeeds if there are none.
+Result<void> remove_releases(HerdClient& herd, const std::string& full_name);
 
 /// Prints a line of progress at once, also into a pipe.
 void print_progress(const std::string& line);

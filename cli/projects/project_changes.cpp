@@ -186,9 +186,7 @@ Result<void> scale_project(HerdClient& herd, const std::string& full_name, const
 
 Result<void> remove_project(HerdClient& herd, const std::string& full_name, bool with_volumes) {
   // First, or a release in progress would create the services again.
-  if (const auto ended = call_api(herd, "DELETE", "/projects/" + full_name + "/releases");
-      !ended && !is_not_found(ended.error()))
-    return ended.error();
+  if (auto removed = remove_releases(herd, full_name); !removed) return removed;
   const std::string filter = with_labels({project_selector(full_name)});
   const auto services = read_project(herd, full_name);
   if (!services) return services.error();

@@ -12,6 +12,7 @@
 #include "cli/projects/herd_facts.hpp"
 #include "cli/projects/local_project.hpp"
 #include "compose/translation/project_release.hpp"
+#include "model/service_extensions.hpp"
 
 namespace dockherd::cli {
 
@@ -28,6 +29,19 @@ json labels_of_tasks(const json& spec) {
   auto labels = labels_in(member_at(spec, {"TaskTemplate", "ContainerSpec", "Labels"}));
   labels.merge(labels_in(member_at(spec, {"Labels"})));
   return labels;
+}
+
+/// It has to be filled on a host that the service can run on. Empty: any host will do.
+Result<std::string> host_for_new_volume(const json& spec, const model::ReleasePlan& plan) {
+  const std::string partner = model::partner_service(labels_in(member_at(spec, {"Labels"})));
+  for (const std::string& name : {find_text(spec, "Name"), partner}) {
+    if (plan.hosts.contains(name)) return plan.hosts.at(name);
+  }
+  if (!partner.empty() || member_at(spec, {"Mode", "Replicated", "Replicas"}) == 0)
+    return std::string();
+  return Error(errc::declined, model::service_key_of(spec) +
+                                   ": no host can run it, so its local files have nowhere to go. "
+                                   "Check its constraints, reservations and ports");
 }
 
 std::string manifest_name(const compose::ProjectNames& names, const std::string& volume) {
@@ -203,7 +217,7 @@ Result<model::ReleasePlan> ProjectDeploy::prepare() {
   return done ? send(true) : done.error();
 }
 
-Result<void> ProjectDeploy::upload(const model::ReleasePlan& plan) {
+Result<void> ProjectDeploy::upload(const model::ReleasePlan& plan, std::chrono::seconds timeout) {
   Result<void> done = provide_networks();
   if (done) done = translate();  // A new network may have turned out to be host-local.
   if (!done) return done;
@@ -212,13 +226,16 @@ Result<void> ProjectDeploy::upload(const model::ReleasePlan& plan) {
     auto seeds = seeds_for(spec);
     if (!seeds) return seeds.error();
     for (SeedOrder& order : *seeds) {
-      // A new volume has to be filled on a host that the service can run on.
-      const auto host = plan.hosts.find(find_text(spec, "Name"));
-      if (!facts_.volumes.contains(order.volume) && host != plan.hosts.end())
-        order.host = host->second;
+      const auto host =
+          facts_.volumes.contains(order.volume) ? std::string() : host_for_new_volume(spec, plan);
+      if (!host) return host.error();
+      order.host = *host;
       orders.push_back(std::move(order));
     }
   }
+  // Running containers see these files at once.
+  if (!orders.empty() && !options_.images.is_dry_run)
+    done = wait_for_turn(herd_, name(), std::chrono::steady_clock::now() + timeout);
   for (const compose::ProjectFile& file : specs_.files) {
     if (done && !options_.images.is_dry_run && file.kind == "configs" &&
         model::is_bundle_name(name().full, file.name))
@@ -235,7 +252,7 @@ Result<std::int64_t> ProjectDeploy::run(std::chrono::seconds timeout) {
   const auto preview = prepare();
   if (!preview) return preview.error();
   Result<void> done = confirm_risks(preview->risks, !is_dry_run && !options_.assumes_yes);
-  if (done) done = upload(*preview);
+  if (done) done = upload(*preview, timeout);
   if (!done) return done.error();
   const auto plan = is_dry_run ? preview : send(false, timeout);
   if (!plan) return plan.error();

@@ -43,7 +43,7 @@ class ProjectDeploy {
   Result<void> check_herd();
   Result<model::ReleasePlan> send(bool is_dry_run, std::chrono::seconds timeout = {});
   Result<model::ReleasePlan> prepare();
-  Result<void> upload(const model::ReleasePlan& plan);
+  Result<void> upload(const model::ReleasePlan& plan, std::chrono::seconds timeout);
   Result<void> provide_networks();
   Result<std::vector<SeedOrder>> seeds_for(const json& spec);
   Result<void> seed(const SeedOrder& order);

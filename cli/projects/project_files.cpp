@@ -2,6 +2,7 @@
 
 #include "cli/containers/project_view.hpp"
 #include "cli/herd/api_calls.hpp"
+#include "cli/output/time_text.hpp"
 #include "model/release.hpp"
 #include "trust/base64.hpp"
 
@@ -50,7 +51,11 @@ std::set<std::string> StoredProjectFiles::seeded_volumes() const {
 
 void StoredProjectFiles::remove_bundles_except(const std::set<std::string>& needed) {
   for (const auto& [name, config] : known_) {
-    if (model::is_bundle_name(project_, name) && !needed.contains(name))
+    // A recent one may belong to another `up` that is waiting for its turn.
+    const std::chrono::nanoseconds age(now_nano() -
+                                       read_timestamp(find_text(config, "CreatedAt")).value_or(0));
+    if (age > std::chrono::minutes(15) && model::is_bundle_name(project_, name) &&
+        !needed.contains(name))
       call_api(herd_, "DELETE", "/configs/" + find_text(config, "ID"));
   }
 }

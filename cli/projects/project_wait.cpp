@@ -14,7 +14,7 @@ using model::ReleaseState;
 using model::ServiceState;
 
 constexpr std::chrono::milliseconds project_poll_interval{100};
-constexpr std::chrono::seconds max_herd_silence{30}, max_record_delay{5};
+constexpr std::chrono::seconds max_herd_silence{30}, max_record_delay{5}, slow_write_hint_after{10};
 
 class ProjectWatch {
  public:
@@ -36,7 +36,15 @@ class ProjectWatch {
     show_release(*release);
     if (wait_.detaches && release->is_written && release->failures.empty()) return exit_code::done;
     if (release->is_in_progress()) {
-      if (release->is_written || !release->failures.empty()) show_services(status.services);
+      if (release->is_written) {
+        written_at_ = elapsed;
+        show_services(status.services);
+      } else if (elapsed - written_at_ > slow_write_hint_after &&
+                 !std::exchange(has_hinted_, true)) {
+        print_progress(
+            "still waiting: a migration that is running must finish first, or be ended with "
+            "\"dockherd kill\"");
+      }
       return std::nullopt;
     }
     const ReleaseState expected =
@@ -53,6 +61,11 @@ class ProjectWatch {
     const std::string& name = wait_.project.shown;
     if (release.state == ReleaseState::succeeded)
       return fmt::format("release {} succeeded before it could be canceled", release.number);
+    if (wait_.expects_rollback && current == 0)
+      return fmt::format(
+          "release {} is canceled, but there is none to go back to: use \"dockherd up\" or "
+          "\"dockherd down\"",
+          release.number);
     if (release.state == ReleaseState::rolled_back)
       return fmt::format(
           "release {} has failed, and {} runs as before. Changes to its data are not rolled back",
@@ -120,6 +133,8 @@ class ProjectWatch {
   model::FailureTimer timer_;
   std::optional<std::int64_t> created_;  // Tells the release from a later one with its number.
   std::optional<ReleaseState> state_;
+  std::chrono::nanoseconds written_at_{};
+  bool has_hinted_ = false;
   std::size_t shown_failures_ = 0;
   std::map<std::string, std::set<std::string>> shown_lines_;
 };
@@ -142,7 +157,7 @@ int wait_for_project(HerdClient& herd, const ProjectWait& wait) {
       answered = now;
       if (const auto code = watch.update(*status, now - began)) return *code;
     } else if (const int http = status.error().docker_status;
-               http == 401 || http == 403 ||
+               http == 401 || http == 403 || http == agent_too_old_status ||
                now - answered > (http == 404 ? max_record_delay : max_herd_silence)) {
       if (wait.release != 0 && http != 404)
         remark("the herd continues with the release: see \"dockherd releases\"");

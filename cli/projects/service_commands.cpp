@@ -61,6 +61,11 @@ std::unique_ptr<Command> make_scale_command() {
 }
 
 int run_service_action(HerdClient& herd, ServiceAction action, ServiceTarget target) {
+  ProjectWait wait{target.project};
+  if (auto idle =
+          wait_for_turn(herd, target.project, std::chrono::steady_clock::now() + wait.timeout);
+      !idle)
+    return complain(idle.error());
   // A migration that has completed runs again only if it is named.
   if (target.key.empty())
     std::erase_if(target.services, [](const ProjectService& each) {
@@ -70,7 +75,6 @@ int run_service_action(HerdClient& herd, ServiceAction action, ServiceTarget tar
   auto changed = act_on_services(herd, action, target.services);
   if (!changed) return complain(changed.error());
   if (changed->empty()) return complain("no service was changed", exit_code::failed);
-  ProjectWait wait{target.project};
   wait.services = *std::move(changed);
   wait.has_updated_them = action == ServiceAction::restart;
   const int code = wait_for_project(herd, wait);

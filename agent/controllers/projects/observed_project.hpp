@@ -13,6 +13,8 @@ struct ObservedService {
   model::ServiceStatus status;
   bool must_complete = false;  ///< See one_off_services_in().
   std::string registry_auth = {};
+
+  bool has_completed() const { return status.completed > 0 && status.completed == status.wanted; }
 };
 using ObservedServices = std::map<std::string, ObservedService>;  ///< By name.
 

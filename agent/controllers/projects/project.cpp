@@ -14,14 +14,6 @@ bool has_succeeded(const StoredRelease& release) {
   return release.status.state == model::ReleaseState::succeeded;
 }
 
-const StoredRelease* last_good_release_before(const Project& project, std::int64_t number) {
-  const StoredRelease* found = nullptr;
-  for (const StoredRelease& release : project.releases) {
-    if (has_succeeded(release) && release.status.number < number) found = &release;
-  }
-  return found;
-}
-
 }  // namespace
 
 const model::ReleaseService* ReleaseContents::find(const std::string& name) const {
@@ -52,7 +44,7 @@ const StoredRelease* Project::in_progress() const {
 }
 
 const StoredRelease* Project::current() const {
-  return last_good_release_before(*this, last_number() + 1);
+  return last_good_before(last_number() + 1);
 }
 
 const StoredRelease* Project::previous() const {
@@ -62,7 +54,7 @@ const StoredRelease* Project::previous() const {
   for (const StoredRelease* each = good; each != nullptr && each->status.restores != 0;
        each = find(original))
     original = each->status.restores;
-  return last_good_release_before(*this, original);
+  return last_good_before(original);
 }
 
 bool Project::is_broken() const {
@@ -77,6 +69,14 @@ void Project::add(StoredRelease release) {
       releases.erase(std::ranges::find(releases, is_good, has_succeeded));
   }
   releases.push_back(std::move(release));
+}
+
+const StoredRelease* Project::last_good_before(std::int64_t number) const {
+  const StoredRelease* found = nullptr;
+  for (const StoredRelease& release : releases) {
+    if (has_succeeded(release) && release.status.number < number) found = &release;
+  }
+  return found;
 }
 
 }  // namespace dockherd::agent

@@ -46,13 +46,14 @@ struct Project {
   std::vector<StoredRelease> releases;  ///< The oldest first.
 
   std::int64_t last_number() const { return releases.empty() ? 0 : releases.back().status.number; }
-  /// Each of these four is null if there is no such release.
+  /// Each of these five is null if there is no such release.
   const StoredRelease* find(std::int64_t number) const;
   const StoredRelease* in_progress() const;
   /// The last one that has succeeded.
   const StoredRelease* current() const;
   /// Where `rollback` goes by default. Repeating it goes further back.
   const StoredRelease* previous() const;
+  const StoredRelease* last_good_before(std::int64_t number) const;
   /// Whether the last release has failed and was not rolled back.
   bool is_broken() const;
   /// Gives it the next number, and drops old releases.

@@ -38,12 +38,15 @@ Result<Project> ProjectBook::find(const std::string& name, const trust::Principa
     return Error(errc::not_found, "there is no project " + quote_json(name));
   }
   Project project{name, caller.name, {}};
-  if (caller.role == trust::Role::operator_) return project;
   for (const auto& [key, entry] : services_.all()) {
     if (!is_in_project(*entry.service, name)) continue;
     project.owner = entry.service->owner;
     if (herd_.is_admins(project.owner)) break;  // An operator may have put the label on anything.
   }
+  if (caller.role != trust::Role::operator_) return project;
+  if (herd_.is_admins(project.owner))
+    return Error(errc::not_found, "there is no project " + quote_json(name));
+  project.owner = caller.name;
   return project;
 }
 

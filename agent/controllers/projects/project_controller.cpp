@@ -131,13 +131,18 @@ asio::awaitable<Result<void>> ProjectController::finish(std::shared_ptr<Rollout>
   if (!verdict.failures.empty()) co_return co_await fail(*rollout, std::move(verdict));
   const Project& project = rollout->project;
   if (auto confirmed = co_await confirm_running(project); !confirmed) co_return confirmed;
-  if (auto published = co_await writer_.publish_files(project, *rollout->contents); !published)
+  if (auto published = co_await writer_.complete(project, *rollout->contents); !published)
     co_return co_await retry_or_fail(*rollout, published.error());
   const auto outcome = rollout->release().is_going_back() ? model::ReleaseState::rolled_back
                                                           : model::ReleaseState::succeeded;
   herd_.log->info("release {} project={} number={}", json(outcome).get<std::string>(), project.name,
                   rollout->release().status.number);
-  const std::function note = [outcome](StoredRelease& release) {
+  std::set<std::string> completed;
+  for (const auto& [name, service] : book_.services_of(project)) {
+    if (service.has_completed()) completed.insert(name);
+  }
+  const std::function note = [outcome, &completed](StoredRelease& release) {
+    release.completed = completed;
     release.status.state = outcome;
     release.records.erase(std::exchange(release.fallback, ""));
   };

@@ -69,6 +69,13 @@ Result<void> check_release(const std::string& project, const ReleaseContents& co
     const std::string key = model::service_key_of(service.spec);
     if (text_at(service.spec, {"Labels", stack_label}) != project)
       return lacks_label("services", service.name());
+    const std::string needs = text_at(service.spec, {"Labels", model::depends_on_extension});
+    for (const std::string_view need : split_at(needs, ",")) {
+      const std::string other(halves_of(need, ':').first);
+      if (contents.find(other) == nullptr)
+        return bad_field("services",
+                         fmt::format("{} depends on {}, which is not in the release", key, other));
+    }
     for (const std::string& part : exclusive_parts_of(service)) {
       if (const auto [other, is_new] = holders.emplace(part, key); !is_new)
         return bad_field("services",

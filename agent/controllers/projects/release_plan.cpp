@@ -62,8 +62,7 @@ ReleaseContents snapshot_of(const ObservedProject& observed) {
   ObservedServices left = observed.services;
   for (const auto& [name, service] : observed.services) {
     add_after_dependencies(name, left, contents);
-    if (service.status.completed > 0 && service.status.completed == service.status.wanted)
-      contents.skipped.insert(name);
+    if (service.has_completed()) contents.skipped.insert(name);
   }
   for (const auto& [key, each] : observed.files) {
     contents.files[key] = each.file;
@@ -195,6 +194,18 @@ std::vector<model::ReleaseChange> plan_release(const ReleaseContents& contents,
     }
   }
   return plan;
+}
+
+void keep_unpublished_versions(ReleaseContents& contents, const ReleaseContents& failed,
+                               const ObservedProject& observed) {
+  for (const auto& [key, file] : failed.files) {
+    if (!contents.files.contains(key) || !observed.files.contains(key) ||
+        contents.files.at(key).data != file.data)
+      continue;
+    const ObservedFile& published = observed.files.at(key);
+    if (published.file.data != file.data && published.version < failed.file_versions.at(key))
+      contents.file_versions[key] = failed.file_versions.at(key);
+  }
 }
 
 }  // namespace dockherd::agent

@@ -33,4 +33,9 @@ std::set<std::string> changes_of_service(const ReleaseContents& contents, const 
 std::vector<model::ReleaseChange> plan_release(const ReleaseContents& contents,
                                                const ObservedProject& observed);
 
+/// The services of a `failed` release have versions of files that were never published. Reusing
+/// them spares those services a restart.
+void keep_unpublished_versions(ReleaseContents& contents, const ReleaseContents& failed,
+                               const ObservedProject& observed);
+
 }  // namespace dockherd::agent

@@ -15,9 +15,10 @@ class ReleasePort {
   /// Returns false if it must be called again, because a migration has to finish first.
   virtual asio::awaitable<Result<bool>> write_services(const Project& project,
                                                        ReleaseContents contents) = 0;
-  /// Makes the release's versions of secrets and configs the ones that everybody else gets.
-  virtual asio::awaitable<Result<void>> publish_files(const Project& project,
-                                                      const ReleaseContents& contents) = 0;
+  /// Makes the release's versions of secrets and configs the ones that everybody else gets,
+  /// and removes the services that could stay until now.
+  virtual asio::awaitable<Result<void>> complete(const Project& project,
+                                                 const ReleaseContents& contents) = 0;
 };
 
 }  // namespace dockherd::agent

@@ -72,7 +72,9 @@ ReleaseVerdict judge_release(const StoredRelease& release, const ReleaseContents
                     judged.status.output});
     verdict.goes_back |= is_watched && judged.goes_back;
   }
-  verdict.is_final = !verdict.failures.empty() || (!is_busy && !is_waiting);
+  // After a failure that only pauses, another service may still call for a rollback.
+  verdict.is_final = (verdict.goes_back && !release.is_going_back()) ||
+                     (!is_busy && (!is_waiting || !verdict.failures.empty()));
   if (verdict.is_final || is_busy || are_others_busy || of_others.empty()) return verdict;
   // A service that was broken before must not undo a release, unless the release has to wait for
   // it.

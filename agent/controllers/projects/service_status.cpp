@@ -83,6 +83,7 @@ model::ServiceStatus status_of_service(const Service& service, const ServiceHost
       worsen(status, {ServiceState::starting, "its containers are stopping"});
     if (!task.is_wanted() || (is_host_lost && settings.is_global)) continue;
     const SeenTask now = seen(task);
+    status.has_live_containers |= task.is_active() && (now.is("running") || now.is("starting"));
     slots.insert(slot_of(task));
     if (now.is("running")) running.insert(slot_of(task));
     if (task.revision != service.revision && !is_host_lost) {
@@ -92,8 +93,12 @@ model::ServiceStatus status_of_service(const Service& service, const ServiceHost
     }
     if (task.outcome == "complete") ++status.completed;
     if (now.report != nullptr && !now.report->warning.empty()) status.warning = now.report->warning;
-    worsen(status, condition_of_task(task, now, is_host_lost, settle_time),
-           now.report == nullptr ? "" : now.report->output);
+    TaskCondition condition = condition_of_task(task, now, is_host_lost, settle_time);
+    // A migration may have the health check of its application's image, which it never passes.
+    if (must_complete && now.report != nullptr && now.report->is_slow)
+      condition = {ServiceState::starting};
+    if (condition.state == ServiceState::ready) ++status.ready;
+    worsen(status, std::move(condition), now.report == nullptr ? "" : now.report->output);
   }
   status.running = running.size();
   status.wanted = settings.is_global ? slots.size() : settings.replicas;

@@ -4,6 +4,7 @@
 #include "base/pinned_image_names.hpp"
 #include "compose/translation/project_facts.hpp"
 #include "compose/translation/project_names.hpp"
+#include "engine_api/images/architecture.hpp"
 #include "engine_api/images/missing_image.hpp"
 #include "engine_api/images/tag_meaning.hpp"
 
@@ -84,8 +85,13 @@ asio::awaitable<Result<std::string>> PinnedImages::resolve(ImageReference image)
   auto pinned = co_await own.inspect_image(image.pin);
   if (pinned && pinned->is_null()) {
     if (!is_current) co_return is_current.error();
-    co_await engine_api::seek_image(daemons_.api(), image.pin);
+    const engine_api::SoughtImage sought =
+        co_await engine_api::seek_image(daemons_.api(), image.pin);
     pinned = co_await own.inspect_image(image.pin);
+    if (sought.is_in_herd && pinned && pinned->is_null() &&
+        !engine_api::has_several_architectures(daemons_.hosts().nodes()))
+      co_return Error(errc::declined, "the release's version of " + image.name +
+                                          " could not be copied to this host");
   }
   if (!pinned) co_return pinned.error();
   if (image.matches(*pinned)) co_return image.pin;

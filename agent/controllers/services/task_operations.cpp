@@ -15,6 +15,7 @@
 #include "base/project_labels.hpp"
 #include "base/service_names.hpp"
 #include "base/text.hpp"
+#include "engine_api/images/architecture.hpp"
 #include "model/service_extensions.hpp"
 #include "trust/sealed_data.hpp"
 
@@ -246,6 +247,7 @@ asio::awaitable<Result<void>> TaskOperations::create(const TaskOrder& order,
   if (!grant) co_return grant.error();
   const auto id = co_await executor_.create_here(std::move(action));
   if (!id) co_return id.error();
+  warn_if_other_image(order, *id, image->inspection);
   if (!choice->facts.empty()) {
     const auto warnings = co_await finder_.settle(*choice, herd_.settings.hostname);
     herd_.warn_of(*id, revision.owner, "volumes", join(warnings, "; "));
@@ -344,6 +346,17 @@ asio::awaitable<std::string> TaskOperations::read_output(std::string container) 
   const auto log = co_await own.get("/containers/" + container + "/logs?stdout=1&stderr=1&tail=20");
   const auto inspection = co_await own.inspect(container);
   co_return task_output(log ? *log : "", inspection ? *inspection : json());
+}
+
+void TaskOperations::warn_if_other_image(const TaskOrder& order, const std::string& container,
+                                         const json& image) {
+  const Service& service = *order.service;
+  const TaskRevision& revision = service.revision_of(order.task);
+  const ImageReference deployed = image_reference_of(revision.task);
+  if (!deployed.pin.empty() && service.release.revision == order.task.revision &&
+      !deployed.matches(image) && !engine_api::has_several_architectures(daemons_.hosts().nodes()))
+    herd_.warn_of(container, revision.owner, "image",
+                  "no host has the image of its release, so it runs the present " + deployed.name);
 }
 
 }  // namespace dockherd::agent

@@ -57,6 +57,7 @@ class TaskOperations {
   };
 
   Result<docker_client::Headers> registry_headers(const TaskOrder& order) const;
+  void warn_if_other_image(const TaskOrder& order, const std::string& container, const json& image);
   json body_for(const TaskOrder& order);
   asio::awaitable<Result<void>> prepare(const TaskOrder& order);
   asio::awaitable<Result<FoundImage>> find_image(const TaskOrder& order);

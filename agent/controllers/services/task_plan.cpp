@@ -24,6 +24,8 @@ constexpr std::chrono::hours quick_exit_within{1};
 /// example.
 constexpr int max_quick_failures = 5;
 constexpr std::chrono::minutes quick_failure_within{1};
+/// An agent that finds a task unhealthy cannot tell whether it has ever been healthy.
+constexpr std::chrono::minutes unknown_start_timeout{10};
 /// For a task that may never open its ports.
 constexpr std::chrono::seconds uncertain_port_timeout{30};
 constexpr std::chrono::seconds slow_output_interval{15}, closed_ports_reported_after{3};
@@ -60,6 +62,7 @@ void note_end(const TaskSight& sight, TaskMemory& memory, const std::string& err
   const bool failed_quickly =
       was_seen && !error.empty() && sight.now - *memory.started < quick_failure_within;
   memory.quick_failures = failed_quickly ? memory.quick_failures + 1 : 0;
+  memory.report.is_unstable |= memory.quick_failures > 1;
   const bool is_server = memory.is_server && memory.quick_exits < max_quick_exits;
   const bool was_interrupted = policy.is_guessed && (memory.was_stopped || is_server);
   const bool is_done = error.empty() && ((was_seen && !was_interrupted) || sight.is_job);
@@ -118,7 +121,8 @@ TaskPlan plan_running(const TaskSight& sight, TaskMemory& memory) {
   memory.report.is_final = false;
   memory.has_final_output = false;
   // A restart would only begin a slow start, or a database's recovery, all over again.
-  if (container.health == Health::unhealthy && sight.is_of_project && !memory.ready)
+  if (container.health == Health::unhealthy && sight.is_of_project && !memory.ready &&
+      (memory.was_started_here || sight.now - started < unknown_start_timeout))
     return plan_slow_start(sight, memory, "its health check has not passed yet");
   if (container.health == Health::unhealthy && container.state == "running")
     return reported(memory, "failed", "task: unhealthy container", {TaskStep::stop_unhealthy});
@@ -137,6 +141,10 @@ TaskPlan plan_running(const TaskSight& sight, TaskMemory& memory) {
                     {TaskStep::none, started + ready_without_check - sight.now});
   if (lacks_name) return reported(memory, "starting", "", {TaskStep::publish});
   memory.ready = memory.ready.value_or(sight.now);
+  const Duration until_stable = started + quick_failure_within - sight.now;
+  memory.report.is_unstable &= until_stable > Duration();
+  if (memory.report.is_unstable)
+    return reported(memory, "running", "", {TaskStep::none, until_stable});
   return reported(memory, "running");
 }
 

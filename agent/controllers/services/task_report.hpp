@@ -31,6 +31,8 @@ struct TaskReport {
   bool waits_for_data = false;       ///< It is rejected because its volumes are elsewhere.
   std::vector<std::string> only_on;  ///< Then the hosts that could take it.
 
+  bool is_unstable =
+      false;  ///< It has failed several times in a row, and has not run for long since.
   /// The rest is reported only for the tasks of projects.
   std::string output;  ///< Its last log lines and health check, after a failure or a slow start.
   bool is_listening = false;  ///< One of its ports has accepted a connection since its start.
@@ -41,7 +43,7 @@ struct TaskReport {
 };
 DOCKHERD_JSON_STRUCT(TaskReport, service, state, error, since, is_final, container, exit_code,
                      addresses, ports, failures, first_failure_after, moved_to, waits_for_data,
-                     only_on, output, is_listening, is_slow, warning)
+                     only_on, is_unstable, output, is_listening, is_slow, warning)
 
 /// An update fails when one of its tasks has been slow for this long.
 inline constexpr std::chrono::minutes slow_start_timeout{2};

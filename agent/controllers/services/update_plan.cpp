@@ -46,6 +46,12 @@ class UpdatePlanner {
  private:
   SeenTask seen(const ServiceTask& task) const { return slots_.facts.seen(task); }
 
+  /// A release takes all of its services back together. It also knows which are migrations, which
+  /// may be slow and must not run again.
+  bool is_of_release() const {
+    const ReleaseMark& mark = service_.release;
+    return mark.was_changed && mark.index == service_.index && mark.revision == service_.revision;
+  }
   bool is_of_update(const ServiceTask& task) const {
     return task.serial > update_.after_serial && task.revision == service_.revision;
   }
@@ -57,7 +63,7 @@ class UpdatePlanner {
       return task.error;
     const SeenTask now = seen(task);
     if (now.report == nullptr) return std::nullopt;
-    if (now.report->is_slow) {
+    if (now.report->is_slow && !is_of_release()) {
       if (now.age >= slow_start_timeout) return now.report->error;
       slots_.plan_again(slow_start_timeout - now.age);
     }
@@ -83,13 +89,9 @@ class UpdatePlanner {
     if (last_failure.empty() || static_cast<double>(update_.failures) <= allowed ||
         policy_.failure_action == "continue")
       return true;
-    // A release takes all of its services back together, and knows which must not run again.
-    const ReleaseMark& mark = service_.release;
-    const bool is_of_release =
-        mark.was_changed && mark.index == service_.index && mark.revision == service_.revision;
     // A new version of a secret has no previous specification to go back to.
     const bool rolls_back = policy_.failure_action == "rollback" && !update_.is_rollback() &&
-                            !is_of_release && service_.current().files == files_before();
+                            !is_of_release() && service_.current().files == files_before();
     const std::string output = update_.output;
     if (rolls_back && roll_back(service_, "update rolled back" + last_failure, slots_.facts.now)) {
       update_.output = output;

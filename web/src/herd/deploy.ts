@@ -66,10 +66,20 @@ interface ProjectStatus {
 
 const pollIntervalMs = 500;
 const maxPolls = 1200;
+/** The agent may be restarting. */
+const maxFailedPolls = 60;
 
 async function waitForRelease(project: string, number: number, onStep: (text: string) => void): Promise<void> {
+  let failedPolls = 0;
   for (let poll = 0; poll < maxPolls; poll += 1) {
-    const { releases, services } = await getJson<ProjectStatus>(`projects/${encodeURIComponent(project)}`);
+    await new Promise((resolve) => setTimeout(resolve, pollIntervalMs));
+    const status = await getJson<ProjectStatus>(`projects/${encodeURIComponent(project)}`).catch((error: Error) => error);
+    if (status instanceof Error) {
+      failedPolls += 1;
+      if (failedPolls < maxFailedPolls) continue;
+      throw new Error(`The outcome of release ${number} is not known: ${status.message}`);
+    }
+    const { releases, services } = status;
     const release = releases.find((each) => each.number === number);
     if (release?.state === "succeeded") return;
     if (release?.state === "failed" || release?.state === "rolled back") {
@@ -78,7 +88,6 @@ async function waitForRelease(project: string, number: number, onStep: (text: st
     }
     const pending = services.filter((service) => service.state !== "ready").map((service) => service.key);
     onStep(`${release?.state ?? "deploying"} ${pending.join(", ")}`);
-    await new Promise((resolve) => setTimeout(resolve, pollIntervalMs));
   }
   throw new Error(`Release ${number} is still in progress. The herd continues with it.`);
 }
@@ -90,7 +99,9 @@ export async function deploy(name: string, file: string, plan: Plan, onStep: (te
     onStep(step.text);
     await takeStep(step);
   }
-  const release = (preparations.length > 0 ? await planDeploy(name, file) : plan).steps.find((step) => !step.prepares);
+  const latest = await planDeploy(name, file);
+  if (latest.risks.some((risk) => !plan.risks.includes(risk))) throw new Error("The plan has a new warning. Show it again before you deploy.");
+  const release = latest.steps.find((step) => !step.prepares);
   if (!release) return;
   const { number } = JSON.parse(await takeStep({ ...release, text: "start the release" })) as { number: number };
   if (number > 0) await waitForRelease(plan.name, number, onStep);
