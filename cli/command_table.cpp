@@ -25,7 +25,8 @@ constexpr CommandEntry commands[] = {
      "dockherd ps -a --filter label=app=web\n"
      "dockherd ps --format 'table {{.Name}}\\t{{.Host}}\\t{{.Status}}'\n",
      &make_ps_command},
-    {"logs", containers_group, "Prints the output of containers.",
+    {"logs", containers_group, "Prints the output of containers, a service or a project.",
+     "dockherd logs -f shop/web\n"
      "dockherd logs -f --tail 20 web-1\n"
      "dockherd logs -l app=web --since 10m\n",
      &make_logs_command},

@@ -1,11 +1,20 @@
 // `dockherd logs`: past and new output of containers on any host.
+#include "base/json_path.hpp"
+#include "base/service_names.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/herd/herd_command.hpp"
+#include "cli/projects/service_target.hpp"
 #include "cli/streams/log_reader.hpp"
 
 namespace dockherd::cli {
 
 namespace {
+
+/// `logs -f` of a migration ends with it.
+bool runs_once(const ProjectService& each) {
+  return each.service.contains("JobStatus") ||
+         text_at(each.service, {"Spec", "TaskTemplate", "RestartPolicy", "Condition"}) == "none";
+}
 
 class LogsCommand final : public HerdCommand {
  protected:
@@ -14,7 +23,17 @@ class LogsCommand final : public HerdCommand {
     add_selection_options(app, selection_);
   }
 
-  int ask(HerdClient& herd) override { return show_logs(herd, selection_, flags_); }
+  int ask(HerdClient& herd) override {
+    if (selection_.references.size() == 1 && !selection_.selects()) {
+      for (const ServiceTarget& target : take_service_targets(herd, selection_.references)) {
+        selection_.labels = {target.key.empty() ? project_selector(target.project.full)
+                                                : std::string(swarm_service_label) + "=" +
+                                                      target.services.front().name()};
+        flags_.follows_new = flags_.follow && !std::ranges::all_of(target.services, runs_once);
+      }
+    }
+    return show_logs(herd, selection_, flags_);
+  }
 
  private:
   SelectionFlags selection_;

@@ -29,6 +29,12 @@ class LogOrder {
       : told_until_(containers, 0), ended_(containers, false), adaptive_timeout_(patience) {}
 
   void add(std::size_t container, std::vector<LogEntry> entries, Time now);
+  /// For a container that starts later, or again. It may be one more than there were.
+  void reopen(std::size_t container) {
+    told_until_.resize(std::max(told_until_.size(), container + 1));
+    ended_.resize(told_until_.size());
+    ended_[container] = false;
+  }
   void end(std::size_t container) { ended_[container] = true; }
 
   /// The entries that need not wait any longer.

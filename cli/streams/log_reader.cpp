@@ -3,7 +3,9 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <chrono>
+#include <map>
 
+#include "base/service_names.hpp"
 #include "cli/containers/chosen_containers.hpp"
 #include "cli/output/command.hpp"
 #include "cli/output/complaint.hpp"
@@ -22,7 +24,7 @@ constexpr std::size_t most_logs = 400;
 /// How long a follower waits for lines of other hosts, so that all are printed in order.
 constexpr std::chrono::milliseconds follower_patience{200};
 constexpr std::chrono::milliseconds held_turn{50};
-constexpr std::chrono::milliseconds quiet_turn{1000};
+constexpr std::chrono::milliseconds quiet_turn{1000}, new_containers_interval{1000};
 
 void show_lines(const std::vector<LogOrder::Placed>& placed, const NamedLines* names,
                 const LogFlags& flags) {
@@ -37,36 +39,89 @@ void show_lines(const std::vector<LogOrder::Placed>& placed, const NamedLines* n
   }
 }
 
-int read_logs(HerdClient& herd, const ChosenContainers& chosen, const LogQuery& query,
-              const LogFlags& flags) {
-  std::vector<std::string> shown;
-  std::vector<std::unique_ptr<LogStream>> streams;
-  for (const ChosenContainer& container : chosen.found) {
-    shown.push_back(container.shown);
-    streams.push_back(std::make_unique<LogStream>(herd, container, query));
-  }
-  const NamedLines names(shown, wants_colour());
-  LogOrder order(streams.size(), flags.follow ? std::optional(follower_patience) : std::nullopt);
-  int code = chosen.all ? exit_code::done : exit_code::failed;
-  for (std::size_t open = streams.size(); open > 0 || order.holds();) {
-    herd.turn(order.holds() ? held_turn : quiet_turn);
-    const auto now = std::chrono::steady_clock::now();
-    for (std::size_t i = 0; i < streams.size(); ++i) {
-      if (!streams[i]) continue;
-      order.add(i, streams[i]->step(), now);
-      if (!streams[i]->ended()) continue;
-      if (const auto& error = streams[i]->error()) {
-        code = complain(shown[i] + ": " + error->message, exit_code::failed);
+class LogReader {
+ public:
+  LogReader(HerdClient& herd, const SelectionFlags& selection, const LogFlags& flags)
+      : herd_(herd),
+        selection_(selection),
+        flags_(flags),
+        order_(0, flags.follow ? std::optional(follower_patience) : std::nullopt) {}
+
+  int run(const ChosenContainers& chosen, const LogQuery& query) {
+    if (!chosen.all) code_ = exit_code::failed;
+    open(chosen.found, query);
+    auto searched = std::chrono::steady_clock::now();
+    while (flags_.follows_new || !streams_.empty() || order_.holds()) {
+      const auto longest = order_.holds() ? held_turn : quiet_turn;
+      if (streams_.empty()) {
+        herd_.pause(longest);
+      } else {
+        herd_.turn(longest);
       }
-      order.end(i);
-      streams[i].reset();
-      --open;
+      const auto now = std::chrono::steady_clock::now();
+      collect(now);
+      show_lines(order_.take(now), shown_.size() > 1 || flags_.follows_new ? &names_ : nullptr,
+                 flags_);
+      if (!output_is_written()) break;
+      if (!flags_.follows_new || now - searched < new_containers_interval) continue;
+      searched = now;
+      open_new_containers();
     }
-    show_lines(order.take(now), shown.size() > 1 ? &names : nullptr, flags);
-    if (!output_is_written()) return code;
+    return code_;
   }
-  return code;
-}
+
+ private:
+  /// A container that has been read before continues where it ended.
+  void open(const std::vector<ChosenContainer>& containers, const LogQuery& query) {
+    for (const ChosenContainer& container : containers) {
+      const std::size_t index = indices_.try_emplace(container.id, shown_.size()).first->second;
+      if (index == shown_.size()) {
+        shown_.push_back(container.shown);
+        if (flags_.follows_new && container.shown.ends_with(starting_suffix))
+          shown_.back().resize(container.shown.size() - starting_suffix.size());
+        queries_.push_back(query);
+      }
+      if (streams_.contains(index) || streams_.size() >= most_logs) continue;
+      streams_.try_emplace(index, herd_, container, queries_[index]);
+      order_.reopen(index);
+    }
+    names_ = NamedLines(shown_, wants_colour());
+  }
+
+  void open_new_containers() {
+    auto question = selection_of(selection_);
+    if (question) (*question)["action"] = "inspect-container";
+    const auto answer = question ? herd_.action(*question) : question;
+    LogQuery from_the_start;
+    from_the_start.follow = true;
+    if (answer) open(read_chosen(*answer), from_the_start);
+  }
+
+  void collect(LogOrder::Time now) {
+    for (auto& [index, stream] : streams_) {
+      order_.add(index, stream.step(), now);
+      if (!stream.ended()) continue;
+      const std::optional<Error>& error = stream.error();
+      if (error &&
+          !(flags_.follows_new && (error->docker_status == 404 || error->docker_status == 409)))
+        code_ = complain(shown_[index] + ": " + error->message, exit_code::failed);
+      order_.end(index);
+      queries_[index] = stream.rest();
+    }
+    std::erase_if(streams_, [](const auto& each) { return each.second.ended(); });
+  }
+
+  HerdClient& herd_;
+  const SelectionFlags& selection_;
+  const LogFlags& flags_;
+  std::map<std::string, std::size_t> indices_;  // By the container's id.
+  std::vector<std::string> shown_;
+  std::vector<LogQuery> queries_;
+  std::map<std::size_t, LogStream> streams_;
+  NamedLines names_{{}, false};
+  LogOrder order_;
+  int code_ = exit_code::done;
+};
 
 }  // namespace
 
@@ -101,7 +156,7 @@ int show_logs(HerdClient& herd, const SelectionFlags& selection, const LogFlags&
                         std::to_string(most_logs) + " whose logs can be read at a time",
                     exit_code::failed);
   }
-  return read_logs(herd, *chosen, query, flags);
+  return LogReader(herd, selection, flags).run(*chosen, query);
 }
 
 }  // namespace dockherd::cli

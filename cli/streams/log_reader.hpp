@@ -8,6 +8,7 @@ namespace dockherd::cli {
 
 struct LogFlags {
   bool follow = false;
+  bool follows_new = false;  ///< Also follow containers that join the selection, or restart.
   bool timestamps = false;
   std::string tail = "all";
   std::optional<std::string> since;

@@ -31,6 +31,8 @@ class LogStream {
   /// What has come since the last time.
   std::vector<LogEntry> step();
 
+  /// Asks for what comes after the entries so far.
+  const LogQuery& rest() const { return query_; }
   bool ended() const { return ended_; }
   /// Once ended(): the error, if the log ended too early.
   const std::optional<Error>& error() const { return error_; }

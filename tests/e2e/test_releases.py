@@ -171,8 +171,11 @@ def test_likely_mistakes_are_asked_about_and_refused_in_strict_mode(shop: Shop) 
 
 @pytest.mark.long  # test_up.py scales a project.
 def test_a_service_is_scaled_restarted_and_stopped_as_a_whole(shop: Shop) -> None:
-    shop.up({"web": service(IDLE)})
-    shop.dockherd("scale", "shop/web=2")
+    shop.up({"web": service(f"hostname; {IDLE}")})
+    with shop.dockherd.begin("logs", "-f", "shop") as logs:
+        logs.expect("| web-1")
+        shop.dockherd("scale", "shop/web=2")
+        assert len(logs.expect("| web-2").lines) == 2
     before = shop.task_ids("web")
     assert "shop/web: ready, 2 containers run" in shop.dockherd("restart", "shop/web").out and not before & shop.task_ids("web")
     shop.dockherd("stop", "shop/web")
