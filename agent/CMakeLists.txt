@@ -3,7 +3,7 @@ dockherd_folder(agent/actions WITH agent/state LINKS dockherd_agent_state)
 dockherd_folder(agent/store LINKS dockherd_agent_actions PkgConfig::SQLITE)
 dockherd_folder(agent/claims WITH agent/store LINKS dockherd_agent_store)
 
-dockherd_folder(agent/network LINKS dockherd_agent_state dockherd_programs_net)
+dockherd_folder(agent/network LINKS dockherd_agent_state dockherd_model dockherd_programs_net)
 dockherd_folder(agent/ingress WITH agent/network LINKS dockherd_agent_network)
 dockherd_folder(agent/proxy LINKS dockherd_agent_ingress)
 

@@ -194,8 +194,8 @@ asio::awaitable<herd_api::IngressFigures> Node::ingress_figures() {
     figures.routes.push_back({route.substr(0, route.size() - 1), view.owner,
                               static_cast<std::size_t>(ready), view.containers.size(),
                               count.by_status, count.open, count.response_ms});
-    if (const FileCertificate* const file = book.files().find(host_of_route(route)))
-      files[host_of_route(route)] = file->facts.not_after;
+    if (const FileCertificate* const file = book.files().find(model::host_of_route(route)))
+      files[model::host_of_route(route)] = file->facts.not_after;
   }
   for (const auto& [name, expires] : files) figures.certificates.push_back({name, "file", expires});
   for (const auto& [name, challenge] : book.plan().wanted) {

@@ -1,1 +1,1 @@
-dockherd_folder(model LINKS dockherd_placement)
+dockherd_folder(model LINKS dockherd_docker_client dockherd_placement)

@@ -62,15 +62,16 @@ json RouteService::route_row(const std::string& route, const RouteView& view) co
   }
   const IngressPlan& plan = ingress_.plan();
   const auto options = plan.options.find(route);
-  return {
-      {"route", route.substr(0, route.size() - 1)},
-      {"owner", view.owner},
-      {"containers", std::move(containers)},
-      {"maintenance", plan.maintenance.contains(route)},
-      {"private", plan.private_web.contains(route)},
-      {"labels", options == plan.options.end() ? ContainerLabels() : labels_for(options->second)},
-      {"certificate",
-       host_of_route(route).empty() ? json() : certificate_row(host_of_route(route), false)}};
+  return {{"route", route.substr(0, route.size() - 1)},
+          {"owner", view.owner},
+          {"containers", std::move(containers)},
+          {"maintenance", plan.maintenance.contains(route)},
+          {"private", plan.private_web.contains(route)},
+          {"labels", options == plan.options.end() ? model::ContainerLabels()
+                                                   : model::labels_for(options->second)},
+          {"certificate", model::host_of_route(route).empty()
+                              ? json()
+                              : certificate_row(model::host_of_route(route), false)}};
 }
 
 json RouteService::list(const trust::Principal& caller) const {
@@ -91,7 +92,7 @@ json RouteService::list(const trust::Principal& caller) const {
 /// Also asks each host that serves routes whether it shows a route's maintenance page.
 asio::awaitable<Result<json>> RouteService::list_with_maintenance(json fields,
                                                                   trust::Principal caller) {
-  const auto route = web_name(find_text(fields, "maintenance"));
+  const auto route = model::web_name(find_text(fields, "maintenance"));
   if (!route)
     co_return bad_field("maintenance", "maintenance must be a route such as example.org/shop");
   std::set<std::string> hosts;

@@ -39,7 +39,8 @@ std::vector<IngressTarget> best_of(Candidates candidates, const std::string& own
 /// clients of another user's containers.
 class Claims {
  public:
-  void add(const std::string& what, const ServedContainer& container, bool is_allowed = false) {
+  void add(const std::string& what, const model::ServedContainer& container,
+           bool is_allowed = false) {
     const int rank = container.owner.empty() ? 0 : is_allowed ? 1 : 2;
     const Claim claim(rank, container.created, container.id, container.owner);
     const auto [known, is_first] = claims_.emplace(what, claim);
@@ -78,12 +79,12 @@ class Planner {
     for (const auto& [id, container] : host.containers) {
       // Two agents beside one daemon both report its containers.
       if (!known_.emplace(id, &container).second) continue;
-      if (node != self_ && container.exposure != Exposure::everybody)
+      if (node != self_ && container.exposure != model::Exposure::everybody)
         restricted_.emplace(id, container.exposure);
       Fitness fitness = host.away_since ? Fitness::agent_away : Fitness::ready;
       if (!container.is_ready) fitness = Fitness::not_ready;
       const std::string direct = direct_address(node, container);
-      for (const PublishedPort& port : container.ports) {
+      for (const model::PublishedPort& port : container.ports) {
         add_port(node == self_, host, container, port, direct, fitness);
       }
       add_web(node == self_, host, container, direct, fitness);
@@ -103,13 +104,13 @@ class Planner {
       auto targets =
           best_of(std::move(candidates), claims_.owner_of(port_text(port)), Fitness::not_ready);
       if (targets.empty()) continue;
-      const ServedContainer& first = *known_.at(targets.front().container);
-      const auto published = std::ranges::find(first.ports, port.port, &PublishedPort::host);
+      const model::ServedContainer& first = *known_.at(targets.front().container);
+      const auto published = std::ranges::find(first.ports, port.port, &model::PublishedPort::host);
       const bool is_direct = std::ranges::count(first.addresses, targets.front().address,
-                                                &NetworkAddress::address) > 0;
+                                                &model::NetworkAddress::address) > 0;
       plan.inside[port] = {is_direct ? targets.front().address : stand_in_address,
                            published->container};
-      if (has_any_of(targets, Exposure::private_ports)) plan.private_ports.insert(port);
+      if (has_any_of(targets, model::Exposure::private_ports)) plan.private_ports.insert(port);
       plan.ports.emplace(port, std::move(targets));
     }
     for (const std::string& name : routes_by_rank()) {
@@ -124,7 +125,7 @@ class Planner {
     RouteViews views;
     for (const auto& [name, targets] : plan.web) {
       RouteView& view =
-          views[name] = {claims_.owner_of(host_of_route(name)), std::move(seen_[name])};
+          views[name] = {claims_.owner_of(model::host_of_route(name)), std::move(seen_[name])};
       std::erase_if(view.containers,
                     [&](const auto& each) { return known_.at(each.id)->owner != view.owner; });
     }
@@ -139,7 +140,7 @@ class Planner {
     for (const auto& [name, candidates] : web_) routes.push_back(name);
     if (routes.size() > most_routes)
       std::ranges::stable_sort(routes, [this](const std::string& one, const std::string& other) {
-        return claims_.comes_before(host_of_route(one), host_of_route(other));
+        return claims_.comes_before(model::host_of_route(one), model::host_of_route(other));
       });
     return routes;
   }
@@ -147,41 +148,43 @@ class Planner {
   /// A user has the whole of a host name, with all its paths. A route without containers stays, so
   /// that its clients get a 503.
   void plan_route(const std::string& name, Candidates candidates, IngressPlan& plan) {
-    const std::string& owner = claims_.owner_of(host_of_route(name));
-    std::vector<const ServedContainer*> owned;
+    const std::string& owner = claims_.owner_of(model::host_of_route(name));
+    std::vector<const model::ServedContainer*> owned;
     for (const RouteView::Container& each : seen_[name]) {
       if (known_.at(each.id)->owner == owner) owned.push_back(known_.at(each.id));
     }
     if (owned.empty()) return;
     const bool is_allowed =
-        owner.empty() || std::ranges::any_of(owned, &ServedContainer::has_allowed_names);
+        owner.empty() || std::ranges::any_of(owned, &model::ServedContainer::has_allowed_names);
     // A name must not take its clients from another user's wildcard.
-    const std::string wildcard = wildcard_of(host_of_route(name));
+    const std::string wildcard = wildcard_of(model::host_of_route(name));
     if (!is_allowed && !wildcard.empty() && claims_.has(wildcard) &&
         claims_.owner_of(wildcard) != owner)
       return;
     if (!is_allowed) plan.uncertified.insert(name);
-    if (std::ranges::count(owned, Exposure::all_private, &ServedContainer::exposure) > 0)
+    if (std::ranges::count(owned, model::Exposure::all_private, &model::ServedContainer::exposure) >
+        0)
       plan.private_names.insert(name);
     const auto& targets = plan.web[name] =
         best_of(std::move(candidates), owner, Fitness::agent_away);
-    if (has_any_of(targets, Exposure::all_private)) plan.private_web.insert(name);
+    if (has_any_of(targets, model::Exposure::all_private)) plan.private_web.insert(name);
     if (own_web_.contains(name))
       plan.own_web[name] = best_of(std::move(own_web_[name]), owner, Fitness::agent_away);
     if (!targets.empty())
-      std::erase_if(owned, [](const ServedContainer* each) { return !each->is_ready; });
-    if (RouteOptions options = options_of(std::move(owned)); options != RouteOptions())
+      std::erase_if(owned, [](const model::ServedContainer* each) { return !each->is_ready; });
+    if (model::RouteOptions options = options_of(std::move(owned));
+        options != model::RouteOptions())
       plan.options[name] = std::move(options);
   }
 
   /// Those of the newest container. While any container limits its clients, the route does.
-  static RouteOptions options_of(std::vector<const ServedContainer*> containers) {
-    std::ranges::sort(containers, {}, [](const ServedContainer* each) {
+  static model::RouteOptions options_of(std::vector<const model::ServedContainer*> containers) {
+    std::ranges::sort(containers, {}, [](const model::ServedContainer* each) {
       return std::tie(each->created, each->id);
     });
-    RouteOptions options;
-    for (const ServedContainer* each : containers) {
-      RouteOptions before = std::exchange(options, each->options);
+    model::RouteOptions options;
+    for (const model::ServedContainer* each : containers) {
+      model::RouteOptions before = std::exchange(options, each->options);
       if (options.allowed.empty()) options.allowed = std::move(before.allowed);
       if (options.auth.empty()) options.auth = std::move(before.auth);
     }
@@ -190,7 +193,7 @@ class Planner {
   }
 
   /// Copies share their clients, so one that is private makes all of them so.
-  bool has_any_of(const std::vector<IngressTarget>& targets, Exposure at_least) const {
+  bool has_any_of(const std::vector<IngressTarget>& targets, model::Exposure at_least) const {
     return std::ranges::any_of(targets, [&](const IngressTarget& target) {
       const auto found = restricted_.find(target.container);
       return found != restricted_.end() && found->second >= at_least;
@@ -203,21 +206,21 @@ class Planner {
     if (owner.empty() || port.is_udp || (port.port != http_port && port.port != https_port))
       return false;
     return std::ranges::any_of(web_, [&](const auto& route) {
-      const std::string name = host_of_route(route.first);
+      const std::string name = model::host_of_route(route.first);
       return claims_.owner_of(name) != owner && claims_.comes_before(name, port_text(port));
     });
   }
 
   /// The container's own address, if this host reaches it there.
-  std::string direct_address(const NodeId& node, const ServedContainer& container) const {
-    for (const NetworkAddress& each : container.addresses) {
+  std::string direct_address(const NodeId& node, const model::ServedContainer& container) const {
+    for (const model::NetworkAddress& each : container.addresses) {
       if (node == self_ || is_linked_(each.network)) return each.address;
     }
     return "";
   }
 
-  void add_port(bool is_own, const ServingHost& host, const ServedContainer& container,
-                const PublishedPort& port, const std::string& direct, Fitness fitness) {
+  void add_port(bool is_own, const ServingHost& host, const model::ServedContainer& container,
+                const model::PublishedPort& port, const std::string& direct, Fitness fitness) {
     const IngressPort key{port.host, port.is_udp};
     if (is_own && port.by_daemon) {
       own_ports_.insert(key);
@@ -230,7 +233,7 @@ class Planner {
     ports_[key].push_back({fitness, std::move(target), container.owner});
   }
 
-  void add_web(bool is_own, const ServingHost& host, const ServedContainer& container,
+  void add_web(bool is_own, const ServingHost& host, const model::ServedContainer& container,
                const std::string& direct, Fitness fitness) {
     for (const std::string& name : container.web) {
       const auto& ports = container.options.ports;
@@ -241,8 +244,8 @@ class Planner {
         target.port = port_at_host(container, port);
       }
       // A path alone is served at everybody's host names, so it is for admins.
-      if (host_of_route(name).empty() && !container.owner.empty()) continue;
-      claims_.add(host_of_route(name), container, container.has_allowed_names);
+      if (model::host_of_route(name).empty() && !container.owner.empty()) continue;
+      claims_.add(model::host_of_route(name), container, container.has_allowed_names);
       Candidates& candidates = web_[name];
       if (!target.address.empty()) candidates.push_back({fitness, target, container.owner});
       if (is_own && !direct.empty()) own_web_[name].push_back({fitness, target, container.owner});
@@ -250,10 +253,11 @@ class Planner {
   }
 
   /// Where other hosts reach the container's HTTP routes.
-  std::uint16_t port_at_host(const ServedContainer& container, std::uint16_t web_port) const {
-    const auto is_on_host = [](const auto& each) { return each.network == hosts_network; };
+  std::uint16_t port_at_host(const model::ServedContainer& container,
+                             std::uint16_t web_port) const {
+    const auto is_on_host = [](const auto& each) { return each.network == model::hosts_network; };
     if (std::ranges::any_of(container.addresses, is_on_host)) return web_port;
-    for (const PublishedPort& port : container.ports) {
+    for (const model::PublishedPort& port : container.ports) {
       const bool is_it = port.container == web_port && !port.is_udp;
       if (is_it && port.by_daemon) return port.host;
     }
@@ -263,8 +267,8 @@ class Planner {
   const NodeId& self_;
   const std::function<bool(const std::string&)>& is_linked_;
   std::uint16_t own_port_;
-  std::map<std::string, const ServedContainer*> known_;
-  std::map<std::string, Exposure> restricted_;  // Other hosts' containers.
+  std::map<std::string, const model::ServedContainer*> known_;
+  std::map<std::string, model::Exposure> restricted_;  // Other hosts' containers.
   Claims claims_;
   std::set<IngressPort> own_ports_;
   std::map<IngressPort, Candidates> ports_;

@@ -66,7 +66,7 @@ struct IngressPlan {
   /// keep those that they have.
   std::set<std::string> out_of_sight;
 
-  std::map<std::string, RouteOptions> options;  ///< Of the routes that have any.
+  std::map<std::string, model::RouteOptions> options;  ///< Of the routes that have any.
   /// Operators' routes whose names no admin has allowed: the herd's certificates are not for them.
   std::set<std::string> uncertified;
   std::set<std::string> private_names;  ///< Routes of which any container, on any host, is private.

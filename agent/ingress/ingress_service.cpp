@@ -132,7 +132,7 @@ void IngressService::make_plan() {
   }
   // All users' workspaces share one wildcard certificate.
   std::erase_if(plan_.uncertified, [this](const std::string& route) {
-    return wildcard_of(host_of_route(route)) == "*." + herd_.settings.workspace_domain;
+    return wildcard_of(model::host_of_route(route)) == "*." + herd_.settings.workspace_domain;
   });
   for (const auto& [route, options] : plan_.options) {
     if (options.limits_clients()) plan_.passes[route] = passes_for(keys_, route);
@@ -224,7 +224,7 @@ void IngressService::tell(ServedNotice change) {
 
 /// A container may have been created at its daemon, or before its owner's rights were changed.
 void IngressService::keep_allowed_routes(const docker_client::ContainerSummary& container,
-                                         std::optional<ServedContainer>& served) {
+                                         std::optional<model::ServedContainer>& served) {
   const auto label = container.labels.find(std::string(trust::owner_label));
   const std::string owner = label == container.labels.end() ? "" : label->second;
   const auto checked = check_routes(herd_, owner, json{{"Labels", container.labels}});
@@ -239,24 +239,25 @@ void IngressService::keep_allowed_routes(const docker_client::ContainerSummary& 
 
 void IngressService::listed(const docker_client::ContainerSummary& container) {
   if (relay_ == nullptr) return;
-  const auto asked = container.labels.find(std::string(engine_api::asked_label));
+  const auto asked = container.labels.find(std::string(asked_label));
   if (asked != container.labels.end()) {
     auto chosen = engine_api::chosen_ports(asked->second);
     if (!chosen.empty()) chosen_.insert_or_assign(container.id, std::move(chosen));
   }
-  auto served = read_served(container);
-  if (container.labels.contains(std::string(web_label))) keep_allowed_routes(container, served);
+  auto served = model::read_served(container);
+  if (container.labels.contains(std::string(model::web_label)))
+    keep_allowed_routes(container, served);
   ServedNotice change;
   if (served) {
     if (herd_.is_admins(served->owner)) served->owner.clear();
     // Older daemons show a gateway for internal networks, too.
     std::stable_partition(served->addresses.begin(), served->addresses.end(),
-                          [this](const NetworkAddress& each) {
+                          [this](const model::NetworkAddress& each) {
                             const OwnNetwork* const network = networks_.own(each.network);
                             return network == nullptr || !network->is_internal;
                           });
     if (herd_.settings.has_private_ports)
-      served->exposure = std::max(served->exposure, Exposure::private_ports);
+      served->exposure = std::max(served->exposure, model::Exposure::private_ports);
     change.containers.push_back(std::move(*served));
   } else {
     change.gone.push_back(container.id);
@@ -307,7 +308,7 @@ std::optional<std::uint16_t> IngressService::choose_port(bool is_udp) {
 }
 
 bool IngressService::will_serve(const json& body) {
-  return !text_at(body, {"Labels", web_label}).empty() ||
+  return !text_at(body, {"Labels", model::web_label}).empty() ||
          !member_at(body, {"HostConfig", "PortBindings"}).empty();
 }
 
@@ -331,8 +332,8 @@ asio::awaitable<void> IngressService::prepare(json& body) {
     const json exposed = member_at(docker_client::json_in(response), {"Config", "ExposedPorts"});
     engine_api::choose_ports(body, exposed, [this](bool is_udp) { return choose_port(is_udp); });
   }
-  const std::string proxy = text_at(body, {"Labels", engine_api::proxy_label});
-  if (!engine_api::proxy_version(proxy).empty()) engine_api::serve_ports(body);
+  const std::string proxy = text_at(body, {"Labels", proxy_label});
+  if (!proxy_version(proxy).empty()) engine_api::serve_ports(body);
 }
 
 }  // namespace dockherd::agent

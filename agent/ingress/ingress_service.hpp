@@ -65,7 +65,7 @@ class IngressService {
 
  private:
   void keep_allowed_routes(const docker_client::ContainerSummary& container,
-                           std::optional<ServedContainer>& served);
+                           std::optional<model::ServedContainer>& served);
   void listed(const docker_client::ContainerSummary& container);
   void removed(const std::string& container);
   void tell_everything(const NodeId& to);

@@ -28,10 +28,10 @@ void add_local_targets(const ServingHost& own, const std::vector<OwnNetwork>& ne
   std::set<std::uint32_t> used;
   for (const auto& [id, container] : own.containers) {
     if (container.addresses.empty() || container.sees_gateways) continue;
-    const NetworkAddress& first = container.addresses.front();
+    const model::NetworkAddress& first = container.addresses.front();
     const auto network = std::ranges::find(networks, first.network, &OwnNetwork::name);
     if (network == networks.end() || network->is_internal || !network->has_gateway) continue;
-    for (const PublishedPort& port : container.ports) {
+    for (const model::PublishedPort& port : container.ports) {
       // Servers accept the PROXY protocol only from addresses that they trust.
       if (!container.proxy.empty() && !port.is_udp) continue;
       plan.local_targets.push_back({{port.host, port.is_udp},

@@ -24,13 +24,13 @@ Result<void> check_room_for_routes(const RouteViews& served, const std::vector<s
                "the label dockherd.http has too many names: " + route_limit_text);
 }
 
-std::string why_not_served(const RouteViews& served, const ServedContainer& container) {
+std::string why_not_served(const RouteViews& served, const model::ServedContainer& container) {
   for (const std::string& route : container.web) {
     const auto found = served.find(route);
     if (found != served.end() && found->second.owner == container.owner) continue;
     std::string why = "another user has that name";
     if (found == served.end() && served.size() >= most_routes) why = route_limit_text;
-    if (host_of_route(route).empty() && !container.owner.empty())
+    if (model::host_of_route(route).empty() && !container.owner.empty())
       why = "a path alone is for admins";
     return "its route " + route.substr(0, route.size() - 1) + " is not served: " + why;
   }

@@ -17,6 +17,6 @@ Result<void> check_room_for_routes(const RouteViews& served, const std::vector<s
                                    bool is_admins);
 
 /// Empty when all routes of the container are served for its owner.
-std::string why_not_served(const RouteViews& served, const ServedContainer& container);
+std::string why_not_served(const RouteViews& served, const model::ServedContainer& container);
 
 }  // namespace dockherd::agent

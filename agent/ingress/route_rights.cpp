@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "agent/ingress/served_container.hpp"
 #include "base/host_names.hpp"
 #include "base/json_path.hpp"
 #include "base/text.hpp"
+#include "model/served_container.hpp"
 
 namespace dockherd::agent {
 
@@ -23,7 +23,7 @@ bool has_domains(const Herd& herd, const std::string& owner) {
 }
 
 Result<void> may_have_route(const Herd& herd, const std::string& owner, const std::string& route) {
-  const std::string name = host_of_route(route);
+  const std::string name = model::host_of_route(route);
   if (herd.is_admins(owner) || name.empty()) return {};
   // It would be served with the API's certificate.
   if (name == herd.settings.api_name.host)
@@ -39,8 +39,9 @@ Result<void> may_have_route(const Herd& herd, const std::string& owner, const st
 }
 
 Result<void> check_routes(const Herd& herd, const std::string& owner, const json& body) {
-  if (auto checked = check_ingress_labels(body); !checked) return checked;
-  for (const std::string& route : read_web_names(text_at(body, {"Labels", web_label}))) {
+  if (auto checked = model::check_ingress_labels(body); !checked) return checked;
+  for (const std::string& route :
+       model::read_web_names(text_at(body, {"Labels", model::web_label}))) {
     if (auto may = may_have_route(herd, owner, route); !may) return may;
   }
   return {};

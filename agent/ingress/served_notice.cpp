@@ -15,9 +15,9 @@ namespace {
 constexpr std::size_t most_of_each = 65'536;
 constexpr std::int64_t largest_port = 65'535;
 
-json written(const ServedContainer& container) {
+json written(const model::ServedContainer& container) {
   json ports = json::array();
-  for (const PublishedPort& port : container.ports) {
+  for (const model::PublishedPort& port : container.ports) {
     // Older agents ignore what follows the first words that they know.
     ports.push_back({port.host, port.container, port.is_udp ? "udp" : "tcp",
                      port.by_daemon ? "daemon" : "herd"});
@@ -33,9 +33,10 @@ json written(const ServedContainer& container) {
             {"proxy", container.proxy}};
   if (container.has_allowed_names) text["allowed_names"] = true;
   // Older agents would refuse a wildcard, and would serve the others without their options.
-  if (container.options != RouteOptions() || std::ranges::any_of(container.web, is_wildcard)) {
+  if (container.options != model::RouteOptions() ||
+      std::ranges::any_of(container.web, is_wildcard)) {
     text["routes"] = std::exchange(text["web"], json::array());
-    text["options"] = labels_for(container.options);
+    text["options"] = model::labels_for(container.options);
   }
   // Agents that know "routes" may still ignore these options.
   if (!container.options.auth.empty() || !container.options.ports.empty())
@@ -47,8 +48,8 @@ bool is_port(const json& number) {
   return number.is_number_integer() && number >= 1 && number <= largest_port;
 }
 
-ServedContainer read_container(const JsonReader& reader) {
-  ServedContainer container;
+model::ServedContainer read_container(const JsonReader& reader) {
+  model::ServedContainer container;
   reader.read("id", container.id);
   reader.expect(looks_like_container_id(container.id), "id", "a container's full id");
   reader.read("owner", container.owner);
@@ -72,13 +73,13 @@ ServedContainer read_container(const JsonReader& reader) {
   container.web = reader.strings(reader.has("routes") ? "routes" : "web", most_of_each);
   if (reader.has("routes2")) container.web = reader.strings("routes2", most_of_each);
   if (const json* const labels = reader.any("options")) {
-    const auto options = read_route_options(labels_in(*labels));
+    const auto options = model::read_route_options(labels_in(*labels));
     if (options) container.options = *options;
     if (!options) container.web.clear();  // They are of a later version.
   }
   reader.read("allowed_names", container.has_allowed_names);
   for (const std::string& name : container.web)
-    reader.expect(web_name(name) == name, "web", "HTTP routes");
+    reader.expect(model::web_name(name) == name, "web", "HTTP routes");
   reader.read("web_port", container.web_port, 1, largest_port);
   container.is_ready = reader.boolean("ready").value_or(true);
   reader.read("proxy", container.proxy);
@@ -91,10 +92,10 @@ ServedContainer read_container(const JsonReader& reader) {
 
 std::string encode_served(const ServedNotice& notice) {
   json text{{"containers", json::array()}};
-  for (const ServedContainer& container : notice.containers) {
-    json& list = text[container.exposure == Exposure::everybody ? "containers" : "private"];
+  for (const model::ServedContainer& container : notice.containers) {
+    json& list = text[container.exposure == model::Exposure::everybody ? "containers" : "private"];
     list.push_back(written(container));
-    if (container.exposure == Exposure::private_ports) list.back()["public_web"] = true;
+    if (container.exposure == model::Exposure::private_ports) list.back()["public_web"] = true;
   }
   if (notice.all) text["all"] = true;
   if (!notice.gone.empty()) text["gone"] = notice.gone;
@@ -109,7 +110,8 @@ Result<ServedNotice> decode_served(const std::string& text) {
     notice.containers.push_back(read_container(reader.element(each, "containers")));
   for (const json& each : reader.list("private", most_of_each)) {
     notice.containers.emplace_back(read_container(reader.element(each, "private"))).exposure =
-        member_at(each, {"public_web"}) == true ? Exposure::private_ports : Exposure::all_private;
+        member_at(each, {"public_web"}) == true ? model::Exposure::private_ports
+                                                : model::Exposure::all_private;
   }
   notice.gone = reader.strings("gone", most_of_each);
   return reader.result(std::move(notice));

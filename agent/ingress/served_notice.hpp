@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/ingress/served_container.hpp"
 #include "base/error.hpp"
+#include "model/served_container.hpp"
 
 namespace dockherd::agent {
 
@@ -19,7 +19,7 @@ inline constexpr std::string_view topic_served = "served";
 /// instead, which agents that would expose them do not read.
 struct ServedNotice {
   bool all = false;
-  std::vector<ServedContainer> containers;
+  std::vector<model::ServedContainer> containers;
   std::vector<std::string> gone;
 
   bool operator==(const ServedNotice&) const = default;

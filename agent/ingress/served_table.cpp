@@ -25,9 +25,9 @@ bool ServedTable::apply(const NodeId& node, const ServedNotice& notice) {
   auto& containers = hosts_[node].containers;
   std::set<std::string> named;
   bool has_changed = false;
-  for (const ServedContainer& container : notice.containers) {
+  for (const model::ServedContainer& container : notice.containers) {
     named.insert(container.id);
-    ServedContainer& known = containers[container.id];
+    model::ServedContainer& known = containers[container.id];
     has_changed = has_changed || known != container;
     known = container;
   }
@@ -107,7 +107,7 @@ bool ServedTable::has_port(std::uint16_t port, bool is_udp) const {
   return std::ranges::any_of(hosts_, [&](const auto& host) {
     return std::ranges::any_of(host.second.containers, [&](const auto& container) {
       const auto& ports = container.second.ports;
-      return std::ranges::any_of(ports, [&](const PublishedPort& each) {
+      return std::ranges::any_of(ports, [&](const model::PublishedPort& each) {
         return each.host == port && each.is_udp == is_udp;
       });
     });

@@ -19,8 +19,8 @@ struct ServingHost {
   std::string address;  ///< Where its published ports are; empty: not known yet.
   /// Since when its agent is away. The containers may still run.
   std::optional<TimePoint> away_since;
-  std::map<std::string, ServedContainer> containers;  ///< By id.
-  std::optional<TimePoint> succeeded_since = {};      ///< Another agent is there for its host.
+  std::map<std::string, model::ServedContainer> containers;  ///< By id.
+  std::optional<TimePoint> succeeded_since = {};  ///< Another agent is there for its host.
 };
 
 class ServedTable {

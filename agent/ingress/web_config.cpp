@@ -1,7 +1,7 @@
 #include "agent/ingress/web_config.hpp"
 
-#include "agent/ingress/path_depth.hpp"
 #include "base/text.hpp"
+#include "model/path_depth.hpp"
 
 namespace dockherd::agent {
 
@@ -244,7 +244,7 @@ std::string page_file(const std::set<std::string>& pages, const std::string& id)
 
 std::string web_frontends(const HaproxySettings& settings, const WebFrontends& frontends) {
   std::string by_depth;
-  for (std::ptrdiff_t depth = 0; depth <= deepest_prefix; ++depth)
+  for (std::ptrdiff_t depth = 0; depth <= model::deepest_prefix; ++depth)
     by_depth += filled_in(std::string(depth_rules), {{"@DEPTH@", std::to_string(depth)},
                                                      {"@FIELD@", std::to_string(depth + 2)}});
   const std::string answer = "http-request return content-type text/plain status ";

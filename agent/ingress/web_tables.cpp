@@ -2,18 +2,18 @@
 
 #include <algorithm>
 
-#include "agent/ingress/path_depth.hpp"
 #include "base/split.hpp"
 #include "base/subnet.hpp"
 #include "base/text.hpp"
+#include "model/path_depth.hpp"
 #include "trust/token.hpp"
 
 namespace dockherd::agent {
 
 namespace {
 
-const RouteOptions& options_in(const IngressPlan& plan, const std::string& route) {
-  static const RouteOptions none;
+const model::RouteOptions& options_in(const IngressPlan& plan, const std::string& route) {
+  static const model::RouteOptions none;
   const auto found = plan.options.find(route);
   return found == plan.options.end() ? none : found->second;
 }
@@ -22,7 +22,7 @@ const RouteOptions& options_in(const IngressPlan& plan, const std::string& route
 std::vector<std::string> limited_paths(const IngressPlan& plan) {
   std::vector<std::string> routes;
   for (const auto& [route, targets] : plan.web) {
-    if (path_depth(route) > 0 &&
+    if (model::path_depth(route) > 0 &&
         (plan.private_web.contains(route) || options_in(plan, route).limits_clients()))
       routes.push_back(route);
   }
@@ -38,7 +38,7 @@ std::set<std::string> fallbacks_of(const std::string& host) {
 
 void add_guards(WebTables& tables, const std::vector<std::string>& limited) {
   for (const std::string& route : limited) {
-    const std::string host = host_of_route(route), path = route.substr(host.size());
+    const std::string host = model::host_of_route(route), path = route.substr(host.size());
     const auto guard = [&tables](const std::string& other, const std::string& key) {
       if (const auto found = tables.numbers.find(other); found != tables.numbers.end())
         tables.maps[guards_map][std::to_string(found->second) + lower_case(key)] = "yes";
@@ -59,8 +59,8 @@ struct GuardedHosts {
 
 std::string rules_of(const IngressPlan& plan, const std::string& route, bool has_certificate,
                      const GuardedHosts& guarded) {
-  const std::string host = host_of_route(route);
-  const RouteOptions& options = options_in(plan, route);
+  const std::string host = model::host_of_route(route);
+  const model::RouteOptions& options = options_in(plan, route);
   const bool is_refused = has_certificate && plan.uncertified.contains(route);
   const bool redirects =
       options.redirect.empty()
@@ -76,13 +76,13 @@ std::string rules_of(const IngressPlan& plan, const std::string& route, bool has
         std::pair(!options.redirect_to.empty() && options.redirect_to != host, "_moved"),
         std::pair(guarded.own.contains(host), "_guard"),
         std::pair(guarded.fallbacks.contains(host), "_fallback"),
-        std::pair(path_depth(route) > 0, "_path"), std::pair(redirects, "_redirect"),
-        std::pair(options.strips_prefix && path_depth(route) > 0, "_strip"),
+        std::pair(model::path_depth(route) > 0, "_path"), std::pair(redirects, "_redirect"),
+        std::pair(options.strips_prefix && model::path_depth(route) > 0, "_strip"),
         std::pair(options.is_sticky, "_sticky"), std::pair(retries, "_retry")}) {
     if (applies) rules += word;
   }
   if (options.is_sticky || rules.find("_strip") != rules.npos)
-    rules += "_" + std::to_string(std::min(path_depth(route), deepest_prefix));
+    rules += "_" + std::to_string(std::min(model::path_depth(route), model::deepest_prefix));
   return rules;
 }
 
@@ -170,13 +170,13 @@ WebTables web_tables(const IngressPlan& plan, std::map<std::string, std::size_t>
   const std::vector<std::string> limited = limited_paths(plan);
   GuardedHosts guarded;
   for (const std::string& route : limited) {
-    guarded.own.insert(host_of_route(route));
-    guarded.fallbacks.merge(fallbacks_of(host_of_route(route)));
+    guarded.own.insert(model::host_of_route(route));
+    guarded.fallbacks.merge(fallbacks_of(model::host_of_route(route)));
   }
   for (const auto& [route, targets] : plan.web) {
     const std::string number =
         std::to_string(tables.numbers.try_emplace(route, tables.numbers.size() + 1).first->second);
-    const std::string host = host_of_route(route),
+    const std::string host = model::host_of_route(route),
                       rules = rules_of(plan, route, has_certificate(host), guarded);
     const bool is_simple = std::ranges::all_of(
         split_at(rules, "_"), [](auto word) { return word == "redirect" || word == "retry"; });

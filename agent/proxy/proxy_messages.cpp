@@ -24,6 +24,13 @@ DOCKHERD_JSON_STRUCT(HostPort, host, port)
 
 }  // namespace dockherd
 
+namespace dockherd::model {
+
+DOCKHERD_JSON_STRUCT(RouteOptions, is_http2, strips_prefix, is_sticky, retries, redirect,
+                     certificate, allowed, auth, redirect_to)
+
+}  // namespace dockherd::model
+
 namespace dockherd::agent {
 
 void to_json(json& value, const ProxySettings& settings) {
@@ -47,8 +54,6 @@ DOCKHERD_JSON_STRUCT(Endpoint, container, vni, names, address, address6, is_unhe
 DOCKHERD_JSON_STRUCT(NetworksNotice, all, networks, endpoints)
 DOCKHERD_JSON_STRUCT(HostNames, hostname, is_away, is_gone, all)
 DOCKHERD_JSON_STRUCT(IngressTarget, container, address, port, proxy, is_http2)
-DOCKHERD_JSON_STRUCT(RouteOptions, is_http2, strips_prefix, is_sticky, retries, redirect,
-                     certificate, allowed, auth, redirect_to)
 DOCKHERD_JSON_STRUCT(RouteCount, by_status, open, response_ms)
 DOCKHERD_JSON_STRUCT(WebTables, numbers, maps, servers)
 DOCKHERD_JSON_STRUCT(WebState, frontends, backends, tables, certificates)

@@ -136,7 +136,7 @@ asio::awaitable<ActionReply> ActionExecutor::create_one(CreateOneAction action,
   const std::string owner = action.user ? action.user->name : "";
   if (auto labels = check_routes(herd_, owner, action.body); !labels)
     co_return failure(labels.error());
-  const auto routes = read_web_names(text_at(action.body, {"Labels", web_label}));
+  const auto routes = model::read_web_names(text_at(action.body, {"Labels", model::web_label}));
   if (auto room = check_room_for_routes(ingress_.routes(), routes, herd_.is_admins(owner)); !room)
     co_return failure(room.error());
   if (auto labels = placement::check_limit_labels(action.body); !labels)
@@ -208,7 +208,7 @@ asio::awaitable<ActionReply> ActionExecutor::create_checked(CreateGuard::Checked
     warnings.push_back(
         placement::misplaced_label_warning(labels_in(member_at(action.body, {"Labels"}))));
     warnings.insert(warnings.end(), checked.warnings.begin(), checked.warnings.end());
-    warnings.push_back(unused_option_warning(labels_in(member_at(action.body, {"Labels"}))));
+    warnings.push_back(model::unused_option_warning(labels_in(member_at(action.body, {"Labels"}))));
     std::erase(warnings, "");
     response->body = docker_client::with_warnings(std::move(response->body), warnings);
   }

@@ -2,9 +2,9 @@
 
 #include "agent/controllers/services/task_body.hpp"
 #include "agent/controllers/services/task_socket.hpp"
-#include "agent/ingress/route_options.hpp"
 #include "base/text.hpp"
 #include "model/constraints.hpp"
+#include "model/route_options.hpp"
 #include "placement/volume_policy.hpp"
 
 namespace dockherd::agent {
@@ -43,7 +43,7 @@ std::vector<std::string> warnings_about(const std::string& name, const TaskRevis
   auto labels = revision.service_labels;
   labels.merge(labels_in(member_at(revision.container(), {"Labels"})));
   std::vector<std::string> warnings{placement::misplaced_label_warning(labels),
-                                    unused_option_warning(labels),
+                                    model::unused_option_warning(labels),
                                     internal_networks_warning(revision)};
   for (const json& preference : member_at(revision.task, {"Placement", "Preferences"})) {
     if (const std::string key = text_at(preference, {"Spread", "SpreadDescriptor"});

@@ -2,14 +2,8 @@
 
 #include <CLI/CLI.hpp>
 
-#include "agent/agent.hpp"
-#include "agent/config_report.hpp"
-#include "base/inherited_sockets.hpp"
-#include "base/log.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/output/complaint.hpp"
-#include "cli/output/terminal.hpp"
-#include "config/resolve_config.hpp"
+#include "cli/health/agent_port.hpp"
 
 namespace dockherd::cli {
 
@@ -57,39 +51,7 @@ void AgentCommand::declare(CLI::App& app) {
 }
 
 int AgentCommand::run() {
-  agent::AgentProcess process;
-  if (std::getenv("LISTEN_FDS") != nullptr) {
-    InheritedSockets passed = InheritedSockets::of_this_process();
-    for (OwnedDescriptor socket; (socket = passed.take_unix()).is_open();) {
-      const bool is_managers = unix_socket_path(socket).ends_with("-manager.sock");
-      (is_managers ? process.manager_socket : process.socket) = std::move(socket);
-    }
-  }
-  for (;;)
-    if (const auto code = run_once(process)) return *code;
-}
-
-/// Nothing when the agent is to run again.
-std::optional<int> AgentCommand::run_once(agent::AgentProcess& process) {
-  const auto config = config::resolve_config(flags_, config::read_environment());
-  if (!config) {
-    const Error error = config.error();
-    return complain(error.message,
-                    error.field.starts_with("--") ? exit_code::usage : exit_code::failed);
-  }
-  if (flags_.check) {
-    const agent::ConfigReport report = agent::report_config(*config);
-    print(report.text);
-    return report.faults.empty() ? exit_code::done : exit_code::failed;
-  }
-  if (const auto configured = configure_logging(config->log); !configured) {
-    return complain(configured.error().message, exit_code::failed);
-  }
-  const Logger log = get_logger("agent");
-  for (const std::string& note : config->notes) log->info("{}", note);
-  const agent::AgentEnd end = agent::run_agent(*config, process);
-  if (end == agent::AgentEnd::outdated) return std::nullopt;
-  return end == agent::AgentEnd::stopped ? exit_code::done : exit_code::failed;
+  return agent_port->run_agent(flags_);
 }
 
 std::unique_ptr<Command> make_agent_command() {

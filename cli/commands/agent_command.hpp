@@ -1,7 +1,6 @@
 // `dockherd agent`: the program that runs beside each Docker daemon.
 #pragma once
 
-#include "agent/agent.hpp"
 #include "cli/output/command.hpp"
 #include "config/agent_flags.hpp"
 
@@ -16,8 +15,6 @@ class AgentCommand final : public Command {
   const config::AgentFlags& flags() const { return flags_; }
 
  private:
-  std::optional<int> run_once(agent::AgentProcess& process);
-
   config::AgentFlags flags_;
 };
 

@@ -1,7 +1,6 @@
 // `dockherd maintenance on|off|ls`: shows a page instead of a route. The page is a config.
 #include <CLI/CLI.hpp>
 
-#include "agent/ingress/served_container.hpp"
 #include "base/json_path.hpp"
 #include "base/limits.hpp"
 #include "base/route_labels.hpp"
@@ -12,6 +11,7 @@
 #include "cli/herd/herd_command.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/terminal.hpp"
+#include "model/served_container.hpp"
 #include "trust/base64.hpp"
 #include "trust/token.hpp"
 
@@ -42,7 +42,7 @@ class MaintenanceCommand final : public HerdCommand {
   }
 
   int ask(HerdClient& herd) override {
-    const auto route = agent::web_name(route_);
+    const auto route = model::web_name(route_);
     if (action_ != "ls" && !route)
       return complain("ROUTE must be a name such as shop.example.org or example.org/shop",
                       exit_code::usage);
@@ -54,7 +54,7 @@ class MaintenanceCommand final : public HerdCommand {
       const std::string label = text_at(page, {"Spec", "Labels", maintenance_label});
       if (action_ == "ls") print(printable(label) + "\n");
       if (!route) continue;
-      const std::vector<std::string> routes = agent::read_web_names(label);
+      const std::vector<std::string> routes = model::read_web_names(label);
       if (routes == std::vector{*route}) {
         earlier.push_back(find_text(page, "ID"));
       } else if (std::ranges::any_of(routes, [&route](const std::string& each) {
@@ -129,9 +129,9 @@ class MaintenanceCommand final : public HerdCommand {
 
   static void remark_if_unknown(HerdClient& herd, const std::string& route) {
     const auto answer = herd.action(json{{"action", "list-routes"}});
-    const std::string host = agent::host_of_route(route);
+    const std::string host = model::host_of_route(route);
     const auto has_host = [&host](const json& each) {
-      return agent::host_of_route(find_text(each, "route")) == host;
+      return model::host_of_route(find_text(each, "route")) == host;
     };
     if (answer && std::ranges::none_of(member_at(*answer, {"routes"}), has_host))
       remark(

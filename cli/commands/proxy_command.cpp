@@ -1,10 +1,8 @@
 // `dockherd proxy`: serves names and ports for the agent, also while that is away.
 #include <CLI/CLI.hpp>
 
-#include "agent/proxy/proxy.hpp"
-#include "base/log.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/output/complaint.hpp"
+#include "cli/health/agent_port.hpp"
 #include "config/node_options.hpp"
 
 namespace dockherd::cli {
@@ -22,11 +20,7 @@ class ProxyCommand final : public Command {
         ->capture_default_str();
   }
 
-  int run() override {
-    if (const auto configured = configure_logging({}); !configured)
-      return complain(configured.error());
-    return agent::run_proxy({socket_, folder_});
-  }
+  int run() override { return agent_port->run_proxy(socket_, folder_); }
 
  private:
   std::string socket_ = config::NodeOptions().proxy_socket;

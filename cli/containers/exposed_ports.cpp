@@ -2,19 +2,19 @@
 
 #include <algorithm>
 
-#include "agent/ingress/served_container.hpp"
 #include "base/address.hpp"
 #include "cli/containers/container_rows.hpp"
 #include "cli/output/json_access.hpp"
 #include "docker_client/docker_codec.hpp"
+#include "model/served_container.hpp"
 
 namespace dockherd::cli {
 
 namespace {
 
-std::optional<agent::ServedContainer> served_by(const json& entry) {
+std::optional<model::ServedContainer> served_by(const json& entry) {
   const auto summaries = docker_client::decode_container_list(dump_json(json::array({entry})));
-  return summaries && summaries->size() == 1 ? agent::read_served(summaries->front())
+  return summaries && summaries->size() == 1 ? model::read_served(summaries->front())
                                              : std::nullopt;
 }
 
@@ -41,8 +41,8 @@ std::vector<ExposedPort> ports_of(const json& entry, const json& node) {
   const auto served = served_by(entry);
   if (!served) return all;
   // Older agents do not know the label.
-  base.is_private = served->exposure != agent::Exposure::everybody && node.contains("serves_ports");
-  for (const agent::PublishedPort& port : served->ports)
+  base.is_private = served->exposure != model::Exposure::everybody && node.contains("serves_ports");
+  for (const model::PublishedPort& port : served->ports)
     add(std::to_string(port.host) + (port.is_udp ? "/udp" : "/tcp"), port.container).is_private |=
         member(node, "expose") == "private";
   for (const std::string& name : served->web)

@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "agent/config_report.hpp"
+#include "cli/health/agent_port.hpp"
 #include "config/conf_file.hpp"
 #include "config/resolve_config.hpp"
 #include "trust/certificate_tls.hpp"
@@ -121,7 +121,7 @@ Findings check_file(const NamedFile& file, const std::string& user) {
 /// The errors and warnings that the agent would report at its start.
 Findings check_start(const std::string& conf, const std::string& user) {
   const ActingAs agent(user);
-  if (!agent.succeeded()) return {};
+  if (agent_port == nullptr || !agent.succeeded()) return {};
   config::AgentFlags flags;
   flags.conf = conf;
   // The variables of this shell are not the agent's.
@@ -130,7 +130,7 @@ Findings check_start(const std::string& conf, const std::string& user) {
   const auto config = config::resolve_config(flags, machine);
   if (!config) return {problem(config.error().message, "Correct it, then:", {restart})};
   Findings found;
-  for (const std::string& fault : agent::report_config(*config).faults) {
+  for (const std::string& fault : agent_port->faults_of(*config)) {
     found.push_back(problem(fault, "Correct it, then:", {restart}));
   }
   std::vector<std::string> notes;

@@ -3,7 +3,6 @@
 #include <cstring>
 #include <fstream>
 
-#include "agent/controllers/certificates/certificate.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
 #include "cli/containers/project_view.hpp"
@@ -17,6 +16,7 @@
 #include "cli/work/work_commands.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/swarm_port.hpp"
+#include "model/record_keys.hpp"
 #include "model/release.hpp"
 #include "trust/atomic_file.hpp"
 #include "trust/sealed_data.hpp"
@@ -100,7 +100,7 @@ class BackupCommand final : public HerdCommand {
   void add(const json& item) {
     text_ += dump_json(item) + "\n";
     const std::string key = text_member(item, "key");
-    const std::string kind = key == agent::account_key ? "ACME account" : kind_of_item(key);
+    const std::string kind = key == model::acme_account_key ? "ACME account" : kind_of_item(key);
     ++counts_[kind == "volume-labels" ? "volume label set" : kind];
   }
 

@@ -6,14 +6,9 @@
 #include <string_view>
 
 #include "base/json_path.hpp"
+#include "base/port_labels.hpp"
 
 namespace dockherd::engine_api {
-
-/// A container's label that holds what its user asked for, as JSON: `dns` and `ports` as
-/// HostConfig has them, `all_ports`, `aliases` by network, `chosen` host ports, and in `served`
-/// those that the herd publishes instead of the daemon: {"25/tcp": "2525"}. Clients are not shown
-/// it.
-inline constexpr std::string_view asked_label = "dockherd.asked";
 
 /// Notes a value in a create's body before it is changed.
 void remember_asked(json& body, std::string_view key, json value);

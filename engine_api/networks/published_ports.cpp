@@ -49,11 +49,6 @@ void publish_exposed(json& bindings, const json* exposed) {
 
 }  // namespace
 
-std::string_view proxy_version(std::string_view label) {
-  if (label.empty() || label == "false") return "";
-  return label == "v1" || label == "1" ? "v1" : "v2";
-}
-
 bool leaves_ports_open(const json& body) {
   const json* host_config = object_in(&body, "HostConfig");
   if (host_config == nullptr || !has_ports(*host_config)) return false;

@@ -10,18 +10,9 @@
 #include <vector>
 
 #include "base/json_reader.hpp"
+#include "base/port_labels.hpp"
 
 namespace dockherd::engine_api {
-
-/// A container's label: its clients' addresses come by the PROXY protocol of this version, "v1" or
-/// "v2".
-inline constexpr std::string_view proxy_label = "dockherd.proxy-protocol";
-
-/// A container's label: "private" keeps its ports and names off the other hosts' public addresses.
-inline constexpr std::string_view expose_label = "dockherd.expose";
-
-/// "v1" or "v2"; empty when the container does not have that label.
-std::string_view proxy_version(std::string_view label);
 
 /// Whether a create's body leaves any host port to the daemon.
 bool leaves_ports_open(const json& body);

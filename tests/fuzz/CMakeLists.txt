@@ -8,9 +8,9 @@ set(pure
          agent/actions/container_actions.cpp agent/actions/key_labels.cpp agent/actions/move_actions.cpp agent/actions/peer_actions.cpp
          agent/actions/replies.cpp agent/actions/run_options.cpp agent/actions/template_render.cpp
          agent/actions/action_encoding.cpp agent/actions/action_user.cpp agent/actions/actions.cpp
-         agent/ingress/ingress_plan.cpp agent/ingress/haproxy_files.cpp agent/ingress/served_container.cpp
+         agent/ingress/ingress_plan.cpp agent/ingress/haproxy_files.cpp
          agent/ingress/served_notice.cpp agent/ingress/served_table.cpp agent/ingress/web_tables.cpp
-         agent/ingress/local_targets.cpp agent/ingress/route_options.cpp agent/network/name_lookup.cpp base/subnet.cpp
+         agent/ingress/local_targets.cpp agent/network/name_lookup.cpp base/subnet.cpp
          agent/network/dns_message.cpp agent/network/network_directory.cpp agent/network/networks_notice.cpp
          programs/net/request_decoder.cpp programs/net/requests.cpp
          agent/actions/workload_actions.cpp agent/controllers/workloads/cluster.cpp agent/controllers/workloads/fields.cpp
@@ -22,7 +22,7 @@ set(pure
          compose/translation/compose_mounts.cpp compose/translation/compose_networks.cpp compose/translation/local_mounts.cpp
          compose/translation/project_names.cpp compose/translation/project_specs.cpp
          model/constraints.cpp model/file_bundle.cpp model/placeholders.cpp model/service_extensions.cpp
-         model/service_settings.cpp model/service_spec.cpp model/spec_shapes.cpp
+         model/route_options.cpp model/served_container.cpp model/service_settings.cpp model/service_spec.cpp model/spec_shapes.cpp
          compose/document.cpp compose/merge.cpp compose/project_checks.cpp compose/project_defaults.cpp
          compose/project_files.cpp compose/project_loader.cpp compose/schema.cpp compose/short_syntax.cpp compose/variables.cpp
          base/address.cpp base/commented_json.cpp base/error.cpp base/hex.cpp base/ids.cpp

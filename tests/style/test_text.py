@@ -43,6 +43,7 @@ def test_includes_point_down():
     ("engine_api/a.cpp", "bus/event_bus.hpp"),
     ("engine_api/herd/a.cpp", "engine_api/images/image_copy.hpp"),
     ("agent/state/a.cpp", "agent/node.hpp"),
+    ("cli/commands/a.cpp", "agent/agent.hpp"),
     ("agent/a.cpp", "node.hpp"),
     ("agent/a.cpp", "../bus/transport.hpp"),
 ])

@@ -7,7 +7,7 @@ import subprocess
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 LIBRARIES = ("base", "trust", "bus", "docker_client", "placement", "model", "http", "http_api", "engine_api", "herd_api",
-             "config", "compose", "programs", "agent", "cli")
+             "config", "compose", "programs", "agent", "cli", "main")
 
 
 @functools.lru_cache(maxsize=None)

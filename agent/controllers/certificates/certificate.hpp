@@ -6,11 +6,12 @@
 #include <string>
 
 #include "agent/controllers/services/secret.hpp"
+#include "model/record_keys.hpp"
 
 namespace dockherd::agent {
 
 /// No certificate has this key, as each name has a dot.
-inline const std::string account_key = certificates_prefix + "account";
+inline const std::string account_key = model::acme_account_key;
 
 /// A key is part of a volume's name, which cannot have a "*".
 inline std::string certificate_key(std::string name) {

@@ -103,7 +103,7 @@ CertificatePlan plan_certificates(const IngressPlan& ingress, const config::Node
   CertificatePlanner planner(settings, known.has_key);
   const std::string workspaces = "*." + settings.workspace_domain;
   for (const auto& [route, targets] : ingress.web) {
-    const std::string host = host_of_route(route);
+    const std::string host = model::host_of_route(route);
     if (host.empty() || known.has_file(host)) continue;
     const auto options = ingress.options.find(route);
     std::string asked = options == ingress.options.end() ? "" : options->second.certificate;

@@ -4,12 +4,12 @@
 #include "agent/controllers/clusters/cluster_setup.hpp"
 #include "agent/controllers/workloads/deletion.hpp"
 #include "agent/controllers/workloads/owners.hpp"
-#include "agent/ingress/served_container.hpp"
 #include "agent/runtime/transfers.hpp"
 #include "base/split.hpp"
 #include "base/tar_writer.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/images/own_images.hpp"
+#include "model/served_container.hpp"
 
 namespace dockherd::agent {
 
@@ -129,7 +129,7 @@ asio::awaitable<Result<json>> open_workspace(Herd& herd, const Store& store, con
   const bool is_secure =
       (!settings.web_certificates.empty() || has_wildcard) && cluster.domain != "localhost";
   const std::string port =
-      text_at(cluster.services[workspace_service].container, {"Labels", web_port_label});
+      text_at(cluster.services[workspace_service].container, {"Labels", model::web_port_label});
   const std::string path = "/?token=" + docker_client::url_encode(words.front());
   co_return json{{"url", (is_secure ? "https://" : "http://") + cluster.workspace_host() + path},
                  {"host", cluster.workspace_host()},

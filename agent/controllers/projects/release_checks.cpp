@@ -5,12 +5,12 @@
 #include "agent/controllers/routes/route_files.hpp"
 #include "agent/controllers/services/secret.hpp"
 #include "agent/controllers/services/task_needs.hpp"
-#include "agent/ingress/served_container.hpp"
 #include "base/contains.hpp"
 #include "base/project_labels.hpp"
 #include "base/route_labels.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
+#include "model/served_container.hpp"
 #include "model/service_extensions.hpp"
 #include "trust/base64.hpp"
 
@@ -52,7 +52,7 @@ std::string other_project_risk(const ReleaseContents& contents, const ObservedSe
 }  // namespace
 
 std::vector<std::string> routes_of_spec(const json& spec) {
-  return read_web_names(route_label_of(spec, web_label));
+  return model::read_web_names(route_label_of(spec, model::web_label));
 }
 
 Result<void> check_release(const std::string& project, const ReleaseContents& contents) {

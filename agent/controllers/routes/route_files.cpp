@@ -46,21 +46,21 @@ Result<std::vector<std::string>> read_maintenance_routes(const std::string& labe
   if (page.size() > max_page_bytes || page.find('\0') != page.npos)
     return bad_field("Data", "a maintenance page must be UTF-8 text of up to 32 KiB");
   const auto words = split_at(label, ",");
-  const auto is_route = [](std::string_view word) { return web_name(word).has_value(); };
+  const auto is_route = [](std::string_view word) { return model::web_name(word).has_value(); };
   if (words.empty() || words.size() > max_maintenance_routes ||
       !std::ranges::all_of(words, is_route))
-    return wrong_label(maintenance_label,
-                       "up to 100 routes, as in shop.example.org,example.org/shop", label);
-  return read_web_names(label);
+    return model::wrong_label(maintenance_label,
+                              "up to 100 routes, as in shop.example.org,example.org/shop", label);
+  return model::read_web_names(label);
 }
 
 bool may_show_page(const RouteViews& routes, const std::string& owner, const std::string& route) {
   if (owner.empty()) return true;
-  const std::string host = host_of_route(route);
+  const std::string host = model::host_of_route(route);
   if (host.empty()) return false;
   for (const std::string& name : {host, wildcard_of(host)}) {
     const auto first = routes.lower_bound(name + "/");
-    if (!name.empty() && first != routes.end() && host_of_route(first->first) == name)
+    if (!name.empty() && first != routes.end() && model::host_of_route(first->first) == name)
       return first->second.owner == owner;
   }
   return true;

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
-#include "agent/ingress/served_container.hpp"
 #include "base/hex.hpp"
 #include "base/move_names.hpp"
 #include "base/service_names.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
 #include "base/words.hpp"
+#include "model/served_container.hpp"
 
 namespace dockherd::agent {
 
@@ -199,11 +199,11 @@ TaskPlan plan_without_container(const TaskSight& sight, TaskMemory& memory) {
 
 std::set<std::uint16_t> served_ports_of(const docker_client::ContainerSummary& listed) {
   std::set<std::uint16_t> ports;
-  const std::optional<ServedContainer> served = read_served(listed);
+  const std::optional<model::ServedContainer> served = model::read_served(listed);
   if (!served) return ports;
   if (!served->web.empty()) ports.insert(served->web_port);
   for (const auto& [route, port] : served->options.ports) ports.insert(port);
-  for (const PublishedPort& port : served->ports) {
+  for (const model::PublishedPort& port : served->ports) {
     if (!port.is_udp) ports.insert(port.container);
   }
   return ports;

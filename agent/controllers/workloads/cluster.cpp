@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "agent/ingress/served_container.hpp"
 #include "base/fnv1a.hpp"
 #include "base/hex.hpp"
 #include "base/workload_names.hpp"
+#include "model/served_container.hpp"
 #include "trust/ownership.hpp"
 
 namespace dockherd::agent {
@@ -50,7 +50,7 @@ json Cluster::body_of(const std::string& node, const std::string& service) const
   body["NetworkingConfig"]["EndpointsConfig"][network()]["Aliases"] = json::array({node, service});
   body["Env"].push_back("DOCKHERD_NODE=" + node.substr(service.size() + 1));
   if (service == workspace_service && !domain.empty()) {
-    body["Labels"][web_label] = workspace_host();
+    body["Labels"][model::web_label] = workspace_host();
     body["Env"].push_back("DOCKHERD_SHARE=" + share);
   }
   return body;

@@ -25,7 +25,7 @@ class IngressPlanTest : public testing::Test {
       nodes.put(node, status);
     }
   }
-  void put(const NodeId& node, const std::vector<ServedContainer>& containers) {
+  void put(const NodeId& node, const std::vector<model::ServedContainer>& containers) {
     table.apply(node, {false, containers, {}});
   }
   IngressPlan plan() {
@@ -77,16 +77,16 @@ TEST_F(IngressPlanTest, a_firewalls_rules_are_about_the_containers_own_address_a
 }
 
 TEST_F(IngressPlanTest, one_private_copy_makes_the_port_private) {
-  ServedContainer copy = publishing('a', "10.77.128.2", 8080);
+  model::ServedContainer copy = publishing('a', "10.77.128.2", 8080);
   copy.web = {"shop.example.org/"};
   put(second, {copy});
   EXPECT_THAT(plan().private_ports, IsEmpty());
   copy.id = full_id('b');
-  copy.exposure = Exposure::private_ports;
+  copy.exposure = model::Exposure::private_ports;
   put(third, {copy});
   EXPECT_THAT(plan().private_ports, ElementsAre(IngressPort{8080, false}));
   EXPECT_THAT(plan().private_web, IsEmpty());
-  copy.exposure = Exposure::all_private;
+  copy.exposure = model::Exposure::all_private;
   put(third, {copy});
   EXPECT_THAT(plan().private_web, ElementsAre("shop.example.org/"));
 }
@@ -113,7 +113,7 @@ TEST_F(IngressPlanTest, copies_share_a_port_but_not_with_worse_ones) {
   put(second, {publishing('a', "10.77.128.2", 80)});
   put(third, {publishing('b', "10.77.160.2", 80)});
   EXPECT_THAT(behind(80), ElementsAre("10.77.128.2:80", "10.77.160.2:80"));
-  ServedContainer unhealthy = publishing('a', "10.77.128.2", 80);
+  model::ServedContainer unhealthy = publishing('a', "10.77.128.2", 80);
   unhealthy.is_ready = false;
   put(second, {unhealthy});
   EXPECT_THAT(behind(80), ElementsAre("10.77.160.2:80"));
@@ -147,7 +147,7 @@ TEST_F(IngressPlanTest, hosts_are_forgotten_after_an_hour_or_when_they_are_back)
 }
 
 TEST_F(IngressPlanTest, clients_addresses_are_told_to_those_that_ask_for_them) {
-  ServedContainer mail = served('a', "10.77.0.2");
+  model::ServedContainer mail = served('a', "10.77.0.2");
   mail.ports.push_back({25, 2525, false, false});
   mail.proxy = "v2";
   put(self, {mail});
@@ -160,7 +160,7 @@ TEST_F(IngressPlanTest, clients_addresses_are_told_to_those_that_ask_for_them) {
 }
 
 TEST_F(IngressPlanTest, names_lead_to_healthy_containers_only) {
-  ServedContainer web = served('a', "10.77.128.2");
+  model::ServedContainer web = served('a', "10.77.128.2");
   web.web = {"shop.example.org/"};
   put(second, {web});
   EXPECT_THAT(named("shop.example.org/"), ElementsAre("10.77.128.2:80"));
@@ -171,11 +171,11 @@ TEST_F(IngressPlanTest, names_lead_to_healthy_containers_only) {
 }
 
 TEST_F(IngressPlanTest, nobody_gets_the_clients_of_another_users_containers) {
-  ServedContainer anns = publishing('b', "10.77.128.2", 80);
+  model::ServedContainer anns = publishing('b', "10.77.128.2", 80);
   anns.owner = "ann";
   anns.created = 100;
   anns.web = {"shop.example.org/"};
-  ServedContainer bobs = publishing('a', "10.77.160.2", 80);
+  model::ServedContainer bobs = publishing('a', "10.77.160.2", 80);
   bobs.owner = "bob";
   bobs.created = 200;
   bobs.web = {"shop.example.org/", "shop.example.org/login/"};
@@ -195,7 +195,7 @@ TEST_F(IngressPlanTest, nobody_gets_the_clients_of_another_users_containers) {
 }
 
 TEST_F(IngressPlanTest, names_are_reached_by_the_other_host_where_no_network_leads_there) {
-  ServedContainer web = served('a', "172.17.0.2");
+  model::ServedContainer web = served('a', "172.17.0.2");
   web.addresses = {{"bridge", "172.17.0.2"}};
   web.web = {"shop.example.org/"};
   put(second, {web});
@@ -220,13 +220,13 @@ TEST_F(IngressPlanTest, names_are_reached_by_the_other_host_where_no_network_lea
 }
 
 TEST_F(IngressPlanTest, an_operator_gets_no_clients_of_other_users_names) {
-  ServedContainer bobs = publishing('b', "10.77.160.2", 80);
+  model::ServedContainer bobs = publishing('b', "10.77.160.2", 80);
   bobs.owner = "bob";
   bobs.web = {"/login/"};
   put(third, {bobs});
   EXPECT_THAT(plan().web, IsEmpty());
   EXPECT_THAT(behind(80), ElementsAre("10.77.160.2:80"));
-  ServedContainer shop = served('a', "10.77.128.2");
+  model::ServedContainer shop = served('a', "10.77.128.2");
   shop.web = {"example.org/shop/"};
   put(second, {shop});
   EXPECT_THAT(plan().ports, IsEmpty());
@@ -237,13 +237,13 @@ TEST_F(IngressPlanTest, an_operator_gets_no_clients_of_other_users_names) {
 }
 
 TEST_F(IngressPlanTest, a_route_has_its_newest_container_s_options_and_any_one_s_limit) {
-  ServedContainer old = served('a', "10.77.128.2"), next = served('b', "10.77.128.3");
+  model::ServedContainer old = served('a', "10.77.128.2"), next = served('b', "10.77.128.3");
   old.web = next.web = {"shop.example.org/"};
   old.options.allowed = {"10.0.0.0/8"};
   next.created = 1;
   next.options.is_sticky = true;
   put(second, {old, next});
-  const RouteOptions both = plan().options.at("shop.example.org/");
+  const model::RouteOptions both = plan().options.at("shop.example.org/");
   EXPECT_TRUE(both.is_sticky && both.allowed == old.options.allowed);
   old.is_ready = false;
   put(second, {old});
@@ -251,7 +251,7 @@ TEST_F(IngressPlanTest, a_route_has_its_newest_container_s_options_and_any_one_s
 }
 
 TEST_F(IngressPlanTest, an_operator_takes_no_name_from_a_wildcard_unless_an_admin_allows_it) {
-  ServedContainer all = served('a', "10.77.128.2"), bobs = served('b', "10.77.128.3");
+  model::ServedContainer all = served('a', "10.77.128.2"), bobs = served('b', "10.77.128.3");
   all.web = {"*.example.org/"};
   bobs.web = {"shop.example.org/", "example.com/"};
   bobs.owner = "bob";
@@ -262,7 +262,7 @@ TEST_F(IngressPlanTest, an_operator_takes_no_name_from_a_wildcard_unless_an_admi
   put(second, {bobs});
   EXPECT_THAT(named("shop.example.org/"), ElementsAre("10.77.128.3:80"));
   EXPECT_THAT(plan().uncertified, IsEmpty());
-  ServedContainer older = served('0', "10.77.128.4");
+  model::ServedContainer older = served('0', "10.77.128.4");
   older.web = bobs.web;
   older.owner = "ann";
   put(second, {older});
@@ -270,7 +270,7 @@ TEST_F(IngressPlanTest, an_operator_takes_no_name_from_a_wildcard_unless_an_admi
 }
 
 TEST_F(IngressPlanTest, beyond_the_limit_of_routes_those_of_admins_come_first) {
-  ServedContainer bobs = served('a', "10.77.128.2"), admins = served('b', "10.77.128.3");
+  model::ServedContainer bobs = served('a', "10.77.128.2"), admins = served('b', "10.77.128.3");
   bobs.owner = "bob";
   for (std::size_t i = 0; i < most_routes; ++i)
     bobs.web.push_back(std::to_string(i) + ".example.org/");

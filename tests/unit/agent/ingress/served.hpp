@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "agent/ingress/served_container.hpp"
+#include "model/served_container.hpp"
 
 namespace dockherd::agent {
 
@@ -15,17 +15,17 @@ inline std::string full_id(char digit) {
 }
 
 /// A container at that address of the network "shop".
-inline ServedContainer served(char digit, const std::string& address) {
-  ServedContainer container;
+inline model::ServedContainer served(char digit, const std::string& address) {
+  model::ServedContainer container;
   container.id = full_id(digit);
   container.addresses.push_back({"shop", address});
   return container;
 }
 
 /// The same with a published TCP port.
-inline ServedContainer publishing(char digit, const std::string& address, std::uint16_t host,
-                                  std::uint16_t own = 80) {
-  ServedContainer container = served(digit, address);
+inline model::ServedContainer publishing(char digit, const std::string& address, std::uint16_t host,
+                                         std::uint16_t own = 80) {
+  model::ServedContainer container = served(digit, address);
   container.ports.push_back({host, own});
   return container;
 }

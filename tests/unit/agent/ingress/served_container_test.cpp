@@ -1,4 +1,4 @@
-#include "agent/ingress/served_container.hpp"
+#include "model/served_container.hpp"
 
 #include <gmock/gmock.h>
 
@@ -11,13 +11,13 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 
 /// What the daemon's list says of a running container, with these members besides.
-std::optional<ServedContainer> read(const std::string& members,
-                                    const std::string& state = "running") {
+std::optional<model::ServedContainer> read(const std::string& members,
+                                           const std::string& state = "running") {
   const auto summary = docker_client::decode_container_summary(
       R"({"Id":")" + std::string(64, 'a') + R"(","Names":["/web"],"Image":"web","State":")" +
       state + R"(","Created":1,)" + members + "}");
   EXPECT_TRUE(summary) << members;
-  return read_served(*summary);
+  return model::read_served(*summary);
 }
 
 const std::string published =
@@ -31,8 +31,8 @@ TEST(ReadServed, has_the_ports_that_are_published_for_everybody) {
   const auto served = read(published);
   ASSERT_TRUE(served);
   EXPECT_EQ(served->id, std::string(64, 'a'));
-  EXPECT_THAT(served->ports,
-              ElementsAre(PublishedPort{5353, 53, true}, PublishedPort{8080, 80, false}));
+  EXPECT_THAT(served->ports, ElementsAre(model::PublishedPort{5353, 53, true},
+                                         model::PublishedPort{8080, 80, false}));
   EXPECT_THAT(served->web, IsEmpty());
 }
 
@@ -46,8 +46,8 @@ TEST(ReadServed, has_its_addresses_by_network) {
   const auto served = read(published + R"(,"NetworkSettings":{"Networks":{
       "shop":{"IPAddress":"10.77.128.2"},"none yet":{"IPAddress":""},"host":{"IPAddress":""}}})");
   ASSERT_TRUE(served);
-  EXPECT_THAT(served->addresses, ElementsAre(NetworkAddress{"shop", "10.77.128.2"},
-                                             NetworkAddress{"host", "127.0.0.1"}));
+  EXPECT_THAT(served->addresses, ElementsAre(model::NetworkAddress{"shop", "10.77.128.2"},
+                                             model::NetworkAddress{"host", "127.0.0.1"}));
 }
 
 TEST(ReadServed, is_ready_when_it_is_healthy_or_has_no_check) {
@@ -84,7 +84,7 @@ TEST(ReadServed, has_ports_that_the_herd_publishes_for_it) {
   const auto served = read(R"("Labels":{"dockherd.proxy-protocol":"true",)"
                            R"("dockherd.asked":"{\"served\":{\"25/tcp\":\"2525\"}}"})");
   ASSERT_TRUE(served);
-  EXPECT_THAT(served->ports, ElementsAre(PublishedPort{2525, 25, false, false}));
+  EXPECT_THAT(served->ports, ElementsAre(model::PublishedPort{2525, 25, false, false}));
   EXPECT_EQ(served->proxy, "v2");
 }
 
@@ -97,32 +97,33 @@ TEST(WebName, is_a_host_a_path_or_both) {
               {"/shop", "/shop/"},
               {"*.Example.org/a", "*.example.org/a/"},
               {"localhost", "localhost/"}};
-  for (const auto& one : good) EXPECT_EQ(web_name(one.text), one.name) << one.text;
+  for (const auto& one : good) EXPECT_EQ(model::web_name(one.text), one.name) << one.text;
   for (const char* bad : {"", "/", " ", "*.org", "*", "a.*.org", "*.org/a.b", "http://shop",
                           "shop:80", "a b", "a/\"b", "a/b?c", "a/%2e", "\xc3\xa4.org"}) {
-    EXPECT_EQ(web_name(bad), std::nullopt) << bad;
+    EXPECT_EQ(model::web_name(bad), std::nullopt) << bad;
   }
 }
 
 TEST(RouteOptions, read_the_same_as_they_were_written_and_refuse_mistakes) {
-  const auto options = read_route_options({{"dockherd.http.allow", "10.1.2.3/8, 2001:DB8::1"},
-                                           {"dockherd.http.protocol", "GRPC"},
-                                           {"dockherd.http.sticky", ""},
-                                           {"dockherd.http.of-another-tool", "x"}});
+  const auto options =
+      model::read_route_options({{"dockherd.http.allow", "10.1.2.3/8, 2001:DB8::1"},
+                                 {"dockherd.http.protocol", "GRPC"},
+                                 {"dockherd.http.sticky", ""},
+                                 {"dockherd.http.of-another-tool", "x"}});
   ASSERT_TRUE(options);
   EXPECT_THAT(options->allowed, ElementsAre("10.0.0.0/8", "2001:db8::1/128"));
   EXPECT_TRUE(options->is_http2 && !options->is_sticky);
-  EXPECT_TRUE(read_route_options(labels_for(*options)).value() == *options);
+  EXPECT_TRUE(model::read_route_options(model::labels_for(*options)).value() == *options);
   for (const char* subnets : {",", "10.0.0.0/33", "10.0.0.1,office", "10.0.0.0/"})
-    EXPECT_FALSE(read_route_options({{"dockherd.http.allow", subnets}})) << subnets;
-  EXPECT_FALSE(read_route_options({{"dockherd.http.strip_prefix", "true"}}));
+    EXPECT_FALSE(model::read_route_options({{"dockherd.http.allow", subnets}})) << subnets;
+  EXPECT_FALSE(model::read_route_options({{"dockherd.http.strip_prefix", "true"}}));
 }
 
 TEST(CheckEntryLabels, names_the_label_that_is_not_understood) {
   const auto complaint = [](const char* label, const char* value) {
     json body;
     body["Labels"][label] = value;
-    const auto checked = check_ingress_labels(body);
+    const auto checked = model::check_ingress_labels(body);
     return checked ? "" : checked.error().message;
   };
   for (const char* good : {"", "Shop.example.org", "a.org, b.org/shop,", "a.org,\n/shop\n"}) {

@@ -8,7 +8,7 @@ namespace dockherd::agent {
 namespace {
 
 TEST(ServedNotices, read_the_same_as_they_were_written) {
-  ServedContainer whole = publishing('a', "10.77.128.2", 8080);
+  model::ServedContainer whole = publishing('a', "10.77.128.2", 8080);
   whole.ports.push_back({5353, 53, true});
   whole.ports.push_back({2525, 25, false, false});
   whole.web = {"shop.example.org/", "/cart/"};
@@ -28,7 +28,8 @@ TEST(ServedNotices, read_the_same_as_they_were_written) {
 }
 
 TEST(ServedNotices, hide_wildcards_and_routes_with_options_from_released_agents) {
-  ServedContainer wildcard = served('a', "10.77.128.2"), limited = served('b', "10.77.128.3");
+  model::ServedContainer wildcard = served('a', "10.77.128.2"),
+                         limited = served('b', "10.77.128.3");
   wildcard.web = {"*.example.org/"};
   limited.web = {"example.org/"};
   limited.options.allowed = {"10.0.0.0/8"};
@@ -39,7 +40,8 @@ TEST(ServedNotices, hide_wildcards_and_routes_with_options_from_released_agents)
 }
 
 TEST(ServedNotices, hide_private_containers_from_released_agents) {
-  for (const Exposure exposure : {Exposure::private_ports, Exposure::all_private}) {
+  for (const model::Exposure exposure :
+       {model::Exposure::private_ports, model::Exposure::all_private}) {
     ServedNotice notice{true, {publishing('a', "10.77.128.2", 5432)}, {}};
     notice.containers[0].exposure = exposure;
     const std::string text = encode_served(notice);
@@ -52,7 +54,7 @@ TEST(ServedNotices, ignore_what_newer_versions_add) {
   const auto decoded = decode_served(
       R"({"new":1,"containers":[{"id":"abc","ports":[[80,80,"tcp","daemon","new"]],"more":{}}]})");
   ASSERT_TRUE(decoded) << decoded.error().message;
-  EXPECT_EQ(decoded->containers.front().ports.front(), (PublishedPort{80, 80}));
+  EXPECT_EQ(decoded->containers.front().ports.front(), (model::PublishedPort{80, 80}));
 }
 
 TEST(ServedNotices, are_refused_when_anything_in_them_is_wrong) {

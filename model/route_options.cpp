@@ -1,6 +1,5 @@
-#include "agent/ingress/route_options.hpp"
+#include "model/route_options.hpp"
 
-#include "agent/ingress/served_container.hpp"
 #include "base/address.hpp"
 #include "base/contains.hpp"
 #include "base/host_names.hpp"
@@ -10,8 +9,9 @@
 #include "base/subnet.hpp"
 #include "base/text.hpp"
 #include "base/words.hpp"
+#include "model/served_container.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::model {
 
 namespace {
 
@@ -143,4 +143,4 @@ std::string unused_option_warning(const ContainerLabels& labels) {
   return "";
 }
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::model

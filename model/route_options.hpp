@@ -7,7 +7,7 @@
 
 #include "base/error.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::model {
 
 using ContainerLabels = std::map<std::string, std::string>;
 
@@ -40,4 +40,4 @@ Error wrong_label(std::string_view label, const std::string& expected, const std
 /// Empty unless an option has no effect.
 std::string unused_option_warning(const ContainerLabels& labels);
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::model

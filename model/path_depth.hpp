@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <string_view>
 
-namespace dockherd::agent {
+namespace dockherd::model {
 
 /// A prefix with more parts cannot be stripped, as HAProxy needs a rule for each number.
 inline constexpr std::ptrdiff_t deepest_prefix = 8;
@@ -15,4 +15,4 @@ inline std::ptrdiff_t path_depth(std::string_view route) {
   return std::ranges::count(route, '/') - 1;
 }
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::model

@@ -10,6 +10,7 @@
 #include "cli/command_line.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/terminal.hpp"
+#include "main/local_agent.hpp"
 
 namespace {
 
@@ -25,6 +26,8 @@ int end_with(int code) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  static dockherd::LocalAgent agent;
+  agent_port = &agent;
   try {
     const CommandLine line =
         parse_command_line(std::vector<std::string>(argv + (argc > 0 ? 1 : 0), argv + argc));

@@ -8,11 +8,11 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/ingress/route_options.hpp"
 #include "base/json_reader.hpp"
 #include "docker_client/docker_types.hpp"
+#include "model/route_options.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::model {
 
 /// Labels of a container: its HTTP routes, as "shop.example.org" or "example.org/shop", separated
 /// by commas; and which of its ports answers.
@@ -84,4 +84,4 @@ inline std::string host_of_route(const std::string& route) {
   return route.substr(0, route.find('/'));
 }
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::model

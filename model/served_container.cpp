@@ -1,24 +1,23 @@
-#include "agent/ingress/served_container.hpp"
+#include "model/served_container.hpp"
 
 #include <algorithm>
 #include <set>
 #include <sstream>
 
-#include "agent/ingress/path_depth.hpp"
 #include "base/address.hpp"
 #include "base/contains.hpp"
 #include "base/host_names.hpp"
 #include "base/json_path.hpp"
 #include "base/move_names.hpp"
 #include "base/object_text.hpp"
+#include "base/port_labels.hpp"
 #include "base/service_names.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
-#include "engine_api/networks/asked.hpp"
-#include "engine_api/networks/published_ports.hpp"
+#include "model/path_depth.hpp"
 #include "trust/users.hpp"
 
-namespace dockherd::agent {
+namespace dockherd::model {
 
 namespace {
 
@@ -120,8 +119,8 @@ std::vector<std::string> read_web_names(const std::string& label) {
 }
 
 Result<void> check_ingress_labels(const json& body) {
-  const json* labels = engine_api::object_in(&body, "Labels");
-  if (labels == nullptr) return {};
+  const json* labels = find_member(body, "Labels");
+  if (labels == nullptr || !labels->is_object()) return {};
   std::istringstream words(find_text(*labels, web_label));
   for (std::string word; std::getline(words, word, ',');) {
     const auto name = web_name(word);
@@ -147,17 +146,17 @@ Result<void> check_ingress_labels(const json& body) {
   if (!port.empty() && options->ports.empty() && !parse_port(port)) {
     return wrong_label(web_port_label, "a port from 1 to 65535", port);
   }
-  const std::string expose = find_text(*labels, engine_api::expose_label);
+  const std::string expose = find_text(*labels, expose_label);
   if (!expose.empty() && expose != "public" && expose != "private")
-    return wrong_label(engine_api::expose_label, "public or private", expose);
+    return wrong_label(expose_label, "public or private", expose);
   const std::string client = find_text(*labels, client_address_label);
   if (!client.empty() && client != "gateway")
     return wrong_label(client_address_label, "gateway, or left out", client);
-  const std::string proxy = find_text(*labels, engine_api::proxy_label);
+  const std::string proxy = find_text(*labels, proxy_label);
   for (const char* known : {"", "v1", "v2", "1", "2", "true", "false"}) {
     if (proxy == known) return {};
   }
-  return wrong_label(engine_api::proxy_label, "v1 or v2", proxy);
+  return wrong_label(proxy_label, "v1 or v2", proxy);
 }
 
 std::optional<std::string> web_name(std::string_view text) {
@@ -201,12 +200,11 @@ std::optional<ServedContainer> read_served(const docker_client::ContainerSummary
   if (!entry) return std::nullopt;
   std::vector<std::uint16_t> exposed;
   read_ports(entry->find("Ports"), served.ports, exposed);
-  const std::string asked = label_of(container, engine_api::asked_label);
+  const std::string asked = label_of(container, asked_label);
   if (asked.find("served") != asked.npos) {
-    const json labels{{engine_api::asked_label, asked}};
-    const json known = engine_api::asked_in(&labels);
-    const json* ports = engine_api::object_in(&known, "served");
-    if (ports != nullptr) read_herds_ports(*ports, served.ports);
+    const json known = json_or_null(asked);
+    if (const json& ports = member_at(known, {"served"}); ports.is_object())
+      read_herds_ports(ports, served.ports);
   }
   const std::string name = container.names.empty() ? "" : container.names.front();
   const std::string task = label_of(container, swarm_task_label);
@@ -226,11 +224,11 @@ std::optional<ServedContainer> read_served(const docker_client::ContainerSummary
   served.is_ready =
       status.find("(unhealthy)") == status.npos && status.find("(health: starting)") == status.npos;
   if (is_leaving(name, container.id) || is_starting_task(name, task)) served.is_ready = false;
-  const std::string expose = label_of(container, engine_api::expose_label);
+  const std::string expose = label_of(container, expose_label);
   if (!expose.empty() && expose != "public") served.exposure = Exposure::all_private;
-  served.proxy = engine_api::proxy_version(label_of(container, engine_api::proxy_label));
+  served.proxy = proxy_version(label_of(container, proxy_label));
   served.sees_gateways = label_of(container, client_address_label) == "gateway";
   return served;
 }
 
-}  // namespace dockherd::agent
+}  // namespace dockherd::model
