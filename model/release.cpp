@@ -1,10 +1,8 @@
 #include "model/release.hpp"
 
 #include "base/json_fields.hpp"
-#include "base/project_labels.hpp"
 #include "base/text.hpp"
-#include "model/service_settings.hpp"
-#include "model/service_spec.hpp"
+#include "model/spec_validation.hpp"
 #include "trust/base64.hpp"
 
 namespace dockherd::model {
@@ -19,7 +17,7 @@ ReleaseService read_release_service(const JsonReader& reader) {
   reader.read("registry_auth", service.registry_auth);
   auto spec = read_service_spec(member_at(reader.whole(), {"spec"}));
   if (spec) {
-    service.spec = *std::move(spec);
+    service.spec = ServiceSpec(*std::move(spec));
   } else {
     reader.refuse("spec", "is not valid: " + spec.error().message);
   }
@@ -42,15 +40,12 @@ ReleaseFile read_release_file(const JsonReader& reader) {
   return file;
 }
 
-std::set<std::string> volumes_shared_by_replicas(const json& spec) {
+std::set<std::string> volumes_shared_by_replicas(const ServiceSpec& spec) {
   std::set<std::string> volumes;
-  const ServiceSettings settings = settings_of(spec);
+  const ServiceSettings& settings = spec.settings;
   if (settings.replicas < 2 || settings.most_on_a_host == 1 || settings.is_job) return volumes;
-  for (const json& mount : member_at(spec, {"TaskTemplate", "ContainerSpec", "Mounts"})) {
-    const std::string source = find_text(mount, "Source");
-    if (find_text(mount, "Type") == "volume" && member_at(mount, {"ReadOnly"}) != true &&
-        !source.empty() && source.find("{{") == source.npos)
-      volumes.insert(source);
+  for (const VolumeMount& mount : spec.volumes) {
+    if (mount.is_writable && mount.name.find("{{") == std::string::npos) volumes.insert(mount.name);
   }
   return volumes;
 }
@@ -91,18 +86,11 @@ std::string ReleaseChange::text(bool is_dry_run) const {
          (details.empty() ? "" : " (" + details + ")");
 }
 
-std::string service_key_of(const json& spec) {
-  const json& labels = member_at(spec, {"Labels"});
-  if (labels.contains(compose_service_label)) return find_text(labels, compose_service_label);
-  const std::string name = find_text(spec, "Name"), prefix = find_text(labels, stack_label) + "_";
-  return name.substr(name.starts_with(prefix) ? prefix.size() : 0);
-}
-
-std::string shared_volume_risk(const json& before, const json& spec) {
+std::string shared_volume_risk(const ServiceSpec& before, const ServiceSpec& spec) {
   const std::set<std::string> known = volumes_shared_by_replicas(before);
   for (const std::string& volume : volumes_shared_by_replicas(spec)) {
     if (!known.contains(volume))
-      return "several replicas of " + service_key_of(spec) + " will write to the volume " + volume +
+      return "several replicas of " + spec.key + " will write to the volume " + volume +
              ", which would corrupt a database";
   }
   return "";

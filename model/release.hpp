@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/json_structs.hpp"
+#include "model/service_spec.hpp"
 
 namespace dockherd::model {
 
@@ -27,10 +28,10 @@ inline bool is_bundle_name(const std::string& project, const std::string& name) 
 }
 
 struct ReleaseService {
-  json spec;  ///< Swarm's ServiceSpec. It refers to networks, secrets and configs by name.
+  ServiceSpec spec;                ///< It refers to networks, secrets and configs by name.
   std::string registry_auth = {};  ///< As in the header X-Registry-Auth.
 
-  std::string name() const { return find_text(spec, "Name"); }
+  const std::string& name() const { return spec.name; }
 };
 DOCKHERD_JSON_STRUCT(ReleaseService, spec, registry_auth)
 
@@ -84,11 +85,8 @@ struct ReleasePlan {
 };
 DOCKHERD_JSON_STRUCT(ReleasePlan, number, restores, cancels, changes, warnings, risks, hosts)
 
-/// A service's name in its Compose file.
-std::string service_key_of(const json& spec);
-
 /// Describes the risk if `spec` has several replicas that write to one volume and `before` has
-/// not. Otherwise it is empty. `before` is null for a new service.
-std::string shared_volume_risk(const json& before, const json& spec);
+/// not. Otherwise it is empty. `before` is empty for a new service.
+std::string shared_volume_risk(const ServiceSpec& before, const ServiceSpec& spec);
 
 }  // namespace dockherd::model

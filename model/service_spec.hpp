@@ -1,18 +1,65 @@
-// Checks Swarm's ServiceSpec, and fills in what dockerd fills in. Pure.
+// A service's specification, decoded once. Pure.
 #pragma once
 
-#include <cstdint>
+#include <functional>
+#include <set>
 
-#include "base/json_reader.hpp"
+#include "model/service_extensions.hpp"
+#include "model/service_settings.hpp"
 
 namespace dockherd::model {
 
-inline constexpr std::uint64_t most_replicas = 2'000;
+struct Dependency {
+  enum class Condition { started, healthy, completed };
 
-/// An error names the member and what it must be. What the herd cannot do is refused, too.
-Result<json> read_service_spec(const json& body);
+  std::string service;
+  Condition condition = Condition::started;
+};
 
-/// With the defaults written out, for `docker service inspect`.
-json spec_with_defaults(json spec);
+struct VolumeMount {
+  std::string name;  ///< May have placeholders.
+  bool is_writable = true;
+  bool is_one_file = false;    ///< Only a path inside the volume is mounted.
+  bool is_of_project = false;  ///< Otherwise it is external.
+};
+
+/// The members are derived from `body`, so change a specification only by with().
+struct ServiceSpec {
+  ServiceSpec() = default;
+  /// `validated` has passed read_service_spec().
+  explicit ServiceSpec(json validated);
+
+  ServiceSpec with(const std::function<void(json& body)>& edit) const;
+
+  /// Empty if the service has no such label.
+  std::string label(std::string_view label_key) const;
+  /// For labels that may be the containers' or the service's, such as those of routes.
+  std::string task_label(std::string_view label_key) const;
+  bool depends_on(const std::string& service) const;
+  bool is_replicated() const { return mode == "Replicated"; }
+  const json& task() const { return member_at(body, {"TaskTemplate"}); }
+
+  json body;  ///< Swarm's ServiceSpec, with all that is only passed on to Docker. Null: no service.
+  std::string name;
+  std::string project;  ///< Or stack. Empty if it belongs to none.
+  std::string key;      ///< Its name in the Compose file.
+  std::string mode;     ///< "Replicated", "Global", "ReplicatedJob" or "GlobalJob".
+  std::string image;
+  std::uint64_t force_update = 0;
+  ServiceLabels labels, container_labels;
+  ServiceSettings settings;
+  std::vector<Dependency> dependencies;
+  std::vector<VolumeMount> volumes;     ///< The named ones.
+  std::set<std::string> ingress_ports;  ///< "8080/tcp", without those that the herd chooses.
+  std::set<std::string> files;          ///< "secret/NAME" and "config/NAME".
+  std::set<std::string> bundles;        ///< The configs that hold its local files.
+};
+
+inline void to_json(json& value, const ServiceSpec& spec) {
+  value = spec.body;
+}
+inline void from_json(const json& value, ServiceSpec& spec) {
+  spec = ServiceSpec(value);
+}
 
 }  // namespace dockherd::model

@@ -35,7 +35,7 @@ void note_needs(json container, json& item) {
 Result<json> item_of_service(const Record& record) {
   const auto service = service_from(record.body, record.key);
   if (!service) return service.error();
-  json item{{"body", {{"owner", service->owner}, {"spec", service->spec}}}};
+  json item{{"body", {{"owner", service->owner}, {"spec", service->spec.body}}}};
   if (service->current().checks_owners) item["checks_owners"] = true;
   if (!service->sealed.is_null() &&
       service->registry == registry_of(find_text(service->current().container(), "Image")))

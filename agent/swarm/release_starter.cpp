@@ -221,8 +221,8 @@ Result<const StoredRelease*> ReleaseStarter::plan_rollback(Draft& draft,
 asio::awaitable<Result<void>> ReleaseStarter::check_images(const ReleaseContents& contents) {
   std::set<std::string> found;
   for (const model::ReleaseService& service : contents.services) {
-    const ImageReference image = image_reference_of(member_at(service.spec, {"TaskTemplate"}));
-    const model::ServiceSettings settings = model::settings_of(service.spec);
+    const ImageReference image = image_reference_of(service.spec.task());
+    const model::ServiceSettings& settings = service.spec.settings;
     if (image.pin.empty() || contents.skipped.contains(service.name()) ||
         (!settings.is_global && settings.replicas == 0))
       continue;
@@ -238,8 +238,8 @@ asio::awaitable<Result<void>> ReleaseStarter::check_images(const ReleaseContents
       }
     }
     if (!found.contains(image.pin))
-      co_return conflict(model::service_key_of(service.spec) + ": no host has the image that " +
-                         image.name + " was in that release");
+      co_return conflict(service.spec.key + ": no host has the image that " + image.name +
+                         " was in that release");
   }
   co_return Result<void>();
 }

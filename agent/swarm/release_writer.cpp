@@ -62,17 +62,16 @@ Result<void> ReleaseWriter::check_still_in_progress(const Project& project) cons
 }
 
 asio::awaitable<Result<ReleaseWriter::PreparedService>> ReleaseWriter::prepare(
-    const Project& project, const ReleaseContents& contents, json spec,
+    const Project& project, const ReleaseContents& contents, const model::ServiceSpec& spec,
     const PlannedObjects& planned) {
-  const std::string name = find_text(spec, "Name"), key = model::service_key_of(spec);
+  const std::string& name = spec.name;
   PreparedService prepared;
   Service& base = prepared.base;
   if (const ServiceBook::Entry* const entry = book_.find(name);
       entry != nullptr && !entry->service->is_removed) {
     base = *entry->service;
     prepared.replaced_id = base.id;
-    if (auto own = check_belongs(project, services_prefix + name, base.owner,
-                                 text_at(base.spec, {"Labels", stack_label}));
+    if (auto own = check_belongs(project, services_prefix + name, base.owner, base.spec.project);
         !own)
       co_return own.error();
     if (changes_of_service(contents, spec, base).empty()) co_return prepared;
@@ -80,17 +79,17 @@ asio::awaitable<Result<ReleaseWriter::PreparedService>> ReleaseWriter::prepare(
     co_return counted.error();
   }
   // A service cannot change its mode, so that takes a new one.
-  if (!member_at(base.spec, {"Mode"}).contains(spec["Mode"].begin().key())) {
+  if (base.spec.mode != spec.mode) {
     base = Service();
     base.id = swarm_id_of(hex_of(herd_.random()));
     base.name = name;
     base.owner = project.owner;
     base.created = wall_milliseconds(herd_.clock);
   }
-  spec["TaskTemplate"]["ForceUpdate"] =
-      amount_at(base.spec, {"TaskTemplate", "ForceUpdate"}) + contents.retried.count(name);
-  auto built = co_await builder_.build(base, std::move(spec), false, &planned);
-  if (!built) co_return about_part(key, built.error());
+  json body = spec.body;
+  body["TaskTemplate"]["ForceUpdate"] = base.spec.force_update + contents.retried.count(name);
+  auto built = co_await builder_.build(base, std::move(body), false, &planned);
+  if (!built) co_return about_part(spec.key, built.error());
   prepared.built = *std::move(built);
   co_return prepared;
 }
@@ -213,8 +212,7 @@ asio::awaitable<Result<void>> ReleaseWriter::remove_service(const Project& proje
   const ServiceWriter::Change change = [&](Service& service) -> Result<void> {
     if (auto current = check_still_in_progress(project); !current) return current;
     if (service.release.step > project.releases.back().current_step() ||
-        !check_belongs(project, name, service.owner,
-                       text_at(service.spec, {"Labels", stack_label})))
+        !check_belongs(project, name, service.owner, service.spec.project))
       return Error(errc::not_found, "service " + name + " not found");
     service.is_removed = true;
     service.sealed = json();

@@ -46,7 +46,8 @@ class ReleaseWriter final : public ReleasePort {
                           std::size_t also_new = 0) const;
   Result<void> check_still_in_progress(const Project& project) const;
   asio::awaitable<Result<PreparedService>> prepare(const Project& project,
-                                                   const ReleaseContents& contents, json spec,
+                                                   const ReleaseContents& contents,
+                                                   const model::ServiceSpec& spec,
                                                    const PlannedObjects& planned);
   asio::awaitable<Result<void>> write_service(const Project& project,
                                               const ReleaseContents& contents,

@@ -237,7 +237,7 @@ asio::awaitable<Result<void>> RevisionBuilder::check_foreign_objects(const Servi
 
 /// Refuses at once what every host would refuse.
 asio::awaitable<Result<void>> RevisionBuilder::check_rights(Service service, BuiltRevision& built) {
-  const std::size_t before = model::settings_of(service.spec).replicas;
+  const std::size_t before = service.spec.settings.replicas;
   const model::ServiceSettings settings = model::settings_of(built.spec);
   ServiceTask task;
   task.slot = 1;

@@ -2,7 +2,7 @@
 
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/swarm/swarm_filters.hpp"
-#include "model/service_spec.hpp"
+#include "model/spec_validation.hpp"
 #include "trust/ownership.hpp"
 
 namespace dockherd::agent {
@@ -62,13 +62,15 @@ Result<SwarmAnswer> ServiceReader::list_services(const SwarmCall& call) {
     const Service& service = *entry.service;
     if (service.is_removed || !call.sees(service.owner) ||
         !filters->equals("runtime", "container") ||
-        !filters->equals("mode", std::string(entry.settings.is_global ? "global" : "replicated") +
-                                     (entry.settings.is_job ? "-job" : "")) ||
-        !filters->shows(service.id, name, labels_in(member_at(service.spec, {"Labels"}))))
+        !filters->equals(
+            "mode", std::string(entry.service->spec.settings.is_global ? "global" : "replicated") +
+                        (entry.service->spec.settings.is_job ? "-job" : "")) ||
+        !filters->shows(service.id, name, service.spec.labels))
       continue;
     json& view = list.emplace_back(view_of(call, service));
     if (with_status)
-      view["ServiceStatus"] = service_status(entry.settings, tasks_of(service, hosts));
+      view["ServiceStatus"] =
+          service_status(entry.service->spec.settings, tasks_of(service, hosts));
   }
   return SwarmAnswer{200, std::move(list)};
 }
@@ -96,7 +98,7 @@ Result<SwarmAnswer> ServiceReader::list_tasks(const SwarmCall& call) {
     const Service& service = *entry.service;
     if (!call.sees(service.owner) || (!services.empty() && !services.contains(name)) ||
         !filters->equals("runtime", "container") ||
-        !filters->has_labels("label", labels_in(member_at(service.spec, {"Labels"}))))
+        !filters->has_labels("label", service.spec.labels))
       continue;
     for (const ShownTask& shown : tasks_of(service, hosts)) {
       const ServiceTask& task = shown.task;

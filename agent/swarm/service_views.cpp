@@ -51,9 +51,9 @@ json swarm_object(const std::string& id, std::int64_t index, std::int64_t create
 
 json service_view(const Service& service) {
   json view = swarm_object(service.id, service.index, service.created, service.updated);
-  view["Spec"] = service.spec;
+  view["Spec"] = service.spec.body;
   if (!service.previous_spec.is_null()) view["PreviousSpec"] = service.previous_spec;
-  view["Endpoint"]["Spec"] = member_at(service.spec, {"EndpointSpec"});
+  view["Endpoint"]["Spec"] = member_at(service.spec.body, {"EndpointSpec"});
   if (!service.current().ports.empty()) view["Endpoint"]["Ports"] = service.current().ports;
   for (const auto& [network, address] : service.current().addresses)
     view["Endpoint"]["VirtualIPs"].push_back(

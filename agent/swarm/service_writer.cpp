@@ -5,8 +5,8 @@
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/store/split_guard.hpp"
 #include "base/hex.hpp"
-#include "model/service_spec.hpp"
 #include "model/spec_shapes.hpp"
+#include "model/spec_validation.hpp"
 #include "trust/foreign_objects.hpp"
 #include "trust/sealed_data.hpp"
 
@@ -34,7 +34,7 @@ Result<void> take_owner_label(const trust::UserBook& users, const trust::Princip
   auto may = trust::check_overwrite(users, caller, labels_in(labels),
                                     {"service", service.name, service.owner});
   if (!users.is_admins(service.owner) &&
-      !member_at(service.spec, {"Labels"}).contains(trust::owner_label))
+      !service.spec.labels.contains(std::string(trust::owner_label)))
     labels.erase(std::string(trust::owner_label));
   return may;
 }
@@ -122,7 +122,7 @@ asio::awaitable<Result<SwarmAnswer>> ServiceWriter::update(SwarmCall call, Servi
     co_return swarm_refusal(501, "renaming services is not supported");
   if (rolls_back && before.current().iteration != 0)
     co_return Error(errc::bad_request, "a job cannot be rolled back");
-  if (!member_at(before.spec, {"Mode"}).contains((*spec)["Mode"].begin().key()))
+  if (!(*spec)["Mode"].contains(before.spec.mode))
     co_return swarm_refusal(501, "service mode change is not allowed");
   if (auto may = take_owner_label(users_of(herd_), call.caller, before, *spec); !may && !rolls_back)
     co_return may.error();

@@ -4,17 +4,8 @@
 #include "cli/herd/api_calls.hpp"
 #include "cli/output/json_access.hpp"
 #include "compose/translation/project_names.hpp"
-#include "model/release.hpp"
 
 namespace dockherd::cli {
-
-std::string ProjectService::name() const {
-  return text_at(service, {"Spec", "Name"});
-}
-
-std::string ProjectService::key() const {
-  return model::service_key_of(member_at(service, {"Spec"}));
-}
 
 std::string project_selector(const std::string& full_name) {
   return stack_label + (full_name.empty() ? "" : "=" + full_name);
@@ -32,7 +23,7 @@ Result<std::map<std::string, ProjectServices>> read_projects(HerdClient& herd,
   std::map<std::string, ProjectServices> projects;
   for (const json& service : *services)
     projects[text_at(service, {"Spec", "Labels", stack_label})].push_back(
-        {service, std::move(by_service[text_member(service, "ID")])});
+        ProjectService(service, std::move(by_service[text_member(service, "ID")])));
   return projects;
 }
 
@@ -46,7 +37,7 @@ Result<ProjectServices> read_project_specs(HerdClient& herd, const std::string& 
   auto listed = call_api(herd, "GET", "/services?" + with_labels({project_selector(full_name)}));
   if (!listed) return listed.error();
   ProjectServices services;
-  for (json& service : *listed) services.emplace_back().service = std::move(service);
+  for (json& service : *listed) services.emplace_back(std::move(service));
   return services;
 }
 

@@ -6,17 +6,23 @@
 
 #include "cli/containers/service_progress.hpp"
 #include "cli/herd/herd_client.hpp"
+#include "model/service_spec.hpp"
 
 namespace dockherd::cli {
 
 struct ProjectService {
+  explicit ProjectService(json listed, std::vector<json> its_tasks = {})
+      : service(std::move(listed)),
+        tasks(std::move(its_tasks)),
+        spec(member_at(service, {"Spec"})) {}
+
+  const std::string& name() const { return spec.name; }
+  const std::string& key() const { return spec.key; }
+  ServiceProgress progress() const { return progress_of(service, tasks); }
+
   json service;
   std::vector<json> tasks;
-
-  std::string name() const;
-  /// Its name in the Compose file.
-  std::string key() const;
-  ServiceProgress progress() const { return progress_of(service, tasks); }
+  model::ServiceSpec spec;
 };
 
 using ProjectServices = std::vector<ProjectService>;

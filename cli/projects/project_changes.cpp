@@ -11,7 +11,6 @@
 #include "cli/projects/docker_settings.hpp"
 #include "cli/projects/project_calls.hpp"
 #include "model/release.hpp"
-#include "model/service_extensions.hpp"
 
 namespace dockherd::cli {
 
@@ -39,11 +38,9 @@ ProjectServices in_start_order(ProjectServices services) {
   std::set<std::string> left;
   for (const ProjectService& each : services) left.insert(each.name());
   const auto is_free = [&left](const ProjectService& each) {
-    const std::string needs =
-        text_at(each.service, {"Spec", "Labels", model::depends_on_extension});
-    return std::ranges::none_of(split_at(needs, ","), [&left](std::string_view need) {
-      return left.contains(std::string(halves_of(need, ':').first));
-    });
+    return std::ranges::none_of(
+        each.spec.dependencies,
+        [&left](const model::Dependency& dependency) { return left.contains(dependency.service); });
   };
   for (auto placed = services.begin(), before = services.end(); placed != before;) {
     before = std::exchange(placed, std::stable_partition(placed, services.end(), is_free));
@@ -56,11 +53,8 @@ ProjectServices in_start_order(ProjectServices services) {
 std::set<std::string> own_volumes_of(const ProjectServices& services) {
   std::set<std::string> volumes;
   for (const ProjectService& each : services) {
-    for (const json& mount :
-         member_at(each.service, {"Spec", "TaskTemplate", "ContainerSpec", "Mounts"})) {
-      if (member_at(mount, {"VolumeOptions", "Labels"}).contains(compose_project_label) &&
-          is_plain_name(find_text(mount, "Source")))
-        volumes.insert(find_text(mount, "Source"));
+    for (const model::VolumeMount& mount : each.spec.volumes) {
+      if (mount.is_of_project && is_plain_name(mount.name)) volumes.insert(mount.name);
     }
   }
   return volumes;
@@ -140,8 +134,7 @@ Result<std::set<std::string>> act_on_services(HerdClient& herd, ServiceAction ac
                                               const ProjectServices& services) {
   std::set<std::string> changed;
   for (const ProjectService& each : in_start_order(services)) {
-    if (action != ServiceAction::restart &&
-        !member_at(each.service, {"Spec", "Mode"}).contains("Replicated")) {
+    if (action != ServiceAction::restart && !each.spec.is_replicated()) {
       remark(each.key() + " stays as it is, as it is global or a job");
       continue;
     }
@@ -167,15 +160,13 @@ Result<void> scale_project(HerdClient& herd, const std::string& full_name, const
   for (const ProjectService& each : *services) {
     keys.push_back(each.key());
     if (each.key() != key && (!key.empty() || services->size() > 1)) continue;
-    if (!member_at(each.service, {"Spec", "Mode"}).contains("Replicated"))
+    if (!each.spec.is_replicated())
       return Error(errc::bad_request, each.key() + " is global or a job, and has no replicas");
     const auto scale = [replicas](json& spec) {
       spec["Mode"]["Replicated"]["Replicas"] = replicas;
       spec["Labels"].erase(model::stopped_replicas_label);
     };
-    json scaled = each.service["Spec"];
-    scale(scaled);
-    if (const std::string risk = model::shared_volume_risk(each.service["Spec"], scaled);
+    if (const std::string risk = model::shared_volume_risk(each.spec, each.spec.with(scale));
         !risk.empty()) {
       if (auto confirmed = confirm_risks({risk}, asks); !confirmed) return confirmed;
     }
@@ -192,9 +183,7 @@ Result<void> remove_project(HerdClient& herd, const std::string& full_name, bool
   if (!services) return services.error();
   std::chrono::seconds grace{10};
   for (const ProjectService& each : *services)
-    grace = std::max(
-        grace, std::chrono::ceil<std::chrono::seconds>(std::chrono::nanoseconds(amount_at(
-                   each.service, {"Spec", "TaskTemplate", "ContainerSpec", "StopGracePeriod"}))));
+    grace = std::max(grace, std::chrono::ceil<std::chrono::seconds>(each.spec.settings.stop_grace));
   Result<void> verdict;
   std::size_t count = remove_all_of(herd, "service", filter, with_volumes, verdict);
   // A task gets that time for its clients, and again to exit.

@@ -12,6 +12,7 @@
 #include "cli/projects/herd_facts.hpp"
 #include "cli/projects/local_project.hpp"
 #include "compose/translation/project_release.hpp"
+#include "model/served_container.hpp"
 #include "model/service_extensions.hpp"
 
 namespace dockherd::cli {
@@ -20,26 +21,16 @@ namespace {
 
 constexpr std::size_t most_manifest_bytes = 1'000u << 10;
 
-bool has_mode(const json& spec, const std::string& mode) {
-  return member_at(spec, {"Mode"}).contains(mode);
-}
-
-/// Those for HTTP routes may be the service's or its containers'.
-json labels_of_tasks(const json& spec) {
-  auto labels = labels_in(member_at(spec, {"TaskTemplate", "ContainerSpec", "Labels"}));
-  labels.merge(labels_in(member_at(spec, {"Labels"})));
-  return labels;
-}
-
 /// It has to be filled on a host that the service can run on. Empty: any host will do.
-Result<std::string> host_for_new_volume(const json& spec, const model::ReleasePlan& plan) {
-  const std::string partner = model::partner_service(labels_in(member_at(spec, {"Labels"})));
-  for (const std::string& name : {find_text(spec, "Name"), partner}) {
+Result<std::string> host_for_new_volume(const model::ServiceSpec& spec,
+                                        const model::ReleasePlan& plan) {
+  const std::string partner = model::partner_service(spec.labels);
+  for (const std::string& name : {spec.name, partner}) {
     if (plan.hosts.contains(name)) return plan.hosts.at(name);
   }
-  if (!partner.empty() || member_at(spec, {"Mode", "Replicated", "Replicas"}) == 0)
+  if (!partner.empty() || (spec.is_replicated() && spec.settings.replicas == 0))
     return std::string();
-  return Error(errc::declined, model::service_key_of(spec) +
+  return Error(errc::declined, spec.key +
                                    ": no host can run it, so its local files have nowhere to go. "
                                    "Check its constraints, reservations and ports");
 }
@@ -80,9 +71,8 @@ Result<void> ProjectDeploy::read_herd() {
       !files_.is_named && files_.files.front().stem().string().find("compose") == std::string::npos;
   for (const ProjectService& each : *services) {
     if (each.service.contains("Operator") && each.service["Operator"] != facts_.user) continue;
-    known.merge(compose::keep_facts_of(each.service["Spec"], facts_));
-    const std::string folder =
-        text_at(each.service, {"Spec", "Labels", compose::project_folder_label});
+    known.merge(compose::keep_facts_of(each.spec, facts_));
+    const std::string folder = each.spec.label(compose::project_folder_label);
     if (is_called_like_file && !folder.empty() && folder != files_.directory.filename())
       return Error(errc::declined, "the project " + files_.name + " is from the folder " + folder +
                                        ": say -p " + files_.name +
@@ -130,17 +120,15 @@ Result<void> ProjectDeploy::provide_networks() {
 }
 
 /// Each volume is filled for the first service that mounts it.
-Result<std::vector<SeedOrder>> ProjectDeploy::seeds_for(const json& spec) {
-  const json& task = spec["TaskTemplate"];
+Result<std::vector<SeedOrder>> ProjectDeploy::seeds_for(const model::ServiceSpec& spec) {
   std::vector<SeedOrder> orders;
-  if (has_mode(spec, "Global") || has_mode(spec, "GlobalJob")) return orders;
-  for (const json& mount : member_at(task, {"ContainerSpec", "Mounts"})) {
-    const auto seeded = specs_.seeded.extract(find_text(mount, "Source"));
+  if (spec.settings.is_global) return orders;
+  for (const model::VolumeMount& mount : spec.volumes) {
+    const auto seeded = specs_.seeded.extract(mount.name);
     if (!seeded) continue;
     const bool is_new = !facts_.volumes.contains(seeded.key());
-    SeedOrder order{seeded.key(), seeded.mapped().shown, names().labels(),
-                    text_at(task, {"ContainerSpec", "Image"}),
-                    member_at(task, {"Resources", "Limits"})};
+    SeedOrder order{seeded.key(), seeded.mapped().shown, names().labels(), spec.image,
+                    member_at(spec.task(), {"Resources", "Limits"})};
     order.copied = labels_in(json_or_null(stored_.config(manifest_name(names(), order.volume))));
     order.changes = seed_changes(seeded.mapped(), order.copied,
                                  is_new                ? SeedScope::new_volume
@@ -194,8 +182,7 @@ Result<model::ReleasePlan> ProjectDeploy::send(bool is_dry_run, std::chrono::sec
   if (!is_dry_run) {
     request.commit = git_commit_of(files_.directory);
     for (model::ReleaseService& service : request.services) {
-      for (const std::string& header :
-           registry_headers(text_at(service.spec, {"TaskTemplate", "ContainerSpec", "Image"})))
+      for (const std::string& header : registry_headers(service.spec.image))
         service.registry_auth = halves_of(header, ' ').second;
     }
   }
@@ -222,7 +209,8 @@ Result<void> ProjectDeploy::upload(const model::ReleasePlan& plan, std::chrono::
   if (done) done = translate();  // A new network may have turned out to be host-local.
   if (!done) return done;
   std::vector<SeedOrder> orders;
-  for (const json& spec : specs_.services) {
+  for (const json& body : specs_.services) {
+    const model::ServiceSpec spec(body);
     auto seeds = seeds_for(spec);
     if (!seeds) return seeds.error();
     for (SeedOrder& order : *seeds) {
@@ -284,7 +272,7 @@ std::vector<std::string> ProjectDeploy::ports() {
                       find_text(port, "Protocol") +
                       (port["PublishMode"] == "ingress" ? " on every host" : " on its own hosts"));
     }
-    const std::string routes = find_text(labels_of_tasks(each.service["Spec"]), "dockherd.http");
+    const std::string routes = each.spec.task_label(model::web_label);
     if (!routes.empty())
       lines.push_back(each.key() + ": " + shortened(routes, 200) +
                       " on every host; \"dockherd ports\" shows health and certificates");

@@ -45,7 +45,7 @@ class ProjectDeploy {
   Result<model::ReleasePlan> prepare();
   Result<void> upload(const model::ReleasePlan& plan, std::chrono::seconds timeout);
   Result<void> provide_networks();
-  Result<std::vector<SeedOrder>> seeds_for(const json& spec);
+  Result<std::vector<SeedOrder>> seeds_for(const model::ServiceSpec& spec);
   Result<void> seed(const SeedOrder& order);
   void tell(const std::string& subject, const char* verb, const std::string& details = "");
 

@@ -65,7 +65,7 @@ std::vector<ServiceTarget> take_service_targets(HerdClient& herd,
   std::erase_if(references, [&](const std::string& reference) {
     const auto may_mean = [&reference](const ProjectService& each) {
       return each.key() == halves_of(reference, '/', reference).second ||
-             text_at(each.service, {"Spec", "Labels", stack_label}).starts_with(reference);
+             each.spec.project.starts_with(reference);
     };
     auto target =
         std::ranges::any_of(*all, may_mean) ? find_service_target(herd, reference) : std::nullopt;

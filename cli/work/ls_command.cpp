@@ -66,8 +66,7 @@ class LsCommand final : public HerdCommand {
     listing.key = "Name";
     for (const auto& [name, services] : *projects) {
       const std::size_t length = name.size() - (name.ends_with(own_suffix) ? own_suffix.size() : 0);
-      const bool is_project =
-          member_at(services.front().service, {"Spec", "Labels"}).contains(compose_project_label);
+      const bool is_project = services.front().spec.labels.contains(compose_project_label);
       listing.rows.push_back(project_row(project_as_cluster(name.substr(0, length), services, {}),
                                          is_project ? "project" : "stack"));
     }
@@ -105,7 +104,7 @@ class LsCommand final : public HerdCommand {
           {{"Service", each.key()},
            {"Name", each.name()},
            {"Running", std::to_string(progress.running) + "/" + std::to_string(progress.wanted)},
-           {"Image", text_at(each.service, {"Spec", "TaskTemplate", "ContainerSpec", "Image"})},
+           {"Image", each.spec.image},
            {"Hosts", shortened(join({on.begin(), on.end()}), 60)},
            {"Ports", ports_of_service(each.service)},
            {"Remark", note}});

@@ -22,21 +22,18 @@ ProjectImage project_image(std::string name, const json& inspection) {
   return image;
 }
 
-std::set<std::string> keep_facts_of(const json& spec, ProjectFacts& facts) {
+std::set<std::string> keep_facts_of(const model::ServiceSpec& spec, ProjectFacts& facts) {
   // Otherwise one more replica would replace the containers of all other services.
-  const json limits = json_or_null(text_at(spec, {"Labels", default_limits_label}));
+  const json limits = json_or_null(spec.label(default_limits_label));
   if (limits.is_object() && limits.size() == facts.default_limits.size())
     facts.default_limits = limits;
-  facts.container_names[text_at(spec, {"Labels", compose_service_label})] =
-      text_at(spec, {"Labels", model::container_name_extension});
+  facts.container_names[spec.key] = spec.label(model::container_name_extension);
   std::set<std::string> volumes;
-  for (const json& mount : member_at(spec, {"TaskTemplate", "ContainerSpec", "Mounts"})) {
-    std::string name = find_text(mount, "Source");
-    if (find_text(mount, "Type") != "volume" || name.empty()) continue;
+  for (const model::VolumeMount& mount : spec.volumes) {
+    std::string name = mount.name;
     if (const std::size_t slot = name.find("{{.Task.Slot}}"); slot != name.npos)
       name.replace(slot, name.npos, "1");
-    if (member_at(mount, {"VolumeOptions"}).contains("Subpath"))
-      facts.volumes_of_one_file.insert(name);
+    if (mount.is_one_file) facts.volumes_of_one_file.insert(name);
     volumes.insert(std::move(name));
   }
   return volumes;

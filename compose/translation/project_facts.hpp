@@ -8,6 +8,7 @@
 
 #include "base/json_reader.hpp"
 #include "model/file_bundle.hpp"
+#include "model/service_spec.hpp"
 #include "trust/users.hpp"
 
 namespace dockherd::compose {
@@ -53,6 +54,6 @@ inline constexpr const char* project_folder_label = "com.docker.compose.project.
 
 /// Takes from a service that the project has what must not change by itself. Returns the volumes
 /// that it mounts.
-std::set<std::string> keep_facts_of(const json& spec, ProjectFacts& facts);
+std::set<std::string> keep_facts_of(const model::ServiceSpec& spec, ProjectFacts& facts);
 
 }  // namespace dockherd::compose

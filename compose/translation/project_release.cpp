@@ -7,7 +7,8 @@ namespace dockherd::compose {
 model::ReleaseRequest release_of(const ProjectSpecs& specs, const ProjectNames& names,
                                  const ProjectFacts& facts) {
   model::ReleaseRequest request;
-  for (const json& spec : specs.services) request.services.emplace_back().spec = spec;
+  for (const json& spec : specs.services)
+    request.services.emplace_back().spec = model::ServiceSpec(spec);
   for (const json& body : specs.networks) {
     if (!facts.networks.contains(find_text(body, "Name")))
       request.new_networks.insert(find_text(body, "Name"));

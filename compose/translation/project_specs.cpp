@@ -10,7 +10,7 @@
 #include "compose/translation/compose_mounts.hpp"
 #include "compose/translation/compose_networks.hpp"
 #include "model/service_extensions.hpp"
-#include "model/service_spec.hpp"
+#include "model/spec_validation.hpp"
 
 namespace dockherd::compose {
 

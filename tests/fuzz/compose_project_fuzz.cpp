@@ -1,7 +1,7 @@
 // Any text as the Compose file of a project, as an env file, and as a bundle of files.
 #include "compose/project_loader.hpp"
 #include "compose/translation/project_specs.hpp"
-#include "model/service_spec.hpp"
+#include "model/spec_validation.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 
 namespace compose_project_fuzz {

@@ -8,7 +8,6 @@
 #include "base/hex.hpp"
 #include "base/project_labels.hpp"
 #include "base/text.hpp"
-#include "model/service_extensions.hpp"
 #include "trust/base64.hpp"
 
 namespace dockherd::agent {
@@ -16,18 +15,14 @@ namespace dockherd::agent {
 namespace {
 
 bool is_in_project(const Service& service, const std::string& project) {
-  return !service.is_removed &&
-         model::extension_text(service.current().service_labels, stack_label) == project;
+  return !service.is_removed && service.spec.project == project;
 }
 
 void note_needs_of(const model::ReleaseService& service, StoredRelease& release) {
-  const ImageReference image = image_reference_of(member_at(service.spec, {"TaskTemplate"}));
+  const ImageReference image = image_reference_of(service.spec.task());
   release.images.insert(image.pin.empty() ? image.name : image.pin);
-  for (const json& bundle :
-       json_or_null(text_at(service.spec, {"Labels", model::files_extension}))) {
-    for (const std::string& name : strings_in(bundle))
-      release.records.insert(configs_prefix + name);
-  }
+  for (const std::string& name : service.spec.bundles)
+    release.records.insert(configs_prefix + name);
 }
 
 }  // namespace

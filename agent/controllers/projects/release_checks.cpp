@@ -4,7 +4,6 @@
 
 #include "agent/controllers/routes/route_files.hpp"
 #include "agent/controllers/services/secret.hpp"
-#include "agent/controllers/services/task_needs.hpp"
 #include "base/contains.hpp"
 #include "base/project_labels.hpp"
 #include "base/route_labels.hpp"
@@ -18,22 +17,12 @@ namespace dockherd::agent {
 
 namespace {
 
-/// The labels of routes may be the service's or its containers'.
-std::string route_label_of(const json& spec, std::string_view label) {
-  const std::string own = text_at(spec, {"TaskTemplate", "ContainerSpec", "Labels", label});
-  return own.empty() ? text_at(spec, {"Labels", label}) : own;
-}
-
 /// What no other service may have: "the port 80/tcp".
 std::set<std::string> exclusive_parts_of(const model::ReleaseService& service) {
   std::set<std::string> parts{"the name " + service.name()};
-  if (const std::string name = text_at(service.spec, {"Labels", model::container_name_extension});
-      !name.empty())
+  if (const std::string name = service.spec.label(model::container_name_extension); !name.empty())
     parts.insert("the container name " + name);
-  for (const json& port : member_at(service.spec, {"EndpointSpec", "Ports"})) {
-    if (is_ingress_port(port) && amount_at(port, {"PublishedPort"}) != 0)
-      parts.insert("the port " + port_name(port));
-  }
+  for (const std::string& port : service.spec.ingress_ports) parts.insert("the port " + port);
   return parts;
 }
 
@@ -51,8 +40,8 @@ std::string other_project_risk(const ReleaseContents& contents, const ObservedSe
 
 }  // namespace
 
-std::vector<std::string> routes_of_spec(const json& spec) {
-  return model::read_web_names(route_label_of(spec, model::web_label));
+std::vector<std::string> routes_of_spec(const model::ServiceSpec& spec) {
+  return model::read_web_names(spec.task_label(model::web_label));
 }
 
 Result<void> check_release(const std::string& project, const ReleaseContents& contents) {
@@ -66,12 +55,9 @@ Result<void> check_release(const std::string& project, const ReleaseContents& co
   }
   std::map<std::string, std::string> holders;
   for (const model::ReleaseService& service : contents.services) {
-    const std::string key = model::service_key_of(service.spec);
-    if (text_at(service.spec, {"Labels", stack_label}) != project)
-      return lacks_label("services", service.name());
-    const std::string needs = text_at(service.spec, {"Labels", model::depends_on_extension});
-    for (const std::string_view need : split_at(needs, ",")) {
-      const std::string other(halves_of(need, ':').first);
+    const std::string& key = service.spec.key;
+    if (service.spec.project != project) return lacks_label("services", service.name());
+    for (const auto& [other, condition] : service.spec.dependencies) {
       if (contents.find(other) == nullptr)
         return bad_field("services",
                          fmt::format("{} depends on {}, which is not in the release", key, other));
@@ -82,7 +68,7 @@ Result<void> check_release(const std::string& project, const ReleaseContents& co
                          fmt::format("{} and {} both have {}", other->second, key, part));
     }
     const auto secret = contents.files.find(
-        secrets_prefix + std::string(trimmed(route_label_of(service.spec, auth_label))));
+        secrets_prefix + std::string(trimmed(service.spec.task_label(auth_label))));
     if (secret == contents.files.end()) continue;
     if (const auto logins = read_logins(trust::from_base64(secret->second.data).value_or(""));
         !logins)
@@ -96,16 +82,17 @@ std::vector<std::string> risks_of(const ReleaseContents& contents, const Observe
                                   const ReleaseSurroundings& surroundings) {
   std::vector<std::string> risks{other_project_risk(contents, services, surroundings)};
   for (const model::ReleaseService& service : contents.services) {
-    const json before =
-        services.contains(service.name()) ? services.at(service.name()).record->spec : json();
+    const model::ServiceSpec before = services.contains(service.name())
+                                          ? services.at(service.name()).record->spec
+                                          : model::ServiceSpec();
     risks.push_back(model::shared_volume_risk(before, service.spec));
     const std::vector<std::string> known = routes_of_spec(before);
     for (const std::string& route : routes_of_spec(service.spec)) {
       const auto other = surroundings.routes.find(route);
       if (other != surroundings.routes.end() && !contains(known, route))
         risks.push_back(fmt::format("{} will get a share of the requests for {}, which {} serves",
-                                    model::service_key_of(service.spec),
-                                    route.substr(0, route.size() - 1), other->second));
+                                    service.spec.key, route.substr(0, route.size() - 1),
+                                    other->second));
     }
   }
   std::erase(risks, "");

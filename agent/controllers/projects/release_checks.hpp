@@ -9,7 +9,7 @@ namespace dockherd::agent {
 Result<void> check_release(const std::string& project, const ReleaseContents& contents);
 
 /// The HTTP routes of a service.
-std::vector<std::string> routes_of_spec(const json& spec);
+std::vector<std::string> routes_of_spec(const model::ServiceSpec& spec);
 
 struct ReleaseSurroundings {
   std::map<std::string, std::string>

@@ -13,7 +13,7 @@ namespace {
 
 /// Without the ids that the herd has filled in.
 model::ReleaseService as_requested(const ObservedService& observed) {
-  json spec = observed.record->spec;
+  json spec = observed.record->spec.body;
   json& task = spec["TaskTemplate"];
   auto networks = observed.record->current().networks;
   if (task.contains("Networks")) {
@@ -24,17 +24,15 @@ model::ReleaseService as_requested(const ObservedService& observed) {
     if (!task["ContainerSpec"].contains(kind + "s")) continue;
     for (json& reference : task["ContainerSpec"][kind + "s"]) reference.erase(kind + "ID");
   }
-  return {std::move(spec), observed.registry_auth};
+  return {model::ServiceSpec(std::move(spec)), observed.registry_auth};
 }
 
 void add_after_dependencies(const std::string& name, ObservedServices& left,
                             ReleaseContents& contents) {
   const auto service = left.extract(name);
   if (!service) return;
-  const std::string needs =
-      text_at(service.mapped().record->spec, {"Labels", model::depends_on_extension});
-  for (const std::string_view need : split_at(needs, ","))
-    add_after_dependencies(std::string(halves_of(need, ':').first), left, contents);
+  for (const model::Dependency& dependency : service.mapped().record->spec.dependencies)
+    add_after_dependencies(dependency.service, left, contents);
   contents.services.push_back(as_requested(service.mapped()));
 }
 
@@ -77,8 +75,7 @@ ReleaseContents contents_for_request(const model::ReleaseRequest& request,
   ReleaseContents contents;
   contents.services = request.services;
   for (const model::ReleaseFile& file : request.files) contents.files[file.key()] = file;
-  const std::string compose_files =
-      text_at(request.services.front().spec, {"Labels", compose_files_label});
+  const std::string compose_files = request.services.front().spec.label(compose_files_label);
   for (const auto& [name, service] : observed.services) {
     if (contents.find(name) != nullptr) {
       if (service.status.state == model::ServiceState::failed) contents.retried.insert(name);
@@ -87,7 +84,7 @@ ReleaseContents contents_for_request(const model::ReleaseRequest& request,
     if (!request.keep.contains(service.status.key)) {
       // With other files, as with one of several -f, the user may not mean to remove the rest.
       if (request.remove_orphans ||
-          text_at(service.record->spec, {"Labels", compose_files_label}) == compose_files) {
+          service.record->spec.label(compose_files_label) == compose_files) {
         contents.removed.insert(name);
         continue;
       }
@@ -116,8 +113,7 @@ ReleaseContents contents_for_rollback(ReleaseContents earlier,
       contents.retried.insert(service.name());
     // The old credentials may have been revoked.
     if (!present->second.registry_auth.empty() &&
-        present->second.record->registry ==
-            registry_of(text_at(service.spec, {"TaskTemplate", "ContainerSpec", "Image"})))
+        present->second.record->registry == registry_of(service.spec.image))
       service.registry_auth = present->second.registry_auth;
   }
   return contents;
@@ -142,22 +138,22 @@ void keep_manual_scaling(ReleaseContents& target, const ReleaseContents& deploye
   for (model::ReleaseService& service : target.services) {
     const model::ReleaseService* const before = deployed.find(service.name());
     if (before == nullptr || !services.contains(service.name())) continue;
-    const json& now = services.at(service.name()).record->spec;
-    const json& mode = member_at(now, {"Mode"});
-    if (mode == member_at(before->spec, {"Mode"}) || !mode.contains("Replicated") ||
-        !service.spec["Mode"].contains("Replicated"))
+    const model::ServiceSpec& now = services.at(service.name()).record->spec;
+    if (!now.is_replicated() || !service.spec.is_replicated() ||
+        (before->spec.is_replicated() && now.settings.replicas == before->spec.settings.replicas))
       continue;
-    service.spec["Mode"] = mode;
-    service.spec["Labels"].erase(model::stopped_replicas_label);
-    if (const json& count = member_at(now, {"Labels", model::stopped_replicas_label});
-        !count.is_null())
-      service.spec["Labels"][model::stopped_replicas_label] = count;
+    const std::string stopped = now.label(model::stopped_replicas_label);
+    service.spec = service.spec.with([&](json& body) {
+      body["Mode"]["Replicated"]["Replicas"] = now.settings.replicas;
+      body["Labels"].erase(model::stopped_replicas_label);
+      if (!stopped.empty()) body["Labels"][model::stopped_replicas_label] = stopped;
+    });
   }
 }
 
-std::set<std::string> changes_of_service(const ReleaseContents& contents, const json& spec,
-                                         const Service& service) {
-  std::set<std::string> changes = changes_between(service.spec, spec);
+std::set<std::string> changes_of_service(const ReleaseContents& contents,
+                                         const model::ServiceSpec& spec, const Service& service) {
+  std::set<std::string> changes = changes_between(service.spec.body, spec.body);
   if (contents.retried.contains(service.name)) changes.insert("it had failed");
   for (const auto& [key, version] : service.current().files) {
     const auto wanted = contents.file_versions.find(key);
@@ -180,7 +176,7 @@ std::vector<model::ReleaseChange> plan_release(const ReleaseContents& contents,
     if (contents.find(name) == nullptr) plan.push_back({service.status.key, "removed"});
   }
   for (const model::ReleaseService& service : contents.services) {
-    const std::string key = model::service_key_of(service.spec);
+    const std::string& key = service.spec.key;
     const auto before = observed.services.find(service.name());
     if (before == observed.services.end()) {
       plan.push_back({key, "created"});

@@ -27,8 +27,8 @@ void keep_manual_scaling(ReleaseContents& target, const ReleaseContents& deploye
                          const ObservedServices& services);
 
 /// What the release changes about an existing service; see changes_between().
-std::set<std::string> changes_of_service(const ReleaseContents& contents, const json& spec,
-                                         const Service& service);
+std::set<std::string> changes_of_service(const ReleaseContents& contents,
+                                         const model::ServiceSpec& spec, const Service& service);
 
 std::vector<model::ReleaseChange> plan_release(const ReleaseContents& contents,
                                                const ObservedProject& observed);

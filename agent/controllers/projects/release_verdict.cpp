@@ -1,19 +1,8 @@
 #include "agent/controllers/projects/release_verdict.hpp"
 
-#include "base/split.hpp"
-#include "model/service_extensions.hpp"
-#include "model/service_settings.hpp"
-
 namespace dockherd::agent {
 
 namespace {
-
-bool depends_on(const json& spec, const std::string& name) {
-  const std::string needs = text_at(spec, {"Labels", model::depends_on_extension});
-  return std::ranges::any_of(split_at(needs, ","), [&name](std::string_view need) {
-    return halves_of(need, ':').first == name;
-  });
-}
 
 struct JudgedService {
   model::ServiceStatus status;
@@ -36,8 +25,8 @@ JudgedService judge_service(const StoredRelease& release, const model::ReleaseSe
   judged.status = found->second.status;
   judged.is_watched = service.release.was_changed;
   // A migration has the action "pause" only so that its old version does not run again.
-  judged.goes_back = found->second.must_complete ||
-                     model::settings_of(wanted.spec).update.failure_action == "rollback";
+  judged.goes_back =
+      found->second.must_complete || wanted.spec.settings.update.failure_action == "rollback";
   if (judged.is_watched && service.index != service.release.index &&
       service.revision != service.release.revision) {
     const bool was_rolled_back = service.update.is_rollback();
@@ -68,8 +57,8 @@ ReleaseVerdict judge_release(const StoredRelease& release, const ReleaseContents
     is_waiting |= is_watched && state == State::waiting;
     if (state != State::failed) continue;
     (is_watched ? verdict.failures : of_others)
-        .push_back({model::service_key_of(wanted.spec) + " has failed: " + judged.status.message,
-                    judged.status.output});
+        .push_back(
+            {wanted.spec.key + " has failed: " + judged.status.message, judged.status.output});
     verdict.goes_back |= is_watched && judged.goes_back;
   }
   // After a failure that only pauses, another service may still call for a rollback.
@@ -83,7 +72,7 @@ ReleaseVerdict judge_release(const StoredRelease& release, const ReleaseContents
     return each.second.status.state >= State::failing &&
            std::ranges::any_of(services, [&name](const auto& other) {
              return other.second.status.state == State::waiting &&
-                    depends_on(other.second.record->spec, name);
+                    other.second.record->spec.depends_on(name);
            });
   };
   if (std::ranges::none_of(services, is_awaited_in_vain)) return verdict;

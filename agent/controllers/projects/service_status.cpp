@@ -2,7 +2,6 @@
 
 #include "agent/controllers/services/task_slots.hpp"
 #include "base/split.hpp"
-#include "model/service_extensions.hpp"
 
 namespace dockherd::agent {
 
@@ -70,11 +69,11 @@ void add_update_status(const Service& service, model::ServiceStatus& status) {
 
 model::ServiceStatus status_of_service(const Service& service, const ServiceHosts& hosts,
                                        const SeeTask& seen, bool must_complete) {
-  const model::ServiceSettings settings = model::settings_of(service.spec);
+  const model::ServiceSettings& settings = service.spec.settings;
   const Duration settle_time = std::min<Duration>(settings.update.monitor, max_settle_time);
   model::ServiceStatus status;
   status.name = service.name;
-  status.key = model::service_key_of(service.spec);
+  status.key = service.spec.key;
   std::set<SlotKey> slots, running;
   for (const ServiceTask& task : service.tasks) {
     const auto host = hosts.find(task.host);
@@ -110,13 +109,11 @@ model::ServiceStatus status_of_service(const Service& service, const ServiceHost
   return status;
 }
 
-std::set<std::string> one_off_services_in(const json& spec) {
+std::set<std::string> one_off_services_in(const model::ServiceSpec& spec) {
   std::set<std::string> names;
-  if (model::settings_of(spec).is_job) names.insert(find_text(spec, "Name"));
-  const std::string needs = text_at(spec, {"Labels", model::depends_on_extension});
-  for (const std::string_view need : split_at(needs, ",")) {
-    const auto [name, condition] = halves_of(need, ':');
-    if (condition == "service_completed_successfully") names.emplace(name);
+  if (spec.settings.is_job) names.insert(spec.name);
+  for (const auto& [name, condition] : spec.dependencies) {
+    if (condition == model::Dependency::Condition::completed) names.insert(name);
   }
   return names;
 }

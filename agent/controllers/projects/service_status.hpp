@@ -13,6 +13,6 @@ model::ServiceStatus status_of_service(const Service& service, const ServiceHost
 
 /// The names of the services that the specification shows to run to completion: its own if it is a
 /// job, and those whose completion it waits for.
-std::set<std::string> one_off_services_in(const json& spec);
+std::set<std::string> one_off_services_in(const model::ServiceSpec& spec);
 
 }  // namespace dockherd::agent

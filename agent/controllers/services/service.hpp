@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/json_structs.hpp"
+#include "model/service_spec.hpp"
 
 namespace dockherd::agent {
 
@@ -113,9 +114,10 @@ DOCKHERD_JSON_STRUCT(ReleaseMark, step, index, revision, was_changed)
 struct Service {
   std::string id, name, owner;
   std::int64_t created = 0, updated = 0;
-  std::int64_t index = 0;    ///< Swarm's Version.Index: it counts the changes of `spec`.
-  std::string last_change;   ///< By it a writer recognizes its own change when it tries again.
-  json spec, previous_spec;  ///< Swarm's ServiceSpecs.
+  std::int64_t index = 0;   ///< Swarm's Version.Index: it counts the changes of `spec`.
+  std::string last_change;  ///< By it a writer recognizes its own change when it tries again.
+  model::ServiceSpec spec;
+  json previous_spec;  ///< The body of the one before, or null.
   std::string revision, previous_revision;
   std::map<std::string, TaskRevision> revisions;  ///< By hash: these two, and those of the tasks.
   json sealed;           ///< The registry's credentials; see trust::seal().

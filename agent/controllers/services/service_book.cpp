@@ -22,9 +22,7 @@ void ServiceBook::refresh() {
     const std::string& name = names.emplace_back(record->key.substr(services_prefix.size()));
     entries_.erase(name);
     if (auto service = service_from(record->body, record->key)) {
-      model::ServiceSettings settings = model::settings_of(service->spec);
-      entries_[name] = {record, std::make_shared<const Service>(*std::move(service)),
-                        std::move(settings)};
+      entries_[name] = {record, std::make_shared<const Service>(*std::move(service))};
     } else {
       herd_.log->error("a service cannot be read error={}", loggable(service.error().message, 256));
     }

@@ -17,7 +17,6 @@ class ServiceBook {
   struct Entry {
     Store::Version record;
     std::shared_ptr<const Service> service;
-    model::ServiceSettings settings;
   };
 
   ServiceBook(Herd& herd, Store& store);

@@ -38,10 +38,10 @@ void set_spec(Service& service, json spec, TaskRevision revision, std::int64_t n
   const bool is_same = revision.hash() == service.revision;
   // Until an update is complete, a rollback leads to what was before it, also after a scale.
   if (!is_same || !(service.update.is_under_way() || service.update.is_paused())) {
-    service.previous_spec = service.spec;
+    service.previous_spec = service.spec.body;
     service.previous_revision = service.revision;
   }
-  service.spec = std::move(spec);
+  service.spec = model::ServiceSpec(std::move(spec));
   use_revision(service, std::move(revision));
   ++service.index;
   service.updated = now;
@@ -58,7 +58,7 @@ void set_spec(Service& service, json spec, TaskRevision revision, std::int64_t n
 Result<void> roll_back(Service& service, std::string message, std::int64_t now) {
   if (service.previous_spec.is_null() || !service.revisions.contains(service.previous_revision))
     return Error(errc::bad_request, "service " + service.name + " does not have a previous spec");
-  service.spec.swap(service.previous_spec);
+  service.spec = model::ServiceSpec(std::exchange(service.previous_spec, service.spec.body));
   service.revision.swap(service.previous_revision);
   service.released_revision = service.revision;
   ++service.index;
@@ -126,8 +126,7 @@ void start_over(Service& service, const Service& fresh) {
 
 void skip_run(Service& service, std::int64_t now) {
   std::map<SlotKey, std::string> hosts;
-  for (auto slot = static_cast<std::int64_t>(model::settings_of(service.spec).replicas); slot > 0;
-       --slot)
+  for (auto slot = static_cast<std::int64_t>(service.spec.settings.replicas); slot > 0; --slot)
     hosts.try_emplace({slot, ""});
   for (ServiceTask& task : service.tasks) {
     if (!task.is_wanted()) continue;

@@ -4,7 +4,6 @@
 
 #include "agent/controllers/services/update_plan.hpp"
 #include "base/contains.hpp"
-#include "model/service_extensions.hpp"
 
 namespace dockherd::agent {
 
@@ -113,8 +112,8 @@ void drop_earlier_iterations(TaskSlots& slots) {
 void check_dependencies(Service& service, const ServiceFacts& facts) {
   service.waits_for.clear();
   // One that is scaled to nothing starts in order again.
-  if (member_at(service.spec, {"Mode", "Replicated", "Replicas"}) == 0 &&
-      service.current().service_labels.contains(model::depends_on_extension))
+  if (service.spec.is_replicated() && service.spec.settings.replicas == 0 &&
+      !service.spec.dependencies.empty())
     return service.released_revision.clear();
   if (service.is_removed || service.released_revision == service.revision) return;
   service.waits_for = unmet_dependency(service, facts.find, facts.seen);

@@ -22,7 +22,7 @@ std::string spare_host_for(const Service& service, const ServiceHosts& hosts,
   if (!service.used.contains(self) || !service.is_active() || !service.homes.empty() ||
       std::ranges::any_of(service.tasks, runs_elsewhere))
     return "";
-  const model::ServiceSettings settings = model::settings_of(service.spec);
+  const model::ServiceSettings& settings = service.spec.settings;
   std::vector<std::string> fitting;
   for (const auto& [name, host] : hosts) {
     if (name != self && host.presence == Presence::up && host.is_schedulable &&

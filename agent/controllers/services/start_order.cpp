@@ -3,8 +3,6 @@
 #include <fmt/format.h>
 
 #include "agent/controllers/services/task_slots.hpp"
-#include "base/split.hpp"
-#include "model/service_extensions.hpp"
 
 namespace dockherd::agent {
 
@@ -16,9 +14,10 @@ bool has_started(const SeenTask& seen) {
 }
 
 /// What `other` has yet to do, to follow its name; empty when the condition is met.
-std::string what_is_left(const Service& other, std::string_view condition, const SeeTask& seen) {
-  const bool must_complete = condition == "service_completed_successfully";
-  const bool must_be_healthy = condition == "service_healthy";
+std::string what_is_left(const Service& other, model::Dependency::Condition condition,
+                         const SeeTask& seen) {
+  const bool must_complete = condition == model::Dependency::Condition::completed;
+  const bool must_be_healthy = condition == model::Dependency::Condition::healthy;
   std::string left = must_complete     ? " to complete"
                      : must_be_healthy ? " to be healthy"
                                        : " to start";
@@ -39,18 +38,15 @@ std::string what_is_left(const Service& other, std::string_view condition, const
     if (!is_met) return left;
     ++met;
   }
-  const model::ServiceSettings settings = model::settings_of(other.spec);
+  const model::ServiceSettings& settings = other.spec.settings;
   return met < (settings.is_global ? 1 : settings.replicas) ? left : "";
 }
 
 }  // namespace
 
 std::string unmet_dependency(const Service& service, const FindService& find, const SeeTask& seen) {
-  const std::string list =
-      model::extension_text(service.current().service_labels, model::depends_on_extension);
-  for (const std::string_view item : split_at(list, ",")) {
-    const auto [name, condition] = halves_of(item, ':');
-    const Service* const other = find(std::string(name));
+  for (const auto& [name, condition] : service.spec.dependencies) {
+    const Service* const other = find(name);
     const std::string left =
         other == nullptr ? ", which does not exist" : what_is_left(*other, condition, seen);
     if (!left.empty()) return fmt::format("it waits for {}{}", name, left);

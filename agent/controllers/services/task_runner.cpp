@@ -176,7 +176,7 @@ void TaskRunner::tend(const ServiceBook::Entry& entry, const ServiceTask& task, 
   std::shared_ptr<Running>& running = tasks_[task.id];
   if (running == nullptr) running = std::make_shared<Running>();
   TaskReport& report = running->memory.report;
-  TaskSight sight{task, entry.settings.restart, entry.service->name_of(task)};
+  TaskSight sight{task, entry.service->spec.settings.restart, entry.service->name_of(task)};
   if (const auto found = round.containers.find(task.id); found != round.containers.end()) {
     sight.container = found->second;
     running->container = found->second->id;
@@ -190,7 +190,7 @@ void TaskRunner::tend(const ServiceBook::Entry& entry, const ServiceTask& task, 
     sight.is_of_project =
         entry.service->revision_of(task).service_labels.contains(compose_project_label);
     sight.has_listened = entry.service->has_listened;
-    sight.is_job = entry.settings.is_job;
+    sight.is_job = entry.service->spec.settings.is_job;
     sight.now = herd_.clock.now();
     sight.waits_for_volume = wait_for_volume(*entry.service, sight);
     const std::string before = report.state;
@@ -202,7 +202,7 @@ void TaskRunner::tend(const ServiceBook::Entry& entry, const ServiceTask& task, 
       probe_if_due(running, *sight.container, round);
     if (plan.again) round.run_again(*plan.again);
     if (plan.step != TaskStep::none)
-      begin(running, {plan.step, entry.service, task, entry.settings,
+      begin(running, {plan.step, entry.service, task, entry.service->spec.settings,
                       sight.container == nullptr ? TaskContainer() : *sight.container});
   }
   round.reports[task.id] = report;

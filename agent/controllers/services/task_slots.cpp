@@ -10,7 +10,7 @@ namespace dockherd::agent {
 TaskSlots::TaskSlots(Service& planned, const ServiceFacts& known, TaskLedger& ledger)
     : service(planned),
       facts(known),
-      settings(model::settings_of(planned.spec)),
+      settings(planned.spec.settings),
       scheduler(planned, settings, known.hosts, ledger) {
   for (ServiceTask& task : service.tasks) {
     if (task.is_wanted()) all[slot_of(task)].push_back(&task);

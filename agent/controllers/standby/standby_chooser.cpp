@@ -13,7 +13,8 @@ asio::awaitable<std::map<std::string, std::string>> StandbyChooser::refusals(Gro
   for (const GroupContainer& container : group->containers) {
     if (const ServiceBook::Entry* const service = services_.find(container.service)) {
       for (const auto& [name, host] : hosts_.all()) {
-        if (const std::string why = why_excluded(service->settings, host); !why.empty())
+        if (const std::string why = why_excluded(service->service->spec.settings, host);
+            !why.empty())
           refusals[name] = "the service " + container.service + " cannot run there: " + why;
       }
     }

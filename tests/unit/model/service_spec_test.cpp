@@ -1,4 +1,4 @@
-#include "model/service_spec.hpp"
+#include "model/spec_validation.hpp"
 
 #include <gmock/gmock.h>
 

@@ -5,7 +5,7 @@
 
 #include "agent/controllers/services/service_changes.hpp"
 #include "agent/controllers/services/service_plan.hpp"
-#include "model/service_spec.hpp"
+#include "model/spec_validation.hpp"
 
 namespace dockherd::agent {
 
@@ -20,10 +20,10 @@ class PlannedService {
 
   void change(const char* patch) {
     json spec =
-        service.spec.is_null()
+        service.spec.body.is_null()
             ? json::parse(R"({"Name": "web", "TaskTemplate": {"ContainerSpec": {"Image": "shop:1"}},
                                       "Mode": {"Replicated": {"Replicas": 3}}})")
-            : service.spec;
+            : service.spec.body;
     spec.merge_patch(json::parse(patch));
     spec = model::read_service_spec(spec).value();
     TaskRevision revision;

@@ -1,4 +1,4 @@
-#include "model/service_spec.hpp"
+#include "model/spec_validation.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -58,7 +58,7 @@ TEST(TaskBody, has_the_specification_in_the_words_of_a_container) {
           "Privileges": {"NoNewPrivileges": true}}}})");
   web.plan();
   json body = service_task_body({web.service, web.service.tasks.front(), web.hosts["a"]},
-                                model::settings_of(web.service.spec));
+                                web.service.spec.settings);
   EXPECT_EQ(body["Labels"]["dockherd.http"], "shop.example.org");
   EXPECT_EQ(body["Labels"]["dockherd.service.ports"], "8080:80/tcp");
   EXPECT_FALSE(body["Labels"].contains("tier"));
@@ -79,7 +79,7 @@ TEST(TaskBody, has_the_specification_in_the_words_of_a_container) {
                   {"Target", "/tools"},
                   {"ImageOptions", options}});
   body = service_task_body({web.service, web.service.tasks.front(), web.hosts["a"]},
-                           model::settings_of(web.service.spec));
+                           web.service.spec.settings);
   EXPECT_EQ(body["HostConfig"]["Mounts"][0]["ImageOptions"], options);
 }
 
