@@ -69,7 +69,7 @@ target_compile_definitions(dockherd_asio INTERFACE
   BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_DISABLE_BOOST_COROUTINE)
 target_link_libraries(dockherd_asio INTERFACE Threads::Threads)
 
-# The shared libraries of fmt, spdlog and yaml-cpp have other names in each release of Debian and Ubuntu. So that one
+# The shared libraries of fmt, spdlog, yaml-cpp and Abseil have other names in each release of Debian and Ubuntu. So that one
 # package fits all, they are a part of the programs. Debian has no static spdlog: base/spdlog_library.cpp compiles it.
 add_library(dockherd_spdlog STATIC ${CMAKE_SOURCE_DIR}/base/spdlog_library.cpp)
 target_compile_definitions(dockherd_spdlog PUBLIC SPDLOG_COMPILED_LIB)
@@ -78,3 +78,8 @@ target_link_libraries(dockherd_spdlog PUBLIC fmt::fmt-header-only Threads::Threa
 find_library(YAML_CPP_ARCHIVE libyaml-cpp.a REQUIRED)
 add_library(yaml-cpp INTERFACE)
 target_link_libraries(yaml-cpp INTERFACE ${YAML_CPP_ARCHIVE})
+add_library(abseil-time INTERFACE)
+foreach(part time time_zone civil_time strings int128 base raw_logging_internal)
+  find_library(ABSEIL_${part}_ARCHIVE libabsl_${part}.a REQUIRED)
+  target_link_libraries(abseil-time INTERFACE ${ABSEIL_${part}_ARCHIVE})
+endforeach()

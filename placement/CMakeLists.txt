@@ -1,1 +1,1 @@
-dockherd_folder(placement LINKS dockherd_trust)
+dockherd_folder(placement LINKS dockherd_trust abseil-time)

@@ -1,9 +1,12 @@
 #include "placement/schedule.hpp"
 
+#include <absl/time/time.h>
 #include <algorithm>
 #include <ctime>
+#include <filesystem>
 
 #include "base/split.hpp"
+#include "base/text.hpp"
 #include "base/words.hpp"
 #include "placement/hours.hpp"
 
@@ -23,6 +26,19 @@ constexpr std::pair<std::string_view, std::string_view> cron_words[] = {{"@hourl
 constexpr std::int64_t seconds_a_day = 86'400;
 /// The longest gap between two times: from one 29th of February to the next.
 constexpr std::int64_t longest_gap = seconds_a_day * 366 * 8;
+
+constexpr std::int64_t max_clock_change = 7'200, max_catch_up = 600;
+constexpr std::size_t max_zone_name_bytes = 64;
+
+/// Abseil would also take paths, and would remember each name that it has not found.
+bool is_time_zone(const std::string& name) {
+  std::error_code ignored;
+  absl::TimeZone zone;
+  return !name.empty() && name.size() <= max_zone_name_bytes && name.front() >= 'A' &&
+         name.front() <= 'Z' && is_alphanumeric(name, "/_+-") && name.find("//") == name.npos &&
+         std::filesystem::is_regular_file("/usr/share/zoneinfo/" + name, ignored) &&
+         absl::LoadTimeZone(name, &zone);
+}
 
 std::int64_t cron_value(std::string_view word, std::size_t field) {
   if (field == cron_weekday && digits_of(word) < 0) return weekday_of(word);
@@ -53,10 +69,17 @@ std::bitset<60> cron_values(std::string_view text, std::size_t field) {
 }  // namespace
 
 std::optional<Schedule> Schedule::of(std::string_view text) {
+  Schedule schedule;
+  text = trimmed(text);
+  if (text.starts_with("CRON_TZ=") || text.starts_with("TZ=")) {
+    const std::size_t end = std::min(text.find_first_of(" \t"), text.size());
+    schedule.zone_ = halves_of(text.substr(0, end), '=').second;
+    if (!is_time_zone(schedule.zone_)) return std::nullopt;
+    text = trimmed(text.substr(end));
+  }
   for (const auto& [word, meaning] : cron_words)
     if (text == word) text = meaning;
   const auto words = split_at(text, " \t");
-  Schedule schedule;
   if (words.size() != schedule.fields_.size()) return std::nullopt;
   for (std::size_t field = 0; field < words.size(); ++field) {
     schedule.fields_[field] = cron_values(words[field], field);
@@ -64,11 +87,41 @@ std::optional<Schedule> Schedule::of(std::string_view text) {
   }
   schedule.takes_either_day_ =
       !words[cron_day].starts_with('*') && !words[cron_weekday].starts_with('*');
-  if (schedule.next_after(0) == 0) return std::nullopt;
+  if (schedule.next_on_the_clock(0) == 0) return std::nullopt;
   return schedule;
 }
 
 std::int64_t Schedule::next_after(std::int64_t time) const {
+  absl::TimeZone zone;
+  if (zone_.empty() || !absl::LoadTimeZone(zone_, &zone)) return next_on_the_clock(time);
+  const bool has_every_hour = fields_[cron_hour].count() == 24;
+  std::int64_t earliest = 0;
+  const auto consider = [&](absl::Time moment) {
+    const std::int64_t seconds = absl::ToUnixSeconds(moment);
+    if (seconds > time && (earliest == 0 || seconds < earliest)) earliest = seconds;
+    return seconds > time;
+  };
+  // The search begins early, because the clock may be about to go back.
+  for (std::int64_t shown = time + zone.At(absl::FromUnixSeconds(time)).offset - max_clock_change;
+       (shown = next_on_the_clock(shown)) != 0;) {
+    using Moments = absl::TimeZone::TimeInfo;
+    const Moments moments = zone.At(absl::CivilSecond(1970, 1, 1) + shown);
+    if (moments.kind == Moments::REPEATED && has_every_hour) consider(moments.post);
+    if (consider(moments.kind == Moments::SKIPPED ? moments.trans : moments.pre)) break;
+  }
+  return earliest;
+}
+
+std::int64_t Schedule::due(std::int64_t since, std::int64_t now) const {
+  std::int64_t last = 0;
+  for (std::int64_t next = std::max(since, now - max_catch_up);
+       (next = next_after(next)) != 0 && next <= now;)
+    last = next;
+  return last;
+}
+
+/// Both times are what a clock in the zone shows, in seconds since 1970.
+std::int64_t Schedule::next_on_the_clock(std::int64_t time) const {
   const auto has = [this](CronField field, int value) {
     return fields_[field][static_cast<std::size_t>(value)];
   };

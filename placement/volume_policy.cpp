@@ -67,7 +67,7 @@ const char* read_policy_label(const std::string& label, const std::string& text,
   if (label == backup_label) {
     policy.backup = is_off ? "" : text;
     return unless(is_off || Schedule::of(text),
-                  R"(a schedule as "@daily" or "30 2 * * *", or off)");
+                  R"(a schedule as "@daily" or "CRON_TZ=Europe/Berlin 30 2 * * *", or off)");
   }
   if (label == backup_keep_label)
     return unless(read_keep(text, policy.keep),

@@ -5,10 +5,12 @@
 #include "agent/controllers/standby/volume_steps.hpp"
 #include "agent/controllers/workloads/fields.hpp"
 #include "agent/controllers/workloads/owners.hpp"
+#include "agent/state/older_hosts.hpp"
 #include "agent/store/split_guard.hpp"
 #include "base/contains.hpp"
 #include "base/text.hpp"
 #include "base/words.hpp"
+#include "placement/schedule.hpp"
 
 namespace dockherd::agent {
 
@@ -203,6 +205,10 @@ asio::awaitable<Result<json>> VolumeService::serve(WorkloadAction action, trust:
   json& fields = action.fields;
   if (operation == "work") co_return co_await take_step(std::move(fields["body"]));
   co_await herd_.clock.sleep_until(herd_.started + records_known_after);
+  if (placement::names_time_zone(text_at(fields, {"labels", "dockherd.backup"}))) {
+    if (auto known = check_hosts_are_upgraded(herd_, "a time zone"); !known)
+      co_return known.error();
+  }
   if (operation == "label-volume") co_return co_await label(std::move(fields), caller);
   if (operation == "failover") co_return co_await fail_over(std::move(fields), caller);
   if (operation == "backup-volume") co_return co_await back_up(std::move(fields), caller);

@@ -186,7 +186,8 @@ class JobCommand final : public ActionCommands {
     add_field(run, "--log-size", "log_size", "SIZE",
               "so much of each task's log is kept, or all (4 MB)");
     add_field(run, "--lost", "lost", "WHAT", "tasks of a lost host: again or hold (again)");
-    add_field(run, "--schedule", "schedule", "CRON", "at these times, in UTC: '30 2 * * *'");
+    add_field(run, "--schedule", "schedule", "CRON",
+              "at these times: '30 2 * * *' in UTC, or 'CRON_TZ=Europe/Berlin @daily'");
     add_container_fields(run);
     add_field(run, "--network", "network", "NETWORK", "the network that they are in");
     add_field(run, "-w,--workdir", "workdir", "PATH", "their working directory");

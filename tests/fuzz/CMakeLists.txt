@@ -80,7 +80,7 @@ foreach(source ${pure})
   dockherd_add_sources(dockherd_fuzzed ${unit} ${CMAKE_SOURCE_DIR}/${source})
 endforeach()
 target_include_directories(dockherd_fuzzed PUBLIC ${CMAKE_SOURCE_DIR})
-target_link_libraries(dockherd_fuzzed PUBLIC dockherd_flags dockherd_asio dockherd_spdlog yaml-cpp
+target_link_libraries(dockherd_fuzzed PUBLIC dockherd_flags dockherd_asio dockherd_spdlog yaml-cpp abseil-time
                       PkgConfig::ZMQ PkgConfig::CZMQ OpenSSL::SSL OpenSSL::Crypto)
 target_compile_options(dockherd_fuzzed PRIVATE -fsanitize=fuzzer-no-link)
 

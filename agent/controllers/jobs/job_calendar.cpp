@@ -12,19 +12,14 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr std::int64_t catches_up_seconds = 600, told_within_seconds = 86'400;
+constexpr std::int64_t told_within_seconds = 86'400;
 constexpr std::chrono::seconds tells_again_after{10};
 constexpr std::chrono::milliseconds calendar_interval{250};
 
 /// The last time that is due; 0: none.
 std::int64_t time_due(const Job& job, std::int64_t now) {
   const auto schedule = placement::Schedule::of(job.schedule);
-  if (!schedule || job.progress.is_cancelled) return 0;
-  std::int64_t due = 0;
-  for (std::int64_t next = std::max(job.fired, now - catches_up_seconds);
-       (next = schedule->next_after(next)) != 0 && next <= now;)
-    due = next;
-  return due;
+  return !schedule || job.progress.is_cancelled ? 0 : schedule->due(job.fired, now);
 }
 
 /// The time goes into the schedule's record first, so that only one side of a split fires.

@@ -38,9 +38,8 @@ Job read_job(Fields& fields, json container) {
     job.container["Labels"][log_size_label] = size;
   }
   job.schedule = fields.text("schedule");
-  fields.expect(
-      !fields.has("schedule") || placement::Schedule::of(job.schedule), "schedule",
-      R"(cron's five fields in UTC, as "30 2 * * mon-fri", or @hourly, @daily, @weekly, @monthly)");
+  fields.expect(!fields.has("schedule") || placement::Schedule::of(job.schedule), "schedule",
+                placement::schedule_rule);
   return job;
 }
 

@@ -2,9 +2,11 @@
 
 #include "agent/controllers/jobs/job_calendar.hpp"
 #include "agent/controllers/workloads/owners.hpp"
+#include "agent/state/older_hosts.hpp"
 #include "base/fnv1a.hpp"
 #include "base/hex.hpp"
 #include "model/default_limits.hpp"
+#include "placement/schedule.hpp"
 #include "trust/ownership.hpp"
 
 namespace dockherd::agent {
@@ -46,6 +48,9 @@ Result<Job> prepare_job(Herd& herd, const Store& store, const trust::Principal& 
   if (cluster != nullptr) {
     job.cluster = cluster->name;
     job.cluster_id = cluster->id;
+  }
+  if (placement::names_time_zone(job.schedule)) {
+    if (auto known = check_hosts_are_upgraded(herd, "a time zone"); !known) return known.error();
   }
   job.request = hex_of(fnv1a(fnv1a_start, dump_json(job)));
   const JobLimits& most = caller.is_admin() ? limits_of_admins : limits_of_operators;

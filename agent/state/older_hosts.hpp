@@ -1,0 +1,19 @@
+// Keeps new features from hosts whose agents would silently get them wrong.
+#pragma once
+
+#include "agent/state/herd.hpp"
+
+namespace dockherd::agent {
+
+/// Fails while the agent of any host is from before releases. `feature` begins the error's
+/// sentence.
+inline Result<void> check_hosts_are_upgraded(const Herd& herd, const std::string& feature) {
+  for (const auto& [id, node] : herd.nodes.nodes()) {
+    if (!node.applies_releases && id != herd.self())
+      return Error(errc::bad_request, feature + " needs a newer agent on " + node.hostname +
+                                          R"(: run "dockherd host upgrade")");
+  }
+  return {};
+}
+
+}  // namespace dockherd::agent
