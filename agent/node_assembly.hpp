@@ -199,9 +199,10 @@ struct NodeAssembly {
   VolumeService volume_service{herd,     store,    volumes,        daemons,  volume_list, copies,
                                failover, handover, volume_backups, restorer, restic};
   SettingsService settings_service{herd, store, daemons, herd_settings};
-  ActionRoutes actions{herd,   executor,  creator,          containers,    hosts,
-                       moves,  workloads, settings_service, peer_watcher,  claims,
-                       quotas, keys,      routes,           volume_service};
+  ProjectService project_service{herd, daemons};
+  ActionRoutes actions{herd,   executor,  creator,          containers,     hosts,
+                       moves,  workloads, settings_service, peer_watcher,   claims,
+                       quotas, keys,      routes,           volume_service, project_service};
   BusHandlers handlers{herd, actions};
 
   // Swarm mode's API.
@@ -220,9 +221,11 @@ struct NodeAssembly {
   ProjectController project_controller{herd,    store,    leader,        loop,
                                        daemons, projects, service_tasks, release_writer};
   ReleaseCleaner release_cleaner{herd, store, loop, projects, pinned_images};
-  ProjectCalls project_calls{herd, store, projects, release_starter};
-  SwarmApi swarm{herd,         store,      services, service_reader, service_writer,
-                 secret_calls, node_calls, backups,  project_calls};
+  OneOffCalls one_offs{herd, daemons, projects, service_writer};
+  ProjectCalls project_calls{herd, projects, release_starter, one_offs};
+  ComposeFileCalls compose_files{herd, daemons, executor.puller(), projects, release_starter};
+  SwarmApi swarm{herd,       store,   services,      service_reader, service_writer, secret_calls,
+                 node_calls, backups, project_calls, compose_files,  daemons};
 };
 
 }  // namespace dockherd::agent

@@ -165,8 +165,8 @@ constexpr DockerCommand docker_commands[] = {
     {"container", ""},     {"cp", ""},          {"diff", ""},   {"export", ""},
     {"history", ""},       {"image", "images"}, {"import", ""}, {"info", "nodes"},
     {"inspect", ""},       {"load", ""},        {"port", "ps"}, {"pull", ""},
-    {"push", ""},          {"rename", ""},      {"rmi", ""},    {"run", "create --start"},
-    {"save", ""},          {"stats", "top"},    {"system", ""}, {"tag", ""},
+    {"push", ""},          {"rename", ""},      {"rmi", ""},    {"save", ""},
+    {"stats", "top"},      {"system", ""},      {"tag", ""},
 };
 
 PrintAndExit unknown_command(const std::string& name) {

@@ -91,6 +91,7 @@ constexpr CommandEntry commands[] = {
 
     {"up", project_group, "Builds, starts and updates the services of a Compose file.",
      "dockherd up\n"
+     "dockherd up web\n"
      "dockherd up -f compose.yaml -f production.yaml --dry-run\n",
      &make_up_command},
     {"down", project_group, "Removes a project. Its volumes stay.",
@@ -109,6 +110,10 @@ constexpr CommandEntry commands[] = {
      "dockherd rollback shop\n"
      "dockherd rollback shop 5\n",
      &make_rollback_command},
+    {"run", project_group, "Runs a one-off command with a service's image, variables and secrets.",
+     "dockherd run shop/web -- ./manage.py shell\n"
+     "dockherd run -T shop/db psql -h db < dump.sql\n",
+     &make_run_command},
     {"scale", project_group, "Sets the number of a service's replicas.",
      "dockherd scale shop/web=5\n", &make_scale_command},
 

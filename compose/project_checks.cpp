@@ -157,6 +157,19 @@ std::vector<std::string> services_in_order(const json& model) {
   return order;
 }
 
+std::set<std::string> with_dependencies(const json& model, const std::set<std::string>& keys) {
+  std::vector<std::string> order = services_in_order(model);
+  if (keys.empty()) return {order.begin(), order.end()};
+  std::set<std::string> needed = keys;
+  std::ranges::reverse(order);
+  for (const std::string& key : order) {
+    if (!needed.contains(key)) continue;
+    for (const auto& [other, need] : member_at(model, {"services", key, "depends_on"}).items())
+      needed.insert(other);
+  }
+  return needed;
+}
+
 std::string auth_secret_of(const json& service) {
   const std::string own = text_at(service, {"labels", auth_label});
   return own.empty() ? text_at(service, {"deploy", "labels", auth_label}) : own;

@@ -27,4 +27,7 @@ std::vector<std::string> services_in_order(const json& model);
 /// the project's.
 std::string auth_secret_of(const json& service);
 
+/// These services, and all that they depend on. All services if `keys` is empty.
+std::set<std::string> with_dependencies(const json& model, const std::set<std::string>& keys);
+
 }  // namespace dockherd::compose

@@ -61,7 +61,10 @@ void add_service_defaults(json& service) {
 
 void take_missing_values(json& service, const Variables& variables) {
   json& arguments = members_at(members_at(service, "build"), "args");
-  for (json* values : {&members_at(service, "environment"), &arguments}) {
+  std::vector<json*> all{&members_at(service, "environment"), &arguments};
+  for (json& step : members_at(service, "pre_start"))
+    all.push_back(&members_at(step, "environment"));
+  for (json* values : all) {
     for (const auto& [name, value] : values->items()) {
       if (value.is_null() && variables.contains(name)) value = variables.at(name);
     }

@@ -170,6 +170,10 @@ void read_access_log(const JsonReader& conf, std::string_view key, NodeOptions& 
   conf.read(key, options.has_access_log);
 }
 
+void read_strict_deploys(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  conf.read(key, options.has_strict_deploys);
+}
+
 void read_acme_email(const JsonReader& conf, std::string_view key, NodeOptions& options) {
   conf.read(key, options.acme.email);
   const auto [user, domain] = halves_of(options.acme.email, '@');
@@ -246,6 +250,7 @@ constexpr OtherOption other_options[] = {
     {"sharedFiles", read_shared_files},
     {"workspaceDomain", read_workspace_domain},
     {"webhook", read_webhook},
+    {"strictDeploys", read_strict_deploys},
 };
 
 }  // namespace

@@ -56,7 +56,8 @@ struct NodeOptions {
   std::filesystem::path web_certificates;  ///< `httpCertificates`: a folder.
   /// `trustedProxies`: subnets. Nothing: clients' X-Forwarded-* are passed on, but not believed.
   std::optional<std::vector<std::string>> trusted_proxies;
-  bool has_access_log = false;  ///< `httpAccessLog`
+  bool has_strict_deploys = false;  ///< `strictDeploys`
+  bool has_access_log = false;      ///< `httpAccessLog`
   AcmeOptions acme;
   HostPort api_name;  ///< `apiName`: where the API is served with a certificate of the herd's.
   bool remove_superseded = false;  ///< `superseded` is "remove", not "stop".

@@ -28,6 +28,7 @@ struct ServiceStatus {
   std::size_t ready = 0;  ///< Tasks that have its current specification, and have settled.
   bool has_live_containers = false;  ///< Including those that are not ready.
   bool is_updating = false;
+  bool is_scheduled = false;
   bool was_rolled_back = false;  ///< Its last update was.
   std::string message;           ///< Why it is not ready.
   std::string warning;
@@ -37,7 +38,8 @@ struct ServiceStatus {
   std::string text() const;
 };
 DOCKHERD_JSON_STRUCT(ServiceStatus, name, key, state, wanted, running, completed, ready,
-                     has_live_containers, is_updating, was_rolled_back, message, warning, output)
+                     has_live_containers, is_updating, was_rolled_back, message, warning, output,
+                     is_scheduled)
 
 /// Decides when a failing service has failed. A program may crash a few times until its database
 /// answers.

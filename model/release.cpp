@@ -1,6 +1,7 @@
 #include "model/release.hpp"
 
 #include "base/json_fields.hpp"
+#include "base/route_labels.hpp"
 #include "base/text.hpp"
 #include "model/spec_validation.hpp"
 #include "trust/base64.hpp"
@@ -55,7 +56,7 @@ std::set<std::string> volumes_shared_by_replicas(const ServiceSpec& spec) {
 Result<ReleaseRequest> read_release_request(const json& body) {
   const JsonReader reader(body);
   reader.only({"services", "files", "keep", "remove_orphans", "commit", "directory", "strict",
-               "dry_run", "new_networks", "new_configs"});
+               "accepts_risks", "dry_run", "new_networks", "new_configs"});
   ReleaseRequest request;
   for (const json& each : reader.list("services", max_release_services)) {
     const std::string place = "services[" + std::to_string(request.services.size()) + "]";
@@ -77,13 +78,35 @@ Result<ReleaseRequest> read_release_request(const json& body) {
   request.directory = shortened(reader.string("directory").value_or(""), max_origin_bytes);
   reader.read("remove_orphans", request.remove_orphans);
   reader.read("strict", request.strict);
+  reader.read("accepts_risks", request.accepts_risks);
   reader.read("dry_run", request.dry_run);
   return reader.result(std::move(request));
+}
+
+void limit_to_services(ReleaseRequest& request, const std::set<std::string>& keys) {
+  std::erase_if(request.services, [&keys](const ReleaseService& service) {
+    return !keys.contains(service.spec.key);
+  });
+  std::set<std::string> used;
+  for (const ReleaseService& service : request.services) {
+    used.insert(service.spec.files.begin(), service.spec.files.end());
+    used.insert("secret/" + service.spec.task_label(auth_label));
+  }
+  std::erase_if(request.files,
+                [&used](const ReleaseFile& file) { return !used.contains(file.key()); });
 }
 
 std::string ReleaseChange::text(bool is_dry_run) const {
   return subject + (is_dry_run ? ": would be " : ": ") + verb +
          (details.empty() ? "" : " (" + details + ")");
+}
+
+Error unconfirmed_risks(const std::vector<std::string>& risks) {
+  Error error(errc::docker_refused,
+              "refused, because the herd has strictDeploys: " + join(risks, "; ") +
+                  ". If this is intended, confirm it with --yes");
+  error.docker_status = 409;
+  return error;
 }
 
 std::string shared_volume_risk(const ServiceSpec& before, const ServiceSpec& spec) {

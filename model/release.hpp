@@ -52,17 +52,21 @@ struct ReleaseRequest {
   std::set<std::string> keep;   ///< Services that stay although they are not listed, as "debug".
   bool remove_orphans = false;  ///< Also remove the services of other Compose files.
   std::string commit;
-  std::string directory;  ///< Where the client has the Compose file.
-  bool strict = false;    ///< Refuse a release that has risks.
+  std::string directory;       ///< Where the client has the Compose file.
+  bool strict = false;         ///< Refuse a release that has risks.
+  bool accepts_risks = false;  ///< The user has confirmed them, as a strict herd requires.
   bool dry_run = false;
   /// For a dry run: what the client will create before it sends the release.
   std::set<std::string> new_networks, new_configs;
 };
 DOCKHERD_JSON_STRUCT(ReleaseRequest, services, files, keep, remove_orphans, commit, directory,
-                     strict, dry_run, new_networks, new_configs)
+                     strict, accepts_risks, dry_run, new_networks, new_configs)
 
 /// Validates the request and its specifications. An error names the field.
 Result<ReleaseRequest> read_release_request(const json& body);
+
+/// Leaves only the services with these keys, and the files that they use.
+void limit_to_services(ReleaseRequest& request, const std::set<std::string>& keys);
 
 struct ReleaseChange {
   std::string subject;       ///< "web", or "secret shop_password".
@@ -81,9 +85,18 @@ struct ReleasePlan {
   std::vector<ReleaseChange> changes;
   std::vector<std::string> warnings;
   std::vector<std::string> risks;            ///< Likely mistakes, which a user should confirm.
+  bool is_strict = false;                    ///< The herd refuses risks that are not confirmed.
   std::map<std::string, std::string> hosts;  ///< In a dry run: where each service would run.
 };
-DOCKHERD_JSON_STRUCT(ReleasePlan, number, restores, cancels, changes, warnings, risks, hosts)
+DOCKHERD_JSON_STRUCT(ReleasePlan, number, restores, cancels, changes, warnings, risks, is_strict,
+                     hosts)
+
+/// The refusal of a herd with `strictDeploys`.
+Error unconfirmed_risks(const std::vector<std::string>& risks);
+
+inline std::string volume_removal_risk(const std::string& project) {
+  return "this deletes the volumes of " + project + " with all their data";
+}
 
 /// Describes the risk if `spec` has several replicas that write to one volume and `before` has
 /// not. Otherwise it is empty. `before` is empty for a new service.

@@ -67,9 +67,9 @@ Result<void> check_extension(const std::string& label, const std::string& text) 
 }  // namespace
 
 Result<void> check_extensions(const ServiceLabels& labels) {
-  const std::vector<std::string_view> known{container_extension,  files_extension,
-                                            hooks_extension,      colocate_extension,
-                                            depends_on_extension, container_name_extension};
+  const std::vector<std::string_view> known{
+      container_extension,  files_extension,          hooks_extension,  colocate_extension,
+      depends_on_extension, container_name_extension, one_off_extension};
   for (const auto& [label, text] : labels) {
     if (!label.starts_with(extension_prefix)) continue;
     if (std::ranges::count(known, label) == 0)

@@ -26,6 +26,12 @@ inline constexpr const char* depends_on_extension = "dockherd.service.depends-on
 /// A name by which calls find its first task's container.
 inline constexpr const char* container_name_extension = "dockherd.service.container-name";
 
+/// On a service that `dockherd run` has created: the name of the service that it is a copy of.
+inline constexpr const char* one_off_extension = "dockherd.service.one-off";
+
+/// Its tasks run to completion at these times; see placement::Schedule.
+inline constexpr const char* schedule_label = "dockherd.schedule";
+
 /// Begins a NetworkMode, PidMode or IpcMode that is the namespace of another service's task.
 inline constexpr std::string_view service_mode_prefix = "service:";
 inline constexpr const char* namespace_modes[] = {"NetworkMode", "PidMode", "IpcMode"};

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/project_labels.hpp"
+#include "model/service_extensions.hpp"
 
 namespace dockherd::model {
 
@@ -55,6 +56,12 @@ ServiceSettings settings_of(const json& spec) {
   }
   if (settings.is_job && settings.restart.condition == "any")
     settings.restart.condition = "on-failure";
+  settings.is_one_off = member_at(spec, {"Labels"}).contains(one_off_extension);
+  settings.schedule = text_at(spec, {"Labels", schedule_label});
+  // A run that is restarted for ever would block all later ones.
+  if (!settings.schedule.empty() &&
+      (settings.restart.condition == "any" || settings.restart.is_guessed))
+    settings.restart = {"none"};
   const json& placement = member_at(task, {"Placement"});
   for (const std::string& text : strings_in(member_at(placement, {"Constraints"}))) {
     if (auto constraint = read_constraint(text))

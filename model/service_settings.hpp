@@ -35,6 +35,8 @@ struct ServiceSettings {
   bool is_job = false;           ///< Each task runs until it has succeeded.
   std::size_t replicas = 0;      ///< Of a job: how many tasks have to succeed.
   std::size_t most_at_once = 0;  ///< Of a replicated job.
+  std::string schedule;          ///< Empty: its tasks run all the time.
+  bool is_one_off = false;       ///< Its client starts its task; see one_off_extension.
   RestartPolicy restart;
   Duration stop_grace = std::chrono::seconds(10);
   UpdatePolicy update, rollback;

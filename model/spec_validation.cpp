@@ -11,6 +11,7 @@
 #include "model/service_extensions.hpp"
 #include "model/service_settings.hpp"
 #include "model/spec_shapes.hpp"
+#include "placement/schedule.hpp"
 #include "placement/volume_policy.hpp"
 
 namespace dockherd::model {
@@ -189,6 +190,19 @@ void check_task_spec(SpecCheck& check, json& task) {
   check_swap(check, member_at(task, {"Resources"}));
 }
 
+void check_schedule(SpecCheck& check, const json& spec) {
+  const std::string schedule = text_at(spec, {"Labels", schedule_label}),
+                    label = std::string("the label ") + schedule_label;
+  const std::string of_containers =
+      text_at(spec, {"TaskTemplate", "ContainerSpec", "Labels", schedule_label});
+  check.expect(of_containers.empty() || of_containers == schedule, label,
+               "on the service, not on its containers");
+  if (schedule.empty()) return;
+  check.expect(placement::Schedule::of(schedule).has_value(), label, placement::schedule_rule);
+  check.expect(member_at(spec, {"Mode"}).contains("Replicated"), "Mode",
+               "replicated in a service with a schedule");
+}
+
 /// The labels of a volume, where a mount gives them.
 void check_volume_policies(SpecCheck& check, const json& spec) {
   const ServiceSettings settings = settings_of(spec);
@@ -233,6 +247,7 @@ Result<json> read_service_spec(const json& body) {
   check_expansion(check, *spec);
   check_mode(check, *spec);
   check_ports(check, *spec);
+  check_schedule(check, *spec);
   if (check.verdict) check_volume_policies(check, *spec);
   if (!check.verdict) return check.verdict.error();
   return spec;

@@ -50,7 +50,8 @@ ActionRoutes::ActionRoutes(Herd& herd, ActionExecutor& executor, Creator& creato
                            ContainerService& containers, HostService& hosts, MoveService& moves,
                            WorkloadService& workloads, SettingsService& settings,
                            PeerWatcher& peers, NameClaims& claims, QuotaArbiter& quotas,
-                           CreateKeys& keys, RouteService& routes, VolumeService& volumes) {
+                           CreateKeys& keys, RouteService& routes, VolumeService& volumes,
+                           ProjectService& projects) {
   const auto in_herd = {Scope::herd}, here = {Scope::local}, both = {Scope::herd, Scope::local};
   add<CreateAction>(in_herd, [&](auto& action, auto& call) {
     return creator.create(std::move(action), call.caller, std::move(call.request));
@@ -80,6 +81,8 @@ ActionRoutes::ActionRoutes(Herd& herd, ActionExecutor& executor, Creator& creato
   add<WorkloadAction>(both, [&](auto& action, auto& call) {
     if (RouteService::serves(action))
       return json_reply_of(routes.serve(std::move(action), call.caller));
+    if (ProjectService::serves(action))
+      return json_reply_of(projects.serve(std::move(action), call.caller));
     if (VolumeService::serves(action))
       return json_reply_of(volumes.serve(std::move(action), call.caller));
     if (!action.operation.ends_with("-settings"))

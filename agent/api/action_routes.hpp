@@ -5,6 +5,7 @@
 #include <map>
 
 #include "agent/api/host_service.hpp"
+#include "agent/api/project_service.hpp"
 #include "agent/api/route_service.hpp"
 #include "agent/api/settings_service.hpp"
 #include "agent/api/workload_service.hpp"
@@ -33,8 +34,8 @@ class ActionRoutes {
   ActionRoutes(Herd& herd, ActionExecutor& executor, Creator& creator, ContainerService& containers,
                HostService& hosts, MoveService& moves, WorkloadService& workloads,
                SettingsService& settings, PeerWatcher& peers, NameClaims& claims,
-               QuotaArbiter& quotas, CreateKeys& keys, RouteService& routes,
-               VolumeService& volumes);
+               QuotaArbiter& quotas, CreateKeys& keys, RouteService& routes, VolumeService& volumes,
+               ProjectService& projects);
 
   /// `request` is an action as a client sent it. `key` comes from the header Idempotency-Key, and
   /// is used when the action has none. Always answers.

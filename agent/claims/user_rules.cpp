@@ -40,7 +40,8 @@ std::string_view refused_to_monitors(const Action& action) {
   if (std::holds_alternative<ListTemplatesAction>(action)) return "list-templates";
   if (const auto* work = std::get_if<WorkloadAction>(&action);
       work != nullptr && work->operation != "list-jobs" && work->operation != "list-clusters" &&
-      work->operation != "list-routes" && work->operation != "list-volumes")
+      work->operation != "list-routes" && work->operation != "list-volumes" &&
+      work->operation != "list-releases")
     return work->operation;
   return refused_to_viewers(action);
 }

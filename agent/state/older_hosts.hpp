@@ -9,7 +9,7 @@ namespace dockherd::agent {
 /// sentence.
 inline Result<void> check_hosts_are_upgraded(const Herd& herd, const std::string& feature) {
   for (const auto& [id, node] : herd.nodes.nodes()) {
-    if (!node.applies_releases && id != herd.self())
+    if (!node.applies_releases)
       return Error(errc::bad_request, feature + " needs a newer agent on " + node.hostname +
                                           R"(: run "dockherd host upgrade")");
   }

@@ -1,16 +1,12 @@
 #include "agent/swarm/project_calls.hpp"
 
-#include "agent/controllers/projects/pasted_project.hpp"
 #include "agent/controllers/services/secret.hpp"
 #include "agent/controllers/workloads/owners.hpp"
 #include "base/json_fields.hpp"
-#include "base/words.hpp"
 
 namespace dockherd::agent {
 
 namespace {
-
-constexpr std::size_t max_projects_of_an_operator = 200, max_project_name_bytes = 255;
 
 Error no_such_project(const std::string& name) {
   return {errc::not_found, "there is no project " + quote_json(shortened(name, 120))};
@@ -52,27 +48,8 @@ Result<SwarmAnswer> answer_with_plan(const Result<model::ReleasePlan>& plan) {
 
 }  // namespace
 
-Result<void> ProjectCalls::check_new_project(const SwarmCall& call) const {
-  if (!is_alphanumeric(call.name, "_-") || call.name.size() > max_project_name_bytes)
-    return Error(errc::bad_request,
-                 R"(a project's name must be up to 255 letters, digits, "-" and "_")");
-  if (call.caller.is_admin()) return {};
-  if (const std::string suffix = compose::full_project_name("", call.caller.name);
-      !call.name.ends_with(suffix))
-    return Error(errc::not_found, no_such_project(call.name).message +
-                                      ": the names of your projects end with " + suffix);
-  std::size_t own = 0;
-  for (const Store::Version& record : store_.all(projects_prefix))
-    own += may_see(call.caller, *record) ? 1u : 0u;
-  if (own < max_projects_of_an_operator) return {};
-  return swarm_refusal(
-      403, "you have " + std::to_string(own) + " projects, as many as an operator may have");
-}
-
 asio::awaitable<Result<SwarmAnswer>> ProjectCalls::deploy(const SwarmCall& call, Project project) {
-  if (project.releases.empty()) {
-    if (auto may = check_new_project(call); !may) co_return may.error();
-  }
+  if (auto may = starter_.check_new_project(project, call.caller); !may) co_return may.error();
   auto request = model::read_release_request(call.body);
   if (!request) co_return request.error();
   const auto plan = co_await starter_.deploy(std::move(project), call.caller, *std::move(request));
@@ -84,6 +61,9 @@ asio::awaitable<Result<SwarmAnswer>> ProjectCalls::serve(SwarmCall call) {
   const auto project = book_.find(call.name, call.caller);
   if (!project) co_return project.error();
   if (call.is("POST", true, "releases")) co_return co_await deploy(call, *project);
+  if (call.method == "DELETE" && herd_.settings.has_strict_deploys &&
+      engine_api::query_flag(call.query, "volumes"))
+    co_return model::unconfirmed_risks(std::vector(1, model::volume_removal_risk(call.name)));
   const ObservedServices services = book_.services_of(*project);
   if (project->releases.empty() && services.empty()) co_return no_such_project(call.name);
   SwarmAnswer answer;
@@ -91,6 +71,7 @@ asio::awaitable<Result<SwarmAnswer>> ProjectCalls::serve(SwarmCall call) {
     answer.body = status_of_project(*project, services, call.caller.role != trust::Role::monitor);
     co_return answer;
   }
+  if (call.is("POST", true, "run")) co_return co_await one_offs_.create(call, *project);
   if (call.is("POST", true, "rollback")) {
     if (call.body.is_null()) call.body = json::object();
     const JsonReader reader(call.body);
@@ -106,26 +87,6 @@ asio::awaitable<Result<SwarmAnswer>> ProjectCalls::serve(SwarmCall call) {
       co_return removed.error();
   }
   answer.status = 204;
-  co_return answer;
-}
-
-asio::awaitable<Result<SwarmAnswer>> ProjectCalls::plan_file(SwarmCall call) {
-  compose::ProjectFacts facts;
-  facts.user = call.caller.name;
-  facts.is_operator = !call.caller.is_admin();
-  const auto pasted = read_pasted_project(call.body, quota_of(herd_, facts.user), facts);
-  if (!pasted) co_return pasted.error();
-  const auto project =
-      book_.find(compose::names_of_project(pasted->model, facts).full(), call.caller);
-  if (!project) co_return project.error();
-  for (const auto& [name, service] : book_.services_of(*project))
-    compose::keep_facts_of(service.record->spec, facts);
-  const auto release = release_of_pasted_project(*pasted, facts);
-  if (!release) co_return release.error();
-  const auto plan = co_await starter_.deploy(*project, call.caller, release->request);
-  if (!plan) co_return plan.error();
-  SwarmAnswer answer;
-  answer.body = describe_pasted_release(*release, *plan);
   co_return answer;
 }
 

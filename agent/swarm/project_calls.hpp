@@ -1,26 +1,25 @@
-// The calls below /projects, and POST /swarm/plan, which turns a Compose file into such a call.
+// The calls below /projects.
 #pragma once
 
+#include "agent/swarm/one_off_calls.hpp"
 #include "agent/swarm/release_starter.hpp"
 
 namespace dockherd::agent {
 
 class ProjectCalls {
  public:
-  ProjectCalls(Herd& herd, Store& store, ProjectBook& book, ReleaseStarter& starter)
-      : herd_(herd), store_(store), book_(book), starter_(starter) {}
+  ProjectCalls(Herd& herd, ProjectBook& book, ReleaseStarter& starter, OneOffCalls& one_offs)
+      : herd_(herd), book_(book), starter_(starter), one_offs_(one_offs) {}
 
   asio::awaitable<Result<SwarmAnswer>> serve(SwarmCall call);
-  asio::awaitable<Result<SwarmAnswer>> plan_file(SwarmCall call);
 
  private:
-  Result<void> check_new_project(const SwarmCall& call) const;
   asio::awaitable<Result<SwarmAnswer>> deploy(const SwarmCall& call, Project project);
 
   Herd& herd_;
-  Store& store_;
   ProjectBook& book_;
   ReleaseStarter& starter_;
+  OneOffCalls& one_offs_;
 };
 
 }  // namespace dockherd::agent

@@ -10,6 +10,8 @@
 #include "agent/controllers/workloads/owners.hpp"
 #include "agent/store/split_guard.hpp"
 #include "base/limits.hpp"
+#include "base/words.hpp"
+#include "compose/translation/project_names.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/herd_calls.hpp"
 
@@ -17,7 +19,8 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr std::size_t max_listed_changes = 30;
+constexpr std::size_t max_listed_changes = 30, max_projects_of_an_operator = 200,
+                      max_project_name_bytes = 255;
 
 Error release_in_progress(const Project& project) {
   const StoredRelease* const release = project.in_progress();
@@ -52,6 +55,25 @@ model::ReleaseStatus adopted_release(const ObservedServices& services) {
       status.state = model::ReleaseState::failed;
   }
   return status;
+}
+
+Result<void> ReleaseStarter::check_new_project(const Project& project,
+                                               const trust::Principal& caller) const {
+  if (!project.releases.empty()) return {};
+  if (!is_alphanumeric(project.name, "_-") || project.name.size() > max_project_name_bytes)
+    return Error(errc::bad_request,
+                 R"(a project's name must be up to 255 letters, digits, "-" and "_")");
+  if (caller.is_admin()) return {};
+  if (const std::string suffix = compose::full_project_name("", caller.name);
+      !project.name.ends_with(suffix))
+    return Error(errc::not_found, "there is no project " + quote_json(project.name) +
+                                      ": the names of your projects end with " + suffix);
+  std::size_t own = 0;
+  for (const Store::Version& record : store_.all(projects_prefix))
+    own += may_see(caller, *record) ? 1u : 0u;
+  if (own < max_projects_of_an_operator) return {};
+  return swarm_refusal(
+      403, "you have " + std::to_string(own) + " projects, as many as an operator may have");
 }
 
 std::vector<std::string> ReleaseStarter::risks_of_draft(const Draft& draft) const {
@@ -186,6 +208,10 @@ asio::awaitable<Result<model::ReleasePlan>> ReleaseStarter::deploy(Project proje
   draft.plan.risks = risks_of_draft(draft);
   if (request.strict && !draft.plan.risks.empty())
     co_return conflict("refused in strict mode: " + join(draft.plan.risks, "; "));
+  draft.plan.is_strict = herd_.settings.has_strict_deploys;
+  if (draft.plan.is_strict && !draft.plan.risks.empty() && !request.accepts_risks &&
+      !request.dry_run)
+    co_return model::unconfirmed_risks(draft.plan.risks);
   if (!request.dry_run) co_return co_await start(std::move(draft));
   draft.plan.hosts = scheduler_.preview_hosts(*std::move(services));
   co_return draft.plan;

@@ -18,6 +18,8 @@ class ReleaseStarter {
         scheduler_(scheduler),
         writer_(writer) {}
 
+  /// Checks the name of a project that has no releases yet, and how many projects the caller has.
+  Result<void> check_new_project(const Project& project, const trust::Principal& caller) const;
   asio::awaitable<Result<model::ReleasePlan>> deploy(Project project, trust::Principal caller,
                                                      model::ReleaseRequest request);
   /// `number` is 0 for the previous release. That cancels a release in progress.

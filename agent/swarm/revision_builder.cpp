@@ -14,6 +14,7 @@
 #include "agent/controllers/workloads/owners.hpp"
 #include "agent/controllers/workloads/used_objects.hpp"
 #include "agent/runtime/volume_mounts.hpp"
+#include "agent/state/older_hosts.hpp"
 #include "agent/swarm/service_warnings.hpp"
 #include "base/contains.hpp"
 #include "base/network_names.hpp"
@@ -28,6 +29,7 @@
 #include "engine_api/networks/herd_networks.hpp"
 #include "model/service_extensions.hpp"
 #include "placement/create_rules.hpp"
+#include "placement/schedule.hpp"
 #include "placement/volume_home.hpp"
 
 namespace dockherd::agent {
@@ -45,6 +47,18 @@ bool was_used_unchecked(const Service& service, const trust::OwnedObject& object
     if (object.kind == "image") return find_text(revision.container(), "Image") == object.name;
     return revision.files.contains(object.kind + "/" + object.name);
   });
+}
+
+/// What agents of earlier releases would get wrong; empty if there is nothing.
+std::string new_feature_in(const json& spec) {
+  const model::ServiceSettings settings = model::settings_of(spec);
+  if (settings.is_one_off) return "a one-off container";
+  if (!settings.schedule.empty()) return "a service with a schedule";
+  for (const json& mount : member_at(spec, {"TaskTemplate", "ContainerSpec", "Mounts"})) {
+    if (placement::names_time_zone(text_at(mount, {"VolumeOptions", "Labels", "dockherd.backup"})))
+      return "a time zone";
+  }
+  return "";
 }
 
 }  // namespace
@@ -302,6 +316,9 @@ void RevisionBuilder::add_warnings(const Service& service, BuiltRevision& built)
 asio::awaitable<Result<BuiltRevision>> RevisionBuilder::build(Service service, json spec,
                                                               bool predates_owner_checks,
                                                               const PlannedObjects* planned) {
+  if (const std::string feature = new_feature_in(spec); !feature.empty()) {
+    if (auto known = check_hosts_are_upgraded(herd_, feature); !known) co_return known.error();
+  }
   BuiltRevision built;
   built.predates_owner_checks = predates_owner_checks;
   if (planned != nullptr) built.planned = *planned;

@@ -1,5 +1,6 @@
 #include "agent/swarm/service_reader.hpp"
 
+#include "agent/controllers/services/short_runs.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/swarm/swarm_filters.hpp"
 #include "model/spec_validation.hpp"
@@ -69,8 +70,12 @@ Result<SwarmAnswer> ServiceReader::list_services(const SwarmCall& call) {
       continue;
     json& view = list.emplace_back(view_of(call, service));
     if (with_status)
-      view["ServiceStatus"] =
-          service_status(entry.service->spec.settings, tasks_of(service, hosts));
+      view["ServiceStatus"] = service_status(service.spec.settings, tasks_of(service, hosts));
+    if (const std::int64_t next =
+            next_scheduled_run(service, wall_milliseconds(herd_.clock) / 1'000);
+        next != 0)
+      view["Schedule"] = {{"NextRun", swarm_time(next * 1'000)},
+                          {"WasSkipped", service.runs.was_skipped}};
   }
   return SwarmAnswer{200, std::move(list)};
 }

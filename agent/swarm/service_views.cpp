@@ -118,9 +118,9 @@ json service_status(const model::ServiceSettings& settings, const std::vector<Sh
     if (shown.state() == "running") running.insert(slot_of(shown.task));
   }
   return {{"RunningTasks", running.size()},
-          {"DesiredTasks", settings.is_global ? wanted.size()
-                           : settings.is_job  ? settings.most_at_once
-                                              : settings.replicas},
+          {"DesiredTasks", settings.is_global || !settings.schedule.empty() ? wanted.size()
+                           : settings.is_job                                ? settings.most_at_once
+                                                                            : settings.replicas},
           {"CompletedTasks", completed}};
 }
 

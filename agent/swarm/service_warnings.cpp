@@ -2,6 +2,7 @@
 
 #include "agent/controllers/services/task_body.hpp"
 #include "agent/controllers/services/task_socket.hpp"
+#include "base/project_labels.hpp"
 #include "base/text.hpp"
 #include "model/constraints.hpp"
 #include "model/route_options.hpp"
@@ -52,6 +53,8 @@ std::vector<std::string> warnings_about(const std::string& name, const TaskRevis
           "the placement preference " + quote_json(shortened(key, 80)) +
           " is ignored: tasks are spread only over labels, such as node.labels.zone");
   }
+  if (labels.contains(model::schedule_label) && !labels.contains(compose_project_label))
+    warnings.emplace_back("its tasks run only at the scheduled times, so use --detach");
   std::erase(warnings, "");
   for (std::string& warning : warnings) warning.insert(0, name + ": ");
   if (const std::string warning = socket_warning(revision, access); !warning.empty())

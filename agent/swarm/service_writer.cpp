@@ -5,6 +5,8 @@
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/store/split_guard.hpp"
 #include "base/hex.hpp"
+#include "base/project_labels.hpp"
+#include "model/release.hpp"
 #include "model/spec_shapes.hpp"
 #include "model/spec_validation.hpp"
 #include "trust/foreign_objects.hpp"
@@ -110,6 +112,19 @@ asio::awaitable<Result<SwarmAnswer>> ServiceWriter::create(SwarmCall call) {
   co_return SwarmAnswer{201, with_warnings({{"ID", fresh.id}}, call, built->warnings)};
 }
 
+/// The query's `risks` is "shown" if the client has warned the user, or "accepted" if the user has
+/// confirmed.
+Result<void> ServiceWriter::check_scaling(const SwarmCall& call, const Service& before,
+                                          BuiltRevision& built) const {
+  if (!before.spec.labels.contains(compose_project_label)) return {};
+  const std::string risk = model::shared_volume_risk(before.spec, model::ServiceSpec(built.spec));
+  const auto answer = engine_api::query_value(call.query, "risks");
+  if (risk.empty() || answer == "accepted") return {};
+  if (herd_.settings.has_strict_deploys) return model::unconfirmed_risks({risk});
+  if (!answer) built.warnings.push_back(risk);
+  return {};
+}
+
 asio::awaitable<Result<SwarmAnswer>> ServiceWriter::update(SwarmCall call, Service before) {
   const bool rolls_back = engine_api::query_value(call.query, "rollback") == "previous";
   // What a rollback leads to is checked again: its ports may be taken, and its secrets gone.
@@ -128,6 +143,7 @@ asio::awaitable<Result<SwarmAnswer>> ServiceWriter::update(SwarmCall call, Servi
     co_return may.error();
   auto built = co_await builder_.build(before, *std::move(spec));
   if (!built) co_return built.error();
+  if (auto checked = check_scaling(call, before, *built); !checked) co_return checked.error();
   const json credentials = sealed_credentials(call, built->warnings);
   const Change change = [&](Service& service) -> Result<void> {
     if (service.id != before.id || service.is_removed)

@@ -25,6 +25,8 @@ class ServiceWriter {
  private:
   asio::awaitable<Result<SwarmAnswer>> create(SwarmCall call);
   asio::awaitable<Result<SwarmAnswer>> update(SwarmCall call, Service before);
+  Result<void> check_scaling(const SwarmCall& call, const Service& before,
+                             BuiltRevision& built) const;
   json sealed_credentials(const SwarmCall& call, std::vector<std::string>& warnings) const;
 
   Herd& herd_;

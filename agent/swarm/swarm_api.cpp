@@ -6,6 +6,7 @@
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/controllers/services/task_body.hpp"
 #include "agent/store/split_guard.hpp"
+#include "agent/swarm/object_lookup.hpp"
 #include "agent/swarm/swarm_roles.hpp"
 #include "base/contains.hpp"
 #include "base/hex.hpp"
@@ -140,7 +141,14 @@ asio::awaitable<Result<SwarmAnswer>> SwarmApi::call(engine_api::SwarmRequest req
     co_return answer;
   }
   if (call.path == engine_api::compose_plan_path && call.method == "POST")
-    co_return co_await projects_.plan_file(std::move(call));
+    co_return co_await files_.plan(std::move(call));
+  if (call.path == engine_api::compose_deploy_path && call.method == "POST")
+    co_return co_await files_.deploy(std::move(call));
+  if (call.path == engine_api::lookup_path && call.method == "POST") {
+    auto found = co_await look_up_objects(daemons_.api(), call.caller, call.body);
+    if (!found) co_return found.error();
+    co_return SwarmAnswer{200, *std::move(found)};
+  }
   if (call.path == engine_api::backup_path) co_return co_await backups_.serve(std::move(call));
   if (call.kind == "services") co_return co_await writer_.serve(std::move(call));
   if (call.kind != "swarm") co_return no_such_page();

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "agent/swarm/backup_calls.hpp"
+#include "agent/swarm/compose_file_calls.hpp"
 #include "agent/swarm/node_calls.hpp"
 #include "agent/swarm/project_calls.hpp"
 #include "agent/swarm/secret_calls.hpp"
@@ -13,7 +14,7 @@ class SwarmApi final : public engine_api::SwarmPort {
  public:
   SwarmApi(Herd& herd, Store& store, ServiceBook& book, ServiceReader& reader,
            ServiceWriter& writer, SecretCalls& secrets, NodeCalls& nodes, BackupCalls& backups,
-           ProjectCalls& projects)
+           ProjectCalls& projects, ComposeFileCalls& files, const Daemons& daemons)
       : herd_(herd),
         store_(store),
         book_(book),
@@ -22,7 +23,9 @@ class SwarmApi final : public engine_api::SwarmPort {
         secrets_(secrets),
         nodes_(nodes),
         backups_(backups),
-        projects_(projects) {}
+        projects_(projects),
+        files_(files),
+        daemons_(daemons) {}
 
   bool is_active() const override;
   asio::awaitable<void> wait_until_known() override;
@@ -48,6 +51,8 @@ class SwarmApi final : public engine_api::SwarmPort {
   NodeCalls& nodes_;
   BackupCalls& backups_;
   ProjectCalls& projects_;
+  ComposeFileCalls& files_;
+  const Daemons& daemons_;
 };
 
 }  // namespace dockherd::agent

@@ -7,6 +7,14 @@
 
 namespace dockherd::cli {
 
+namespace {
+
+bool is_one_off(const json& service) {
+  return member_at(service, {"Spec", "Labels"}).contains(model::one_off_extension);
+}
+
+}  // namespace
+
 std::string project_selector(const std::string& full_name) {
   return stack_label + (full_name.empty() ? "" : "=" + full_name);
 }
@@ -21,9 +29,11 @@ Result<std::map<std::string, ProjectServices>> read_projects(HerdClient& herd,
   std::map<std::string, std::vector<json>> by_service;
   for (json& task : *tasks) by_service[text_member(task, "ServiceID")].push_back(std::move(task));
   std::map<std::string, ProjectServices> projects;
-  for (const json& service : *services)
+  for (const json& service : *services) {
+    if (is_one_off(service)) continue;
     projects[text_at(service, {"Spec", "Labels", stack_label})].push_back(
         ProjectService(service, std::move(by_service[text_member(service, "ID")])));
+  }
   return projects;
 }
 
@@ -37,7 +47,9 @@ Result<ProjectServices> read_project_specs(HerdClient& herd, const std::string& 
   auto listed = call_api(herd, "GET", "/services?" + with_labels({project_selector(full_name)}));
   if (!listed) return listed.error();
   ProjectServices services;
-  for (json& service : *listed) services.emplace_back(std::move(service));
+  for (json& service : *listed) {
+    if (!is_one_off(service)) services.emplace_back(std::move(service));
+  }
   return services;
 }
 
@@ -85,7 +97,8 @@ json project_as_cluster(const std::string& name, const ProjectServices& services
                      : state == "complete" || state == "failed" ? "exited"
                                                                 : state},
            {"id", id},
-           {"completed", state == "complete" && progress.complete > 0},
+           {"completed",
+            state == "complete" && (progress.complete > 0 || !progress.next_run.empty())},
            {"container", each.name() + "." + (slot.empty() ? text_member(task, "NodeID") : slot) +
                              "." + text_member(task, "ID")}});
     }

@@ -44,9 +44,19 @@ bool note_trouble(const json& service, const std::vector<json>& tasks, ServicePr
   return is_final;
 }
 
+ServiceProgress with_schedule(ServiceProgress progress, const json& schedule) {
+  progress.next_run = find_text(schedule, "NextRun");
+  progress.complete = 0;
+  if (progress.trouble.empty() && member_at(schedule, {"WasSkipped"}) == true)
+    progress.trouble = "a run was skipped, because the one before had not ended";
+  if (progress.trouble.empty()) progress.state = ServiceProgress::State::settled;
+  return progress;
+}
+
 }  // namespace
 
 std::string ServiceProgress::text() const {
+  if (!next_run.empty()) return trouble.empty() ? "scheduled" : "its last run: " + trouble;
   std::string line = complete > 0 && running == 0
                          ? fmt::format("{} of {} completed", complete, wanted)
                          : fmt::format("{} of {} running", running, wanted);
@@ -68,6 +78,7 @@ ServiceProgress progress_of(const json& service, const std::vector<json>& tasks)
   const std::string update = text_at(service, {"UpdateStatus", "State"});
   progress.is_rolled_back = update.starts_with("rollback");
   const bool has_failed = note_trouble(service, tasks, progress);
+  if (service.contains("Schedule")) return with_schedule(std::move(progress), service["Schedule"]);
   const bool is_job = service.contains("JobStatus");
   const bool has_all = progress.complete + (is_job ? 0 : progress.running) >= progress.wanted;
   if (update.ends_with("paused")) {

@@ -17,6 +17,7 @@ struct ServiceProgress {
   bool is_rolled_back = false;  ///< Its last update has failed, and the rest is about the rollback.
   bool waits_for_other = false;  ///< For a service that it depends on.
   bool is_unstable = false;      ///< A task runs, but has crashed several times just before.
+  std::string next_run;          ///< A timestamp, if it has a schedule.
   std::string trouble;           ///< Why a task does not run; empty when nothing is wrong.
 
   /// "2 of 3 run: task: non-zero exit (1)".

@@ -3,6 +3,7 @@
 #include "cli/herd/api_calls.hpp"
 #include "cli/output/json_access.hpp"
 #include "docker_client/docker_requests.hpp"
+#include "engine_api/herd/swarm_port.hpp"
 
 namespace dockherd::cli {
 
@@ -35,22 +36,44 @@ Result<std::vector<std::string>> read_herd_facts(HerdClient& herd, const json& m
   return away;
 }
 
-Result<json> look_at_network(HerdClient& herd, const std::string& name,
+KnownObjects look_up_objects(HerdClient& herd, const json& model,
+                             const compose::ProjectSpecs& specs) {
+  std::set<std::string> images, networks;
+  for (const json& service : model["services"]) {
+    if (service.contains("image")) images.insert(find_text(service, "image"));
+  }
+  for (const json& body : specs.networks) networks.insert(find_text(body, "Name"));
+  if (specs.external.contains("networks")) networks.merge(std::set(specs.external.at("networks")));
+  const auto found = call_api(herd, "POST", std::string(engine_api::lookup_path),
+                              {{"images", images}, {"networks", networks}});
+  KnownObjects known;
+  if (!found) return known;
+  for (const auto& [name, image] : member(*found, "images").items()) known.images[name] = image;
+  for (const auto& [name, network] : member(*found, "networks").items())
+    known.networks[name] = network;
+  return known;
+}
+
+Result<json> look_at_network(HerdClient& herd, const std::string& name, const KnownObjects& known,
                              compose::ProjectFacts& facts) {
-  auto network = call_api(herd, "GET", "/networks/" + docker_client::url_encode(name));
+  auto network = known.networks.contains(name)
+                     ? Result<json>(known.networks.at(name))
+                     : call_api(herd, "GET", "/networks/" + docker_client::url_encode(name));
   if (!network && is_not_found(network.error())) return json();
   if (network) facts.networks[name] = network->contains("Ranges");
   return network;
 }
 
 Result<void> check_surroundings(HerdClient& herd, const std::string& project,
-                                const compose::ProjectSpecs& specs, compose::ProjectFacts& facts) {
+                                const compose::ProjectSpecs& specs, const KnownObjects& known,
+                                compose::ProjectFacts& facts) {
   for (const auto& [kind, names] : specs.external) {
     const std::string subject = "the " + kind.substr(0, kind.size() - 1) + " ";
     for (const std::string& name : names) {
+      if (kind == "volumes" && facts.volumes.contains(name)) continue;
       const auto found =
           kind == "networks"
-              ? look_at_network(herd, name, facts)
+              ? look_at_network(herd, name, known, facts)
               : call_api(herd, "GET", "/" + kind + "/" + docker_client::url_encode(name));
       if (!found && !is_not_found(found.error())) return found.error();
       if (!found || found->is_null())

@@ -53,6 +53,13 @@ Result<model::ReleasePlan> request_release(HerdClient& herd, const ProjectName& 
   }
 }
 
+Result<std::string> create_one_off(HerdClient& herd, const ProjectName& project,
+                                   const model::OneOffRequest& request) {
+  const auto created = call_project<json>(herd, "POST", project.full + "/run", request);
+  if (!created) return created.error();
+  return find_text(*created, "service");
+}
+
 Result<void> wait_for_turn(HerdClient& herd, const ProjectName& project,
                            std::chrono::steady_clock::time_point deadline) {
   for (std::string shown; std::chrono::steady_clock::now() <= deadline;
@@ -68,9 +75,11 @@ Result<void> wait_for_turn(HerdClient& herd, const ProjectName& project,
   return Error(errc::timeout, "another release is still in progress, so nothing was changed");
 }
 
-Result<void> remove_releases(HerdClient& herd, const std::string& full_name) {
-  const auto removed =
-      call_project<model::ProjectStatus>(herd, "DELETE", full_name + "/releases", json());
+Result<void> remove_releases(HerdClient& herd, const std::string& full_name,
+                             bool deletes_unconfirmed_volumes) {
+  const auto removed = call_project<model::ProjectStatus>(
+      herd, "DELETE", full_name + "/releases" + (deletes_unconfirmed_volumes ? "?volumes=1" : ""),
+      json());
   if (removed || is_not_found(removed.error()) ||
       removed.error().docker_status == agent_too_old_status)
     return {};
@@ -85,12 +94,6 @@ void print_progress(const std::string& line) {
 void print_plan(const model::ReleasePlan& plan, bool is_dry_run) {
   for (const model::ReleaseChange& change : plan.changes) print_progress(change.text(is_dry_run));
   for (const std::string& warning : plan.warnings) remark(warning);
-}
-
-Result<void> confirm_risks(const std::vector<std::string>& risks, bool asks) {
-  for (const std::string& risk : risks) remark("warning: " + risk);
-  if (risks.empty() || !asks || !somebody_watches() || confirm("Continue?")) return {};
-  return Error(errc::declined, "nothing was changed");
 }
 
 }  // namespace dockherd::cli

@@ -111,24 +111,27 @@ std::size_t remove_all_of(HerdClient& herd, const std::string& kind, const std::
   return count;
 }
 
-}  // namespace
-
+/// `change` gets the present specification, and again when somebody else was quicker.
 Result<void> update_service(HerdClient& herd, const std::string& name,
-                            const std::function<void(json& spec)>& change) {
+                            const std::function<void(json& spec)>& change, bool accepts_risks) {
   for (int tries = 1;; ++tries, herd.pause(removal_look)) {
     auto service = call_api(herd, "GET", "/services/" + name);
     if (!service) return about(name, service.error());
     json& spec = (*service)["Spec"];
     change(spec);
-    auto done = send_spec(herd,
-                          "/services/" + find_text(*service, "ID") + "/update?version=" +
-                              std::to_string(amount_at(*service, {"Version", "Index"})),
-                          spec);
+    auto done =
+        send_spec(herd,
+                  "/services/" + find_text(*service, "ID") +
+                      "/update?risks=" + (accepts_risks ? "accepted" : "shown") +
+                      "&version=" + std::to_string(amount_at(*service, {"Version", "Index"})),
+                  spec);
     if (done || tries == most_update_tries ||
         done.error().message.find("out of sequence") == std::string::npos)
       return done;
   }
 }
+
+}  // namespace
 
 Result<std::set<std::string>> act_on_services(HerdClient& herd, ServiceAction action,
                                               const ProjectServices& services) {
@@ -138,7 +141,8 @@ Result<std::set<std::string>> act_on_services(HerdClient& herd, ServiceAction ac
       remark(each.key() + " stays as it is, as it is global or a job");
       continue;
     }
-    if (auto done = update_service(herd, each.name(), std::bind_front(apply_action, action)); !done)
+    if (auto done = update_service(herd, each.name(), std::bind_front(apply_action, action), true);
+        !done)
       return done.error();
     changed.insert(each.name());
   }
@@ -153,7 +157,7 @@ Result<void> act_on_project(HerdClient& herd, ServiceAction action, const std::s
 }
 
 Result<void> scale_project(HerdClient& herd, const std::string& full_name, const std::string& key,
-                           std::int64_t replicas, bool asks) {
+                           std::int64_t replicas, const RiskOptions& risks) {
   const auto services = read_project(herd, full_name);
   if (!services) return services.error();
   std::vector<std::string> keys;
@@ -166,18 +170,21 @@ Result<void> scale_project(HerdClient& herd, const std::string& full_name, const
       spec["Mode"]["Replicated"]["Replicas"] = replicas;
       spec["Labels"].erase(model::stopped_replicas_label);
     };
-    if (const std::string risk = model::shared_volume_risk(each.spec, each.spec.with(scale));
-        !risk.empty()) {
-      if (auto confirmed = confirm_risks({risk}, asks); !confirmed) return confirmed;
-    }
-    return update_service(herd, each.name(), scale);
+    const std::string risk = model::shared_volume_risk(each.spec, each.spec.with(scale));
+    const auto accepted = risk.empty() ? Result<bool>(false) : risks.confirm_risks({risk});
+    if (!accepted) return accepted.error();
+    return update_service(herd, each.name(), scale, *accepted);
   }
   return Error(errc::bad_request, "--service must be one of " + shortened(join(keys), 300));
 }
 
-Result<void> remove_project(HerdClient& herd, const std::string& full_name, bool with_volumes) {
+Result<void> remove_project(HerdClient& herd, const std::string& full_name, bool with_volumes,
+                            const RiskOptions& risks) {
+  const auto accepted = with_volumes ? risks.confirm_risks({model::volume_removal_risk(full_name)})
+                                     : Result<bool>(true);
+  if (!accepted) return accepted.error();
   // First, or a release in progress would create the services again.
-  if (auto removed = remove_releases(herd, full_name); !removed) return removed;
+  if (auto removed = remove_releases(herd, full_name, !*accepted); !removed) return removed;
   const std::string filter = with_labels({project_selector(full_name)});
   const auto services = read_project(herd, full_name);
   if (!services) return services.error();

@@ -5,12 +5,9 @@
 #include <set>
 
 #include "cli/containers/project_view.hpp"
+#include "cli/projects/risk_options.hpp"
 
 namespace dockherd::cli {
-
-/// `change` gets the present specification, and again when somebody else was quicker.
-Result<void> update_service(HerdClient& herd, const std::string& name,
-                            const std::function<void(json& spec)>& change);
 
 /// A stopped service has no replicas, and remembers how many it had.
 enum class ServiceAction { stop, start, restart };
@@ -19,12 +16,13 @@ enum class ServiceAction { stop, start, restart };
 Result<std::set<std::string>> act_on_services(HerdClient& herd, ServiceAction action,
                                               const ProjectServices& services);
 Result<void> act_on_project(HerdClient& herd, ServiceAction action, const std::string& full_name);
-/// `key` may be empty when it has one service only. For `asks`, see confirm_risks().
+/// `key` may be empty when it has one service only.
 Result<void> scale_project(HerdClient& herd, const std::string& full_name, const std::string& key,
-                           std::int64_t replicas, bool asks = true);
+                           std::int64_t replicas, const RiskOptions& risks = {});
 
 /// Removes releases, services, containers, networks, secrets and configs, and prints each. Fails
 /// with not_found when there is nothing.
-Result<void> remove_project(HerdClient& herd, const std::string& full_name, bool with_volumes);
+Result<void> remove_project(HerdClient& herd, const std::string& full_name, bool with_volumes,
+                            const RiskOptions& risks = {});
 
 }  // namespace dockherd::cli

@@ -11,6 +11,7 @@ namespace dockherd::cli {
 
 std::unique_ptr<Command> make_releases_command();
 std::unique_ptr<Command> make_rollback_command();
+std::unique_ptr<Command> make_run_command();
 std::unique_ptr<Command> make_scale_command();
 
 /// For `stop`, `start` and `restart`. Waits for the result, and returns the exit code.

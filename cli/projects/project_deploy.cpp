@@ -11,6 +11,7 @@
 #include "cli/projects/docker_settings.hpp"
 #include "cli/projects/herd_facts.hpp"
 #include "cli/projects/local_project.hpp"
+#include "compose/translation/compose_networks.hpp"
 #include "compose/translation/project_release.hpp"
 #include "model/served_container.hpp"
 #include "model/service_extensions.hpp"
@@ -39,18 +40,6 @@ std::string manifest_name(const compose::ProjectNames& names, const std::string&
   return names.of("copied-" + compose::fingerprint_of(volume));
 }
 
-bool is_as_asked(const json& network, const json& body) {
-  const json& pools = member_at(network, {"IPAM", "Config"});
-  for (const json& asked : member_at(body, {"IPAM", "Config"})) {
-    const auto is_it = [&asked](const json& pool) {
-      return find_text(pool, "Subnet") == find_text(asked, "Subnet");
-    };
-    if (asked.contains("Subnet") && std::ranges::none_of(pools, is_it)) return false;
-  }
-  return (member_at(network, {"Internal"}) == true) == (member_at(body, {"Internal"}) == true) &&
-         (member_at(network, {"EnableIPv6"}) == true || member_at(body, {"EnableIPv6"}) != true);
-}
-
 }  // namespace
 
 void ProjectDeploy::tell(const std::string& subject, const char* verb, const std::string& details) {
@@ -71,6 +60,7 @@ Result<void> ProjectDeploy::read_herd() {
       !files_.is_named && files_.files.front().stem().string().find("compose") == std::string::npos;
   for (const ProjectService& each : *services) {
     if (each.service.contains("Operator") && each.service["Operator"] != facts_.user) continue;
+    present_.insert(each.key());
     known.merge(compose::keep_facts_of(each.spec, facts_));
     const std::string folder = each.spec.label(compose::project_folder_label);
     if (is_called_like_file && !folder.empty() && folder != files_.directory.filename())
@@ -84,19 +74,16 @@ Result<void> ProjectDeploy::read_herd() {
 }
 
 Result<void> ProjectDeploy::check_herd() {
-  if (auto done = check_surroundings(herd_, find_text(project_.model, "name"), specs_, facts_);
+  known_ = look_up_objects(herd_, project_.model, specs_);
+  if (auto done =
+          check_surroundings(herd_, find_text(project_.model, "name"), specs_, known_, facts_);
       !done)
     return done;
   for (const json& body : specs_.networks) {
     const std::string name = find_text(body, "Name");
-    const auto network = look_at_network(herd_, name, facts_);
+    const auto network = look_at_network(herd_, name, known_, facts_);
     if (!network) return network.error();
-    if (!network->is_null() && !is_as_asked(*network, body))
-      return Error(
-          errc::declined,
-          "the network " + name +
-              " has other settings than the file, and a "
-              "network cannot be changed: give it another name, or run \"dockherd down\" first");
+    if (auto same = compose::check_network_is_as_asked(*network, body); !same) return same;
   }
   return {};
 }
@@ -111,7 +98,7 @@ Result<void> ProjectDeploy::provide_networks() {
         remark(find_text(*created, "Warning"));
       // Another `up` may have been quicker.
       if (created || created.error().docker_status == 409)
-        created = look_at_network(herd_, name, facts_);
+        created = look_at_network(herd_, name, known_, facts_);
       if (!created) return about("network " + name, created.error());
     }
     tell("network " + name, "created");
@@ -177,7 +164,12 @@ Result<model::ReleasePlan> ProjectDeploy::send(bool is_dry_run, std::chrono::sec
   request.keep = project_.disabled;
   request.remove_orphans = options_.removes_orphans;
   request.directory = files_.directory;
-  request.strict = options_.is_strict;
+  request.strict = options_.risks.is_strict;
+  request.accepts_risks = accepts_risks_;
+  if (!options_.services.empty()) {
+    request.keep.insert(present_.begin(), present_.end());
+    model::limit_to_services(request, chosen_);
+  }
   request.dry_run = is_dry_run;
   if (!is_dry_run) {
     request.commit = git_commit_of(files_.directory);
@@ -199,7 +191,7 @@ Result<model::ReleasePlan> ProjectDeploy::prepare() {
                                   [](const json& service) { return service.contains("build"); })) {
     if (auto plan = send(true); !plan) return plan;
   }
-  if (done) done = images_.provide();
+  if (done) done = images_.provide(chosen_);
   if (done) done = translate();
   return done ? send(true) : done.error();
 }
@@ -211,6 +203,7 @@ Result<void> ProjectDeploy::upload(const model::ReleasePlan& plan, std::chrono::
   std::vector<SeedOrder> orders;
   for (const json& body : specs_.services) {
     const model::ServiceSpec spec(body);
+    if (!chosen_.contains(spec.key)) continue;
     auto seeds = seeds_for(spec);
     if (!seeds) return seeds.error();
     for (SeedOrder& order : *seeds) {
@@ -239,9 +232,15 @@ Result<std::int64_t> ProjectDeploy::run(std::chrono::seconds timeout) {
   const bool is_dry_run = options_.images.is_dry_run;
   const auto preview = prepare();
   if (!preview) return preview.error();
-  Result<void> done = confirm_risks(preview->risks, !is_dry_run && !options_.assumes_yes);
-  if (done) done = upload(*preview, timeout);
-  if (!done) return done.error();
+  RiskOptions risks = options_.risks;
+  risks.assumes_yes |= is_dry_run;
+  const auto accepted = risks.confirm_risks(preview->risks);
+  if (!accepted) return accepted.error();
+  accepts_risks_ = *accepted;
+  // The herd would refuse it, too, but only after local files have been copied.
+  if (preview->is_strict && !preview->risks.empty() && !accepts_risks_)
+    return model::unconfirmed_risks(preview->risks);
+  if (auto done = upload(*preview, timeout); !done) return done.error();
   const auto plan = is_dry_run ? preview : send(false, timeout);
   if (!plan) return plan.error();
   print_plan(*plan, is_dry_run);
@@ -252,6 +251,13 @@ Result<std::int64_t> ProjectDeploy::run(std::chrono::seconds timeout) {
   if (!plan->changes.empty() || is_dry_run)
     for (const std::string& sentence : specs_.remarks) remark(sentence);
   return plan->number;
+}
+
+std::set<std::string> ProjectDeploy::chosen_services() const {
+  std::set<std::string> full_names;
+  if (options_.services.empty()) return full_names;
+  for (const std::string& key : chosen_) full_names.insert(names().of(key));
+  return full_names;
 }
 
 void ProjectDeploy::clean_up() {

@@ -1,10 +1,13 @@
 // The client's part of `up`: reads, builds and uploads a project, and asks the herd for a release.
 #pragma once
 
+#include "cli/projects/herd_facts.hpp"
 #include "cli/projects/project_calls.hpp"
 #include "cli/projects/project_files.hpp"
 #include "cli/projects/project_images.hpp"
+#include "cli/projects/risk_options.hpp"
 #include "cli/projects/volume_seed.hpp"
+#include "compose/project_checks.hpp"
 #include "compose/project_loader.hpp"
 
 namespace dockherd::cli {
@@ -13,7 +16,9 @@ struct DeployOptions {
   ImageOptions images;  ///< Its is_dry_run counts for all steps.
   bool removes_orphans = false;
   bool overwrites = false;  ///< See SeedOrder.
-  bool is_strict = false, assumes_yes = false;
+  RiskOptions risks;
+  std::set<std::string>
+      services;  ///< Only these are deployed, with those that they depend on. Empty: all.
 };
 
 /// Borrows the client.
@@ -33,6 +38,8 @@ class ProjectDeploy {
   void clean_up();
 
   ProjectName name() const { return {files_.name, names().full()}; }
+  /// The full names of the services that were asked for; empty: all.
+  std::set<std::string> chosen_services() const;
   /// "web: port 8080/tcp on every host", for each published port; and the same for HTTP routes.
   std::vector<std::string> ports();
 
@@ -54,12 +61,16 @@ class ProjectDeploy {
   compose::Project project_;
   DeployOptions options_;
   compose::ProjectFacts facts_;
-  ProjectImages images_{herd_, project_.model, files_.variables, options_.images, facts_};
+  KnownObjects known_;
+  std::set<std::string> present_;  // The services that the project has now.
+  const std::set<std::string> chosen_ =
+      compose::with_dependencies(project_.model, options_.services);
+  ProjectImages images_{herd_, project_.model, files_.variables, options_.images, facts_, known_};
   StoredProjectFiles stored_{herd_};
   compose::ProjectSpecs specs_;
   std::vector<std::string> away_;         // Hosts that do not answer.
   std::set<std::string> unseen_volumes_;  // Those that it has had, and only these hosts may have.
-  bool has_told_ = false;
+  bool has_told_ = false, accepts_risks_ = false;
 };
 
 }  // namespace dockherd::cli

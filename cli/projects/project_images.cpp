@@ -1,5 +1,6 @@
 #include "cli/projects/project_images.hpp"
 
+#include "base/project_labels.hpp"
 #include "base/split.hpp"
 #include "base/words.hpp"
 #include "cli/herd/api_calls.hpp"
@@ -8,6 +9,7 @@
 #include "cli/projects/image_build.hpp"
 #include "cli/projects/project_calls.hpp"
 #include "compose/project_defaults.hpp"
+#include "compose/translation/pre_start.hpp"
 #include "docker_client/docker_requests.hpp"
 
 namespace dockherd::cli {
@@ -33,6 +35,9 @@ std::string with_tag(const std::string& image) {
 Result<compose::ProjectImage> ProjectImages::inspect(const std::string& image) {
   if (!is_alphanumeric(image, "_.-:/@") || image.find("..") != image.npos)
     return Error(errc::bad_request, quote_json(image) + " is not the name of an image");
+  // It is used once, as a pull may follow.
+  if (const auto known = known_.images.extract(image))
+    return compose::project_image(image, known.mapped());
   const auto inspection = call_api(herd_, "GET", "/images/" + image + "/json");
   if (!inspection) return inspection.error();
   return compose::project_image(image, *inspection);
@@ -68,8 +73,10 @@ Result<void> ProjectImages::build(const std::string& key) {
   const bool builds = options_.builds && !options_.is_dry_run;
   if (options_.builds)
     print_progress(key + (builds ? ": building " : ": would build ") + order.image);
-  if (builds)
+  if (builds) {
+    known_.images.clear();
     if (auto done = build_image(herd_, order); !done) return done;
+  }
   auto image = inspect(order.image);
   const bool is_missing = !image && is_not_found(image.error());
   if (is_missing && options_.is_dry_run) image = compose::ProjectImage{order.image};
@@ -132,14 +139,27 @@ Result<void> ProjectImages::find_or_pull(const std::string& key) {
   return {};
 }
 
-Result<void> ProjectImages::provide() {
+Result<void> ProjectImages::provide(const std::set<std::string>& chosen) {
   // Builds come first, as another service may name the image of one.
   for (const bool wants_built : {true, false}) {
     for (const auto& [key, service] : model_["services"].items()) {
-      if (is_built(service) != wants_built) continue;
+      if (is_built(service) != wants_built || !chosen.contains(key) ||
+          service.contains(compose::image_source_mark))
+        continue;
       const auto done = wants_built ? build(key) : find_or_pull(key);
       if (!done) return about(key, done.error());
     }
+  }
+  for (const auto& [key, service] : model_["services"].items()) {
+    if (facts_.images.contains(key) || service.contains(compose::image_source_mark)) continue;
+    // The volumes of its image decide where the chosen services run.
+    if (auto image = inspect(is_built(service) ? name_to_build(key) : find_text(service, "image")))
+      facts_.images[key] = *std::move(image);
+  }
+  for (const auto& [key, service] : model_["services"].items()) {
+    if (const auto source = facts_.images.find(find_text(service, compose::image_source_mark));
+        source != facts_.images.end())
+      facts_.images[key] = source->second;
   }
   return {};
 }
@@ -147,7 +167,7 @@ Result<void> ProjectImages::provide() {
 void ProjectImages::untag_old_builds(const std::set<std::string>& needed) {
   for (const auto& [key, service] : model_["services"].items()) {
     // Under a name of the file's choice, another project may have builds, too.
-    if (service.contains("image")) continue;
+    if (service.contains("image") || !service.contains("build")) continue;
     const std::string prefix =
         repository_of(name_to_build(key)) + ":" + std::string(build_tag_prefix);
     const json filters{{"reference", json::array({prefix + "*"})}};

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/containers/project_view.hpp"
+#include "cli/projects/herd_facts.hpp"
 #include "compose/translation/project_facts.hpp"
 #include "compose/translation/project_names.hpp"
 #include "compose/variables.hpp"
@@ -18,12 +19,17 @@ struct ImageOptions {
 class ProjectImages {
  public:
   ProjectImages(HerdClient& herd, const json& model, const compose::Variables& variables,
-                const ImageOptions& options, compose::ProjectFacts& facts)
-      : herd_(herd), model_(model), variables_(variables), options_(options), facts_(facts) {}
+                const ImageOptions& options, compose::ProjectFacts& facts, KnownObjects& known)
+      : herd_(herd),
+        model_(model),
+        variables_(variables),
+        options_(options),
+        facts_(facts),
+        known_(known) {}
 
   /// Fills in the facts' images. A dry run says what it would build and pull. It takes a build to
-  /// give what the last one gave.
-  Result<void> provide();
+  /// give what the last one gave. Only the images of the `chosen` services are built or pulled.
+  Result<void> provide(const std::set<std::string>& chosen);
   /// Takes the tags off earlier builds that are not `needed`.
   void untag_old_builds(const std::set<std::string>& needed);
 
@@ -40,6 +46,7 @@ class ProjectImages {
   const compose::Variables& variables_;
   const ImageOptions& options_;
   compose::ProjectFacts& facts_;
+  KnownObjects& known_;
   std::set<std::string> begun_;  // The services whose builds have.
   std::map<std::string, compose::ProjectImage>
       by_name_;  // By the names in the file, with their tags.

@@ -122,7 +122,9 @@ class ProjectWatch {
           exit_code::failed);
     if (wait_.services.size() == 1) subject += "/" + services.front().key;
     print_progress(fmt::format("{}: {}, {} {}", subject,
-                               running > 0     ? "ready"
+                               running > 0 ? "ready"
+                               : std::ranges::any_of(services, &model::ServiceStatus::is_scheduled)
+                                   ? "scheduled"
                                : completed > 0 ? "completed"
                                                : "stopped",
                                running, running == 1 ? "container runs" : "containers run"));

@@ -17,7 +17,7 @@ class ScaleCommand final : public HerdCommand {
     app.add_option("SERVICE", scales_, "PROJECT/SERVICE=N, or SERVICE=N in the project's folder")
         ->required();
     app.add_flag("-d,--detach", detaches_, "do not wait for the services");
-    app.add_flag("-y,--yes", assumes_yes_, "do not ask if replicas will share a volume");
+    risks_.declare(app, "replicas that share a volume");
   }
 
   int ask(HerdClient& herd) override {
@@ -36,8 +36,7 @@ class ScaleCommand final : public HerdCommand {
       orders.emplace_back(*std::move(target), digits_of(number));
     }
     for (const auto& [target, replicas] : orders) {
-      if (auto done = scale_project(herd, target.project.full, target.key, replicas, !assumes_yes_);
-          !done)
+      if (auto done = scale_project(herd, target.project.full, target.key, replicas, risks_); !done)
         return complain(done.error());
     }
     int code = exit_code::done;
@@ -51,7 +50,8 @@ class ScaleCommand final : public HerdCommand {
 
  private:
   std::vector<std::string> scales_;
-  bool detaches_ = false, assumes_yes_ = false;
+  bool detaches_ = false;
+  RiskOptions risks_;
 };
 
 }  // namespace

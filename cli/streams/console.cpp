@@ -6,7 +6,11 @@
 #include <array>
 #include <cerrno>
 
+#include "base/json_path.hpp"
+#include "cli/herd/api_calls.hpp"
+#include "cli/herd/interrupt.hpp"
 #include "cli/streams/container_output.hpp"
+#include "docker_client/docker_requests.hpp"
 
 namespace dockherd::cli {
 
@@ -25,16 +29,34 @@ Result<int> Console::run(const std::string& container) {
   const auto exec = id_of_exec(herd_.call(make_exec_request(container, order_)));
   if (!exec) return exec.error();
   exec_ = *exec;
+  resized_ = "/exec/" + docker_client::url_encode(exec_);
   const auto opened =
       connection_.open(herd_.target(), herd_.address(), start_exec_request(exec_, order_));
   if (!opened) return opened.error();
-  {
-    std::optional<RawTerminal> raw;
-    if (order_.terminal && order_.input) raw.emplace();
-    pass();
-  }
-  if (frames_.was_cut() || terminal_.was_cut()) return cut_output();
+  if (auto passed = pass_all(); !passed) return passed.error();
   return exit_code();
+}
+
+Result<int> Console::start(const std::string& container) {
+  resized_ = "/containers/" + container;
+  const HerdRequest attach{"POST", resized_ + "/attach?stream=1&stdin=1&stdout=1&stderr=1", "", {}};
+  if (auto opened = connection_.open(herd_.target(), herd_.address(), attach); !opened)
+    return opened.error();
+  if (auto started = call_api(herd_, "POST", resized_ + "/start"); !started) return started.error();
+  if (auto passed = pass_all(); !passed) return passed.error();
+  const auto ended = call_api(herd_, "POST", resized_ + "/wait");
+  if (!ended) return ended.error();
+  if (!member_at(*ended, {"StatusCode"}).is_number()) return cut_output();
+  return member_at(*ended, {"StatusCode"}).get<int>();
+}
+
+Result<void> Console::pass_all() {
+  std::optional<RawTerminal> raw;
+  if (order_.terminal && order_.input) raw.emplace();
+  pass();
+  if (interrupted()) return Error(errc::canceled, "interrupted");
+  if (frames_.was_cut() || terminal_.was_cut()) return cut_output();
+  return {};
 }
 
 void Console::pass() {
@@ -42,7 +64,7 @@ void Console::pass() {
     const std::string_view arrived = connection_.receive();
     const bool quiet = arrived.empty();
     show(arrived);
-    if (connection_.ended()) return;
+    if (connection_.ended() || interrupted()) return;
     if (order_.terminal) follow_window();
     // Input is also read while the program writes all the time.
     if (wait(quiet)) take_input();
@@ -62,7 +84,7 @@ void Console::show(std::string_view arrived) {
 void Console::follow_window() {
   const auto size = window_size();
   if (!size || size == told_size_ || Clock::now() < tells_size_at_) return;
-  const auto reply = herd_.call(resize_exec_request(exec_, size->rows, size->columns));
+  const auto reply = herd_.call(resize_request(resized_, size->rows, size->columns));
   if ((reply && reply->status < 400) || ++refused_sizes_ > most_refused_sizes) {
     told_size_ = size;
     refused_sizes_ = 0;

@@ -15,7 +15,7 @@
 namespace dockherd::cli {
 
 /// Passes input and output on until the program has ended.
-/// Lifecycle: run() once.
+/// Lifecycle: run() or start() once.
 class Console {
  public:
   Console(HerdClient& herd, ExecOrder order) : herd_(herd), order_(std::move(order)) {}
@@ -23,10 +23,13 @@ class Console {
   /// Returns the program's exit code. Fails when the program could not be started, or when its exit
   /// code is not known.
   Result<int> run(const std::string& container);
+  /// The same for the main program of a container that has been created, but not started.
+  Result<int> start(const std::string& container);
 
  private:
   using Clock = std::chrono::steady_clock;
 
+  Result<void> pass_all();
   void pass();
   void show(std::string_view arrived);
   void follow_window();
@@ -39,6 +42,7 @@ class Console {
   HerdClient& herd_;
   const ExecOrder order_;
   std::string exec_;
+  std::string resized_;  // The path of the exec or the container.
   HijackedConnection connection_;
   docker_client::OutputFrames frames_;
   docker_client::TerminalOutput terminal_;

@@ -54,10 +54,9 @@ HerdRequest start_exec_request(const std::string& exec, const ExecOrder& order) 
   return request;
 }
 
-HerdRequest resize_exec_request(const std::string& exec, int rows, int columns) {
-  HerdRequest request = brief_request("POST", "/exec/" + docker_client::url_encode(exec) +
-                                                  "/resize?h=" + std::to_string(rows) +
-                                                  "&w=" + std::to_string(columns));
+HerdRequest resize_request(const std::string& path, int rows, int columns) {
+  HerdRequest request = brief_request(
+      "POST", path + "/resize?h=" + std::to_string(rows) + "&w=" + std::to_string(columns));
   request.repeatable = true;
   return request;
 }

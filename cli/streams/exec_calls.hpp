@@ -23,7 +23,8 @@ struct ExecOrder {
 HerdRequest make_exec_request(const std::string& container, const ExecOrder& order);
 /// Answered with the program's output: in frames where it has no terminal.
 HerdRequest start_exec_request(const std::string& exec, const ExecOrder& order);
-HerdRequest resize_exec_request(const std::string& exec, int rows, int columns);
+/// `path` is that of an exec or a container.
+HerdRequest resize_request(const std::string& path, int rows, int columns);
 HerdRequest inspect_exec_request(const std::string& exec);
 
 /// The id from the reply to make_exec_request(). Fails with the error when that was refused.

@@ -19,7 +19,7 @@ class DownCommand final : public HerdCommand {
     add_project_options(app, options_, "-f,--file");
     app.get_option("--file")->allow_extra_args(false);
     app.add_flag("-v,--volumes", with_volumes_, "also delete its volumes, with all their data");
-    app.add_flag("-y,--yes", assumes_yes_, "do not ask before deleting volumes");
+    risks_.declare(app, "deleting volumes");
     app.add_flag("--remove-orphans")->description("as without it");
   }
 
@@ -48,13 +48,7 @@ class DownCommand final : public HerdCommand {
         return exit_code::done;
       }
     }
-    if (with_volumes_ && !assumes_yes_) {
-      if (auto confirmed =
-              confirm_risks({"this deletes the volumes of " + name + " with all their data"}, true);
-          !confirmed)
-        return complain(confirmed.error());
-    }
-    const auto removed = remove_project(herd, *full_name, with_volumes_);
+    const auto removed = remove_project(herd, *full_name, with_volumes_, risks_);
     if (removed) return exit_code::done;
     if (removed.error().code != errc::not_found) return complain(removed.error());
     remark(removed.error().message);
@@ -64,7 +58,8 @@ class DownCommand final : public HerdCommand {
  private:
   compose::ProjectOptions options_;
   std::string named_;
-  bool with_volumes_ = false, assumes_yes_ = false;
+  bool with_volumes_ = false;
+  RiskOptions risks_;
 };
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/listing.hpp"
+#include "cli/output/time_text.hpp"
 #include "cli/work/work_commands.hpp"
 
 namespace dockherd::cli {
@@ -22,6 +23,12 @@ std::string ports_of_service(const json& service) {
                       dump_json(member(port, "TargetPort")) + "/" + text_member(port, "Protocol"));
   }
   return join(ports);
+}
+
+/// "2026-11-21 02:06 +01:00".
+std::string minute_text(std::int64_t nano) {
+  const std::string text = local_time_text(nano);
+  return text.substr(0, 10) + " " + text.substr(11, 5) + " " + text.substr(text.size() - 6);
 }
 
 json project_row(const json& cluster, const char* kind) {
@@ -97,6 +104,8 @@ class LsCommand final : public HerdCommand {
       std::string note = text_at(each.service, {"UpdateStatus", "State"});
       if (note == "completed") note.clear();
       if (!progress.trouble.empty()) note += (note.empty() ? "" : ": ") + progress.trouble;
+      if (const auto next = read_timestamp(progress.next_run))
+        note += (note.empty() ? "next run at " : "; next run at ") + minute_text(*next);
       if (note.empty() && progress.complete > 0) note = "has completed";
       if (note.empty() && progress.restarts > 0)
         note = "restarts: " + std::to_string(progress.restarts);

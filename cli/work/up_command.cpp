@@ -1,5 +1,6 @@
 // `dockherd up`.
 #include "base/split.hpp"
+#include "base/text.hpp"
 #include "cli/herd/api_calls.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/terminal.hpp"
@@ -9,15 +10,26 @@
 #include "cli/work/cluster_up.hpp"
 #include "cli/work/project_options.hpp"
 #include "cli/work/work_commands.hpp"
+#include "compose/translation/pre_start.hpp"
 
 namespace dockherd::cli {
 
 namespace {
 
+bool is_file_or_project_folder(const std::filesystem::path& path) {
+  std::error_code ignored;
+  if (!std::filesystem::is_directory(path, ignored)) return std::filesystem::exists(path, ignored);
+  return std::ranges::any_of(
+      std::array{"compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"},
+      [&](const char* name) { return std::filesystem::exists(path / name, ignored); });
+}
+
 class UpCommand final : public HerdCommand {
  protected:
   void declare_own(CLI::App& app) override {
     add_project_options(app, options_, "FILE,-f,--file");
+    app.get_option("--file")->description(
+        "Compose files, or services to deploy; else all of compose.yaml");
     app.add_option("--profile", options_.profiles, "also the services of that profile")
         ->type_name("NAME")
         ->allow_extra_args(false);
@@ -35,15 +47,15 @@ class UpCommand final : public HerdCommand {
                  "also remove services that other files of the project made");
     app.add_flag("--overwrite", deploy_.overwrites,
                  "copy all local files into their volumes, over what containers wrote");
-    app.add_flag("--strict", deploy_.is_strict,
-                 "refuse likely mistakes, such as another project's route");
-    app.add_flag("-y,--yes", deploy_.assumes_yes, "do not ask about likely mistakes");
+    deploy_.risks.declare(app, "another project's route");
     app.add_flag("--cluster", as_cluster_, "make a cluster of it, as of a file with x-dockherd");
     app.add_flag("-d,--detach", detaches_, "do not wait for the services");
     wait_.declare(app);
   }
 
   int ask(HerdClient& herd) override {
+    if (auto taken = take_services(); !taken)
+      return complain(taken.error().message, exit_code::usage);
     std::error_code ignored;
     if (options_.files.size() == 1 &&
         std::filesystem::is_directory(options_.files.front(), ignored))
@@ -66,6 +78,35 @@ class UpCommand final : public HerdCommand {
   }
 
  private:
+  /// Takes the arguments that name services out of the files. A file, or a folder with a Compose
+  /// file, comes first.
+  Result<void> take_services() {
+    compose::ProjectOptions rest = options_;
+    std::vector<std::string> words;
+    std::erase_if(rest.files, [&words](const std::filesystem::path& word) {
+      if (is_file_or_project_folder(word)) return false;
+      words.push_back(word);
+      return true;
+    });
+    if (words.empty()) return {};
+    const auto files = find_local_project(rest);
+    const auto project = files ? load_local_project(*files) : files.error();
+    if (!project) return files ? Result<void>(project.error()) : Result<void>();
+    for (const std::string& word : words) {
+      const std::string key =
+          word.substr(word.starts_with(files->name + "/") ? files->name.size() + 1 : 0);
+      if (project->disabled.contains(key))
+        return Error(errc::bad_request, key + " is in a profile that is not active: add --profile");
+      if (project->model["services"].contains(key)) deploy_.services.insert(key);
+    }
+    if (deploy_.services.empty()) return {};
+    if (deploy_.services.size() < words.size())
+      return Error(errc::bad_request, "each of these must be a file, or a service of " +
+                                          files->name + ": " + shortened(join(words), 300));
+    options_ = std::move(rest);
+    return {};
+  }
+
   /// Empty when it is none.
   std::string why_a_cluster(HerdClient& herd, const ClusterFile& file) const {
     if (as_cluster_) return "it is to be a cluster";
@@ -82,6 +123,8 @@ class UpCommand final : public HerdCommand {
 
   int up_as_cluster(HerdClient& herd, const compose::ProjectFiles& files, ClusterFile file,
                     const std::string& why) const {
+    if (!deploy_.services.empty())
+      return complain("a cluster is deployed as a whole; " + why, exit_code::usage);
     if (options_.files.size() > 1 || !options_.profiles.empty() || !scales_.empty() ||
         deploy_.images.is_dry_run)
       return complain("a cluster takes one file, and no --profile, --scale or --dry-run; " + why,
@@ -114,6 +157,8 @@ class UpCommand final : public HerdCommand {
                           ? "the file has no services"
                           : "all its services have profiles: choose one with --profile",
                       exit_code::usage);
+    if (auto done = compose::expand_pre_start(project.model); !done)
+      return complain(done.error().message, exit_code::usage);
     ProjectDeploy deploy(herd, files, std::move(project), deploy_);
     const std::chrono::seconds timeout(wait_.seconds);
     const auto release = deploy.run(timeout);
@@ -121,6 +166,7 @@ class UpCommand final : public HerdCommand {
     if (deploy_.images.is_dry_run) return exit_code::done;
     ProjectWait wait{deploy.name(), timeout, *release};
     wait.detaches = detaches_ && !wait_.waits;
+    wait.services = deploy.chosen_services();
     const int code =
         wait.detaches && *release == 0 ? exit_code::done : wait_for_project(herd, wait);
     if (code != exit_code::done) return code;

@@ -163,7 +163,7 @@ std::string with_other_braces_escaped(const std::string& text) {
 
 Result<void> draft_container(ServiceDraft& draft) {
   const json& service = draft.service();
-  for (const char* key : {"provider", "models", "pre_start", "use_api_socket"}) {
+  for (const char* key : {"provider", "models", "use_api_socket"}) {
     if (service.contains(key) && service[key] != false)
       return draft.refusal(key, " must be left out: it needs docker compose on the same machine");
   }

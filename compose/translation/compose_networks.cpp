@@ -142,7 +142,26 @@ void draft_resolver(ServiceDraft& draft) {
   }
 }
 
+bool is_as_asked(const json& network, const json& body) {
+  const json& pools = member_at(network, {"IPAM", "Config"});
+  for (const json& asked : member_at(body, {"IPAM", "Config"})) {
+    const auto is_it = [&asked](const json& pool) {
+      return find_text(pool, "Subnet") == find_text(asked, "Subnet");
+    };
+    if (asked.contains("Subnet") && std::ranges::none_of(pools, is_it)) return false;
+  }
+  return (member_at(network, {"Internal"}) == true) == (member_at(body, {"Internal"}) == true) &&
+         (member_at(network, {"EnableIPv6"}) == true || member_at(body, {"EnableIPv6"}) != true);
+}
+
 }  // namespace
+
+Result<void> check_network_is_as_asked(const json& inspection, const json& body) {
+  if (inspection.is_null() || is_as_asked(inspection, body)) return {};
+  return Error(errc::declined, "the network " + find_text(body, "Name") +
+                                   " has other settings than the file, and a network cannot be "
+                                   "changed: give it another name, or run \"dockherd down\" first");
+}
 
 json network_body(const ProjectNames& names, const std::string& key, const json& network) {
   json body{{"Name", names.of(key, network)},

@@ -10,4 +10,7 @@ json network_body(const ProjectNames& names, const std::string& key, const json&
 
 Result<void> draft_networks(ServiceDraft& draft);
 
+/// `inspection` is null if the network of that network_body() does not exist yet.
+Result<void> check_network_is_as_asked(const json& inspection, const json& body);
+
 }  // namespace dockherd::compose

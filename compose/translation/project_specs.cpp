@@ -9,6 +9,7 @@
 #include "compose/translation/compose_deploy.hpp"
 #include "compose/translation/compose_mounts.hpp"
 #include "compose/translation/compose_networks.hpp"
+#include "compose/translation/pre_start.hpp"
 #include "model/service_extensions.hpp"
 #include "model/spec_validation.hpp"
 
@@ -46,6 +47,8 @@ void draft_names(ServiceDraft& draft) {
   labels.update(
       {{compose_service_label, draft.key}, {compose_files_label, draft.facts.file_names}});
   labels[project_folder_label] = draft.facts.directory.substr(draft.facts.directory.rfind('/') + 1);
+  copy_keys(member_at(service, {"labels"}), labels,
+            {{model::schedule_label, model::schedule_label}});
   if (!draft.facts.default_limits.empty())
     labels[default_limits_label] = dump_json(draft.facts.default_limits);
   const std::string name = service.contains("container_name") ? find_text(service, "container_name")
@@ -68,6 +71,15 @@ void draft_auth_secret(ServiceDraft& draft) {
   const std::string key = auth_secret_of(draft.service());
   if (const json& secret = member_at(draft.model, {"secrets", key}); !secret.is_null())
     draft.container()["Labels"][auth_label] = draft.names.of(key, secret);
+}
+
+void mark_steps(std::vector<ServiceDraft>& drafts) {
+  for (ServiceDraft& step : drafts) {
+    const auto service =
+        std::ranges::find(drafts, find_text(step.service(), precedes_mark), &ServiceDraft::key);
+    if (service != drafts.end())
+      step.container()["Labels"][precedes_label] = fingerprint_of(dump_json(service->container()));
+  }
 }
 
 Result<json> finished(ServiceDraft& draft) {
@@ -139,6 +151,7 @@ Result<ProjectSpecs> specs_of_project(const json& model, const ProjectFacts& fac
     drafts.push_back(std::move(draft));
   }
   colocate(drafts);
+  mark_steps(drafts);
   for (ServiceDraft& draft : drafts) {
     auto spec = finished(draft);
     if (!spec) return spec.error();

@@ -23,6 +23,7 @@
 #include "engine_api/networks/overlay_networks.hpp"
 #include "engine_api/networks/subnet_checks.hpp"
 #include "trust/call_policy.hpp"
+#include "trust/ownership.hpp"
 #include "trust/users.hpp"
 
 namespace dockherd::engine_api {
@@ -119,7 +120,31 @@ std::string with_ids(const std::string& networks, const std::vector<std::string>
   return array_text(shown) + "\n";
 }
 
+asio::awaitable<Result<void>> check_network_count(ApiContext& context, std::string owner) {
+  const json filters{{"label", {std::string(trust::owner_label) + "=" + owner}}};
+  NodeCall list("GET", "/networks?filters=" + docker_client::url_encode(dump_json(filters)));
+  const auto answer =
+      co_await call_node(context, context.herd.self(), std::move(list), context.task_deadline());
+  const auto networks = answer ? elements_of(answer->body) : std::nullopt;
+  if (!networks || networks->size() < most_of_an_operator) co_return Result<void>();
+  co_return trust::forbidden("you have " + std::to_string(most_of_an_operator) +
+                             " networks, as many as an operator may have: remove one first");
+}
+
 }  // namespace
+
+asio::awaitable<Result<void>> check_new_network(ApiContext& context, trust::Principal caller,
+                                                json body) {
+  if (const auto why_not = why_no_subnet(body, context.herd.nodes()))
+    co_return Error(errc::bad_request, *why_not);
+  if (caller.is_admin()) co_return Result<void>();
+  Result<void> may = trust::check_network(body);
+  if (may) may = trust::claim_for(caller, body);
+  if (may && context.users != nullptr)
+    may = trust::may_take_name(*context.users, caller.name, find_text(body, "Name"));
+  if (!may) co_return may;
+  co_return co_await check_network_count(context, caller.name);
+}
 
 asio::awaitable<void> NetworkCalls::list(ApiRequest& request) {
   const std::vector<std::string> ids = take_ids(request.query);
@@ -171,15 +196,6 @@ asio::awaitable<bool> NetworkCalls::may_make(const ApiRequest& request, std::str
   co_return search.holders().empty() || is_owned(search.answers, request.only_of);
 }
 
-asio::awaitable<bool> NetworkCalls::has_too_many(std::string owner) {
-  const json filters{{"label", {std::string(trust::owner_label) + "=" + owner}}};
-  NodeCall list("GET", "/networks?filters=" + docker_client::url_encode(dump_json(filters)));
-  const auto answer =
-      co_await call_node(context_, context_.herd.self(), std::move(list), context_.task_deadline());
-  const auto networks = answer ? elements_of(answer->body) : std::nullopt;
-  co_return networks && networks->size() >= most_of_an_operator;
-}
-
 asio::awaitable<void> NetworkCalls::create(ApiRequest& request) {
   const auto check = context_.is_swarm() ? check_network_of_swarm : trust::check_network;
   auto wanted = co_await read_new_thing(context_, request, check);
@@ -191,12 +207,10 @@ asio::awaitable<void> NetworkCalls::create(ApiRequest& request) {
   if (!is_free)
     co_return co_await answer_error(context_, request.exchange, 409,
                                     "a network of that name exists already and is not yours");
-  const bool too_many = !request.only_of.empty() && co_await has_too_many(request.only_of);
-  if (too_many)
-    co_return co_await answer_error(
-        context_, request.exchange, 403,
-        "you have " + std::to_string(most_of_an_operator) +
-            " networks, as many as an operator may have: remove one first");
+  if (!request.only_of.empty()) {
+    if (auto counted = co_await check_network_count(context_, request.only_of); !counted)
+      co_return co_await answer_error(context_, request.exchange, 403, counted.error().message);
+  }
   NodeCall call("POST", request.target(request.route.path, request.query));
   call.body = wanted->body.text;
   if (!body.is_object() || !is_network_made_everywhere(body)) {

@@ -25,7 +25,6 @@ class NetworkCalls {
   asio::awaitable<void> connect_here(ApiRequest& request);
 
  private:
-  asio::awaitable<bool> has_too_many(std::string owner);
   asio::awaitable<bool> may_make(const ApiRequest& request, std::string network);
   asio::awaitable<Result<NetworkClaim>> prepare_connection(JsonBody& body, std::string container,
                                                            std::string network);
@@ -42,5 +41,10 @@ class NetworkCalls {
 
   ApiContext& context_;
 };
+
+/// Refuses what POST /networks/create would refuse, for a network that the agent creates for the
+/// caller.
+asio::awaitable<Result<void>> check_new_network(ApiContext& context, trust::Principal caller,
+                                                json body);
 
 }  // namespace dockherd::engine_api

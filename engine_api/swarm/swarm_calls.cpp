@@ -35,6 +35,7 @@ asio::awaitable<void> serve_swarm(ApiContext& context, ApiRequest& request) {
   const bool is_of_project = route.path.starts_with("/projects/");
   const bool needs_no_swarm = is_of_project || route.path == "/swarm/init" ||
                               route.path == backup_path || route.path == compose_plan_path ||
+                              route.path == compose_deploy_path || route.path == lookup_path ||
                               (!is_of_swarm && !exchange.header(services_header).empty());
   if (!context.is_swarm() && (context.swarm == nullptr || !needs_no_swarm))
     co_return co_await answer_error(context, exchange, 503, without_swarm(route));

@@ -3,6 +3,8 @@
 #include "base/json_path.hpp"
 #include "base/project_labels.hpp"
 #include "base/text.hpp"
+#include "compose/translation/compose_networks.hpp"
+#include "compose/translation/pre_start.hpp"
 #include "compose/translation/project_release.hpp"
 #include "docker_client/docker_requests.hpp"
 
@@ -56,11 +58,13 @@ json plan_step(std::string text, const char* method, std::string path, json body
 }
 
 void add_preparations(const json& model, const compose::ProjectSpecs& specs,
-                      const compose::ProjectFacts& facts, json& plan) {
+                      const compose::ProjectFacts& facts, PastedRelease& release) {
+  json& plan = release.description;
   std::set<std::string> images;
   for (const auto& [key, service] : model["services"].items()) {
     const std::string image = service["image"];
     if (!images.insert(image).second || facts.images.contains(key)) continue;
+    release.missing_images.insert(image);
     const bool has_tag = image.find_first_of(":@", image.rfind('/') + 1) != image.npos;
     plan["steps"].push_back(
         plan_step("pull " + image, "POST",
@@ -71,9 +75,10 @@ void add_preparations(const json& model, const compose::ProjectSpecs& specs,
   for (const json& body : specs.networks) {
     const std::string name = body["Name"];
     plan["networks"].push_back(name);
-    if (!facts.networks.contains(name))
-      plan["steps"].push_back(
-          plan_step("create the network " + name, "POST", "networks/create", body));
+    if (facts.networks.contains(name)) continue;
+    release.missing_networks.push_back(body);
+    plan["steps"].push_back(
+        plan_step("create the network " + name, "POST", "networks/create", body));
   }
   for (json& step : plan["steps"]) step["prepares"] = true;
 }
@@ -106,9 +111,11 @@ Result<PastedProject> read_pasted_project(const json& request, const trust::Quot
     if (message.starts_with(path.string())) message.replace(0, path.string().size(), "the file");
     return bad_field("file", std::move(message));
   }
+  if (auto done = compose::expand_pre_start(project->model); !done)
+    return bad_field("file", done.error().message);
   if (auto done = read_pasted_facts(project->model, request, facts); !done) return done.error();
   facts.default_limits = compose::default_limits_of_project(quota, project->model);
-  return PastedProject{*std::move(project), text};
+  return PastedProject{*std::move(project), text, member_at(request, {"networks"})};
 }
 
 Result<PastedRelease> release_of_pasted_project(const PastedProject& project,
@@ -123,13 +130,21 @@ Result<PastedRelease> release_of_pasted_project(const PastedProject& project,
   }
   const compose::ProjectNames names = compose::names_of_project(project.model, facts);
   specs->remarks.insert(project.warnings.begin(), project.warnings.end());
-  json plan{
-      {"name", names.full()}, {"networks", specs->external["networks"]}, {"steps", json::array()}};
-  add_preparations(project.model, *specs, facts, plan);
-  plan["remarks"] = specs->remarks;
+  for (const json& body : specs->networks) {
+    if (auto same = compose::check_network_is_as_asked(
+            member_at(project.networks, {find_text(body, "Name")}), body);
+        !same)
+      return bad_field("file", same.error().message);
+  }
+  PastedRelease release;
+  release.description = {{"name", names.full()},
+                         {"networks", specs->external["networks"]},
+                         {"steps", json::array()},
+                         {"remarks", specs->remarks}};
+  add_preparations(project.model, *specs, facts, release);
   // The web UI offers it for the next edit.
   specs->files.push_back({"configs", names.of("compose-file"), project.text, names.labels()});
-  PastedRelease release{compose::release_of(*specs, names, facts), std::move(plan)};
+  release.request = compose::release_of(*specs, names, facts);
   release.request.dry_run = true;
   return release;
 }
@@ -147,6 +162,7 @@ json describe_pasted_release(PastedRelease release, const model::ReleasePlan& pl
   description["changes"] = changes;
   description["risks"] = plan.risks;
   release.request.dry_run = false;
+  release.request.accepts_risks = !plan.risks.empty();
   if (!changes.empty())
     description["steps"].push_back(
         plan_step(join(changes, "; "), "POST",

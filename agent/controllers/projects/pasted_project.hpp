@@ -10,6 +10,7 @@ namespace dockherd::agent {
 
 struct PastedProject : compose::Project {
   std::string text;
+  json networks;  ///< Inspections, by name.
 };
 
 /// `request` has "name" and "file", and what its sender has found: "images" and "networks", each an
@@ -21,6 +22,8 @@ Result<PastedProject> read_pasted_project(const json& request, const trust::Quot
 struct PastedRelease {
   model::ReleaseRequest request;  ///< A dry run.
   json description;  ///< All of describe_pasted_release() that does not depend on the plan.
+  std::set<std::string> missing_images;
+  std::vector<json> missing_networks;  ///< The bodies that create them.
 };
 Result<PastedRelease> release_of_pasted_project(const PastedProject& project,
                                                 const compose::ProjectFacts& facts);

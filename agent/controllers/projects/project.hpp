@@ -1,11 +1,10 @@
 // The record of a project, with the history of its releases. Pure.
 #pragma once
 
+#include "agent/controllers/services/project_record.hpp"
 #include "model/project_status.hpp"
 
 namespace dockherd::agent {
-
-inline const std::string projects_prefix = "project/";
 
 /// All that a project has in one release. It is stored encrypted, in a record of its own.
 struct ReleaseContents {

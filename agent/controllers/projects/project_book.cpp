@@ -15,7 +15,8 @@ namespace dockherd::agent {
 namespace {
 
 bool is_in_project(const Service& service, const std::string& project) {
-  return !service.is_removed && service.spec.project == project;
+  return !service.is_removed && service.spec.project == project &&
+         !service.spec.settings.is_one_off;
 }
 
 void note_needs_of(const model::ReleaseService& service, StoredRelease& release) {

@@ -11,13 +11,6 @@ constexpr std::chrono::milliseconds rollout_poll_interval{100}, idle_projects_in
 /// For how long writes that fail are retried. There is no alternative to going back.
 constexpr std::chrono::seconds release_write_timeout{30}, fallback_write_timeout{600};
 
-bool has_release_in_progress(const Record& record) {
-  const json& releases = member_at(record.body, {"releases"});
-  model::ReleaseStatus last;
-  if (!releases.empty()) member_at(releases.back(), {"status", "state"}).get_to(last.state);
-  return !releases.empty() && last.is_in_progress();
-}
-
 }  // namespace
 
 ProjectController::ProjectController(Herd& herd, Store& store, Leader& leader, ControlLoop& loop,

@@ -26,6 +26,19 @@ std::set<std::string> exclusive_parts_of(const model::ReleaseService& service) {
   return parts;
 }
 
+Result<void> check_dependencies_of(const model::ServiceSpec& spec,
+                                   const ReleaseContents& contents) {
+  for (const auto& [other, condition] : spec.dependencies) {
+    if (contents.find(other) == nullptr)
+      return bad_field("services", fmt::format("{} depends on {}, which is not in the release",
+                                               spec.key, other));
+    if (!contents.find(other)->spec.settings.schedule.empty())
+      return bad_field("services", fmt::format("{} must not depend on {}, which has a schedule",
+                                               spec.key, other));
+  }
+  return {};
+}
+
 std::string other_project_risk(const ReleaseContents& contents, const ObservedServices& services,
                                const ReleaseSurroundings& surroundings) {
   const std::string& previous = surroundings.previous_directory;
@@ -56,12 +69,10 @@ Result<void> check_release(const std::string& project, const ReleaseContents& co
   std::map<std::string, std::string> holders;
   for (const model::ReleaseService& service : contents.services) {
     const std::string& key = service.spec.key;
+    if (service.spec.settings.is_one_off)
+      return bad_field("services", key + " must not have the label " + model::one_off_extension);
     if (service.spec.project != project) return lacks_label("services", service.name());
-    for (const auto& [other, condition] : service.spec.dependencies) {
-      if (contents.find(other) == nullptr)
-        return bad_field("services",
-                         fmt::format("{} depends on {}, which is not in the release", key, other));
-    }
+    if (auto checked = check_dependencies_of(service.spec, contents); !checked) return checked;
     for (const std::string& part : exclusive_parts_of(service)) {
       if (const auto [other, is_new] = holders.emplace(part, key); !is_new)
         return bad_field("services",

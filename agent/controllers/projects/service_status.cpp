@@ -65,6 +65,16 @@ void add_update_status(const Service& service, model::ServiceStatus& status) {
   if (update.is_rollback()) worsen(status, {ServiceState::ready, update.message}, update.output);
 }
 
+/// A release does not wait for its runs, and does not fail with them.
+model::ServiceStatus status_of_scheduled(const Service& service, model::ServiceStatus status) {
+  status.is_scheduled = true;
+  for (const ServiceTask& task : service.tasks) {
+    if (task.is_wanted() && task.outcome == "failed")
+      status.warning = "its last run has failed: " + task.error;
+  }
+  return status;
+}
+
 }  // namespace
 
 model::ServiceStatus status_of_service(const Service& service, const ServiceHosts& hosts,
@@ -74,6 +84,8 @@ model::ServiceStatus status_of_service(const Service& service, const ServiceHost
   model::ServiceStatus status;
   status.name = service.name;
   status.key = service.spec.key;
+  if (!settings.schedule.empty() && settings.replicas > 0)
+    return status_of_scheduled(service, std::move(status));
   std::set<SlotKey> slots, running;
   for (const ServiceTask& task : service.tasks) {
     const auto host = hosts.find(task.host);

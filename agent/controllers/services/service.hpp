@@ -110,6 +110,14 @@ struct ReleaseMark {
 };
 DOCKHERD_JSON_STRUCT(ReleaseMark, step, index, revision, was_changed)
 
+/// How far a service with a schedule has got. Times are seconds since 1970.
+struct ScheduledRuns {
+  std::int64_t last_due = 0;  ///< Or when it got its schedule.
+  bool is_pending = false;    ///< That run has not begun yet.
+  bool was_skipped = false;   ///< It never will, because the run before had not ended.
+};
+DOCKHERD_JSON_STRUCT(ScheduledRuns, last_due, is_pending, was_skipped)
+
 /// It has no member "deleted", because agents of 0.2 would delete such a record as a cluster.
 struct Service {
   std::string id, name, owner;
@@ -124,6 +132,7 @@ struct Service {
   std::string registry;  ///< They are sent to no other than this one.
   ServiceUpdate update;
   ReleaseMark release;
+  ScheduledRuns runs;
   /// The last revision for which the services that it depends on were ready. Tasks of a later one
   /// do not start, and `waits_for` says why.
   std::string released_revision, waits_for;
@@ -155,7 +164,7 @@ struct Service {
 DOCKHERD_JSON_STRUCT(Service, id, name, owner, created, updated, index, last_change, spec,
                      previous_spec, revision, previous_revision, revisions, sealed, registry,
                      update, released_revision, waits_for, is_removed, tasks, last_serial, homes,
-                     volumes_in_use, has_listened, used, release)
+                     volumes_in_use, has_listened, used, release, runs)
 
 /// The volume's name, and for a slot that has its own of that name also the slot: "rows#2".
 inline std::string home_key(const std::string& volume, const ServiceTask& task) {

@@ -41,7 +41,9 @@ void set_spec(Service& service, json spec, TaskRevision revision, std::int64_t n
     service.previous_spec = service.spec.body;
     service.previous_revision = service.revision;
   }
+  const std::string schedule = service.spec.settings.schedule;
   service.spec = model::ServiceSpec(std::move(spec));
+  if (service.spec.settings.schedule != schedule) service.runs = {now / 1'000};
   use_revision(service, std::move(revision));
   ++service.index;
   service.updated = now;
@@ -51,7 +53,8 @@ void set_spec(Service& service, json spec, TaskRevision revision, std::int64_t n
   // Scaling a service does not restart the update that is under way, or forget its failures.
   if (is_same && service.update.is_under_way()) return;
   service.update = {};
-  if (service.current().iteration == 0 && std::ranges::any_of(service.tasks, is_outdated))
+  if (service.current().iteration == 0 && service.spec.settings.schedule.empty() &&
+      std::ranges::any_of(service.tasks, is_outdated))
     begin_update(service, "updating", "update in progress", now);
 }
 

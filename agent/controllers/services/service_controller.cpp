@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agent/controllers/services/project_record.hpp"
 #include "agent/controllers/services/secret.hpp"
 #include "agent/controllers/services/service_changes.hpp"
 #include "agent/controllers/services/service_plan.hpp"
@@ -124,8 +125,13 @@ void ServiceController::plan(const ServiceBook::Entry& entry, TaskLedger& ledger
          (herd_.is_admins(before.owner) && herd_.is_admins(other->service->owner)));
     return is_known ? other->service.get() : nullptr;
   };
-  const ServiceFacts facts{known_hosts_, std::bind_front(&TaskTable::seen, &tasks_),
-                           wall_milliseconds(herd_.clock), herd_.random(), find};
+  const Store::Version project = store_.find(projects_prefix + before.spec.project);
+  const ServiceFacts facts{known_hosts_,
+                           std::bind_front(&TaskTable::seen, &tasks_),
+                           wall_milliseconds(herd_.clock),
+                           herd_.random(),
+                           find,
+                           project != nullptr && has_release_in_progress(*project)};
   if (!service->is_removed) follow_files(*service, known_files_, facts.now);
   const std::optional<Duration> again = plan_service(*service, facts, ledger);
   json body = entry.record->body;  // Members that later versions have added are kept.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agent/controllers/services/short_runs.hpp"
 #include "agent/controllers/services/update_plan.hpp"
 #include "base/contains.hpp"
 
@@ -105,6 +106,20 @@ void drop_earlier_iterations(TaskSlots& slots) {
   for (const auto& [slot, tasks] : std::map(slots.all)) {
     if (tasks.front()->revision != slots.service.revision) drop_slot(slots, slot);
   }
+}
+
+/// The tasks of a run stay until the next one begins, whatever becomes of the specification.
+void fit_schedule(TaskSlots& slots) {
+  Service& service = slots.service;
+  service.update = {};
+  for (const auto& [slot, tasks] : std::map(slots.all)) {
+    if (!service.revision_of(*tasks.front()).service_labels.contains(model::schedule_label))
+      drop_slot(slots, slot);
+  }
+  drop_surplus(slots, slots.settings.replicas);
+  if (!begins_scheduled_run(slots)) return;
+  drop_surplus(slots, 0);
+  fit_replicas(slots);
 }
 
 /// Dependencies count once for each revision. After that a lost task is replaced at once, whatever
@@ -263,14 +278,21 @@ std::optional<Duration> plan_service(Service& service, const ServiceFacts& facts
   }
   check_dependencies(service, facts);
   TaskSlots slots(service, facts, ledger);
+  if (slots.settings.is_one_off && is_abandoned_one_off(slots)) service.is_removed = true;
+  const bool is_scheduled = !slots.settings.schedule.empty() && !service.is_removed;
   if (slots.settings.is_job) drop_earlier_iterations(slots);
-  if (slots.settings.is_global && !service.is_removed) {
+  if (is_scheduled) {
+    fit_schedule(slots);
+  } else if (slots.settings.is_global && !service.is_removed) {
     fit_hosts(slots);
   } else {
     fit_replicas(slots);
   }
-  for (const auto& [slot, tasks] : slots.all) tend_slot(slots, slot);
-  if (!service.is_removed && !slots.settings.is_job && service.waits_for.empty())
+  for (const auto& [slot, tasks] : slots.all) {
+    if (!is_scheduled || tasks.empty() || tasks.front()->is_active()) tend_slot(slots, slot);
+  }
+  if (!service.is_removed && !slots.settings.is_job && !is_scheduled &&
+      !slots.settings.is_one_off && service.waits_for.empty())
     plan_rolling_update(slots);
   note_volumes_in_use(slots);
   drop_history(slots);

@@ -260,6 +260,11 @@ json service_task_body(const TaskContext& context, const model::ServiceSettings&
     body["Hostname"] = with_placeholders(hostname, context);
   for (const std::string& variable : strings_in(member_at(container, {"Env"})))
     body["Env"].push_back(with_placeholders(variable, context));
+  if (settings.is_one_off)
+    body.update({{"StdinOnce", true},
+                 {"AttachStdin", true},
+                 {"AttachStdout", true},
+                 {"AttachStderr", true}});
   add_ports(revision, body);
   add_networks(context, body);
   add_extension(context, body);

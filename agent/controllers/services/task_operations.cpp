@@ -219,7 +219,7 @@ asio::awaitable<Result<void>> TaskOperations::create(const TaskOrder& order,
   CreateOneAction action;
   action.name = service.name_of(order.task).append(order.task.starts_first ? starting_suffix : "");
   action.body = body_for(order);
-  action.start = true;
+  action.start = !order.settings.is_one_off;
   action.was_accepted = !revision.checks_owners;
   if (auto exist = co_await check_volumes_exist(order, action.body, rejection); !exist)
     co_return exist;

@@ -159,6 +159,7 @@ TaskPlan plan_stopped(const TaskSight& sight, TaskMemory& memory) {
     memory.started.reset();  // It was stopped for that, and has not failed.
     return reported(memory, "starting", sight.waits_for_volume, {TaskStep::none, volume_look});
   }
+  if (container.state == "created" && sight.is_one_off) return reported(memory, "ready");
   if (container.state == "created") return trying(memory, TaskStep::start, "starting");
   if (!memory.restart_at) {
     const bool may_have_failed =

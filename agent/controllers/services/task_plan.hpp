@@ -90,6 +90,7 @@ struct TaskSight {
   std::string waits_for_volume = {};  ///< Why it must not start yet, although its data is here.
   bool is_of_project = false;         ///< Other tasks start as they do in Swarm mode.
   bool has_listened = false;          ///< See Service.
+  bool is_one_off = false;            ///< Its client attaches to the container, and then starts it.
 };
 
 struct TaskPlan {

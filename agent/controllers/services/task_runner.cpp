@@ -191,6 +191,7 @@ void TaskRunner::tend(const ServiceBook::Entry& entry, const ServiceTask& task, 
         entry.service->revision_of(task).service_labels.contains(compose_project_label);
     sight.has_listened = entry.service->has_listened;
     sight.is_job = entry.service->spec.settings.is_job;
+    sight.is_one_off = entry.service->spec.settings.is_one_off;
     sight.now = herd_.clock.now();
     sight.waits_for_volume = wait_for_volume(*entry.service, sight);
     const std::string before = report.state;

@@ -20,6 +20,7 @@ struct ServiceFacts {
   std::int64_t now = 0;    ///< Milliseconds since 1970.
   std::uint64_t seed = 0;  ///< For the ids of new tasks.
   FindService find = [](const std::string&) { return nullptr; };
+  bool is_deploying = false;  ///< A release of the service's project is in progress.
 };
 
 /// The number of a slot; in a global service 0 and the host.

@@ -6,7 +6,9 @@
 #include "docker_client/docker_codec.hpp"
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/networks/herd_networks.hpp"
+#include "engine_api/networks/network_calls.hpp"
 #include "engine_api/networks/spanning_networks.hpp"
+#include "engine_api/networks/subnet_checks.hpp"
 #include "trust/ownership.hpp"
 
 namespace dockherd::agent {
@@ -18,10 +20,9 @@ Error network_failure(const engine_api::HostAnswer& answer) {
           "its network cannot be created: " + docker_client::error_message(answer.body)};
 }
 
-}  // namespace
-
-asio::awaitable<Result<void>> provide_network(engine_api::ApiContext& api, std::string name,
-                                              std::string owner) {
+asio::awaitable<Result<void>> provide_network_like(engine_api::ApiContext& api, json body,
+                                                   std::string owner) {
+  const std::string name = find_text(body, "Name");
   const std::vector here(1, api.herd.self());
   auto claim = co_await engine_api::claim_network(api, name);
   if (!claim) co_return claim.error();
@@ -41,7 +42,7 @@ asio::awaitable<Result<void>> provide_network(engine_api::ApiContext& api, std::
     if (!failures.empty()) co_return network_failure(failures.front());
     co_return Result<void>();
   }
-  json body{{"Name", name}, {"CheckDuplicate", true}, {"Driver", "bridge"}};
+
   if (!owner.empty()) trust::set_owner(body, owner);
   engine_api::MakeOrder order(engine_api::NodeCall("POST", "/networks/create"));
   order.call.body = dump_json(body);
@@ -53,6 +54,22 @@ asio::awaitable<Result<void>> provide_network(engine_api::ApiContext& api, std::
   const auto answer = co_await engine_api::create_network(api, std::move(order), std::move(body));
   if (answer.status != 201) co_return network_failure(answer);
   co_return Result<void>();
+}
+
+}  // namespace
+
+asio::awaitable<Result<void>> provide_network(engine_api::ApiContext& api, std::string name,
+                                              std::string owner) {
+  return provide_network_like(
+      api, {{"Name", std::move(name)}, {"CheckDuplicate", true}, {"Driver", "bridge"}},
+      std::move(owner));
+}
+
+asio::awaitable<Result<void>> provide_network_for(engine_api::ApiContext& api,
+                                                  trust::Principal caller, json body) {
+  if (auto may = co_await engine_api::check_new_network(api, caller, body); !may) co_return may;
+  engine_api::give_ipv6_subnet(body, api.herd.nodes());
+  co_return co_await provide_network_like(api, std::move(body), caller.name);
 }
 
 asio::awaitable<bool> is_unknown_network(engine_api::ApiContext& api, std::string name) {

@@ -12,4 +12,8 @@ asio::awaitable<Result<void>> provide_network(engine_api::ApiContext& api, std::
 /// Whether every host says that it has no such network.
 asio::awaitable<bool> is_unknown_network(engine_api::ApiContext& api, std::string name);
 
+/// Creates a network from the body of POST /networks/create, if the caller may.
+asio::awaitable<Result<void>> provide_network_for(engine_api::ApiContext& api,
+                                                  trust::Principal caller, json body);
+
 }  // namespace dockherd::agent

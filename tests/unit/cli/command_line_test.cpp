@@ -87,9 +87,9 @@ TEST(CommandLine, who_types_as_with_docker_is_helped) {
   EXPECT_EQ(printed({"-v"}).text, printed({"--version"}).text);
   EXPECT_NE(ready({"context", "list"}), nullptr);
   EXPECT_NE(ready({"stop", "--timeout", "1", "web"}), nullptr);
-  const PrintAndExit run = printed({"run", "-it", "busybox"});
-  EXPECT_EQ(run.exit_code, 2);
-  EXPECT_THAT(run.text, HasSubstr("docker run …; or dockherd create --start\n"));
+  const PrintAndExit stats = printed({"stats", "-a"});
+  EXPECT_EQ(stats.exit_code, 2);
+  EXPECT_THAT(stats.text, HasSubstr("docker stats …; or dockherd top\n"));
 }
 
 TEST(CommandLine, which_herd_may_stand_before_the_command_and_behind_it) {

@@ -7,7 +7,7 @@ export interface ServiceSpec {
   Name: string;
   Labels: Record<string, string>;
   Mode: { Replicated?: { Replicas: number }; ReplicatedJob?: { TotalCompletions: number } };
-  TaskTemplate: { ContainerSpec: { Image: string } };
+  TaskTemplate: { ContainerSpec: { Image: string; Mounts?: { Type: string; Source?: string; ReadOnly?: boolean }[] } };
 }
 
 export interface Service {
@@ -19,6 +19,7 @@ export interface Service {
   PreviousSpec?: ServiceSpec;
   Endpoint: { Ports?: { PublishedPort?: number; TargetPort: number; Protocol: string }[] };
   UpdateStatus?: { State: string; Message: string };
+  Schedule?: { NextRun: string };
   ServiceStatus: { RunningTasks: number; DesiredTasks: number; CompletedTasks: number };
 }
 
@@ -61,11 +62,18 @@ export function shortServiceName({ Spec: { Name, Labels } }: Service): string {
   return Name.startsWith(prefix) ? Name.slice(prefix.length) : Name;
 }
 
+/** A volume that the service writes to, and that further replicas would share with its only one. */
+export function volumeOfOneReplica({ Mode, TaskTemplate }: ServiceSpec): string | undefined {
+  if ((Mode.Replicated?.Replicas ?? 0) > 1) return undefined;
+  return TaskTemplate.ContainerSpec.Mounts?.find((mount) => mount.Type === "volume" && !mount.ReadOnly && mount.Source && !mount.Source.includes("{{"))?.Source;
+}
+
 export const withoutDigest = (image: string): string => image.replace(/(:[^:/@]+)@sha256:\w+$/, "$1");
 
-export type ServiceState = "ready" | "done" | "stopped" | "updating" | "rolling back" | "degraded" | "failed";
+export type ServiceState = "ready" | "scheduled" | "done" | "stopped" | "updating" | "rolling back" | "degraded" | "failed";
 
-export function stateOf({ Spec: { Mode }, ServiceStatus: status, UpdateStatus: update }: Service): ServiceState {
+export function stateOf({ Spec: { Mode }, ServiceStatus: status, UpdateStatus: update, Schedule: schedule }: Service): ServiceState {
+  if (schedule) return "scheduled";
   if (update?.State.endsWith("paused")) return "failed";
   if (update?.State === "updating") return "updating";
   if (update?.State === "rollback_started") return "rolling back";

@@ -2,7 +2,7 @@
 import { HerdError, request } from "../api/http";
 import { formatMoment } from "../format";
 import { herd } from "../herd/live";
-import { presentTasks, servicesHeader, shortServiceName, stateOf, withoutDigest, type Service, type Task } from "../herd/services";
+import { presentTasks, servicesHeader, shortServiceName, stateOf, volumeOfOneReplica, withoutDigest, type Service, type Task } from "../herd/services";
 import { writeRoute } from "../routes";
 import { may } from "../session";
 import { ActionButton } from "./action_button";
@@ -16,7 +16,7 @@ function update(service: Service, spec: object, query = ""): Promise<Response> {
 
 function scale(service: Service, replicas = ""): Promise<Response> {
   if (!/^\d{1,9}$/.test(replicas)) return Promise.reject(new HerdError("Replicas must be a number, as 3.", 400, "bad_request", undefined, "replicas"));
-  return update(service, { ...service.Spec, Mode: { Replicated: { Replicas: Number(replicas) } } });
+  return update(service, { ...service.Spec, Mode: { Replicated: { Replicas: Number(replicas) } } }, "&risks=accepted");
 }
 
 function TaskItem({ task, name, image }: { task: Task; name: string; image: string }) {
@@ -46,10 +46,11 @@ export function ServiceRow({ service, tasks }: { service: Service; tasks: readon
   const ports = (service.Endpoint.Ports ?? []).filter((port) => port.PublishedPort).map((port) => `${port.PublishedPort}→${port.TargetPort}/${port.Protocol}`);
   const facts = [
     state === "done" ? `${status.CompletedTasks} completed` : `${status.RunningTasks} of ${status.DesiredTasks} running`,
-    image, ...ports, `changed ${formatMoment(Date.parse(service.UpdatedAt) / 1000)}`, service.Operator && name === spec.Name && `owned by ${service.Operator}`,
+    service.Schedule && `next run ${new Date(service.Schedule.NextRun).toLocaleString()}`, image, ...ports, `changed ${formatMoment(Date.parse(service.UpdatedAt) / 1000)}`, service.Operator && name === spec.Name && `owned by ${service.Operator}`,
   ];
   const present = presentTasks(tasks);
   const fields = { name: spec.Name };
+  const volume = volumeOfOneReplica(spec);
   return (
     <section class="service" aria-label={spec.Name}>
       <header>
@@ -60,7 +61,8 @@ export function ServiceRow({ service, tasks }: { service: Service; tasks: readon
         <div class="actions">
           {may.value.readLogs && <a class="button" href={writeRoute("logs", { q: `label:=com.docker.swarm.service.name=${spec.Name}` })}>Logs</a>}
           {spec.Mode.Replicated && (
-            <ActionButton label="Scale" fields={fields} inputs={[["replicas", "Replicas", `Now ${spec.Mode.Replicated.Replicas}.`]]} action={({ replicas }) => scale(service, replicas)} />
+            <ActionButton label="Scale" fields={fields} inputs={[["replicas", "Replicas", `Now ${spec.Mode.Replicated.Replicas}.`]]} action={({ replicas }) => scale(service, replicas)}
+              {...(volume ? { warning: `Several replicas would all write to the volume ${volume}, which would corrupt a database.` } : {})} />
           )}
           {previous && (
             <ActionButton label="Roll back" fields={fields} action={() => update(service, spec, "&rollback=previous")}

@@ -14,7 +14,7 @@ import { may } from "../session";
 type TasksByService = ReadonlyMap<string, readonly Task[]>;
 
 /** A stack is as its worst service. */
-const worstFirst: ServiceState[] = ["failed", "rolling back", "updating", "degraded", "ready", "done", "stopped"];
+const worstFirst: ServiceState[] = ["failed", "rolling back", "updating", "degraded", "ready", "scheduled", "done", "stopped"];
 
 async function readServices(signal: AbortSignal): Promise<{ services: Service[]; tasks: TasksByService }> {
   const services = await getJson<Service[]>("services?status=1", { headers, signal });
