@@ -14,4 +14,7 @@ inline constexpr const char* compose_one_off_label = "com.docker.compose.oneoff"
 /// On a service: the names of the Compose files, without their folders.
 inline constexpr const char* compose_files_label = "com.docker.compose.project.config_files";
 
+/// A token that is limited to the project "shop" builds the images "dockherd-project-shop/NAME".
+inline constexpr const char* project_images_prefix = "dockherd-project-";
+
 }  // namespace dockherd

@@ -143,6 +143,7 @@ constexpr CommandEntry commands[] = {
      &make_host_command},
     {"user", herd_group, "Adds and removes users and their tokens, on all hosts.",
      "dockherd user add ann --role operator\n"
+     "dockherd user add ci --role admin --project shop --expires 90d\n"
      "dockherd user rm ann t1\n",
      &make_user_command},
     {"config", herd_group, "Changes settings on all hosts.",

@@ -16,7 +16,8 @@
 namespace dockherd::config {
 
 /// The keys: "setting/KEY" with a value of conf.json, "user/NAME" with {"role", "quota", "allow"},
-/// "token/NAME/SHA256" with {"id", "created"}, and "host/NAME" with {"address", "ssh"}.
+/// "token/NAME/SHA256" with {"id", "created", "expires", "project"}, and "host/NAME" with
+/// {"address", "ssh"}.
 class HerdSettings {
  public:
   /// Entries that are malformed are left out. Unknown keys come from newer versions, and are kept.

@@ -81,6 +81,10 @@ asio::awaitable<void> DockerService::serve_unless_cancelled(http_api::Exchange& 
     co_await exchange.respond(200, std::move(headers), "");
     co_return;
   }
+  if (!exchange.caller().principal.project.empty()) {
+    if (const auto may = admit_project_token(request); !may)
+      co_return co_await answer_error(context_, exchange, may.error());
+  }
   const bool admitted = co_await admit(context_, request);
   if (!admitted) co_return;
   // The header counts only when another agent has sent the request.

@@ -1,6 +1,7 @@
 // Port: finds out who a caller is.
 #pragma once
 
+#include <chrono>
 #include <string_view>
 
 #include "base/error.hpp"
@@ -17,6 +18,7 @@ struct Credentials {
   bool to_unix_socket = false;
   std::string_view user;  ///< The user for whom an agent says that it asks.
   std::string_view role;
+  std::chrono::system_clock::time_point now;
 };
 
 class Authenticator {

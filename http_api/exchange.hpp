@@ -82,6 +82,8 @@ class Exchange {
   unsigned version() const { return body_->head().version(); }
   /// Who sent it.
   const Caller& caller() const { return caller_; }
+  /// For a request that has been checked against the limits of its token.
+  void grant_role(trust::Role role) { caller_.principal.role = role; }
 
   /// What the request is about, for the record of what was done.
   struct Subject {

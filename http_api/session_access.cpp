@@ -48,6 +48,7 @@ Result<Caller> Session::identify(const Head& head) const {
   credentials.authorization = http::as_view(head[beast_http::field::authorization]);
   credentials.certificate_name = connection_->client_name();
   credentials.address = address_;
+  credentials.now = context_.clock.wall_now();
   credentials.to_agents_port = context_.settings.for_agents;
   credentials.to_unix_socket = context_.settings.on_unix_socket;
   credentials.user =

@@ -27,6 +27,15 @@ struct Principal {
 
   std::string name;
   Role role = Role::admin;
+  /// Set for an admin's token that is limited to this project. Such a caller has the role monitor,
+  /// so that nothing is granted by code that does not know projects.
+  std::string project;
+
+  /// "the role viewer of ann", for refusals.
+  std::string rights_text() const {
+    return project.empty() ? "the role " + std::string(to_string(role)) + " of " + name
+                           : "the token of " + name + " for the project " + project;
+  }
 
   bool is_admin() const { return role == Role::admin; }
   bool only_reads() const { return role <= Role::viewer; }

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ctime>
 #include <span>
 #include <stdexcept>
 
@@ -44,12 +45,27 @@ std::string hash_of(std::string_view token) {
   return hex(digest);
 }
 
-std::optional<Principal> user_of_token(const Users& users, std::string_view token) {
+std::string token_time(std::chrono::system_clock::time_point moment) {
+  const std::time_t seconds = std::chrono::system_clock::to_time_t(moment);
+  std::tm parts{};
+  char text[32] = "";
+  ::gmtime_r(&seconds, &parts);
+  std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", &parts);
+  return text;
+}
+
+std::optional<Principal> user_of_token(const Users& users, std::string_view token,
+                                       std::chrono::system_clock::time_point now) {
   const std::string hash = hash_of(token);
   std::optional<Principal> found;
   for (const auto& [name, user] : users) {
     for (const StoredToken& stored : user.tokens) {
-      if (is_same(stored.sha256, hash)) found = Principal{name, user.role};
+      if (!is_same(stored.sha256, hash) ||
+          (!stored.expires.empty() && stored.expires <= token_time(now)) ||
+          (!stored.project.empty() && user.role != Role::admin))
+        continue;
+      found = Principal{name, stored.project.empty() ? user.role : Role::monitor};
+      found->project = stored.project;
     }
   }
   return found;

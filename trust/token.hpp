@@ -2,6 +2,7 @@
 // hashes.
 #pragma once
 
+#include <chrono>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -21,8 +22,13 @@ std::string new_token();
 std::string hash_of(std::string_view token);
 
 /// The user who has this token. Always compares it with the hash of every token of every user, each
-/// in constant time, so that the time it takes says nothing about them.
-std::optional<Principal> user_of_token(const Users& users, std::string_view token);
+/// in constant time, so that the time it takes says nothing about them. A token is nobody's once it
+/// has expired. So is one for a project if its user is no admin.
+std::optional<Principal> user_of_token(const Users& users, std::string_view token,
+                                       std::chrono::system_clock::time_point now = {});
+
+/// "2026-11-29T15:00:00Z".
+std::string token_time(std::chrono::system_clock::time_point moment);
 
 /// "Bearer TOKEN" (RFC 6750, 2.1): TOKEN. Nothing for any other scheme.
 std::optional<std::string_view> bearer_token(std::string_view authorization);

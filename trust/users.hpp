@@ -20,6 +20,10 @@ struct StoredToken {
   std::string sha256;   ///< Of the token's text, 64 hexadecimal digits.
   std::string created;  ///< "2026-11-29T15:00:00Z"; for people.
 
+  std::string expires = {};  ///< In the same form. Empty: never.
+  std::string project = {};  ///< It only deploys this one; see Principal.
+
+  bool is_limited() const { return !expires.empty() || !project.empty(); }
   bool operator==(const StoredToken&) const = default;
 };
 

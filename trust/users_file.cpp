@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cmath>
 #include <system_error>
@@ -14,6 +15,7 @@
 #include "base/host_names.hpp"
 #include "base/json_fields.hpp"
 #include "base/text_encoding.hpp"
+#include "base/words.hpp"
 #include "trust/atomic_file.hpp"
 #include "trust/token.hpp"
 
@@ -37,12 +39,27 @@ bool is_hash(std::string_view text) {
   return text.size() == 64 && is_hex(text);
 }
 
+/// Such times are compared as text.
+bool is_token_time(std::string text) {
+  std::ranges::replace_if(
+      text, [](char letter) { return letter >= '0' && letter <= '9'; }, '0');
+  return text == "0000-00-00T00:00:00Z";
+}
+
 StoredToken read_token(const JsonReader& reader) {
-  reader.only({"id", "sha256", "created"});
+  reader.only({"id", "sha256", "created", "expires", "project"});
   StoredToken token;
   reader.read("id", token.id);
   reader.read("sha256", token.sha256);
   reader.read("created", token.created);
+  reader.read("expires", token.expires);
+  reader.read("project", token.project);
+  if (reader.any("expires") != nullptr && !is_token_time(token.expires))
+    reader.refuse("expires", R"(must be a time in UTC, as "2030-01-31T12:00:00Z")");
+  if (reader.any("project") != nullptr &&
+      (!is_user_name(token.project) || !is_alphanumeric(token.project, "_-") ||
+       token.project != lower_case(token.project)))
+    reader.refuse("project", R"(must be up to 64 lower-case letters, digits, "-" and "_")");
   // The values are not shown, because a token may have been pasted here.
   if (!is_user_name(token.id)) reader.refuse("id", "must be " + std::string(user_name_rule));
   if (!is_hash(token.sha256))
@@ -197,13 +214,21 @@ Result<Users> read_users_file(const std::filesystem::path& file) {
   return users;
 }
 
+json limits_of(const StoredToken& token) {
+  json limits = json::object();
+  if (!token.expires.empty()) limits["expires"] = token.expires;
+  if (!token.project.empty()) limits["project"] = token.project;
+  return limits;
+}
+
 std::string render_users(const Users& users) {
   json all = json::object();
   for (const auto& [name, user] : users) {
     json out{{"role", to_string(user.role)}, {"tokens", json::array()}};
     for (const StoredToken& token : user.tokens) {
-      out["tokens"].push_back(
+      json& stored = out["tokens"].emplace_back(
           json{{"id", token.id}, {"sha256", token.sha256}, {"created", token.created}});
+      stored.update(limits_of(token));
     }
     if (user.quota != Quota()) out["quota"] = rendered(user.quota);
     if (user.allow != Allowance()) out["allow"] = rendered(user.allow);

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "base/error.hpp"
+#include "base/json_reader.hpp"
 #include "trust/users.hpp"
 
 namespace dockherd::trust {
@@ -31,5 +32,8 @@ std::string id_of(const Users& users);
 /// Replaces the file as a whole, so that no reader ever sees half of it. It keeps its mode; a new
 /// one gets 0600.
 Result<void> write_users_file(const std::filesystem::path& file, const Users& users);
+
+/// The members "expires" and "project" of a token, as far as it has them.
+json limits_of(const StoredToken& token);
 
 }  // namespace dockherd::trust

@@ -16,6 +16,7 @@ std::string encode_whoami(const trust::Principal& caller, bool asks_users,
                                 {"asks_users", asks_users},
                                 {"hostname", hostname},
                                 {"version", version()}};
+  if (!caller.project.empty()) answer["project"] = caller.project;
   for (const auto& [name, user] : users) {
     const trust::Quota& quota = user.quota;
     for (const auto& [amount, most] :

@@ -46,8 +46,8 @@ Result<Principal> Gatekeeper::agents_word(const Credentials& credentials) const 
 Result<Principal> Gatekeeper::user(const Credentials& credentials) const {
   if (!credentials.authorization.empty()) {
     const auto token = trust::bearer_token(credentials.authorization);
-    const auto found = trust::user_of_token(users_.users(), token.value_or(""));
-    if (!found) return unknown_caller("the token is nobody's");
+    const auto found = trust::user_of_token(users_.users(), token.value_or(""), credentials.now);
+    if (!found) return unknown_caller("the token is nobody's, or has expired");
     return *found;
   }
   if (!asks_certificates_) return unknown_caller("no token");

@@ -6,6 +6,36 @@
 
 namespace dockherd::agent {
 
+namespace {
+
+/// A token that moves to a renamed user keeps its limits, also if the client does not know them.
+void keep_token_limits(const trust::Users& users, json& changes) {
+  for (const auto& [name, user] : users) {
+    for (const trust::StoredToken& token : user.tokens) {
+      if (!token.is_limited()) continue;
+      for (const auto& [key, value] : changes.items()) {
+        if (key.starts_with("token/") && key.ends_with("/" + token.sha256) && value.is_object())
+          value.update(trust::limits_of(token));
+      }
+    }
+  }
+}
+
+/// The limits of tokens are listed apart, because earlier clients refuse users with unknown
+/// members.
+void add_listed_users(trust::Users users, json& answer) {
+  for (auto& [name, user] : users) {
+    for (trust::StoredToken& token : user.tokens) {
+      if (token.is_limited()) answer["token_limits"][name][token.id] = trust::limits_of(token);
+      token.expires = token.project = "";
+    }
+  }
+  const json file = json_or_null(trust::render_users(users));
+  answer["users"] = member_at(file, {"users"});
+}
+
+}  // namespace
+
 SettingsExchange::SettingsExchange(Herd& herd, config::SettingsStore* store)
     : herd_(herd), store_(store) {
   herd.events.peer_needs_state.connect(std::bind_front(&SettingsExchange::tell_sum, this));
@@ -76,6 +106,7 @@ Result<void> SettingsExchange::change(json values) {
       if (token.starts_with(name + "/")) values.emplace("token/" + token, nullptr);
     }
   }
+  if (herd_.users != nullptr) keep_token_limits(herd_.users->users(), values);
   const auto now = std::chrono::floor<std::chrono::milliseconds>(herd_.clock.wall_now());
   const auto changes = store_->settings().changes(values, now.time_since_epoch().count());
   if (!changes) return changes.error();
@@ -103,11 +134,8 @@ Result<json> SettingsExchange::serve(const std::string& operation, const json& f
   json answer{{"settings", store_->settings().values_of("setting")},
               {"hosts", store_->settings().values_of("host")},
               {"sum", herd_.settings_sum}};
-  if (herd_.users != nullptr && herd_.users->in_use()) {
-    const auto file = parse_json(trust::render_users(herd_.users->users()));
-    if (!file) return file.error();
-    answer["users"] = member_at(*file, {"users"});
-  }
+  if (herd_.users != nullptr && herd_.users->in_use())
+    add_listed_users(herd_.users->users(), answer);
   return answer;
 }
 

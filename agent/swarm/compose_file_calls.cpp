@@ -56,6 +56,8 @@ asio::awaitable<Result<void>> ComposeFileCalls::prepare(const PastedRelease& rel
       co_return Error(pulled.error().code, "cannot pull " + image + ": " + pulled.error().message);
   }
   for (const json& body : release.missing_networks) {
+    if (!caller.project.empty())
+      co_return trust::forbidden(caller.rights_text() + " does not permit creating networks");
     if (auto created = co_await provide_network_for(daemons_.api(), caller, body); !created)
       co_return created;
   }

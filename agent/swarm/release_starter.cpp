@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "agent/controllers/projects/project_access.hpp"
 #include "agent/controllers/projects/release_checks.hpp"
 #include "agent/controllers/projects/release_plan.hpp"
 #include "agent/controllers/services/pinned_images.hpp"
@@ -196,6 +197,12 @@ asio::awaitable<Result<model::ReleasePlan>> ReleaseStarter::deploy(Project proje
   }
   if (auto checked = check_release(draft.project.name, draft.contents); !checked)
     co_return checked.error();
+  if (!caller.project.empty()) {
+    if (auto confined =
+            check_gains_no_access(caller.project, draft.contents, snapshot_of(draft.observed));
+        !confined)
+      co_return confined.error();
+  }
   PlannedObjects planned;
   if (request.dry_run) {
     planned.networks = request.new_networks;

@@ -9,6 +9,7 @@
 #include "agent/swarm/service_views.hpp"
 #include "agent/swarm/swarm_filters.hpp"
 #include "base/hex.hpp"
+#include "base/project_labels.hpp"
 #include "base/route_labels.hpp"
 #include "base/words.hpp"
 #include "model/service_extensions.hpp"
@@ -90,7 +91,9 @@ json SecretCalls::view_of(const SwarmCall& call, const json& body) const {
   if (const std::string owner = find_text(body, "owner"); !herd_.is_admins(owner))
     view["Operator"] = owner;
   // Viewers cannot read the files of containers, either.
-  if (call.kind == "secrets" || call.caller.only_reads()) return view;
+  const bool is_of_own_project =
+      !call.caller.project.empty() && text_at(body, {"labels", stack_label}) == call.caller.project;
+  if (call.kind == "secrets" || (call.caller.only_reads() && !is_of_own_project)) return view;
   if (const auto data = trust::unseal(member_at(body, {"sealed"}), keys_))
     view["Spec"]["Data"] = trust::to_base64(*data);
   return view;

@@ -56,8 +56,7 @@ Result<void> check_role(const SwarmCall& call) {
     if (rule.method == call.method && rule.path == path) lowest = rule.lowest;
   }
   if (call.caller.role >= lowest) return {};
-  return swarm_refusal(403, "the role " + std::string(to_string(call.caller.role)) + " of " +
-                                call.caller.name + " does not permit " + call.method + " " +
+  return swarm_refusal(403, call.caller.rights_text() + " does not permit " + call.method + " " +
                                 shortened(call.path, 200));
 }
 

@@ -1,6 +1,9 @@
 // `dockherd user add|set|token|rm|transfer|ls`: users and tokens of the whole herd.
 #include <CLI/CLI.hpp>
 
+#include "base/durations.hpp"
+#include "base/json_path.hpp"
+#include "base/text.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/settings_change.hpp"
 #include "cli/herd/herd_command.hpp"
@@ -9,6 +12,7 @@
 #include "cli/output/json_access.hpp"
 #include "cli/output/listing.hpp"
 #include "cli/output/terminal.hpp"
+#include "trust/token.hpp"
 
 namespace dockherd::cli {
 
@@ -28,6 +32,10 @@ class UserCommand final : public HerdCommand {
     app.add_option("--quota", quota_, R"(as in the users file: {"containers": 10})")
         ->type_name("JSON");
     app.add_option("--allow", allow_, R"(as in the users file: {"gpus": true})")->type_name("JSON");
+    app.add_option("--project", project_, "the new token only deploys this project, as for CI")
+        ->type_name("NAME");
+    app.add_option("--expires", lifetime_, "the new token expires after this time, such as 90d")
+        ->type_name("TIME");
     app.add_option("--rename", new_name_,
                    "for set: a new name that gets the tokens, but no objects")
         ->type_name("NAME");
@@ -40,7 +48,8 @@ class UserCommand final : public HerdCommand {
     const auto settings = herd.action(json{{"action", "list-settings"}});
     const auto users = settings ? users_in(*settings) : settings.error();
     if (!users) return complain(users.error());
-    if (action_.starts_with('l')) return list(settings->at("users"));
+    if (action_.starts_with('l'))
+      return list(settings->at("users"), member(*settings, "token_limits"));
     if (const std::string fault = fault_with(*users); !fault.empty())
       return complain(fault, exit_code::usage);
     const trust::User user = users->contains(name_) ? users->at(name_) : trust::User();
@@ -50,7 +59,11 @@ class UserCommand final : public HerdCommand {
     if (action_ == "transfer" || keeps_objects_) (*changes)["transfer/" + name_] = !keeps_objects_;
     if (new_name_) add_renaming(user, *changes);
     const bool makes_token = action_ == "add" || action_ == "token";
-    const NewToken token = new_token_for(user);
+    NewToken token = new_token_for(user);
+    token.stored.project = project_.value_or("");
+    if (lifetime_)
+      token.stored.expires =
+          trust::token_time(std::chrono::system_clock::now() + *duration_of(*lifetime_));
     if (makes_token) token.add_to(*changes, name_);
     const auto code = change_settings(herd, *changes);
     if (!code) return complain(code.error());
@@ -74,6 +87,13 @@ class UserCommand final : public HerdCommand {
     if (action_ != "add" && action_ != "transfer" && !users.contains(name_))
       return "there is no user " + name_;
     if (action_ == "add" && !role_) return "give --role monitor, viewer, operator or admin";
+    if ((project_ || lifetime_) && action_ != "add" && action_ != "token")
+      return "--project and --expires need add or token";
+    if (lifetime_ && !duration_of(*lifetime_))
+      return "--expires must be a time, such as 12h or 90d";
+    if (project_ && project_->empty()) return "--project must be the name of a project";
+    if (project_ && (role_ ? *role_ != "admin" : users.at(name_).role != trust::Role::admin))
+      return "--project needs a user who is an admin";
     if (action_ == "set" && !gives_rights) return "give --role, --quota or --allow";
     if (action_ == "rm" && gives_rights) return "rm takes no --role, --quota and --allow";
     return token_id_ && action_ != "rm" ? "only rm takes the id of a token" : "";
@@ -112,7 +132,15 @@ class UserCommand final : public HerdCommand {
     return changes;
   }
 
-  int list(const json& users) const {
+  /// "t2 (shop, until 2027-03-31T09:00:00Z)".
+  static std::string token_text(const std::string& id, const json& limits) {
+    std::vector<std::string> parts;
+    if (limits.contains("project")) parts.push_back(text_member(limits, "project"));
+    if (limits.contains("expires")) parts.push_back("until " + text_member(limits, "expires"));
+    return parts.empty() ? id : id + " (" + join(parts) + ")";
+  }
+
+  int list(const json& users, const json& limits) const {
     Listing listing{{{"Name", "NAME"},
                      {"Role", "ROLE"},
                      {"Tokens", "TOKENS"},
@@ -122,8 +150,10 @@ class UserCommand final : public HerdCommand {
                     {}};
     for (const auto& [name, user] : users.items()) {
       json row{{"Name", name}, {"Role", member(user, "role")}, {"Tokens", json::array()}};
-      for (const json& token : list_member(user, "tokens"))
-        row["Tokens"].push_back(member(token, "id"));
+      for (const json& token : list_member(user, "tokens")) {
+        const std::string id = text_member(token, "id");
+        row["Tokens"].push_back(token_text(id, member_at(limits, {name, id})));
+      }
       row["Quota"] = user.contains("quota") ? dump_json(user["quota"]) : "";
       row["Allow"] = user.contains("allow") ? dump_json(user["allow"]) : "";
       listing.rows.push_back(std::move(row));
@@ -132,7 +162,7 @@ class UserCommand final : public HerdCommand {
   }
 
   std::string action_, name_;
-  std::optional<std::string> token_id_, role_, quota_, allow_, new_name_;
+  std::optional<std::string> token_id_, role_, quota_, allow_, new_name_, project_, lifetime_;
   bool keeps_objects_ = false;
   ListingFlags flags_;
 };

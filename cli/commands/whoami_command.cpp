@@ -24,7 +24,9 @@ class WhoamiCommand final : public HerdCommand {
     if (!answer) return complain(answer.error());
     if (format_)
       return show_inspections(json::array({*answer}), format_ == "json" ? "{{json .}}" : format_);
-    const std::string name = text_member(*answer, "name"), role = text_member(*answer, "role");
+    const std::string name = text_member(*answer, "name"),
+                      project = text_member(*answer, "project"),
+                      role = project.empty() ? text_member(*answer, "role") : "deploys " + project;
     print(printable((name.empty() ? role : name + " (" + role + ")") + " at " +
                     text_member(*answer, "hostname")) +
           "\n");

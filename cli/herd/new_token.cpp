@@ -1,7 +1,6 @@
 #include "cli/herd/new_token.hpp"
 
 #include <algorithm>
-#include <ctime>
 
 #include "trust/token.hpp"
 #include "trust/users_file.hpp"
@@ -9,15 +8,6 @@
 namespace dockherd::cli {
 
 namespace {
-
-std::string token_time() {
-  const std::time_t now = std::time(nullptr);
-  std::tm parts{};
-  char text[32] = "";
-  ::gmtime_r(&now, &parts);
-  std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", &parts);
-  return text;
-}
 
 std::string next_token_id(const trust::User& user) {
   for (std::size_t number = 1;; ++number) {
@@ -32,7 +22,9 @@ std::string next_token_id(const trust::User& user) {
 
 NewToken new_token_for(const trust::User& user) {
   const std::string text = trust::new_token();
-  return {text, {next_token_id(user), trust::hash_of(text), token_time()}};
+  return {text,
+          {next_token_id(user), trust::hash_of(text),
+           trust::token_time(std::chrono::system_clock::now())}};
 }
 
 Result<trust::Users> users_in(const json& settings) {

@@ -5,6 +5,7 @@
 
 #include "base/json_reader.hpp"
 #include "trust/users.hpp"
+#include "trust/users_file.hpp"
 
 namespace dockherd::cli {
 
@@ -14,8 +15,8 @@ struct NewToken {
 
   /// Adds it to the `changes` of the action change-settings.
   void add_to(json& changes, const std::string& user) const {
-    changes["token/" + user + "/" + stored.sha256] = {{"id", stored.id},
-                                                      {"created", stored.created}};
+    json& entry = changes["token/" + user + "/" + stored.sha256] = trust::limits_of(stored);
+    entry.update({{"id", stored.id}, {"created", stored.created}});
   }
 };
 

@@ -1,5 +1,7 @@
 #include "cli/projects/herd_facts.hpp"
 
+#include "base/project_labels.hpp"
+#include "base/words.hpp"
 #include "cli/herd/api_calls.hpp"
 #include "cli/output/json_access.hpp"
 #include "docker_client/docker_requests.hpp"
@@ -13,6 +15,13 @@ Result<std::vector<std::string>> read_herd_facts(HerdClient& herd, const json& m
   if (!caller) return caller.error();
   facts.user = text_member(*caller, "name");
   facts.is_operator = text_member(*caller, "role") == "operator";
+  if (facts.is_operator) facts.image_prefix = lower_case(facts.user) + "/";
+  if (const std::string project = text_member(*caller, "project"); !project.empty()) {
+    if (project != find_text(model, "name"))
+      return Error(errc::declined, "your token only deploys the project " + project + ": add -p " +
+                                       project + " if that is meant");
+    facts.image_prefix = project_images_prefix + project + "/";
+  }
   const json& given = member(*caller, "quota");
   trust::Quota quota;
   if (given.contains("nano_cpus")) quota.nano_cpus = amount_at(given, {"nano_cpus"});

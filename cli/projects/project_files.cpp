@@ -56,7 +56,7 @@ void StoredProjectFiles::remove_bundles_except(const std::set<std::string>& need
                                        read_timestamp(find_text(config, "CreatedAt")).value_or(0));
     if (age > std::chrono::minutes(15) && model::is_bundle_name(project_, name) &&
         !needed.contains(name))
-      call_api(herd_, "DELETE", "/configs/" + find_text(config, "ID"));
+      call_api(herd_, "DELETE", "/configs/" + name);
   }
 }
 

@@ -1,6 +1,5 @@
 #include "cli/projects/project_images.hpp"
 
-#include "base/project_labels.hpp"
 #include "base/split.hpp"
 #include "base/words.hpp"
 #include "cli/herd/api_calls.hpp"
@@ -51,7 +50,7 @@ bool ProjectImages::is_built(const json& service) const {
 
 std::string ProjectImages::name_to_build(const std::string& key) const {
   const std::string given = text_at(model_, {"services", key, "image"});
-  const std::string own = facts_.is_operator ? lower_case(facts_.user) + "/" : "";
+  const std::string& own = facts_.image_prefix;
   if (!given.empty() && given.starts_with(own)) return with_tag(given);
   return own + lower_case(find_text(model_, "name") + "-" + key) + ":latest";
 }
@@ -60,7 +59,7 @@ Result<void> ProjectImages::build(const std::string& key) {
   if (!begun_.insert(key).second) return {};
   const json& service = member_at(model_, {"services", key});
   BuildOrder order{name_to_build(key), member_at(service, {"build"}),
-                   member_at(model_, {"secrets"}), variables_, facts_.is_operator};
+                   member_at(model_, {"secrets"}), variables_, !facts_.image_prefix.empty()};
   if (service.contains("platform")) order.build["platforms"] = json::array({service["platform"]});
   for (json& context : compose::members_at(order.build, "additional_contexts")) {
     const std::string text = text_at(context, {}), other(halves_of(text, ':').second);

@@ -30,6 +30,8 @@ json default_limits_of_project(const trust::Quota& quota, const json& model);
 struct ProjectFacts {
   std::string user;  ///< The caller; empty in a herd without users.
   bool is_operator = false;
+  std::string
+      image_prefix;  ///< The caller may only build images below it, and without BuildKit: "ann/".
   json default_limits;  ///< NanoCPUs and MemoryBytes for containers without any of their own.
   bool links_networks = true, serves_ports = true;
 

@@ -9,16 +9,9 @@ namespace dockherd::engine_api {
 namespace {
 
 std::string refusal_text(const http_api::Exchange& exchange, const DockerRoute& route) {
-  return "the role " + std::string(to_string(exchange.caller().principal.role)) + " of " +
-         exchange.caller().name() + " does not permit " + std::string(exchange.method()) + " " +
-         route.path +
+  return exchange.caller().principal.rights_text() + " does not permit " +
+         std::string(exchange.method()) + " " + route.path +
          (route.call == Call::buildkit ? ": operators build with DOCKER_BUILDKIT=0" : "");
-}
-
-/// False for an import, which can bring in any content under any name.
-bool is_plain_pull(const Query& query) {
-  return !query_value(query, "fromImage").value_or("").empty() && !query_value(query, "fromSrc") &&
-         !query_value(query, "changes") && !query_value(query, "repo");
 }
 
 bool shows_list(Call call) {

@@ -110,6 +110,11 @@ Reach reach_of(trust::Role role, const DockerRoute& route) {
   return role == trust::Role::operator_ ? entry->operator_ : entry->viewer;
 }
 
+bool is_plain_pull(const Query& query) {
+  return !query_value(query, "fromImage").value_or("").empty() && !query_value(query, "fromSrc") &&
+         !query_value(query, "changes") && !query_value(query, "repo");
+}
+
 std::optional<std::string> why_not_plain(const DockerRoute& route, std::string_view content_type) {
   if (!route.version.empty() && !docker_client::ApiVersion::parse(route.version)) {
     return "the API version in the path must be as v1.41";

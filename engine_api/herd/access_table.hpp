@@ -22,4 +22,7 @@ Reach reach_of(trust::Role role, const DockerRoute& route);
 /// written plainly.
 std::optional<std::string> why_not_plain(const DockerRoute& route, std::string_view content_type);
 
+/// For POST /images/create. False for an import, which can bring in any content under any name.
+bool is_plain_pull(const Query& query);
+
 }  // namespace dockherd::engine_api

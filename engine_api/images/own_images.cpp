@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "base/json_path.hpp"
+#include "base/project_labels.hpp"
 #include "base/split.hpp"
 #include "docker_client/docker_requests.hpp"
+#include "engine_api/herd/access_table.hpp"
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/owned_view.hpp"
 #include "trust/ownership.hpp"
@@ -149,6 +151,27 @@ asio::awaitable<Result<void>> admit_image_change(ApiContext& context, ApiRequest
   const trust::User* rules = context.users->find(user);
   if (rules == nullptr) co_return not_own(name, user);
   co_return limit_build(request.query, user, rules->quota);
+}
+
+Result<void> admit_project_token(ApiRequest& request) {
+  const std::string owner = project_images_prefix + request.exchange.caller().principal.project;
+  const Call call = request.route.call;
+  if (why_not_plain(request.route, request.exchange.header("Content-Type"))) return {};
+  if (call == Call::build) {
+    if (auto limited = limit_build(request.query, owner, {}); !limited) return limited;
+  } else if (call == Call::image_tag || call == Call::image_remove) {
+    const std::string name = call == Call::image_tag
+                                 ? query_value(request.query, "repo").value_or("")
+                                 : request.route.name;
+    if (!is_own_image(name, owner)) return not_own(name, owner);
+    if (call == Call::image_tag) set_field(request.query, "repo", name);
+  } else if (!(call == Call::image && request.route.rest == "/json") &&
+             !(call == Call::image_create && is_plain_pull(request.query))) {
+    return {};
+  }
+  request.reworded = request.restricted = true;
+  request.exchange.grant_role(trust::Role::admin);
+  return {};
 }
 
 }  // namespace dockherd::engine_api

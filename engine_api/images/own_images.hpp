@@ -22,4 +22,9 @@ asio::awaitable<Result<void>> check_own_image(ApiContext& context, std::string u
 /// Checks an operator's build, commit, tag or removal, and limits a build. Other calls pass.
 asio::awaitable<Result<void>> admit_image_change(ApiContext& context, ApiRequest& request);
 
+/// Gives a project's token an admin's role for the calls about images that a deploy needs: to
+/// inspect and pull any image, and to build, tag and remove the project's own. Other calls stay a
+/// monitor's.
+Result<void> admit_project_token(ApiRequest& request);
+
 }  // namespace dockherd::engine_api
