@@ -18,7 +18,7 @@ SHOP = """
 services:
   web:
     image: busybox
-    command: [sh, -c, "mkdir -p /w; echo {version} > /w/index.html; exec httpd -f -p 80 -h /w"]
+    command: [sh, -c, "{crash}mkdir -p /w; echo {version} > /w/index.html; exec httpd -f -p 80 -h /w"]
     stop_signal: SIGKILL
     ports: ["{port}:80"]
   db:
@@ -46,9 +46,21 @@ class Shop(Standbys):
     def deploy(self, *options: str) -> None:
         """Deploys the next version of the web server."""
         self.version += 1
-        file = self.home / "compose.yaml"
-        file.write_text(SHOP.format(version=self.version, port=PORT, image=self.image, labels=json.dumps(self.labels)))
-        self.dockherd("up", "-f", file, "-p", "shop", *options)
+        self.dockherd(*self.up_command(self.version), *options)
+
+    def up_command(self, version: int, is_broken: bool = False) -> list[object]:
+        file = self.home / f"version{version}" / "compose.yaml"
+        file.parent.mkdir(exist_ok=True)
+        file.write_text(SHOP.format(version=version, port=PORT, image=self.image, labels=json.dumps(self.labels), crash="exit 3; " if is_broken else ""))
+        return ["up", "-f", file, "-p", "shop"]
+
+    def runs_one_release(self) -> bool:
+        """Asserts that no release is in progress, and that the only web server is that of the current version."""
+        releases = self.herd.action("list-releases", "root", name="shop")["releases"]
+        assert releases[-1]["state"] not in ("deploying", "rolling back"), releases[-1]
+        commands = [each["Command"] for host in self.hosts.values() for each in host.containers() if "shop_web" in "".join(each["Names"])]
+        assert len(commands) == 1 and f"echo {self.version} " in commands[0] and "exit 3" not in commands[0], commands
+        return True
 
     def open_on(self, name: str) -> None:
         """Deploys both services on that host."""

@@ -26,7 +26,7 @@ LOWEST_ROLES = {
         GET:/containers/json GET:/containers/ps GET:/containers/*/stats GET:/images/json GET:/networks GET:/networks/ GET:/networks/*
         GET:/volumes GET:/system/volume-conflicts GET:/plugins/*/json POST:/plugins/*/enable
         GET:/swarm GET:/nodes GET:/nodes/* GET:/services GET:/services/* GET:/tasks GET:/tasks/* GET:/secrets GET:/secrets/* GET:/configs GET:/configs/* GET:/projects/*
-        whoami list-containers list-images list-nodes list-moves list-updates list-warnings list-jobs list-clusters list-routes list-volumes""",
+        whoami list-containers list-images list-nodes list-moves list-updates list-warnings list-jobs list-clusters list-routes list-volumes list-releases""",
     "viewer": """
         GET:/containers/*/json GET:/containers/*/top GET:/containers/*/logs GET:/containers/*/changes GET:/volumes/*
         GET:/images/*/json GET:/images/*/history GET:/images/*/attestations GET:/services/*/logs GET:/tasks/*/logs
@@ -40,7 +40,7 @@ LOWEST_ROLES = {
         POST:/containers/*/attach POST:/containers/*/exec POST:/exec/*/start POST:/exec/*/resize GET:/exec/*/json
         POST:/networks/create POST:/networks/*/connect POST:/networks/*/disconnect DELETE:/networks/* POST:/volumes/create DELETE:/volumes/*
         POST:/services/create POST:/services/*/update DELETE:/services/* POST:/swarm/plan
-        POST:/projects/*/releases DELETE:/projects/*/releases POST:/projects/*/rollback
+        POST:/projects/*/releases DELETE:/projects/*/releases POST:/projects/*/rollback POST:/projects/*/run POST:/swarm/deploy POST:/swarm/lookup deploy rollback
         POST:/secrets/create POST:/secrets/*/update DELETE:/secrets/* POST:/configs/create POST:/configs/*/update DELETE:/configs/*
         create-container create-raw-container start-container stop-container restart-container kill-container pause-container unpause-container
         delete-container shutdown-container move-container update-container update-containers cancel-updates switch-off switch-on
@@ -61,7 +61,7 @@ WEBSOCKET = {"Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Ver
 HEADERS = {"GET:/herd/exec": WEBSOCKET, "GET:/herd/port": {"Connection": "Upgrade", "Upgrade": "tcp"}}
 PLUGIN_CALLS = ["GET:/plugins/*/json", "POST:/plugins/*/enable"]  # One handler answers all of their kind.
 SHARED_KINDS = {"images", "distribution", "plugins", "nodes"}
-CREATING_ACTIONS = {"create-container", "create-raw-container", "run-job", "create-cluster", "up"}
+CREATING_ACTIONS = {"create-container", "create-raw-container", "run-job", "create-cluster", "up", "deploy"}
 ACTIONS = json.loads((ROOT / "herd_api/openapi_actions.json").read_text())["actions"]
 
 
@@ -133,6 +133,16 @@ def violation_of(role: str, call: str, request: Request, reply: Any) -> str:
     return "is refused" if reply.status in (401, 403) else ""
 
 
+def violations_of_project_token(ask: Asked, names: dict[str, str]) -> Iterator[str]:
+    """The token is for another project than "target", so it has little more than a monitor's rights."""
+    extras = {"GET:/images/*/json", "POST:/images/create", "POST:/swarm/lookup", "POST:/build"}
+    for call in RULES.keys() - extras:
+        request = request_for(call, names)
+        reply = ask(request.method, request.target, request.body, **HEADERS.get(call, {}))
+        if violation := violation_of("monitor", call, request, reply):
+            yield f"a project's token: {call} {violation}: {reply.status} {reply.text[:150]}"
+
+
 def test_every_route_and_action_has_a_rule() -> None:
     assert set(routed_calls()) == set(RULES)
 
@@ -154,6 +164,8 @@ def test_every_role_gets_what_its_rules_allow_and_nothing_else(tmp_path: pathlib
                     reply = ask(request.method, request.target, request.body, **HEADERS.get(call, {}))
                     if violation := violation_of(role, call, request, reply):
                         violations.append(f"{role}: {call} {violation}: {reply.status} {reply.text[:150]}")
+        token = swarm.dockherd()("user", "token", "root", "--project", "shop").text
+        violations += violations_of_project_token(Asked(herd.agents[0], token), names)
         assert not violations, "\n".join(dict.fromkeys(violations))
         assert swarm.docker("container", "inspect", "-f", "{{.State.Status}}", "target").text == "running"
         until(lambda: {row["state"] for row in herd.action("list-updates", "bob")["moves"]} == {"failed"}, 30)

@@ -44,7 +44,8 @@ class Accidents:
         self.snapshots: dict[str, pathlib.Path] = {}
         self.surviving_row = 0  # The newest that the accident has left on any disk.
         self.kinds: list[Callable[[Host], None]] = [
-            self.power_cut, self.power_cut_of_all, self.reboot, self.full_disk, self.nightly_prune, self.prune_without_agent, self.daemon_crash]
+            self.power_cut, self.power_cut_of_all, self.reboot, self.full_disk, self.nightly_prune, self.prune_without_agent, self.daemon_crash,
+            self.broken_deploy, self.concurrent_deploys, self.deploy_that_loses_its_client_and_a_host]
         if len(shop.hosts) > 1:  # A single host does not survive the loss of its disk.
             self.kinds += [self.late_network, self.reinstall, self.old_snapshot, self.damaged_database, self.prune_while_down, self.forgotten_host]
 
@@ -61,6 +62,7 @@ class Accidents:
                 shop.repair()
                 until(self.serves_or_follows_doctor, 150, interval=1)
                 until(self.has_exactly_its_definitions, 30, interval=0.5)
+                until(shop.runs_one_release, 60, interval=0.5)
                 until(lambda: self.surviving_row in shop.rows_on_disks(), 5, what="the newest surviving row is on a disk")
                 assert not two_writers
 
@@ -161,3 +163,28 @@ class Accidents:
         self.surviving_row = shop.insert()
         shop.boot_with_late_network(host.name)
         shop.until_it_serves(self.surviving_row)
+
+    def broken_deploy(self, _: Host) -> None:
+        assert self.shop.dockherd(*self.shop.up_command(self.shop.version + 1, is_broken=True), check=False).code == 1
+
+    def concurrent_deploys(self, _: Host) -> None:
+        """The good one must have served when it exits with 0, whichever comes first."""
+        shop = self.shop
+        with shop.dockherd.begin(*shop.up_command(shop.version + 2, is_broken=True)) as broken:
+            shop.deploy()
+            until(shop.serves, 5)
+            assert broken.outcome().code == 1
+
+    def deploy_that_loses_its_client_and_a_host(self, host: Host) -> None:
+        """The herd must finish the release by itself, or take it back."""
+        shop = self.shop
+        with shop.dockherd.begin(*shop.up_command(shop.version + 1)) as client:
+            client.expect("web: updated")
+            time.sleep(self.random.choice([0, 0.5, 2]))
+        host.off()
+        shop.repair()
+
+        def outcome() -> str:
+            state: str = shop.herd.action("list-releases", "root", name="shop")["releases"][-1]["state"]
+            return "" if state in ("deploying", "rolling back") else state
+        shop.version += until(outcome, 150, interval=1) == "succeeded"

@@ -187,5 +187,24 @@ TEST(UserBook, another_agents_word_gives_no_more_than_the_own_file) {
   EXPECT_FALSE(none.vouched_for({"cn", Role::operator_}));
 }
 
+TEST(Tokens, limits_are_stored_and_a_limited_token_gives_no_more_than_they_say) {
+  using std::chrono::sys_days;
+  using namespace std::chrono_literals;
+  const std::string token = new_token();
+  Users users;
+  users["ci"].role = Role::admin;
+  users["ci"].tokens = {{"t1", hash_of(token), "", "2030-01-31T00:00:00Z", "shop"}};
+  EXPECT_EQ(parse_users(render_users(users)).value(), users);
+  const sys_days end = 2030y / 1 / 31;
+  const Principal caller = user_of_token(users, token, end - 1s).value();
+  EXPECT_EQ(caller.project, "shop");
+  EXPECT_EQ(caller.role, Role::monitor);
+  EXPECT_FALSE(user_of_token(users, token, end));
+  users["ci"].role = Role::operator_;
+  EXPECT_FALSE(user_of_token(users, token, end - 1s));
+  users["ci"].tokens[0].expires = "31.1.2030";
+  EXPECT_FALSE(parse_users(render_users(users)));
+}
+
 }  // namespace
 }  // namespace dockherd::trust

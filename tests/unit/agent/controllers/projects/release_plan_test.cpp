@@ -3,9 +3,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "agent/controllers/projects/project_access.hpp"
 #include "agent/controllers/projects/release_checks.hpp"
 #include "agent/controllers/projects/release_verdict.hpp"
+#include "compose/translation/pre_start.hpp"
 #include "compose/translation/project_release.hpp"
+#include "model/one_off.hpp"
 #include "tests/unit/compose/written_project.hpp"
 
 namespace dockherd::agent {
@@ -20,10 +23,15 @@ using testing::HasSubstr;
 class ReleaseTest : public testing::Test {
  protected:
   ReleaseContents contents_of(const std::string& services) const {
-    const json file = compose::load_written(
-                          {{"compose.yaml", "volumes: {rows: {}}\nservices: {" + services + "}"}})
-                          .value()
-                          .model;
+    json file =
+        compose::load_written(
+            {{"compose.yaml",
+              "volumes: {rows: {}, other: {name: blog_rows}}\nnetworks: {proxy: {external: true}}\n"
+              "secrets: {key: {external: true}}\nservices: {" +
+                  services + "}"}})
+            .value()
+            .model;
+    EXPECT_TRUE(compose::expand_pre_start(file));
     const compose::ProjectFacts facts;
     std::vector<std::string> warnings;
     return contents_for_request(compose::release_of(compose::specs_of_project(file, facts).value(),
@@ -121,6 +129,88 @@ TEST_F(ReleaseTest, history_is_bounded_and_failures_do_not_push_out_good_release
     add_release(i < 50 ? ReleaseState::succeeded : ReleaseState::rolled_back);
   EXPECT_EQ(project.releases.size(), 16u);
   EXPECT_EQ(project.releases.front().status.number, 41);
+}
+
+TEST_F(ReleaseTest, a_step_precedes_its_service_with_its_surroundings_but_without_its_clients) {
+  const auto with_command = [this](const std::string& command) {
+    return contents_of(
+        "db: {image: a}, web: {image: a, command: " + command +
+        ", scale: 3, ports: ['80:80'], volumes: ['rows:/rows'], "
+        "secrets: [key], environment: {A: a}, labels: {dockherd.http: a.org}, depends_on: [db], "
+        "pre_start: [{command: migrate}, {image: b, environment: {A: b}}]}");
+  };
+  contents = with_command("one");
+  const model::ServiceSpec &first = contents.find("shop_web-pre-start")->spec,
+                           &second = contents.find("shop_web-pre-start2")->spec;
+  EXPECT_TRUE(first.depends_on("shop_db") && second.depends_on(first.name) &&
+              contents.find("shop_web")->spec.depends_on(second.name));
+  EXPECT_EQ(first.image + second.image, "ab");
+  EXPECT_EQ(second.settings.replicas, 1u);
+  EXPECT_EQ(second.volumes.at(0).name, "shop_rows");
+  EXPECT_THAT(second.files, ElementsAre("secret/key"));
+  EXPECT_THAT(dump_json(second.task()),
+              testing::AllOf(HasSubstr("A=b"), testing::Not(HasSubstr(R"("web")"))));
+  EXPECT_TRUE(first.ingress_ports.empty() && routes_of_spec(first).empty());
+  EXPECT_NE(with_command("two").find(second.name)->spec.body, second.body);
+}
+
+TEST_F(ReleaseTest, a_one_off_command_gets_no_clients_and_is_no_second_database) {
+  contents = contents_of(
+      "db: {image: a, ports: ['80:80', '127.0.0.1:81:81'], volumes: ['rows:/rows'], environment: "
+      "{A: a}, "
+      "labels: {dockherd.http: a.org, traefik.enable: 'true'}}");
+  const model::ServiceSpec& db = contents.find("shop_db")->spec;
+  model::OneOffRequest request;
+  request.environment = {"A=b"};
+  const std::string text = dump_json(model::one_off_spec(db, request, "x"));
+  for (const char* kept : {"shop_rows", "shop_default", "A=b"}) EXPECT_THAT(text, HasSubstr(kept));
+  for (const char* dropped : {"Port", "a.org", "traefik", "Aliases", "A=a"})
+    EXPECT_THAT(text, testing::Not(HasSubstr(dropped)));
+  for (const char* program : {"", "postgres", "psql"}) {
+    if (*program != '\0') request.command = {program};
+    EXPECT_EQ(model::check_no_second_copy(db, request, {"postgres"}).has_value(),
+              program == std::string("psql"));
+  }
+}
+
+TEST_F(ReleaseTest, a_token_for_the_project_changes_what_runs_and_gains_no_access) {
+  const std::string db =
+      "db: {image: a, volumes: ['rows:/rows', '/srv:/srv:ro'], ports: ['80:80'], labels: "
+      "{dockherd.http: a.org}}";
+  const ReleaseContents present = contents_of(db);
+  const auto may_add = [&](const std::string& keys) {
+    return check_gains_no_access("shop", contents_of(db + ", web: {image: b, " + keys + "}"),
+                                 present)
+        .has_value();
+  };
+  EXPECT_TRUE(
+      may_add("command: x, environment: [A=b], volumes: ['rows:/other'], scale: 3, mem_limit: 1g, "
+              "tmpfs: /tmp, "
+              "labels: {version: '2'}, depends_on: [db], pre_start: [{command: y}]"));
+  for (const char* keys : {"privileged: true",
+                           "cap_add: [NET_ADMIN]",
+                           "volumes: ['/srv:/srv']",
+                           "volumes: ['other:/rows']",
+                           "volumes: [{type: bind, source: /, target: /host}]",
+                           "secrets: [key]",
+                           "networks: [proxy]",
+                           "network_mode: host",
+                           "network_mode: 'container:blog'",
+                           "pid: host",
+                           "devices: [/dev/sda]",
+                           "ports: ['22:22']",
+                           "ports: ['127.0.0.1:22:22']",
+                           "labels: {dockherd.http: b.org}",
+                           "labels: {traefik.enable: 'true'}",
+                           "container_name: blog",
+                           "volumes_from: ['container:blog']",
+                           "security_opt: ['seccomp=unconfined']",
+                           "sysctls: {a: b}",
+                           "logging: {driver: syslog}",
+                           "post_start: [{command: x, privileged: true}]",
+                           "pre_start: [{command: x, privileged: true}]"})
+    EXPECT_FALSE(may_add(keys)) << keys;
+  EXPECT_FALSE(check_gains_no_access("shop", present, {}));
 }
 
 }  // namespace

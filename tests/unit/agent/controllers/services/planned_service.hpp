@@ -43,7 +43,8 @@ class PlannedService {
       const bool is_heard = report != reports.end() && hosts.at(task.host).presence == Presence::up;
       return is_heard ? SeenTask{&report->second, age} : SeenTask();
     };
-    const ServiceFacts facts{hosts, seen, now, 1};
+    ServiceFacts facts{hosts, seen, now, 1};
+    facts.is_deploying = is_deploying;
     plan_service(service, facts, ledger);
   }
 
@@ -90,6 +91,7 @@ class PlannedService {
   ServiceHosts hosts;
   std::map<std::string, TaskReport> reports;
   std::int64_t now = 1;
+  bool is_deploying = false;
   Duration age = std::chrono::seconds(10);  ///< Of all reports.
 };
 
