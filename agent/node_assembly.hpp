@@ -151,9 +151,9 @@ struct NodeAssembly {
   TaskSecrets task_secrets{herd, store, loop, services, task_helpers, ports.keys};
   PinnedImages pinned_images{herd, daemons, services, executor.images(), loop};
   TaskOperations task_operations{
-      herd,    daemons,      executor,    ingress,      docker_api.host_finder(),
-      quotas,  task_helpers, swarm_hosts, task_secrets, ports.keys,
-      volumes, pinned_images};
+      herd,    daemons,       executor,    ingress,      docker_api.host_finder(),
+      quotas,  task_helpers,  swarm_hosts, task_secrets, ports.keys,
+      volumes, pinned_images, services};
   TaskRunner task_runner{herd,         store, loop,        services, service_tasks, task_operations,
                          task_secrets, mover, host_switch, volumes};
   ServiceNetworks service_networks{herd, store, daemons, services, swarm_hosts, loop};

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 
+#include "base/contains.hpp"
 #include "base/json_fields.hpp"
 #include "base/project_labels.hpp"
 #include "base/split.hpp"
 #include "model/placeholders.hpp"
+#include "placement/create_rules.hpp"
 
 namespace dockherd::model {
 
@@ -53,6 +55,34 @@ void set_one_off_process(const OneOffRequest& request, json& container) {
   container["Env"] = variables;
 }
 
+/// A volume or a folder of its host that the service writes to; empty if there is none.
+std::string first_written_place(const ServiceSpec& spec) {
+  for (const VolumeMount& volume : spec.volumes) {
+    if (volume.is_writable) return volume.name;
+  }
+  for (const json& mount : member_at(spec.task(), {"ContainerSpec", "Mounts"})) {
+    std::string folder = find_text(mount, "Source");
+    if (find_text(mount, "Type") == "bind" && member_at(mount, {"ReadOnly"}) != true &&
+        !placement::is_system_path(folder))
+      return folder;
+  }
+  const json extension = extension_json(spec.labels, container_extension);
+  for (const std::string& bind : strings_in(member_at(extension, {"HostConfig", "Binds"}))) {
+    const auto parts = split_at(bind, ":");
+    if (parts.size() > 1 && !placement::is_system_path(parts[0]) &&
+        (parts.size() < 3 || !contains(split_at(parts[2], ","), "ro")))
+      return std::string(parts[0]);
+  }
+  return "";
+}
+
+/// Many images start one by default, and their services are not what runs then.
+bool is_interpreter(const std::vector<std::string>& command) {
+  return command.size() == 1 &&
+         contains(split_at("sh bash ash python python3 node irb", " "),
+                  std::string_view(command[0]).substr(command[0].rfind('/') + 1));
+}
+
 }  // namespace
 
 Result<OneOffRequest> read_one_off_request(const json& body) {
@@ -95,11 +125,12 @@ Result<void> check_no_second_copy(const ServiceSpec& source, const OneOffRequest
   const std::vector<std::string> own =
       strings_in(member_at(source.task(), {"ContainerSpec", "Args"}));
   const bool is_own_program =
-      request.entrypoint.empty() && (request.command.empty() || request.command == own ||
-                                     (own.empty() && request.command == image_command));
-  const auto volume = std::ranges::find_if(source.volumes, &VolumeMount::is_writable);
-  if (!is_own_program || volume == source.volumes.end()) return {};
-  return Error(errc::bad_request, source.key + " already runs on the volume " + volume->name +
+      request.entrypoint.empty() &&
+      (request.command.empty() || request.command == own ||
+       (request.command == image_command && !is_interpreter(image_command)));
+  const std::string place = first_written_place(source);
+  if (!is_own_program || place.empty()) return {};
+  return Error(errc::bad_request, source.key + " already runs on " + place +
                                       ", and a second copy could corrupt its data. Give another "
                                       "command, or stop the service first");
 }

@@ -83,6 +83,16 @@ Result<ReleaseRequest> read_release_request(const json& body) {
   return reader.result(std::move(request));
 }
 
+Result<RollbackRequest> read_rollback_request(const json& body) {
+  const JsonReader reader(body);
+  reader.only({"release", "dry_run", "accepts_risks"});
+  RollbackRequest request;
+  request.release = reader.integer("release", 0).value_or(0);
+  reader.read("dry_run", request.dry_run);
+  reader.read("accepts_risks", request.accepts_risks);
+  return reader.result(request);
+}
+
 void limit_to_services(ReleaseRequest& request, const std::set<std::string>& keys) {
   std::erase_if(request.services, [&keys](const ReleaseService& service) {
     return !keys.contains(service.spec.key);

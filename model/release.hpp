@@ -68,6 +68,14 @@ Result<ReleaseRequest> read_release_request(const json& body);
 /// Leaves only the services with these keys, and the files that they use.
 void limit_to_services(ReleaseRequest& request, const std::set<std::string>& keys);
 
+struct RollbackRequest {
+  std::int64_t release = 0;  ///< 0: the previous one. That cancels a release in progress.
+  bool dry_run = false, accepts_risks = false;
+};
+DOCKHERD_JSON_STRUCT(RollbackRequest, release, dry_run, accepts_risks)
+
+Result<RollbackRequest> read_rollback_request(const json& body);
+
 struct ReleaseChange {
   std::string subject;       ///< "web", or "secret shop_password".
   std::string verb;          ///< "created", "updated" or "removed".

@@ -39,7 +39,7 @@ constexpr WorkFields work_fields[] = {
     {"save-node", true, "name node image"},
     {"delete-cluster", true, "name"},
     {"deploy", true, "name file dry_run strict yes wait"},
-    {"rollback", true, "name release wait"},
+    {"rollback", true, "name release yes wait"},
     {"list-releases", false, "name"},
     {"list-routes", false, "maintenance"},
     {"renew-certificate", true, "name"},

@@ -79,6 +79,7 @@ asio::awaitable<Result<json>> ProjectService::serve(WorkloadAction action,
   Fields given(action.fields);
   const std::string name = given.text("name");
   const bool waits = !given.flag("dry_run") && (!given.has("wait") || given.flag("wait"));
+  const bool is_confirmed = given.flag("yes");
   given.expect(!name.empty() || action.operation == "deploy", "name", "the name of a project");
   if (auto read = given.verdict(); !read) co_return read.error();
   co_await daemons_.api().swarm->wait_until_known();
@@ -101,7 +102,12 @@ asio::awaitable<Result<json>> ProjectService::serve(WorkloadAction action,
                                               : question.path + "/rollback";
   request.body = action.fields;
   request.body.erase("wait");
-  if (action.operation == "rollback") request.body.erase("name");
+  if (action.operation == "rollback") {
+    request.body["accepts_risks"] = is_confirmed;
+    for (const char* field : {"name", "yes"}) request.body.erase(field);
+  } else if (name.empty() && !question.caller.project.empty()) {
+    request.body["name"] = question.caller.project;
+  }
   const TimePoint turn_deadline = waits ? deadline : herd_.clock.now();
   const auto plan = co_await call_in_turn(std::move(request), turn_deadline);
   if (!plan || !waits) co_return plan;

@@ -98,6 +98,11 @@ std::string view_sum(std::uint64_t containers, std::string_view status) {
 }
 
 void NodeTable::put(const NodeId& node, NodeStatus status) {
+  if (status.applies_releases) {
+    older_hosts_.erase(status.hostname);
+  } else if (!status.version.empty()) {  // Otherwise its status has not arrived yet.
+    older_hosts_.insert(status.hostname);
+  }
   lost_.erase(status.hostname);
   nodes_[node] = std::move(status);
 }
@@ -136,6 +141,7 @@ std::vector<NodeId> NodeTable::named(const std::string& hostname) const {
 }
 
 bool NodeTable::forget(const std::string& hostname) {
+  if (named(hostname).empty()) older_hosts_.erase(hostname);
   const auto host = lost_.find(hostname);
   if (host == lost_.end() || host->second.forgotten) return false;
   host->second.forgotten = true;

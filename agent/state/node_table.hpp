@@ -84,6 +84,8 @@ class NodeTable {
  public:
   /// Inserts or replaces. A hostname that comes back is no longer lost.
   void put(const NodeId& node, NodeStatus status);
+  /// The hosts whose agents were last seen without releases, also while they are away.
+  const std::set<std::string>& older_hosts() const { return older_hosts_; }
   /// The host is gone; with a reason it is remembered as lost, without one it said goodbye.
   void remove(const NodeId& node, const std::optional<std::string>& lost_because, TimePoint now,
               std::shared_ptr<const ContainerDirectory> containers = nullptr);
@@ -116,6 +118,7 @@ class NodeTable {
  private:
   std::map<NodeId, NodeStatus> nodes_;
   std::map<std::string, LostNode> lost_;
+  std::set<std::string> older_hosts_;
 };
 
 }  // namespace dockherd::agent

@@ -8,12 +8,10 @@ namespace dockherd::agent {
 /// Fails while the agent of any host is from before releases. `feature` begins the error's
 /// sentence.
 inline Result<void> check_hosts_are_upgraded(const Herd& herd, const std::string& feature) {
-  for (const auto& [id, node] : herd.nodes.nodes()) {
-    if (!node.applies_releases)
-      return Error(errc::bad_request, feature + " needs a newer agent on " + node.hostname +
-                                          R"(: run "dockherd host upgrade")");
-  }
-  return {};
+  if (herd.nodes.older_hosts().empty()) return {};
+  return Error(errc::bad_request,
+               feature + " needs a newer agent on " + *herd.nodes.older_hosts().begin() +
+                   R"(: run "dockherd host upgrade", or "dockherd forget" if that host is gone)");
 }
 
 }  // namespace dockherd::agent

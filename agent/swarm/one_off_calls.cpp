@@ -18,7 +18,7 @@ asio::awaitable<Result<SwarmAnswer>> OneOffCalls::create(SwarmCall call, Project
     co_return Error(errc::not_found, project.name + " has no service " +
                                          quote_json(shortened(request->service, 80)));
   const Service& source = *found->second.record;
-  if (source.is_active() && !source.spec.volumes.empty()) {
+  if (source.is_active()) {
     const json image = co_await look_up_image(daemons_.api(), source.spec.image);
     if (auto alone = model::check_no_second_copy(source.spec, *request,
                                                  strings_in(member_at(image, {"Config", "Cmd"})));

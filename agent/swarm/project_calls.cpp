@@ -2,7 +2,6 @@
 
 #include "agent/controllers/services/secret.hpp"
 #include "agent/controllers/workloads/owners.hpp"
-#include "base/json_fields.hpp"
 
 namespace dockherd::agent {
 
@@ -74,11 +73,9 @@ asio::awaitable<Result<SwarmAnswer>> ProjectCalls::serve(SwarmCall call) {
   if (call.is("POST", true, "run")) co_return co_await one_offs_.create(call, *project);
   if (call.is("POST", true, "rollback")) {
     if (call.body.is_null()) call.body = json::object();
-    const JsonReader reader(call.body);
-    reader.only({"release"});
-    const std::int64_t number = reader.integer("release", 1).value_or(0);
-    if (!reader.ok()) co_return reader.error();
-    const auto plan = co_await starter_.roll_back(*project, call.caller, number);
+    const auto request = model::read_rollback_request(call.body);
+    if (!request) co_return request.error();
+    const auto plan = co_await starter_.roll_back(*project, call.caller, *request);
     co_return answer_with_plan(plan);
   }
   if (!call.is("DELETE", true, "releases")) co_return no_such_page();

@@ -33,6 +33,12 @@ Error release_in_progress(const Project& project) {
                                    status.user.empty() ? "" : " by " + status.user));
 }
 
+Result<void> check_token(const trust::Principal& caller, const ReleaseContents& contents,
+                         const ObservedProject& observed) {
+  if (caller.project.empty()) return {};
+  return check_gains_no_access(caller.project, contents, snapshot_of(observed));
+}
+
 /// It starts from the clock, so that it also grows across `down` and `up`.
 std::int64_t next_release_step(const Project& project, const ObservedServices& services,
                                std::int64_t now) {
@@ -80,6 +86,7 @@ Result<void> ReleaseStarter::check_new_project(const Project& project,
 std::vector<std::string> ReleaseStarter::risks_of_draft(const Draft& draft) const {
   ReleaseSurroundings surroundings;
   surroundings.directory = draft.release.directory;
+  surroundings.is_rollback = draft.plan.restores != 0;
   for (const StoredRelease& release : draft.project.releases) {
     if (!release.directory.empty() && release.status.state != model::ReleaseState::rolled_back)
       surroundings.previous_directory = release.directory;
@@ -93,6 +100,14 @@ std::vector<std::string> ReleaseStarter::risks_of_draft(const Draft& draft) cons
       surroundings.routes[route] = name;
   }
   return risks_of(draft.contents, draft.observed.services, surroundings);
+}
+
+/// Notes the risks in the plan. A strict herd refuses them if they still need confirmation.
+Result<void> ReleaseStarter::assess(Draft& draft, bool needs_confirmation) const {
+  draft.plan.risks = risks_of_draft(draft);
+  draft.plan.is_strict = herd_.settings.has_strict_deploys;
+  if (!draft.plan.is_strict || draft.plan.risks.empty() || !needs_confirmation) return {};
+  return model::unconfirmed_risks(draft.plan.risks);
 }
 
 /// True after a deploy by an earlier client, or a `docker service update` other than a scale.
@@ -197,12 +212,8 @@ asio::awaitable<Result<model::ReleasePlan>> ReleaseStarter::deploy(Project proje
   }
   if (auto checked = check_release(draft.project.name, draft.contents); !checked)
     co_return checked.error();
-  if (!caller.project.empty()) {
-    if (auto confined =
-            check_gains_no_access(caller.project, draft.contents, snapshot_of(draft.observed));
-        !confined)
-      co_return confined.error();
-  }
+  if (auto confined = check_token(caller, draft.contents, draft.observed); !confined)
+    co_return confined.error();
   PlannedObjects planned;
   if (request.dry_run) {
     planned.networks = request.new_networks;
@@ -212,13 +223,10 @@ asio::awaitable<Result<model::ReleasePlan>> ReleaseStarter::deploy(Project proje
       co_await writer_.check(draft.project, draft.contents, planned, draft.plan.warnings);
   if (!services) co_return services.error();
   draft.plan.changes = plan_release(draft.contents, draft.observed);
-  draft.plan.risks = risks_of_draft(draft);
+  const Result<void> assessed = assess(draft, !request.accepts_risks && !request.dry_run);
   if (request.strict && !draft.plan.risks.empty())
     co_return conflict("refused in strict mode: " + join(draft.plan.risks, "; "));
-  draft.plan.is_strict = herd_.settings.has_strict_deploys;
-  if (draft.plan.is_strict && !draft.plan.risks.empty() && !request.accepts_risks &&
-      !request.dry_run)
-    co_return model::unconfirmed_risks(draft.plan.risks);
+  if (!assessed) co_return assessed.error();
   if (!request.dry_run) co_return co_await start(std::move(draft));
   draft.plan.hosts = scheduler_.preview_hosts(*std::move(services));
   co_return draft.plan;
@@ -294,18 +302,20 @@ asio::awaitable<Result<model::ReleasePlan>> ReleaseStarter::cancel(const Project
   co_return plan;
 }
 
-asio::awaitable<Result<model::ReleasePlan>> ReleaseStarter::roll_back(Project project,
-                                                                      trust::Principal caller,
-                                                                      std::int64_t number) {
+asio::awaitable<Result<model::ReleasePlan>> ReleaseStarter::roll_back(
+    Project project, trust::Principal caller, model::RollbackRequest request) {
   if (project.in_progress() != nullptr) {
-    if (number != 0) co_return release_in_progress(project);
+    if (request.release != 0) co_return release_in_progress(project);
+    if (request.dry_run) co_return model::ReleasePlan();
     co_return co_await cancel(project, caller.name);
   }
   Draft draft;
   draft.project = project;
   draft.observed = projects_.observe(project);
-  const auto chosen = plan_rollback(draft, number);
+  const auto chosen = plan_rollback(draft, request.release);
   if (!chosen) co_return chosen.error();
+  if (auto confined = check_token(caller, draft.contents, draft.observed); !confined)
+    co_return confined.error();
   const StoredRelease* const target = *chosen;
   if (auto present = co_await check_images(draft.contents); !present) {
     // `docker service update --image` leaves a fingerprint that says nothing about the new image.
@@ -320,6 +330,9 @@ asio::awaitable<Result<model::ReleasePlan>> ReleaseStarter::roll_back(Project pr
   draft.release.status.user = caller.name;
   draft.release.status.commit = target->status.commit;
   draft.release.directory = target->directory;
+  if (auto assessed = assess(draft, !request.accepts_risks && !request.dry_run); !assessed)
+    co_return assessed.error();
+  if (request.dry_run) co_return draft.plan;
   co_return co_await start(std::move(draft));
 }
 

@@ -22,9 +22,9 @@ class ReleaseStarter {
   Result<void> check_new_project(const Project& project, const trust::Principal& caller) const;
   asio::awaitable<Result<model::ReleasePlan>> deploy(Project project, trust::Principal caller,
                                                      model::ReleaseRequest request);
-  /// `number` is 0 for the previous release. That cancels a release in progress.
+
   asio::awaitable<Result<model::ReleasePlan>> roll_back(Project project, trust::Principal caller,
-                                                        std::int64_t number);
+                                                        model::RollbackRequest request);
 
  private:
   struct Draft {
@@ -36,6 +36,7 @@ class ReleaseStarter {
   };
 
   std::vector<std::string> risks_of_draft(const Draft& draft) const;
+  Result<void> assess(Draft& draft, bool needs_confirmation) const;
   Result<const StoredRelease*> plan_rollback(Draft& draft, std::int64_t number) const;
   bool runs_unrecorded_state(const Draft& draft) const;
   asio::awaitable<Result<void>> check_images(const ReleaseContents& contents);

@@ -28,13 +28,16 @@ ROUND_TRIP_SECONDS = 0.05
 def compose_file(folder: pathlib.Path, services: int, version: int) -> pathlib.Path:
     """A web service with three replicas, a service that keeps calling it, and idle ones. Each of those has an image of its own."""
     def service(image: str, script: str, **deploy: object) -> dict[str, object]:
-        return {"image": image, "command": ["sh", "-c", script.replace("$", "$$")], "deploy": {"endpoint_mode": "dnsrr", **deploy}}
+        deploy["endpoint_mode"] = "dnsrr"
+        return {"image": image, "command": ["sh", "-c", script.replace("$", "$$")], "deploy": deploy}
 
     idle = {f"idle{number}": service(f"app{number}", "trap 'exit 0' TERM; sleep 3600 & wait") for number in range(services - 2)}
-    web = {**service("busybox", SERVER, replicas=3, update_config={"order": "start-first"}), "environment": {"RELEASE": str(version)},
-           "healthcheck": {"test": ["CMD", "wget", "-qO-", "http://127.0.0.1/"], "interval": "1s"}}
+    web = service("busybox", SERVER, replicas=3, update_config={"order": "start-first"})
+    caller = service("busybox", CALLER) | {"stop_signal": "SIGKILL"}
+    web |= {"environment": {"RELEASE": str(version)},
+            "healthcheck": {"test": ["CMD", "wget", "-qO-", "http://127.0.0.1/"], "interval": "1s"}}
     file = folder / "compose.yaml"
-    file.write_text(json.dumps({"services": {"web": web, "caller": {**service("busybox", CALLER), "stop_signal": "SIGKILL"}, **idle}}))
+    file.write_text(json.dumps({"services": {"web": web, "caller": caller, **idle}}))
     return file
 
 

@@ -96,13 +96,17 @@ class RollbackCommand final : public ReleaseCommand {
   void declare_own(CLI::App& app) override {
     declare_arguments(app, "the release to go back to (default: the previous one)");
     app.add_option("--timeout", seconds_, "how long to wait (default: 600)")->type_name("SECONDS");
+    risks_.declare(app, "another project's route");
   }
 
   int run_for(HerdClient& herd, const ProjectName& project, std::int64_t number) override {
-    json body = json::object();
-    if (number != 0) body["release"] = number;
+    model::RollbackRequest request{number, true};
     const std::chrono::seconds timeout(seconds_);
-    const auto plan = request_release(herd, project, "rollback", body, timeout);
+    const auto preview = request_release(herd, project, "rollback", request, timeout);
+    const auto accepted = preview ? risks_.confirm_risks(preview->risks) : preview.error();
+    if (!accepted) return complain(accepted.error());
+    request = {number, false, *accepted};
+    const auto plan = request_release(herd, project, "rollback", request, timeout);
     if (!plan) return complain(plan.error());
     print_progress(plan->cancels ? fmt::format("canceling release {}", plan->number)
                                  : fmt::format("going back to release {}", plan->restores));
@@ -114,6 +118,7 @@ class RollbackCommand final : public ReleaseCommand {
 
  private:
   int seconds_ = 600;
+  RiskOptions risks_;
 };
 
 }  // namespace

@@ -59,7 +59,7 @@ Result<void> expand_pre_start(json& model) {
     if (steps.size() > max_pre_start_steps) return refusal(" must have up to 20 steps");
     json needs = member_at(service, {"depends_on"});
     for (std::size_t at = 0; at < steps.size(); ++at) {
-      const std::string name = key + "-pre-start" + (at == 0 ? "" : std::to_string(at + 1));
+      const std::string name = key + step_suffix + (at == 0 ? "" : std::to_string(at + 1));
       if (member_at(steps[at], {"per_replica"}) == true)
         return refusal(": per_replica must be false, as each step runs once for the whole service");
       if (services.contains(name))

@@ -12,6 +12,7 @@ inline constexpr const char *precedes_mark = "x-precedes", *image_source_mark = 
 inline constexpr const char* precedes_label = "dockherd.project.precedes";
 
 /// The steps of "web" are called "web-pre-start", "web-pre-start2" and so on.
+inline constexpr const char* step_suffix = "-pre-start";
 Result<void> expand_pre_start(json& model);
 
 }  // namespace dockherd::compose

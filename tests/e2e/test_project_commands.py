@@ -42,6 +42,19 @@ def test_a_command_has_a_terminal_outlives_a_release_and_ends_when_interrupted(s
     until(lambda: not [name for name in shop.swarm.containers() if "-run-" in name], 30)
 
 
+@pytest.mark.long  # test_accidents.py has a service whose volume is lost.
+def test_a_command_does_not_replace_a_lost_volume_by_an_empty_one(shop: Shop) -> None:
+    shop.up({"db": service(IDLE, volumes=["rows:/rows"])})
+    (task,) = shop.swarm.tasks("shop_db")
+    host = shop.swarm.host(task["host"])
+    host.agents[0].stop()
+    host.docker("rm", "-f", task["Status"]["ContainerStatus"]["ContainerID"])
+    host.docker("volume", "rm", "shop_rows")
+    shop.swarm.herd.repair()
+    assert "its volume shop_rows is missing" in shop.dockherd("run", "shop/db", "true", check=False).err
+    assert "shop_rows" not in shop.swarm.herd.everywhere("volume", "ls", "-q")
+
+
 @pytest.mark.long  # It waits for two full minutes. Unit tests have when a run begins.
 def test_a_scheduled_service_runs_with_the_current_release(shop: Shop) -> None:
     def application(version: str) -> dict[str, object]:
@@ -89,7 +102,7 @@ def configure(shop: Shop, *arguments: str) -> None:
     starts = [agent.log_text().count("agent: started") for agent in herd.agents]
     shop.dockherd("config", *arguments)
     until(lambda: all(agent.log_text().count("agent: started") > before for agent, before in zip(herd.agents, starts)), 30)
-    herd.wait_until_whole()
+    herd.repair()
 
 
 @pytest.mark.long  # test_releases.py has --strict.
@@ -125,6 +138,9 @@ def test_a_token_for_ci_deploys_its_own_project_until_it_expires(shop: Shop) -> 
         assert "token" in ci(*refused, check=False).err or "dockherd-project-shop/NAME" in ci(*refused, check=False).err
     ci("rollback", "shop")
     assert shop.shell("web", "cat /version") == "1" and "t1 (shop, until" in shop.dockherd("user", "ls").out
+    for is_privileged in (True, False):
+        shop.dockherd("up", write("1", privileged=is_privileged))
+    assert "Privileged" in ci("rollback", "shop", check=False).err
     ci.environment["DOCKHERD_TOKEN"] = shop.dockherd("user", "token", "robot", "--expires", "5s").text
     ci("whoami")
     until(lambda: ci("whoami", check=False).code == 125, 20, interval=1)

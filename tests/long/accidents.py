@@ -170,7 +170,7 @@ class Accidents:
     def concurrent_deploys(self, _: Host) -> None:
         """The good one must have served when it exits with 0, whichever comes first."""
         shop = self.shop
-        with shop.dockherd.begin(*shop.up_command(shop.version + 2, is_broken=True)) as broken:
+        with shop.command("root").begin(*shop.up_command(shop.version + 2, is_broken=True)) as broken:
             shop.deploy()
             until(shop.serves, 5)
             assert broken.outcome().code == 1
@@ -178,7 +178,7 @@ class Accidents:
     def deploy_that_loses_its_client_and_a_host(self, host: Host) -> None:
         """The herd must finish the release by itself, or take it back."""
         shop = self.shop
-        with shop.dockherd.begin(*shop.up_command(shop.version + 1)) as client:
+        with shop.command("root").begin(*shop.up_command(shop.version + 1)) as client:
             client.expect("web: updated")
             time.sleep(self.random.choice([0, 0.5, 2]))
         host.off()

@@ -42,8 +42,9 @@ Result<void> check_dependencies_of(const model::ServiceSpec& spec,
 std::string other_project_risk(const ReleaseContents& contents, const ObservedServices& services,
                                const ReleaseSurroundings& surroundings) {
   const std::string& previous = surroundings.previous_directory;
-  if (contents.removed.empty() || (previous.empty() ? contents.removed.size() < services.size()
-                                                    : previous == surroundings.directory))
+  if (surroundings.is_rollback || contents.removed.empty() ||
+      (previous.empty() ? contents.removed.size() < services.size()
+                        : previous == surroundings.directory))
     return "";
   return fmt::format(
       "this removes {}{}. If it is another application, give it its own name with -p",

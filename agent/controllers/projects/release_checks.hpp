@@ -15,6 +15,7 @@ struct ReleaseSurroundings {
   std::map<std::string, std::string>
       routes;  ///< By route, the service of another project that has it.
   std::string directory, previous_directory;  ///< See ReleaseRequest.
+  bool is_rollback = false;  ///< Then it is the same application, whatever it removes.
 };
 
 /// What is allowed, but is more often an accident than not.

@@ -5,6 +5,7 @@
 #include "base/project_labels.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
+#include "compose/translation/pre_start.hpp"
 #include "model/service_extensions.hpp"
 
 namespace dockherd::agent {
@@ -34,6 +35,17 @@ void add_after_dependencies(const std::string& name, ObservedServices& left,
   for (const model::Dependency& dependency : service.mapped().record->spec.dependencies)
     add_after_dependencies(dependency.service, left, contents);
   contents.services.push_back(as_requested(service.mapped()));
+}
+
+/// The `pre_start` steps of a service stay if it does.
+bool is_kept(const model::ServiceSpec& spec, const model::ReleaseRequest& request) {
+  const bool is_step = spec.container_labels.contains(compose::precedes_label);
+  const std::string key =
+      is_step ? spec.key.substr(0, spec.key.rfind(compose::step_suffix)) : spec.key;
+  return request.keep.contains(key) &&
+         std::ranges::none_of(request.services, [&key](const model::ReleaseService& each) {
+           return each.spec.key == key;
+         });
 }
 
 void choose_file_versions(ReleaseContents& contents, const ObservedProject& observed,
@@ -81,7 +93,7 @@ ReleaseContents contents_for_request(const model::ReleaseRequest& request,
       if (service.status.state == model::ServiceState::failed) contents.retried.insert(name);
       continue;
     }
-    if (!request.keep.contains(service.status.key)) {
+    if (!is_kept(service.record->spec, request)) {
       // With other files, as with one of several -f, the user may not mean to remove the rest.
       if (request.remove_orphans ||
           service.record->spec.label(compose_files_label) == compose_files) {

@@ -1,5 +1,6 @@
 #include "agent/controllers/projects/service_status.hpp"
 
+#include "agent/controllers/services/short_runs.hpp"
 #include "agent/controllers/services/task_slots.hpp"
 #include "base/split.hpp"
 
@@ -66,11 +67,16 @@ void add_update_status(const Service& service, model::ServiceStatus& status) {
 }
 
 /// A release does not wait for its runs, and does not fail with them.
-model::ServiceStatus status_of_scheduled(const Service& service, model::ServiceStatus status) {
+model::ServiceStatus status_of_scheduled(const Service& service, const SeeTask& seen,
+                                         model::ServiceStatus status) {
   status.is_scheduled = true;
   for (const ServiceTask& task : service.tasks) {
+    const SeenTask now = seen(task);
+    const std::string& error = now.report == nullptr ? task.error : now.report->error;
     if (task.is_wanted() && task.outcome == "failed")
       status.warning = "its last run has failed: " + task.error;
+    if (has_not_begun(task, now) && !error.empty())
+      status.warning = "its last run could not start: " + error;
   }
   return status;
 }
@@ -85,7 +91,7 @@ model::ServiceStatus status_of_service(const Service& service, const ServiceHost
   status.name = service.name;
   status.key = service.spec.key;
   if (!settings.schedule.empty() && settings.replicas > 0)
-    return status_of_scheduled(service, std::move(status));
+    return status_of_scheduled(service, seen, std::move(status));
   std::set<SlotKey> slots, running;
   for (const ServiceTask& task : service.tasks) {
     const auto host = hosts.find(task.host);

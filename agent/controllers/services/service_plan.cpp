@@ -54,9 +54,10 @@ void take_reports(TaskSlots& slots) {
 void note_volumes_in_use(TaskSlots& slots) {
   Service& service = slots.service;
   const std::set<std::string> before = std::exchange(service.volumes_in_use, {});
+  const bool is_scheduled = !slots.settings.schedule.empty();  // It keeps its volumes between runs.
   for (const ServiceTask& task : service.tasks) {
-    if (service.homes.empty() || !task.is_active()) continue;
-    const bool runs = slots.facts.seen(task).is("running");
+    if (service.homes.empty() || !(is_scheduled ? task.is_wanted() : task.is_active())) continue;
+    const bool runs = slots.facts.seen(task).is("running") || task.outcome == "complete";
     for (const std::string& volume : volumes_of(service, task, slots.scheduler.needs(task))) {
       const std::string key = home_key(volume, task);
       if (service.homes.contains(key) && (runs || before.contains(key)))

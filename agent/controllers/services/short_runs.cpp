@@ -14,6 +14,11 @@ constexpr std::chrono::minutes one_off_grace_period{10};
 
 }  // namespace
 
+bool has_not_begun(const ServiceTask& task, const SeenTask& seen) {
+  return task.is_active() &&
+         (task.host.empty() || seen.is("rejected") || seen.is("preparing") || seen.is("ready"));
+}
+
 bool begins_scheduled_run(TaskSlots& slots) {
   using std::chrono::milliseconds;
   ScheduledRuns& runs = slots.service.runs;
@@ -21,7 +26,10 @@ bool begins_scheduled_run(TaskSlots& slots) {
   if (!schedule) return false;
   const std::int64_t now = slots.facts.now / 1'000;
   if (const std::int64_t due = schedule->due(runs.last_due, now); due != 0) {
-    const bool is_busy = slots.service.is_active();
+    const bool is_busy =
+        std::ranges::any_of(slots.service.tasks, [&slots](const ServiceTask& task) {
+          return task.is_active() && !has_not_begun(task, slots.facts.seen(task));
+        });
     runs = {due, !is_busy && slots.settings.replicas > 0, is_busy};
   }
   slots.plan_again(std::min<Duration>(

@@ -5,6 +5,10 @@
 
 namespace dockherd::agent {
 
+/// Whether the task's program is known not to have started, as when its image or its command is
+/// missing.
+bool has_not_begun(const ServiceTask& task, const SeenTask& seen);
+
 /// Notes the time that has come, and returns whether a run begins now. Runs never overlap, and wait
 /// for the outcome of a release in progress.
 bool begins_scheduled_run(TaskSlots& slots);

@@ -116,6 +116,18 @@ asio::awaitable<Result<TaskOperations::FoundImage>> TaskOperations::find_image(
   co_return found;
 }
 
+/// Another service's use counts, too: it would take an empty volume from this task for its own.
+bool TaskOperations::must_exist(const TaskOrder& order, const std::string& volume) const {
+  const auto has_it_here = [&](const auto& each) {
+    const Service& other = *each.second.service;
+    const auto home = other.homes.find(volume);
+    return other.volumes_in_use.contains(volume) && home != other.homes.end() &&
+           home->second == herd_.settings.hostname;
+  };
+  return order.service->volumes_in_use.contains(home_key(volume, order.task)) ||
+         std::ranges::any_of(services_.all(), has_it_here);
+}
+
 /// Docker would silently replace a volume that was lost with a disk, or pruned, by an empty one.
 asio::awaitable<Result<void>> TaskOperations::check_volumes_exist(const TaskOrder& order, json body,
                                                                   TaskRejection& rejection) {
@@ -123,7 +135,7 @@ asio::awaitable<Result<void>> TaskOperations::check_volumes_exist(const TaskOrde
   if (!rules) co_return Result<void>();
   const HostDaemon own = daemons_.own();
   for (const std::string& name : rules->volumes) {
-    if (!order.service->volumes_in_use.contains(home_key(name, order.task))) continue;
+    if (!must_exist(order, name)) continue;
     const auto volume = co_await own.find("/volumes/" + name);
     if (!volume) co_return volume.error();
     if (!volume->is_null()) continue;

@@ -29,7 +29,8 @@ class TaskOperations {
   TaskOperations(Herd& herd, const Daemons& daemons, ActionExecutor& executor,
                  IngressService& ingress, engine_api::HostFinder& finder, QuotaArbiter& quotas,
                  const HelperContainers& helpers, SwarmHosts& hosts, TaskSecrets& secrets,
-                 const trust::HerdKeys& keys, const VolumeBook& volumes, PinnedImages& pins)
+                 const trust::HerdKeys& keys, const VolumeBook& volumes, PinnedImages& pins,
+                 const ServiceBook& services)
       : herd_(herd),
         daemons_(daemons),
         executor_(executor),
@@ -41,7 +42,8 @@ class TaskOperations {
         secrets_(secrets),
         keys_(keys),
         volumes_(volumes),
-        pins_(pins) {}
+        pins_(pins),
+        services_(services) {}
 
   /// When it returns, this agent's list of containers shows the outcome. Fails with image_pulling
   /// while the image is on its way. `rejection` outlives the call, and is told when the task's
@@ -59,6 +61,7 @@ class TaskOperations {
   Result<docker_client::Headers> registry_headers(const TaskOrder& order) const;
   void warn_if_other_image(const TaskOrder& order, const std::string& container, const json& image);
   json body_for(const TaskOrder& order);
+  bool must_exist(const TaskOrder& order, const std::string& volume) const;
   asio::awaitable<Result<void>> prepare(const TaskOrder& order);
   asio::awaitable<Result<FoundImage>> find_image(const TaskOrder& order);
   asio::awaitable<Result<void>> check_volumes_exist(const TaskOrder& order, json body,
@@ -84,6 +87,7 @@ class TaskOperations {
   const trust::HerdKeys& keys_;
   const VolumeBook& volumes_;
   PinnedImages& pins_;
+  const ServiceBook& services_;
 };
 
 }  // namespace dockherd::agent

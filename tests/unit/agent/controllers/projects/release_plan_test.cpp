@@ -42,6 +42,7 @@ class ReleaseTest : public testing::Test {
   void observe(const std::string& name, ServiceState state, bool was_changed = true) {
     Service service;
     service.spec = contents.find(name)->spec;
+    service.revisions[""] = {};
     service.release.was_changed = was_changed;
     observed.services[name].record = std::make_shared<Service>(service);
     observed.services[name].status.name = name;
@@ -154,6 +155,17 @@ TEST_F(ReleaseTest, a_step_precedes_its_service_with_its_surroundings_but_withou
   EXPECT_NE(with_command("two").find(second.name)->spec.body, second.body);
 }
 
+TEST_F(ReleaseTest, a_service_of_an_inactive_profile_keeps_its_steps) {
+  contents = contents_of("db: {image: a}, web: {image: a, pre_start: [{command: migrate}]}");
+  for (const model::ReleaseService& service : contents.services)
+    observe(service.name(), ServiceState::ready);
+  model::ReleaseRequest request;
+  request.services = {*contents.find("shop_db")};
+  request.keep = {"web"};
+  std::vector<std::string> warnings;
+  EXPECT_THAT(contents_for_request(request, observed, 1, warnings).removed, ElementsAre());
+}
+
 TEST_F(ReleaseTest, a_one_off_command_gets_no_clients_and_is_no_second_database) {
   contents = contents_of(
       "db: {image: a, ports: ['80:80', '127.0.0.1:81:81'], volumes: ['rows:/rows'], environment: "
@@ -171,6 +183,8 @@ TEST_F(ReleaseTest, a_one_off_command_gets_no_clients_and_is_no_second_database)
     EXPECT_EQ(model::check_no_second_copy(db, request, {"postgres"}).has_value(),
               program == std::string("psql"));
   }
+  contents = contents_of("db: {image: a, volumes: ['/srv/rows:/rows']}");
+  EXPECT_FALSE(model::check_no_second_copy(contents.services.front().spec, {}, {}));
 }
 
 TEST_F(ReleaseTest, a_token_for_the_project_changes_what_runs_and_gains_no_access) {

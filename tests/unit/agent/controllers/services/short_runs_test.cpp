@@ -54,6 +54,16 @@ TEST_F(ScheduledService, a_release_neither_interrupts_nor_repeats_a_run_and_the_
   EXPECT_THAT(tasks(), testing::ElementsAre(testing::EndsWith("shop:2")));
 }
 
+TEST_F(ScheduledService, a_run_that_cannot_start_does_not_block_the_next) {
+  hosts.erase("b");
+  hosts.erase("c");
+  runs_at_minute(60);
+  report_newest("rejected");
+  deploy_next_image();
+  EXPECT_EQ(runs_at_minute(120), 2);
+  EXPECT_THAT(tasks(), testing::ElementsAre("a shop:2"));
+}
+
 TEST_F(ScheduledService, does_not_run_while_it_is_stopped) {
   change(R"({"Mode": {"Replicated": {"Replicas": 0}}})");
   EXPECT_EQ(runs_at_minute(60), 0);
