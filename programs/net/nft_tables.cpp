@@ -49,12 +49,13 @@ void NftTables::adopt() {
   if (!listed) return;
   for (const std::string_view line : split_at(*listed, "\n")) {
     if (line.starts_with("table ") && line.find(" dockherd") != line.npos)
-      remember(std::string(halves_of(line, ' ').second));
+      remember(std::string(halves_of(line, ' ').second), "");
   }
 }
 
-void NftTables::remember(const std::string& table) {
-  tables_[table] = listing_of(table);
+void NftTables::remember(const std::string& table, const std::string& script) {
+  const std::string listing = listing_of(table);
+  tables_[table] = listing.empty() ? script : listing;
   if (tables_[table].empty()) tables_.erase(table);
 }
 
@@ -65,7 +66,7 @@ Result<void> NftTables::change(const std::string& table, const std::string& scri
   const bool may_be_lost = known != tables_.end() && ruleset_generation() != checked_;
   const std::string whole = may_be_lost ? removal_of(table) + known->second + script : script;
   if (auto done = run_program({"nft", "-f", "-"}, whole); !done) return done.error();
-  remember(table);
+  remember(table, known == tables_.end() ? script : known->second + script);
   return {};
 }
 
@@ -74,7 +75,7 @@ Result<void> NftTables::replace(const std::string& table, const std::string& con
   std::string script = removal_of(table);
   if (!contents.empty()) script += "table " + table + " {\n" + contents + "}\n";
   if (auto done = run_program({"nft", "-f", "-"}, script); !done) return done.error();
-  remember(table);
+  remember(table, contents.empty() ? "" : script);
   return {};
 }
 

@@ -26,7 +26,8 @@ class NftTables {
   bool heal();
 
  private:
-  void remember(const std::string& table);
+  /// `script` creates the table. It is kept if a flush has removed the table before it is listed.
+  void remember(const std::string& table, const std::string& script);
 
   std::map<std::string, std::string> tables_;  // As nft lists them.
   std::optional<std::uint32_t> checked_;       // The ruleset's generation at the last heal().

@@ -115,3 +115,18 @@ def test_the_rules_come_back_after_a_flush_also_without_an_agent(herd: LinkedHer
     assert get(herd.hosts[0], f"http://{second.address}:9090/") == "web"
     herd.agents[1].start()
     until(lambda: any(text.startswith("Docker's own firewall rules on host2") for text, _ in firewall_advice(herd)), 30, interval=0.5)
+
+
+def test_a_table_that_is_flushed_just_after_its_change_comes_back(herd: LinkedHerd) -> None:
+    second = herd.hosts[1]
+    flushing = ('#!/bin/sh\n[ "$1" = -f ] || exec /run/nft "$@"\nrules=$(cat)\necho "$rules" | /run/nft "$@" || exit\n'
+                'case $rules in *dockherd_names*) rm /run/flush 2>/dev/null && /run/nft flush ruleset;; esac\nexit 0\n')
+    second.run("sh", "-c", 'cp /usr/sbin/nft /run/nft && printf %s "$0" > /run/flushing && chmod +x /run/flushing && '
+               "touch /run/flush && mount --bind /run/flushing /usr/sbin/nft", flushing)
+    try:
+        herd.docker("network", "create", "blog")
+        herd.run(second, "blog", network="blog")
+        until(lambda: second.run("test", "-e", "/run/flush", check=False).returncode != 0, 30)
+        until(lambda: herd.fetch("client", "http://web/") == "web", 20)
+    finally:
+        second.run("umount", "--lazy", "/usr/sbin/nft")
