@@ -12,6 +12,7 @@
 #include "bus/bus_keys.hpp"
 #include "cli/health/own_files.hpp"
 #include "cli/health/strangers.hpp"
+#include "main/local_agent.hpp"
 #include "trust/users_file.hpp"
 
 using namespace dockherd;
@@ -77,6 +78,7 @@ class OwnFiles : public testing::Test {
  protected:
   void SetUp() override {
     if (::geteuid() != 0) GTEST_SKIP() << "only root can give files away and take rights off";
+    agent_port = &agent;
     std::string pattern = "/tmp/own-files-XXXXXX";
     folder = ::mkdtemp(pattern.data());
     ::chmod(folder.c_str(), 0755);
@@ -88,6 +90,7 @@ class OwnFiles : public testing::Test {
     give_away("users.json");
   }
   void TearDown() override {
+    agent_port = nullptr;
     if (!folder.empty()) std::filesystem::remove_all(folder);
   }
 
@@ -107,6 +110,7 @@ class OwnFiles : public testing::Test {
                           Field(&Finding::commands, Contains(HasSubstr(command)))));
   }
 
+  LocalAgent agent;
   std::filesystem::path folder;
   const trust::HerdKey key = trust::HerdKey::generate();
   const trust::Users users{{"ann", {}}};
