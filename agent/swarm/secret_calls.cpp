@@ -28,6 +28,20 @@ constexpr std::size_t most_secret_bytes = 500u << 10, most_config_bytes = 1'000u
 constexpr std::size_t most_file_label_bytes = 64u << 10;
 /// Every agent has all of them in memory.
 constexpr std::size_t most_stored_files = 2'000, most_files_of_an_operator = 100;
+constexpr std::chrono::milliseconds update_begins_within{3'000}, update_check_interval{20};
+
+/// Whether a service has yet to begin its update to the newest version of this secret or config.
+bool is_update_pending(const ServiceBook& book, const Store& store, const std::string& key) {
+  const Store::Version file = store.find(key);
+  if (!file) return false;
+  const auto newest = static_cast<std::int64_t>(amount_at(file->body, {"version"}));
+  return std::ranges::any_of(book.all(), [&](const auto& each) {
+    const Service& service = *each.second.service;
+    if (service.is_removed || service.current().iteration != 0) return false;
+    const auto used = service.current().files.find(key);
+    return used != service.current().files.end() && used->second < newest;
+  });
+}
 
 /// "secret" or "config".
 std::string singular_of(const SwarmCall& call) {
@@ -207,6 +221,10 @@ asio::awaitable<Result<SwarmAnswer>> SecretCalls::update(SwarmCall call, Store::
     return {};
   };
   if (auto written = co_await store_.change(record->key, edit); !written) co_return written.error();
+  // Otherwise a client would take the outcome of a service's previous update for that of this one.
+  const TimePoint deadline = herd_.clock.now() + update_begins_within;
+  while (is_update_pending(book_, store_, record->key) && herd_.clock.now() < deadline)
+    co_await herd_.clock.sleep_for(update_check_interval);
   co_return SwarmAnswer();
 }
 
