@@ -105,6 +105,21 @@ def test_doctor_names_what_the_firewall_drops_and_its_commands_let_it_in(herd: L
         second.run("sh", "-c", "ufw disable" if program == "ufw" else "nft delete table inet filter")
 
 
+def test_a_table_that_is_flushed_just_after_its_change_comes_back(herd: LinkedHerd) -> None:
+    second = herd.hosts[1]
+    flushing = ('#!/bin/sh\n[ "$1" = -f ] || exec /run/nft "$@"\nrules=$(cat)\necho "$rules" | /run/nft "$@" || exit\n'
+                'case $rules in *dockherd_names*) rm /run/flush 2>/dev/null && /run/nft delete table inet dockherd_names;; esac\nexit 0\n')
+    second.run("sh", "-c", 'cp /usr/sbin/nft /run/nft && printf %s "$0" > /run/flushing && chmod +x /run/flushing && '
+               "touch /run/flush && mount --bind /run/flushing /usr/sbin/nft", flushing)
+    try:
+        herd.docker("network", "create", "blog")
+        herd.run(second, "blog", network="blog")
+        until(lambda: second.run("test", "-e", "/run/flush", check=False).returncode != 0, 30)
+        until(lambda: herd.fetch("client", "http://web/") == "web", 20)
+    finally:
+        second.run("umount", "--lazy", "/usr/sbin/nft")
+
+
 def test_the_rules_come_back_after_a_flush_also_without_an_agent(herd: LinkedHerd) -> None:
     second = herd.hosts[1]
     ours = {line for line in second.run("nft", "list", "tables").stdout.splitlines() if "dockherd" in line}
@@ -115,18 +130,3 @@ def test_the_rules_come_back_after_a_flush_also_without_an_agent(herd: LinkedHer
     assert get(herd.hosts[0], f"http://{second.address}:9090/") == "web"
     herd.agents[1].start()
     until(lambda: any(text.startswith("Docker's own firewall rules on host2") for text, _ in firewall_advice(herd)), 30, interval=0.5)
-
-
-def test_a_table_that_is_flushed_just_after_its_change_comes_back(herd: LinkedHerd) -> None:
-    second = herd.hosts[1]
-    flushing = ('#!/bin/sh\n[ "$1" = -f ] || exec /run/nft "$@"\nrules=$(cat)\necho "$rules" | /run/nft "$@" || exit\n'
-                'case $rules in *dockherd_names*) rm /run/flush 2>/dev/null && /run/nft flush ruleset;; esac\nexit 0\n')
-    second.run("sh", "-c", 'cp /usr/sbin/nft /run/nft && printf %s "$0" > /run/flushing && chmod +x /run/flushing && '
-               "touch /run/flush && mount --bind /run/flushing /usr/sbin/nft", flushing)
-    try:
-        herd.docker("network", "create", "blog")
-        herd.run(second, "blog", network="blog")
-        until(lambda: second.run("test", "-e", "/run/flush", check=False).returncode != 0, 30)
-        until(lambda: herd.fetch("client", "http://web/") == "web", 20)
-    finally:
-        second.run("umount", "--lazy", "/usr/sbin/nft")
