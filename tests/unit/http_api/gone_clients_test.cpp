@@ -130,6 +130,7 @@ class GoneUpload : public GoneClient {
       EXPECT_GT(more_tries, 0) << "the upload never arrives";
       if (more_tries == 0) return client;
       client.reset();
+      hung.accept();  // Discards the connection of this attempt.
     }
   }
 
