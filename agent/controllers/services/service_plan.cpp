@@ -24,12 +24,24 @@ void note_home(TaskSlots& slots, const ServiceTask& task, const TaskReport& repo
     slots.service.homes[home_key(volume, task)] = home;
 }
 
+/// A host can lose its power after a task has begun to write, and before its report is recorded.
+/// Unless the volumes are known to be elsewhere, they count as that host's.
+void presume_home(TaskSlots& slots, const ServiceTask& task) {
+  const Presence presence = slots.presence_of(task);
+  if (task.host.empty() || task.desired == DesiredState::ready || task.outcome == "rejected" ||
+      presence == Presence::up || !slots.scheduler.home_of(task).empty())
+    return;
+  for (const std::string& volume : volumes_of(slots.service, task, slots.scheduler.needs(task)))
+    slots.service.homes[home_key(volume, task)] = task.host;
+}
+
 /// Writes into the record what must outlive the hosts' agents.
 void take_reports(TaskSlots& slots) {
   Service& service = slots.service;
   for (ServiceTask& task : service.tasks) {
     const SeenTask seen = slots.facts.seen(task);
     if (task.gone != 0) continue;
+    if (!seen.is("rejected")) presume_home(slots, task);
     if (seen.is("moved") && task.slot != 0) {
       slots.change(task, [&] { task.host = seen.report->moved_to; });
     } else if (!task.is_wanted()) {

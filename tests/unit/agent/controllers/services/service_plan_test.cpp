@@ -140,6 +140,30 @@ TEST(ServicePlan, a_new_slot_waits_for_the_volume_that_it_shares) {
   EXPECT_THAT(db.tasks(), ElementsAre("? shop:1", "? shop:1"));
 }
 
+TEST(ServicePlan, a_task_waits_for_a_host_that_is_lost_before_its_first_report) {
+  PlannedService db(one_with_a_volume);
+  db.plan();
+  db.hosts["a"].presence = Presence::lost;
+  db.settle();
+  EXPECT_THAT(db.tasks(), ElementsAre("a shop:1"));
+  db.hosts["a"].presence = Presence::forgotten;
+  db.settle();
+  EXPECT_THAT(db.tasks(), ElementsAre("b shop:1"));
+}
+
+TEST(ServicePlan, scaling_does_not_forget_a_volume_that_was_never_reported) {
+  PlannedService db(one_with_a_volume);
+  db.plan();
+  db.hosts["a"].presence = Presence::away;
+  db.change(R"({"Mode": {"Replicated": {"Replicas": 0}}})");
+  db.plan();
+  db.change(R"({"Mode": {"Replicated": {"Replicas": 1}}})");
+  db.plan();
+  db.hosts["a"].presence = Presence::lost;
+  db.plan();
+  EXPECT_THAT(db.tasks(), ElementsAre("? shop:1"));
+}
+
 TEST(ServicePlan, a_task_that_is_tried_away_from_its_volume_knows_where_that_was) {
   PlannedService db(one_with_a_volume);
   db.service.homes["rows"] = "a";
