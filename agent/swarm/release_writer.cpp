@@ -250,7 +250,7 @@ asio::awaitable<Result<bool>> ReleaseWriter::write_services(const Project& proje
     std::int64_t& version = contents.file_versions[each.first];
     const auto used = co_await write_file(project, each.second, version, false);
     if (!used) co_return used.error();
-    publishes_now |= std::exchange(version, *used) != *used || projects_.has_older_hosts();
+    publishes_now |= std::exchange(version, *used) != *used || !herd_.nodes.older_hosts().empty();
   }
   const StoredRelease& release = project.releases.back();
   const WriteOrder order = order_of_writes(release, contents, projects_.services_of(project));

@@ -149,12 +149,6 @@ bool ProjectBook::leads() const {
          std::ranges::none_of(herd_.nodes.nodes(), comes_first);
 }
 
-bool ProjectBook::has_older_hosts() const {
-  return std::ranges::any_of(herd_.nodes.nodes(), [](const auto& node) {
-    return node.second.runs_services && !node.second.applies_releases;
-  });
-}
-
 asio::awaitable<Result<void>> ProjectBook::write_sealed(std::string key, std::string owner,
                                                         std::string data) {
   if (const auto known = read_sealed(key); known && *known == data && store_.find(key)->is_sure)

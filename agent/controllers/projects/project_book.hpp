@@ -34,8 +34,6 @@ class ProjectBook {
 
   /// Whether this agent applies releases: its host is the first by name that knows them.
   bool leads() const;
-  /// Whether any host runs services without knowing the versions of files that releases keep.
-  bool has_older_hosts() const;
 
   /// Returns the key of the new record, and notes in `release` what has to be kept for it.
   asio::awaitable<Result<std::string>> write_contents(const Project& project,
