@@ -57,14 +57,13 @@ void set_one_off_process(const OneOffRequest& request, json& container) {
 
 /// A volume or a folder of its host that the service writes to; empty if there is none.
 std::string first_written_place(const ServiceSpec& spec) {
-  for (const VolumeMount& volume : spec.volumes) {
-    if (volume.is_writable) return volume.name;
+  for (const TaskMount& volume : spec.volumes) {
+    if (volume.is_writable) return volume.source;
   }
-  for (const json& mount : member_at(spec.task(), {"ContainerSpec", "Mounts"})) {
-    std::string folder = find_text(mount, "Source");
-    if (find_text(mount, "Type") == "bind" && member_at(mount, {"ReadOnly"}) != true &&
-        !placement::is_system_path(folder))
-      return folder;
+  for (const TaskMount& mount : spec.task.mounts) {
+    if (mount.kind == TaskMount::Kind::bind && mount.is_writable &&
+        !placement::is_system_path(mount.source))
+      return mount.source;
   }
   const json extension = extension_json(spec.labels, container_extension);
   for (const std::string& bind : strings_in(member_at(extension, {"HostConfig", "Binds"}))) {
@@ -101,7 +100,7 @@ Result<OneOffRequest> read_one_off_request(const json& body) {
 
 json one_off_spec(const ServiceSpec& source, const OneOffRequest& request,
                   const std::string& suffix) {
-  json labels = labels_for_one_off(source.labels), task = source.task();
+  json labels = labels_for_one_off(source.labels), task = source.task.body;
   labels[one_off_extension] = source.name;
   labels[compose_service_label] = source.key + "-run-" + suffix;
   if (const json extension = extension_json(source.labels, container_extension);
@@ -112,7 +111,7 @@ json one_off_spec(const ServiceSpec& source, const OneOffRequest& request,
   if (task.contains("Networks")) {
     for (json& attachment : task["Networks"]) attachment.erase("Aliases");
   }
-  task["ContainerSpec"]["Labels"] = labels_for_one_off(source.container_labels);
+  task["ContainerSpec"]["Labels"] = labels_for_one_off(source.task.labels);
   set_one_off_process(request, task["ContainerSpec"]);
   return {{"Name", source.name.substr(0, max_one_off_stem_bytes) + "-run-" + suffix},
           {"Labels", std::move(labels)},
@@ -123,7 +122,7 @@ json one_off_spec(const ServiceSpec& source, const OneOffRequest& request,
 Result<void> check_no_second_copy(const ServiceSpec& source, const OneOffRequest& request,
                                   const std::vector<std::string>& image_command) {
   const std::vector<std::string> own =
-      strings_in(member_at(source.task(), {"ContainerSpec", "Args"}));
+      strings_in(member_at(source.task.body, {"ContainerSpec", "Args"}));
   const bool is_own_program =
       request.entrypoint.empty() &&
       (request.command.empty() || request.command == own ||

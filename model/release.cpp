@@ -45,8 +45,9 @@ std::set<std::string> volumes_shared_by_replicas(const ServiceSpec& spec) {
   std::set<std::string> volumes;
   const ServiceSettings& settings = spec.settings;
   if (settings.replicas < 2 || settings.most_on_a_host == 1 || settings.is_job) return volumes;
-  for (const VolumeMount& mount : spec.volumes) {
-    if (mount.is_writable && mount.name.find("{{") == std::string::npos) volumes.insert(mount.name);
+  for (const TaskMount& mount : spec.volumes) {
+    if (mount.is_writable && mount.source.find("{{") == std::string::npos)
+      volumes.insert(mount.source);
   }
   return volumes;
 }

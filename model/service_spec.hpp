@@ -4,8 +4,10 @@
 #include <functional>
 #include <set>
 
+#include "model/port_config.hpp"
 #include "model/service_extensions.hpp"
 #include "model/service_settings.hpp"
+#include "model/task_spec.hpp"
 
 namespace dockherd::model {
 
@@ -14,13 +16,6 @@ struct Dependency {
 
   std::string service;
   Condition condition = Condition::started;
-};
-
-struct VolumeMount {
-  std::string name;  ///< May have placeholders.
-  bool is_writable = true;
-  bool is_one_file = false;    ///< Only a path inside the volume is mounted.
-  bool is_of_project = false;  ///< Otherwise it is external.
 };
 
 /// The members are derived from `body`, so change a specification only by with().
@@ -37,22 +32,21 @@ struct ServiceSpec {
   std::string task_label(std::string_view label_key) const;
   bool depends_on(const std::string& service) const;
   bool is_replicated() const { return mode == "Replicated"; }
-  const json& task() const { return member_at(body, {"TaskTemplate"}); }
 
   json body;  ///< Swarm's ServiceSpec, with all that is only passed on to Docker. Null: no service.
   std::string name;
   std::string project;  ///< Or stack. Empty if it belongs to none.
   std::string key;      ///< Its name in the Compose file.
   std::string mode;     ///< "Replicated", "Global", "ReplicatedJob" or "GlobalJob".
-  std::string image;
   std::uint64_t force_update = 0;
-  ServiceLabels labels, container_labels;
+  ServiceLabels labels;
+  TaskSpec task;
   ServiceSettings settings;
   std::vector<Dependency> dependencies;
-  std::vector<VolumeMount> volumes;     ///< The named ones.
-  std::set<std::string> ingress_ports;  ///< "8080/tcp", without those that the herd chooses.
-  std::set<std::string> files;          ///< "secret/NAME" and "config/NAME".
-  std::set<std::string> bundles;        ///< The configs that hold its local files.
+  std::vector<TaskMount> volumes;  ///< The named ones.
+  std::vector<PortConfig> ports;
+  std::set<std::string> files;    ///< "secret/NAME" and "config/NAME".
+  std::set<std::string> bundles;  ///< The configs that hold its local files.
 };
 
 inline void to_json(json& value, const ServiceSpec& spec) {

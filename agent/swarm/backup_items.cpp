@@ -37,8 +37,7 @@ Result<json> item_of_service(const Record& record) {
   if (!service) return service.error();
   json item{{"body", {{"owner", service->owner}, {"spec", service->spec.body}}}};
   if (service->current().checks_owners) item["checks_owners"] = true;
-  if (!service->sealed.is_null() &&
-      service->registry == registry_of(find_text(service->current().container(), "Image")))
+  if (!service->sealed.is_null() && service->registry == registry_of(service->current().task.image))
     item["sealed"] = service->sealed;
   for (const auto& [id, name] : service->current().networks)
     if (!is_predefined_network(name)) item["networks"].push_back(name);

@@ -33,7 +33,7 @@ model::ProjectStatus status_of_project(const Project& project, const ObservedSer
     status.services.push_back(service.status);
     if (!shows_logs) status.services.back().output.clear();
     for (const auto& [hash, revision] : service.record->revisions) {
-      status.images.insert(find_text(revision.container(), "Image"));
+      status.images.insert(revision.task.image);
       for (const auto& [key, version] : revision.files) note_config(key);
     }
   }

@@ -262,7 +262,7 @@ Result<const StoredRelease*> ReleaseStarter::plan_rollback(Draft& draft,
 asio::awaitable<Result<void>> ReleaseStarter::check_images(const ReleaseContents& contents) {
   std::set<std::string> found;
   for (const model::ReleaseService& service : contents.services) {
-    const ImageReference image = image_reference_of(service.spec.task());
+    const ImageReference image = image_reference_of(service.spec.task);
     const model::ServiceSettings& settings = service.spec.settings;
     if (image.pin.empty() || contents.skipped.contains(service.name()) ||
         (!settings.is_global && settings.replicas == 0))

@@ -199,7 +199,7 @@ asio::awaitable<Result<void>> ReleaseWriter::write_service(const Project& projec
     }
     if (!wanted.registry_auth.empty() && !keys_.empty()) {
       service.sealed = trust::seal(wanted.registry_auth, keys_);
-      service.registry = registry_of(find_text(service.current().container(), "Image"));
+      service.registry = registry_of(service.current().task.image);
     }
     service.release = {release.current_step(), service.index, service.revision, was_changed};
     return {};

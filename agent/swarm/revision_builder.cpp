@@ -44,7 +44,7 @@ bool was_used_unchecked(const Service& service, const trust::OwnedObject& object
     if (object.kind == "network") return contains(networks_of(revision), object.name);
     if (object.kind == "volume")
       return volume_mounts_in(mounts_body_of(revision)).contains(object.name);
-    if (object.kind == "image") return find_text(revision.container(), "Image") == object.name;
+    if (object.kind == "image") return revision.task.image == object.name;
     return revision.files.contains(object.kind + "/" + object.name);
   });
 }
@@ -125,9 +125,8 @@ asio::awaitable<Result<void>> RevisionBuilder::find_networks(const Service& serv
       co_return Error(errc::not_found, "network " + shortened(target, 120) + " not found");
     for (const engine_api::HostAnswer& answer : search.answers)
       built.networks.push_back({"network", search.name, engine_api::owner_of(answer.body)});
-    const json& ports = built.revision.ports;
-    if (is_predefined && task["Networks"].size() == 1 &&
-        std::any_of(ports.begin(), ports.end(), is_ingress_port))
+
+    if (is_predefined && task["Networks"].size() == 1 && built.revision.has_ingress_ports())
       co_return bad_field("EndpointSpec.Ports", "in the network " + search.name +
                                                     " ports are published with mode=host only");
     attachment["Target"] = engine_api::herd_network_id(search.name);
@@ -204,23 +203,24 @@ Result<void> RevisionBuilder::check_container_name(const Service& service,
   return conflict("another service has the container name " + name);
 }
 
-Result<json> RevisionBuilder::choose_ports(const Service& service, const json& spec,
-                                           const PlannedObjects& planned) const {
+Result<std::vector<model::PortConfig>> RevisionBuilder::choose_ports(
+    const Service& service, const model::ServiceSpec& spec, const PlannedObjects& planned) const {
   std::set<std::string> asked;
-  for (const json& port : member_at(spec, {"EndpointSpec", "Ports"})) asked.insert(port_name(port));
+  for (const model::PortConfig& port : spec.ports) asked.insert(port.published_name());
   std::map<std::string, std::string> taken;
   for (const auto& [name, entry] : book_.all()) {
     if (name == service.name || entry.service->is_removed) continue;
     // The ingress gives a port to an admin's tasks in any case.
     if (herd_.is_admins(service.owner) && !herd_.is_admins(entry.service->owner)) continue;
     const bool may_know = herd_.is_admins(service.owner) || entry.service->owner == service.owner;
-    for (const json& port : entry.service->current().ports) {
-      if (is_ingress_port(port) &&
-          !(planned.services.contains(name) && asked.contains(port_name(port))))
-        taken[port_name(port)] = may_know ? "service " + name : "another user's service";
+    for (const model::PortConfig& port : entry.service->current().ports) {
+      if (port.is_ingress &&
+          !(planned.services.contains(name) && asked.contains(port.published_name())))
+        taken[port.published_name()] = may_know ? "service " + name : "another user's service";
     }
   }
-  return ports_of(spec, service.revision.empty() ? json() : service.current().ports, taken);
+  if (service.revision.empty()) return ports_of(spec, {}, taken);
+  return ports_of(spec, service.current().ports, taken);
 }
 
 /// `body` is that of a task. Its host checks again, as a volume may be created in between.
@@ -278,12 +278,10 @@ asio::awaitable<Result<void>> RevisionBuilder::check_rights(Service service, Bui
   }
   // A quota counts limits, so a reservation must not keep more from others.
   const trust::Quota quota = quota_of(herd_, service.owner);
-  const json& resources = member_at(built.revision.task, {"Resources"});
-  const auto exceeds = [&resources](const char* amount) {
-    return amount_at(resources, {"Reservations", amount}) >
-           amount_at(resources, {"Limits", amount});
-  };
-  if ((quota.memory_bytes && exceeds("MemoryBytes")) || (quota.nano_cpus && exceeds("NanoCPUs")))
+  const Resources &reserved = built.revision.task.reservations,
+                  &limits = built.revision.task.limits;
+  if ((quota.memory_bytes && reserved.memory_bytes > limits.memory_bytes) ||
+      (quota.nano_cpus && reserved.nano_cpus > limits.nano_cpus))
     co_return trust::forbidden("with your quota, reservations must not be above their limits");
   json changed = body;
   if (const auto rules = placement::read_create_rules(changed); rules && rules->has_own_rules())
@@ -322,20 +320,21 @@ asio::awaitable<Result<BuiltRevision>> RevisionBuilder::build(Service service, j
   BuiltRevision built;
   built.predates_owner_checks = predates_owner_checks;
   if (planned != nullptr) built.planned = *planned;
-  auto ports = choose_ports(service, spec, built.planned);
+  const model::ServiceSpec asked(spec);
+  auto ports = choose_ports(service, asked, built.planned);
   if (!ports) co_return ports.error();
   built.spec = std::move(spec);
   TaskRevision& revision = built.revision;
   revision.service_id = service.id;
   revision.owner = service.owner;
   revision.checks_owners = true;
-  revision.is_global = model::settings_of(built.spec).is_global;
+  revision.is_global = asked.settings.is_global;
   revision.ports = *std::move(ports);
-  revision.service_labels = labels_in(member_at(built.spec, {"Labels"}));
-  if (model::settings_of(built.spec).is_job) revision.iteration = service.index + 1;
+  revision.service_labels = asked.labels;
+  if (asked.settings.is_job) revision.iteration = service.index + 1;
   if (auto found = co_await find_networks(service, built); !found) co_return found.error();
   fill_file_ids(service.owner, built.spec["TaskTemplate"]["ContainerSpec"]);
-  revision.task = built.spec["TaskTemplate"];
+  revision.task = model::TaskSpec(built.spec["TaskTemplate"]);
   if (auto found = find_files(service, built); !found) co_return found.error();
   co_await find_shared_volumes(revision);
   if (auto checked = co_await check_rights(service, built); !checked) co_return checked.error();

@@ -59,8 +59,9 @@ class RevisionBuilder {
   asio::awaitable<void> find_shared_volumes(TaskRevision& revision);
   void add_warnings(const Service& service, BuiltRevision& built) const;
   Result<void> find_files(const Service& service, BuiltRevision& built) const;
-  Result<json> choose_ports(const Service& service, const json& spec,
-                            const PlannedObjects& planned) const;
+  Result<std::vector<model::PortConfig>> choose_ports(const Service& service,
+                                                      const model::ServiceSpec& spec,
+                                                      const PlannedObjects& planned) const;
   asio::awaitable<Result<void>> check_foreign_objects(const Service& service, BuiltRevision& built,
                                                       json body);
   asio::awaitable<Result<void>> check_rights(Service service, BuiltRevision& built);

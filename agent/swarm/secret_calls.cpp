@@ -87,7 +87,7 @@ std::string_view text_in(const json& body, const char* member) {
 /// Whether the service's routes take their passwords from that record.
 bool signs_in_with(const Service& service, const std::string& key) {
   const TaskRevision& revision = service.current();
-  std::string secret = text_at(revision.container(), {"Labels", auth_label});
+  std::string secret = revision.task.label(auth_label);
   if (secret.empty()) secret = model::extension_text(revision.service_labels, auth_label);
   return !service.is_removed && key == secrets_prefix + secret;
 }

@@ -155,7 +155,7 @@ Result<std::vector<engine_api::TaskLog>> ServiceReader::logs_for(const SwarmCall
         {task.host, report->container,
          "com.docker.swarm.node.id=" + node_id_of(task.host) +
              ",com.docker.swarm.service.id=" + service.id + ",com.docker.swarm.task.id=" + task.id,
-         member_at(service.revision_of(task).container(), {"TTY"}) == true,
+         service.revision_of(task).task.has_terminal,
          report->state == "running" || report->state == "starting" || report->failures > 0});
   }
   return logs;

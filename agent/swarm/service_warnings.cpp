@@ -31,7 +31,7 @@ std::string internal_networks_warning(const TaskRevision& revision) {
   };
   if (revision.network_definitions.empty() ||
       !std::ranges::all_of(revision.network_definitions, is_internal) ||
-      std::none_of(revision.ports.begin(), revision.ports.end(), is_ingress_port))
+      !revision.has_ingress_ports())
     return "";
   return "all its networks are internal, so clients of its published ports appear to come from its "
          "own subnet. Add a network that is not internal";
@@ -42,13 +42,12 @@ std::string internal_networks_warning(const TaskRevision& revision) {
 std::vector<std::string> warnings_about(const std::string& name, const TaskRevision& revision,
                                         SocketAccess access) {
   auto labels = revision.service_labels;
-  labels.merge(labels_in(member_at(revision.container(), {"Labels"})));
+  labels.insert(revision.task.labels.begin(), revision.task.labels.end());
   std::vector<std::string> warnings{placement::misplaced_label_warning(labels),
                                     model::unused_option_warning(labels),
                                     internal_networks_warning(revision)};
-  for (const json& preference : member_at(revision.task, {"Placement", "Preferences"})) {
-    if (const std::string key = text_at(preference, {"Spread", "SpreadDescriptor"});
-        !model::is_label_key(key))
+  for (const std::string& key : revision.task.spread_over) {
+    if (!model::is_label_key(key))
       warnings.push_back(
           "the placement preference " + quote_json(shortened(key, 80)) +
           " is ignored: tasks are spread only over labels, such as node.labels.zone");

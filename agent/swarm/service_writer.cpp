@@ -100,7 +100,7 @@ asio::awaitable<Result<SwarmAnswer>> ServiceWriter::create(SwarmCall call) {
   auto built = co_await builder_.build(fresh, *std::move(spec), call.predates_owner_checks);
   if (!built) co_return built.error();
   fresh.sealed = sealed_credentials(call, built->warnings);
-  fresh.registry = registry_of(find_text(built->revision.container(), "Image"));
+  fresh.registry = registry_of(built->revision.task.image);
   fresh.created = wall_milliseconds(herd_.clock);
   const Change change = [&](Service& service) -> Result<void> {
     if (!service.id.empty() && !service.is_removed) return taken;
@@ -151,7 +151,7 @@ asio::awaitable<Result<SwarmAnswer>> ServiceWriter::update(SwarmCall call, Servi
     if (auto checked = call.check_version(service.index); !checked) return checked;
     if (!credentials.is_null()) {
       service.sealed = credentials;
-      service.registry = registry_of(find_text(built->revision.container(), "Image"));
+      service.registry = registry_of(built->revision.task.image);
     }
     const std::int64_t now = wall_milliseconds(herd_.clock);
     if (rolls_back) return roll_back(service, "manually requested rollback", now);

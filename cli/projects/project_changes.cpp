@@ -53,8 +53,8 @@ ProjectServices in_start_order(ProjectServices services) {
 std::set<std::string> own_volumes_of(const ProjectServices& services) {
   std::set<std::string> volumes;
   for (const ProjectService& each : services) {
-    for (const model::VolumeMount& mount : each.spec.volumes) {
-      if (mount.is_of_project && is_plain_name(mount.name)) volumes.insert(mount.name);
+    for (const model::TaskMount& mount : each.spec.volumes) {
+      if (mount.is_of_project && is_plain_name(mount.source)) volumes.insert(mount.source);
     }
   }
   return volumes;

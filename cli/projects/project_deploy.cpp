@@ -110,12 +110,12 @@ Result<void> ProjectDeploy::provide_networks() {
 Result<std::vector<SeedOrder>> ProjectDeploy::seeds_for(const model::ServiceSpec& spec) {
   std::vector<SeedOrder> orders;
   if (spec.settings.is_global) return orders;
-  for (const model::VolumeMount& mount : spec.volumes) {
-    const auto seeded = specs_.seeded.extract(mount.name);
+  for (const model::TaskMount& mount : spec.volumes) {
+    const auto seeded = specs_.seeded.extract(mount.source);
     if (!seeded) continue;
     const bool is_new = !facts_.volumes.contains(seeded.key());
-    SeedOrder order{seeded.key(), seeded.mapped().shown, names().labels(), spec.image,
-                    member_at(spec.task(), {"Resources", "Limits"})};
+    SeedOrder order{seeded.key(), seeded.mapped().shown, names().labels(), spec.task.image,
+                    member_at(spec.task.body, {"Resources", "Limits"})};
     order.copied = labels_in(json_or_null(stored_.config(manifest_name(names(), order.volume))));
     order.changes = seed_changes(seeded.mapped(), order.copied,
                                  is_new                ? SeedScope::new_volume
@@ -174,7 +174,7 @@ Result<model::ReleasePlan> ProjectDeploy::send(bool is_dry_run, std::chrono::sec
   if (!is_dry_run) {
     request.commit = git_commit_of(files_.directory);
     for (model::ReleaseService& service : request.services) {
-      for (const std::string& header : registry_headers(service.spec.image))
+      for (const std::string& header : registry_headers(service.spec.task.image))
         service.registry_auth = halves_of(header, ' ').second;
     }
   }

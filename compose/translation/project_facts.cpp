@@ -29,8 +29,8 @@ std::set<std::string> keep_facts_of(const model::ServiceSpec& spec, ProjectFacts
     facts.default_limits = limits;
   facts.container_names[spec.key] = spec.label(model::container_name_extension);
   std::set<std::string> volumes;
-  for (const model::VolumeMount& mount : spec.volumes) {
-    std::string name = mount.name;
+  for (const model::TaskMount& mount : spec.volumes) {
+    std::string name = mount.source;
     if (const std::size_t slot = name.find("{{.Task.Slot}}"); slot != name.npos)
       name.replace(slot, name.npos, "1");
     if (mount.is_one_file) facts.volumes_of_one_file.insert(name);

@@ -78,7 +78,7 @@ class ProjectAccess {
   }
 
   void add_mounts(const model::ServiceSpec& spec) {
-    for (json mount : member_at(spec.task(), {"ContainerSpec", "Mounts"})) {
+    for (json mount : member_at(spec.task.body, {"ContainerSpec", "Mounts"})) {
       const std::string type = find_text(mount, "Type"), source = find_text(mount, "Source");
       if (type == "tmpfs") continue;
       mount.erase("Target");
@@ -91,7 +91,7 @@ class ProjectAccess {
   }
 
   void add_networks(const model::ServiceSpec& spec) {
-    for (json attachment : member_at(spec.task(), {"Networks"})) {
+    for (json attachment : member_at(spec.task.body, {"Networks"})) {
       const std::string network = find_text(attachment, "Target");
       // In a shared network, a name could take another project's clients.
       if (is_own_name(network)) {
@@ -121,10 +121,10 @@ class ProjectAccess {
 
   void add_service(const model::ServiceSpec& spec, const ReleaseContents& contents) {
     if (!is_own_name(spec.name)) add("the name " + spec.name);
-    add_members(spec.task(), harmless_task_members);
-    add_members(member_at(spec.task(), {"ContainerSpec"}), harmless_container_members);
+    add_members(spec.task.body, harmless_task_members);
+    add_members(member_at(spec.task.body, {"ContainerSpec"}), harmless_container_members);
     add_labels(spec.labels);
-    add_labels(spec.container_labels);
+    add_labels(spec.task.labels);
     add_mounts(spec);
     add_networks(spec);
     add_extensions(spec);

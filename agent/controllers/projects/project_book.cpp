@@ -20,7 +20,7 @@ bool is_in_project(const Service& service, const std::string& project) {
 }
 
 void note_needs_of(const model::ReleaseService& service, StoredRelease& release) {
-  const ImageReference image = image_reference_of(service.spec.task());
+  const ImageReference image = image_reference_of(service.spec.task);
   release.images.insert(image.pin.empty() ? image.name : image.pin);
   for (const std::string& name : service.spec.bundles)
     release.records.insert(configs_prefix + name);
@@ -69,8 +69,7 @@ ObservedProject ProjectBook::observe(const Project& project) const {
   ObservedProject observed{services_of(project), {}};
   for (auto& [name, service] : observed.services) {
     const Service& record = *service.record;
-    if (record.sealed.is_null() ||
-        record.registry != registry_of(find_text(record.current().container(), "Image")))
+    if (record.sealed.is_null() || record.registry != registry_of(record.current().task.image))
       continue;
     if (const auto credentials = trust::unseal(record.sealed, keys_))
       service.registry_auth = *credentials;

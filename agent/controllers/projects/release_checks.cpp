@@ -22,7 +22,9 @@ std::set<std::string> exclusive_parts_of(const model::ReleaseService& service) {
   std::set<std::string> parts{"the name " + service.name()};
   if (const std::string name = service.spec.label(model::container_name_extension); !name.empty())
     parts.insert("the container name " + name);
-  for (const std::string& port : service.spec.ingress_ports) parts.insert("the port " + port);
+  for (const model::PortConfig& port : service.spec.ports) {
+    if (port.is_ingress && port.published != 0) parts.insert("the port " + port.published_name());
+  }
   return parts;
 }
 

@@ -39,7 +39,7 @@ void add_after_dependencies(const std::string& name, ObservedServices& left,
 
 /// The `pre_start` steps of a service stay if it does.
 bool is_kept(const model::ServiceSpec& spec, const model::ReleaseRequest& request) {
-  const bool is_step = spec.container_labels.contains(compose::precedes_label);
+  const bool is_step = spec.task.labels.contains(compose::precedes_label);
   const std::string key =
       is_step ? spec.key.substr(0, spec.key.rfind(compose::step_suffix)) : spec.key;
   return request.keep.contains(key) &&
@@ -125,7 +125,7 @@ ReleaseContents contents_for_rollback(ReleaseContents earlier,
       contents.retried.insert(service.name());
     // The old credentials may have been revoked.
     if (!present->second.registry_auth.empty() &&
-        present->second.record->registry == registry_of(service.spec.image))
+        present->second.record->registry == registry_of(service.spec.task.image))
       service.registry_auth = present->second.registry_auth;
   }
   return contents;

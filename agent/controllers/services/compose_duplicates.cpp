@@ -10,25 +10,16 @@
 
 namespace dockherd::agent {
 
-namespace {
-
-json command_in(const json& settings, const char* entry_point, const char* arguments) {
-  json words = strings_in(member_at(settings, {entry_point}));
-  for (const std::string& word : strings_in(member_at(settings, {arguments})))
-    words.push_back(word);
-  return words;
-}
-
-}  // namespace
-
 ComposeContainer compose_container_in(const json& body) {
   const json& labels = member_at(body, {"Labels"});
   if (!labels.contains(compose_one_off_label) || labels.contains(service_task_label)) return {};
   ComposeContainer container{find_text(labels, compose_service_label),
                              volume_mounts_in(body, true)};
   container.project = project_in(labels);
-  if (find_text(labels, compose_one_off_label) == "True")
-    container.command = command_in(body, "Entrypoint", "Cmd");
+  if (find_text(labels, compose_one_off_label) != "True") return container;
+  container.command = strings_in(member_at(body, {"Entrypoint"}));
+  for (std::string& word : strings_in(member_at(body, {"Cmd"})))
+    container.command.push_back(std::move(word));
   return container;
 }
 
@@ -40,9 +31,7 @@ Result<void> check_no_duplicate(const ComposeContainer& container, const Service
       service.name == model::extension_text(labels, stack_label) + "_" + container.service;
   if (container.service.empty() || !is_same || service.is_removed || !service.is_active())
     return {};
-  if (!container.command.empty() &&
-      container.command != command_in(revision.container(), "Command", "Args"))
-    return {};
+  if (!container.command.empty() && container.command != revision.task.command) return {};
   // Unrelated projects may well share a folder.
   const bool is_same_project = container.project == model::extension_text(labels, stack_label);
   for (const auto& [volume, is_writable] :

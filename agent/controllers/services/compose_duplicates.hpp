@@ -2,6 +2,8 @@
 // database on the volume of the first. Pure.
 #pragma once
 
+#include <vector>
+
 #include "agent/controllers/services/service.hpp"
 #include "agent/runtime/volume_mounts.hpp"
 
@@ -10,7 +12,7 @@ namespace dockherd::agent {
 struct ComposeContainer {
   std::string service;  ///< Its name in the Compose file; empty: Compose has not created it.
   VolumeMounts volumes;
-  json command = {};  ///< The entry point and arguments of a one-off container; else null.
+  std::vector<std::string> command = {};  ///< The entry point and arguments of a one-off container.
   std::string project = {};
 };
 

@@ -21,10 +21,10 @@ bool ImageReference::matches(const json& inspection) const {
          compose::project_image(name, inspection).fingerprint == fingerprint;
 }
 
-ImageReference image_reference_of(const json& task) {
+ImageReference image_reference_of(const model::TaskSpec& task) {
   ImageReference image;
-  image.name = text_at(task, {"ContainerSpec", "Image"});
-  image.fingerprint = text_at(task, {"ContainerSpec", "Labels", compose::image_fingerprint_label});
+  image.name = task.image;
+  image.fingerprint = task.label(compose::image_fingerprint_label);
   // The pin includes the name, because `docker service update --image` keeps the label.
   if (!image.fingerprint.empty() && !image.name.ends_with(image.fingerprint) &&
       engine_api::is_tag(image.name))

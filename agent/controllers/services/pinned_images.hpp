@@ -19,8 +19,8 @@ struct ImageReference {
   bool matches(const json& inspection) const;
 };
 
-/// `task` is Swarm's TaskSpec. Pure.
-ImageReference image_reference_of(const json& task);
+/// Pure.
+ImageReference image_reference_of(const model::TaskSpec& task);
 
 class PinnedImages {
  public:

@@ -37,14 +37,14 @@ void for_task_members(const auto& visit) {
 }  // namespace
 
 std::string TaskRevision::hash() const {
-  json settings = task;
+  json settings = task.body;
   // These are read from the service's specification each time, or change nothing.
   for (const char* member : {"Placement", "RestartPolicy", "Runtime"}) settings.erase(member);
   json& of_container = made_object(settings, "ContainerSpec");
   for (const char* member : {"StopGracePeriod", "Isolation"}) of_container.erase(member);
   json all{model::without_defaults(settings), model::without_defaults(ports), files, service_id};
   // An empty value counts here.
-  all.push_back(labels_in(member_at(of_container, {"Labels"})));
+  all.push_back(task.labels);
   for (const auto& [key, value] : service_labels) {
     if (model::shapes_containers(key)) all.push_back(json::array({key, value}));
   }

@@ -2,6 +2,7 @@
 // which hosts. How the tasks are doing is not stored: hosts report that. Pure.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -20,8 +21,8 @@ inline const std::string services_prefix = "service/";
 struct TaskRevision {
   std::string service_id, owner;
   bool is_global = false;
-  json task = json::object();  ///< Swarm's TaskSpec.
-  json ports = json::array();  ///< Swarm's PortConfigs, with the numbers that the herd has chosen.
+  model::TaskSpec task;
+  std::vector<model::PortConfig> ports;  ///< With the numbers that the herd has chosen.
   std::map<std::string, std::string> service_labels;
   std::map<std::string, std::string> networks;  ///< Their names, by id.
   /// The bodies that recreate them when no host has them any more, by name.
@@ -34,7 +35,9 @@ struct TaskRevision {
   /// False for revisions of earlier releases, which may use operators' objects without a label.
   bool checks_owners = false;
 
-  const json& container() const { return member_at(task, {"ContainerSpec"}); }
+  bool has_ingress_ports() const {
+    return std::ranges::any_of(ports, &model::PortConfig::is_ingress);
+  }
   /// The same for revisions whose containers are the same.
   std::string hash() const;
 };

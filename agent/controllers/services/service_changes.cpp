@@ -85,33 +85,32 @@ void follow_files(Service& service, const std::map<std::string, std::int64_t>& v
     begin_update(service, "updating", "update in progress: a secret or a config has changed", now);
 }
 
-Result<json> ports_of(const json& spec, const json& before,
-                      const std::map<std::string, std::string>& taken) {
-  json ports = member_at(spec, {"EndpointSpec", "Ports"});
-  if (ports.is_null()) return json::array();
+Result<std::vector<model::PortConfig>> ports_of(const model::ServiceSpec& spec,
+                                                const std::vector<model::PortConfig>& before,
+                                                const std::map<std::string, std::string>& taken) {
+  std::vector<model::PortConfig> ports = spec.ports;
   std::set<std::string> own;
-  for (const json& port : ports) own.insert(port_name(port));
-  const auto try_number = [&](json& port, std::uint64_t number) {
-    port["PublishedPort"] = number;
-    if (taken.contains(port_name(port)) || !own.insert(port_name(port)).second)
-      port["PublishedPort"] = 0;
+  for (const model::PortConfig& port : ports) own.insert(port.published_name());
+  const auto try_number = [&](model::PortConfig& port, std::uint64_t number) {
+    port.published = number;
+    if (taken.contains(port.published_name()) || !own.insert(port.published_name()).second)
+      port.published = 0;
   };
   // Services that are created at the same moment begin their search at different ports.
-  const std::uint64_t start = fnv1a(fnv1a_start, find_text(spec, "Name")) % service_ports;
-  for (json& port : ports) {
-    const auto is_open = [&port] { return amount_at(port, {"PublishedPort"}) == 0; };
-    if (const auto user = taken.find(port_name(port)); user != taken.end())
+  const std::uint64_t start = fnv1a(fnv1a_start, spec.name) % service_ports;
+  for (model::PortConfig& port : ports) {
+    if (const auto user = taken.find(port.published_name()); user != taken.end())
       return bad_field("EndpointSpec.Ports", "port " + user->first + " is already in use by " +
                                                  user->second + " as an ingress port");
-    if (!is_ingress_port(port)) continue;
-    for (const json& old : before) {
-      if (is_open() && is_ingress_port(old) &&
-          port_name(old, "TargetPort") == port_name(port, "TargetPort"))
-        try_number(port, amount_at(old, {"PublishedPort"}));
+    if (!port.is_ingress) continue;
+    for (const model::PortConfig& old : before) {
+      if (port.published == 0 && old.is_ingress && old.target_name() == port.target_name())
+        try_number(port, old.published);
     }
-    for (std::uint64_t tried = 0; is_open() && tried < service_ports; ++tried)
+    for (std::uint64_t tried = 0; port.published == 0 && tried < service_ports; ++tried)
       try_number(port, first_service_port + (start + tried) % service_ports);
-    if (is_open()) return Error(errc::declined, "all ports from 30000 to 32767 are in use");
+    if (port.published == 0)
+      return Error(errc::declined, "all ports from 30000 to 32767 are in use");
   }
   return ports;
 }

@@ -21,9 +21,10 @@ void follow_files(Service& service, const std::map<std::string, std::int64_t>& v
                   std::int64_t now);
 
 /// The ports of a specification, with a number for each that every host is to serve. One that
-/// `before` has chosen is kept. `taken`: by port_name(), the services that have them.
-Result<json> ports_of(const json& spec, const json& before,
-                      const std::map<std::string, std::string>& taken);
+/// `before` has chosen is kept. `taken`: the services that have ports, by "8080/tcp".
+Result<std::vector<model::PortConfig>> ports_of(const model::ServiceSpec& spec,
+                                                const std::vector<model::PortConfig>& before,
+                                                const std::map<std::string, std::string>& taken);
 
 /// Makes `service` the new service `fresh`, which inherits the tasks that are still to be stopped
 /// and the hosts of the volumes. Call set_spec() next.

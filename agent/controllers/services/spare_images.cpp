@@ -30,7 +30,7 @@ std::string spare_host_for(const Service& service, const ServiceHosts& hosts,
       fitting.push_back(name);
   }
   if (fitting.empty() || settings.is_job) return "";
-  const std::string image = find_text(service.current().container(), "Image");
+  const std::string image = service.current().task.image;
   return rank_for(Ranking::homes, image, fitting).front();
 }
 

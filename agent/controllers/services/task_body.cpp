@@ -60,7 +60,7 @@ void add_limits(const json& resources, json& host_config) {
 
 json host_config_of(const TaskContext& context) {
   const TaskRevision& revision = context.service.revision_of(context.task);
-  const json& container = revision.container();
+  const json& container = revision.task.container();
   json config = json::object();
   copy_members(container, config,
                {{"Groups", "GroupAdd"},
@@ -73,10 +73,10 @@ json host_config_of(const TaskContext& context) {
                 {"OomScoreAdj", "OomScoreAdj"}});
   copy_members(member_at(container, {"DNSConfig"}), config,
                {{"Nameservers", "Dns"}, {"Search", "DnsSearch"}, {"Options", "DnsOptions"}});
-  add_limits(member_at(revision.task, {"Resources"}), config);
+  add_limits(member_at(revision.task.body, {"Resources"}), config);
   if (json options = security_options(member_at(container, {"Privileges"})); !options.empty())
     config["SecurityOpt"] = std::move(options);
-  if (const json& driver = member_at(revision.task, {"LogDriver"}); !driver.empty())
+  if (const json& driver = member_at(revision.task.body, {"LogDriver"}); !driver.empty())
     copy_members(driver, made_object(config, "LogConfig"),
                  {{"Name", "Type"}, {"Options", "Config"}});
   for (const std::string& line : strings_in(member_at(container, {"Hosts"}))) {
@@ -94,7 +94,7 @@ json host_config_of(const TaskContext& context) {
 json labels_of_task(const TaskContext& context) {
   const auto& [service, task, host] = context;
   const TaskRevision& revision = service.revision_of(task);
-  json labels = labels_in(member_at(revision.container(), {"Labels"}));
+  json labels = revision.task.labels;
   // Stack files have the labels for proxies under `deploy`, which are the service's.
   for (const auto& [key, value] : revision.service_labels) {
     if (key.starts_with("dockherd.") && !key.starts_with(model::extension_prefix))
@@ -119,15 +119,14 @@ json labels_of_task(const TaskContext& context) {
 
 void add_ports(const TaskRevision& revision, json& body) {
   std::vector<std::string> served;
-  for (const json& port : revision.ports) {
-    const std::string target = port_name(port, "TargetPort");
-    const std::uint64_t published = amount_at(port, {"PublishedPort"});
+  for (const model::PortConfig& port : revision.ports) {
+    const std::string target = port.target_name();
     body["ExposedPorts"][target] = json::object();
-    if (is_ingress_port(port)) {
-      served.push_back(std::to_string(published) + ":" + target);
+    if (port.is_ingress) {
+      served.push_back(std::to_string(port.published) + ":" + target);
     } else {
       body["HostConfig"]["PortBindings"][target].push_back(
-          {{"HostPort", published == 0 ? "" : std::to_string(published)}});
+          {{"HostPort", port.published == 0 ? "" : std::to_string(port.published)}});
     }
   }
   if (!served.empty()) body["Labels"][service_ports_label] = join(served, ",");
@@ -139,13 +138,13 @@ void add_networks(const TaskContext& context, json& body) {
   const std::vector<std::string> networks = networks_of(revision);
   if (networks.empty()) return;
   body["HostConfig"]["NetworkMode"] = networks.front();
-  for (const json& attachment : member_at(revision.task, {"Networks"})) {
-    const auto name = revision.networks.find(find_text(attachment, "Target"));
+  for (const model::NetworkAttachment& attachment : revision.task.networks) {
+    const auto name = revision.networks.find(attachment.target);
     if (name == revision.networks.end()) continue;
     json& endpoint = body["NetworkingConfig"]["EndpointsConfig"][name->second] = json::object();
     if (name->second == "host" || name->second == "bridge" || name->second == "none") continue;
-    copy_members(attachment, endpoint, {{"DriverOpts", "DriverOpts"}});
-    std::vector<std::string> aliases = strings_in(member_at(attachment, {"Aliases"}));
+    if (!attachment.driver_options.empty()) endpoint["DriverOpts"] = attachment.driver_options;
+    std::vector<std::string> aliases = attachment.aliases;
     aliases.push_back(service.name);
     for (const std::string& alias : aliases) {
       const std::string own = with_placeholders(alias, context);
@@ -182,21 +181,14 @@ void add_extension(const TaskContext& context, json& body) {
 
 std::vector<TaskFile> files_of(const TaskRevision& revision, const ServiceTask& task) {
   std::vector<TaskFile> files;
-  for (const auto& [kind, prefix] : MemberNames{{"Secret", "secret/"}, {"Config", "config/"}}) {
-    const std::string list = std::string(kind) + "s";
-    for (const json& reference : member_at(revision.container(), {list})) {
-      const json& file = member_at(reference, {"File"});
-      TaskFile& added = files.emplace_back();
-      added.keys = {prefix + find_text(reference, std::string(kind) + "Name")};
-      added.id = find_text(reference, std::string(kind) + "ID");
-      added.source = task.id + "/" + std::to_string(files.size());
-      added.target = model::file_target(list, find_text(file, "Name"));
-      if (file.contains("Mode"))
-        added.mode = static_cast<std::uint32_t>(amount_at(file, {"Mode"}) & 0777);
-      added.user = number_of<std::uint32_t>(find_text(file, "UID")).value_or(0);
-      added.group = number_of<std::uint32_t>(find_text(file, "GID")).value_or(0);
-    }
-  }
+  for (const model::FileReference& file : revision.task.files)
+    files.push_back({{file.key},
+                     file.id,
+                     task.id + "/" + std::to_string(files.size() + 1),
+                     file.target,
+                     file.mode,
+                     file.user,
+                     file.group});
   const json bundles = model::extension_json(revision.service_labels, model::files_extension);
   for (const auto& [target, configs] : bundles.items()) {
     TaskFile& added = files.emplace_back();
@@ -214,11 +206,11 @@ std::string ingress_network_of(const std::string& owner) {
 
 std::vector<std::string> networks_of(const TaskRevision& revision) {
   std::vector<std::string> names;
-  for (const json& attachment : member_at(revision.task, {"Networks"})) {
-    const auto name = revision.networks.find(find_text(attachment, "Target"));
+  for (const model::NetworkAttachment& attachment : revision.task.networks) {
+    const auto name = revision.networks.find(attachment.target);
     if (name != revision.networks.end()) names.push_back(name->second);
   }
-  if (names.empty() && std::any_of(revision.ports.begin(), revision.ports.end(), is_ingress_port))
+  if (names.empty() && revision.has_ingress_ports())
     names.push_back(ingress_network_of(revision.owner));
   return names;
 }
@@ -242,7 +234,7 @@ void check_health_early(json& body, const json& image) {
 
 json service_task_body(const TaskContext& context, const model::ServiceSettings& settings) {
   const TaskRevision& revision = context.service.revision_of(context.task);
-  const json& container = revision.container();
+  const json& container = revision.task.container();
   json body{{"Labels", labels_of_task(context)},
             {"HostConfig", host_config_of(context)},
             {"StopTimeout", std::chrono::ceil<std::chrono::seconds>(settings.stop_grace).count()}};
@@ -274,7 +266,7 @@ json service_task_body(const TaskContext& context, const model::ServiceSettings&
 
 json mounts_body_of(const TaskRevision& revision) {
   json body = model::extension_json(revision.service_labels, model::container_extension);
-  body["HostConfig"]["Mounts"] = member_at(revision.container(), {"Mounts"});
+  body["HostConfig"]["Mounts"] = member_at(revision.task.container(), {"Mounts"});
   return body;
 }
 

@@ -51,33 +51,21 @@ void add_extended_needs(const TaskRevision& revision, TaskNeeds& needs) {
 
 }  // namespace
 
-std::string port_name(const json& port, std::string_view member) {
-  return std::to_string(amount_at(port, {member})) + "/" + find_text(port, "Protocol");
-}
-
 TaskNeeds needs_of(const TaskRevision& revision) {
   TaskNeeds needs;
-  const json& reservations = member_at(revision.task, {"Resources", "Reservations"});
-  needs.reserved.memory_bytes = static_cast<std::int64_t>(amount_at(reservations, {"MemoryBytes"}));
-  needs.reserved.nano_cpus = static_cast<std::int64_t>(amount_at(reservations, {"NanoCPUs"}));
-  for (const json& port : revision.ports) {
-    if (!is_ingress_port(port) && amount_at(port, {"PublishedPort"}) != 0)
-      needs.host_ports.push_back(port_name(port));
+  needs.reserved = revision.task.reservations;
+  for (const model::PortConfig& port : revision.ports) {
+    if (!port.is_ingress && port.published != 0) needs.host_ports.push_back(port.published_name());
   }
   for (const auto& [id, name] : revision.networks) needs.wants_to_be_alone |= name == "host";
-  for (const json& mount : member_at(revision.container(), {"Mounts"})) {
-    const std::string type = find_text(mount, "Type"), source = find_text(mount, "Source");
-    const bool is_volume = type == "volume" && !source.empty();
-    if (member_at(mount, {"ReadOnly"}) != true)
-      needs.wants_to_be_alone |=
-          is_volume || (type == "bind" && !placement::is_system_path(source));
-    const json& driver = member_at(mount, {"VolumeOptions", "DriverConfig"});
-    const bool is_local =
-        (find_text(driver, "Name").empty() || find_text(driver, "Name") == "local") &&
-        member_at(driver, {"Options"}).empty();
-    if (is_volume && is_local && !revision.is_global && !model::differs_within_a_slot(source) &&
-        !revision.shared_volumes.contains(source))
-      needs.volumes.push_back(source);
+  for (const model::TaskMount& mount : revision.task.mounts) {
+    const bool is_folder =
+        mount.kind == model::TaskMount::Kind::bind && !placement::is_system_path(mount.source);
+    needs.wants_to_be_alone |= mount.is_writable && (mount.is_named_volume() || is_folder);
+    if (mount.is_named_volume() && mount.is_local && !revision.is_global &&
+        !model::differs_within_a_slot(mount.source) &&
+        !revision.shared_volumes.contains(mount.source))
+      needs.volumes.push_back(mount.source);
   }
   add_extended_needs(revision, needs);
   return needs;

@@ -28,11 +28,4 @@ TaskNeeds needs_of(const TaskRevision& revision);
 std::vector<std::string> volumes_of(const Service& service, const ServiceTask& task,
                                     const TaskNeeds& needs);
 
-/// Whether one of Swarm's PortConfigs is served by every host, not published by the task's daemon.
-inline bool is_ingress_port(const json& port) {
-  return find_text(port, "PublishMode") != "host";
-}
-/// "8080/tcp".
-std::string port_name(const json& port, std::string_view member = "PublishedPort");
-
 }  // namespace dockherd::agent

@@ -65,7 +65,7 @@ asio::awaitable<Result<void>> TaskOperations::carry_out(TaskOrder order, TaskRej
 
 Result<docker_client::Headers> TaskOperations::registry_headers(const TaskOrder& order) const {
   const Service& service = *order.service;
-  const std::string image = find_text(service.revision_of(order.task).container(), "Image");
+  const std::string image = service.revision_of(order.task).task.image;
   if (service.sealed.is_null() || registry_of(image) != service.registry)
     return docker_client::Headers();
   const auto credentials = trust::unseal(service.sealed, keys_);
@@ -77,7 +77,7 @@ Result<docker_client::Headers> TaskOperations::registry_headers(const TaskOrder&
 asio::awaitable<Result<void>> TaskOperations::prepare(const TaskOrder& order) {
   if (auto checked = co_await secrets_.check(order.service, order.task); !checked)
     co_return checked;
-  const std::string image = find_text(order.service->revision_of(order.task).container(), "Image");
+  const std::string image = order.service->revision_of(order.task).task.image;
   const auto known = co_await find_image(order);
   if (!known) co_return known.error();
   if (!known->name.empty()) co_return Result<void>();
@@ -92,7 +92,7 @@ asio::awaitable<Result<void>> TaskOperations::prepare(const TaskOrder& order) {
 /// The herd's copy of an image may have another name; see bring_image_to().
 asio::awaitable<Result<TaskOperations::FoundImage>> TaskOperations::find_image(
     const TaskOrder& order) {
-  const std::string image = find_text(order.service->revision_of(order.task).container(), "Image");
+  const std::string image = order.service->revision_of(order.task).task.image;
   const auto deployed =
       co_await pins_.resolve(image_reference_of(order.service->revision_of(order.task).task));
   if (!deployed) co_return deployed.error();
@@ -217,8 +217,7 @@ asio::awaitable<Result<void>> TaskOperations::create(const TaskOrder& order,
                                                      TaskRejection& rejection) {
   const Service& service = *order.service;
   const TaskRevision& revision = service.revision_of(order.task);
-  if (std::any_of(revision.ports.begin(), revision.ports.end(), is_ingress_port) &&
-      !ingress_.is_open()) {
+  if (revision.has_ingress_ports() && !ingress_.is_open()) {
     const std::string why = ingress_.failure();
     co_return Error(errc::declined, "this host has no ingress for published ports (" +
                                         (why.empty() ? "dockherd-net does not run" : why) +

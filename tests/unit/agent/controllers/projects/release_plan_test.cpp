@@ -149,9 +149,9 @@ TEST_F(ReleaseTest, a_step_precedes_its_service_with_its_surroundings_but_withou
   EXPECT_EQ(second.settings.replicas, 1u);
   EXPECT_EQ(second.volumes.at(0).name, "shop_rows");
   EXPECT_THAT(second.files, ElementsAre("secret/key"));
-  EXPECT_THAT(dump_json(second.task()),
+  EXPECT_THAT(dump_json(second.task.body),
               testing::AllOf(HasSubstr("A=b"), testing::Not(HasSubstr(R"("web")"))));
-  EXPECT_TRUE(first.ingress_ports.empty() && routes_of_spec(first).empty());
+  EXPECT_TRUE(first.ports.empty() && routes_of_spec(first).empty());
   EXPECT_NE(with_command("two").find(second.name)->spec.body, second.body);
 }
 

@@ -29,9 +29,9 @@ class PlannedService {
     TaskRevision revision;
     revision.service_id = service.id;
     revision.is_global = model::settings_of(spec).is_global;
-    revision.task = spec["TaskTemplate"];
+    revision.task = model::TaskSpec(spec["TaskTemplate"]);
     revision.service_labels = labels_in(spec["Labels"]);
-    revision.ports = ports_of(spec, json(), {}).value();
+    revision.ports = ports_of(model::ServiceSpec(spec), {}, {}).value();
     set_spec(service, spec, revision, 1);
   }
 
@@ -72,7 +72,7 @@ class PlannedService {
     for (const ServiceTask& task : service.tasks) {
       if (!task.is_wanted()) continue;
       all.push_back((task.host.empty() ? "?" : task.host) + " " +
-                    find_text(service.revision_of(task).container(), "Image") +
+                    service.revision_of(task).task.image +
                     (task.desired == DesiredState::ready ? " ready" : ""));
     }
     std::ranges::sort(all);

@@ -317,7 +317,7 @@ TEST(UpdatePlan, a_lost_task_s_stand_in_does_not_get_settings_that_have_failed) 
   web.settle();
   web.hosts["c"].presence = Presence::lost;
   web.settle();
-  EXPECT_EQ(web.service.revision_of(web.newest()).container()["Image"], "shop:1");
+  EXPECT_EQ(web.service.revision_of(web.newest()).task.image, "shop:1");
 }
 
 TEST(UpdatePlan, a_newer_secret_begins_an_update_and_an_older_one_does_not) {

@@ -37,13 +37,13 @@ TEST(Constraints, are_about_a_host_s_name_address_platform_and_labels) {
 }
 
 TEST(ServicePorts, are_chosen_once_and_belong_to_one_service) {
-  const json spec =
+  const model::ServiceSpec spec(
       json::parse(R"({"EndpointSpec": {"Ports": [{"TargetPort": 80, "Protocol": "tcp"},
-      {"TargetPort": 81, "PublishedPort": 8081, "Protocol": "tcp"}]}})");
-  json ports = ports_of(spec, json(), {}).value();
-  EXPECT_GE(ports[0]["PublishedPort"], 30'000);
-  EXPECT_NE(ports_of(spec, json(), {{port_name(ports[0]), "service a"}}).value()[0], ports[0]);
-  ports[0]["PublishedPort"] = 30'123;
+      {"TargetPort": 81, "PublishedPort": 8081, "Protocol": "tcp"}]}})"));
+  auto ports = ports_of(spec, {}, {}).value();
+  EXPECT_GE(ports[0].published, 30'000U);
+  EXPECT_NE(ports_of(spec, {}, {{ports[0].published_name(), "service a"}}).value()[0], ports[0]);
+  ports[0].published = 30'123;
   EXPECT_EQ(ports_of(spec, ports, {}).value(), ports);
   EXPECT_EQ(ports_of(spec, ports, {{"8081/tcp", "service a"}}).error().message,
             "port 8081/tcp is already in use by service a as an ingress port");
@@ -73,7 +73,7 @@ TEST(TaskBody, has_the_specification_in_the_words_of_a_container) {
 
   const json options{{"Subpath", "bin"}};
   web.service.revisions.at(web.service.revision)
-      .task["ContainerSpec"]["Mounts"]
+      .task.body["ContainerSpec"]["Mounts"]
       .push_back({{"Type", "image"},
                   {"Source", "tools"},
                   {"Target", "/tools"},
