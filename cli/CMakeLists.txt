@@ -1,4 +1,4 @@
-dockherd_folder(cli/output LINKS dockherd_engine_api CLI11::CLI11)
+dockherd_folder(cli/output LINKS dockherd_model dockherd_http CLI11::CLI11)
 dockherd_folder(cli/herd WITH cli/output LINKS dockherd_cli_output PkgConfig::CURL)
 dockherd_folder(cli/containers WITH cli/output LINKS dockherd_cli_herd dockherd_compose_translation)
 dockherd_folder(cli/streams WITH cli/output LINKS dockherd_cli_containers)

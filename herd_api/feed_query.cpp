@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/contains.hpp"
+#include "base/event_time.hpp"
 #include "base/json_reader.hpp"
 #include "base/object_text.hpp"
 #include "base/text.hpp"
@@ -21,7 +22,7 @@ const std::vector<std::string_view> known_types{"container", "node",   "image",
 /// Where the stream begins: at an event's id, or at a time.
 Result<EventCursor> read_beginning(std::string_view name, const std::string& text) {
   if (auto cursor = EventCursor::read(text)) return *std::move(cursor);
-  const auto time = engine_api::read_event_time(text);
+  const auto time = read_event_time(text);
   if (!time) {
     return bad_field(name, std::string(name) +
                                " must be the id of an event, or seconds since 1970, not \"" +

@@ -4,6 +4,7 @@
 
 #include "agent/controllers/workloads/fields.hpp"
 #include "agent/controllers/workloads/owners.hpp"
+#include "base/swarm_paths.hpp"
 #include "compose/translation/project_names.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "model/project_status.hpp"
@@ -98,8 +99,8 @@ asio::awaitable<Result<json>> ProjectService::serve(WorkloadAction action,
   }
   engine_api::SwarmRequest request = question;
   request.method = "POST";
-  request.path = action.operation == "deploy" ? std::string(engine_api::compose_deploy_path)
-                                              : question.path + "/rollback";
+  request.path =
+      action.operation == "deploy" ? std::string(compose_deploy_path) : question.path + "/rollback";
   request.body = action.fields;
   request.body.erase("wait");
   if (action.operation == "rollback") {

@@ -7,6 +7,7 @@
 #include "agent/state/docker_watcher.hpp"
 #include "base/address.hpp"
 #include "base/contains.hpp"
+#include "base/network_names.hpp"
 #include "base/split.hpp"
 #include "base/text_file.hpp"
 #include "base/with_deadline.hpp"
@@ -100,7 +101,7 @@ void NetworkLinker::note_endpoint(const NodeId& node, const Endpoint& endpoint) 
 }
 
 asio::awaitable<void> NetworkLinker::read_networks() {
-  const json filters{{"label", json::array({std::string(engine_api::span_label)})}};
+  const json filters{{"label", json::array({std::string(span_label)})}};
   docker_client::DockerRequest list(
       "GET", "/networks?filters=" + docker_client::url_encode(dump_json(filters)),
       herd_.clock.now() + limits::docker_inspect_timeout);

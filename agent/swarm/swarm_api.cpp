@@ -12,6 +12,7 @@
 #include "base/contains.hpp"
 #include "base/hex.hpp"
 #include "base/project_labels.hpp"
+#include "base/swarm_paths.hpp"
 #include "model/service_extensions.hpp"
 
 namespace dockherd::agent {
@@ -142,16 +143,16 @@ asio::awaitable<Result<SwarmAnswer>> SwarmApi::call(engine_api::SwarmRequest req
     if (answer && call.caller.role == trust::Role::monitor) drop_variables(answer->body);
     co_return answer;
   }
-  if (call.path == engine_api::compose_plan_path && call.method == "POST")
+  if (call.path == compose_plan_path && call.method == "POST")
     co_return co_await files_.plan(std::move(call));
-  if (call.path == engine_api::compose_deploy_path && call.method == "POST")
+  if (call.path == compose_deploy_path && call.method == "POST")
     co_return co_await files_.deploy(std::move(call));
-  if (call.path == engine_api::lookup_path && call.method == "POST") {
+  if (call.path == lookup_path && call.method == "POST") {
     auto found = co_await look_up_objects(daemons_.api(), call.caller, call.body);
     if (!found) co_return found.error();
     co_return SwarmAnswer{200, *std::move(found)};
   }
-  if (call.path == engine_api::backup_path) co_return co_await backups_.serve(std::move(call));
+  if (call.path == backup_path) co_return co_await backups_.serve(std::move(call));
   if (call.kind == "services") co_return co_await writer_.serve(std::move(call));
   if (call.kind != "swarm") co_return no_such_page();
   if (call.is("POST", false, "init")) {

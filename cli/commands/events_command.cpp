@@ -2,6 +2,7 @@
 #include <CLI/CLI.hpp>
 #include <cstdio>
 
+#include "base/event_time.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/containers/filters.hpp"
 #include "cli/herd/herd_command.hpp"
@@ -12,7 +13,6 @@
 #include "cli/output/time_text.hpp"
 #include "cli/streams/event_follower.hpp"
 #include "cli/streams/event_rows.hpp"
-#include "engine_api/herd/event_query.hpp"
 
 namespace dockherd::cli {
 
@@ -60,7 +60,7 @@ Result<void> EventsCommand::read_options() {
   if (since_text_) {
     const auto since = read_moment("--since", *since_text_, now);
     if (!since) return since.error();
-    since_ = engine_api::event_time_text(*since);
+    since_ = event_time_text(*since);
   }
   if (until_text_) {
     const auto until = read_moment("--until", *until_text_, now);

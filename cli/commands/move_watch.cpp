@@ -4,12 +4,12 @@
 #include <cstdio>
 #include <map>
 
+#include "base/size_text.hpp"
 #include "base/text.hpp"
 #include "cli/herd/interrupt.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/terminal.hpp"
-#include "engine_api/system/node_rows.hpp"
 
 namespace dockherd::cli {
 
@@ -19,7 +19,7 @@ constexpr std::chrono::milliseconds moves_look{250};
 constexpr double bytes_a_line = 256 << 20;  // Progress is told again after so many.
 
 std::string member_as_bytes(const json& move, const char* key) {
-  return engine_api::size_text(static_cast<std::int64_t>(number_member(move, key)));
+  return size_text(static_cast<std::int64_t>(number_member(move, key)));
 }
 
 std::string about_seconds(const json& move, const char* key) {

@@ -2,6 +2,7 @@
 #include <CLI/CLI.hpp>
 #include <set>
 
+#include "base/network_names.hpp"
 #include "base/text.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/herd/herd_command.hpp"
@@ -11,7 +12,6 @@
 #include "cli/output/listing.hpp"
 #include "cli/output/terminal.hpp"
 #include "docker_client/docker_requests.hpp"
-#include "engine_api/networks/network_span.hpp"
 
 namespace dockherd::cli {
 
@@ -93,7 +93,7 @@ class NetworkCommand final : public HerdCommand {
     const auto all = herd.get("/networks");
     if (!all) return complain(all.error());
     // Lists do not show the label, but daemons filter by it.
-    const json filters{{"label", json::array({std::string(engine_api::span_label)})}};
+    const json filters{{"label", json::array({std::string(span_label)})}};
     const auto linked =
         herd.get("/networks?filters=" + docker_client::url_encode(dump_json(filters)));
     if (!linked) return complain(linked.error());

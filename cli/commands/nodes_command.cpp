@@ -3,6 +3,7 @@
 #include <chrono>
 
 #include "base/address.hpp"
+#include "base/size_text.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/containers/container_rows.hpp"
 #include "cli/herd/herd_command.hpp"
@@ -10,7 +11,6 @@
 #include "cli/output/json_access.hpp"
 #include "cli/output/listing.hpp"
 #include "docker_client/docker_status.hpp"
-#include "engine_api/system/node_rows.hpp"
 
 namespace dockherd::cli {
 
@@ -39,7 +39,7 @@ const std::vector<Column> node_columns = {
 json size_of(const json& node, std::string_view key) {
   const json& bytes = member(node, key);
   if (!bytes.is_number() || member(node, "memory_bytes") == 0) return json();  // Not known yet.
-  return engine_api::size_text(bytes.get<std::int64_t>());
+  return size_text(bytes.get<std::int64_t>());
 }
 
 /// The address of the agent's HTTP port. If that is on loopback, the host's address on the bus.

@@ -2,10 +2,10 @@
 
 #include "base/address.hpp"
 #include "base/contains.hpp"
+#include "base/size_text.hpp"
 #include "base/text.hpp"
 #include "cli/output/json_access.hpp"
 #include "docker_client/docker_status.hpp"
-#include "engine_api/system/node_rows.hpp"
 
 namespace dockherd::cli {
 
@@ -116,7 +116,7 @@ bool runs(const json& entry) {
 
 std::string sizes_text(const json& entry) {
   const auto text = [&entry](const char* key) {
-    return engine_api::size_text(static_cast<std::int64_t>(number_member(entry, key)));
+    return size_text(static_cast<std::int64_t>(number_member(entry, key)));
   };
   return text("SizeRw") + " (virtual " + text("SizeRootFs") + ")";
 }

@@ -6,9 +6,9 @@
 #include <string>
 
 #include "base/contains.hpp"
+#include "base/size_text.hpp"
 #include "cli/output/json_access.hpp"
-#include "engine_api/images/tag_meaning.hpp"
-#include "engine_api/system/node_rows.hpp"
+#include "docker_client/image_version.hpp"
 
 namespace dockherd::cli {
 
@@ -34,7 +34,7 @@ std::vector<std::string> hosts_with(const std::string& name, const FoundImage& i
   for (std::size_t i = 0; i < image.hosts.size(); ++i) {
     const auto [known, is_new] = is_meant.emplace(image.ids_of_hosts[i], false);
     if (is_new)
-      known->second = engine_api::run_alike(dump_json(meant), dump_json(inspect(known->first)));
+      known->second = docker_client::run_alike(dump_json(meant), dump_json(inspect(known->first)));
     if (known->second) hosts.push_back(image.hosts[i]);
   }
   return hosts;
@@ -90,7 +90,7 @@ std::vector<json> image_rows(const json& answer, bool whole, const InspectImage&
                                    const std::vector<std::string>& holders) {
     rows.push_back(json{{"Name", name},
                         {"ID", image.ids.size() == 1 ? json(*image.ids.begin()) : json(image.ids)},
-                        {"Size", engine_api::size_text(image.size_bytes)},
+                        {"Size", size_text(image.size_bytes)},
                         {"Hosts", holders},
                         {"Missing", without(hosts, holders)}});
   };

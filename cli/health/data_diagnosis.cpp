@@ -1,9 +1,9 @@
 #include "cli/health/data_diagnosis.hpp"
 
+#include "base/size_text.hpp"
 #include "base/text.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/listing.hpp"
-#include "engine_api/system/node_rows.hpp"
 
 namespace dockherd::cli {
 namespace {
@@ -14,8 +14,7 @@ Finding check_conflict(const json& conflict) {
   std::vector<std::string> places;
   for (const auto& [host, bytes] : sizes.items())
     places.push_back(host + " (" +
-                     engine_api::size_text(static_cast<std::int64_t>(number_member(sizes, host))) +
-                     ")");
+                     size_text(static_cast<std::int64_t>(number_member(sizes, host))) + ")");
   if (sizes.size() == 1) {
     return {"volumes",
             Verdict::warning,

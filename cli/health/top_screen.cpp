@@ -4,9 +4,9 @@
 #include <cmath>
 #include <cstdint>
 
+#include "base/size_text.hpp"
 #include "cli/output/terminal.hpp"
 #include "cli/output/text_table.hpp"
-#include "engine_api/system/node_rows.hpp"
 
 namespace dockherd::cli {
 
@@ -25,7 +25,7 @@ std::string percent_text(double percent) {
 }
 
 std::string bytes_text(double bytes) {
-  return engine_api::size_text(static_cast<std::int64_t>(bytes));
+  return size_text(static_cast<std::int64_t>(bytes));
 }
 
 TableRow titles_of(UsageOrder order) {

@@ -1,14 +1,14 @@
 #include "cli/herd/api_calls.hpp"
 
+#include "base/swarm_paths.hpp"
 #include "docker_client/docker_requests.hpp"
-#include "engine_api/herd/swarm_port.hpp"
 
 namespace dockherd::cli {
 
 Result<json> call_api(HerdClient& herd, const std::string& method, const std::string& target,
                       const json& body, std::vector<std::string> headers) {
   HerdRequest request{method, target, body.is_null() ? "" : dump_json(body), std::move(headers)};
-  request.headers.push_back(std::string(engine_api::services_header) + ": 1");
+  request.headers.push_back(std::string(services_header) + ": 1");
   request.repeatable = method == "GET";
   if (request.repeatable) request.time_limit = question_limit;
   const auto reply = herd.call(std::move(request));

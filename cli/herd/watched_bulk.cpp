@@ -5,13 +5,13 @@
 #include <memory>
 #include <optional>
 
+#include "base/event_time.hpp"
 #include "cli/herd/interrupt.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/progress.hpp"
 #include "cli/output/terminal.hpp"
 #include "cli/output/time_text.hpp"
 #include "docker_client/docker_requests.hpp"
-#include "engine_api/herd/event_query.hpp"
 
 namespace dockherd::cli {
 
@@ -29,7 +29,7 @@ std::string events_target(const BulkWatch& watch) {
   if (!watch.label.empty()) filters["label"] = json::array({watch.label});
   // With `since` the daemons also send past events, so none is missed while the stream opens.
   const std::int64_t since = now_nano() - (watch.label.empty() ? 0 : look_back_nano);
-  return "/events?since=" + engine_api::event_time_text(since) +
+  return "/events?since=" + event_time_text(since) +
          "&filters=" + docker_client::url_encode(dump_json(filters));
 }
 

@@ -4,14 +4,14 @@
 #include <ctime>
 
 #include "base/durations.hpp"
+#include "base/event_time.hpp"
 #include "base/time_parts.hpp"
-#include "engine_api/herd/event_query.hpp"
 
 namespace dockherd::cli {
 
 namespace {
 
-using engine_api::nanos_per_second;
+using nanos_per_second;
 
 }  // namespace
 
@@ -43,7 +43,7 @@ std::optional<std::int64_t> read_timestamp(std::string_view text) {
 
 Result<std::int64_t> read_moment(std::string_view flag, const std::string& text,
                                  std::int64_t now_nano) {
-  if (const auto seconds = engine_api::read_event_time(text)) return *seconds;
+  if (const auto seconds = read_event_time(text)) return *seconds;
   if (const auto ago = duration_of(text)) return now_nano - std::chrono::nanoseconds(*ago).count();
   if (const auto moment = read_timestamp(text)) return *moment;
   return Error(errc::bad_request, std::string(flag) +

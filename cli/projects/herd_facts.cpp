@@ -1,11 +1,11 @@
 #include "cli/projects/herd_facts.hpp"
 
 #include "base/project_labels.hpp"
+#include "base/swarm_paths.hpp"
 #include "base/words.hpp"
 #include "cli/herd/api_calls.hpp"
 #include "cli/output/json_access.hpp"
 #include "docker_client/docker_requests.hpp"
-#include "engine_api/herd/swarm_port.hpp"
 
 namespace dockherd::cli {
 
@@ -53,7 +53,7 @@ KnownObjects look_up_objects(HerdClient& herd, const json& model,
   }
   for (const json& body : specs.networks) networks.insert(find_text(body, "Name"));
   if (specs.external.contains("networks")) networks.merge(std::set(specs.external.at("networks")));
-  const auto found = call_api(herd, "POST", std::string(engine_api::lookup_path),
+  const auto found = call_api(herd, "POST", std::string(lookup_path),
                               {{"images", images}, {"networks", networks}});
   KnownObjects known;
   if (!found) return known;

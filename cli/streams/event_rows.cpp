@@ -4,11 +4,11 @@
 #include <cstdint>
 
 #include "base/contains.hpp"
+#include "base/event_time.hpp"
 #include "base/text.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/terminal.hpp"
 #include "cli/output/time_text.hpp"
-#include "engine_api/herd/event_query.hpp"
 
 namespace dockherd::cli {
 
@@ -65,7 +65,7 @@ std::string event_line(const json& row) {
 std::string gap_text(const json& row) {
   if (member(row, "Type") != "herd" || member(row, "Action") != "gap") return "";
   const auto time_of = [&row](std::string_view key) {
-    const auto nano = engine_api::read_event_time(text_member(attributes_of(row), key));
+    const auto nano = read_event_time(text_member(attributes_of(row), key));
     return nano ? local_time_text(*nano) : "some time";
   };
   const std::string host = text_member(row, "Host");

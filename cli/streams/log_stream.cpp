@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "engine_api/herd/event_query.hpp"
+#include "base/event_time.hpp"
 
 namespace dockherd::cli {
 
@@ -28,7 +28,7 @@ LogStream::LogStream(HerdClient& herd, const ChosenContainer& container, const L
 std::string LogStream::target() const {
   std::string target = "/containers/" + container_.id + "/logs?stdout=1&stderr=1&timestamps=1";
   if (query_.follow) target += "&follow=1";
-  if (query_.since_nano) target += "&since=" + engine_api::event_time_text(*query_.since_nano);
+  if (query_.since_nano) target += "&since=" + event_time_text(*query_.since_nano);
   return target + "&tail=" + query_.tail;
 }
 
@@ -45,7 +45,7 @@ void LogStream::begin() {
 void LogStream::keep(std::vector<LogEntry> entries) {
   for (LogEntry& entry : entries) {
     if (entry.nano > 0) {
-      query_.since_nano = engine_api::moment_after(entry.nano);
+      query_.since_nano = moment_after(entry.nano);
       query_.tail = "all";
     }
     arrived_.push_back(std::move(entry));

@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include "base/split.hpp"
+#include "base/swarm_paths.hpp"
 #include "base/text.hpp"
 #include "cli/containers/project_view.hpp"
 #include "cli/herd/api_calls.hpp"
@@ -15,7 +16,6 @@
 #include "cli/work/action_commands.hpp"
 #include "cli/work/work_commands.hpp"
 #include "docker_client/docker_requests.hpp"
-#include "engine_api/herd/swarm_port.hpp"
 #include "model/record_keys.hpp"
 #include "model/release.hpp"
 #include "trust/atomic_file.hpp"
@@ -61,7 +61,7 @@ class BackupCommand final : public HerdCommand {
   }
 
   int ask(HerdClient& herd) override {
-    const std::string path(engine_api::backup_path);
+    const std::string path(backup_path);
     const auto listed = call_api(herd, "GET", path);
     if (!listed) return complain(listed.error());
     std::set<std::string> networks;
@@ -185,7 +185,7 @@ class RestoreCommand final : public HerdCommand {
     if (const auto data =
             item.contains("sealed") ? trust::unseal(item["sealed"], old_keys_) : Error())
       item["sealed"] = trust::seal(*data, {});
-    return call_api(herd, "POST", std::string(engine_api::backup_path), item);
+    return call_api(herd, "POST", std::string(backup_path), item);
   }
 
   std::string file_, key_file_;

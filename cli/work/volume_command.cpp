@@ -1,6 +1,7 @@
 // `dockherd volume`: where volumes are, their standbys and their backups.
 #include <CLI/CLI.hpp>
 
+#include "base/size_text.hpp"
 #include "base/split.hpp"
 #include "cli/health/volume_diagnosis.hpp"
 #include "cli/output/complaint.hpp"
@@ -12,7 +13,6 @@
 #include "cli/work/volume_operation.hpp"
 #include "cli/work/work_commands.hpp"
 #include "docker_client/docker_requests.hpp"
-#include "engine_api/system/node_rows.hpp"
 
 namespace dockherd::cli {
 namespace {
@@ -134,7 +134,7 @@ class VolumeCommand final : public HerdCommand {
       const json& size = member(volume, "size");
       listing.rows.push_back({{"Name", name},
                               {"Host", text_member(volume, "host")},
-                              {"Size", size.is_number() ? engine_api::size_text(size) : ""},
+                              {"Size", size.is_number() ? size_text(size) : ""},
                               {"Standby", standbys_text(volume)},
                               {"Backup", backup_text(volume, now_nano() / 1'000'000'000)},
                               {"Note", volume_note(volume)},

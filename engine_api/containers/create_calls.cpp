@@ -4,6 +4,7 @@
 #include <boost/beast/core/string.hpp>
 
 #include "base/contains.hpp"
+#include "base/event_time.hpp"
 #include "base/json_reader.hpp"
 #include "base/limits.hpp"
 #include "base/object_text.hpp"

@@ -3,6 +3,7 @@
 #include <limits>
 #include <utility>
 
+#include "base/event_time.hpp"
 #include "base/object_text.hpp"
 #include "base/own_volumes.hpp"
 #include "engine_api/events/event_text.hpp"

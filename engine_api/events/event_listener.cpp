@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "base/event_time.hpp"
 #include "base/with_deadline.hpp"
 #include "engine_api/events/event_text.hpp"
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/event_time.hpp"
 #include "base/object_text.hpp"
 #include "engine_api/events/event_text.hpp"
 #include "engine_api/herd/event_query.hpp"

@@ -5,6 +5,7 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "base/event_time.hpp"
 #include "base/limits.hpp"
 #include "base/split.hpp"
 #include "engine_api/events/event_text.hpp"

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/event_time.hpp"
 #include "base/limits.hpp"
 #include "base/object_text.hpp"
 #include "base/text.hpp"

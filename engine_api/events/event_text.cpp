@@ -1,5 +1,6 @@
 #include "engine_api/events/event_text.hpp"
 
+#include "base/event_time.hpp"
 #include "base/json_reader.hpp"
 #include "base/object_text.hpp"
 #include "engine_api/herd/event_query.hpp"

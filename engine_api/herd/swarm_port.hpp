@@ -11,15 +11,6 @@
 
 namespace dockherd::engine_api {
 
-/// With this header services, tasks, secrets and configs are served, and nodes are listed, in a
-/// herd that does not answer as a swarm.
-inline constexpr const char* services_header = "X-Dockherd-Services";
-
-/// Calls of our own, which need no swarm either: see docs/reference/herd-api.md.
-inline constexpr std::string_view backup_path = "/swarm/backup", compose_plan_path = "/swarm/plan",
-                                  compose_deploy_path = "/swarm/deploy",
-                                  lookup_path = "/swarm/lookup";
-
 /// A call below /swarm, /nodes, /services, /tasks, /secrets or /configs.
 struct SwarmRequest {
   std::string method;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/event_time.hpp"
 #include "base/limits.hpp"
 #include "base/object_text.hpp"
 #include "base/split.hpp"

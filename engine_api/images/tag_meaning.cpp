@@ -8,6 +8,7 @@
 #include "base/move_names.hpp"
 #include "base/object_text.hpp"
 #include "base/pinned_image_names.hpp"
+#include "docker_client/image_version.hpp"
 #include "engine_api/images/image_ids.hpp"
 #include "engine_api/images/merge_images.hpp"
 
@@ -27,26 +28,9 @@ WallTime time_in(const ObjectText& object, std::string_view key) {
                   docker_client::parse_docker_time(string_of(object.find(key)).value_or("")));
 }
 
-/// The same for images that run alike: with the same files and settings. Ids differ between the two
-/// kinds of store, and between hosts that have each imported one archive.
-std::string version_key(const ObjectText& image) {
-  const auto root = ObjectText::sliced(image.find("RootFS"));
-  std::string key(root ? root->find("Layers") : "");
-  const auto config = parse_json(image.find("Config"));
-  if (!config) return key;
-  for (const char* name : {"Cmd", "Entrypoint", "Env", "ExposedPorts", "Healthcheck", "Labels",
-                           "StopSignal", "User", "Volumes", "WorkingDir"}) {
-    // Daemons differ in how they write what is not set.
-    const json& value = member_at(*config, {name});
-    const bool is_set = value.is_string() ? !find_text(*config, name).empty() : !value.empty();
-    if (is_set) key.append(name).append(dump_json(value));
-  }
-  return key;
-}
-
 void add_version(const ObjectText& image, std::size_t index,
                  std::map<std::string, ImageVersion>& versions) {
-  ImageVersion& version = versions[version_key(image)];
+  ImageVersion& version = versions[docker_client::version_key(image)];
   version.created = std::max(version.created, time_in(image, "Created"));
   version.hosts.push_back(index);
   const auto metadata = ObjectText::sliced(image.find("Metadata"));
@@ -87,11 +71,6 @@ bool is_tag(std::string_view image) {
          !(image.size() >= fewest_image_digits && is_hex(image));
 }
 
-bool run_alike(std::string_view one, std::string_view other) {
-  const auto first = ObjectText::sliced(one), second = ObjectText::sliced(other);
-  return first && second && version_key(*first) == version_key(*second);
-}
-
 std::vector<std::size_t> hosts_up_to_date(std::span<const HerdNode> hosts,
                                           std::span<const HostAnswer> answers) {
   std::map<std::string, std::map<std::string, ImageVersion>> by_architecture;
@@ -118,7 +97,7 @@ std::string inspection_with_digests(std::span<const HostAnswer> answers,
   const std::size_t own = digests.real().size();
   for (const std::size_t host : hosts) {
     const auto other = ObjectText::sliced(answers[host].body);
-    if (version_key(*other) == version_key(*shown) &&
+    if (docker_client::version_key(*other) == docker_client::version_key(*shown) &&
         time_in(*other, "Created") == time_in(*shown, "Created"))
       digests.add(other->find("RepoDigests"));
   }

@@ -15,9 +15,6 @@ namespace dockherd::engine_api {
 /// False for an id and for a name with a digest, whose meaning cannot change.
 bool is_tag(std::string_view image);
 
-/// Whether the images of two inspections have the same files and settings.
-bool run_alike(std::string_view one, std::string_view other);
-
 /// `answers`: of `hosts`, to an inspection of the tag. Returns the indices of the hosts that have
 /// the image that the tag means for their architecture, in their order.
 ///

@@ -5,6 +5,7 @@
 
 #include "base/json_fields.hpp"
 #include "base/json_path.hpp"
+#include "base/network_names.hpp"
 #include "base/object_text.hpp"
 #include "engine_api/networks/subnet_checks.hpp"
 

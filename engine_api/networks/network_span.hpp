@@ -11,12 +11,11 @@
 
 #include "base/error.hpp"
 #include "base/json_reader.hpp"
+#include "base/network_names.hpp"
 #include "engine_api/networks/address_ranges.hpp"
 
 namespace dockherd::engine_api {
 
-/// A network's label that holds its NetworkSpan. Clients are not shown it.
-inline constexpr std::string_view span_label = "dockherd.span";
 /// A user's label: with the value "host" a network is host-local.
 inline constexpr std::string_view scope_label = "dockherd.scope";
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/network_names.hpp"
 #include "base/object_text.hpp"
 #include "base/text.hpp"
 #include "engine_api/herd/docker_error.hpp"

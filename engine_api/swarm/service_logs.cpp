@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 
+#include "base/event_time.hpp"
 #include "base/text.hpp"
 #include "base/wakeup.hpp"
 #include "docker_client/docker_status.hpp"

@@ -1,6 +1,7 @@
 #include "engine_api/swarm/swarm_calls.hpp"
 
 #include "base/large_json.hpp"
+#include "base/swarm_paths.hpp"
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/json_body.hpp"
 #include "engine_api/swarm/service_logs.hpp"

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "base/durations.hpp"
+#include "base/event_time.hpp"
 #include "base/text.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "docker_client/docker_status.hpp"

@@ -1,23 +1,18 @@
 #include "engine_api/system/node_rows.hpp"
 
 #include <array>
-#include <cstdio>
+
 #include <map>
 #include <vector>
 
 #include "base/json_reader.hpp"
 #include "base/object_text.hpp"
+#include "base/size_text.hpp"
 #include "base/text.hpp"
 
 namespace dockherd::engine_api {
 
 namespace {
-
-std::string four_digits(double number) {
-  std::array<char, 32> text{};
-  std::snprintf(text.data(), text.size(), "%.4g", number);
-  return text.data();
-}
 
 const char* status_word(NodeInfo::Status status) {
   switch (status) {
@@ -103,21 +98,6 @@ std::string node_rows(std::span<const NodeInfo> nodes) {
   rows.add("Nodes", std::to_string(nodes.size()));
   for (const NodeInfo& node : nodes) add_node(rows, node);
   return rows.text();
-}
-
-std::string size_text(std::int64_t bytes) {
-  constexpr std::array<const char*, 7> units = {"B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
-  auto size = static_cast<double>(bytes);
-  std::size_t unit = 0;
-  while (size >= 1024 && unit + 1 < units.size()) {
-    size /= 1024;
-    ++unit;
-  }
-  return four_digits(size) + " " + units[unit];
-}
-
-std::string cpus_text(std::int64_t nano_cpus) {
-  return four_digits(static_cast<double>(nano_cpus) / 1e9);
 }
 
 }  // namespace dockherd::engine_api

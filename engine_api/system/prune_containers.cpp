@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/event_time.hpp"
 #include "base/json_path.hpp"
 #include "base/move_names.hpp"
 #include "docker_client/docker_requests.hpp"

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/contains.hpp"
+#include "base/event_time.hpp"
 #include "base/json_path.hpp"
 #include "base/object_text.hpp"
 #include "base/own_volumes.hpp"

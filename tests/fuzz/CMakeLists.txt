@@ -25,7 +25,7 @@ set(pure
          model/port_config.cpp model/task_spec.cpp model/route_options.cpp model/served_container.cpp model/service_settings.cpp model/service_spec.cpp model/spec_validation.cpp model/spec_shapes.cpp
          compose/document.cpp compose/merge.cpp compose/project_checks.cpp compose/project_defaults.cpp
          compose/project_files.cpp compose/project_loader.cpp compose/schema.cpp compose/short_syntax.cpp compose/variables.cpp
-         base/address.cpp base/commented_json.cpp base/error.cpp base/hex.cpp base/ids.cpp
+         base/address.cpp base/commented_json.cpp base/error.cpp base/event_time.cpp base/size_text.cpp base/hex.cpp base/ids.cpp
          base/json_fields.cpp base/json_reader.cpp base/log.cpp
          base/log_line.cpp base/log_output.cpp base/object_text.cpp base/quantity.cpp base/sentence.cpp
          base/text.cpp base/text_encoding.cpp base/text_file.cpp base/time_parts.cpp base/words.cpp

@@ -9,6 +9,7 @@
 #include "engine_api/images/build_progress.hpp"
 #include "engine_api/images/progress_lines.hpp"
 
+#include "base/event_time.hpp"
 #include "base/json_reader.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
 

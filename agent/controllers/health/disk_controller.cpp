@@ -2,7 +2,7 @@
 
 #include "agent/runtime/own_containers.hpp"
 #include "base/json_path.hpp"
-#include "engine_api/system/node_rows.hpp"
+#include "base/size_text.hpp"
 
 namespace dockherd::agent {
 
@@ -38,8 +38,7 @@ asio::awaitable<Result<void>> DiskController::measure() {
       continue;
     }
     const auto used = static_cast<std::int64_t>(*usage);
-    const std::string text =
-        engine_api::size_text(used) + " of " + engine_api::size_text(limit) + " are used";
+    const std::string text = size_text(used) + " of " + size_text(limit) + " are used";
     const DiskStep step = plan_disk_step(container.policy, used, warned.contains(id));
     if (step == DiskStep::stop) {
       loop_.begin("disk/" + id, stop(id, text));

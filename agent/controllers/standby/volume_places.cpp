@@ -3,6 +3,7 @@
 #include <fmt/chrono.h>
 #include "agent/runtime/replace/move_plan.hpp"
 #include "agent/runtime/replace/volume_copy.hpp"
+#include "base/event_time.hpp"
 #include "base/own_volumes.hpp"
 #include "base/words.hpp"
 #include "engine_api/herd/event_query.hpp"
@@ -24,7 +25,7 @@ std::string kept_name(const std::string& volume, const std::string& host, std::i
 
 std::string home_label_for(const Herd& herd, const std::string& host) {
   const std::chrono::nanoseconds now = herd.clock.wall_now().time_since_epoch();
-  return placement::VolumeHome{host, engine_api::event_time_text(now.count())}.label();
+  return placement::VolumeHome{host, event_time_text(now.count())}.label();
 }
 
 std::string owner_in_labels(const placement::VolumeLabels& labels) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agent/runtime/replace/volume_copy.hpp"
+#include "base/event_time.hpp"
 #include "base/hex.hpp"
 #include "base/json_path.hpp"
 #include "engine_api/herd/event_query.hpp"
@@ -19,7 +20,7 @@ MoveRecord record_for(const MovePlan& plan, const std::string& to, std::string t
   record.name = plan.name;
   record.owner = text_at(plan.body, {"Labels", trust::owner_label});
   record.to = to;
-  placement::VolumeHome home{to, engine_api::event_time_text(now_nano)};
+  placement::VolumeHome home{to, event_time_text(now_nano)};
   for (const json& volume : plan.copied_volumes) {
     record.volumes.push_back(find_text(volume, "Name"));
     // The newest label counts, and the last one may be of a host whose clock is ahead.

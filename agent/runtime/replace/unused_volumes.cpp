@@ -2,6 +2,7 @@
 
 #include "agent/runtime/replace/volume_copy.hpp"
 #include "agent/runtime/volume_group.hpp"
+#include "base/event_time.hpp"
 #include "base/own_volumes.hpp"
 #include "base/with_deadline.hpp"
 #include "docker_client/docker_requests.hpp"
@@ -128,7 +129,7 @@ asio::awaitable<Result<MovePlan>> plan_unused_volume(Herd& herd, const Daemons& 
         other + " has contents of its own in it. Choose by: dockherd volume keep HOST/" + name);
   if (home.host.empty()) {
     home = {own.name(),
-            engine_api::event_time_text(
+            event_time_text(
                 std::chrono::nanoseconds(herd.clock.wall_now().time_since_epoch()).count())};
     for (const HostDaemon& host : lacking)
       co_await host.post("/volumes/create", volume_like(*volume, home.label()));

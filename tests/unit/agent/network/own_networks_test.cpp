@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "base/network_names.hpp"
 #include "engine_api/networks/network_span.hpp"
 
 namespace dockherd::agent {
@@ -16,7 +17,7 @@ json linked_entry(const std::string& name, std::uint32_t vni) {
   engine_api::NetworkSpan span;
   span.vni = vni;
   json network{{"Name", name}, {"Id", shop_id}};
-  network["Labels"][std::string(engine_api::span_label)] = encode_span(span);
+  network["Labels"][std::string(span_label)] = encode_span(span);
   network["IPAM"]["Config"] = json::array(
       {{{"Subnet", "fd00::/64"}, {"Gateway", "fd00::1"}},
        {{"Subnet", "10.77.0.0/16"}, {"IPRange", "10.77.128.0/22"}, {"Gateway", "10.77.128.1"}}});

@@ -4,6 +4,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "base/event_time.hpp"
 #include "engine_api/events/event_listener.hpp"
 #include "engine_api/events/event_text.hpp"
 #include "tests/unit/engine_api/herd_on_loopback.hpp"

@@ -1,4 +1,5 @@
 #include "engine_api/herd/event_query.hpp"
+#include "base/event_time.hpp"
 
 #include <gtest/gtest.h>
 

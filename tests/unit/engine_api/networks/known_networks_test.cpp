@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "base/network_names.hpp"
 #include "tests/unit/engine_api/answers.hpp"
 #include "tests/unit/engine_api/networks/subnet.hpp"
 

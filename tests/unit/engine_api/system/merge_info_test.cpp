@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/json_reader.hpp"
+#include "base/size_text.hpp"
 #include "engine_api/system/node_rows.hpp"
 #include "tests/unit/engine_api/answers.hpp"
 
