@@ -18,7 +18,7 @@ dockherd_folder(agent/controllers/reschedule WITH agent/controllers LINKS dockhe
 
 dockherd_folder(agent/controllers/workloads LINKS dockherd_agent_controllers dockherd_model dockherd_shared_fs_program)
 dockherd_folder(agent/controllers/jobs WITH agent/controllers/workloads LINKS dockherd_agent_controllers_workloads)
-dockherd_folder(agent/controllers/clusters WITH agent/controllers/workloads LINKS dockherd_agent_controllers_jobs)
+dockherd_folder(agent/controllers/clusters WITH agent/controllers/workloads LINKS dockherd_agent_controllers_jobs dockherd_compose_translation)
 
 dockherd_folder(agent/controllers/services LINKS dockherd_agent_controllers_workloads dockherd_agent_controllers_drain dockherd_task_helper_program
                 dockherd_compose_translation)

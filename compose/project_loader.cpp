@@ -189,7 +189,8 @@ class ProjectLoader {
   std::size_t files_read_ = 0, extended_bytes_ = 0;
 };
 
-/// Puts the variables of `env_file` and the labels of `label_file` below the service's own.
+}  // namespace
+
 Result<void> read_value_files(json& service, Variables known, const FileReader& read,
                               std::set<std::string>& unset) {
   for (const auto& [name, value] : labels_in(member_at(service, {"environment"})))
@@ -215,8 +216,6 @@ Result<void> read_value_files(json& service, Variables known, const FileReader& 
   }
   return {};
 }
-
-}  // namespace
 
 Result<Project> load_project(const ProjectFiles& files, const FileReader& read) {
   Project project;

@@ -20,4 +20,8 @@ struct Project {
 
 Result<Project> load_project(const ProjectFiles& files, const FileReader& read);
 
+/// Puts the variables of `env_file` and the labels of `label_file` below the service's own.
+Result<void> read_value_files(json& service, Variables known, const FileReader& read,
+                              std::set<std::string>& unset);
+
 }  // namespace dockherd::compose

@@ -100,13 +100,14 @@ Result<json> long_device(std::string_view text) {
               {"permissions", parts.size() > 2 ? parts[2] : "rwm"}};
 }
 
-Result<CommandWords> command_words(std::string_view text) {
+Result<CommandWords> command_words(std::string_view text, CommandSyntax syntax) {
+  const bool is_compose = syntax == CommandSyntax::compose;
   CommandWords command;
   char quote = 0;
   bool is_in_word = false;
   for (std::size_t at = 0; at < text.size(); ++at) {
     const char letter = text[at];
-    if (quote == 0 && std::string_view(";&|<>").find(letter) != text.npos) {
+    if (is_compose && quote == 0 && std::string_view(";&|<>").find(letter) != text.npos) {
       // The number of a descriptor, as in 2>&1.
       if (letter == '>' && is_in_word && digits_of(command.words.back().substr(0, 1)) >= 0)
         command.words.pop_back();
@@ -117,7 +118,10 @@ Result<CommandWords> command_words(std::string_view text) {
     if (!is_blank && !is_in_word) command.words.emplace_back();
     is_in_word = !is_blank;
     if (is_blank) continue;
-    if (letter == '\\' && quote != '\'') {
+    const bool escapes_next =
+        is_compose || (at + 1 < text.size() &&
+                       (quote == 0 || std::string_view("\"\\$`").find(text[at + 1]) != text.npos));
+    if (letter == '\\' && quote != '\'' && escapes_next) {
       if (++at == text.size()) return must_be("a command that does not end in a backslash");
       command.words.back() += text[at];
     } else if (quote == 0 ? letter == '"' || letter == '\'' : letter == quote) {

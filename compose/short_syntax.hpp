@@ -17,12 +17,18 @@ Result<json> long_mount(std::string_view text);
 /// "/dev/ttyUSB0:/dev/modem:rw".
 Result<json> long_device(std::string_view text);
 
+enum class CommandSyntax {
+  compose,
+  cluster,  ///< Nothing is dropped, and a backslash in double quotes works as in a shell.
+};
+
 struct CommandWords {
   std::vector<std::string> words;
   /// From the first ; & | < or > outside of quotes on. Compose drops it, as no shell runs the
   /// command.
   std::string dropped;
 };
-Result<CommandWords> command_words(std::string_view text);
+Result<CommandWords> command_words(std::string_view text,
+                                   CommandSyntax syntax = CommandSyntax::compose);
 
 }  // namespace dockherd::compose

@@ -19,7 +19,7 @@ asio::awaitable<Result<SwarmAnswer>> OneOffCalls::create(SwarmCall call, Project
                                          quote_json(shortened(request->service, 80)));
   const Service& source = *found->second.record;
   if (source.is_active()) {
-    const json image = co_await look_up_image(daemons_.api(), source.spec.image);
+    const json image = co_await look_up_image(daemons_.api(), source.spec.task.image);
     if (auto alone = model::check_no_second_copy(source.spec, *request,
                                                  strings_in(member_at(image, {"Config", "Cmd"})));
         !alone)

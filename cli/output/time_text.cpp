@@ -11,7 +11,6 @@ namespace dockherd::cli {
 
 namespace {
 
-using nanos_per_second;
 
 }  // namespace
 

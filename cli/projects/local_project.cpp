@@ -25,14 +25,6 @@ using compose::Path;
 
 constexpr std::size_t most_local_bytes = 256u << 20, most_local_files = 10'000;
 
-Result<std::string> read_compose_text(const Path& file) {
-  std::error_code ignored;
-  // A folder called .env is a Python environment.
-  if (std::filesystem::is_directory(file, ignored))
-    return Error(errc::not_found, file.string() + " is a folder");
-  return read_text_file(file, compose::most_file_bytes);
-}
-
 Error unreadable(const Path& path, const std::string& why) {
   return {errc::bad_request, path.string() + ": " + why};
 }
@@ -124,6 +116,14 @@ Result<void> read_seccomp_profiles(const Path& folder, json& service) {
 }
 
 }  // namespace
+
+Result<std::string> read_compose_text(const Path& file) {
+  std::error_code ignored;
+  // A folder called .env is a Python environment.
+  if (std::filesystem::is_directory(file, ignored))
+    return Error(errc::not_found, file.string() + " is a folder");
+  return read_text_file(file, compose::most_file_bytes);
+}
 
 Result<compose::ProjectFiles> find_local_project(const compose::ProjectOptions& options) {
   compose::Variables environment;

@@ -6,6 +6,9 @@
 
 namespace dockherd::cli {
 
+/// The FileReader for this machine's disk.
+Result<std::string> read_compose_text(const compose::Path& file);
+
 /// As they are meant in the working directory, with this process's environment.
 Result<compose::ProjectFiles> find_local_project(const compose::ProjectOptions& options);
 Result<compose::Project> load_local_project(const compose::ProjectFiles& files);

@@ -5,9 +5,10 @@
 #include "base/split.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
+#include "cli/projects/local_project.hpp"
 #include "cli/work/action_commands.hpp"
-#include "cli/work/compose_file.hpp"
 #include "cli/work/share_upload.hpp"
+#include "compose/cluster_file.hpp"
 
 namespace dockherd::cli {
 
@@ -58,7 +59,7 @@ bool ClusterFile::has_keys_of_a_cluster() const {
 
 Result<ClusterFile> read_cluster_file(const compose::ProjectFiles& files, const std::string& name) {
   ClusterFile file{files.files.front(), {}, name, {}};
-  auto body = read_cluster_compose_file(file.path, files.variables, file.unset);
+  auto body = compose::read_cluster_file(files, read_compose_text, file.unset);
   if (!body) return body.error();
   file.body = *std::move(body);
   if (file.name.empty()) file.name = text_member(file.body, "name");

@@ -113,7 +113,7 @@ class LsCommand final : public HerdCommand {
           {{"Service", each.key()},
            {"Name", each.name()},
            {"Running", std::to_string(progress.running) + "/" + std::to_string(progress.wanted)},
-           {"Image", each.spec.image},
+           {"Image", each.spec.task.image},
            {"Hosts", shortened(join({on.begin(), on.end()}), 60)},
            {"Ports", ports_of_service(each.service)},
            {"Remark", note}});

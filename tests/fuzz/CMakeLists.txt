@@ -16,14 +16,14 @@ set(pure
          agent/actions/workload_actions.cpp agent/controllers/workloads/cluster.cpp agent/controllers/workloads/fields.cpp
          agent/controllers/jobs/job.cpp agent/controllers/jobs/job_fields.cpp agent/controllers/jobs/task_container.cpp agent/controllers/jobs/task_set.cpp
          agent/controllers/jobs/task_log.cpp
-         agent/controllers/clusters/cluster_plan.cpp agent/controllers/clusters/cluster_request.cpp agent/controllers/clusters/compose_service.cpp
+         agent/controllers/clusters/cluster_plan.cpp agent/controllers/clusters/cluster_request.cpp agent/controllers/clusters/cluster_service.cpp
          base/durations.cpp placement/hours.cpp placement/schedule.cpp placement/volume_policy.cpp
          compose/translation/colocation.cpp compose/translation/compose_container.cpp compose/translation/compose_deploy.cpp
          compose/translation/compose_mounts.cpp compose/translation/compose_networks.cpp compose/translation/local_mounts.cpp
          compose/translation/pre_start.cpp compose/translation/project_names.cpp compose/translation/project_specs.cpp
          model/constraints.cpp model/file_bundle.cpp model/placeholders.cpp model/service_extensions.cpp
          model/port_config.cpp model/task_spec.cpp model/route_options.cpp model/served_container.cpp model/service_settings.cpp model/service_spec.cpp model/spec_validation.cpp model/spec_shapes.cpp
-         compose/document.cpp compose/merge.cpp compose/project_checks.cpp compose/project_defaults.cpp
+         compose/cluster_file.cpp compose/document.cpp compose/merge.cpp compose/project_checks.cpp compose/project_defaults.cpp
          compose/project_files.cpp compose/project_loader.cpp compose/schema.cpp compose/short_syntax.cpp compose/variables.cpp
          base/address.cpp base/commented_json.cpp base/error.cpp base/event_time.cpp base/size_text.cpp base/hex.cpp base/ids.cpp
          base/json_fields.cpp base/json_reader.cpp base/log.cpp

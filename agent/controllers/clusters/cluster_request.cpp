@@ -3,9 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "agent/controllers/clusters/compose_service.hpp"
+#include "agent/controllers/clusters/cluster_service.hpp"
 #include "agent/controllers/jobs/job_fields.hpp"
 #include "base/text.hpp"
+#include "compose/cluster_file.hpp"
 
 namespace dockherd::agent {
 
@@ -29,11 +30,9 @@ Error wrong_service(const std::string& name, const std::string& what) {
 }
 
 std::map<std::string, std::string> volumes_of(const json& declared, const Workload& cluster,
-                                              ClusterRequest& request,
-                                              std::vector<std::string>& unsupported) {
+                                              ClusterRequest& request) {
   std::map<std::string, std::string> names;
   for (const auto& [name, volume] : declared.items()) {
-    note_unsupported(volume, "name external", "volumes." + name + ".", unsupported);
     Fields given(volume);
     // Older files have the name inside "external".
     Fields external(given.any("external"));
@@ -70,19 +69,16 @@ Result<void> check_needs(const std::map<std::string, ClusterService>& services,
 }
 
 /// `request` gets it as a service, and as a job, too, if it is one.
-Result<void> add_service(const std::string& name, const json& given,
-                         const std::map<std::string, std::string>& volumes, ClusterRequest& request,
-                         std::vector<std::string>& unsupported) {
+Result<void> add_service(const std::string& name, const json& given, const json& written,
+                         const std::map<std::string, std::string>& volumes,
+                         ClusterRequest& request) {
   if (!is_work_name(name))
     return wrong_service(name,
                          R"( must be called by up to 40 lower-case letters, digits, "-" and "_")");
   const std::string where = "services." + name + ".";
   const json& extension = member_at(given, {"x-dockherd"});
   const json& job = member_at(extension, {"job"});
-  note_unsupported(extension, "job", where + "x-dockherd.", unsupported);
-  note_unsupported(job, "array parallel retries time priority results log_size lost schedule",
-                   where + "x-dockherd.job.", unsupported);
-  auto service = read_service(given, where, volumes, unsupported);
+  auto service = cluster_service_of(given, written, where, volumes);
   if (!service) return service.error();
   request.services[name] = *service;
   if (extension.empty()) return {};
@@ -111,33 +107,31 @@ Result<ClusterRequest> read_cluster(const json& action) {
   return request;
 }
 
-Result<ClusterRequest> read_compose(const json& file, const Workload& cluster) {
-  ClusterRequest request;
-  std::vector<std::string> unsupported;
-  Fields top(file), settings(top.any("x-dockherd"), "x-dockherd.");
+Result<ClusterRequest> read_compose(const json& written, const Workload& cluster) {
+  Fields top(written);
   const json& services = top.any("services");
   top.expect(services.is_object() && !services.empty() && services.size() <= most_services,
              "services", "a mapping of 1 to 100 services");
-  for (const char* key : {"x-dockherd", "volumes"})
-    top.expect(!top.has(key) || top.any(key).is_object(), key, "a mapping");
+  top.expect(!top.has("x-dockherd") || top.any("x-dockherd").is_object(), "x-dockherd",
+             "a mapping");
   if (auto done = top.verdict(); !done) return done.error();
-  note_unsupported(file, "services volumes name version", "", unsupported);
-  note_unsupported(top.any("x-dockherd"), "share workspace workspace_image idle expire",
-                   "x-dockherd.", unsupported);
-  read_settings(settings, request);
-  const auto volumes = volumes_of(top.any("volumes"), cluster, request, unsupported);
-  Result<void> verdict = settings.verdict();
-  for (const auto& [name, service] : services.items()) {
-    if (auto added = add_service(name, service, volumes, request, unsupported); verdict)
-      verdict = added;
-  }
-  if (!unsupported.empty())
+  if (const auto unsupported = compose::keys_beyond_a_cluster(written); !unsupported.empty())
     return Error(errc::bad_request,
                  "these keys are not supported: " + shortened(join(unsupported), 2'000) +
                      ". Take them out, or use docker compose. Members share one network, and find "
                      "each other by their services' names");
-  if (verdict) verdict = check_needs(request.services, request.jobs);
-  if (!verdict) return verdict.error();
+  const auto file = compose::cluster_in_long_form(written);
+  if (!file) return file.error();
+  ClusterRequest request;
+  Fields settings(top.any("x-dockherd"), "x-dockherd.");
+  read_settings(settings, request);
+  if (auto done = settings.verdict(); !done) return done.error();
+  const auto volumes = volumes_of(member_at(*file, {"volumes"}), cluster, request);
+  for (const auto& [name, service] : member_at(*file, {"services"}).items()) {
+    if (auto added = add_service(name, service, services[name], volumes, request); !added)
+      return added.error();
+  }
+  if (auto checked = check_needs(request.services, request.jobs); !checked) return checked.error();
   const std::string prefix = cluster.short_name() + "-";
   const std::map<std::string, Job> by_service = std::exchange(request.jobs, {});
   for (const auto& [name, given] : by_service) {

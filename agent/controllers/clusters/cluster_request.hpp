@@ -25,6 +25,6 @@ struct ClusterRequest {
 
 Result<ClusterRequest> read_cluster(const json& action);
 /// Fails with all keys that are not supported.
-Result<ClusterRequest> read_compose(const json& file, const Workload& cluster);
+Result<ClusterRequest> read_compose(const json& written, const Workload& cluster);
 
 }  // namespace dockherd::agent

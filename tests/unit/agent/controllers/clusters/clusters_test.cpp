@@ -3,7 +3,6 @@
 
 #include "agent/controllers/clusters/cluster_plan.hpp"
 #include "agent/controllers/clusters/cluster_request.hpp"
-#include "agent/controllers/clusters/compose_service.hpp"
 #include "agent/controllers/clusters/member_replacer.hpp"
 #include "agent/controllers/clusters/shared_files.hpp"
 
@@ -11,16 +10,46 @@ namespace dockherd::agent {
 
 namespace {
 
+json container_of_service(const json& service) {
+  json file = json::parse(R"({"volumes": {"rows": null}})");
+  (file["services"]["a"] = service)["image"] = "i";
+  Workload cluster;
+  cluster.name = "lab";
+  return read_compose(file, cluster).value().services.at("a").container;
+}
+
 TEST(ComposeService, splits_commands_as_a_shell_does) {
-  EXPECT_EQ(shell_words(R"( a\ b '' 'c\' "d\n\"" e"f"g )"),
-            (std::vector<std::string>{"a b", "", "c\\", "d\\n\"", "efg"}));
-  EXPECT_FALSE(shell_words("it's"));
+  EXPECT_EQ(container_of_service({{"command", R"( a\ b '' 'c\' "d\n\"" e"f"g >h; i\)"}})["Cmd"],
+            json({"a b", "", "c\\", "d\\n\"", "efg", ">h;", "i\\"}));
+}
+
+/// Another body would replace the members of existing clusters.
+TEST(ComposeService, gives_the_body_that_earlier_releases_gave) {
+  const json service = json::parse(R"({
+    "entrypoint": [], "environment": ["B=1.10", "A=", "UNSET"], "labels": "flag", "user": 1000,
+    "ports": ["80", "[::1]:53-54:53-54/udp", {"target": "81", "published": "8081"}], "expose": [9],
+    "volumes": ["rows:/a:rw,z", "/cache", {"type": "bind", "source": "/b", "target": "/b", "read_only": "yes"}],
+    "init": "false", "shm_size": "1m", "stop_grace_period": "1500ms", "mem_limit": "64m", "gpus": "2",
+    "healthcheck": {"test": "true", "interval": "2s"}, "deploy": {"resources": {"limits": {"cpus": "0.3"}}}})");
+  EXPECT_EQ(container_of_service(service), json::parse(R"(
+    {"Entrypoint": [], "Env": ["A=", "B=1.10"], "ExposedPorts": {"53/udp": {}, "54/udp": {},
+    "80/tcp": {}, "81/tcp": {}, "9/tcp": {}}, "Healthcheck": {"Interval": 2000000000, "Retries":
+    0, "Test": ["CMD-SHELL", "true"]}, "HostConfig": {"Binds": ["rows.lab:/a:rw,z", "/b:/b:ro"],
+    "CapAdd": [], "CapDrop": [], "DeviceRequests": [{"Capabilities": [["gpu"]], "Count": 2}],
+    "Init": false, "Memory": 67108864, "NanoCpus": 300000000, "PortBindings": {"53/udp":
+    [{"HostIp": "::1", "HostPort": "53"}], "54/udp": [{"HostIp": "::1", "HostPort": "54"}],
+    "80/tcp": [{"HostIp": "", "HostPort": ""}], "81/tcp": [{"HostIp": "", "HostPort": "8081"}]},
+    "ShmSize": 1048576, "Sysctls": {}}, "Image": "i", "Labels": {"dockherd.gpus": "own", "flag":
+    ""}, "OpenStdin": false, "StopTimeout": 2, "Tty": false, "User": "1000", "Volumes":
+    {"/cache": {}}})"));
 }
 
 TEST(ComposeService, errors_name_their_key) {
   const std::pair<const char*, const char*> cases[] = {
       {R"({"deploy":{"replicas":"many"}})", "deploy.replicas must be"},
       {R"({"deploy":3})", "deploy must be"},
+      {R"({"healthcheck":{"retries":-1}})", "healthcheck.retries must be"},
+      {R"({"command":"it's"})", "command must be"},
       {R"({"depends_on":["a"]})", "depends_on leads into a circle"},
       {R"({"depends_on":["b"]})", "depends_on: there is no"},
       {R"({"volumes":["./src:/src"]})", "volumes must be"},
