@@ -9,8 +9,8 @@ Result<json> call_api(HerdClient& herd, const std::string& method, const std::st
                       const json& body, std::vector<std::string> headers) {
   HerdRequest request{method, target, body.is_null() ? "" : dump_json(body), std::move(headers)};
   request.headers.push_back(std::string(services_header) + ": 1");
-  request.repeatable = method == "GET";
-  if (request.repeatable) request.time_limit = question_limit;
+  request.repeatable = method == "GET" || target == lookup_path;
+  if (method == "GET") request.time_limit = question_limit;
   const auto reply = herd.call(std::move(request));
   if (!reply) return reply.error();
   if (reply->status >= 400) return refusal_of(*reply).at_field("");

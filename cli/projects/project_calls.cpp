@@ -17,8 +17,8 @@ template <typename Answer>
 Result<Answer> call_project(HerdClient& herd, const std::string& method, const std::string& path,
                             const json& body) {
   HerdRequest request{method, "/projects/" + path, body.is_null() ? "" : dump_json(body), {}};
-  request.repeatable = method == "GET";
-  if (request.repeatable) request.time_limit = question_limit;
+  request.repeatable = method == "GET" || member_at(body, {"dry_run"}) == true;
+  if (method == "GET") request.time_limit = question_limit;
   const auto reply = herd.call(std::move(request));
   if (!reply) return reply.error();
   if (reply->status < 400)

@@ -51,14 +51,15 @@ Result<void> ProjectDeploy::read_herd() {
   auto away = read_herd_facts(herd_, project_.model, facts_);
   if (!away) return away.error();
   away_ = *std::move(away);
-  const auto services = read_project_specs(herd_, name().full);
+  auto services = read_project_specs(herd_, name().full);
   if (!services) return services.error();
+  unchanged_ = *std::move(services);
   if (auto done = stored_.read(name().full, facts_.user); !done) return done;
   std::set<std::string> known = stored_.seeded_volumes();
   // Such a name, as that of prod.yaml, may be another folder's, too.
   const bool is_called_like_file =
       !files_.is_named && files_.files.front().stem().string().find("compose") == std::string::npos;
-  for (const ProjectService& each : *services) {
+  for (const ProjectService& each : *unchanged_) {
     if (each.service.contains("Operator") && each.service["Operator"] != facts_.user) continue;
     present_.insert(each.key());
     known.merge(compose::keep_facts_of(each.spec, facts_));
@@ -243,6 +244,7 @@ Result<std::int64_t> ProjectDeploy::run(std::chrono::seconds timeout) {
   if (auto done = upload(*preview, timeout); !done) return done.error();
   const auto plan = is_dry_run ? preview : send(false, timeout);
   if (!plan) return plan.error();
+  if (plan->number != 0) unchanged_.reset();
   print_plan(*plan, is_dry_run);
   for (const std::string& risk : plan->risks) {
     if (!contains(preview->risks, risk)) remark("warning: " + risk);
@@ -269,7 +271,8 @@ void ProjectDeploy::clean_up() {
 
 std::vector<std::string> ProjectDeploy::ports() {
   std::vector<std::string> lines;
-  const auto services = read_project_specs(herd_, name().full);
+  const auto services =
+      unchanged_ ? Result<ProjectServices>(*unchanged_) : read_project_specs(herd_, name().full);
   if (!services) return lines;
   for (const ProjectService& each : *services) {
     for (const json& port : member_at(each.service, {"Endpoint", "Ports"})) {

@@ -1,6 +1,7 @@
 // The client's part of `up`: reads, builds and uploads a project, and asks the herd for a release.
 #pragma once
 
+#include "cli/containers/project_view.hpp"
 #include "cli/projects/herd_facts.hpp"
 #include "cli/projects/project_calls.hpp"
 #include "cli/projects/project_files.hpp"
@@ -62,7 +63,8 @@ class ProjectDeploy {
   DeployOptions options_;
   compose::ProjectFacts facts_;
   KnownObjects known_;
-  std::set<std::string> present_;  // The services that the project has now.
+  std::optional<ProjectServices> unchanged_;  // Its services, until a release changes them.
+  std::set<std::string> present_;             // The services that the project has now.
   const std::set<std::string> chosen_ =
       compose::with_dependencies(project_.model, options_.services);
   ProjectImages images_{herd_, project_.model, files_.variables, options_.images, facts_, known_};
