@@ -11,12 +11,14 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from herdlab import Lab, LoopbackHerd, processes
+from herdlab import Lab, client, processes
 from herdlab.host import Host
 from herdlab.lab import LIVENESS_OF_HOST_ADD, herd_is_whole
+from herdlab.network import entered
 from herdlab.recent import RecentClient
 
 from .bench import UNLIMITED, Bench
+from .pack import Pack
 from .report import Row
 from .services import CALLER, SERVER, running
 from .swarm import Swarm
@@ -145,11 +147,12 @@ def run(bench: Bench) -> None:
 
 def many_projects(bench: Bench) -> None:
     projects, releases = (20, 3) if bench.quick else (200, 10)
-    with LoopbackHerd(3, binaries=bench.binaries, conf={"limits": UNLIMITED}) as herd:
-        agent = herd.agents[0]
+    with Pack(bench, "dockherd", 3, 0) as pack:
+        port = pack.port_of(pack.names[-1])
 
         def ask(method: str, target: str, body: object = None) -> Any:
-            reply = agent.request(method, target, None if body is None else json.dumps(body), {"Content-Type": "application/json"})
+            reply = client.request("127.0.0.1", port, method, target, None if body is None else json.dumps(body),
+                                   {"Content-Type": "application/json"}, pack.net, 120)
             if reply.status >= 400:
                 raise RuntimeError(f"{method} {target}: {reply}")
             return reply.json
@@ -161,6 +164,7 @@ def many_projects(bench: Bench) -> None:
                 ask("POST", f"/projects/{name}/releases", {"services": [{"spec": spec}]})
             for number in range(projects):
                 until(lambda: ask("GET", f"/projects/p{number}")["current"] == version, 300, "the release serves", interval=0.5)
-        command = [bench.program("dockherd"), "-H", f"{agent.address}:{agent.port}", "ls"]
-        times = [1000 * seconds_of(lambda: processes.run(command)) for _ in range(4 * bench.rounds)]
+        command = [bench.program("dockherd"), "-H", f"127.0.0.1:{port}", "ls"]
+        with entered(pack.net):
+            times = [1000 * seconds_of(lambda: processes.run(command)) for _ in range(4 * bench.rounds)]
     bench.report.add(Row(f"ls of {projects} projects with {releases} releases each", statistics.median(times), target=100, rounds={"herd": times}))
