@@ -78,7 +78,7 @@ asio::awaitable<Result<void>> TaskOperations::prepare(const TaskOrder& order) {
   if (auto checked = co_await secrets_.check(order.service, order.task); !checked)
     co_return checked;
   const std::string image = order.service->revision_of(order.task).task.image;
-  const auto known = co_await find_image(order);
+  const auto known = co_await image_searches_.run(order.task.revision, find_image(order));
   if (!known) co_return known.error();
   if (!known->name.empty()) co_return Result<void>();
   const auto headers = registry_headers(order);
@@ -223,7 +223,10 @@ asio::awaitable<Result<void>> TaskOperations::create(const TaskOrder& order,
                                         (why.empty() ? "dockherd-net does not run" : why) +
                                         "); mode=host needs none");
   }
-  if (auto brought = co_await provide_networks(daemons_, revision); !brought) co_return brought;
+  if (auto brought =
+          co_await network_checks_.run(order.task.revision, provide_networks(daemons_, revision));
+      !brought)
+    co_return brought;
   const auto choice = co_await find_volumes(order, rejection);
   if (!choice) co_return choice.error();
   auto headers = registry_headers(order);
@@ -234,7 +237,7 @@ asio::awaitable<Result<void>> TaskOperations::create(const TaskOrder& order,
   action.was_accepted = !revision.checks_owners;
   if (auto exist = co_await check_volumes_exist(order, action.body, rejection); !exist)
     co_return exist;
-  const auto image = co_await find_image(order);
+  const auto image = co_await image_searches_.run(order.task.revision, find_image(order));
   if (!image) co_return image.error();
   if (!image->name.empty()) {
     action.body["Image"] = image->name;

@@ -11,6 +11,7 @@
 #include "agent/controllers/services/task_secrets.hpp"
 #include "agent/runtime/action_executor.hpp"
 #include "agent/runtime/volume_book.hpp"
+#include "base/shared_calls.hpp"
 #include "engine_api/containers/host_finder.hpp"
 
 namespace dockherd::agent {
@@ -88,6 +89,9 @@ class TaskOperations {
   const VolumeBook& volumes_;
   PinnedImages& pins_;
   const ServiceBook& services_;
+  // The replicas of a service begin together, and an image's inspection is slow with containerd.
+  SharedCalls<FoundImage> image_searches_;
+  SharedCalls<void> network_checks_;
 };
 
 }  // namespace dockherd::agent
