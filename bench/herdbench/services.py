@@ -1,9 +1,10 @@
 """The same services by the same calls, at a herd and at Swarm mode with three managers: how soon 30 tasks
 run, a rolling update under load, and a power cut of the leader."""
 
+import contextlib
 import json
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any
 
 from herdlab import Lab, processes
@@ -11,7 +12,7 @@ from herdlab.host import Host
 from herdlab.lab import LIVENESS_OF_HOST_ADD, herd_is_whole
 
 from .bench import UNLIMITED, Bench, call
-from .report import Row, medians
+from .report import Row, interleave, medians
 from .swarm import Swarm, service
 from .waiting import until
 
@@ -97,11 +98,14 @@ def power_cut(ask: Ask, hosts: list[Host], leader: Host) -> float:
     return seconds_until(lambda: len(running(survivors, "kept")) == 12, begin, "12 tasks run again")
 
 
-def measure(bench: Bench, is_herd: bool) -> dict[str, list[float]]:
+@contextlib.contextmanager
+def three_hosts(bench: Bench, is_herd: bool) -> Iterator[tuple[Ask, list[Host], Callable[[], Host]]]:
+    """A herd with a key, or a swarm: its API, its hosts, and which one leads."""
     with Lab(binaries=bench.binaries, linked=is_herd) as lab:
         hosts = lab.up(3)
         if is_herd:
-            agents = lab.start_agents(conf={"limits": UNLIMITED}, cluster=LIVENESS_OF_HOST_ADD)
+            processes.run([bench.program("dockherd"), "keygen", key := f"{lab.directory}/herd.key"])
+            agents = lab.start_agents(conf={"limits": UNLIMITED, "key": key}, cluster=LIVENESS_OF_HOST_ADD)
             herd_is_whole(agents)
         else:
             swarm = Swarm(hosts)
@@ -118,18 +122,29 @@ def measure(bench: Bench, is_herd: bool) -> dict[str, list[float]]:
         if is_herd:
             ask("POST", "/swarm/init", {})
         processes.prefer(processes.marked_pids(lab.directory), bench.nice)
+        yield ask, hosts, lambda: hosts[0] if is_herd else swarm.leader()
+
+
+def starts(bench: Bench) -> None:
+    """The two take turns, as the difference is smaller than that between one minute and the next."""
+    with three_hosts(bench, True) as (herd, herd_hosts, _), three_hosts(bench, False) as (swarm, swarm_hosts, _):
+        rounds = interleave(1 if bench.quick else 3 * bench.rounds, {"herd": lambda: start(herd, herd_hosts), "swarm": lambda: start(swarm, swarm_hosts)})
+    middle = medians(rounds)
+    bench.report.add(Row("a service of 30 tasks, from the call until all run", middle["herd"], middle["swarm"], "s", 1,
+                         reference_name="Swarm mode", rounds=rounds))
+
+
+def measure(bench: Bench, is_herd: bool) -> dict[str, list[float]]:
+    with three_hosts(bench, is_herd) as (ask, hosts, leader):
         ask("POST", "/networks/create", {"Name": "mesh", "Driver": "overlay"})
-        rounds = min(bench.rounds, 3) if bench.quick else bench.rounds
-        starts = [start(ask, hosts) for _ in range(rounds)]
-        updates = [update(ask, hosts) for _ in range(1 if bench.quick else rounds)]
-        return {"start": starts, "update": [seconds for seconds, _ in updates], "lost": [lost for _, lost in updates],
-                "cut": [power_cut(ask, hosts, hosts[0] if is_herd else swarm.leader())]}
+        updates = [update(ask, hosts) for _ in range(1 if bench.quick else bench.rounds)]
+        return {"update": [seconds for seconds, _ in updates], "lost": [lost for _, lost in updates],
+                "cut": [power_cut(ask, hosts, leader())]}
 
 
 def run(bench: Bench) -> None:
     ours, theirs = measure(bench, True), measure(bench, False)
-    for key, what, target in (("start", "a service of 30 tasks, from the call until all run", 1),
-                              ("update", "a rolling update of 10 tasks under load", 0.7),
+    for key, what, target in (("update", "a rolling update of 10 tasks under load", 0.7),
                               ("cut", "from a power cut of the leader until all 12 tasks run", 0.2)):
         rounds = {"herd": ours[key], "swarm": theirs[key]}
         middle = medians(rounds)
