@@ -48,6 +48,7 @@ class ActionExecutor {
 
   ImagePuller& puller() { return puller_; }
   ImageCheck& images() { return images_; }
+  DockerWatcher& watcher() { return watcher_; }
 
   /// Acts on one container, named by its full id or by anything that the daemon understands.
   /// Answers with one envelope.

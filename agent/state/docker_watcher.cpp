@@ -353,6 +353,7 @@ void DockerWatcher::removed(const std::string& id) {
 }
 
 asio::awaitable<Result<engine_api::OwnList>> DockerWatcher::list(TimePoint deadline) {
+  refresh_status_texts();
   const auto fresh = co_await catch_up(deadline);
   if (!fresh) co_return fresh.error();
   co_return table_.action_list(herd_.settings.hostname);
@@ -362,21 +363,23 @@ asio::awaitable<Result<engine_api::OwnList>> DockerWatcher::herd_list(engine_api
                                                                       engine_api::NameStyle style,
                                                                       bool all,
                                                                       TimePoint deadline) {
+  refresh_status_texts();
   const auto fresh = co_await catch_up(deadline);
   if (!fresh) co_return fresh.error();
   co_return table_.herd_list(node, style, all);
 }
 
-/// Returns when the table has everything that happened before this call. It does not wait for later
-/// changes: on a busy host there is always one.
+/// A text such as "Up 5 seconds" changes without an event.
+void DockerWatcher::refresh_status_texts() {
+  const bool stale = table_.counts_seconds() && herd_.clock.now() - all_listed_ > status_fresh_for;
+  if (!stale || !herd_.own_status().daemon_up || freshness_.will_list_all()) return;
+  freshness_.all_changed();
+  wake();
+}
+
 asio::awaitable<Result<void>> DockerWatcher::catch_up(TimePoint deadline) {
   const NodeStatus& status = herd_.own_status();
   if (!status.daemon_up) co_return Error(errc::daemon_down, status.daemon_error);
-  const bool stale = table_.counts_seconds() && herd_.clock.now() - all_listed_ > status_fresh_for;
-  if (stale && !freshness_.will_list_all()) {
-    freshness_.all_changed();
-    wake();
-  }
   const ListFreshness::Mark now = freshness_.mark();
   if (freshness_.has(now)) co_return Result<void>();
   Reader reader(*this);

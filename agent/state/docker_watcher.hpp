@@ -59,6 +59,9 @@ class DockerWatcher {
   asio::awaitable<Result<engine_api::OwnList>> herd_list(engine_api::NodeView node,
                                                          engine_api::NameStyle style, bool all,
                                                          TimePoint deadline);
+  /// Returns when the table has everything that happened before this call. It does not wait for
+  /// later changes: on a busy host there is always one.
+  asio::awaitable<Result<void>> catch_up(TimePoint deadline);
 
   /// The notice that tells a new peer all of this host's containers.
   std::string snapshot() const;
@@ -82,7 +85,7 @@ class DockerWatcher {
   void tell_listed(const ContainerSummary& summary);
 
   class Reader;
-  asio::awaitable<Result<void>> catch_up(TimePoint deadline);
+  void refresh_status_texts();
 
   void on_event(std::string_view line);
   void on_stream_open();

@@ -59,7 +59,7 @@ asio::awaitable<Result<void>> TaskOperations::carry_out(TaskOrder order, TaskRej
   if (done && order.step == TaskStep::stop_unhealthy) change = ContainerChange::stopped;
   if (done && order.step == TaskStep::shut_down) change = ContainerChange::removed;
   if (!order.container.id.empty()) daemons_.hosts().changed(order.container.id, change);
-  co_await daemons_.hosts().own_list(true, herd_.clock.now() + herd_.settings.task_timeout);
+  co_await executor_.watcher().catch_up(herd_.clock.now() + herd_.settings.task_timeout);
   co_return done;
 }
 
