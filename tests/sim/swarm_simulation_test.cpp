@@ -33,8 +33,8 @@ class SwarmSimulation {
     call(world.any_host(), {"POST", "/swarm/init"});
   }
 
-  /// {"body"} or {"error"}.
-  json call(SimHost& host, engine_api::SwarmRequest request) {
+  /// The answer is null until it has come.
+  std::shared_ptr<const json> send(SimHost& host, engine_api::SwarmRequest request) {
     const auto outcome = std::make_shared<json>();
     asio::co_spawn(host.process().executor(),
                    call_swarm(host.process().node(), std::move(request), outcome),
@@ -42,6 +42,12 @@ class SwarmSimulation {
                      if (failure) std::rethrow_exception(failure);
                    });
     world.time.touch_all();
+    return outcome;
+  }
+
+  /// {"body"} or {"error"}.
+  json call(SimHost& host, engine_api::SwarmRequest request) {
+    const auto outcome = send(host, std::move(request));
     world.time.run_until([&] { return !outcome->is_null(); }, world.time.now() + 200s);
     return *outcome;
   }
@@ -196,24 +202,76 @@ engine_api::SwarmRequest release_request(int version, bool is_broken) {
   return request;
 }
 
+/// `up` exits with 0 as soon as its host says that its release has succeeded. This asks in the same
+/// way, and looks at the daemons at that moment.
+class ReleaseWatcher {
+ public:
+  explicit ReleaseWatcher(SwarmSimulation& simulation) : simulation_(simulation) {}
+
+  void run_for(Duration length) {
+    WiredHerd& world = simulation_.world;
+    for (const TimePoint end = world.time.now() + length; world.time.now() < end;) {
+      for (const auto& host : world.hosts) {
+        if (host->alive()) look_at(*host);
+      }
+      world.time.run_for(500ms);
+    }
+  }
+
+  std::size_t successes() const { return seen_.size(); }
+
+ private:
+  void look_at(SimHost& host) {
+    const json answer = simulation_.call(host, {"GET", "/projects/shop"});
+    for (const json& release : member_at(answer, {"body", "releases"})) {
+      if (release["state"] != "succeeded" || release["was_adopted"] == true) continue;
+      const int version = std::stoi(find_text(release, "commit"));
+      if (!seen_.insert(version).second) continue;
+      for (const char* name : {"shop_api", "shop_web", "shop_worker"})
+        EXPECT_GE(count_created(name, version), 2) << name << " has not served " << release;
+    }
+  }
+
+  /// A fault may have stopped the containers since, so those count, too.
+  std::ptrdiff_t count_created(const std::string& service, int version) const {
+    std::ptrdiff_t count = 0;
+    for (const auto& host : simulation_.world.hosts) {
+      for (const auto& [id, each] : host->daemon().containers()) {
+        count += each.name.starts_with(service + ".") && !each.name.ends_with(starting_suffix) &&
+                 each.labels.at("release") == std::to_string(version);
+      }
+    }
+    return count;
+  }
+
+  SwarmSimulation& simulation_;
+  std::set<int> seen_;
+};
+
 TEST(Swarm, a_project_ends_on_its_last_good_release_for_many_seeds) {
   std::set<std::string> outcomes;
   for (const std::uint64_t seed : seeds_to_run(4, 1)) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     SwarmSimulation simulation(seed);
     WiredHerd& world = simulation.world;
+    ReleaseWatcher watcher(simulation);
     for (int version = 1; version <= 12; ++version) {
+      // A rival's release is good when this one is broken, and the other way around.
+      if (SimHost& host = world.any_host(); host.alive() && version > 2 && world.random.chance(0.4))
+        simulation.send(host, release_request(101 + version, version % 2 == 1));
       if (SimHost& host = world.any_host(); host.alive())
         simulation.call(host, release_request(version, version % 2 == 0));
       // The first good and the first broken release are left in peace.
-      world.time.run_for(version <= 2 ? Duration(40s) : world.random.between(0s, 3s));
+      watcher.run_for(version <= 2 ? Duration(40s) : world.random.between(0s, 3s));
       if (version > 1 && world.random.chance(0.5)) world.break_something();
       if (version > 1 && world.random.chance(0.1)) world.split();
-      world.time.run_for(world.random.between(0s, 20s));
+      watcher.run_for(world.random.between(0s, 20s));
       if (world.random.chance(0.5)) world.heal();
     }
     world.heal();
-    world.time.run_for(150s);
+    watcher.run_for(50s);
+    world.time.run_for(100s);
+    EXPECT_GT(watcher.successes(), 0U);
     const json project =
         simulation.call(*world.hosts.front(), {"GET", "/projects/shop"}).at("body");
     int good = 0;

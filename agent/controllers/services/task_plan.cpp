@@ -192,7 +192,8 @@ TaskPlan plan_without_container(const TaskSight& sight, TaskMemory& memory) {
   }
   if (memory.report.is_final) return {};
   if (!memory.is_prepared) return trying(memory, TaskStep::prepare, "preparing");
-  if (sight.task.desired == DesiredState::ready) return reported(memory, "ready");
+  if (sight.task.desired == DesiredState::ready || sight.follows_removed_service)
+    return reported(memory, "ready");
   if (!sight.waits_for_volume.empty())
     return reported(memory, "preparing", sight.waits_for_volume, {TaskStep::none, volume_look});
   return trying(memory, sight.is_sure ? TaskStep::create : TaskStep::none, "preparing");

@@ -91,6 +91,7 @@ struct TaskSight {
   bool is_of_project = false;         ///< Other tasks start as they do in Swarm mode.
   bool has_listened = false;          ///< See Service.
   bool is_one_off = false;            ///< Its client attaches to the container, and then starts it.
+  bool follows_removed_service = false;  ///< A container of that one still runs on its volume.
 };
 
 struct TaskPlan {

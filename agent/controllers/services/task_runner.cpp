@@ -125,6 +125,12 @@ std::optional<Duration> TaskRunner::reconcile() {
   for (const auto& [id, container] : containers_) {
     present.insert(container.task);
     if (!container.is_arriving) round.containers[container.task] = &container;
+    const ServiceBook::Entry* const entry =
+        container.runs() ? book_.find(container.service) : nullptr;
+    if (entry == nullptr || !VolumeRivals::may_be_one(*entry->service)) continue;
+    for (const ServiceTask& task : entry->service->tasks) {
+      if (task.id == container.task) round.rivals.add(*entry->service, task);
+    }
   }
   for (const auto& [name, entry] : book_.all()) {
     if (!entry.service->used.contains(herd_.settings.hostname)) continue;
@@ -194,6 +200,12 @@ void TaskRunner::tend(const ServiceBook::Entry& entry, const ServiceTask& task, 
     sight.is_one_off = entry.service->spec.settings.is_one_off;
     sight.now = herd_.clock.now();
     sight.waits_for_volume = wait_for_volume(*entry.service, sight);
+    if (const Service* const rival =
+            sight.container == nullptr ? round.rivals.rival_of(*entry.service, task) : nullptr) {
+      sight.follows_removed_service = rival->is_removed;
+      if (!rival->is_removed)
+        sight.waits_for_volume = rival->name + " runs the same program on its volume";
+    }
     const std::string before = report.state;
     const TaskPlan plan = plan_task(sight, running->memory);
     report.service = entry.service->name;

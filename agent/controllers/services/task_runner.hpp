@@ -10,6 +10,7 @@
 #include "agent/controllers/drain/host_switch.hpp"
 #include "agent/controllers/services/task_operations.hpp"
 #include "agent/controllers/services/task_table.hpp"
+#include "agent/controllers/services/volume_rivals.hpp"
 #include "agent/runtime/replace/mover.hpp"
 
 namespace dockherd::agent {
@@ -32,6 +33,7 @@ class TaskRunner {
     std::map<std::string, const TaskContainer*> containers;  // By task.
     TaskTable::Reports reports;
     std::set<std::string> with_files;
+    VolumeRivals rivals;
     std::optional<Duration> again;
 
     void run_again(Duration delay) { again = std::min(again.value_or(delay), delay); }

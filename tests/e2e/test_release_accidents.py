@@ -1,0 +1,30 @@
+"""Renamed services, commands that meet a release in progress, and rollbacks after a cleanup."""
+
+from typing import Any
+
+import pytest
+
+from herdlab import until
+from service_clients import Clients, serves
+from swarming import IDLE, SERVER, plain, uninitialized  # noqa: F401
+from test_releases import Shop, application, service, shop  # noqa: F401
+
+pytestmark = pytest.mark.long  # test_releases.py has the main case, and unit tests have these decisions.
+
+
+def test_a_renamed_database_starts_when_the_old_one_has_ended(shop: Shop) -> None:
+    database = service("echo start >> /rows/log; trap 'sleep 4; echo stop >> /rows/log; exit 0' TERM; sleep 3600 & wait", volumes=["rows:/rows"])
+    shop.up({"db": database})
+    shop.up({"pg": database})
+    shop.dockherd("rollback", "shop")
+    assert shop.shell("db", "cat /rows/log").split() == ["start", "stop", "start", "stop", "start"]
+
+
+def test_a_stopped_database_does_not_start_beside_a_copy_that_runs_by_hand(shop: Shop) -> None:
+    shop.up({"db": service(f"echo listening; {IDLE}", volumes=["rows:/rows"])})
+    shop.dockherd("stop", "shop/db")
+    with shop.dockherd.begin("run", "shop/db") as by_hand:
+        by_hand.expect("listening")
+        assert "runs the same program on its volume" in shop.dockherd("start", "shop/db", check=False, timeout=120).err
+        shop.swarm.docker("stop", shop.swarm.docker("ps", "-qf", "name=shop_db-run").text)
+        shop.swarm.runs_on("shop_db", "*")
