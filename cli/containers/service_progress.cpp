@@ -91,6 +91,10 @@ ServiceProgress progress_of(const json& service, const std::vector<json>& tasks)
       progress.waits_for_other = true;
       progress.trouble = message;
     }
+  } else if (!is_job && progress.complete > 0 &&
+             !member_at(service, {"Endpoint", "Ports"}).empty()) {
+    progress.state = State::failed;
+    progress.trouble = "it exited with 0, so nothing answers on its ports";
   } else if (is_global && tasks.empty()) {
     progress.trouble = "no host has taken it";
   } else if (has_failed && (!has_all || (is_global && !progress.is_rolled_back))) {

@@ -28,3 +28,17 @@ def test_a_stopped_database_does_not_start_beside_a_copy_that_runs_by_hand(shop:
         assert "runs the same program on its volume" in shop.dockherd("start", "shop/db", check=False, timeout=120).err
         shop.swarm.docker("stop", shop.swarm.docker("ps", "-qf", "name=shop_db-run").text)
         shop.swarm.runs_on("shop_db", "*")
+
+
+def test_a_server_that_exits_with_0_has_failed(shop: Shop) -> None:
+    def site(web: str, worker: str) -> dict[str, Any]:
+        return {"web": service(web, ports=["8090:80"], restart="on-failure", environment={"RELEASE": "1"}), "worker": service(worker)}
+
+    assert "nothing answers on its ports" in shop.up(site("true", IDLE), code=1)
+    assert shop.dockherd("ls", "--format", "{{.State}}").text != "ready"
+    shop.up(site(SERVER, IDLE))
+    before = shop.task_ids("web") | shop.task_ids("worker")
+    for broken in (site("echo usage", IDLE), site(SERVER, "echo usage")):
+        said = shop.up(broken, code=1)
+        assert "it exited with 0" in said and "| usage" in said
+    assert shop.task_ids("web") | shop.task_ids("worker") == before

@@ -26,6 +26,7 @@ void for_task_members(const auto& visit) {
   visit("replaces", &ServiceTask::replaces);
   visit("starts_first", &ServiceTask::starts_first);
   visit("has_failed", &ServiceTask::has_failed);
+  visit("must_keep_running", &ServiceTask::must_keep_running);
   visit("has_own_volumes", &ServiceTask::has_own_volumes);
   visit("drains", &ServiceTask::drains);
   visit("avoids", &ServiceTask::avoids);

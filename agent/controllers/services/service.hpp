@@ -66,9 +66,11 @@ struct ServiceTask {
   std::string partner;  ///< The container whose namespaces it shares; see Partner::mark.
   std::int64_t created = 0;
 
-  std::int64_t replaces = 0;        ///< The serial of its predecessor, until the update may go on.
-  bool starts_first = false;        ///< It starts while its predecessor runs.
-  bool has_failed = false;          ///< It has been counted as a failure of the update.
+  std::int64_t replaces = 0;  ///< The serial of its predecessor, until the update may go on.
+  bool starts_first = false;  ///< It starts while its predecessor runs.
+  bool has_failed = false;    ///< It has been counted as a failure of the update.
+  bool must_keep_running =
+      false;  ///< Its predecessor did, so it is no script that is done when it exits.
   bool has_own_volumes = false;     ///< The same volumes on other hosts are other slots' data.
   bool drains = false;              ///< Other tasks serve, so its clients get time to finish.
   std::vector<std::string> avoids;  ///< Hosts that have rejected the slot's last tasks.

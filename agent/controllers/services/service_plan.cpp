@@ -203,6 +203,7 @@ void leave_rejecting_host(TaskSlots& slots, ServiceTask& task) {
   ServiceTask next = slots.new_task(slot_of(task), task.revision);
   next.replaces = task.replaces;
   next.starts_first = task.starts_first;
+  next.must_keep_running = task.must_keep_running;
   if (seen.age < rejections_count_for) next.avoids = task.avoids;
   next.avoids.push_back(task.host);
   slots.scheduler.count(task, -1);

@@ -162,8 +162,9 @@ TaskPlan plan_stopped(const TaskSight& sight, TaskMemory& memory) {
   if (container.state == "created" && sight.is_one_off) return reported(memory, "ready");
   if (container.state == "created") return trying(memory, TaskStep::start, "starting");
   if (!memory.restart_at) {
-    const bool may_have_failed =
-        container.exit_code != 0 || memory.was_unhealthy || sight.restart.condition == "any";
+    const bool may_have_failed = container.exit_code != 0 || memory.was_unhealthy ||
+                                 sight.restart.condition == "any" || sight.task.must_keep_running ||
+                                 !container.served_ports.empty();
     if (sight.is_of_project && may_have_failed) {
       if (!std::exchange(memory.has_final_output, true)) memory.output_read.reset();
       if (!memory.output_read) return reported(memory, "starting", "", {TaskStep::read_output});

@@ -61,6 +61,8 @@ class UpdatePlanner {
     if (task.host.empty() && task.replaces != 0 &&
         milliseconds(slots_.facts.now - task.created) >= policy_.monitor)
       return task.error;
+    if (task.must_keep_running && task.outcome == "complete")
+      return "it exited with 0, while the version before it kept running";
     const SeenTask now = seen(task);
     if (now.report == nullptr) return std::nullopt;
     if (now.report->is_slow && !is_of_release()) {
@@ -69,7 +71,9 @@ class UpdatePlanner {
     }
     const bool ends_early =
         now.report->failures > 0 && milliseconds(now.report->first_failure_after) < policy_.monitor;
-    return ends_early || now.is("rejected") ? std::optional(now.report->error) : std::nullopt;
+    if (!ends_early && !now.is("rejected")) return std::nullopt;
+    if (!now.report->error.empty()) return now.report->error;
+    return now.is("complete") ? "it exited with 0" : "it exited and was restarted";
   }
 
   /// False when the update has been rolled back: the next plan goes on with the other settings.
@@ -121,7 +125,7 @@ class UpdatePlanner {
     if (next.revision != service_.revision || (next.host.empty() && !slots_.is_due(old))) {
       slots_.stop(next);
     } else if (seen(next).is(next.starts_first ? "running" : "ready") ||
-               next.outcome == "complete") {
+               (next.outcome == "complete" && !(next.must_keep_running && next.has_failed))) {
       slots_.stop(old);
     }
   }
@@ -157,6 +161,7 @@ class UpdatePlanner {
       slots_.add(std::move(next));
       return;
     }
+    next.must_keep_running = is_of_release();
     scheduler.set_replaced(old, true);
     const bool is_alone =
         scheduler.needs(old).wants_to_be_alone && scheduler.needs(next).wants_to_be_alone;

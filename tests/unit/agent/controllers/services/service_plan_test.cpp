@@ -190,6 +190,18 @@ TEST(ServicePlan, a_task_stays_with_its_volume_when_that_host_rejects_it) {
   EXPECT_EQ(db.service.last_serial, 2);
 }
 
+TEST(UpdatePlan, a_release_keeps_a_running_task_whose_successor_exits_with_0) {
+  PlannedService web(R"({"Mode": {"Replicated": {"Replicas": 1}}})");
+  web.settle();
+  web.change(next_image);
+  web.service.release = {1, web.service.index, web.service.revision, true};
+  web.plan();
+  web.report_newest("complete").is_final = true;
+  web.plan();
+  EXPECT_EQ(web.service.update.state, "paused");
+  EXPECT_TRUE(web.service.tasks.front().is_wanted());
+}
+
 TEST(UpdatePlan, pauses_when_no_host_fits) {
   PlannedService web;
   web.settle();
