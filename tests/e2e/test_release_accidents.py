@@ -42,3 +42,17 @@ def test_a_server_that_exits_with_0_has_failed(shop: Shop) -> None:
         said = shop.up(broken, code=1)
         assert "it exited with 0" in said and "| usage" in said
     assert shop.task_ids("web") | shop.task_ids("worker") == before
+
+
+def test_a_renamed_service_serves_until_its_successor_does(shop: Shop) -> None:
+    def site(name: str, script: str, version: str) -> dict[str, Any]:
+        return {name: service(script, environment={"RELEASE": version}, ports=["8090:80"], labels={"dockherd.http": "shop.example.org"})}
+
+    shop.up(site("web", SERVER, "1"))
+    until(lambda: serves(shop.swarm, 80) and serves(shop.swarm, 8090), 30)
+    before = shop.task_ids("web")
+    with Clients(shop.swarm) as clients:
+        shop.up(site("app", "exit 3", "2"), code=1)
+    assert set(clients.answers) == {"1"} and shop.task_ids("web") == before
+    shop.up(site("app", SERVER, "2"))
+    until(lambda: serves(shop.swarm, 8090) and not [name for name in shop.swarm.containers() if "shop_web" in name], 60)

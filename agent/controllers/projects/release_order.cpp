@@ -8,10 +8,12 @@ namespace dockherd::agent {
 
 namespace {
 
-/// A service that is renamed has the ports and volumes of the old one, but both can share a route.
+/// A renamed service can share routes and published ports with the old one, but neither volumes nor
+/// the ports of one host.
 bool may_serve_until_the_end(const Service& service) {
-  return !routes_of_spec(service.spec).empty() && service.current().ports.empty() &&
-         !needs_of(service.current()).wants_to_be_alone;
+  const TaskNeeds needs = needs_of(service.current());
+  return (!routes_of_spec(service.spec).empty() || service.current().has_ingress_ports()) &&
+         needs.host_ports.empty() && !needs.wants_to_be_alone;
 }
 
 }  // namespace
