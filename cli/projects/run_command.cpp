@@ -72,6 +72,10 @@ class RunCommand final : public HerdCommand {
     if (!request_.command.empty() && request_.command.front().starts_with('-') && !entrypoint_)
       return complain(request_.command.front() + " must stand before the service",
                       exit_code::usage);
+    if (const auto status = read_project_status(herd, target->project);
+        status && !status->releases.empty() && status->releases.back().is_in_progress())
+      remark("warning: release " + std::to_string(status->releases.back().number) +
+             " is in progress, so this may run a version that is not serving yet");
     request_.service = target->key;
     request_.environment = with_own_values(request_.environment);
     if (entrypoint_) request_.entrypoint = {*entrypoint_};

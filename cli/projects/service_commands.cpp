@@ -36,6 +36,12 @@ class ScaleCommand final : public HerdCommand {
       orders.emplace_back(*std::move(target), digits_of(number));
     }
     for (const auto& [target, replicas] : orders) {
+      // A release that goes back would undo the change.
+      if (auto idle =
+              wait_for_turn(herd, target.project,
+                            std::chrono::steady_clock::now() + ProjectWait{target.project}.timeout);
+          !idle)
+        return complain(idle.error());
       if (auto done = scale_project(herd, target.project.full, target.key, replicas, risks_); !done)
         return complain(done.error());
     }
@@ -66,12 +72,16 @@ int run_service_action(HerdClient& herd, ServiceAction action, ServiceTarget tar
           wait_for_turn(herd, target.project, std::chrono::steady_clock::now() + wait.timeout);
       !idle)
     return complain(idle.error());
-  // A migration that has completed runs again only if it is named.
-  if (target.key.empty())
-    std::erase_if(target.services, [](const ProjectService& each) {
-      const ServiceProgress progress = each.progress();
-      return progress.complete > 0 && progress.complete >= progress.wanted;
-    });
+  auto present = read_project(herd, target.project.full);  // A release may have ended meanwhile.
+  if (!present) return complain(present.error());
+  target.services = *std::move(present);
+  std::erase_if(target.services, [&target](const ProjectService& each) {
+    if (!target.key.empty()) return each.key() != target.key;
+    // A migration that has completed runs again only if it is named.
+    const ServiceProgress progress = each.progress();
+    return progress.complete > 0 && progress.complete >= progress.wanted &&
+           progress.state != ServiceProgress::State::failed;
+  });
   auto changed = act_on_services(herd, action, target.services);
   if (!changed) return complain(changed.error());
   if (changed->empty()) return complain("no service was changed", exit_code::failed);

@@ -56,3 +56,17 @@ def test_a_renamed_service_serves_until_its_successor_does(shop: Shop) -> None:
     assert set(clients.answers) == {"1"} and shop.task_ids("web") == before
     shop.up(site("app", SERVER, "2"))
     until(lambda: serves(shop.swarm, 8090) and not [name for name in shop.swarm.containers() if "shop_web" in name], 60)
+
+
+def test_commands_wait_for_a_release_and_repeat_no_migration(shop: Shop) -> None:
+    shop.up(application("1"))
+    held = application("2", "until [ -e /rows/go ]; do sleep 1; done; exit 1;")
+    with shop.dockherd.begin("up", shop.write(held)) as deploy:
+        deploy.expect("it waits for shop_migrate")
+        with shop.dockherd.begin("scale", "shop/web=2") as scale, shop.dockherd.begin("restart", "shop") as restart:
+            scale.expect("is in progress")
+            restart.expect("is in progress")
+            shop.shell("db", "touch /rows/go")
+            assert [each.outcome().code for each in (deploy, scale, restart)] == [1, 0, 0]
+    shop.swarm.runs_on("shop_web", "*", "*")
+    assert shop.shell("db", "cat /rows/log").split() == ["1"]
