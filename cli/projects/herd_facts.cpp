@@ -9,6 +9,15 @@
 
 namespace dockherd::cli {
 
+std::vector<std::string> away_hosts_in(const json& nodes) {
+  std::vector<std::string> away;
+  for (const json& node : list_member(nodes, "nodes")) {
+    if (!text_member(node, "state").ends_with("the pool"))
+      away.push_back(text_member(node, "hostname"));
+  }
+  return away;
+}
+
 Result<std::vector<std::string>> read_herd_facts(HerdClient& herd, const json& model,
                                                  compose::ProjectFacts& facts) {
   const auto caller = herd.action({{"action", "whoami"}});
@@ -30,10 +39,7 @@ Result<std::vector<std::string>> read_herd_facts(HerdClient& herd, const json& m
   const auto nodes = herd.action({{"action", "list-nodes"}});
   if (!nodes) return nodes.error();
   facts.links_networks = facts.serves_ports = false;
-  std::vector<std::string> away;
   for (const json& node : list_member(*nodes, "nodes")) {
-    if (!text_member(node, "state").ends_with("the pool"))
-      away.push_back(text_member(node, "hostname"));
     const bool links = member(node, "links_networks") == true;
     facts.links_networks = facts.links_networks || links;
     facts.serves_ports = facts.serves_ports || (links && member(node, "serves_ports") != false);
@@ -42,7 +48,7 @@ Result<std::vector<std::string>> read_herd_facts(HerdClient& herd, const json& m
   if (!volumes) return volumes.error();
   for (const json& volume : list_member(*volumes, "Volumes"))
     facts.volumes.insert(text_member(volume, "Name"));
-  return away;
+  return away_hosts_in(*nodes);
 }
 
 KnownObjects look_up_objects(HerdClient& herd, const json& model,

@@ -6,6 +6,9 @@
 
 namespace dockherd::cli {
 
+/// The hosts that do not answer, by the answer to list-nodes.
+std::vector<std::string> away_hosts_in(const json& nodes);
+
 /// Fills in who calls, what the hosts can do, and which volumes there are. Returns the hosts
 /// that do not answer.
 Result<std::vector<std::string>> read_herd_facts(HerdClient& herd, const json& model,

@@ -1,5 +1,6 @@
 #include "cli/projects/project_changes.hpp"
 
+#include "base/contains.hpp"
 #include "base/json_path.hpp"
 #include "base/project_labels.hpp"
 #include "base/split.hpp"
@@ -9,6 +10,7 @@
 #include "cli/output/complaint.hpp"
 #include "cli/output/terminal.hpp"
 #include "cli/projects/docker_settings.hpp"
+#include "cli/projects/herd_facts.hpp"
 #include "cli/projects/project_calls.hpp"
 #include "model/release.hpp"
 
@@ -58,6 +60,28 @@ std::set<std::string> own_volumes_of(const ProjectServices& services) {
     }
   }
   return volumes;
+}
+
+/// Fails if a host that does not answer has run a service with a volume. Any other such host may
+/// have one from earlier.
+Result<void> check_no_volume_is_left(HerdClient& herd, const ProjectServices& services,
+                                     const HostNames& names) {
+  const auto nodes = herd.action({{"action", "list-nodes"}});
+  if (!nodes) return nodes.error();
+  const std::vector<std::string> away = away_hosts_in(*nodes);
+  for (const ProjectService& each : services) {
+    const std::set<std::string> volumes = own_volumes_of({each});
+    for (const json& task : volumes.empty() ? std::vector<json>() : each.tasks) {
+      const auto host = names.find(find_text(task, "NodeID"));
+      if (host != names.end() && contains(away, host->second))
+        return Error(errc::declined, "the volume " + *volumes.begin() +
+                                         " was not deleted, because " + host->second +
+                                         " does not answer: repeat this command when it is back");
+    }
+  }
+  if (!away.empty())
+    remark("warning: no volumes were deleted on hosts that do not answer: " + join(away));
+  return {};
 }
 
 void apply_action(ServiceAction action, json& spec) {
@@ -188,6 +212,7 @@ Result<void> remove_project(HerdClient& herd, const std::string& full_name, bool
   const std::string filter = with_labels({project_selector(full_name)});
   const auto services = read_project(herd, full_name);
   if (!services) return services.error();
+  const auto hosts = with_volumes ? read_host_names(herd) : HostNames();
   std::chrono::seconds grace{10};
   for (const ProjectService& each : *services)
     grace = std::max(grace, std::chrono::ceil<std::chrono::seconds>(each.spec.settings.stop_grace));
@@ -204,6 +229,7 @@ Result<void> remove_project(HerdClient& herd, const std::string& full_name, bool
       count += remove_all_of(herd, "volume", labels, with_volumes, verdict);
     for (const std::string& name : own_volumes_of(*services))
       remove_named(herd, "volume", name, verdict);
+    if (verdict) verdict = check_no_volume_is_left(herd, *services, hosts ? *hosts : HostNames());
   }
   count += remove_all_of(herd, "config", filter, with_volumes && verdict, verdict);
   if (verdict && count == 0)

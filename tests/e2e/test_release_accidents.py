@@ -70,3 +70,13 @@ def test_commands_wait_for_a_release_and_repeat_no_migration(shop: Shop) -> None
             assert [each.outcome().code for each in (deploy, scale, restart)] == [1, 0, 0]
     shop.swarm.runs_on("shop_web", "*", "*")
     assert shop.shell("db", "cat /rows/log").split() == ["1"]
+
+
+def test_down_says_so_when_a_volume_cannot_be_deleted(shop: Shop) -> None:
+    shop.up({"db": service(IDLE, volumes=["rows:/rows"], deploy={"placement": {"constraints": ["node.hostname==host2"]}})})
+    shop.swarm.hosts[1].off()
+    shop.swarm.tells("shop_db", "it waits for host2, which is lost and has its volumes")
+    refused = shop.dockherd("down", "shop", "-v", check=False)
+    assert refused.code == 1 and "the volume shop_rows was not deleted, because host2" in refused.err
+    shop.swarm.herd.repair()
+    until(lambda: "volume shop_rows: removed" in shop.dockherd("down", "shop", "-v").out, 60, interval=1)
