@@ -7,6 +7,7 @@
 #include "agent/controllers/projects/release_plan.hpp"
 #include "agent/controllers/services/pinned_images.hpp"
 #include "agent/controllers/services/secret.hpp"
+#include "agent/controllers/services/service_networks.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/controllers/workloads/owners.hpp"
 #include "agent/store/split_guard.hpp"
@@ -222,6 +223,10 @@ asio::awaitable<Result<model::ReleasePlan>> ReleaseStarter::deploy(Project proje
   auto services =
       co_await writer_.check(draft.project, draft.contents, planned, draft.plan.warnings);
   if (!services) co_return services.error();
+  for (const Service& service : *services) {
+    const auto& networks = service.current().network_definitions;
+    draft.contents.networks.insert(networks.begin(), networks.end());
+  }
   draft.plan.changes = plan_release(draft.contents, draft.observed);
   const Result<void> assessed = assess(draft, !request.accepts_risks && !request.dry_run);
   if (request.strict && !draft.plan.risks.empty())
@@ -236,9 +241,11 @@ asio::awaitable<Result<model::ReleasePlan>> ReleaseStarter::deploy(Project proje
 Result<const StoredRelease*> ReleaseStarter::plan_rollback(Draft& draft,
                                                            std::int64_t number) const {
   const Project& project = draft.project;
-  const StoredRelease* target = number != 0                    ? project.find(number)
-                                : runs_unrecorded_state(draft) ? project.current()
-                                                               : project.previous();
+  const bool was_changed_by_hand =
+      runs_unrecorded_state(draft) || (draft.observed.services.empty() && !project.is_broken());
+  const StoredRelease* target = number != 0           ? project.find(number)
+                                : was_changed_by_hand ? project.current()
+                                                      : project.previous();
   for (; target != nullptr && target->status.state == model::ReleaseState::succeeded;
        target = project.last_good_before(target->status.number)) {
     auto earlier = projects_.read_contents(target->contents);
@@ -264,21 +271,23 @@ asio::awaitable<Result<void>> ReleaseStarter::check_images(const ReleaseContents
   for (const model::ReleaseService& service : contents.services) {
     const ImageReference image = image_reference_of(service.spec.task);
     const model::ServiceSettings& settings = service.spec.settings;
-    if (image.pin.empty() || contents.skipped.contains(service.name()) ||
+    // A build needs no pin, as its tag is its fingerprint.
+    const bool is_build = !image.fingerprint.empty() && image.name.ends_with(image.fingerprint);
+    const std::string kept_as = is_build ? image.name : image.pin;
+    if (kept_as.empty() || contents.skipped.contains(service.name()) ||
         (!settings.is_global && settings.replicas == 0))
       continue;
-    const std::vector<std::string> names{image.pin, image.name};
+    const std::set<std::string> names{kept_as, image.name};
     for (const std::string& name : names) {
-      if (found.contains(image.pin)) break;
+      if (found.contains(kept_as)) break;
       engine_api::NodeCall call("GET", "/images/" + docker_client::url_encode(name) + "/json");
       const auto answers = co_await engine_api::call_all(
           daemons_.api(), std::move(call), herd_.clock.now() + limits::docker_inspect_timeout);
       for (const engine_api::HostAnswer& answer : answers) {
-        if (answer.status == 200 && image.matches(json_or_null(answer.body)))
-          found.insert(image.pin);
+        if (answer.status == 200 && image.matches(json_or_null(answer.body))) found.insert(kept_as);
       }
     }
-    if (!found.contains(image.pin))
+    if (!found.contains(kept_as))
       co_return conflict(service.spec.key + ": no host has the image that " + image.name +
                          " was in that release");
   }
@@ -322,7 +331,9 @@ asio::awaitable<Result<model::ReleasePlan>> ReleaseStarter::roll_back(
     if (!target->status.was_adopted) co_return present.error();
     draft.plan.warnings.push_back(present.error().message + ", so the present one is used");
   }
-  const PlannedObjects planned;
+  PlannedObjects planned;
+  const auto pruned = co_await removed_networks(daemons_, draft.contents.networks);
+  for (const auto& each : pruned) planned.networks.insert(each.first);
   if (auto checked = co_await writer_.check(project, draft.contents, planned, draft.plan.warnings);
       !checked)
     co_return checked.error();

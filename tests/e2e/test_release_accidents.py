@@ -1,5 +1,6 @@
 """Renamed services, commands that meet a release in progress, and rollbacks after a cleanup."""
 
+import json
 from typing import Any
 
 import pytest
@@ -80,3 +81,19 @@ def test_down_says_so_when_a_volume_cannot_be_deleted(shop: Shop) -> None:
     assert refused.code == 1 and "the volume shop_rows was not deleted, because host2" in refused.err
     shop.swarm.herd.repair()
     until(lambda: "volume shop_rows: removed" in shop.dockherd("down", "shop", "-v").out, 60, interval=1)
+
+
+def test_a_rollback_brings_back_removed_services_and_a_pruned_network(shop: Shop) -> None:
+    def deploy(version: str, network: str) -> None:
+        folder = shop.write({})
+        web = service(IDLE, networks=[network], environment={"RELEASE": version})
+        (folder / "compose.yaml").write_text(json.dumps({"services": {"web": web}, "networks": {network: {}}}))
+        shop.dockherd("up", folder)
+
+    deploy("1", "front")
+    deploy("2", "back")
+    assert shop.swarm.herd.ask("root")("DELETE", "/services/shop_web", headers={"X-Dockherd-Services": "1"}).status == 200
+    assert "going back to release 2" in shop.dockherd("rollback", "shop").out
+    until(lambda: shop.swarm.docker("network", "rm", "shop_front"), 60, interval=1)
+    shop.dockherd("rollback", "shop", 1)
+    assert shop.shell("web", "echo $RELEASE") == "1"

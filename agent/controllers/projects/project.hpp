@@ -11,6 +11,7 @@ struct ReleaseContents {
   std::vector<model::ReleaseService> services;        ///< Each after those that it depends on.
   std::map<std::string, model::ReleaseFile> files;    ///< By key. Their data is stored separately.
   std::map<std::string, std::int64_t> file_versions;  ///< By key.
+  std::map<std::string, json> networks;               ///< See TaskRevision::network_definitions.
   /// The rest says how to get there from the state before. Each is a set of services' names.
   std::set<std::string> removed;
   std::set<std::string> skipped;  ///< They run to completion, and must not run again.
@@ -21,7 +22,7 @@ struct ReleaseContents {
   const model::ReleaseService* find(const std::string& name) const;
 };
 DOCKHERD_JSON_STRUCT(ReleaseContents, services, files, file_versions, removed, skipped, retried,
-                     watches_all)
+                     watches_all, networks)
 
 struct StoredRelease {
   model::ReleaseStatus status;

@@ -1,5 +1,6 @@
 #include "agent/controllers/projects/project_controller.hpp"
 
+#include "agent/controllers/services/service_networks.hpp"
 #include "base/log.hpp"
 #include "base/text.hpp"
 
@@ -62,6 +63,11 @@ void ProjectController::tend(const Record& record, std::shared_ptr<Rollout>& rol
 
 asio::awaitable<Result<void>> ProjectController::write(std::shared_ptr<Rollout> rollout) {
   if (!rollout->contents) co_return co_await retry_or_fail(*rollout, rollout->contents.error());
+  if (rollout->release().is_going_back() || rollout->release().status.restores != 0) {
+    if (auto restored = co_await recreate_removed_networks(daemons_, rollout->contents->networks);
+        !restored)
+      co_return co_await retry_or_fail(*rollout, restored.error());
+  }
   const auto is_complete = co_await writer_.write_services(rollout->project, *rollout->contents);
   if (!is_complete) co_return co_await retry_or_fail(*rollout, is_complete.error());
   rollout->failing_since.reset();

@@ -73,6 +73,8 @@ ReleaseContents snapshot_of(const ObservedProject& observed) {
   for (const auto& [name, service] : observed.services) {
     add_after_dependencies(name, left, contents);
     if (service.has_completed()) contents.skipped.insert(name);
+    const auto& networks = service.record->current().network_definitions;
+    contents.networks.insert(networks.begin(), networks.end());
   }
   for (const auto& [key, each] : observed.files) {
     contents.files[key] = each.file;

@@ -82,6 +82,14 @@ asio::awaitable<Result<bool>> remove_if_outdated(const Daemons& daemons, json ow
   co_return true;
 }
 
+asio::awaitable<Result<void>> restore_here(const Daemons& daemons, std::string name,
+                                           std::string definition) {
+  const auto failures = co_await engine_api::restore_network(daemons.api(), name, definition);
+  if (failures.empty()) co_return Result<void>();
+  co_return Error(errc::declined, "its network cannot be created: " +
+                                      engine_api::failure_of(failures.front()).message);
+}
+
 }  // namespace
 
 json definition_of(const engine_api::NetworkSearch& network, const json& previous) {
@@ -112,10 +120,30 @@ asio::awaitable<Result<void>> provide_networks(const Daemons& daemons,
       if (!*was_removed) continue;
     }
     const std::string definition = is_defined ? dump_json(known->second) : "";
-    const auto failures = co_await engine_api::restore_network(daemons.api(), name, definition);
-    if (!failures.empty())
-      co_return Error(errc::declined, "its network cannot be created: " +
-                                          engine_api::failure_of(failures.front()).message);
+    if (auto restored = co_await restore_here(daemons, name, definition); !restored)
+      co_return restored;
+  }
+  co_return Result<void>();
+}
+
+asio::awaitable<std::map<std::string, json>> removed_networks(
+    const Daemons& daemons, std::map<std::string, json> definitions) {
+  std::map<std::string, json> removed;
+  for (const auto& each : definitions) {
+    const auto search =
+        co_await engine_api::find_network(daemons.api(), each.first, engine_api::Query());
+    if (search.name.empty() && !each.second.is_null()) removed.insert(each);
+  }
+  co_return removed;
+}
+
+asio::awaitable<Result<void>> recreate_removed_networks(const Daemons& daemons,
+                                                        std::map<std::string, json> definitions) {
+  const auto removed = co_await removed_networks(daemons, std::move(definitions));
+  for (const auto& each : removed) {
+    if (auto restored = co_await restore_here(daemons, each.first, dump_json(each.second));
+        !restored)
+      co_return restored;
   }
   co_return Result<void>();
 }

@@ -16,6 +16,13 @@ json definition_of(const engine_api::NetworkSearch& network, const json& previou
 asio::awaitable<Result<void>> provide_networks(const Daemons& daemons,
                                                const TaskRevision& revision);
 
+/// Those of the `definitions` whose networks no host has.
+asio::awaitable<std::map<std::string, json>> removed_networks(
+    const Daemons& daemons, std::map<std::string, json> definitions);
+/// Creates those on this host, from which the others copy them.
+asio::awaitable<Result<void>> recreate_removed_networks(const Daemons& daemons,
+                                                        std::map<std::string, json> definitions);
+
 class ServiceNetworks {
  public:
   ServiceNetworks(Herd& herd, Store& store, const Daemons& daemons, ServiceBook& book,
