@@ -77,7 +77,8 @@ struct ReleaseStatus {
   bool was_adopted = false;   ///< It records services that were deployed without a release.
   std::vector<std::string> changes;
   ReleaseState state = ReleaseState::deploying;
-  bool is_written = false;  ///< All services have the specifications that `state` calls for.
+  bool is_written = false;     ///< All services have the specifications that `state` calls for.
+  bool has_gone_back = false;  ///< It has begun to, whether that worked or not.
   std::vector<ReleaseFailure> failures;
 
   bool is_in_progress() const {
@@ -85,7 +86,7 @@ struct ReleaseStatus {
   }
 };
 DOCKHERD_JSON_STRUCT(ReleaseStatus, number, created, user, commit, restores, was_adopted, changes,
-                     state, is_written, failures)
+                     state, is_written, failures, has_gone_back)
 
 struct ProjectStatus {
   std::int64_t current = 0;             ///< The last release that has succeeded.

@@ -5,7 +5,6 @@
 
 #include "base/text.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/containers/cluster_members.hpp"
 #include "cli/containers/selection.hpp"
 #include "cli/herd/bulk_answer.hpp"
 #include "cli/herd/herd_command.hpp"
@@ -14,6 +13,7 @@
 #include "cli/output/json_access.hpp"
 #include "cli/output/terminal.hpp"
 #include "cli/projects/project_commands.hpp"
+#include "cli/projects/service_target.hpp"
 
 namespace dockherd::cli {
 
@@ -44,7 +44,7 @@ class ContainerCommand final : public HerdCommand {
   int ask(HerdClient& herd) override;
 
  private:
-  int act_on_named_services(HerdClient& herd);
+  std::optional<int> act_on_named_services(HerdClient& herd);
   json request_with(const json& selection) const;
   int ask_selected(HerdClient& herd, json request) const;
   bool is_wanted(const json& selected) const;
@@ -86,23 +86,25 @@ json ContainerCommand::request_with(const json& selection) const {
   return request;
 }
 
-/// Takes the projects and services out of the references. Returns the exit code for them.
-int ContainerCommand::act_on_named_services(HerdClient& herd) {
-  int code = exit_code::done;
+/// Takes the projects and services out of the references. Returns the exit code for them, if there
+/// are any.
+std::optional<int> ContainerCommand::act_on_named_services(HerdClient& herd) {
+  std::optional<int> code;
   if (!action_.for_services || selection_.selects()) return code;
   for (ServiceTarget& target : take_service_targets(herd, selection_.references)) {
     if (time_ || signal_)
       remark("--time and --signal do not apply to services: set stop_grace_period and stop_signal");
-    code = std::max(code, run_service_action(herd, *action_.for_services, std::move(target)));
+    code = std::max(code.value_or(exit_code::done),
+                    run_service_action(herd, *action_.for_services, std::move(target)));
   }
   return code;
 }
 
 int ContainerCommand::ask(HerdClient& herd) {
-  const bool had_references = !selection_.references.empty();
-  const int code = act_on_named_services(herd);
-  if (had_references && selection_.references.empty()) return code;
-  selection_.references = with_members_resolved(herd, selection_.references);
+  const std::optional<int> of_services = act_on_named_services(herd);
+  const int code = of_services.value_or(exit_code::done);
+  if (of_services && selection_.references.empty()) return code;
+  selection_.references = with_services_resolved(herd, selection_.references);
   const auto selection = selection_of(selection_);
   if (!selection) return complain(selection.error());
   json request = request_with(*selection);

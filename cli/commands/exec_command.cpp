@@ -4,11 +4,11 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/containers/chosen_containers.hpp"
-#include "cli/containers/cluster_members.hpp"
 #include "cli/containers/variables.hpp"
 #include "cli/herd/herd_command.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/terminal.hpp"
+#include "cli/projects/service_target.hpp"
 #include "cli/streams/console.hpp"
 #include "cli/streams/container_output.hpp"
 #include "cli/streams/remote_command.hpp"
@@ -168,7 +168,7 @@ int ExecCommand::ask(HerdClient& herd) {
   if (order_.terminal && order_.input && !input_is_terminal()) {
     return complain("-t wants a terminal to read from; in a pipe use -i alone", exit_code::usage);
   }
-  first_ = with_members_resolved(herd, {first_}).front();
+  first_ = with_services_resolved(herd, {first_}).front();
   return run_in_one(herd);
 }
 

@@ -24,7 +24,7 @@ class LogsCommand final : public HerdCommand {
   }
 
   int ask(HerdClient& herd) override {
-    if (selection_.references.size() == 1 && !selection_.selects()) {
+    if (selection_.references.size() <= 1 && !selection_.selects()) {
       for (const ServiceTarget& target : take_service_targets(herd, selection_.references)) {
         selection_.labels = {target.key.empty() ? project_selector(target.project.full)
                                                 : std::string(swarm_service_label) + "=" +

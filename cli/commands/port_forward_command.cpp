@@ -3,11 +3,11 @@
 
 #include "base/split.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/containers/cluster_members.hpp"
 #include "cli/herd/forwarded_port.hpp"
 #include "cli/herd/herd_command.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/terminal.hpp"
+#include "cli/projects/service_target.hpp"
 
 namespace dockherd::cli {
 
@@ -52,7 +52,7 @@ class PortForwardCommand final : public HerdCommand {
   /// connections.
   std::string container(HerdClient& herd) {
     if (std::chrono::steady_clock::now() >= expires_) {
-      container_ = with_members_resolved(herd, {name_}).front();
+      container_ = with_services_resolved(herd, {name_}).front();
       expires_ = std::chrono::steady_clock::now() + std::chrono::seconds(1);
     }
     return container_;

@@ -5,12 +5,12 @@
 #include <memory>
 
 #include "cli/commands/commands.hpp"
-#include "cli/containers/cluster_members.hpp"
 #include "cli/containers/selection.hpp"
 #include "cli/herd/herd_command.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/terminal.hpp"
+#include "cli/projects/service_target.hpp"
 
 namespace dockherd::cli {
 
@@ -118,7 +118,7 @@ Result<json> WaitCommand::ask_in_time(HerdClient& herd, const json& question) co
 }
 
 Result<void> WaitCommand::choose(HerdClient& herd) {
-  selection_.references = with_members_resolved(herd, selection_.references);
+  selection_.references = with_services_resolved(herd, selection_.references);
   const auto selection = selection_of(selection_);
   if (!selection) return selection.error();
   for (const std::string& name : selection_.references) waiting_.push_back(awaited(name, name));

@@ -215,6 +215,10 @@ Result<void> ProjectDeploy::upload(const model::ReleasePlan& plan, std::chrono::
       orders.push_back(std::move(order));
     }
   }
+  if (!orders.empty() && facts_.image_prefix.starts_with(project_images_prefix))
+    return Error(errc::declined, orders.front().shown +
+                                     " has changed, and a project's token cannot copy files into a "
+                                     "volume: an admin must deploy this");
   // Running containers see these files at once.
   if (!orders.empty() && !options_.images.is_dry_run)
     done = wait_for_turn(herd_, name(), std::chrono::steady_clock::now() + timeout);
@@ -249,7 +253,9 @@ Result<std::int64_t> ProjectDeploy::run(std::chrono::seconds timeout) {
   for (const std::string& risk : plan->risks) {
     if (!contains(preview->risks, risk)) remark("warning: " + risk);
   }
-  if (plan->changes.empty() && !has_told_) print_progress("nothing has changed");
+  if (plan->changes.empty() && !has_told_)
+    print_progress(plan->number == 0 ? "nothing has changed"
+                                     : "nothing has changed, but the last release has failed");
   if (!plan->changes.empty() || is_dry_run)
     for (const std::string& sentence : specs_.remarks) remark(sentence);
   return plan->number;

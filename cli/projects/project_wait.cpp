@@ -70,6 +70,10 @@ class ProjectWatch {
       return fmt::format(
           "release {} has failed, and {} runs as before. Changes to its data are not rolled back",
           release.number, name);
+    if (release.has_gone_back)
+      return fmt::format(
+          "release {} has failed, and not all services could go back: see \"dockherd ls {}\"",
+          release.number, name);
     return fmt::format(
         "release {} has failed, and its services were left as they are: {}", release.number,
         current == 0
@@ -161,6 +165,8 @@ int wait_for_project(HerdClient& herd, const ProjectWait& wait) {
     } else if (const int http = status.error().docker_status;
                http == 401 || http == 403 || http == agent_too_old_status ||
                now - answered > (http == 404 ? max_record_delay : max_herd_silence)) {
+      if (http == 404 && answered != began)
+        return complain("the project was removed meanwhile", exit_code::failed);
       if (wait.release != 0 && http != 404)
         remark("the herd continues with the release: see \"dockherd releases\"");
       return complain(status.error());

@@ -35,7 +35,7 @@ class ReleaseCommand : public HerdCommand {
  protected:
   void declare_arguments(CLI::App& app, const char* number_help) {
     app.add_option("PROJECT", project_, "the project's name (default: the one in this folder)");
-    app.add_option("N", number_, number_help)->check(CLI::PositiveNumber.description(""));
+    app.add_option("N", number_, number_help)->check(CLI::Range(1, 1'000'000'000).description(""));
   }
 
   int ask(HerdClient& herd) final {

@@ -58,7 +58,10 @@ std::optional<ServiceTarget> find_service_target(HerdClient& herd, const std::st
 std::vector<ServiceTarget> take_service_targets(HerdClient& herd,
                                                 std::vector<std::string>& references) {
   std::vector<ServiceTarget> targets;
-  if (references.empty()) return targets;
+  if (references.empty()) {
+    if (auto local = target_in_project(herd, "", "")) targets.push_back(*std::move(local));
+    return targets;
+  }
   // One request rules out most names. If it fails, the command's own request will say why.
   const auto all = read_project_specs(herd, "");
   if (!all) return targets;
@@ -75,6 +78,24 @@ std::vector<ServiceTarget> take_service_targets(HerdClient& herd,
     return true;
   });
   return targets;
+}
+
+std::vector<std::string> with_services_resolved(HerdClient& herd,
+                                                std::vector<std::string> references) {
+  const auto files = find_local_project({});
+  const auto project = files ? load_local_project(*files) : files.error();
+  for (std::string& reference : references) {
+    if (!project) break;
+    const json& services = member_at(project->model, {"services"});
+    if ((!services.contains(reference) &&
+         !services.contains(reference.substr(0, reference.rfind('-')))) ||
+        may_be_container(herd, reference))
+      continue;
+    const std::string member = files->name + "/" + reference;
+    if (std::string found = with_members_resolved(herd, {member}).front(); found != member)
+      reference = std::move(found);
+  }
+  return with_members_resolved(herd, std::move(references));
 }
 
 }  // namespace dockherd::cli

@@ -19,8 +19,12 @@ struct ServiceTarget {
 std::optional<ServiceTarget> find_service_target(HerdClient& herd, const std::string& reference);
 
 /// Removes the references that mean projects or services, and returns those. A container of the
-/// same name comes first.
+/// same name comes first. No references mean the project in the working directory.
 std::vector<ServiceTarget> take_service_targets(HerdClient& herd,
                                                 std::vector<std::string>& references);
+
+/// As with_members_resolved(), and in a project's folder "web" and "web-2" mean its containers.
+std::vector<std::string> with_services_resolved(HerdClient& herd,
+                                                std::vector<std::string> references);
 
 }  // namespace dockherd::cli

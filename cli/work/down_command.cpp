@@ -4,6 +4,7 @@
 #include "cli/projects/local_project.hpp"
 #include "cli/projects/project_calls.hpp"
 #include "cli/projects/project_changes.hpp"
+#include "cli/projects/service_target.hpp"
 #include "cli/work/cluster_up.hpp"
 #include "cli/work/project_options.hpp"
 #include "cli/work/work_commands.hpp"
@@ -47,6 +48,11 @@ class DownCommand final : public HerdCommand {
           remark("a cluster's named volumes stay: \"docker volume rm\" deletes them");
         return exit_code::done;
       }
+      if (const auto target = find_service_target(herd, named_); target && !target->key.empty())
+        return complain(named_ +
+                            " is a service: use \"dockherd stop\", or take it out of the file and "
+                            "run \"dockherd up\"",
+                        exit_code::usage);
     }
     const auto removed = remove_project(herd, *full_name, with_volumes_, risks_);
     if (removed) return exit_code::done;

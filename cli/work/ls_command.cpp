@@ -103,6 +103,7 @@ class LsCommand final : public HerdCommand {
         if (task.contains("NodeID")) on.insert((*hosts)[text_member(task, "NodeID")]);
       std::string note = text_at(each.service, {"UpdateStatus", "State"});
       if (note == "completed") note.clear();
+      std::ranges::replace(note, '_', ' ');
       if (!progress.trouble.empty()) note += (note.empty() ? "" : ": ") + progress.trouble;
       if (const auto next = read_timestamp(progress.next_run))
         note += (note.empty() ? "next run at " : "; next run at ") + minute_text(*next);

@@ -99,7 +99,10 @@ class UpCommand final : public HerdCommand {
         return Error(errc::bad_request, key + " is in a profile that is not active: add --profile");
       if (project->model["services"].contains(key)) deploy_.services.insert(key);
     }
-    if (deploy_.services.empty()) return {};
+    const auto looks_like_path = [](const std::string& word) {
+      return word.find_first_of("./") != word.npos;
+    };
+    if (deploy_.services.empty() && std::ranges::any_of(words, looks_like_path)) return {};
     if (deploy_.services.size() < words.size())
       return Error(errc::bad_request, "each of these must be a file, or a service of " +
                                           files->name + ": " + shortened(join(words), 300));

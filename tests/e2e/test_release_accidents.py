@@ -97,3 +97,14 @@ def test_a_rollback_brings_back_removed_services_and_a_pruned_network(shop: Shop
     until(lambda: shop.swarm.docker("network", "rm", "shop_front"), 60, interval=1)
     shop.dockherd("rollback", "shop", 1)
     assert shop.shell("web", "echo $RELEASE") == "1"
+
+
+def test_names_can_be_left_out_in_the_project_s_folder(shop: Shop, monkeypatch: pytest.MonkeyPatch) -> None:
+    services = {"web": service(f"echo started; {IDLE}")}
+    shop.up(services)
+    monkeypatch.chdir(shop.write(services))
+    assert shop.dockherd("exec", "web", "hostname").text == shop.dockherd("exec", "web-1", "hostname").text == "web-1"
+    assert "started" in shop.dockherd("logs").out
+    assert "is a service" in shop.dockherd("down", "web", check=False).err
+    assert "or a service of shop: wbe" in shop.dockherd("up", "wbe", check=False).err
+    assert "shop/web: stopped" in shop.dockherd("stop").out

@@ -29,6 +29,7 @@ void StoredRelease::fail(const std::vector<model::ReleaseFailure>& failures, boo
   status.state = goes_back && !fallback.empty() && !is_going_back()
                      ? model::ReleaseState::rolling_back
                      : model::ReleaseState::failed;
+  status.has_gone_back |= is_going_back();
   status.is_written = false;
 }
 
