@@ -4,6 +4,7 @@
 
 #include "base/project_labels.hpp"
 #include "base/split.hpp"
+#include "model/served_container.hpp"
 
 namespace dockherd::model {
 
@@ -60,6 +61,10 @@ std::string ServiceSpec::label(std::string_view label_key) const {
 std::string ServiceSpec::task_label(std::string_view label_key) const {
   const std::string own = task.label(label_key);
   return own.empty() ? label(label_key) : own;
+}
+
+bool ServiceSpec::has_clients() const {
+  return !ports.empty() || !task_label(web_label).empty();
 }
 
 bool ServiceSpec::depends_on(const std::string& service) const {

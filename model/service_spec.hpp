@@ -31,6 +31,8 @@ struct ServiceSpec {
   /// For labels that may be the containers' or the service's, such as those of routes.
   std::string task_label(std::string_view label_key) const;
   bool depends_on(const std::string& service) const;
+  /// Whether it has a published port or a route.
+  bool has_clients() const;
   bool is_replicated() const { return mode == "Replicated"; }
 
   json body;  ///< Swarm's ServiceSpec, with all that is only passed on to Docker. Null: no service.

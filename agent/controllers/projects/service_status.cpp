@@ -1,6 +1,5 @@
 #include "agent/controllers/projects/service_status.hpp"
 
-#include "agent/controllers/projects/release_checks.hpp"
 #include "agent/controllers/services/short_runs.hpp"
 #include "agent/controllers/services/task_slots.hpp"
 #include "base/split.hpp"
@@ -93,7 +92,7 @@ model::ServiceStatus status_of_service(const Service& service, const ServiceHost
   status.key = service.spec.key;
   if (!settings.schedule.empty() && settings.replicas > 0)
     return status_of_scheduled(service, seen, std::move(status));
-  const bool has_clients = !service.spec.ports.empty() || !routes_of_spec(service.spec).empty();
+
   std::set<SlotKey> slots, running;
   for (const ServiceTask& task : service.tasks) {
     const auto host = hosts.find(task.host);
@@ -116,7 +115,7 @@ model::ServiceStatus status_of_service(const Service& service, const ServiceHost
     // A migration may have the health check of its application's image, which it never passes.
     if (must_complete && now.report != nullptr && now.report->is_slow)
       condition = {ServiceState::starting};
-    if (task.outcome == "complete" && has_clients && !must_complete)
+    if (task.outcome == "complete" && service.spec.has_clients() && !must_complete)
       condition = {ServiceState::failed, "it exited with 0, so nothing answers on its ports"};
     if (condition.state == ServiceState::ready) ++status.ready;
     worsen(status, std::move(condition), now.report == nullptr ? "" : now.report->output);

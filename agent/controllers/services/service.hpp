@@ -151,6 +151,7 @@ struct Service {
   /// Those of them that its current tasks have had data in. No task starts without them.
   std::set<std::string> volumes_in_use;
   bool has_listened = false;   ///< One of its tasks has accepted a connection.
+  bool has_completed = false;  ///< One of its tasks has, so it may be a script.
   std::set<std::string> used;  ///< The hosts of `tasks` and `homes`, which `forget` looks for.
 
   const TaskRevision& revision_of(const ServiceTask& task) const {
@@ -169,7 +170,7 @@ struct Service {
 DOCKHERD_JSON_STRUCT(Service, id, name, owner, created, updated, index, last_change, spec,
                      previous_spec, revision, previous_revision, revisions, sealed, registry,
                      update, released_revision, waits_for, is_removed, tasks, last_serial, homes,
-                     volumes_in_use, has_listened, used, release, runs)
+                     volumes_in_use, has_listened, has_completed, used, release, runs)
 
 /// The volume's name, and for a slot that has its own of that name also the slot: "rows#2".
 inline std::string home_key(const std::string& volume, const ServiceTask& task) {

@@ -52,6 +52,7 @@ void take_reports(TaskSlots& slots) {
       slots.change(task, [&] { task.outcome = seen.report->state; });
       task.error = seen.report->error;
     }
+    if (task.outcome == "complete" && !task.must_keep_running) service.has_completed = true;
     if (seen.report != nullptr && seen.report->is_listening) service.has_listened = true;
     if (seen.report != nullptr) note_home(slots, task, *seen.report);
   }

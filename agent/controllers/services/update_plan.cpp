@@ -52,6 +52,10 @@ class UpdatePlanner {
     const ReleaseMark& mark = service_.release;
     return mark.was_changed && mark.index == service_.index && mark.revision == service_.revision;
   }
+  bool may_be_script() const {
+    return !service_.spec.has_clients() &&
+           (service_.has_completed || slots_.settings.restart.condition == "none");
+  }
   bool is_of_update(const ServiceTask& task) const {
     return task.serial > update_.after_serial && task.revision == service_.revision;
   }
@@ -62,7 +66,10 @@ class UpdatePlanner {
         milliseconds(slots_.facts.now - task.created) >= policy_.monitor)
       return task.error;
     if (task.must_keep_running && task.outcome == "complete")
-      return "it exited with 0, while the version before it kept running";
+      return service_.spec.has_clients()
+                 ? "it exited with 0, so nothing answers on its ports"
+                 : "it exited with 0, but the version before it kept running. A program that "
+                   "should exit needs restart: \"no\"";
     const SeenTask now = seen(task);
     if (now.report == nullptr) return std::nullopt;
     if (now.report->is_slow && !is_of_release()) {
@@ -161,7 +168,7 @@ class UpdatePlanner {
       slots_.add(std::move(next));
       return;
     }
-    next.must_keep_running = is_of_release();
+    next.must_keep_running = is_of_release() && !update_.is_rollback() && !may_be_script();
     scheduler.set_replaced(old, true);
     const bool is_alone =
         scheduler.needs(old).wants_to_be_alone && scheduler.needs(next).wants_to_be_alone;

@@ -202,6 +202,18 @@ TEST(UpdatePlan, a_release_keeps_a_running_task_whose_successor_exits_with_0) {
   EXPECT_TRUE(web.service.tasks.front().is_wanted());
 }
 
+TEST(UpdatePlan, a_release_can_replace_a_script_that_hangs) {
+  PlannedService script(R"({"Mode": {"Replicated": {"Replicas": 1}}})");
+  script.settle();
+  script.service.has_completed = true;
+  script.change(next_image);
+  script.service.release = {1, script.service.index, script.service.revision, true};
+  script.plan();
+  script.report_newest("complete").is_final = true;
+  script.plan();
+  EXPECT_EQ(script.service.update.state, "completed");
+}
+
 TEST(UpdatePlan, pauses_when_no_host_fits) {
   PlannedService web;
   web.settle();
