@@ -85,6 +85,11 @@ asio::awaitable<Result<ReleaseWriter::PreparedService>> ReleaseWriter::prepare(
     base.name = name;
     base.owner = project.owner;
     base.created = wall_milliseconds(herd_.clock);
+    for (const std::string& removed : contents.removed) {
+      const ServiceBook::Entry* const old = book_.find(removed);
+      base.has_listened |= old != nullptr && !old->service->is_removed &&
+                           old->service->has_listened && share_clients(spec, old->service->spec);
+    }
   }
   json body = spec.body;
   body["TaskTemplate"]["ForceUpdate"] = base.spec.force_update + contents.retried.count(name);

@@ -42,4 +42,16 @@ WriteOrder order_of_writes(const StoredRelease& release, const ReleaseContents& 
   return order;
 }
 
+bool share_clients(const model::ServiceSpec& one, const model::ServiceSpec& other) {
+  const auto entries_of = [](const model::ServiceSpec& spec) {
+    std::vector<std::string> entries = routes_of_spec(spec);
+    for (const model::PortConfig& port : spec.ports) {
+      if (port.published != 0) entries.push_back(port.published_name());
+    }
+    return entries;
+  };
+  const std::vector<std::string> own = entries_of(one);
+  return std::ranges::find_first_of(own, entries_of(other)) != own.end();
+}
+
 }  // namespace dockherd::agent

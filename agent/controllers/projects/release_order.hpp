@@ -19,4 +19,7 @@ struct WriteOrder {
 WriteOrder order_of_writes(const StoredRelease& release, const ReleaseContents& contents,
                            const ObservedServices& services);
 
+/// Whether the two have a route or a published port in common, as after a rename.
+bool share_clients(const model::ServiceSpec& one, const model::ServiceSpec& other);
+
 }  // namespace dockherd::agent

@@ -233,7 +233,13 @@ void place_pending(TaskSlots& slots, ServiceTask& task, ServiceTask* predecessor
   if (predecessor != nullptr) scheduler.count(*predecessor, 1);
 }
 
-void tend_slot(TaskSlots& slots, const SlotKey& slot) {
+/// A renamed service is new, but has the old one's `has_listened`. Its first tasks get no clients
+/// until they are ready, as the old service is still there for them.
+bool takes_over_clients(const Service& service, const ServiceFacts& facts) {
+  return facts.is_deploying && service.has_listened && service.index == 1 && service.tasks.empty();
+}
+
+void tend_slot(TaskSlots& slots, const SlotKey& slot, bool takes_over) {
   std::string revision = slots.service.revision;
   const TaskSlots::Tasks& tasks = slots.all.at(slot);
   for (ServiceTask* task : TaskSlots::Tasks(tasks)) {
@@ -249,6 +255,7 @@ void tend_slot(TaskSlots& slots, const SlotKey& slot) {
   }
   if (tasks.empty()) {
     ServiceTask task = slots.new_task(slot, revision);
+    task.starts_first = takes_over;
     slots.place(task);
     slots.add(std::move(task));
   }
@@ -303,8 +310,10 @@ std::optional<Duration> plan_service(Service& service, const ServiceFacts& facts
   } else {
     fit_replicas(slots);
   }
+  const bool takes_over = takes_over_clients(service, facts);
   for (const auto& [slot, tasks] : slots.all) {
-    if (!is_scheduled || tasks.empty() || tasks.front()->is_active()) tend_slot(slots, slot);
+    if (!is_scheduled || tasks.empty() || tasks.front()->is_active())
+      tend_slot(slots, slot, takes_over);
   }
   if (!service.is_removed && !slots.settings.is_job && !is_scheduled &&
       !slots.settings.is_one_off && service.waits_for.empty())
