@@ -7,7 +7,7 @@ import pytest
 
 from herdlab import until
 from service_clients import Clients, serves
-from swarming import IDLE, SERVER, plain, uninitialized  # noqa: F401
+from swarming import IDLE, SERVER, SERVICES, plain, uninitialized  # noqa: F401
 from test_releases import Shop, application, service, shop  # noqa: F401
 
 pytestmark = pytest.mark.long  # test_releases.py has the main case, and unit tests have these decisions.
@@ -92,19 +92,22 @@ def test_a_rollback_brings_back_removed_services_and_a_pruned_network(shop: Shop
 
     deploy("1", "front")
     deploy("2", "back")
-    assert shop.swarm.herd.ask("root")("DELETE", "/services/shop_web", headers={"X-Dockherd-Services": "1"}).status == 200
+    assert shop.swarm.herd.ask("root")("DELETE", "/services/shop_web", **SERVICES).status == 200
     assert "going back to release 2" in shop.dockherd("rollback", "shop").out
     until(lambda: shop.swarm.docker("network", "rm", "shop_front"), 60, interval=1)
     shop.dockherd("rollback", "shop", 1)
     assert shop.shell("web", "echo $RELEASE") == "1"
 
 
-def test_names_can_be_left_out_in_the_project_s_folder(shop: Shop, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_names_can_be_left_out_in_the_project_s_folder(shop: Shop) -> None:
+    def in_folder(*arguments: str) -> str:
+        ended = shop.dockherd.raw("--chdir", shop.write(services), shop.dockherd.program, *arguments, program="env")
+        return str((ended.stdout + ended.stderr).decode())
+
     services = {"web": service(f"echo started; {IDLE}")}
     shop.up(services)
-    monkeypatch.chdir(shop.write(services))
-    assert shop.dockherd("exec", "web", "hostname").text == shop.dockherd("exec", "web-1", "hostname").text == "web-1"
-    assert "started" in shop.dockherd("logs").out
-    assert "is a service" in shop.dockherd("down", "web", check=False).err
-    assert "or a service of shop: wbe" in shop.dockherd("up", "wbe", check=False).err
-    assert "shop/web: stopped" in shop.dockherd("stop").out
+    assert in_folder("exec", "web", "hostname") == in_folder("exec", "web-1", "hostname") == "web-1\n"
+    assert "started" in in_folder("logs")
+    assert "web is a service" in in_folder("down", "web")
+    assert "or a service of shop: wbe" in in_folder("up", "wbe")
+    assert "shop/web: stopped" in in_folder("stop")
