@@ -83,7 +83,8 @@ def reword(checkout: pathlib.Path) -> None:
 def run(commit: str, checkout: pathlib.Path, programs: pathlib.Path) -> Row:
     reword(checkout)
     left_out = [f"--deselect=tests/e2e/{test}" for test in OUTDATED[commit]]
+    # With -vv the log names each failure at once, also in a run that reaches its limit.
     # With this PATH they find one docker command, and run once.
     environment = {"DOCKHERD_BIN": str(programs), "PATH": "/usr/sbin:/usr/bin:/sbin:/bin"}
-    return steps.pytest_on_hosts(f"long-tests-of-{commit}", "-n", "4", "--dist", "loadfile", *left_out, "tests/e2e",
+    return steps.pytest_on_hosts(f"long-tests-of-{commit}", "-vv", "-n", "4", "--dist", "loadfile", *left_out, "tests/e2e",
                                  limit=3600, environment=environment, checkout=checkout)
