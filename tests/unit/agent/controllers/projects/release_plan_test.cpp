@@ -145,9 +145,9 @@ TEST_F(ReleaseTest, a_step_precedes_its_service_with_its_surroundings_but_withou
                            &second = contents.find("shop_web-pre-start2")->spec;
   EXPECT_TRUE(first.depends_on("shop_db") && second.depends_on(first.name) &&
               contents.find("shop_web")->spec.depends_on(second.name));
-  EXPECT_EQ(first.image + second.image, "ab");
+  EXPECT_EQ(first.task.image + second.task.image, "ab");
   EXPECT_EQ(second.settings.replicas, 1u);
-  EXPECT_EQ(second.volumes.at(0).name, "shop_rows");
+  EXPECT_EQ(second.volumes.at(0).source, "shop_rows");
   EXPECT_THAT(second.files, ElementsAre("secret/key"));
   EXPECT_THAT(dump_json(second.task.body),
               testing::AllOf(HasSubstr("A=b"), testing::Not(HasSubstr(R"("web")"))));
