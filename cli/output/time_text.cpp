@@ -9,11 +9,6 @@
 
 namespace dockherd::cli {
 
-namespace {
-
-
-}  // namespace
-
 std::int64_t now_nano() {
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   return std::chrono::duration_cast<std::chrono::nanoseconds>(now).count();
