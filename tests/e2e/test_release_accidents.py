@@ -10,7 +10,7 @@ from service_clients import Clients, serves
 from swarming import IDLE, SERVER, SERVICES, plain, uninitialized  # noqa: F401
 from test_releases import Shop, application, service, shop  # noqa: F401
 
-pytestmark = pytest.mark.long  # test_releases.py has the main case, and unit tests have these decisions.
+pytestmark = pytest.mark.long  # test_releases.py has the main case.
 
 
 def test_a_renamed_database_starts_when_the_old_one_has_ended(shop: Shop) -> None:
