@@ -8,7 +8,7 @@ import pytest
 from herdlab import until
 from service_clients import Clients, serves
 from swarming import IDLE, SERVER, SERVICES, plain, uninitialized  # noqa: F401
-from test_releases import Shop, application, service, shop  # noqa: F401
+from test_releases import QUICK, Shop, application, service, shop  # noqa: F401
 
 pytestmark = pytest.mark.long  # test_releases.py has the main case.
 
@@ -97,6 +97,19 @@ def test_a_rollback_brings_back_removed_services_and_a_pruned_network(shop: Shop
     until(lambda: shop.swarm.docker("network", "rm", "shop_front"), 60, interval=1)
     shop.dockherd("rollback", "shop", 1)
     assert shop.shell("web", "echo $RELEASE") == "1"
+
+
+def test_a_rollback_names_a_build_that_was_removed(shop: Shop) -> None:
+    services = {"web": {"build": ".", "deploy": QUICK}}
+    images = []
+    for version in "12":
+        (shop.write(services) / "Dockerfile").write_text(f"FROM busybox\nENV RELEASE={version}\nCMD {json.dumps(['sh', '-c', IDLE])}")
+        shop.up(services)
+        images.append(shop.swarm.docker("service", "inspect", "-f", "{{.Spec.TaskTemplate.ContainerSpec.Image}}", "shop_web").text)
+    until(lambda: shop.swarm.docker("rmi", images[0]), 60, interval=1)
+    refused = shop.dockherd("rollback", "shop", check=False)
+    assert refused.code == 1 and f"web: no host has the image that {images[0]} was" in refused.err
+    assert shop.shell("web", "echo $RELEASE") == "2"
 
 
 def test_names_can_be_left_out_in_the_project_s_folder(shop: Shop) -> None:

@@ -220,6 +220,8 @@ class ReleaseWatcher {
 
   std::size_t successes() const { return seen_.size(); }
 
+  std::vector<std::string> complaints;
+
  private:
   void look_at(SimHost& host) {
     const json answer = simulation_.call(host, {"GET", "/projects/shop"});
@@ -227,8 +229,10 @@ class ReleaseWatcher {
       if (release["state"] != "succeeded" || release["was_adopted"] == true) continue;
       const int version = std::stoi(find_text(release, "commit"));
       if (!seen_.insert(version).second) continue;
-      for (const char* name : {"shop_api", "shop_web", "shop_worker"})
-        EXPECT_GE(count_created(name, version), 2) << name << " has not served " << release;
+      for (const char* name : {"shop_api", "shop_web", "shop_worker"}) {
+        if (count_created(name, version) < 2)
+          complaints.push_back(fmt::format("{} has not served {}", name, release.dump()));
+      }
     }
   }
 
@@ -272,6 +276,7 @@ TEST(Swarm, a_project_ends_on_its_last_good_release_for_many_seeds) {
     watcher.run_for(50s);
     world.time.run_for(100s);
     EXPECT_GT(watcher.successes(), 0U);
+    EXPECT_THAT(watcher.complaints, testing::IsEmpty());
     const json project =
         simulation.call(*world.hosts.front(), {"GET", "/projects/shop"}).at("body");
     int good = 0;
@@ -288,6 +293,19 @@ TEST(Swarm, a_project_ends_on_its_last_good_release_for_many_seeds) {
   }
   outcomes.erase("failed");  // A rollback can time out while hosts are away.
   EXPECT_THAT(outcomes, testing::ElementsAre("rolled back", "succeeded"));
+}
+
+TEST(Swarm, the_watcher_complains_of_a_successful_release_without_containers) {
+  SwarmSimulation simulation(1, 3);
+  simulation.call(simulation.world.any_host(), release_request(1, false));
+  simulation.world.time.run_for(40s);
+  for (const auto& host : simulation.world.hosts) {
+    while (!host->daemon().containers().empty())
+      host->daemon().remove(std::string(host->daemon().containers().begin()->first), {});
+  }
+  ReleaseWatcher watcher(simulation);
+  watcher.run_for(1ms);
+  EXPECT_THAT(watcher.complaints, testing::SizeIs(3));
 }
 
 TEST(Swarm, the_checker_complains_of_a_missing_copy) {

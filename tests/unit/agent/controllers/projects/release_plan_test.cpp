@@ -5,6 +5,7 @@
 
 #include "agent/controllers/projects/project_access.hpp"
 #include "agent/controllers/projects/release_checks.hpp"
+#include "agent/controllers/projects/release_order.hpp"
 #include "agent/controllers/projects/release_verdict.hpp"
 #include "compose/translation/pre_start.hpp"
 #include "compose/translation/project_release.hpp"
@@ -114,6 +115,20 @@ TEST_F(ReleaseTest, names_likely_mistakes_and_refuses_conflicts) {
   EXPECT_FALSE(check_release("blog", contents));
   contents.services.push_back(contents.services.front());
   EXPECT_FALSE(check_release("shop", contents));
+}
+
+TEST_F(ReleaseTest, services_share_clients_by_a_route_or_a_published_port) {
+  contents = contents_of(
+      "a: {image: a, ports: ['81:80']}, b: {image: a, ports: ['81:90'], labels: {dockherd.http: "
+      "a.org}},"
+      "c: {image: a, ports: ['80'], labels: {dockherd.http: a.org}}, d: {image: a, ports: ['80']}");
+  const auto share = [this](const std::string& one, const std::string& other) {
+    return share_clients(contents.find("shop_" + one)->spec, contents.find("shop_" + other)->spec);
+  };
+  EXPECT_TRUE(share("a", "b"));
+  EXPECT_TRUE(share("b", "c"));
+  EXPECT_FALSE(share("a", "c"));
+  EXPECT_FALSE(share("c", "d"));
 }
 
 TEST_F(ReleaseTest, repeated_rollbacks_go_further_back) {
