@@ -112,8 +112,11 @@ json service_status(const model::ServiceSettings& settings, const std::vector<Sh
   std::set<SlotKey> running, wanted;
   std::size_t completed = 0;
   for (const ShownTask& shown : tasks) {
-    if (shown.task.is_wanted() && shown.task.outcome == "complete") ++completed;
-    if (shown.desired_state() == "shutdown" || !shown.task.outcome.empty()) continue;
+    // The task's view follows its report, a moment before the leader records the outcome.
+    const bool is_complete =
+        shown.state() == "complete" && (!shown.task.outcome.empty() || shown.report->is_final);
+    if (shown.task.is_wanted() && is_complete) ++completed;
+    if (shown.desired_state() == "shutdown" || !shown.task.outcome.empty() || is_complete) continue;
     wanted.insert(slot_of(shown.task));
     if (shown.state() == "running") running.insert(slot_of(shown.task));
   }
