@@ -27,7 +27,9 @@ dockherd_folder(agent/controllers/routes WITH agent/controllers/certificates LIN
 dockherd_folder(agent/controllers/standby LINKS dockherd_agent_controllers_services dockherd_compose)
 dockherd_folder(agent/controllers/projects LINKS dockherd_agent_controllers_routes)
 
-dockherd_folder(agent/api LINKS dockherd_agent_controllers_clusters dockherd_agent_controllers_drain dockherd_agent_controllers_updates
+dockherd_folder(agent/problems LINKS dockherd_agent_controllers_projects)
+
+dockherd_folder(agent/api LINKS dockherd_agent_problems dockherd_agent_controllers_clusters dockherd_agent_controllers_drain dockherd_agent_controllers_updates
                 dockherd_agent_controllers_certificates dockherd_agent_controllers_standby dockherd_herd_api)
 dockherd_folder(agent/swarm LINKS dockherd_agent_api dockherd_agent_controllers_routes dockherd_agent_controllers_projects)
 dockherd_folder(agent LINKS dockherd_agent_swarm dockherd_agent_controllers_health dockherd_agent_controllers_reschedule

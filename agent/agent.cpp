@@ -203,7 +203,7 @@ Result<void> Agent::build() {
   ports.settings = store;
   ports.database = database_.get();
   ports.keys = config_.keys;
-  node_ = std::make_unique<Node>(std::move(ports), node_settings());
+  node_ = std::make_unique<Node>(std::move(ports), node_settings(), read_disk_space);
   build_herd_api();
   return servers_->start(
       http_api::Handlers{*node_, *herd_api_, node_->docker_api().context().upstreams,

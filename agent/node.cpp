@@ -20,8 +20,9 @@ constexpr std::chrono::milliseconds on_its_way{100};
 
 }  // namespace
 
-Node::Node(NodePorts ports, NodeSettings settings)
-    : parts_(std::make_unique<NodeAssembly>(std::move(ports), std::move(settings))) {}
+Node::Node(NodePorts ports, NodeSettings settings, DiskProbe disk_probe)
+    : parts_(std::make_unique<NodeAssembly>(std::move(ports), std::move(settings),
+                                            std::move(disk_probe))) {}
 
 Node::~Node() = default;
 
@@ -180,6 +181,15 @@ herd_api::NodeFigures Node::figures() const {
   for (const auto& [id, warnings] : herd.warnings)
     figures.data_warnings += warnings.by_kind.count("data");
   figures.volumes = parts_->volume_list.own_figures();
+  if (const std::optional<DiskSpace> disk = parts_->space.space())
+    figures.disk = {disk->bytes, disk->free_bytes, disk->free_inodes};
+  for (const LedgerEntry& entry : parts_->problems.ledger().entries) {
+    const Problem& problem = entry.problem;
+    if (entry.is_open())
+      figures.problems.push_back(
+          {problem.kind, problem.subject, json(problem.severity), problem.owner,
+           problem_kind_named(problem.kind).scope == ProblemKind::Scope::herd});
+  }
   return figures;
 }
 

@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 
+#include "agent/problems/disk_space.hpp"
 #include "agent/state/node_settings.hpp"
 #include "agent/state/service_state.hpp"
 #include "base/clock.hpp"
@@ -32,7 +33,8 @@ struct NodeAssembly;
 /// execute_action() may be called between start and stop.
 class Node final : public http_api::ActionApi, public herd_api::FiguresPort {
  public:
-  Node(NodePorts ports, NodeSettings settings);
+  /// Without `disk_probe` no disk is watched.
+  Node(NodePorts ports, NodeSettings settings, DiskProbe disk_probe = {});
   ~Node() override;
 
   /// Joins the herd and begins to follow the daemon; returns at once.

@@ -5,6 +5,7 @@
 #include "agent/api/action_routes.hpp"
 #include "agent/api/bus_handlers.hpp"
 #include "agent/api/docker_herd.hpp"
+#include "agent/api/problem_service.hpp"
 #include "agent/api/volume_service.hpp"
 #include "agent/controllers/clusters/cluster_controller.hpp"
 #include "agent/controllers/drain/rebalancer.hpp"
@@ -25,6 +26,7 @@
 #include "agent/controllers/services/task_runner.hpp"
 #include "agent/controllers/standby/retirement.hpp"
 #include "agent/controllers/workloads/deletion.hpp"
+#include "agent/problems/problem_controller.hpp"
 #include "agent/state/collision_watcher.hpp"
 #include "agent/state/peer_watcher.hpp"
 #include "agent/swarm/swarm_api.hpp"
@@ -34,9 +36,9 @@
 namespace dockherd::agent {
 
 /// Some references lead to parts further down, and are not used before the node starts: `api`,
-/// which has `swarm`, the mover's `handover`, and the lambdas.
+/// which has `swarm`, the mover's `handover`, the actions' `problem_service`, and the lambdas.
 struct NodeAssembly {
-  NodeAssembly(NodePorts node_ports, NodeSettings settings);
+  NodeAssembly(NodePorts node_ports, NodeSettings settings, DiskProbe probe);
 
   /// What a container needs on this host before it is created.
   asio::awaitable<Result<void>> provide_for(const CreateOneAction& action, TimePoint deadline);
@@ -45,6 +47,7 @@ struct NodeAssembly {
   std::string task_named(const std::string& name);
 
   NodePorts ports;
+  DiskProbe disk_probe;
 
   // State.
   Herd herd;
@@ -119,7 +122,7 @@ struct NodeAssembly {
   // Controllers of jobs and clusters.
   Leader leader{herd, store, loop};
   DeletionController deletion{herd, store, leader, loop};
-  Webhook webhook{herd, leader, loop};
+  Webhook webhook{herd};
   HelperContainers helpers{herd, daemons, networks, shared_fs_program()};
   WorkloadContainers workload_containers{herd};
   JobBook book{store};
@@ -192,7 +195,8 @@ struct NodeAssembly {
   WorkloadService workloads{herd, store,     daemons,  helpers,      book,
                             jobs, task_host, clusters, cluster_host, member_replacer};
   MoveService moves{herd, daemons, own_containers, mover, updates, host_switch, workloads};
-  HostService hosts{herd, store, executor, moves};
+  SpaceWatcher space{herd, daemons, ports.settings, loop, disk_probe};
+  HostService hosts{herd, store, executor, moves, space};
   RouteService routes{herd, ingress, certificates, certificate_controller};
   VolumeList volume_list{herd,      store,      volumes, daemons,  mounted,
                          primaries, replicator, copies,  takeover, volume_backups};
@@ -200,10 +204,22 @@ struct NodeAssembly {
                                failover, handover, volume_backups, restorer, restic};
   SettingsService settings_service{herd, store, daemons, herd_settings};
   ProjectService project_service{herd, daemons};
-  ActionRoutes actions{herd,   executor,  creator,          containers,     hosts,
-                       moves,  workloads, settings_service, peer_watcher,   claims,
-                       quotas, keys,      routes,           volume_service, project_service};
+  ActionRoutes actions{herd,      executor,         creator,         containers,     hosts,  moves,
+                       workloads, settings_service, peer_watcher,    claims,         quotas, keys,
+                       routes,    volume_service,   project_service, problem_service};
   BusHandlers handlers{herd, actions};
+
+  // Problems and notifications.
+  ProblemBook problems{herd, local, loop};
+  ContainerProblems container_problems{herd, services};
+  AbsenceWatcher absences{herd, store, services, problems};
+  HostReporter reporter{herd, hosts, problems, space, container_problems, loop, ports.keys};
+  HerdSurveyor surveyor{herd,        store,         daemons, reporter, absences,   services,
+                        swarm_hosts, service_tasks, routes,  volumes,  volume_list};
+  Notifier notifier{herd, store, leader, problems, loop, ports.keys};
+  ProblemController problem_controller{herd, problems, notifier, loop,
+                                       std::bind_front(&HerdSurveyor::survey, &surveyor)};
+  ProblemService problem_service{herd, store, problems, surveyor, reporter, notifier, ports.keys};
 
   // Swarm mode's API.
   ServiceReader service_reader{herd, services, swarm_hosts, service_tasks};

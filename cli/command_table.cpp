@@ -221,6 +221,15 @@ constexpr CommandEntry commands[] = {
      "dockherd top\n"
      "dockherd top --once --sort mem -n 10\n",
      &make_top_command},
+    {"problems", herd_group, "Lists what is wrong with the herd, and since when.",
+     "dockherd problems\n"
+     "dockherd problems --all\n",
+     &make_problems_command},
+    {"notify", herd_group, "Sends problems to Slack, Discord, ntfy, mail or a webhook.",
+     "dockherd notify add phone https://ntfy.sh/TOPIC\n"
+     "dockherd notify add ops smtp://mail.example.org --to ops@example.org\n"
+     "dockherd notify test ops\n",
+     &make_notify_command},
     {"doctor", herd_group, "Looks for what is wrong, and says what to do.",
      "dockherd doctor\n"
      "dockherd doctor --format json\n",

@@ -1,1 +1,1 @@
-dockherd_folder(config LINKS dockherd_bus dockherd_engine_api_herd dockherd_base_yaml)
+dockherd_folder(config LINKS dockherd_bus dockherd_engine_api_herd dockherd_base_yaml dockherd_programs_net)

@@ -60,6 +60,15 @@ void add_host(MetricsText& text, const HerdFigures& figures) {
   text.add_only("dockherd_promised_memory_bytes", gauge,
                 "Memory that this host's containers asked for.",
                 static_cast<double>(figures.reserved.memory_bytes));
+  const auto add_disk = [&](std::string_view name, std::string_view help,
+                            std::int64_t DiskFigures::*value) {
+    text.begin(name, gauge, help);
+    if (const auto& disk = figures.node.disk) text.add({}, static_cast<double>((*disk).*value));
+  };
+  add_disk("dockherd_disk_bytes", "Size of the disk that holds Docker's data.",
+           &DiskFigures::bytes);
+  add_disk("dockherd_disk_free_bytes", "Free space on that disk.", &DiskFigures::free_bytes);
+  add_disk("dockherd_disk_free_inodes", "Free inodes on that disk.", &DiskFigures::free_inodes);
 }
 
 void add_bus(MetricsText& text, const NodeFigures& node) {
@@ -135,6 +144,15 @@ void add_herd_metrics(MetricsText& text, const HerdFigures& figures) {
   add_host(text, figures);
   add_bus(text, figures.node);
   add_work(text, figures);
+}
+
+void add_problem_metrics(MetricsText& text, const std::vector<ProblemFigures>& problems,
+                         const std::string& only_of) {
+  text.begin("dockherd_problem", gauge, "1 for each open problem of the herd.");
+  for (const ProblemFigures& each : problems) {
+    if (only_of.empty() || each.is_for_all || each.owner == only_of)
+      text.add({{"kind", each.kind}, {"subject", each.subject}, {"severity", each.severity}}, 1);
+  }
 }
 
 void add_request_metrics(MetricsText& text, const http_api::RequestMeter& requests) {

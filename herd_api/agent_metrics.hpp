@@ -46,4 +46,8 @@ struct ProcessFigures {
 
 void add_process_metrics(MetricsText& text, const ProcessFigures& figures);
 
+/// `only_of`: an operator's name, or empty.
+void add_problem_metrics(MetricsText& text, const std::vector<ProblemFigures>& problems,
+                         const std::string& only_of);
+
 }  // namespace dockherd::herd_api

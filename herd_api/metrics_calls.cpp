@@ -84,11 +84,13 @@ asio::awaitable<void> MetricsCalls::answer(http_api::Exchange& exchange) {
       co_await with_deadline(context_.clock, context_.figures.ingress_figures(), deadline);
   const auto readings = co_await containers_.read(deadline);
   MetricsText text;
-  add_herd_metrics(text, herd_figures());
+  const HerdFigures figures = herd_figures();
+  add_herd_metrics(text, figures);
+  add_problem_metrics(text, figures.node.problems, only_of);
   add_request_metrics(text, context_.requests);
   add_process_metrics(text, read_process_figures(started_));
   if (ingress) add_ingress_metrics(text, *std::move(ingress), only_of);
-  add_volume_metrics(text, context_.figures.figures().volumes, only_of);
+  add_volume_metrics(text, figures.node.volumes, only_of);
   add_container_metrics(text, readings, only_of);
   http::HeaderList headers{{"Content-Type", std::string(metrics_type)},
                            {"Cache-Control", "no-store"}};

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,15 @@ struct VolumeFigures {
   std::vector<Standby> standbys;
   bool has_backups = false, has_backup_failed = false, is_backup_overdue = false;
   std::int64_t last_backup = 0;  ///< Seconds since 1970.
+};
+
+struct DiskFigures {
+  std::int64_t bytes = 0, free_bytes = 0, free_inodes = 0;
+};
+
+struct ProblemFigures {
+  std::string kind, subject, severity, owner;
+  bool is_for_all = false;  ///< Otherwise an operator sees it only as its owner.
 };
 
 /// Counters are since the start of the agent.
@@ -56,6 +66,8 @@ struct NodeFigures {
 
   std::size_t data_warnings = 0;  ///< Containers of this host with a warning of the kind "data".
   std::vector<VolumeFigures> volumes;
+  std::optional<DiskFigures> disk;
+  std::vector<ProblemFigures> problems;  ///< The open ones of the whole herd.
 };
 
 /// The requests of this host's clients to an HTTP route.

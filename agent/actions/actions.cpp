@@ -161,6 +161,11 @@ constexpr std::array client_table{
     ActionEntry{"list-snapshots", decode_work},
     ActionEntry{"restore-volume", decode_work},
     ActionEntry{"wait-volume", decode_work},
+    ActionEntry{"list-problems", decode_work},
+    ActionEntry{"list-channels", decode_work},
+    ActionEntry{"add-channel", decode_work},
+    ActionEntry{"test-channel", decode_work},
+    ActionEntry{"remove-channel", decode_work},
     ActionEntry{"list-settings", decode_work},
     ActionEntry{"change-settings", decode_work},
 };

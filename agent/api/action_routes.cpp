@@ -3,6 +3,7 @@
 #include "agent/actions/action_audit.hpp"
 #include "agent/actions/key_labels.hpp"
 #include "agent/actions/own_answers.hpp"
+#include "agent/api/problem_service.hpp"
 #include "agent/api/volume_service.hpp"
 #include "agent/claims/user_rules.hpp"
 #include "http_api/responses.hpp"
@@ -51,7 +52,7 @@ ActionRoutes::ActionRoutes(Herd& herd, ActionExecutor& executor, Creator& creato
                            WorkloadService& workloads, SettingsService& settings,
                            PeerWatcher& peers, NameClaims& claims, QuotaArbiter& quotas,
                            CreateKeys& keys, RouteService& routes, VolumeService& volumes,
-                           ProjectService& projects) {
+                           ProjectService& projects, ProblemService& problems) {
   const auto in_herd = {Scope::herd}, here = {Scope::local}, both = {Scope::herd, Scope::local};
   add<CreateAction>(in_herd, [&](auto& action, auto& call) {
     return creator.create(std::move(action), call.caller, std::move(call.request));
@@ -81,6 +82,8 @@ ActionRoutes::ActionRoutes(Herd& herd, ActionExecutor& executor, Creator& creato
   add<WorkloadAction>(both, [&](auto& action, auto& call) {
     if (RouteService::serves(action))
       return json_reply_of(routes.serve(std::move(action), call.caller));
+    if (ProblemService::serves(action))
+      return json_reply_of(problems.serve(std::move(action), call.caller));
     if (ProjectService::serves(action))
       return json_reply_of(projects.serve(std::move(action), call.caller));
     if (VolumeService::serves(action))
@@ -100,6 +103,16 @@ ActionRoutes::ActionRoutes(Herd& herd, ActionExecutor& executor, Creator& creato
   add<HasImageAction>(
       here, [&](auto& action, auto& call) { return executor.has_image(action, call.deadline); });
   add<RoomForAction>(here, [&](auto& action, auto&) { return executor.room_for(action); });
+  add_claims(claims, quotas, keys);
+  add<StatusAction>(here, [&](auto& action, auto& call) {
+    const auto taken =
+        call.from == herd.self() ? Result<void>() : peers.take_status(call.from, action.status);
+    return taken ? ActionReply(200, "{}") : http_api::error_reply(taken.error());
+  });
+}
+
+void ActionRoutes::add_claims(NameClaims& claims, QuotaArbiter& quotas, CreateKeys& keys) {
+  const auto here = {Scope::local};
   add<ClaimNameAction>(here, [&](auto& action, auto&) { return claims.decide(action); });
   add<ClaimQuotaAction>(
       here, [&](auto& action, auto& call) { return quotas.decide(action, call.deadline); });
@@ -109,11 +122,6 @@ ActionRoutes::ActionRoutes(Herd& herd, ActionExecutor& executor, Creator& creato
                       [&](auto& action, auto& call) { return keys.decide(call.from, action); });
   add<FindKeyAction>(here,
                      [&](auto& action, auto& call) { return keys.find(action, call.deadline); });
-  add<StatusAction>(here, [&](auto& action, auto& call) {
-    const auto taken =
-        call.from == herd.self() ? Result<void>() : peers.take_status(call.from, action.status);
-    return taken ? ActionReply(200, "{}") : http_api::error_reply(taken.error());
-  });
 }
 
 Replying ActionRoutes::route(Scope scope, Action& action, ActionCall& call) const {

@@ -24,6 +24,7 @@ struct ActionCall {
   bool deadline_given = false;
 };
 
+class ProblemService;
 class VolumeService;
 
 class ActionRoutes {
@@ -35,7 +36,7 @@ class ActionRoutes {
                HostService& hosts, MoveService& moves, WorkloadService& workloads,
                SettingsService& settings, PeerWatcher& peers, NameClaims& claims,
                QuotaArbiter& quotas, CreateKeys& keys, RouteService& routes, VolumeService& volumes,
-               ProjectService& projects);
+               ProjectService& projects, ProblemService& problems);
 
   /// `request` is an action as a client sent it. `key` comes from the header Idempotency-Key, and
   /// is used when the action has none. Always answers.
@@ -52,6 +53,7 @@ class ActionRoutes {
   /// one.
   template <typename Typed, typename Handle>
   void add(std::initializer_list<Scope> scopes, Handle handle);
+  void add_claims(NameClaims& claims, QuotaArbiter& quotas, CreateKeys& keys);
 
   std::map<std::pair<Scope, std::size_t>, Handler> routes_;  // By the index in Action.
 };

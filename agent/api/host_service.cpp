@@ -115,9 +115,14 @@ asio::awaitable<ActionReply> HostService::list_nodes(trust::Principal caller) {
 }
 
 ActionReply HostService::node_info() const {
-  const json findings = findings_of(store_.health());
-  if (findings.empty()) return {200, executor_.node_info()};
-  return {200, with_members(executor_.node_info(), "\"store_findings\":" + dump_json(findings))};
+  json more = json::object();
+  if (const auto findings = findings_of(store_.health()); !findings.empty())
+    more["store_findings"] = findings;
+  if (const std::optional<DiskSpace> disk = space_.space())
+    more.update({{"disk_bytes", disk->bytes}, {"disk_free_bytes", disk->free_bytes}});
+  if (more.empty()) return {200, executor_.node_info()};
+  const std::string object = dump_json(more);
+  return {200, with_members(executor_.node_info(), object.substr(1, object.size() - 2))};
 }
 
 asio::awaitable<ActionReply> HostService::set_schedulable(CordonAction action) {

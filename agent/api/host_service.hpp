@@ -6,6 +6,7 @@
 #include "agent/actions/herd_lists.hpp"
 #include "agent/actions/list_memory.hpp"
 #include "agent/api/move_service.hpp"
+#include "agent/problems/space_watcher.hpp"
 #include "agent/runtime/action_executor.hpp"
 #include "agent/store/store.hpp"
 
@@ -13,8 +14,14 @@ namespace dockherd::agent {
 
 class HostService {
  public:
-  HostService(Herd& herd, const Store& store, ActionExecutor& executor, MoveService& moves)
-      : herd_(herd), store_(store), executor_(executor), moves_(moves), peers_(herd) {}
+  HostService(Herd& herd, const Store& store, ActionExecutor& executor, MoveService& moves,
+              const SpaceWatcher& space)
+      : herd_(herd),
+        store_(store),
+        executor_(executor),
+        moves_(moves),
+        space_(space),
+        peers_(herd) {}
 
   asio::awaitable<ActionReply> list(ListAction action);
   asio::awaitable<ActionReply> list_nodes(trust::Principal caller);
@@ -33,6 +40,7 @@ class HostService {
   const Store& store_;
   ActionExecutor& executor_;
   MoveService& moves_;
+  const SpaceWatcher& space_;
   HerdClient peers_;
   ListMemory lists_;
 };

@@ -15,8 +15,10 @@ class RouteService {
   static bool serves(const WorkloadAction& action);
   asio::awaitable<Result<json>> serve(WorkloadAction action, trust::Principal caller);
 
- private:
+  /// The answer to list-routes.
   json list(const trust::Principal& caller) const;
+
+ private:
   json route_row(const std::string& route, const RouteView& view) const;
   json certificate_row(const std::string& host, bool is_of_api) const;
   asio::awaitable<Result<json>> list_with_maintenance(json fields, trust::Principal caller);

@@ -119,20 +119,9 @@ void VolumeList::add_clusters(std::map<std::string, json>& rows) const {
   }
 }
 
-asio::awaitable<json> VolumeList::list(trust::Principal caller, std::string only,
-                                       std::optional<Duration> sizes_for) {
-  engine_api::ApiContext& api = daemons_.api();
-  const json filters{{"name", json::array({only})}};
-  const engine_api::NodeCall call(
-      "GET", only.empty() ? "/volumes"
-                          : "/volumes?filters=" + docker_client::url_encode(dump_json(filters)));
-  const auto lists = co_await engine_api::call_all(api, call, api.task_deadline());
-  if (sizes_for) co_await measure(*sizes_for);
-  const json question{{"operation", "status"}};
-  const auto answers = co_await ask_hosts(herd_, working_hosts(herd_), volume_step, question,
-                                          herd_.settings.task_timeout);
-  std::map<std::string, json> rows = plain_volume_rows(lists, usages_);
-  add_clusters(rows);
+/// `answers` are the hosts' own_status().
+asio::awaitable<void> VolumeList::add_groups(std::map<std::string, json>& rows, std::string only,
+                                             StepAnswers answers, bool are_sizes_new) {
   std::map<std::string, HostVolumeStatus> statuses;
   for (const auto& [host, answer] : answers) {
     if (auto status = struct_from<HostVolumeStatus>(answer ? *answer : json(), "a status"))
@@ -155,7 +144,7 @@ asio::awaitable<json> VolumeList::list(trust::Principal caller, std::string only
       sight.status = statuses[group->primary].groups[key];
     sight.copies = std::move(copies[key]);
     sight.is_primary_away = herd_.nodes.named(group->primary).empty();
-    sight.are_sizes_new = sizes_for == Duration();
+    sight.are_sizes_new = are_sizes_new;
     for (const StandbyHost& standby : group->standbys) {
       if (store_.is_forgotten(standby.host)) sight.forgotten.insert(standby.host);
     }
@@ -168,6 +157,43 @@ asio::awaitable<json> VolumeList::list(trust::Principal caller, std::string only
       if (!has_all || rows.contains(name)) add_group_to_row(rows[name], name, sight);
     }
   }
+}
+
+asio::awaitable<json> VolumeList::list_groups() {
+  std::map<std::string, json> rows;
+  std::set<std::string> primaries;
+  for (const auto& [key, group] : book_.all()) {
+    primaries.insert(group->primary);
+    for (const auto& [name, volume] : group->volumes) rows[name] = empty_volume_row(name);
+  }
+  if (rows.empty()) co_return json::array();
+  add_clusters(rows);
+  const json question{{"operation", "status"}};
+  const auto answers =
+      co_await ask_hosts(herd_, primaries, volume_step, question, longest_measuring);
+  co_await add_groups(rows, "", answers, false);
+  json list = json::array();
+  for (auto& [name, row] : rows) {
+    if (row.contains("group")) list.push_back(std::move(row));
+  }
+  co_return list;
+}
+
+asio::awaitable<json> VolumeList::list(trust::Principal caller, std::string only,
+                                       std::optional<Duration> sizes_for) {
+  engine_api::ApiContext& api = daemons_.api();
+  const json filters{{"name", json::array({only})}};
+  const engine_api::NodeCall call(
+      "GET", only.empty() ? "/volumes"
+                          : "/volumes?filters=" + docker_client::url_encode(dump_json(filters)));
+  const auto lists = co_await engine_api::call_all(api, call, api.task_deadline());
+  if (sizes_for) co_await measure(*sizes_for);
+  const json question{{"operation", "status"}};
+  const auto answers = co_await ask_hosts(herd_, working_hosts(herd_), volume_step, question,
+                                          herd_.settings.task_timeout);
+  std::map<std::string, json> rows = plain_volume_rows(lists, usages_);
+  add_clusters(rows);
+  co_await add_groups(rows, only, answers, sizes_for == Duration());
   json answer{{"volumes", json::array()}};
   for (auto& [name, row] : rows) {
     if ((!only.empty() && name != only) ||

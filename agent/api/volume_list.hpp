@@ -6,6 +6,7 @@
 #include "agent/api/volume_rows.hpp"
 #include "agent/controllers/standby/backups.hpp"
 #include "agent/controllers/standby/takeover.hpp"
+#include "agent/store/agent_steps.hpp"
 #include "herd_api/node_figures.hpp"
 
 namespace dockherd::agent {
@@ -32,6 +33,9 @@ class VolumeList {
   asio::awaitable<json> list(trust::Principal caller, std::string only,
                              std::optional<Duration> sizes_for);
 
+  /// The rows of the volumes that have standbys or backups. Only their hosts' agents are asked.
+  asio::awaitable<json> list_groups();
+
   HostVolumeStatus own_status() const;
   std::vector<herd_api::VolumeFigures> own_figures() const;
 
@@ -41,6 +45,8 @@ class VolumeList {
   asio::awaitable<void> measure(Duration sizes_for);
   asio::awaitable<void> ask_standbys(GroupVersion group, std::shared_ptr<CopiesByGroup> all);
   asio::awaitable<CopiesByGroup> copies_of(std::vector<GroupVersion> groups);
+  asio::awaitable<void> add_groups(std::map<std::string, json>& rows, std::string only,
+                                   StepAnswers answers, bool are_sizes_new);
   void add_clusters(std::map<std::string, json>& rows) const;
 
   Herd& herd_;

@@ -4,6 +4,7 @@
 #include "agent/controllers/workloads/owners.hpp"
 #include "agent/store/split_guard.hpp"
 #include "agent/swarm/backup_items.hpp"
+#include "model/channel_keys.hpp"
 #include "trust/sealed_data.hpp"
 
 namespace dockherd::agent {
@@ -32,7 +33,8 @@ asio::awaitable<Result<SwarmAnswer>> BackupCalls::restore(json item) {
         "its owner " + shortened(owner, 80) +
             " is no admin or operator here: add that user first, or run dockherd user transfer");
   Result<std::string> data = std::string();
-  const bool is_secret = key.starts_with(secrets_prefix) || key.starts_with(certificates_prefix),
+  const bool is_secret = key.starts_with(secrets_prefix) || key.starts_with(certificates_prefix) ||
+                         key.starts_with(model::channels_prefix),
              is_file = is_secret || key.starts_with(configs_prefix);
   if (is_file || item.contains("sealed")) data = trust::unseal(member_at(item, {"sealed"}), keys_);
   if (!data) co_return bad_field("sealed", "it is encrypted with another key: give that by --key");

@@ -6,6 +6,7 @@
 #include "agent/controllers/services/service.hpp"
 #include "agent/controllers/services/swarm_record.hpp"
 #include "agent/controllers/workloads/cluster.hpp"
+#include "agent/problems/channel.hpp"
 #include "agent/runtime/volume_group.hpp"
 #include "base/host_names.hpp"
 #include "base/network_names.hpp"
@@ -99,7 +100,8 @@ bool belongs_in_backup(const Record& record) {
   if (amount_at(record.body, {"deleted"}) != 0) return false;
   if (key.starts_with(jobs_prefix)) return !find_text(record.body, "schedule").empty();
   return key == swarm_key || key.starts_with(secrets_prefix) || key.starts_with(configs_prefix) ||
-         key.starts_with(clusters_prefix) || key.starts_with(volume_labels_prefix);
+         key.starts_with(clusters_prefix) || key.starts_with(volume_labels_prefix) ||
+         key.starts_with(channels_prefix);
 }
 
 Result<json> backup_item(const Record& record) {
@@ -128,6 +130,9 @@ Result<json> restored_body(const std::string& key, const json& body, const json&
   if (key.starts_with(secrets_prefix) || key.starts_with(configs_prefix))
     return changed_body<StoredFile>(key, body,
                                     [&sealed](StoredFile& file) { file.sealed = sealed; });
+  if (key.starts_with(channels_prefix))
+    return changed_body<Channel>(key, body,
+                                 [&sealed](Channel& channel) { channel.sealed = sealed; });
   if (key.starts_with(certificates_prefix)) return restored_certificate(key, body, sealed);
   if (key.starts_with(volume_labels_prefix)) return restored_volume_labels(key, body);
   if (key.starts_with(jobs_prefix) && !find_text(body, "schedule").empty()) {

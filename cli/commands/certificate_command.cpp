@@ -3,8 +3,8 @@
 
 #include "base/limits.hpp"
 #include "base/text_file.hpp"
+#include "cli/commands/certificate_rows.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/health/certificate_diagnosis.hpp"
 #include "cli/herd/herd_command.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"

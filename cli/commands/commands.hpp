@@ -39,6 +39,8 @@ CommandMaker make_templates_command;
 CommandMaker make_events_command;
 CommandMaker make_top_command;
 CommandMaker make_doctor_command;
+CommandMaker make_problems_command;
+CommandMaker make_notify_command;
 
 CommandMaker make_ps_command;
 CommandMaker make_create_command;

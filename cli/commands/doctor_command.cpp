@@ -5,30 +5,23 @@
 #include <utility>
 
 #include "cli/commands/commands.hpp"
-#include "cli/health/certificate_diagnosis.hpp"
-#include "cli/health/data_diagnosis.hpp"
 #include "cli/health/diagnosis.hpp"
-#include "cli/health/exposure_diagnosis.hpp"
 #include "cli/health/host_metrics.hpp"
 #include "cli/health/own_files.hpp"
 #include "cli/health/own_machine.hpp"
 #include "cli/health/own_network.hpp"
-#include "cli/health/service_diagnosis.hpp"
-#include "cli/health/volume_diagnosis.hpp"
-#include "cli/herd/api_calls.hpp"
 #include "cli/herd/herd_command.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/listing.hpp"
 #include "cli/output/terminal.hpp"
 #include "cli/output/text_table.hpp"
-#include "cli/output/time_text.hpp"
 
 namespace dockherd::cli {
 
 namespace {
 
-constexpr std::chrono::seconds view_limit{5}, volumes_limit{30};
+constexpr std::chrono::seconds view_limit{5};
 
 std::string whole_advice(const Finding& finding) {
   std::string text = finding.advice;
@@ -51,7 +44,7 @@ std::string table_of(const Findings& findings) {
   std::vector<TableRow> rows;
   for (const Finding& finding : findings) {
     TableRow head{{std::string(to_string(finding.verdict)), colour_of(finding.verdict)},
-                  {std::string(finding.check)}};
+                  {finding.check}};
     const auto add = [&rows, &head](std::string line) {
       head.push_back({std::move(line)});
       rows.push_back(std::exchange(head, {{""}, {""}}));
@@ -64,41 +57,18 @@ std::string table_of(const Findings& findings) {
   return align(rows, wants_colour());
 }
 
-/// Agents of older versions, and operators, are not told of conflicts.
-Findings check_volumes(HerdClient& herd, const json& warnings) {
-  HerdRequest request;
-  request.target = "/system/volume-conflicts";
-  request.time_limit = volumes_limit;
-  const auto reply = herd.call(request);
-  const auto conflicts = reply ? answer_of(*reply) : reply.error();
-  Findings found = check_data(conflicts ? *conflicts : json(), warnings);
-  const auto volumes = herd.action(json{{"action", "list-volumes"}, {"sizes", false}});
-  std::ranges::move(check_standbys(volumes ? *volumes : json(), warnings),
-                    std::back_inserter(found));
-  return found;
-}
-
-Findings check_published(HerdClient& herd, const json& nodes) {
-  const auto answer =
-      herd.action(json{{"action", "list-containers"}, {"all", true}, {"shape", "flat"}});
-  return answer ? check_exposure(nodes, list_member(member(*answer, "Response"), "Body"))
-                : Findings();
-}
-
-/// Agents of older versions do not know the action.
-Findings check_ingress(HerdClient& herd, const json& warnings) {
-  const auto routes = herd.action(json{{"action", "list-routes"}});
-  if (!routes) return {};
-  Findings found = check_routes(*routes, now_nano() / 1'000'000'000);
-  std::ranges::move(check_route_warnings(warnings), std::back_inserter(found));
-  return found;
-}
-
-/// A herd that has never had a service refuses these calls.
-Findings check_services(HerdClient& herd) {
-  const auto services = call_api(herd, "GET", "/services");
-  const auto tasks = services ? call_api(herd, "GET", "/tasks") : services;
-  return tasks ? check_tasks(*services, *tasks) : Findings();
+Findings read_problems(HerdClient& herd) {
+  const auto answer = herd.action(json{{"action", "list-problems"}, {"check", true}});
+  const auto list =
+      answer ? struct_from<model::ProblemList>(*answer, "the list of problems") : answer.error();
+  if (list) return findings_of(*list);
+  if (list.error().field != "action")
+    return {{"problems", Verdict::problem, "the herd was not checked: " + sentence_of(list.error()),
+             ""}};
+  return {{"problems", Verdict::problem,
+           "the herd was not checked, because the agent at " + herd.address().text() +
+               " is too old to list problems",
+           "Upgrade it, ask an upgraded host with --herd, or run dockherd doctor on that host."}};
 }
 
 class DoctorCommand final : public HerdCommand {
@@ -198,19 +168,17 @@ Findings DoctorCommand::check_nodes(HerdClient& herd) const {
       views.emplace(host, metrics.error());
     }
   }
-  Findings found = check_herd(*answer, views, text_member(*answer, "dockerInstance"));
-  // The machine from which "host add" has made a herd has the package, too, but no key.
-  const OwnKeys keys = own_keys(conf_);
-  const bool is_only_a_client =
-      keys && keys->empty() && !nodes.empty() && member(nodes[0], "tunnel") == true;
-  const auto listed = herd.action(json{{"action", "list-warnings"}});
-  const json warnings = listed ? *listed : json();
+  Findings found = read_problems(herd);
   for (const Findings& more :
-       {check_firewalls(nodes), check_published(herd, nodes), check_ingress(herd, warnings),
-        check_records(nodes), check_volumes(herd, warnings), check_services(herd),
-        is_only_a_client ? Findings() : check_running_agent(conf_, views),
-        check_own_network(nodes, own_cluster_file(conf_), keys)}) {
-    found.insert(found.end(), more.begin(), more.end());
+       {check_this_client(nodes, views), check_running_agent(conf_, views),
+        check_own_network(nodes, own_cluster_file(conf_), own_keys(conf_))}) {
+    for (const Finding& finding : more) {
+      if (finding.verdict != Verdict::ok)
+        std::erase_if(found, [&finding](const Finding& each) {
+          return each.verdict == Verdict::ok && each.check == finding.check;
+        });
+      found.push_back(finding);
+    }
   }
   return found;
 }

@@ -23,12 +23,14 @@ const std::vector<Column> node_columns = {
     {"Running", "RUNNING"},
     {"Cpus", "CPUS", true, 1},
     {"Memory", "MEMORY", true, 2},
+    {"DiskFree", "DISK FREE", true, 2},
     {"Docker", "DOCKER", true, 4},
     {"Agent", "AGENT", true, 5},
     {"Address", "ADDRESS"},
     {"Uptime", "UPTIME", true, 3},
     {"PromisedCpus", "RESERVED CPUS", false},
     {"PromisedMemory", "RESERVED MEMORY", false},
+    {"Disk", "DISK", false},
     {"RoundTrip", "ROUND TRIP MS", false},
     {"OperatingSystem", "OPERATING SYSTEM", false},
     {"Kernel", "KERNEL", false},
@@ -47,7 +49,7 @@ json reachable_address(const json& node) {
   const std::string address = text_member(node, "address");
   const auto port = parse_host_port(address, 0);
   if (!port || !is_loopback(port->host)) return member(node, "address");
-  const HostAddresses known = addresses_in(json::array({node}));
+  const HostAddresses known = model::addresses_in(json::array({node}));
   return known.begin()->second;
 }
 
@@ -58,6 +60,8 @@ json node_row(const json& node) {
            {"Running", member(node, "running")},
            {"Cpus", member(node, "cpus")},
            {"Memory", size_of(node, "memory_bytes")},
+           {"Disk", size_of(node, "disk_bytes")},
+           {"DiskFree", size_of(node, "disk_free_bytes")},
            {"Docker", member(node, "docker_version")},
            {"Agent", member(node, "agent_version")},
            {"Address", reachable_address(node)},

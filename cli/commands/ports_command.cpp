@@ -2,13 +2,13 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 
+#include "cli/commands/certificate_rows.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/containers/exposed_ports.hpp"
-#include "cli/health/certificate_diagnosis.hpp"
 #include "cli/herd/herd_command.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/listing.hpp"
+#include "model/exposed_ports.hpp"
 
 namespace dockherd::cli {
 
@@ -66,7 +66,7 @@ class PortsCommand final : public HerdCommand {
                      {"Certificate", "CERTIFICATE", !routes.empty()}},
                     "Port",
                     {}};
-    for (const ExposedPort& each : exposed_ports(
+    for (const model::ExposedPort& each : model::exposed_ports(
              list_member(*nodes, "nodes"), list_member(member(*answer, "Response"), "Body"))) {
       if (only_public_ && each.public_addresses.empty()) continue;
       listing.rows.push_back({{"Port", each.port},

@@ -23,10 +23,10 @@ HostAddresses addresses_for(HerdClient& herd, const json& entries) {
   const bool needed = std::ranges::any_of(entries, [](const json& entry) {
     const json& ports = list_member(entry, "Ports");
     return std::ranges::any_of(
-        ports, [](const json& port) { return is_every_address(text_member(port, "IP")); });
+        ports, [](const json& port) { return model::is_every_address(text_member(port, "IP")); });
   });
   const auto nodes = needed ? herd.action(json{{"action", "list-nodes"}}) : Result<json>(json());
-  return nodes ? addresses_in(list_member(*nodes, "nodes")) : HostAddresses();
+  return nodes ? model::addresses_in(list_member(*nodes, "nodes")) : HostAddresses();
 }
 
 /// The `most` containers that were created last; all, in their order, when it is 0.

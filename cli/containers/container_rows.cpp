@@ -70,26 +70,6 @@ std::vector<std::string> mounts_of(const json& entry) {
 
 }  // namespace
 
-bool is_every_address(std::string_view ip) {
-  return ip == "0.0.0.0" || ip == "::";
-}
-
-HostAddresses addresses_in(const json& nodes) {
-  HostAddresses addresses;
-  for (const json& node : nodes) {
-    const auto address = parse_host_port(text_member(node, "address"), 0);
-    std::string endpoint = text_member(node, "endpoint");
-    if (endpoint.starts_with("tcp://")) endpoint.erase(0, 6);
-    const auto mailbox = parse_host_port(endpoint, 0);
-    std::string& known = addresses[text_member(node, "hostname")];
-    if (address) known = address->host;
-    if (!known.empty() && !is_loopback(known)) continue;
-    if (mailbox) known = mailbox->host;
-    if (const std::string own = text_member(node, "host_address"); !own.empty()) known = own;
-  }
-  return addresses;
-}
-
 std::string ports_text(const json& ports, const std::string& host_address) {
   std::vector<std::string> shown;
   if (!ports.is_array()) return "";
@@ -97,7 +77,7 @@ std::string ports_text(const json& ports, const std::string& host_address) {
     std::string text;
     if (const json& published = member(port, "PublicPort"); published.is_number()) {
       std::string address = text_member(port, "IP");
-      if (is_every_address(address) && !host_address.empty()) address = host_address;
+      if (model::is_every_address(address) && !host_address.empty()) address = host_address;
       const bool brackets = address.find(':') != std::string::npos;
       text.append(brackets ? "[" : "").append(address).append(brackets ? "]:" : ":");
       text.append(dump_json(published)).append("->");

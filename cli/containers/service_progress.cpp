@@ -5,6 +5,7 @@
 #include <map>
 
 #include "base/json_path.hpp"
+#include "model/service_spec.hpp"
 
 namespace dockherd::cli {
 
@@ -92,7 +93,7 @@ ServiceProgress progress_of(const json& service, const std::vector<json>& tasks)
       progress.trouble = message;
     }
   } else if (!is_job && progress.complete > 0 &&
-             !member_at(service, {"Endpoint", "Ports"}).empty()) {
+             model::ServiceSpec(member_at(service, {"Spec"})).has_clients()) {
     progress.state = State::failed;
     progress.trouble = "it exited with 0, so nothing answers on its ports";
   } else if (is_global && tasks.empty()) {

@@ -1,4 +1,4 @@
-// Checks the health of a herd by what its hosts report about themselves and each other. Pure.
+// What `doctor` prints: the herd's problems, and how this machine differs from the herd. Pure.
 #pragma once
 
 #include <map>
@@ -11,6 +11,7 @@
 #include "base/error.hpp"
 #include "base/json_reader.hpp"
 #include "cli/health/host_metrics.hpp"
+#include "model/problem.hpp"
 
 namespace dockherd::cli {
 
@@ -23,7 +24,7 @@ enum class Verdict {
 std::string_view to_string(Verdict verdict);
 
 struct Finding {
-  std::string_view check;  ///< "clocks"
+  std::string check;  ///< "clocks"
   Verdict verdict = Verdict::ok;
   std::string text;    ///< What was found.
   std::string advice;  ///< What to do, a sentence; empty when all is well.
@@ -35,7 +36,6 @@ using Findings = std::vector<Finding>;
 
 /// What one host's agent says in GET /metrics.
 struct HostView {
-  std::set<std::string> sees;        ///< Hosts, itself among them.
   double clock_ahead_seconds = 0;    ///< Ahead of this machine's clock.
   std::optional<std::string> key;    ///< Id of the herd's key it serves with; "": none. Agents of
                                      ///< 0.1 do not tell.
@@ -50,7 +50,10 @@ HostView read_host_view(const MetricsAnswer& metrics);
 
 using HostViews = std::map<std::string, Result<HostView>>;
 
-/// `answer` of list-nodes; `asked` is the host that answered all requests.
-Findings check_herd(const json& answer, const HostViews& views, const std::string& asked);
+/// What concerns only this machine, this program or its user. `nodes` are the rows of list-nodes.
+Findings check_this_client(const json& nodes, const HostViews& views);
+
+/// Long runs of lost hosts or of hints are cut short.
+Findings findings_of(const model::ProblemList& list);
 
 }  // namespace dockherd::cli

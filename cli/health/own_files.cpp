@@ -20,7 +20,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::string_view check = "files here";
+constexpr const char* check = "files here";
 constexpr const char* restart = "systemctl restart dockherd";
 constexpr const char* reload = "systemctl reload dockherd";
 
@@ -144,7 +144,8 @@ Findings check_start(const std::string& conf, const std::string& user) {
 /// For when the agent here is not in the herd that answers. If it has that herd's key, the cause is
 /// the network, which other checks look at.
 Findings check_other_key(const OwnKeys& keys, const HostViews& views) {
-  if (!keys) return {};
+  // Without a key it is a client, such as a laptop that has the package.
+  if (!keys || keys->empty()) return {};
   for (const auto& [host, view] : views) {
     if (!view || view->key.value_or("").empty()) continue;
     const std::string& theirs = *view->key;
@@ -152,7 +153,7 @@ Findings check_other_key(const OwnKeys& keys, const HostViews& views) {
         std::ranges::any_of(*keys, [&](const trust::HerdKey& key) { return key.id() == theirs; });
     if (has_theirs) return {};
     std::string text = "this host is not in the herd that answers: its herd.key is ";
-    text.append(keys->empty() ? "none" : keys->front().id()).append(", theirs ").append(theirs);
+    text.append(keys->front().id()).append(", theirs ").append(theirs);
     return {{"key", Verdict::warning, std::move(text),
              "If it is to be, copy theirs, and here:", put_key_in_place()}};
   }

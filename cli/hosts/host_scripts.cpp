@@ -2,8 +2,8 @@
 
 #include "base/split.hpp"
 #include "base/text.hpp"
-#include "cli/health/firewall_commands.hpp"
 #include "cli/herd/ssh_destination.hpp"
+#include "config/firewall_commands.hpp"
 
 namespace dockherd::cli {
 
@@ -136,14 +136,14 @@ std::vector<std::string> opening_commands(const HostFacts& facts, bool in_tunnel
                                           bool serves_clients, std::int64_t network_port,
                                           std::int64_t ingress_port) {
   if (facts.firewall.empty()) return {};
-  FirewallNeeds needs{
+  config::FirewallNeeds needs{
       facts.firewall, {"tunnel", "inside", "names", "agents"}, network_port, ingress_port};
   if (serves_clients) needs.agent_ports.push_back(digits_of(facts.http_port));
   if (ingress_port != 0) needs.kinds.insert("ports");
   needs.kinds.insert(in_tunnel ? "relay" : "beacons");
   if (!in_tunnel) needs.agent_ports.insert(needs.agent_ports.end(), {5671, 7400, 7401});
   if (!in_tunnel && ingress_port != 0) needs.agent_ports.push_back(ingress_port + 3);
-  return firewall_commands(needs);
+  return config::firewall_commands(needs);
 }
 
 /// Saving all rules that are in force would save Docker's, too. A file that nft cannot read would

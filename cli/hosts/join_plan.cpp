@@ -5,11 +5,11 @@
 #include "base/address.hpp"
 #include "base/text.hpp"
 #include "cli/containers/container_rows.hpp"
-#include "cli/containers/exposed_ports.hpp"
 #include "cli/hosts/host_scripts.hpp"
 #include "cli/output/json_access.hpp"
 #include "config/conf_file.hpp"
 #include "config/tunnel_hosts.hpp"
+#include "model/exposed_ports.hpp"
 
 namespace dockherd::cli {
 
@@ -109,13 +109,13 @@ std::vector<std::string> newly_public(const HerdFacts& herd, const std::vector<N
     if (host.facts.key.empty() && is_public_address(host.address))
       new_addresses.push_back(host.address);
   }
-  for (const ExposedPort& port : exposed_ports(herd.nodes, herd.containers)) {
+  for (const model::ExposedPort& port : model::exposed_ports(herd.nodes, herd.containers)) {
     if (port.is_of_all_hosts() && !new_addresses.empty())
       sentences.push_back(port.port + " of " + port.container + " on " + port.host + ", at " +
                           join(new_addresses));
   }
   std::vector<std::string> all_addresses = new_addresses;
-  for (const auto& [name, address] : addresses_in(herd.nodes)) {
+  for (const auto& [name, address] : model::addresses_in(herd.nodes)) {
     if (is_public_address(address)) all_addresses.push_back(address);
   }
   for (const Newcomer& host : hosts) {

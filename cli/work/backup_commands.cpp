@@ -29,9 +29,9 @@ namespace {
 constexpr const char* backup_mark = "dockherd-backup";
 constexpr int backup_format = 1;
 /// In the order in which they are restored.
-constexpr const char* backup_kinds[] = {"swarm",   "certificate", "network",
-                                        "secret",  "config",      "volume-labels",
-                                        "service", "cluster",     "job"};
+constexpr const char* backup_kinds[] = {"swarm",  "certificate",   "network", "secret",
+                                        "config", "volume-labels", "service", "cluster",
+                                        "job",    "channel"};
 
 std::string kind_of_item(const std::string& key) {
   return std::string(halves_of(key, '/').first);

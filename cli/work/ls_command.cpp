@@ -9,6 +9,7 @@
 #include "cli/output/json_access.hpp"
 #include "cli/output/listing.hpp"
 #include "cli/output/time_text.hpp"
+#include "cli/work/project_problems.hpp"
 #include "cli/work/work_commands.hpp"
 
 namespace dockherd::cli {
@@ -55,12 +56,16 @@ class LsCommand final : public HerdCommand {
     // Without a name this is what the names of the caller's own projects end in.
     const auto full_name = own_project_name(herd, project_);
     if (!full_name) return complain(full_name.error());
-    return project_.empty() ? list_projects(herd, *full_name) : list_services(herd, *full_name);
+    const auto problems = ProjectProblems::read(herd);
+    if (!problems) return complain(problems.error());
+    return project_.empty() ? list_projects(herd, *full_name, *problems)
+                            : list_services(herd, *full_name, *problems);
   }
 
  private:
-  int list_projects(HerdClient& herd, const std::string& own_suffix) const {
-    const auto projects = read_projects(herd);
+  int list_projects(HerdClient& herd, const std::string& own_suffix,
+                    const ProjectProblems& problems) const {
+    auto projects = read_projects(herd);
     if (!projects) return complain(projects.error());
     const auto clusters = herd.action({{"action", "list-clusters"}});
     if (!clusters) return complain(clusters.error());
@@ -71,25 +76,29 @@ class LsCommand final : public HerdCommand {
                        {"Running", "RUNNING"},
                        {"Remark", "REMARK"}};
     listing.key = "Name";
-    for (const auto& [name, services] : *projects) {
+    for (auto& [name, services] : *projects) {
+      problems.mark_tasks_of_down_hosts(services);
       const std::size_t length = name.size() - (name.ends_with(own_suffix) ? own_suffix.size() : 0);
       const bool is_project = services.front().spec.labels.contains(compose_project_label);
       listing.rows.push_back(project_row(project_as_cluster(name.substr(0, length), services, {}),
                                          is_project ? "project" : "stack"));
+      if (json& note = listing.rows.back()["Remark"]; note == "") note = problems.remark_for(name);
     }
     for (const json& cluster : list_member(*clusters, "clusters"))
       listing.rows.push_back(project_row(cluster, "cluster"));
     return show(listing, flags_);
   }
 
-  int list_services(HerdClient& herd, const std::string& full_name) const {
-    const auto services = read_project(herd, full_name);
+  int list_services(HerdClient& herd, const std::string& full_name,
+                    const ProjectProblems& problems) const {
+    auto services = read_project(herd, full_name);
     auto hosts = services ? read_host_names(herd) : services.error();
     if (!hosts) return complain(hosts.error());
     if (services->empty())
       return complain("there is no project " + quote_json(project_) +
                           "; for a cluster use \"dockherd cluster show\"",
                       exit_code::failed);
+    problems.mark_tasks_of_down_hosts(*services);
     Listing listing;
     listing.columns = {{"Service", "SERVICE"},      {"Name", "NAME", false},
                        {"Running", "RUNNING"},      {"Image", "IMAGE", true, 2},

@@ -3,7 +3,6 @@
 
 #include "base/size_text.hpp"
 #include "base/split.hpp"
-#include "cli/health/volume_diagnosis.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/listing.hpp"
@@ -11,6 +10,7 @@
 #include "cli/output/time_text.hpp"
 #include "cli/work/action_commands.hpp"
 #include "cli/work/volume_operation.hpp"
+#include "cli/work/volume_text.hpp"
 #include "cli/work/work_commands.hpp"
 #include "docker_client/docker_requests.hpp"
 

@@ -80,7 +80,7 @@ def test_a_host_of_two_that_boots_alone_runs_only_stateless_tasks_until_it_is_to
         shop.hosts["host1"].on()
         shop.agent("host1").start()
         until(lambda: "shop_web" in shop.hosts["host1"].docker("ps"), 30)
-        shop.until_doctor_says("dockherd forget host2")
+        shop.until_doctor_says("gone for good, run: dockherd forget host2")
         assert "dockherd forget" in shop.docker("service", "scale", "-d", "shop_web=2", check=False).err
         assert "dockherd forget" in shop.docker("config", "create", "new", "-", stdin="x", check=False).err
         assert shop.databases() == []

@@ -26,7 +26,7 @@ LOWEST_ROLES = {
         GET:/containers/json GET:/containers/ps GET:/containers/*/stats GET:/images/json GET:/networks GET:/networks/ GET:/networks/*
         GET:/volumes GET:/system/volume-conflicts GET:/plugins/*/json POST:/plugins/*/enable
         GET:/swarm GET:/nodes GET:/nodes/* GET:/services GET:/services/* GET:/tasks GET:/tasks/* GET:/secrets GET:/secrets/* GET:/configs GET:/configs/* GET:/projects/*
-        whoami list-containers list-images list-nodes list-moves list-updates list-warnings list-jobs list-clusters list-routes list-volumes list-releases""",
+        whoami list-containers list-images list-nodes list-moves list-updates list-warnings list-jobs list-clusters list-routes list-volumes list-releases list-problems""",
     "viewer": """
         GET:/containers/*/json GET:/containers/*/top GET:/containers/*/logs GET:/containers/*/changes GET:/volumes/*
         GET:/images/*/json GET:/images/*/history GET:/images/*/attestations GET:/services/*/logs GET:/tasks/*/logs
@@ -53,7 +53,8 @@ LOWEST_ROLES = {
         POST:/images/copy POST:/images/send POST:/images/chain POST:/images/layers POST:/volumes/*/keep GET:/plugins
         POST:/containers/prune POST:/images/prune POST:/build/prune POST:/networks/prune POST:/volumes/prune
         POST:/swarm/init POST:/swarm/leave POST:/swarm/update GET:/swarm/backup POST:/swarm/backup POST:/nodes/*/update DELETE:/nodes/*
-        cordon uncordon register unregister forget drain rebalance list-settings change-settings renew-certificate set-acme-credentials""",
+        cordon uncordon register unregister forget drain rebalance list-settings change-settings renew-certificate set-acme-credentials
+        list-channels add-channel test-channel remove-channel""",
 }
 RULES = {call: role for role, calls in LOWEST_ROLES.items() for call in calls.split()}
 NOT_FOR_OPERATORS = {"GET:/system/volume-conflicts"}  # It names other users' volumes.

@@ -43,7 +43,10 @@ OUTDATED: dict[str, dict[str, str]] = {
         "test_moving.py::test_a_stopped_container_stays_stopped_and_keeps_its_image":
             "It moves an outdated image under its tag, which would now make it the herd's.",
     },
-    "902a8ba": {"test_cli.py::test_the_documents_have_every_option": DOCUMENTS},
+    "902a8ba": {
+        "test_cli.py::test_the_documents_have_every_option": DOCUMENTS,
+        "test_metrics.py::test_documents_and_agent_have_the_same_metrics": DOCUMENTS,
+    },
 }
 
 

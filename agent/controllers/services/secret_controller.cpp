@@ -1,6 +1,7 @@
 #include "agent/controllers/services/secret_controller.hpp"
 
 #include "agent/controllers/services/secret.hpp"
+#include "model/channel_keys.hpp"
 
 namespace dockherd::agent {
 
@@ -40,8 +41,9 @@ std::optional<Duration> SecretController::reconcile() {
   const auto others = leads && now - last_join_ > drops_keys_after ? trust::OtherKeys::dropped
                                                                    : trust::OtherKeys::kept;
   bool has_any = false;
-  for (const std::string& prefix : {swarm_key, secrets_prefix, configs_prefix, services_prefix,
-                                    certificates_prefix, releases_prefix, file_versions_prefix}) {
+  for (const std::string& prefix :
+       {swarm_key, secrets_prefix, configs_prefix, services_prefix, certificates_prefix,
+        releases_prefix, file_versions_prefix, model::channels_prefix}) {
     for (const Store::Version& record : store_.all(prefix)) {
       has_any = true;
       if (!leads && !is_new) return key_check_interval;

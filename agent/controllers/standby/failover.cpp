@@ -17,6 +17,22 @@ constexpr std::chrono::seconds absence_told_after{15};
 
 }  // namespace
 
+namespace {
+
+/// A copy goes on aging while its primary is down, but nothing is written in that time.
+std::string copy_age_text(const Herd& herd, const std::string& primary, double age_seconds) {
+  const TimePoint now = herd.clock.now();
+  for (const LostNode& host : herd.nodes.lost(now, NodeTable::Forgotten::included)) {
+    const double down_seconds = std::chrono::duration<double>(now - host.since).count();
+    if (host.hostname == primary)
+      return "was made " + duration_text(std::max(std::llround(age_seconds - down_seconds), 1LL)) +
+             " before the herd lost " + primary;
+  }
+  return "was " + duration_text(std::llround(age_seconds)) + " old";
+}
+
+}  // namespace
+
 Failover::Failover(Herd& herd, Store& store, VolumeBook& book, SwarmHosts& hosts, Webhook& webhook,
                    ControlLoop& loop)
     : herd_(herd), store_(store), book_(book), hosts_(hosts), webhook_(webhook), loop_(loop) {
@@ -126,9 +142,9 @@ asio::awaitable<Result<void>> Failover::carry_out(GroupVersion group, FailoverCh
   if (const GroupVersion now = book_.find(group->key());
       !done && (now == nullptr || now->primary != choice.host || !now->record->is_sure))
     co_return done;
-  const std::string text = fmt::format(
-      "the volume {} has failed over from {} to {}, whose copy was {} old", group->names(),
-      group->primary, choice.host, duration_text(std::llround(choice.copy.age)));
+  const std::string text = fmt::format("the volume {} has failed over from {} to {}, whose copy {}",
+                                       group->names(), group->primary, choice.host,
+                                       copy_age_text(herd_, group->primary, choice.copy.age));
   herd_.log->warn("{}", text);
   const json details{{"volumes", volume_names(*group)},
                      {"from", group->primary},

@@ -82,100 +82,33 @@ auto finding(Verdict verdict, const std::string& check, const std::string& text)
                Field(&Finding::text, HasSubstr(text)));
 }
 
-HostView view_of(std::set<std::string> sees, double ahead = 0) {
+HostView view_of(double ahead = 0) {
   HostView view;
-  view.sees = std::move(sees);
   view.clock_ahead_seconds = ahead;
   return view;
 }
 
-TEST(Diagnosis, finds_nothing_wrong_with_a_herd_that_is_well) {
-  const json answer{
-      {"nodes", {node_row_of("h1", "in the pool"), node_row_of("h2", "in the pool")}}};
-  const Findings findings =
-      check_herd(answer, {{"h1", view_of({"h1", "h2"})}, {"h2", view_of({"h1", "h2"}, 0.4)}}, "h1");
-  EXPECT_EQ(findings.size(), 7u);
-  for (const Finding& each : findings) {
-    EXPECT_EQ(each.verdict, Verdict::ok) << each.text;
-    EXPECT_EQ(each.advice, "");
-  }
-  EXPECT_THAT(findings, Contains(finding(Verdict::ok, "round trips", "at most 0.4 ms")));
-}
-
-TEST(Diagnosis, says_what_is_wrong_and_what_to_do) {
-  json old_one = node_row_of("h2", "in the pool");
-  old_one["agent_version"] = "0.0.9";
-  old_one["warning"] = "insecure: listens beyond loopback";
-  old_one["round_trips"]["h3"] = 80;
-  json down = node_row_of("h3", "daemon down");
-  down["error"] = "connection refused";
-  const json shared{{"name", "web"},
-                    {"containers", {{{"dockerInstance", "h1"}}, {{"dockerInstance", "h2"}}}}};
-  const json answer{
-      {"nodes", {node_row_of("h1", "in the pool"), old_one, down, node_row_of("h4", "lost")}},
-      {"name_collisions", {shared}}};
-  const Findings findings = check_herd(answer,
-                                       {{"h1", view_of({"h1", "h2", "h3"})},
-                                        {"h2", view_of({"h1", "h2"}, 3)},
-                                        {"h3", Error(errc::timeout, "no answer in time")}},
-                                       "h1");
-  for (const auto& expected :
-       {finding(Verdict::problem, "hosts", "h3: daemon down (connection refused)"),
-        finding(Verdict::problem, "hosts", "h4: lost"),
-        finding(Verdict::problem, "one herd", "h2 does not see h3"),
-        finding(Verdict::problem, "one herd", "h1 cannot call h3: no answer in time"),
-        finding(Verdict::warning, "versions", "0.0.9 (h2)"),
-        finding(Verdict::warning, "clocks", "that of h2 is 3 s ahead of that of h1"),
-        finding(Verdict::warning, "round trips", "80 ms between h2 and h3"),
-        finding(Verdict::remark, "names", "web (h1, h2)"),
-        finding(Verdict::warning, "access", "h2: insecure")}) {
-    EXPECT_THAT(findings, Contains(expected));
-  }
-  for (const Finding& each : findings) EXPECT_NE(each.advice, "") << each.text;
-}
-
-TEST(Diagnosis, names_hosts_that_do_not_answer_for_others) {
-  const json answer = json::parse(
-      R"({"nodes":[{"hostname":"h1"},
-          {"hostname":"h2","ports_do_not_answer":"haproxy is not installed"}]})");
-  const Findings found = check_herd(answer, {}, "h1");
-  EXPECT_THAT(
-      found,
-      Contains(AllOf(Field(&Finding::check, "ports"),
-                     Field(&Finding::text, HasSubstr("h2 does not answer")),
-                     Field(&Finding::commands, Contains(std::string("apt-get install haproxy"))))));
-}
-
-TEST(Diagnosis, finds_hosts_whose_files_are_not_those_of_the_others) {
-  const json answer{
-      {"nodes", {node_row_of("h1", "in the pool"), node_row_of("h2", "in the pool")}}};
-  HostView first = view_of({"h1", "h2"});
-  first.key = "1a2b3c4d";
-  first.users = "00000001";
-  HostView second = first;
-  const auto checked = [&] { return check_herd(answer, {{"h1", first}, {"h2", second}}, "h1"); };
-  EXPECT_THAT(checked(), AllOf(Contains(finding(Verdict::ok, "key", "1a2b3c4d")),
-                               Contains(finding(Verdict::ok, "users", "the same"))));
-  second.key = "5e6f7a8b";
-  second.users = "";
-  EXPECT_THAT(checked(), AllOf(Contains(finding(Verdict::warning, "key", "5e6f7a8b (h2)")),
-                               Contains(finding(Verdict::problem, "users", "none (h2)"))));
+TEST(Diagnosis, names_a_host_that_refuses_the_user_and_another_version) {
+  json nodes = json::array({node_row_of("h1", "in the pool"), node_row_of("h2", "in the pool")});
+  EXPECT_THAT(check_this_client(nodes, {{"h1", view_of()}, {"h2", view_of(0.4)}}),
+              testing::IsEmpty());
+  nodes[1]["agent_version"] = "0.0.9";
   Error refused(errc::docker_refused, "the user ann is not in the users file of this host");
   refused.docker_status = 403;
-  const Findings findings = check_herd(answer, {{"h1", first}, {"h2", refused}}, "h1");
-  EXPECT_THAT(findings,
-              Contains(finding(Verdict::problem, "users", "h2 refuses you: the user ann")));
-  EXPECT_THAT(findings, Contains(finding(Verdict::ok, "one herd", "")));
+  EXPECT_THAT(
+      check_this_client(nodes, {{"h1", view_of()}, {"h2", refused}}),
+      testing::ElementsAre(finding(Verdict::problem, "users", "h2 refuses you: the user ann"),
+                           finding(Verdict::warning, "versions", "h2 has 0.0.9")));
 }
 
 TEST(Diagnosis, says_that_a_host_without_a_key_is_alone) {
-  HostView view = view_of({"h1"});
+  HostView view = view_of();
   view.key = "";
   json node = node_row_of("h1", "in the pool");
-  EXPECT_THAT(check_herd({{"nodes", {node}}}, {{"h1", view}}, "h1"),
+  EXPECT_THAT(check_this_client(json::array({node}), {{"h1", view}}),
               Contains(finding(Verdict::warning, "key", "h1 has none")));
   node["warning"] = "insecure";
-  EXPECT_THAT(check_herd({{"nodes", {node}}}, {{"h1", view}}, "h1"),
+  EXPECT_THAT(check_this_client(json::array({node}), {{"h1", view}}),
               Not(Contains(finding(Verdict::warning, "key", ""))));
 }
 
@@ -188,8 +121,8 @@ TEST(Diagnosis, reads_what_an_agent_says_of_its_files) {
 }
 
 TEST(Diagnosis, takes_our_clock_for_wrong_when_all_hosts_agree) {
-  const HostViews views{{"h1", view_of({"h1"}, 5.2)}, {"h2", view_of({"h2"}, 5)}};
-  EXPECT_THAT(check_herd(json::object(), views, "h1"),
+  const HostViews views{{"h1", view_of(5.2)}, {"h2", view_of(5)}};
+  EXPECT_THAT(check_this_client(json::array(), views),
               Contains(finding(Verdict::warning, "clocks", "this machine's is 5.1 s behind")));
 }
 

@@ -124,7 +124,7 @@ TEST(ContainerRows, show_ports_where_they_can_be_connected_to) {
       {"hostname":"h1","address":"10.0.0.1:8080","endpoint":"tcp://10.9.9.1:49152"},
       {"hostname":"h2","address":"127.0.0.1:8080","endpoint":"tcp://10.0.0.2:49152"},
       {"hostname":"h3","state":"lost"}])");
-  EXPECT_EQ(addresses_in(nodes),
+  EXPECT_EQ(model::addresses_in(nodes),
             (HostAddresses{{"h1", "10.0.0.1"}, {"h2", "10.0.0.2"}, {"h3", ""}}));
 }
 

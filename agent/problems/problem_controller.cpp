@@ -1,0 +1,84 @@
+#include "agent/problems/problem_controller.hpp"
+
+#include "agent/store/agent_steps.hpp"
+
+namespace dockherd::agent {
+
+namespace {
+
+using std::chrono::seconds, std::chrono::minutes, std::chrono::hours;
+
+struct SurveySchedule {
+  SurveyDepth depth;
+  Duration first, usual;
+  Duration while_needed;  ///< While a problem of this depth is about to be listed, or is open.
+};
+constexpr SurveySchedule survey_schedules[] = {
+    {SurveyDepth::quick, seconds(0), seconds(2), seconds(2)},
+    {SurveyDepth::daemons, minutes(1), minutes(5), minutes(1)},
+    {SurveyDepth::sizes, hours(1), hours(24), minutes(30)}};
+
+std::set<std::string> open_problems_in(const ProblemLedger& ledger) {
+  std::set<std::string> ids;
+  for (const LedgerEntry& entry : ledger.entries) {
+    if (entry.is_open()) ids.insert(entry.problem.id());
+  }
+  return ids;
+}
+
+}  // namespace
+
+ProblemController::ProblemController(Herd& herd, ProblemBook& book, Notifier& notifier,
+                                     ControlLoop& loop, RunSurvey survey)
+    : herd_(herd), book_(book), notifier_(notifier), loop_(loop), survey_(std::move(survey)) {
+  loop.add("problems", [this] { return reconcile(); });
+}
+
+Duration ProblemController::reconcile() {
+  if (!book_.leads()) {
+    next_.clear();
+    tracker_ = {};
+    return seconds(1);
+  }
+  const TimePoint now = herd_.clock.now();
+  for (const SurveySchedule& schedule : survey_schedules) {
+    TimePoint& next = next_.try_emplace(schedule.depth, now + schedule.first).first->second;
+    // A deep survey can take many seconds, and must not hold up the quick ones.
+    const std::string key = "survey/" + std::to_string(static_cast<int>(schedule.depth));
+    if (now < next || !loop_.is_free(key)) continue;
+    next = now + schedule.usual;
+    loop_.begin(key, survey_and_record(schedule.depth));
+  }
+  notifier_.send_due(std::bind_front(&ProblemTracker::is_confirmed, &tracker_));
+  return seconds(1);
+}
+
+asio::awaitable<Result<void>> ProblemController::survey_and_record(SurveyDepth depth) {
+  Survey survey = co_await survey_(depth);
+  if (!book_.leads() || !next_.contains(depth)) co_return Result<void>();
+  notifier_.check_channels(survey);
+  const TimePoint now = herd_.clock.now();
+  const std::set<std::string> before = open_problems_in(book_.ledger());
+  book_.update([&](ProblemLedger& ledger) {
+    return tracker_.apply(survey, now, wall_seconds(herd_), ledger);
+  });
+  log_changes(before);
+  for (const SurveySchedule& schedule : survey_schedules) {
+    if (schedule.depth == depth && tracker_.awaits(depth))
+      next_[depth] = std::min(next_[depth], now + schedule.while_needed);
+  }
+  co_return Result<void>();
+}
+
+void ProblemController::log_changes(const std::set<std::string>& open_before) const {
+  const std::set<std::string> open = open_problems_in(book_.ledger());
+  for (const std::string& id : open) {
+    if (!open_before.contains(id))
+      herd_.log->info("a problem has started id={}", loggable(id, 300));
+  }
+  for (const std::string& id : open_before) {
+    if (!open.contains(id)) herd_.log->info("a problem is resolved id={}", loggable(id, 300));
+  }
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,92 @@
+#include "agent/problems/problem_ledger.hpp"
+
+#include <algorithm>
+
+namespace dockherd::agent {
+
+namespace {
+
+bool is_same_problem(const Problem& one, const Problem& other) {
+  return one.kind == other.kind && one.subject == other.subject;
+}
+
+bool is_same_occurrence(const LedgerEntry& one, const LedgerEntry& other) {
+  return one.problem.started == other.problem.started &&
+         is_same_problem(one.problem, other.problem);
+}
+
+void merge_entry(LedgerEntry& own, const LedgerEntry& other) {
+  const std::int64_t started = std::min(own.problem.started, other.problem.started);
+  const std::int64_t resolved = std::max(own.problem.resolved, other.problem.resolved);
+  if (other.updated > own.updated) own.problem = other.problem;
+  own.updated = std::max(own.updated, other.updated);
+  own.problem.started = started;
+  own.problem.resolved = resolved;
+  for (const auto& [channel, state] : other.notified)
+    own.notified[channel] = std::max(own.notified[channel], state);
+}
+
+}  // namespace
+
+NotifiedAs LedgerEntry::state() const {
+  if (!is_open()) return NotifiedAs::resolved;
+  if (problem.severity == Severity::hint || !problem.caused_by.empty()) return NotifiedAs::nothing;
+  return problem.severity == Severity::error ? NotifiedAs::error : NotifiedAs::warning;
+}
+
+bool LedgerEntry::is_due_for(const std::string& channel) const {
+  const auto found = notified.find(channel);
+  const NotifiedAs heard = found == notified.end() ? NotifiedAs::nothing : found->second;
+  return state() > heard && (is_open() || heard != NotifiedAs::nothing);
+}
+
+const LedgerEntry* ProblemLedger::find_open(const std::string& id) const {
+  const auto found = std::ranges::find_if(entries, [&id](const LedgerEntry& entry) {
+    return entry.is_open() && id.starts_with(entry.problem.kind) && entry.problem.id() == id;
+  });
+  return found == entries.end() ? nullptr : &*found;
+}
+
+void ProblemLedger::note_sent(const LedgerEntry& sent, const std::string& channel) {
+  for (LedgerEntry& entry : entries) {
+    if (is_same_occurrence(entry, sent))
+      entry.notified[channel] = std::max(entry.notified[channel], sent.state());
+  }
+}
+
+void ProblemLedger::merge(const ProblemLedger& other) {
+  for (const LedgerEntry& theirs : other.entries) {
+    auto own =
+        std::ranges::find_if(entries, std::bind_front(is_same_occurrence, std::cref(theirs)));
+    // Two leaders may have found the same problem at different times.
+    if (own == entries.end() && theirs.is_open())
+      own = std::ranges::find_if(entries, [&theirs](const LedgerEntry& entry) {
+        return is_same_problem(entry.problem, theirs.problem) &&
+               (entry.is_open() || entry.problem.resolved > theirs.updated);
+      });
+    if (own != entries.end()) {
+      merge_entry(*own, theirs);
+    } else if (theirs.updated > pruned_until) {
+      entries.push_back(theirs);
+    }
+  }
+  prune();
+}
+
+void ProblemLedger::prune() {
+  std::vector<std::int64_t> times;
+  for (const LedgerEntry& entry : entries) {
+    if (!entry.is_open()) times.push_back(entry.problem.resolved);
+  }
+  if (times.size() <= max_resolved) return;
+  std::ranges::sort(times);
+  std::size_t surplus = times.size() - max_resolved;
+  pruned_until = std::max(pruned_until, times[surplus - 1]);
+  std::erase_if(entries, [&](const LedgerEntry& entry) {
+    if (surplus == 0 || entry.is_open() || entry.problem.resolved > pruned_until) return false;
+    --surplus;
+    return true;
+  });
+}
+
+}  // namespace dockherd::agent

@@ -1,0 +1,122 @@
+"""The herd's list of problems, and the notifications that it sends, on real daemons."""
+
+import contextlib
+import pathlib
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+
+from accident_herd import Shop, shop_herd
+from herdlab import throughout, until
+from receivers import Receivers
+
+CHANNELS = ("slack", "discord", "ntfy", "mail", "webhook")
+MARKUP = "<!channel> @everyone *é* [a](b) &amp;"
+
+
+@contextlib.contextmanager
+def notified_shop(hosts: int, home: pathlib.Path, *kinds: str, as_host_add: bool = False) -> Iterator[tuple[Shop, Receivers]]:
+    with shop_herd(hosts, home, as_host_add) as shop, contextlib.closing(Receivers(str(shop.herd.listener.server_address[0]))) as receivers:
+        for kind in kinds:
+            options = ("--to", "ops@example.org") if kind == "mail" else ("--type", kind)
+            shop.command("root")("notify", "add", kind, "-", *options, stdin=receivers.url(kind) + "\n")
+            assert len(receivers.shown[kind]) >= 1
+            receivers.shown[kind].clear()
+        yield shop, receivers
+
+
+def open_problems(shop: Shop, user: str = "root") -> dict[str, Any]:
+    return {f"{each['kind']} {each['subject']}": each for each in shop.herd.action("list-problems", user)["problems"] if each["severity"] != "hint"}
+
+
+def first_words(messages: list[str]) -> list[str]:
+    return [message.split()[1].rstrip(":") for message in messages]
+
+
+def test_each_channel_hears_once_that_a_problem_has_started_and_once_that_it_is_resolved(tmp_path: pathlib.Path) -> None:
+    with notified_shop(1, tmp_path, *CHANNELS, "heartbeat") as (shop, receivers):
+        refused = shop.dockherd("notify", "add", "typo", receivers.url("nowhere"), check=False)
+        assert refused.code == 1 and "status 404. The channel was not added" in refused.err
+        shop.docker("service", "create", "-d", "--no-resolve-image", "--name", "worker", "--entrypoint", f"'{MARKUP}'", "busybox")
+        for kind in CHANNELS:
+            assert MARKUP in receivers.until_shown(kind, "worker runs 0 of 1 tasks")
+        assert shop.herd.told("problem-started")["problem"]["kind"] == "service-down"
+        assert list(open_problems(shop, "mona")) == ["service-down worker"] and not open_problems(shop, "bob")
+        assert 'dockherd_problem{kind="service-down",subject="worker",severity="error"} 1' in shop.herd.ask("mona")("GET", "/metrics").text
+        assert "problem: worker runs 0 of 1" in shop.doctor()
+        shop.dockherd("backup", tmp_path / "backup")
+        assert "SECRET" not in refused.err + shop.dockherd("notify", "ls").out + shop.agent("host1").log_text() + (tmp_path / "backup").read_text()
+        shop.dockherd("notify", "rm", "slack")
+        assert "channel/slack: restored" in shop.dockherd("restore", tmp_path / "backup").out
+        shop.docker("service", "rm", "worker")
+        for kind in CHANNELS:
+            receivers.until_shown(kind, "Resolved after")
+            assert len(receivers.shown[kind]) == 2
+        assert receivers.shown["heartbeat"] and shop.dockherd("problems", "-aq").lines == ["worker"]
+
+
+@pytest.mark.long  # Unit tests have these decisions.
+def test_a_lost_leader_is_one_message_with_all_that_it_has_caused(tmp_path: pathlib.Path) -> None:
+    with notified_shop(3, tmp_path, "slack", as_host_add=True) as (shop, receivers):
+        shop.open_on("host1")
+        shop.insert_and_copy()
+        shop.off("host1")
+        said = receivers.until_shown("slack", "host1: lost")
+        assert "shop/db runs 0 of 1" in said and "dockherd failover shop_rows" in said, said
+        shop.agent("host2").stop()
+        shop.agent("host2").start()
+        throughout(lambda: len(receivers.shown["slack"]) == 1, 30)
+        shop.repair()
+        shop.until_it_serves()
+        until(lambda: not open_problems(shop), 90, interval=1)
+        receivers.until_shown("slack", "Resolved after")
+        assert first_words(receivers.shown["slack"]) == ["Problem", "Resolved"], receivers.shown["slack"]
+
+
+@pytest.mark.long  # Unit tests have these decisions.
+def test_hosts_that_were_shut_down_are_reported_without_a_quorum_and_despite_a_rate_limit(tmp_path: pathlib.Path) -> None:
+    with notified_shop(3, tmp_path, "discord") as (shop, receivers):
+        shop.open_on("host1")
+        receivers.is_rate_limited = True
+        for name in ("host1", "host2"):
+            shop.hosts[name].shut_down()
+        until(lambda: {"host-missing host1", "host-missing host2", "no-quorum herd"} <= open_problems(shop).keys(), 60, interval=1)
+        assert shop.dockherd("ls", "shop", "--format", "{{.Service}} {{.Running}}").lines == ["db 0/1", "web 0/1"]
+        receivers.is_rate_limited = False
+        receivers.until_shown("discord", "host1 was shut down")
+        shop.repair()
+        until(lambda: not open_problems(shop), 120, interval=1)
+
+
+@pytest.mark.long  # Unit tests have these decisions.
+def test_a_full_disk_a_dead_daemon_a_failed_release_and_a_lack_of_memory(tmp_path: pathlib.Path) -> None:
+    with notified_shop(1, tmp_path, "slack") as (shop, receivers):
+        host = shop.hosts["host1"]
+        shop.deploy()
+        with host.disk.filled():
+            assert "host1 has only 0 B of" in receivers.until_shown("slack", "the disk of")
+            assert shop.dockherd("nodes", "--format", "{{.DiskFree}}").text == "0 B"
+        host.crash_dockerd()
+        receivers.until_shown("slack", "host1: daemon down")
+        shop.repair()
+        shop.dockherd(*shop.up_command(2, is_broken=True), check=False)
+        assert "non-zero exit (3)" in receivers.until_shown("slack", "release 2 of shop has failed and was rolled back")
+        shop.deploy()
+        until(lambda: not open_problems(shop), 90, interval=1)
+        shop.docker("service", "create", "-d", "--no-resolve-image", "--name", "greedy", "--limit-memory", "16m", "busybox", "tail", "/dev/zero")
+        receivers.until_shown("slack", "a process of greedy on host1 was killed for lack of memory")
+        throughout(lambda: "\n".join(receivers.shown["slack"]).count("Problem: ") == 3, 25)
+
+
+@pytest.mark.long  # Unit tests have these decisions.
+def test_good_deploys_and_restarts_of_agents_raise_no_alarm(tmp_path: pathlib.Path) -> None:
+    with notified_shop(3, tmp_path, "slack", as_host_add=True) as (shop, receivers):
+        for number in range(50):
+            shop.deploy()
+            if number % 10 == 9:
+                shop.herd.agents[number % 3].stop()
+                shop.repair()
+        throughout(lambda: not receivers.shown["slack"] and not shop.herd.listener.heard, 30)
+        shop.dockherd("notify", "test", "slack")
+        assert len(receivers.shown["slack"]) == 1
