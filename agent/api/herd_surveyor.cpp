@@ -50,9 +50,6 @@ void HerdSurveyor::check_names(Survey& survey) const {
 void HerdSurveyor::check_known_state(Survey& survey) {
   const HealthByHost& reports = reporter_.reports();
   check_hosts(reports, absences_.absent_hosts(), survey);
-  for (const auto& [node, status] : herd_.nodes.nodes()) {
-    if (!reports.contains(status.hostname)) survey.unobserved_hosts.insert(status.hostname);
-  }
   if (survey.depth != SurveyDepth::quick) check_round_trips(reports, survey);
   check_networks(reports, survey);
   check_firewalls(reports, survey);
@@ -97,14 +94,18 @@ asio::awaitable<std::map<std::string, std::string>> HerdSurveyor::ping_daemons()
   co_return errors;
 }
 
-asio::awaitable<json> HerdSurveyor::find_volume_conflicts() {
+asio::awaitable<json> HerdSurveyor::find_volume_conflicts(std::vector<std::string>& unmeasured) {
   const std::vector<engine_api::HerdNode> nodes = daemons_.hosts().nodes();
   if (nodes.size() == 1) co_return json::array();
   auto usages = co_await engine_api::volume_usages(daemons_.api(), nodes,
                                                    herd_.clock.now() + volume_measuring_timeout);
   std::map<std::string, engine_api::VolumeUsages> by_host;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
-    if (auto& usage = usages[i]) by_host[nodes[i].view.name] = *std::move(usage);
+    if (auto& usage = usages[i]) {
+      by_host[nodes[i].view.name] = *std::move(usage);
+    } else {
+      unmeasured.push_back(nodes[i].view.name);
+    }
   }
   co_return engine_api::volume_conflicts(by_host);
 }
@@ -113,7 +114,10 @@ asio::awaitable<json> HerdSurveyor::find_volume_conflicts() {
 asio::awaitable<Survey> HerdSurveyor::survey(SurveyDepth depth) {
   json conflicts = json::array(), volumes;
   HostReporter::Answers answers;
-  if (depth == SurveyDepth::sizes) conflicts = co_await find_volume_conflicts();
+  std::vector<std::string> unmeasured;
+  Survey survey;
+  survey.depth = depth;
+  if (depth == SurveyDepth::sizes) conflicts = co_await find_volume_conflicts(unmeasured);
   if (depth == SurveyDepth::quick) {
     volumes = co_await volume_list_.list_groups();
   } else {
@@ -123,9 +127,9 @@ asio::awaitable<Survey> HerdSurveyor::survey(SurveyDepth depth) {
     const trust::Principal admin;
     const json listed = co_await volume_list_.list(admin, "", std::nullopt);
     volumes = listed.at("volumes");
+    for (const json& host : listed.at("missing"))
+      survey.unobserved_hosts.insert(find_text(host, "dockerInstance"));
   }
-  Survey survey;
-  survey.depth = depth;
   check_known_state(survey);
   check_clocks(answers.clocks, survey);
   for (const auto& [host, error] : answers.errors) {
@@ -135,6 +139,14 @@ asio::awaitable<Survey> HerdSurveyor::survey(SurveyDepth depth) {
   }
   check_volumes(volume_rows_in(volumes), survey);
   check_volume_conflicts(volume_conflicts_in(conflicts), survey);
+  if (!unmeasured.empty())
+    survey.add(make_problem(
+        problem_kinds::volume_conflict, "unmeasured hosts", Severity::hint,
+        "the volumes of " + abridged_list(unmeasured) + " were not compared: no sizes came in time",
+        ""));
+  // Without the sizes of all hosts, no conflict counts as resolved.
+  if (!unmeasured.empty() || !survey.any_outage().empty())
+    survey.depth = std::min(depth, SurveyDepth::daemons);
   co_return survey;
 }
 

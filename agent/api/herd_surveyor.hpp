@@ -34,7 +34,7 @@ class HerdSurveyor {
   void check_known_state(Survey& survey);
   void check_names(Survey& survey) const;
   asio::awaitable<std::map<std::string, std::string>> ping_daemons();
-  asio::awaitable<json> find_volume_conflicts();
+  asio::awaitable<json> find_volume_conflicts(std::vector<std::string>& unmeasured);
 
   Herd& herd_;
   const Store& store_;

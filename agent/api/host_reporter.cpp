@@ -75,6 +75,7 @@ Result<void> HostReporter::take(const NodeId& from, const json& report) {
   if (!read) return read.error();
   if (const NodeStatus* const status = herd_.nodes.find(from)) {
     read->hostname = status->hostname;
+    read->is_settled |= !read->is_detailed;
     reports_[status->hostname] = *std::move(read);
   }
   return {};
@@ -82,6 +83,18 @@ Result<void> HostReporter::take(const NodeId& from, const json& report) {
 
 const HealthByHost& HostReporter::reports() {
   reports_[herd_.settings.hostname] = own_report();
+  // An older agent sends no report, and its row may be minutes old. Its status is current.
+  for (const auto& [node, status] : herd_.nodes.nodes()) {
+    HostHealth& report = reports_[status.hostname];
+    if (report.is_detailed) continue;
+    report.hostname = status.hostname;
+    report.state = status.state();
+    report.error = status.daemon_error;
+    report.agent_version = status.version;
+    report.links_networks = !status.link_address.empty();
+    // This agent knows for itself whether a record lacks its quorum.
+    std::erase_if(report.store_findings, is_about_a_lost_quorum);
+  }
   return reports_;
 }
 

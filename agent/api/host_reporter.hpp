@@ -1,5 +1,5 @@
 // Makes this host's report, and keeps those of the others. A host sends its report to the leader of
-// the problems only when it has changed, so a herd at rest is silent.
+// the problems only when it has changed.
 #pragma once
 
 #include "agent/api/host_service.hpp"
@@ -18,7 +18,7 @@ class HostReporter {
 
   /// For an agent that asks. It includes the members that change all the time.
   HostHealth answer_request();
-  /// Those of the hosts that are here, as far as they are known.
+  /// Those of all hosts that are here. One that has not reported yet is not settled.
   const HealthByHost& reports();
 
   struct Answers {

@@ -15,7 +15,7 @@ constexpr std::size_t max_channels = 20;
 
 json channel_row(const Channel& channel, const ProblemLedger& ledger) {
   const LedgerEntry* const failure =
-      ledger.find_open(std::string(problem_kinds::channel_failing.name) + " " + channel.name);
+      ledger.find_open(problem_id(problem_kinds::channel_failing, channel.name));
   return {{"name", channel.name},
           {"type", channel.type},
           {"server", channel.server},
@@ -38,7 +38,9 @@ asio::awaitable<model::ProblemList> ProblemService::check_now() {
   for (const LedgerEntry& entry : book_.ledger().entries) {
     if (!entry.is_open()) continue;
     started[entry.problem.id()] = entry.problem.started;
-    if (entry.problem.kind == problem_kinds::channel_failing.name) survey.add(entry.problem);
+    if (entry.problem.kind == problem_kinds::channel_failing.name ||
+        survey.undecided.contains(entry.problem.id()))
+      survey.add(entry.problem);
   }
   model::ProblemList list = survey.list();
   for (Problem& problem : list.problems)

@@ -11,7 +11,7 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr std::chrono::seconds longest_measuring{5};
+constexpr std::chrono::seconds longest_measuring{5}, group_status_timeout{2};
 constexpr std::size_t groups_asked_at_once = 64;
 
 json hosts_missing_in(const std::vector<engine_api::HostAnswer>& lists,
@@ -170,7 +170,7 @@ asio::awaitable<json> VolumeList::list_groups() {
   add_clusters(rows);
   const json question{{"operation", "status"}};
   const auto answers =
-      co_await ask_hosts(herd_, primaries, volume_step, question, longest_measuring);
+      co_await ask_hosts(herd_, primaries, volume_step, question, group_status_timeout);
   co_await add_groups(rows, "", answers, false);
   json list = json::array();
   for (auto& [name, row] : rows) {

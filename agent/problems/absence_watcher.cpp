@@ -52,9 +52,11 @@ AbsentHosts AbsenceWatcher::absent_hosts() const {
     absent.try_emplace(
         host, AbsentHost{Reason::unseen, "it is in the herd's list of hosts, and does not answer"});
   for (const auto& [node, status] : herd_.nodes.nodes()) absent.erase(status.hostname);
-  for (auto& [name, host] : absent)
-    host.is_needed = host.reason == Reason::lost || contains(listed, name) ||
-                     services_.used_hosts().contains(name);
+  for (auto& [name, host] : absent) {
+    host.is_listed = contains(listed, name);
+    host.is_needed =
+        host.reason == Reason::lost || host.is_listed || services_.used_hosts().contains(name);
+  }
   std::erase_if(absent, [&](const auto& each) {
     const bool was_removed = !listed.empty() && !each.second.is_needed;
     return was_removed || forgotten_.contains(each.first) || store_.is_forgotten(each.first);

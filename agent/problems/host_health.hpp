@@ -36,6 +36,10 @@ DOCKHERD_JSON_STRUCT(HostHealth, hostname, state, error, warning, agent_version,
                      divided_networks, firewall, store_findings, round_trips, is_detailed,
                      is_settled, key_id, users_id, sees, problems, databases, time_ms)
 
+inline bool is_about_a_lost_quorum(const StoreFinding& finding) {
+  return finding.is_problem && !finding.commands.empty();
+}
+
 using HealthByHost = std::map<std::string, HostHealth>;  ///< By hostname.
 
 }  // namespace dockherd::agent

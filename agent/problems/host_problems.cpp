@@ -40,7 +40,8 @@ std::string groups_text(const HostGroups& groups) {
 }
 
 Problem absent_host(const std::string& name, const AbsentHost& host) {
-  const std::string if_gone = "If it is gone for good, run \"dockherd forget " + name + "\". ";
+  const std::string if_gone = fmt::format("If it is gone for good, run \"dockherd {} {}\". ",
+                                          host.is_listed ? "host rm --force" : "forget", name);
   Problem problem =
       host.reason == AbsentHost::Reason::stopped
           ? make_problem(
@@ -129,7 +130,7 @@ void check_versions(const HealthByHost& reports, Survey& survey) {
 void check_store(const HostHealth& report, Survey& survey) {
   for (const StoreFinding& finding : report.store_findings) {
     // All hosts report a record that waits for a lost host, and they name the same commands.
-    const bool lacks_quorum = finding.is_problem && !finding.commands.empty();
+    const bool lacks_quorum = is_about_a_lost_quorum(finding);
     Problem problem = make_problem(
         lacks_quorum ? problem_kinds::no_quorum : problem_kinds::store_failing,
         lacks_quorum
@@ -160,11 +161,19 @@ void check_hosts(const HealthByHost& reports, const AbsentHosts& absent, Survey&
     survey.add(absent_host(name, host));
     survey.unobserved_hosts.insert(name);
   }
+  std::vector<std::string> older;
   for (const auto& [name, report] : reports) {
     check_daemon(report, survey);
     for (const Problem& problem : report.problems) survey.add(problem);
-    if (report.is_detailed && !report.is_settled) survey.unobserved_hosts.insert(name);
+    if (!report.is_settled || report.state == "daemon down") survey.unobserved_hosts.insert(name);
+    if (report.is_settled && !report.is_detailed) older.push_back(name);
   }
+  survey.is_in_minority = reports.size() < absent.size();
+  if (!older.empty())
+    survey.add(
+        make_problem(problem_kinds::versions_differ, "older agents", Severity::hint,
+                     "keys, users, disks and containers are not checked on " + abridged_list(older),
+                     "Upgrade their agents, or run dockherd doctor on one of those hosts."));
   survey.pass("hosts", fmt::format("{} host{}, with a Docker daemon each", reports.size(),
                                    reports.size() == 1 ? "" : "s"));
   for (const auto& [name, report] : reports) check_store(report, survey);
@@ -198,7 +207,7 @@ void check_round_trips(const HealthByHost& reports, Survey& survey) {
     }
   }
   if (slowest > slow_link_ms)
-    survey.add(make_problem(problem_kinds::slow_link, "herd", Severity::warning, text,
+    survey.add(make_problem(problem_kinds::slow_link, "herd", Severity::hint, text,
                             "Lengthen the liveness times in the cluster file, or busy hosts may be "
                             "taken for lost."));
   if (slowest >= 0) survey.pass("round trips", "at most " + text);

@@ -17,6 +17,7 @@ struct AbsentHost {
   Reason reason = Reason::unseen;
   std::string detail;
   bool is_needed = true;  ///< It is in the herd's list of hosts, or has tasks or data.
+  bool is_listed = false;
 };
 using AbsentHosts = std::map<std::string, AbsentHost>;
 

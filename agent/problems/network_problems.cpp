@@ -77,14 +77,14 @@ std::vector<std::string> reported_by_any(const HealthByHost& reports,
 }
 
 /// Strangers knock at the ports between hosts too, and a firewall is right to drop that. So these
-/// drops count only if hosts miss each other, or as a hint to a host that is alone.
+/// drops count only if links are broken. They are a hint if a host is alone, or misses another.
 void check_drops(const HostHealth& report, bool is_alone, bool has_broken_links, Survey& survey) {
   config::FirewallNeeds needs = config::firewall_needs_in(report.firewall);
   const auto is_between_hosts = [](const auto& kind) {
     return kind == "tunnel" || kind == "agents";
   };
-  const std::string outage = survey.any_outage();
-  if (!is_alone && !has_broken_links && outage.empty())
+
+  if (!is_alone && !has_broken_links && survey.any_outage().empty())
     std::erase_if(needs.kinds, is_between_hosts);
   std::vector<std::string> dropped;
   for (const auto& [kind, words] : traffic_in_words) {
@@ -96,7 +96,7 @@ void check_drops(const HostHealth& report, bool is_alone, bool has_broken_links,
   // A tunnel that carries only containers' networks uses IPv6 inside, which ufw may drop.
   const bool needs_ipv6 = program == "ufw" && needs.kinds.contains("inside") && !report.tunnel;
   Problem& problem = survey.add(make_problem(
-      problem_kinds::firewall, report.hostname, may_be_meant ? Severity::warning : Severity::error,
+      problem_kinds::firewall, report.hostname, may_be_meant ? Severity::hint : Severity::error,
       program + " on " + report.hostname + " drops " + join(dropped, ", and "),
       std::string(may_be_meant ? "Unless that is intended, let" : "Let") + " it in there" +
           (needs_ipv6 ? ", with IPV6=yes in /etc/default/ufw" : "") +
@@ -105,9 +105,8 @@ void check_drops(const HostHealth& report, bool is_alone, bool has_broken_links,
                : ", and add the same to the rules that it boots with:"),
       config::firewall_commands(needs)));
   problem.host = report.hostname;
-  if (has_broken_links || !std::ranges::all_of(needs.kinds, is_between_hosts)) return;
-  problem.caused_by = outage;
-  if (outage.empty()) problem.severity = Severity::hint;
+  if (!has_broken_links && std::ranges::all_of(needs.kinds, is_between_hosts))
+    problem.severity = Severity::hint;
 }
 
 }  // namespace
@@ -175,8 +174,10 @@ void check_exposure(const HealthByHost& reports, Survey& survey) {
   for (const model::ExposedPort& each : model::exposed_ports(nodes, containers)) {
     const std::string_view database = model::database_at(each.container_port);
     if (database.empty() || each.public_addresses.empty()) continue;
+    // A task's name begins with that of its service, and the rest changes with each deploy.
     Problem& problem = survey.add(make_problem(
-        problem_kinds::public_database, each.port, Severity::warning,
+        problem_kinds::public_database,
+        each.port + " of " + each.container.substr(0, each.container.find('.')), Severity::warning,
         fmt::format("{} on {} has the port of {} on a public address: {} at {}", each.container,
                     each.host, database, each.port, abridged_list(each.public_addresses)),
         "Containers in its network reach it without a published port. Otherwise publish it on "

@@ -69,7 +69,7 @@ std::vector<LedgerEntry> Notifier::due_for(
     const Channel& channel, const std::function<bool(const std::string&)>& is_confirmed) const {
   std::vector<LedgerEntry> due;
   for (const LedgerEntry& entry : book_.ledger().entries) {
-    if (!entry.is_due_for(channel.name) || (entry.is_open() && !is_confirmed(entry.problem.id())) ||
+    if (!entry.is_due_for(channel.id) || (entry.is_open() && !is_confirmed(entry.problem.id())) ||
         (entry.problem.kind == problem_kinds::channel_failing.name &&
          entry.problem.subject == channel.name) ||
         (channel.name == setting_channel && !is_for_the_setting(entry)))
@@ -125,13 +125,16 @@ asio::awaitable<Result<void>> Notifier::send_and_note(OpenChannel to, Notificati
       herd_.log->warn("a notification was not sent channel={} error={}", loggable(name),
                       loggable(sent.error));
     }
-    attempts.next = now + std::max(attempts.backoff.next(), sent.retry_after);
+    Duration delay = attempts.backoff.next();
+    if (to.channel.type == ChannelType::heartbeat)
+      delay = std::min<Duration>(delay, heartbeat_interval);
+    attempts.next = now + std::max(delay, sent.retry_after);
     co_return Result<void>();
   }
   attempts.error.clear();
   if (to.channel.type == ChannelType::heartbeat) attempts.next = now + heartbeat_interval;
   book_.update([&](ProblemLedger& ledger) {
-    for (const LedgerEntry& entry : due) ledger.note_sent(entry, name);
+    for (const LedgerEntry& entry : due) ledger.note_sent(entry, to.channel.id);
     return !due.empty();
   });
   co_return Result<void>();

@@ -12,6 +12,8 @@ constexpr LocalKind stored_ledger{nullptr, "problems"};
 constexpr std::chrono::seconds candidate_after{5}, handover_time{3}, ledger_check_interval{1},
     ledger_save_retry{30};
 
+constexpr std::size_t published_bytes_per_ms = 2'000;
+
 Result<ProblemLedger> ledger_in(const std::string& text) {
   return struct_from<ProblemLedger>(json_or_null(text), "the list of problems");
 }
@@ -68,6 +70,7 @@ Duration ProblemBook::reconcile() {
     leads_since_ = now;
     handed_to_.reset();
   }
+  publish();
   return ledger_check_interval;
 }
 
@@ -82,8 +85,18 @@ void ProblemBook::hand_over() {
 
 void ProblemBook::update(const std::function<bool(ProblemLedger&)>& change) {
   if (!change(ledger_)) return;
-  is_saved_ = false;
-  herd_.bus.notify_all(topic_ledger, dump_json(ledger_));
+  is_saved_ = is_published_ = false;
+  publish();
+}
+
+/// At once in a small herd. A long list for many hosts waits, and then has several changes.
+void ProblemBook::publish() {
+  if (is_published_ || herd_.clock.now() < next_publication_) return;
+  is_published_ = true;
+  const std::string text = dump_json(ledger_);
+  herd_.bus.notify_all(topic_ledger, text);
+  const std::size_t bytes = text.size() * herd_.nodes.nodes().size();
+  next_publication_ = herd_.clock.now() + std::chrono::milliseconds(bytes / published_bytes_per_ms);
 }
 
 Result<void> ProblemBook::take_from_leader(const NodeId& from, const std::string& notice) {
@@ -103,16 +116,18 @@ Result<void> ProblemBook::take_from_leader(const NodeId& from, const std::string
 }
 
 Result<void> ProblemBook::take_from_follower(const NodeId& from, const std::string& notice) {
+  const std::string before = dump_json(ledger_);
+  if (notice == before) return {};
   const auto theirs = ledger_in(notice);
   if (!theirs) return theirs.error();
-  const std::string before = dump_json(ledger_);
   ledger_.merge(*theirs);
   const std::string after = dump_json(ledger_);
   is_saved_ &= after == before;
   if (leader() != herd_.self()) return {};
   if (after != before) {
-    herd_.bus.notify_all(topic_ledger, after);
-  } else if (after != notice) {
+    is_published_ = false;
+    publish();
+  } else {
     herd_.bus.notify(from, topic_ledger, after);
   }
   return {};

@@ -27,6 +27,7 @@ class ProblemBook {
  private:
   Duration reconcile();
   void hand_over();
+  void publish();
   Result<void> take_from_leader(const NodeId& from, const std::string& notice);
   Result<void> take_from_follower(const NodeId& from, const std::string& notice);
   asio::awaitable<Result<void>> load();
@@ -39,7 +40,8 @@ class ProblemBook {
   std::set<NodeId> candidates_;
   std::optional<NodeId> handed_to_;
   std::optional<TimePoint> leads_since_;
-  bool is_loaded_ = false, has_heard_a_leader_ = false, is_saved_ = true;
+  bool is_loaded_ = false, has_heard_a_leader_ = false, is_saved_ = true, is_published_ = true;
+  TimePoint next_publication_{};
 };
 
 }  // namespace dockherd::agent

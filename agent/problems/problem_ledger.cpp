@@ -6,6 +6,9 @@ namespace dockherd::agent {
 
 namespace {
 
+/// A channel that has been removed is owed its messages for ever.
+constexpr std::int64_t owed_for_seconds = 86'400;
+
 bool is_same_problem(const Problem& one, const Problem& other) {
   return one.kind == other.kind && one.subject == other.subject;
 }
@@ -70,23 +73,31 @@ void ProblemLedger::merge(const ProblemLedger& other) {
       entries.push_back(theirs);
     }
   }
+  pruned_until = std::max(pruned_until, other.pruned_until);
   prune();
 }
 
 void ProblemLedger::prune() {
-  std::vector<std::int64_t> times;
-  for (const LedgerEntry& entry : entries) {
-    if (!entry.is_open()) times.push_back(entry.problem.resolved);
+  std::vector<std::size_t> resolved;
+  std::int64_t latest = 0;
+  for (std::size_t i = 0; i < entries.size(); ++i) {
+    if (!entries[i].is_open()) resolved.push_back(i);
+    latest = std::max(latest, entries[i].problem.resolved);
   }
-  if (times.size() <= max_resolved) return;
-  std::ranges::sort(times);
-  std::size_t surplus = times.size() - max_resolved;
-  pruned_until = std::max(pruned_until, times[surplus - 1]);
-  std::erase_if(entries, [&](const LedgerEntry& entry) {
-    if (surplus == 0 || entry.is_open() || entry.problem.resolved > pruned_until) return false;
-    --surplus;
-    return true;
+  if (resolved.size() <= max_resolved) return;
+  std::ranges::stable_sort(resolved, {}, [&](std::size_t i) {
+    const LedgerEntry& entry = entries[i];
+    const bool is_owed = std::ranges::any_of(
+        entry.notified, [&entry](const auto& each) { return entry.is_due_for(each.first); });
+    return std::pair(is_owed && latest - entry.problem.resolved < owed_for_seconds,
+                     entry.problem.resolved);
   });
+  resolved.resize(resolved.size() - max_resolved);
+  std::ranges::sort(resolved, std::greater());
+  for (const std::size_t i : resolved) {
+    pruned_until = std::max(pruned_until, entries[i].problem.resolved);
+    entries.erase(entries.begin() + static_cast<std::ptrdiff_t>(i));
+  }
 }
 
 }  // namespace dockherd::agent

@@ -11,7 +11,7 @@ enum class NotifiedAs { nothing, warning, error, resolved };
 struct LedgerEntry {
   Problem problem;
   std::int64_t updated = 0;                    ///< Grows with each change of `problem`.
-  std::map<std::string, NotifiedAs> notified;  ///< By channel.
+  std::map<std::string, NotifiedAs> notified;  ///< By the channel's id.
 
   bool is_open() const { return problem.resolved == 0; }
   NotifiedAs state() const;
@@ -33,7 +33,7 @@ struct ProblemLedger {
   const LedgerEntry* find_open(const std::string& id) const;
   void note_sent(const LedgerEntry& sent, const std::string& channel);
   void merge(const ProblemLedger& other);
-  /// Drops the oldest resolved problems.
+  /// Drops the oldest resolved problems, and last those of which a channel has yet to hear.
   void prune();
 };
 DOCKHERD_JSON_STRUCT(ProblemLedger, entries, pruned_until)

@@ -6,8 +6,8 @@ namespace dockherd::agent {
 
 namespace {
 
-/// What goes wrong this much later than a host's loss is reported on its own.
-constexpr std::int64_t consequences_follow_within_seconds = 600;
+/// What goes wrong later than this has missed the message about its cause, and gets its own.
+constexpr std::int64_t consequences_follow_within_seconds = 30;
 /// Causes have ages and sizes in them, and each change is sent to all hosts.
 constexpr std::int64_t text_update_interval_seconds = 60;
 
@@ -19,7 +19,8 @@ Duration delay_of(const Problem& problem) {
 
 void ProblemTracker::note_found(const Survey& survey, TimePoint now) {
   std::erase_if(found_, [&survey](const auto& each) {
-    return each.second.depth <= survey.depth && !survey.problems().contains(each.first);
+    return each.second.depth <= survey.depth && !survey.problems().contains(each.first) &&
+           !survey.undecided.contains(each.first);
   });
   for (const auto& [id, problem] : survey.problems()) {
     Found& found = found_.try_emplace(id, Found{problem_kind_named(problem.kind).depth, now, now})
@@ -52,13 +53,14 @@ bool ProblemTracker::update(const Problem& problem, TimePoint now, std::int64_t 
 bool ProblemTracker::resolve_if_gone(const Survey& survey, TimePoint now, std::int64_t wall_now,
                                      LedgerEntry& entry) {
   const std::string id = entry.problem.id();
-  const SurveyDepth depth = problem_kind_named(entry.problem.kind).depth;
-  if (depth > survey.depth) return false;
-  if (survey.unobserved_hosts.contains(entry.problem.host)) {
+  const ProblemKind& kind = problem_kind_named(entry.problem.kind);
+  if (kind.depth > survey.depth) return false;
+  if (survey.unobserved_hosts.contains(entry.problem.host) || survey.undecided.contains(id) ||
+      (survey.is_in_minority && kind.scope == ProblemKind::Scope::object)) {
     gone_since_.erase(id);
     return false;
   }
-  if (depth == SurveyDepth::quick &&
+  if (kind.depth == SurveyDepth::quick &&
       now - gone_since_.try_emplace(id, now).first->second < resolved_after)
     return false;
   gone_since_.erase(id);
@@ -97,8 +99,9 @@ bool ProblemTracker::apply(const Survey& survey, TimePoint now, std::int64_t wal
       problem.caused_by.clear();
       is_due = now - found.since >= delay_of(problem);
     }
-    const bool is_hint = problem.severity == Severity::hint;  // Hints leave room for the others.
-    if (!is_due || open.size() >= ProblemLedger::max_open / (is_hint ? 2 : 1)) continue;
+    // These leave room for the problems that are notified.
+    const bool is_minor = problem.severity == Severity::hint || !problem.caused_by.empty();
+    if (!is_due || open.size() >= ProblemLedger::max_open / (is_minor ? 2 : 1)) continue;
     open[problem.id()] = problem.started;
     ledger.entries.push_back({std::move(problem), wall_now, {}});
     has_changed = true;

@@ -16,6 +16,8 @@ namespace {
 
 /// After this long, a task that is still starting or an update that is still running is a problem.
 constexpr std::chrono::minutes max_transition_time{10};
+/// An application often crashes a few times until its database answers.
+constexpr std::chrono::seconds may_have_recovered_after{5};
 /// After a rollback the project runs, and a deploy of the old files adds no release to end this.
 constexpr std::chrono::hours rollback_listed_for{24};
 /// No problem has this id, so what it has caused is never added to the herd's list.
@@ -24,6 +26,7 @@ constexpr const char* deploy_in_progress = "deploy";
 struct TaskTrouble {
   std::string reason;
   std::string outage = {};  ///< The problem of a host that explains it.
+  bool may_have_recovered = false;
 };
 
 std::optional<TaskTrouble> trouble_of_task(const Service& service, const ServiceTask& task,
@@ -39,11 +42,13 @@ std::optional<TaskTrouble> trouble_of_task(const Service& service, const Service
   const SeenTask seen = observed.seen(task);
   if (seen.report == nullptr) return std::nullopt;
   const TaskReport& report = *seen.report;
+  if (report.is_unstable && report.state == "running" && seen.age > may_have_recovered_after)
+    return TaskTrouble{"", "", true};
   if (report.is_unstable)
     return TaskTrouble{"it keeps crashing" +
                        (report.error.empty() ? "" : " (" + report.error + ")")};
   if (report.state == "running" || task.desired != DesiredState::running) return std::nullopt;
-  if (!report.error.empty())
+  if (!report.error.empty() && (!report.is_slow || seen.age > max_transition_time))
     return TaskTrouble{report.error, report.waits_for_data ? survey.any_outage() : ""};
   if (report.state != "complete" && seen.age > max_transition_time)
     return TaskTrouble{"a task is still " + report.state + " on " + task.host};
@@ -70,13 +75,18 @@ bool is_being_deployed(const Service& service, const ObservedHerdServices& obser
 }
 
 void check_tasks(const Service& service, const ObservedHerdServices& observed, Survey& survey) {
+  const std::string subject = subject_of_service(service);
   std::optional<TaskTrouble> worst;
   for (const ServiceTask& task : service.tasks) {
     auto trouble = trouble_of_task(service, task, observed, survey);
-    if (trouble && (!worst || trouble->outage.empty())) worst = std::move(trouble);
+    if (!trouble) continue;
+    if (trouble->may_have_recovered) {
+      survey.undecided.insert(problem_id(problem_kinds::service_down, subject));
+    } else if (!worst || trouble->outage.empty()) {
+      worst = std::move(trouble);
+    }
   }
   if (!worst) return;
-  const std::string subject = subject_of_service(service);
   const model::ServiceStatus status =
       status_of_service(service, observed.hosts, observed.seen, false);
   Problem& problem =
@@ -135,8 +145,9 @@ void check_exit(const Service& service, const std::set<std::string>& used_volume
 void check_schedule(const Service& service, const ObservedHerdServices& observed, Survey& survey) {
   const std::string warning =
       status_of_service(service, observed.hosts, observed.seen, false).warning;
-  if (warning.empty()) return;
   const std::string subject = subject_of_service(service);
+  if (service.is_active()) survey.undecided.insert(problem_id(problem_kinds::run_failed, subject));
+  if (warning.empty()) return;
   add_for_service(
       service,
       make_problem(problem_kinds::run_failed, subject, Severity::warning, subject + ": " + warning,

@@ -44,7 +44,7 @@ void Survey::pass(std::string area, std::string text) {
 }
 
 std::string Survey::find(const ProblemKind& kind, const std::string& subject) const {
-  std::string id = std::string(kind.name) + " " + subject;
+  std::string id = problem_id(kind, subject);
   return problems_.contains(id) ? id : "";
 }
 
@@ -57,7 +57,7 @@ std::string Survey::outage_of(const std::string& host) const {
 
 std::string Survey::any_outage() const {
   for (const ProblemKind& kind : outage_kinds) {
-    const auto first = problems_.lower_bound(std::string(kind.name) + " ");
+    const auto first = problems_.lower_bound(problem_id(kind, ""));
     if (first != problems_.end() && first->second.kind == kind.name) return first->first;
   }
   return "";

@@ -12,6 +12,10 @@ namespace dockherd::agent {
 using model::Problem;
 using model::Severity;
 
+inline std::string problem_id(const ProblemKind& kind, const std::string& subject) {
+  return std::string(kind.name) + " " + subject;
+}
+
 Problem make_problem(const ProblemKind& kind, std::string subject, Severity severity,
                      std::string cause, std::string remedy, std::vector<std::string> commands = {});
 
@@ -37,6 +41,9 @@ class Survey {
   SurveyDepth depth = SurveyDepth::quick;
   /// Hosts that are away, or whose agent has just started. Their earlier problems may still exist.
   std::set<std::string> unobserved_hosts;
+  /// The ids of problems that may or may not be over. They stay as they are, open or not.
+  std::set<std::string> undecided;
+  bool is_in_minority = false;  ///< Most hosts are away, so this agent may lack some records.
 
  private:
   std::map<std::string, Problem> problems_;

@@ -65,6 +65,7 @@ class Accidents:
                 until(shop.runs_one_release, 60, interval=0.5)
                 until(lambda: self.surviving_row in shop.rows_on_disks(), 5, what="the newest surviving row is on a disk")
                 assert not two_writers
+        until(self.lists_no_outage, 90, interval=1)
 
     def work(self) -> None:
         """Ends with acknowledged changes, so that the accident follows them at once."""
@@ -89,6 +90,12 @@ class Accidents:
             if remedy := re.search(r"Start on its copy by: dockherd failover (\w+); or", said):
                 self.shop.dockherd("failover", "-y", remedy[1])
             raise AssertionError(f"{error!r}, and doctor says: {said}") from error
+
+    def lists_no_outage(self) -> bool:
+        problems = self.shop.herd.action("list-problems", "root")["problems"]
+        outages = ("host-lost", "host-missing", "docker-down", "disk-space", "no-quorum", "link-broken", "service-down")
+        assert not [each for each in problems if each["kind"] in outages], problems
+        return True
 
     def has_exactly_its_definitions(self) -> bool:
         for index in range(len(self.shop.hosts)):

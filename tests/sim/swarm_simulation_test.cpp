@@ -22,6 +22,12 @@ asio::awaitable<void> call_swarm(agent::Node& node, engine_api::SwarmRequest req
   *outcome = answer ? json{{"body", answer->body}} : json{{"error", answer.error().message}};
 }
 
+asio::awaitable<void> list_problems(agent::Node& node, std::shared_ptr<json> outcome) {
+  const std::string request = R"({"action": "list-problems", "resolved": true})";
+  const auto reply = co_await node.execute_action(request);
+  *outcome = json::parse(reply.body).at("problems");
+}
+
 /// Services are changed through Swarm mode's API. The label `release` tells their specifications
 /// apart, and grows with each.
 class SwarmSimulation {
@@ -49,6 +55,18 @@ class SwarmSimulation {
   json call(SimHost& host, engine_api::SwarmRequest request) {
     const auto outcome = send(host, std::move(request));
     world.time.run_until([&] { return !outcome->is_null(); }, world.time.now() + 200s);
+    return *outcome;
+  }
+
+  /// The open and the resolved ones.
+  json problems_at(SimHost& host) {
+    const auto outcome = std::make_shared<json>();
+    asio::co_spawn(host.process().executor(), list_problems(host.process().node(), outcome),
+                   [](const std::exception_ptr& failure) {
+                     if (failure) std::rethrow_exception(failure);
+                   });
+    world.time.touch_all();
+    world.time.run_until([&] { return !outcome->is_null(); }, world.time.now() + 10s);
     return *outcome;
   }
 
@@ -179,6 +197,12 @@ TEST(Swarm, services_end_as_they_were_asked_for_many_seeds) {
     simulation.make_trouble(20);
     EXPECT_THAT(simulation.complaints(), testing::IsEmpty()) << "seed " << seed;
     for (const auto& host : simulation.world.hosts) containers += host->made().size();
+    const json problems = simulation.problems_at(*simulation.world.hosts.front());
+    for (const json& problem : problems)
+      EXPECT_TRUE(problem["resolved"] != 0 || problem["severity"] == "hint")
+          << "seed " << seed << problem;
+    for (const auto& host : simulation.world.hosts)
+      EXPECT_EQ(simulation.problems_at(*host), problems) << "seed " << seed;
   }
   EXPECT_GE(containers, 5 * seeds.size());
 }
@@ -361,6 +385,27 @@ TEST(Swarm, takes_changes_after_three_of_five_hosts_are_lost_a_minute_apart) {
   EXPECT_TRUE(simulation.deploy(last, "web", 2));
   world.time.run_for(60s);
   EXPECT_THAT(simulation.copies_of("web"), testing::SizeIs(2));
+}
+
+TEST(Swarm, the_last_host_lists_the_others_as_lost_until_they_return) {
+  SwarmSimulation simulation(5, 3);
+  WiredHerd& world = simulation.world;
+  const auto lost_hosts = [&](SimHost& asked) {
+    std::vector<bool> are_open;
+    for (const json& problem : simulation.problems_at(asked)) {
+      if (problem["kind"] == "host-lost") are_open.push_back(problem["resolved"] == 0);
+    }
+    return are_open;
+  };
+  world.time.run_for(20s);
+  for (std::size_t lost = 0; lost < 2; ++lost) {
+    world.hosts[lost]->end_agent(Ending::power_off);
+    world.time.run_for(30s);
+  }
+  EXPECT_THAT(lost_hosts(*world.hosts.back()), testing::ElementsAre(true, true));
+  world.heal();
+  world.time.run_for(40s);
+  EXPECT_THAT(lost_hosts(*world.hosts.front()), testing::ElementsAre(false, false));
 }
 
 TEST(Swarm, a_task_is_restarted_while_its_record_has_no_quorum) {

@@ -48,8 +48,19 @@ class Transfer {
     unsent.remove_prefix(copied);
     return copied;
   }
-  static int check_abort(void* self, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
-    return static_cast<Transfer*>(self)->is_aborted_ ? 1 : 0;
+  /// Unlike curl_easy_perform(), it notices an abort at once.
+  CURLcode run(CURL* easy) const {
+    const std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)> multi(curl_multi_init(),
+                                                                      curl_multi_cleanup);
+    curl_multi_add_handle(multi.get(), easy);
+    int count = 0;
+    while (curl_multi_perform(multi.get(), &count) == CURLM_OK && count > 0 && !is_aborted_)
+      curl_multi_poll(multi.get(), nullptr, 0, static_cast<int>(delivery_poll_interval.count()),
+                      nullptr);
+    const CURLMsg* const ended = curl_multi_info_read(multi.get(), &count);
+    const CURLcode result = ended == nullptr ? CURLE_ABORTED_BY_CALLBACK : ended->data.result;
+    curl_multi_remove_handle(multi.get(), easy);
+    return result;
   }
 
   void set_up_mail(CURL* easy, curl_slist* recipients) {
@@ -78,9 +89,7 @@ class Transfer {
     curl_easy_setopt(easy, CURLOPT_USERAGENT, "dockherd");
     curl_easy_setopt(easy, CURLOPT_HTTPHEADER, headers.get());
     curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, discard);
-    curl_easy_setopt(easy, CURLOPT_XFERINFOFUNCTION, check_abort);
-    curl_easy_setopt(easy, CURLOPT_XFERINFODATA, this);
-    curl_easy_setopt(easy, CURLOPT_NOPROGRESS, 0L);
+    curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
     curl_easy_setopt(easy, CURLOPT_TIMEOUT, delivery_timeout_seconds);
     curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
     // Otherwise a timeout would wait for the name lookup to finish.
@@ -91,7 +100,7 @@ class Transfer {
       curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE, static_cast<long>(delivery_.body.size()));
       curl_easy_setopt(easy, CURLOPT_POSTFIELDS, delivery_.body.c_str());
     }
-    const CURLcode result = curl_easy_perform(easy);
+    const CURLcode result = run(easy);
     long status = 0;
     curl_off_t retry_after = 0;
     curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
@@ -113,7 +122,14 @@ class Transfer {
 }  // namespace
 
 asio::awaitable<DeliveryOutcome> deliver(Clock& clock, Delivery delivery) {
-  const auto transfer = std::make_unique<Transfer>(std::move(delivery));
+  std::unique_ptr<Transfer> transfer;
+  DeliveryOutcome not_started;
+  try {
+    transfer = std::make_unique<Transfer>(std::move(delivery));
+  } catch (const boost::system::system_error& error) {
+    not_started.error = error.what();  // The process has reached its limit of threads.
+  }
+  if (!transfer) co_return not_started;
   while (!transfer->has_ended()) co_await clock.sleep_for(delivery_poll_interval);
   co_return transfer->outcome();
 }

@@ -130,7 +130,7 @@ TEST_F(HostProblems,
   second().tunnel = true;
   EXPECT_EQ(survey().problems().at("firewall h2").remedy, "Let it in there:");
   drop_at_h2("ports");
-  EXPECT_THAT(lines(), ElementsAre(StartsWith("warning firewall h2")));
+  EXPECT_THAT(lines(), ElementsAre(StartsWith("hint firewall h2")));
 }
 
 TEST_F(HostProblems, a_database_on_a_private_host_is_public_by_another_host) {

@@ -67,9 +67,9 @@ TEST(ProblemTracker, reports_a_consequence_only_if_it_outlasts_its_cause) {
   }
 }
 
-TEST(ProblemTracker, a_host_that_has_long_been_lost_hides_no_new_problem) {
+TEST(ProblemTracker, a_consequence_that_has_missed_the_message_gets_its_own) {
   TrackingLeader leader;
-  leader.run(3'600, {lost_host("h2")});
+  leader.run(120, {lost_host("h2")});
   EXPECT_THAT(leader.run(60, {lost_host("h2"), down_service("host-lost h2")}),
               ElementsAre("service-down web"));
 }
@@ -108,6 +108,17 @@ TEST(ProblemTracker, a_returning_leader_repeats_nothing) {
   first.run(60, {});
   second.ledger.merge(first.ledger);
   EXPECT_THAT(second.run(60, {}), IsEmpty());
+}
+
+TEST(ProblemTracker, a_flood_of_consequences_displaces_no_message) {
+  TrackingLeader leader;
+  std::vector<Problem> found(ProblemLedger::max_open, down_service("host-lost h2"));
+  for (std::size_t i = 0; i < found.size(); ++i) found[i].subject = std::to_string(i);
+  found.push_back(lost_host("h2"));
+  EXPECT_THAT(leader.run(7, found), ElementsAre("host-lost h2"));
+  found.push_back(lost_host("h3"));
+  EXPECT_THAT(leader.run(7, found), ElementsAre("host-lost h3"));
+  EXPECT_THAT(leader.run(12, {}), ElementsAre("resolved host-lost h2", "resolved host-lost h3"));
 }
 
 TEST(ProblemTracker, the_ledger_is_bounded_and_an_outdated_one_revives_nothing) {

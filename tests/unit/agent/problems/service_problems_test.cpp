@@ -30,16 +30,18 @@ class ServiceProblems : public testing::Test {
     };
     observed.is_protected = [this](const std::string&) { return is_protected; };
     check_services(observed, survey);
+    undecided = survey.undecided;
     return lines_of(survey);
   }
 
+  std::set<std::string> undecided;
   PlannedService planned{R"({"Labels": {"com.docker.stack.namespace": "shop"}})"};
   ObservedHerdServices observed;
   AbsentHosts absent;
   bool is_protected = false;
 };
 
-TEST_F(ServiceProblems, a_crash_loop_is_one_problem_also_while_the_task_runs) {
+TEST_F(ServiceProblems, a_task_that_runs_after_crashes_neither_starts_nor_resolves_a_problem) {
   EXPECT_THAT(lines(), IsEmpty());
   planned.report_newest("failed").is_unstable = true;
   EXPECT_THAT(
@@ -47,10 +49,15 @@ TEST_F(ServiceProblems, a_crash_loop_is_one_problem_also_while_the_task_runs) {
       ElementsAre(
           "error service-down shop/web: shop/web runs 2 of 3 tasks: it keeps crashing (failed)"));
   planned.report_newest("running").error.clear();
+  EXPECT_THAT(lines(), IsEmpty());
+  EXPECT_THAT(undecided, ElementsAre("service-down shop/web"));
+  planned.age = std::chrono::seconds(1);
   EXPECT_THAT(lines(), ElementsAre(StartsWith("error service-down shop/web")));
 }
 
 TEST_F(ServiceProblems, a_start_may_take_minutes) {
+  planned.report_newest("starting").is_slow = true;
+  EXPECT_THAT(lines(), IsEmpty());
   planned.report_newest("preparing").error.clear();
   EXPECT_THAT(lines(), IsEmpty());
   planned.age = std::chrono::minutes(11);

@@ -59,6 +59,14 @@ TEST(ServiceProgressTest, has_failed_only_when_nothing_more_is_tried) {
   EXPECT_EQ(progress().state, State::under_way);
 }
 
+TEST(ServiceProgressTest, a_service_with_a_route_has_failed_when_it_exits_with_0) {
+  json service = json::parse(
+      R"({"Spec": {"Mode": {"Replicated": {"Replicas": 1}}}, "ServiceStatus": {"CompletedTasks": 1}})");
+  EXPECT_EQ(progress_of(service, {}).state, ServiceProgress::State::settled);
+  service["Spec"]["Labels"]["dockherd.http"] = "shop.example.org";
+  EXPECT_EQ(progress_of(service, {}).state, ServiceProgress::State::failed);
+}
+
 TEST(PresentTasks, pass_over_a_newer_task_that_a_rollback_stops) {
   std::vector<json> tasks = json::parse(R"([
       {"ID": "old", "Slot": 1, "DesiredState": "running", "Status": {"State": "running"}},
