@@ -18,6 +18,12 @@ bool is_same_occurrence(const LedgerEntry& one, const LedgerEntry& other) {
          is_same_problem(one.problem, other.problem);
 }
 
+/// Whether `other` is known to have existed after `one` was resolved.
+bool ends_before(const LedgerEntry& one, const LedgerEntry& other) {
+  return !one.is_open() &&
+         one.problem.resolved <= (other.is_open() ? other.updated : other.problem.started);
+}
+
 void merge_entry(LedgerEntry& own, const LedgerEntry& other) {
   const std::int64_t started = std::min(own.problem.started, other.problem.started);
   const std::int64_t resolved = std::max(own.problem.resolved, other.problem.resolved);
@@ -62,10 +68,10 @@ void ProblemLedger::merge(const ProblemLedger& other) {
     auto own =
         std::ranges::find_if(entries, std::bind_front(is_same_occurrence, std::cref(theirs)));
     // Two leaders may have found the same problem at different times.
-    if (own == entries.end() && theirs.is_open())
+    if (own == entries.end())
       own = std::ranges::find_if(entries, [&theirs](const LedgerEntry& entry) {
-        return is_same_problem(entry.problem, theirs.problem) &&
-               (entry.is_open() || entry.problem.resolved > theirs.updated);
+        return is_same_problem(entry.problem, theirs.problem) && !ends_before(entry, theirs) &&
+               !ends_before(theirs, entry);
       });
     if (own != entries.end()) {
       merge_entry(*own, theirs);

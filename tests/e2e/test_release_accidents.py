@@ -105,7 +105,7 @@ def test_a_rollback_names_a_build_that_was_removed(shop: Shop) -> None:
     for version in "12":
         (shop.write(services) / "Dockerfile").write_text(f"FROM busybox\nENV RELEASE={version}\nCMD {json.dumps(['sh', '-c', IDLE])}")
         shop.up(services)
-        images.append(shop.swarm.docker("service", "inspect", "-f", "{{.Spec.TaskTemplate.ContainerSpec.Image}}", "shop_web").text)
+        images.append(shop.swarm.tasks("shop_web")[0]["Spec"]["ContainerSpec"]["Image"])
     until(lambda: shop.swarm.docker("rmi", images[0]), 60, interval=1)
     refused = shop.dockherd("rollback", "shop", check=False)
     assert refused.code == 1 and f"web: no host has the image that {images[0]} was" in refused.err
