@@ -138,9 +138,9 @@ def test_a_token_for_ci_deploys_its_own_project_until_it_expires(shop: Shop) -> 
         assert "token" in ci(*refused, check=False).err or "dockherd-project-shop/NAME" in ci(*refused, check=False).err
     ci("rollback", "shop")
     assert shop.shell("web", "cat /version") == "1" and "t1 (shop, until" in shop.dockherd("user", "ls").out
-    for is_privileged in (True, False):
-        shop.dockherd("up", write("1", privileged=is_privileged))
-    assert "Privileged" in ci("rollback", "shop", check=False).err
+    for capabilities in (["NET_ADMIN"], []):  # Docker 20.10 starts no privileged container on a machine that lacks a capability.
+        shop.dockherd("up", write("1", cap_add=capabilities))
+    assert "cannot add or change the setting Cap" in ci("rollback", "shop", check=False).err
     ci.environment["DOCKHERD_TOKEN"] = shop.dockherd("user", "token", "robot", "--expires", "5s").text
     ci("whoami")
     until(lambda: ci("whoami", check=False).code == 125, 20, interval=1)
