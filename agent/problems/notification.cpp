@@ -34,7 +34,7 @@ std::string text_of_entry(const LedgerEntry& entry, const ProblemLedger& ledger)
       consequences.push_back(other.problem);
   }
   // What needs a decision, such as a failover, must not be among those that are left out.
-  std::ranges::stable_partition(consequences, [](const Problem& each) {
+  std::stable_partition(consequences.begin(), consequences.end(), [](const Problem& each) {
     return each.kind == problem_kinds::volume_at_risk.name ||
            each.kind == problem_kinds::no_quorum.name;
   });

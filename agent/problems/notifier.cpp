@@ -77,8 +77,9 @@ std::vector<LedgerEntry> Notifier::due_for(
     due.push_back(entry);
     if (channel.type == ChannelType::webhook) break;  // Programs get one event for each problem.
   }
-  std::ranges::stable_partition(
-      due, [](const LedgerEntry& entry) { return entry.state() == NotifiedAs::error; });
+  std::stable_partition(due.begin(), due.end(), [](const LedgerEntry& entry) {
+    return entry.state() == NotifiedAs::error;
+  });
   return due;
 }
 

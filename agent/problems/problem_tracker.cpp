@@ -86,7 +86,8 @@ bool ProblemTracker::apply(const Survey& survey, TimePoint now, std::int64_t wal
     if (!open.contains(id)) added.push_back(problem);
   }
   sort_problems(added);
-  std::ranges::stable_partition(added, [](const Problem& each) { return each.caused_by.empty(); });
+  std::stable_partition(added.begin(), added.end(),
+                        [](const Problem& each) { return each.caused_by.empty(); });
   for (Problem& problem : added) {
     const Found& found = found_.at(problem.id());
     problem.started =

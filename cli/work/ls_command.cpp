@@ -82,7 +82,8 @@ class LsCommand final : public HerdCommand {
       const bool is_project = services.front().spec.labels.contains(compose_project_label);
       listing.rows.push_back(project_row(project_as_cluster(name.substr(0, length), services, {}),
                                          is_project ? "project" : "stack"));
-      if (json& note = listing.rows.back()["Remark"]; note == "") note = problems.remark_for(name);
+      if (json& row = listing.rows.back(); text_member(row, "Remark").empty())
+        row["Remark"] = problems.remark_for(name);
     }
     for (const json& cluster : list_member(*clusters, "clusters"))
       listing.rows.push_back(project_row(cluster, "cluster"));
