@@ -37,7 +37,7 @@ std::optional<TaskTrouble> trouble_of_task(const Service& service, const Service
   if (task.host.empty()) return TaskTrouble{task.error, survey.any_outage()};
   if (std::string outage = survey.outage_of(task.host); !outage.empty()) {
     if (service.spec.settings.is_global) return std::nullopt;
-    return TaskTrouble{"its host " + task.host + " is down", std::move(outage)};
+    return TaskTrouble{"its host " + task.host + " does not answer", std::move(outage)};
   }
   const SeenTask seen = observed.seen(task);
   if (seen.report == nullptr) return std::nullopt;
@@ -104,6 +104,10 @@ void check_tasks(const Service& service, const ObservedHerdServices& observed, S
             ? survey.find(problem_kinds::release_failed, service.spec.project)
             : ""}) {
     if (problem.caused_by.empty()) problem.caused_by = cause;
+  }
+  if (!worst->outage.empty()) {
+    problem.remedy = "See the problem of that host.";
+    problem.commands.clear();
   }
   if (status.running > 0) return;
   for (const std::string& route : routes_of_spec(service.spec)) {

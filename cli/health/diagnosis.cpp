@@ -110,7 +110,8 @@ Findings findings_of(const model::ProblemList& list) {
     const Verdict verdict = problem.severity == model::Severity::error     ? Verdict::problem
                             : problem.severity == model::Severity::warning ? Verdict::warning
                                                                            : Verdict::remark;
-    const bool may_be_many = verdict == Verdict::remark || problem.area == "hosts";
+    const bool may_be_many =
+        verdict == Verdict::remark || problem.area == "hosts" || !problem.caused_by.empty();
     if (const std::size_t count = may_be_many ? ++counts[problem.kind] : 0;
         count > max_shown_of_a_kind) {
       summaries.emplace(problem.kind, Finding{problem.area, verdict, "", ""}).first->second.text =

@@ -53,7 +53,7 @@ using HostViews = std::map<std::string, Result<HostView>>;
 /// What concerns only this machine, this program or its user. `nodes` are the rows of list-nodes.
 Findings check_this_client(const json& nodes, const HostViews& views);
 
-/// Long runs of lost hosts or of hints are cut short.
+/// Long runs of lost hosts, of their consequences or of hints are cut short.
 Findings findings_of(const model::ProblemList& list);
 
 }  // namespace dockherd::cli

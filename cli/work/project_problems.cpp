@@ -36,7 +36,7 @@ void ProjectProblems::mark_tasks_of_down_hosts(ProjectServices& services) const 
       const auto host = down_hosts_.find(find_text(task, "NodeID"));
       if (host == down_hosts_.end() || text_at(task, {"Status", "State"}) != "running") continue;
       task["Status"].update(
-          {{"State", "pending"}, {"Err", "its host " + host->second + " is down"}});
+          {{"State", "pending"}, {"Err", "its host " + host->second + " does not answer"}});
       const std::uint64_t running = amount_at(service.service, {"ServiceStatus", "RunningTasks"});
       if (running > 0 && find_text(task, "DesiredState") != "shutdown")
         service.service["ServiceStatus"]["RunningTasks"] = running - 1;

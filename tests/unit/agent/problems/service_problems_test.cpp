@@ -66,7 +66,8 @@ TEST_F(ServiceProblems, a_start_may_take_minutes) {
 
 TEST_F(ServiceProblems, a_host_that_is_down_is_the_cause_unless_another_task_fails_too) {
   absent["a"] = {AbsentHost::Reason::stopped, ""};
-  EXPECT_THAT(lines().back(), EndsWith("runs 2 of 3 tasks: its host a is down <- host-missing a"));
+  EXPECT_THAT(lines().back(),
+              EndsWith("runs 2 of 3 tasks: its host a does not answer <- host-missing a"));
   planned.report_newest("rejected");
   EXPECT_THAT(lines().back(), EndsWith("runs 1 of 3 tasks: rejected"));
 }
