@@ -180,11 +180,11 @@ TEST_F(Gossip, agents_on_two_zgossip_seeds_whose_link_went_quiet_see_each_other_
 }
 
 TEST_F(Gossip, zgossip_clients_of_our_server_see_us_and_each_other) {
-  const Agent server(loop, 1, server_on("127.0.0.1:45671"));
+  const Agent server(loop, 1, server_on("127.0.0.1:25671"));
   ZGossip first("first");
   ZGossip second("second");
-  first.connect("tcp://127.0.0.1:45671");
-  second.connect("tcp://127.0.0.1:45671");
+  first.connect("tcp://127.0.0.1:25671");
+  second.connect("tcp://127.0.0.1:25671");
   first.publish(test_node(98), "tcp://127.0.0.1:40098");
   ASSERT_TRUE(run_until(loop, [&] { return second.has(test_node(98), "tcp://127.0.0.1:40098"); }));
   EXPECT_TRUE(server.listener.saw(test_node(98), "tcp://127.0.0.1:40098"));
@@ -198,8 +198,8 @@ TEST_F(Gossip, zgossip_clients_of_our_server_see_us_and_each_other) {
 TEST_F(Gossip, a_tuple_goes_through_our_server_and_a_zgossip_seed_to_an_agent_behind_it) {
   ZGossip seed("seed");
   const std::uint16_t port = seed.bind("tcp://127.0.0.1:*");
-  const Agent middle(loop, 1, server_on("127.0.0.1:45672", {local(port)}));
-  const Agent outer(loop, 2, client_of({"127.0.0.1:45672"}));
+  const Agent middle(loop, 1, server_on("127.0.0.1:25672", {local(port)}));
+  const Agent outer(loop, 2, client_of({"127.0.0.1:25672"}));
   const Agent behind(loop, 3, client_of({local(port)}));
   EXPECT_TRUE(run_until(loop, [&] { return outer.saw(behind) && behind.saw(outer); }));
 }
@@ -220,41 +220,41 @@ TEST_F(Gossip, a_zgossip_seed_that_restarts_is_found_again) {
 }
 
 TEST_F(Gossip, our_own_seed_that_restarts_with_an_empty_table_knows_all_again) {
-  auto seed = std::make_unique<Agent>(loop, 9, server_on("127.0.0.1:45673"));
-  const Agent first(loop, 1, client_of({"127.0.0.1:45673"}));
-  const Agent second(loop, 2, client_of({"tcp://127.0.0.1:45673"}));
+  auto seed = std::make_unique<Agent>(loop, 9, server_on("127.0.0.1:25673"));
+  const Agent first(loop, 1, client_of({"127.0.0.1:25673"}));
+  const Agent second(loop, 2, client_of({"tcp://127.0.0.1:25673"}));
   ASSERT_TRUE(run_until(loop, [&] { return first.saw(second) && second.saw(first); }));
   seed.reset();
   run_for(loop, milliseconds(500));
-  seed = std::make_unique<Agent>(loop, 8, server_on("127.0.0.1:45673"));
+  seed = std::make_unique<Agent>(loop, 8, server_on("127.0.0.1:25673"));
   EXPECT_TRUE(run_until(loop, [&] {
     return seed->saw(first) && seed->saw(second) && first.saw(*seed) && second.saw(*seed);
   }));
 }
 
 TEST_F(Gossip, a_seed_that_starts_later_is_found_and_one_live_seed_is_enough) {
-  const Agent first(loop, 1, client_of({"127.0.0.1:1", "127.0.0.1:45674"}));
-  const Agent second(loop, 2, client_of({"127.0.0.1:45674", "no-such-host.invalid:5"}));
+  const Agent first(loop, 1, client_of({"127.0.0.1:1", "127.0.0.1:25674"}));
+  const Agent second(loop, 2, client_of({"127.0.0.1:25674", "no-such-host.invalid:5"}));
   run_for(loop, milliseconds(700));
-  const Agent seed(loop, 3, server_on("127.0.0.1:45674", {"127.0.0.1:45674"}));  // Its own seed.
+  const Agent seed(loop, 3, server_on("127.0.0.1:25674", {"127.0.0.1:25674"}));  // Its own seed.
   EXPECT_TRUE(run_until(loop, [&] { return first.saw(second) && second.saw(first); }));
   EXPECT_FALSE(seed.listener.saw(seed.id));
 }
 
 TEST_F(Gossip, a_host_name_is_resolved) {
-  const Agent seed(loop, 1, server_on("127.0.0.1:45675"));
-  const Agent client(loop, 2, client_of({"localhost:45675"}));
+  const Agent seed(loop, 1, server_on("127.0.0.1:25675"));
+  const Agent client(loop, 2, client_of({"localhost:25675"}));
   EXPECT_TRUE(run_until(loop, [&] { return seed.saw(client) && client.saw(seed); }));
 }
 
 TEST_F(Gossip, a_dead_nodes_tuple_ends_everywhere_between_agents) {
-  GossipSettings settings = server_on("127.0.0.1:45676");
+  GossipSettings settings = server_on("127.0.0.1:25676");
   settings.times.lifetime = milliseconds(4'500);
   settings.times.refresh = milliseconds(1'500);
   settings.repeat_sightings = milliseconds(50);
   const Agent seed(loop, 1, settings);
   settings.bind.clear();
-  settings.seeds = {"127.0.0.1:45676"};
+  settings.seeds = {"127.0.0.1:25676"};
   const Agent second(loop, 2, settings);
   auto dying = std::make_unique<Agent>(loop, 3, settings);
   ASSERT_TRUE(run_until(loop, [&] { return second.saw(*dying); }));
@@ -268,10 +268,10 @@ TEST_F(Gossip, a_dead_nodes_tuple_ends_everywhere_between_agents) {
 }
 
 TEST_F(Gossip, garbage_and_strangers_messages_do_not_end_the_server) {
-  const Agent server(loop, 1, server_on("127.0.0.1:45677"));
+  const Agent server(loop, 1, server_on("127.0.0.1:25677"));
   zmq::context_t context;
   zmq::socket_t dealer(context, zmq::socket_type::dealer);
-  dealer.connect("tcp://127.0.0.1:45677");
+  dealer.connect("tcp://127.0.0.1:25677");
   dealer.set(zmq::sockopt::rcvtimeo, 5'000);
   dealer.send(zmq::str_buffer("garbage"));
   dealer.send(zmq::buffer("\xAA\xA0\x09\x01"s));
