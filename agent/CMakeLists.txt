@@ -29,7 +29,9 @@ dockherd_folder(agent/controllers/projects LINKS dockherd_agent_controllers_rout
 
 dockherd_folder(agent/problems LINKS dockherd_agent_controllers_projects)
 
-dockherd_folder(agent/api LINKS dockherd_agent_problems dockherd_agent_controllers_clusters dockherd_agent_controllers_drain dockherd_agent_controllers_updates
+dockherd_folder(agent/history LINKS dockherd_agent_problems PkgConfig::ZLIB)
+
+dockherd_folder(agent/api LINKS dockherd_agent_history dockherd_agent_controllers_clusters dockherd_agent_controllers_drain dockherd_agent_controllers_updates
                 dockherd_agent_controllers_certificates dockherd_agent_controllers_standby dockherd_herd_api)
 dockherd_folder(agent/swarm LINKS dockherd_agent_api dockherd_agent_controllers_routes dockherd_agent_controllers_projects)
 dockherd_folder(agent LINKS dockherd_agent_swarm dockherd_agent_controllers_health dockherd_agent_controllers_reschedule

@@ -15,10 +15,12 @@
 #include "agent/api/gatekeeper.hpp"
 #include "agent/api/move_service.hpp"
 #include "agent/controllers/health/cpu_controller.hpp"
+#include "agent/history/history_database.hpp"
 #include "agent/host_programs.hpp"
 #include "agent/http_servers.hpp"
 #include "agent/network_plan.hpp"
 #include "agent/node.hpp"
+#include "agent/problems/linux_machine.hpp"
 #include "agent/reloaders.hpp"
 #include "agent/service_notifier.hpp"
 #include "agent/store/sqlite_database.hpp"
@@ -97,6 +99,8 @@ class Agent {
   TaskGroup log_tasks_{io_.get_executor(), log_};
   std::unique_ptr<docker_client::EngineClient> docker_;
   std::unique_ptr<SqliteDatabase> database_;  // May be null.
+  std::unique_ptr<HistoryDatabase> history_;  // Null without `database_`.
+  LinuxMachine machine_;
   trust::UserBook users_;
   std::unique_ptr<Gatekeeper> gatekeeper_;
   std::unique_ptr<bus::ZmqTransport> transport_;
@@ -116,6 +120,10 @@ Result<void> Agent::open_database() {
   auto database = SqliteDatabase::open(io_.get_executor(), directory, herd, log_);
   if (!database) return database.error();
   database_ = std::move(*database);
+  if (database_)
+    history_ = std::make_unique<HistoryDatabase>(
+        io_.get_executor(), std::filesystem::path(herd_settings_->directory()) / "history.db",
+        log_);
   return {};
 }
 
@@ -202,12 +210,15 @@ Result<void> Agent::build() {
   ports.upstream_tls = *std::move(tls);
   ports.settings = store;
   ports.database = database_.get();
+  ports.history = history_.get();
+  ports.machine = &machine_;
   ports.keys = config_.keys;
-  node_ = std::make_unique<Node>(std::move(ports), node_settings(), read_disk_space);
+  node_ = std::make_unique<Node>(std::move(ports), node_settings());
   build_herd_api();
   return servers_->start(
       http_api::Handlers{*node_, *herd_api_, node_->docker_api().context().upstreams,
-                         gatekeeper_.get(), get_logger("audit"), &requests_},
+                         gatekeeper_.get(), get_logger("audit"), &requests_,
+                         std::bind_front(&Node::note_change, node_.get())},
       process_.socket, process_.manager_socket);
 }
 

@@ -20,9 +20,8 @@ constexpr std::chrono::milliseconds on_its_way{100};
 
 }  // namespace
 
-Node::Node(NodePorts ports, NodeSettings settings, DiskProbe disk_probe)
-    : parts_(std::make_unique<NodeAssembly>(std::move(ports), std::move(settings),
-                                            std::move(disk_probe))) {}
+Node::Node(NodePorts ports, NodeSettings settings)
+    : parts_(std::make_unique<NodeAssembly>(std::move(ports), std::move(settings))) {}
 
 Node::~Node() = default;
 
@@ -110,6 +109,10 @@ bool Node::has_standbys() const {
   });
 }
 
+void Node::note_change(const http_api::Caller& caller, const http_api::AuditEntry& entry) {
+  parts_->timeline.note_change(caller, entry);
+}
+
 std::string Node::greeting() const {
   const Herd& herd = parts_->herd;
   const bool tls = herd.settings.tls;
@@ -181,7 +184,7 @@ herd_api::NodeFigures Node::figures() const {
   for (const auto& [id, warnings] : herd.warnings)
     figures.data_warnings += warnings.by_kind.count("data");
   figures.volumes = parts_->volume_list.own_figures();
-  if (const std::optional<DiskSpace> disk = parts_->space.space())
+  if (const std::optional<DiskSpace> disk = parts_->machine.space())
     figures.disk = {disk->bytes, disk->free_bytes, disk->free_inodes};
   for (const LedgerEntry& entry : parts_->problems.ledger().entries) {
     const Problem& problem = entry.problem;

@@ -8,7 +8,6 @@
 #include <set>
 #include <string>
 
-#include "agent/problems/disk_space.hpp"
 #include "agent/state/node_settings.hpp"
 #include "agent/state/service_state.hpp"
 #include "base/clock.hpp"
@@ -33,8 +32,7 @@ struct NodeAssembly;
 /// execute_action() may be called between start and stop.
 class Node final : public http_api::ActionApi, public herd_api::FiguresPort {
  public:
-  /// Without `disk_probe` no disk is watched.
-  Node(NodePorts ports, NodeSettings settings, DiskProbe disk_probe = {});
+  Node(NodePorts ports, NodeSettings settings);
   ~Node() override;
 
   /// Joins the herd and begins to follow the daemon; returns at once.
@@ -48,6 +46,8 @@ class Node final : public http_api::ActionApi, public herd_api::FiguresPort {
 
   asio::awaitable<http_api::ActionReply> execute_action(std::string request,
                                                         http_api::Caller caller = {}) override;
+  /// For the timeline.
+  void note_change(const http_api::Caller& caller, const http_api::AuditEntry& entry);
   std::string greeting() const override;
   ServiceState service_state() const;
   bool is_schedulable() const;

@@ -53,9 +53,9 @@ Result<void> check_against_containers(const Service& service, const MountedVolum
 
 }  // namespace
 
-NodeAssembly::NodeAssembly(NodePorts node_ports, NodeSettings settings, DiskProbe probe)
+NodeAssembly::NodeAssembly(NodePorts node_ports, NodeSettings settings)
     : ports(std::move(node_ports)),
-      disk_probe(std::move(probe)),
+
       herd(ports, settings, bus_settings(settings)),
       upstreams(ports.executor, ports.clock, api_tasks, ports.upstream_tls,
                 [this](const std::string& address, const std::string& target) {

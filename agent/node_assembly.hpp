@@ -5,6 +5,7 @@
 #include "agent/api/action_routes.hpp"
 #include "agent/api/bus_handlers.hpp"
 #include "agent/api/docker_herd.hpp"
+#include "agent/api/history_service.hpp"
 #include "agent/api/problem_service.hpp"
 #include "agent/api/volume_service.hpp"
 #include "agent/controllers/clusters/cluster_controller.hpp"
@@ -14,6 +15,7 @@
 #include "agent/controllers/health/health_controller.hpp"
 #include "agent/controllers/jobs/dispatcher.hpp"
 #include "agent/controllers/jobs/job_calendar.hpp"
+#include "agent/controllers/projects/image_cleaner.hpp"
 #include "agent/controllers/projects/project_controller.hpp"
 #include "agent/controllers/projects/release_cleaner.hpp"
 #include "agent/controllers/reschedule/rescheduler.hpp"
@@ -26,6 +28,8 @@
 #include "agent/controllers/services/task_runner.hpp"
 #include "agent/controllers/standby/retirement.hpp"
 #include "agent/controllers/workloads/deletion.hpp"
+#include "agent/history/log_keeper.hpp"
+#include "agent/history/usage_recorder.hpp"
 #include "agent/problems/problem_controller.hpp"
 #include "agent/state/collision_watcher.hpp"
 #include "agent/state/peer_watcher.hpp"
@@ -36,9 +40,10 @@
 namespace dockherd::agent {
 
 /// Some references lead to parts further down, and are not used before the node starts: `api`,
-/// which has `swarm`, the mover's `handover`, the actions' `problem_service`, and the lambdas.
+/// which has `swarm`, the mover's `handover`, the actions' `problem_service` and
+/// `history_service`, and the lambdas.
 struct NodeAssembly {
-  NodeAssembly(NodePorts node_ports, NodeSettings settings, DiskProbe probe);
+  NodeAssembly(NodePorts node_ports, NodeSettings settings);
 
   /// What a container needs on this host before it is created.
   asio::awaitable<Result<void>> provide_for(const CreateOneAction& action, TimePoint deadline);
@@ -47,7 +52,6 @@ struct NodeAssembly {
   std::string task_named(const std::string& name);
 
   NodePorts ports;
-  DiskProbe disk_probe;
 
   // State.
   Herd herd;
@@ -195,8 +199,8 @@ struct NodeAssembly {
   WorkloadService workloads{herd, store,     daemons,  helpers,      book,
                             jobs, task_host, clusters, cluster_host, member_replacer};
   MoveService moves{herd, daemons, own_containers, mover, updates, host_switch, workloads};
-  SpaceWatcher space{herd, daemons, ports.settings, loop, disk_probe};
-  HostService hosts{herd, store, executor, moves, space};
+  MachineWatcher machine{herd, daemons, ports.settings, loop, ports.machine};
+  HostService hosts{herd, store, executor, moves, machine};
   RouteService routes{herd, ingress, certificates, certificate_controller};
   VolumeList volume_list{herd,      store,      volumes, daemons,  mounted,
                          primaries, replicator, copies,  takeover, volume_backups};
@@ -204,16 +208,17 @@ struct NodeAssembly {
                                failover, handover, volume_backups, restorer, restic};
   SettingsService settings_service{herd, store, daemons, herd_settings};
   ProjectService project_service{herd, daemons};
-  ActionRoutes actions{herd,      executor,         creator,         containers,     hosts,  moves,
-                       workloads, settings_service, peer_watcher,    claims,         quotas, keys,
-                       routes,    volume_service,   project_service, problem_service};
+  ActionRoutes actions{
+      herd,      executor,         creator,         containers,      hosts,          moves,
+      workloads, settings_service, peer_watcher,    claims,          quotas,         keys,
+      routes,    volume_service,   project_service, problem_service, history_service};
   BusHandlers handlers{herd, actions};
 
   // Problems and notifications.
   ProblemBook problems{herd, local, loop};
   ContainerProblems container_problems{herd, services};
   AbsenceWatcher absences{herd, store, services, problems};
-  HostReporter reporter{herd, hosts, problems, space, container_problems, loop, ports.keys};
+  HostReporter reporter{herd, hosts, problems, machine, container_problems, loop, ports.keys};
   HerdSurveyor surveyor{herd,        store,         daemons, reporter, absences,   services,
                         swarm_hosts, service_tasks, routes,  volumes,  volume_list};
   Notifier notifier{herd, store, leader, problems, loop, ports.keys};
@@ -221,8 +226,16 @@ struct NodeAssembly {
                                        std::bind_front(&HerdSurveyor::survey, &surveyor)};
   ProblemService problem_service{herd, store, problems, surveyor, reporter, notifier, ports.keys};
 
+  // History.
+  LogKeeper log_keeper{herd, daemons, services, loop, ports.history};
+  KeptLogs kept_logs{herd, ports.history};
+  UsageRecorder usage{herd,    ports.docker, services, service_tasks,
+                      ingress, machine,      loop,     ports.history};
+  Timeline timeline{herd, store, services, loop, ports.history};
+  HistoryService history_service{herd, kept_logs, timeline, ports.history};
+
   // Swarm mode's API.
-  ServiceReader service_reader{herd, services, swarm_hosts, service_tasks};
+  ServiceReader service_reader{herd, services, swarm_hosts, service_tasks, kept_logs};
   RevisionBuilder revisions{herd, store, daemons, quotas, services, networks, route_records};
   ServiceWriter service_writer{herd, store, services, service_reader, revisions, ports.keys};
   SecretCalls secret_calls{herd, store, services, route_records, ports.keys};
@@ -236,7 +249,10 @@ struct NodeAssembly {
       herd, store, daemons, projects, services, service_controller, release_writer};
   ProjectController project_controller{herd,    store,    leader,        loop,
                                        daemons, projects, service_tasks, release_writer};
-  ReleaseCleaner release_cleaner{herd, store, loop, projects, pinned_images};
+  ReleaseCleaner release_cleaner{herd, store, loop, projects};
+  BroughtImages brought_images{herd, daemons, local};
+  ImageCleaner image_cleaner{herd,           store, daemons,
+                             brought_images, loop,  [this] { return images_needed(); }};
   OneOffCalls one_offs{herd, daemons, projects, service_writer};
   ProjectCalls project_calls{herd, projects, release_starter, one_offs};
   ComposeFileCalls compose_files{herd, daemons, executor.puller(), projects, release_starter};

@@ -27,6 +27,7 @@ constexpr CommandEntry commands[] = {
      &make_ps_command},
     {"logs", containers_group, "Prints the output of containers, a service or a project.",
      "dockherd logs -f shop/web\n"
+     "dockherd logs --since 1d shop/web\n"
      "dockherd logs -f --tail 20 web-1\n"
      "dockherd logs -l app=web --since 10m\n",
      &make_logs_command},
@@ -225,6 +226,14 @@ constexpr CommandEntry commands[] = {
      "dockherd problems\n"
      "dockherd problems --all\n",
      &make_problems_command},
+    {"timeline", herd_group, "Lists releases, failovers, problems, and who changed what.",
+     "dockherd timeline\n"
+     "dockherd timeline shop --since 1d\n",
+     &make_timeline_command},
+    {"usage", herd_group, "Shows the CPU, memory, disk and requests of the last week.",
+     "dockherd usage shop/web --since 1d\n"
+     "dockherd usage --node host2\n",
+     &make_usage_command},
     {"notify", herd_group, "Sends problems to Slack, Discord, ntfy, mail or a webhook.",
      "dockherd notify add phone https://ntfy.sh/TOPIC\n"
      "dockherd notify add ops smtp://mail.example.org --to ops@example.org\n"

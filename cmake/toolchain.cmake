@@ -55,6 +55,7 @@ find_package(OpenSSL 3.0 REQUIRED)
 pkg_check_modules(MNL REQUIRED IMPORTED_TARGET libmnl)
 pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl)
 pkg_check_modules(SQLITE REQUIRED IMPORTED_TARGET sqlite3)
+pkg_check_modules(ZLIB REQUIRED IMPORTED_TARGET zlib)
 
 # pkg-config names the folders of what these were built with, too, in an order that changes, and CMake
 # takes some of them the first time only: everything would be compiled anew, for nothing. Their own

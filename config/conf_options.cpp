@@ -34,6 +34,7 @@ constexpr TimeOption time_options[] = {
     {"pullTimeout", 1'000, one_hour, &NodeOptions::pull_timeout, "pull of an image"},
     {"rescheduleAfter", 0, one_hour, &NodeOptions::reschedule_after, ""},
     {"diskInterval", 100, one_day, &NodeOptions::disk_interval, ""},
+    {"historyInterval", 1'000, 60'000, &NodeOptions::history_interval, ""},
     {"drainOnStop", 0, one_day, &NodeOptions::drain_on_stop, ""},
     {"lostTaskAfter", 1'000, one_day, &NodeOptions::lost_task_after, ""},
     {"clusterIdle", 0, 366 * one_day, &NodeOptions::cluster_idle, ""},

@@ -70,6 +70,7 @@ struct NodeOptions {
   std::chrono::milliseconds rebalance_interval{0};          ///< `rebalance.interval`; 0: never.
   placement::Remedy unhealthy = placement::Remedy::ignore;  ///< `unhealthy`
   std::chrono::milliseconds disk_interval{30'000};          ///< `diskInterval`
+  std::chrono::milliseconds history_interval{60'000};       ///< `historyInterval`
   std::chrono::milliseconds drain_on_stop{0};               ///< `drainOnStop`: for so long at most.
 
   std::optional<std::int64_t> task_slots;             ///< `taskSlots`; nothing: as many as CPUs.

@@ -5,6 +5,7 @@
 
 #include "base/cancellation.hpp"
 #include "base/json_reader.hpp"
+#include "base/pinned_image_names.hpp"
 #include "engine_api/herd/access_guard.hpp"
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/host_scope.hpp"
@@ -172,6 +173,9 @@ asio::awaitable<void> DockerService::dispatch(ApiRequest& request) {
     case Call::wrong_method:
     case Call::unknown:
       co_return co_await answer_error(context_, request.exchange, 404, "page not found");
+    case Call::image_create:
+    case Call::image_tag:
+      co_return co_await dispatch_pull_or_tag(request);
     default:
       co_return co_await dispatch_things(request);
   }
@@ -183,6 +187,17 @@ asio::awaitable<void> DockerService::dispatch_as_manager(ApiRequest& request) {
   if (request.route.call == Call::events)
     request.query.emplace_back(EventQuery::only_daemon, context_.herd.self().view.name);
   co_await dispatch(request);
+}
+
+asio::awaitable<void> DockerService::dispatch_pull_or_tag(ApiRequest& request) {
+  const std::string image = query_value(request.query, "fromImage").value_or(""),
+                    tag = query_value(request.query, "tag").value_or("");
+  request.exchange.set_object_name(tag.empty() ? image : image + ":" + tag);
+  std::function<void()> afterwards;
+  if (context_.before_release_image && !request.exchange.header(release_image_header).empty())
+    afterwards = co_await context_.before_release_image(request);
+  co_await dispatch_things(request);
+  if (afterwards) afterwards();
 }
 
 /// Calls about networks, volumes, images and builds, and those that any daemon can answer.

@@ -46,6 +46,7 @@ class DockerService final : public http_api::DockerApi {
   asio::awaitable<void> serve_unless_cancelled(http_api::Exchange& exchange);
   asio::awaitable<void> dispatch(ApiRequest& request);
   asio::awaitable<void> dispatch_as_manager(ApiRequest& request);
+  asio::awaitable<void> dispatch_pull_or_tag(ApiRequest& request);
   asio::awaitable<void> dispatch_things(ApiRequest& request);
   asio::awaitable<void> dispatch_here(ApiRequest& request);
   std::optional<std::string> version_refused(const DockerRoute& route) const;

@@ -34,6 +34,7 @@ void AuditLog::note(const Caller& caller, const AuditEntry& entry) {
   if (!entry.changes && !refused) return;
   if (refused && !refused_.may_log(caller.address, clock_.now())) return;
   log_->info("{}", audit_line(caller, entry));
+  if (on_change_ && entry.status > 0 && entry.status < 300) on_change_(caller, entry);
 }
 
 }  // namespace dockherd::http_api

@@ -11,6 +11,7 @@ struct AuditEntry {
   std::string node;       ///< The host, or hosts, that did it; empty: not known.
   int status = 0;         ///< HTTP's; 0: it ended without an answer.
   bool changes = false;   ///< It changes something; other calls are recorded only when refused.
+  std::string name = {};  ///< Of the object, where neither `action` nor `container` has it.
 };
 
 }  // namespace dockherd::http_api

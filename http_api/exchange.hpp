@@ -89,11 +89,13 @@ class Exchange {
   struct Subject {
     std::string container;  ///< An id or a name.
     std::string node;       ///< Its host.
+    std::string name;       ///< Of another kind of object, if the path does not have it.
   };
   void set_subject(std::string container, std::string node) {
     subject_.container = std::move(container);
     subject_.node = std::move(node);
   }
+  void set_object_name(std::string name) { subject_.name = std::move(name); }
   const Subject& subject() const { return subject_; }
   /// The kind that the request is counted as, unless an agent has passed it on.
   void set_kind(RequestKind kind) { kind_ = kind; }

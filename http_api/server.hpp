@@ -22,6 +22,7 @@ struct Handlers {
   Authenticator* authenticator = nullptr;  ///< Null: a herd without users.
   Logger audit = null_logger();            ///< For the record of what was done.
   RequestMeter* meter = nullptr;           ///< Null: the server counts for itself.
+  ChangeListener on_change = {};
 };
 
 /// Accepts connections, bounds their number and ends those that are too slow.

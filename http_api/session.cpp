@@ -71,6 +71,7 @@ class DockerAudit {
     entry.action = std::string(exchange_.method()) + " " + std::string(path);
     entry.container = exchange_.subject().container;
     entry.node = exchange_.subject().node;
+    entry.name = exchange_.subject().name;
     entry.status = status;
     entry.changes = is_change(exchange_.method(), path);
     log_.note(caller, entry);

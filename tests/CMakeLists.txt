@@ -26,7 +26,7 @@ dockherd_unit_tests(cli LINKS dockherd_main)
 set(servers_on_loopback unit/http_api/loopback.cpp unit/http_api/scripted_upstream.cpp)
 dockherd_unit_tests(engine_api APART events+herd+networks SOURCES ${servers_on_loopback})
 dockherd_unit_tests(herd_api SOURCES ${servers_on_loopback} unit/engine_api/fake_herd.cpp)
-dockherd_unit_tests(agent APART state+actions+store+controllers/services+swarm+controllers/projects+problems
+dockherd_unit_tests(agent APART state+actions+store+controllers/services+swarm+controllers/projects+problems+history
                     network+ingress+proxy+runtime+runtime/replace+controllers/drain+controllers/reschedule SOURCES sim/sim_host.cpp)
 dockherd_tests(unit_programs DIR ${CMAKE_CURRENT_SOURCE_DIR}/unit/programs WITH_FOLDERS LINKS dockherd_programs_net
                dockherd_programs_task_helper)

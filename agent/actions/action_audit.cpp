@@ -2,6 +2,8 @@
 
 #include <variant>
 
+#include "base/json_path.hpp"
+
 namespace dockherd::agent {
 
 namespace {
@@ -41,7 +43,7 @@ struct RecordOf {
   http_api::AuditEntry operator()(const WorkloadAction& action) const {
     http_api::AuditEntry record = question(action.operation);
     record.container = find_text(action.fields, "name").substr(0, longest_names);
-    record.changes = action.changes;
+    record.changes = action.changes && member_at(action.fields, {"dry_run"}) != true;
     return record;
   }
   http_api::AuditEntry operator()(const CreateOneAction& action) const {

@@ -3,6 +3,7 @@
 #include "agent/actions/action_audit.hpp"
 #include "agent/actions/key_labels.hpp"
 #include "agent/actions/own_answers.hpp"
+#include "agent/api/history_service.hpp"
 #include "agent/api/problem_service.hpp"
 #include "agent/api/volume_service.hpp"
 #include "agent/claims/user_rules.hpp"
@@ -52,7 +53,8 @@ ActionRoutes::ActionRoutes(Herd& herd, ActionExecutor& executor, Creator& creato
                            WorkloadService& workloads, SettingsService& settings,
                            PeerWatcher& peers, NameClaims& claims, QuotaArbiter& quotas,
                            CreateKeys& keys, RouteService& routes, VolumeService& volumes,
-                           ProjectService& projects, ProblemService& problems) {
+                           ProjectService& projects, ProblemService& problems,
+                           HistoryService& history) {
   const auto in_herd = {Scope::herd}, here = {Scope::local}, both = {Scope::herd, Scope::local};
   add<CreateAction>(in_herd, [&](auto& action, auto& call) {
     return creator.create(std::move(action), call.caller, std::move(call.request));
@@ -84,6 +86,8 @@ ActionRoutes::ActionRoutes(Herd& herd, ActionExecutor& executor, Creator& creato
       return json_reply_of(routes.serve(std::move(action), call.caller));
     if (ProblemService::serves(action))
       return json_reply_of(problems.serve(std::move(action), call.caller));
+    if (HistoryService::serves(action))
+      return json_reply_of(history.serve(std::move(action), call.caller));
     if (ProjectService::serves(action))
       return json_reply_of(projects.serve(std::move(action), call.caller));
     if (VolumeService::serves(action))

@@ -24,6 +24,7 @@ struct ActionCall {
   bool deadline_given = false;
 };
 
+class HistoryService;
 class ProblemService;
 class VolumeService;
 
@@ -36,7 +37,7 @@ class ActionRoutes {
                HostService& hosts, MoveService& moves, WorkloadService& workloads,
                SettingsService& settings, PeerWatcher& peers, NameClaims& claims,
                QuotaArbiter& quotas, CreateKeys& keys, RouteService& routes, VolumeService& volumes,
-               ProjectService& projects, ProblemService& problems);
+               ProjectService& projects, ProblemService& problems, HistoryService& history);
 
   /// `request` is an action as a client sent it. `key` comes from the header Idempotency-Key, and
   /// is used when the action has none. Always answers.

@@ -120,6 +120,7 @@ HerdNode DockerHerd::node_of(const NodeId& id, const NodeStatus& status) const {
   node.containers = herd_.directory.count(id);
   node.self = id == herd_.self();
   node.schedulable = status.schedulable;
+  node.is_disk_full = status.is_disk_full;
   node.daemon_up = status.daemon_up;
   node.daemon_error = status.daemon_error;
   node.api_version = status.docker_api_version;

@@ -16,9 +16,14 @@ constexpr std::size_t reports_asked_at_once = 64;
 }  // namespace
 
 HostReporter::HostReporter(Herd& herd, const HostService& hosts, const ProblemBook& book,
-                           SpaceWatcher& space, ContainerProblems& containers, ControlLoop& loop,
-                           const trust::HerdKeys& keys)
-    : herd_(herd), hosts_(hosts), book_(book), space_(space), containers_(containers), keys_(keys) {
+                           MachineWatcher& machine, ContainerProblems& containers,
+                           ControlLoop& loop, const trust::HerdKeys& keys)
+    : herd_(herd),
+      hosts_(hosts),
+      book_(book),
+      machine_(machine),
+      containers_(containers),
+      keys_(keys) {
   loop.add(
       "host report", [this] { return send_if_changed(); }, report_interval);
   herd.events.on_notice(topic_host_report, [this](const NodeId& from, const std::string& notice) {
@@ -43,7 +48,7 @@ HostHealth HostReporter::own_report() {
   for (const auto& [node, status] : herd_.nodes.nodes()) seen.insert(status.hostname);
   report.sees.assign(seen.begin(), seen.end());
   report.problems = containers_.find();
-  if (auto disk = space_.find_problem()) report.problems.push_back(*std::move(disk));
+  if (auto disk = machine_.find_problem()) report.problems.push_back(*std::move(disk));
   report.databases = containers_.databases();
   report.time_ms = wall_milliseconds(herd_.clock);
   return report;

@@ -13,8 +13,9 @@ inline constexpr const char* host_report_step = "host-report";
 
 class HostReporter {
  public:
-  HostReporter(Herd& herd, const HostService& hosts, const ProblemBook& book, SpaceWatcher& space,
-               ContainerProblems& containers, ControlLoop& loop, const trust::HerdKeys& keys);
+  HostReporter(Herd& herd, const HostService& hosts, const ProblemBook& book,
+               MachineWatcher& machine, ContainerProblems& containers, ControlLoop& loop,
+               const trust::HerdKeys& keys);
 
   /// For an agent that asks. It includes the members that change all the time.
   HostHealth answer_request();
@@ -37,7 +38,7 @@ class HostReporter {
   Herd& herd_;
   const HostService& hosts_;
   const ProblemBook& book_;
-  SpaceWatcher& space_;
+  MachineWatcher& machine_;
   ContainerProblems& containers_;
   const trust::HerdKeys& keys_;
   HealthByHost reports_;

@@ -1,6 +1,7 @@
 #include "agent/api/host_service.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include "base/limits.hpp"
 #include "base/parallel.hpp"
@@ -118,8 +119,12 @@ ActionReply HostService::node_info() const {
   json more = json::object();
   if (const auto findings = findings_of(store_.health()); !findings.empty())
     more["store_findings"] = findings;
-  if (const std::optional<DiskSpace> disk = space_.space())
+  if (const std::optional<DiskSpace> disk = machine_.space())
     more.update({{"disk_bytes", disk->bytes}, {"disk_free_bytes", disk->free_bytes}});
+  if (const std::optional<MachineLoad> load = machine_.load())
+    more["used_memory_bytes"] = load->memory_bytes;
+  if (const std::optional<double> cpus = machine_.busy_cpus())
+    more["used_cpus"] = std::round(*cpus * 100) / 100;
   if (more.empty()) return {200, executor_.node_info()};
   const std::string object = dump_json(more);
   return {200, with_members(executor_.node_info(), object.substr(1, object.size() - 2))};

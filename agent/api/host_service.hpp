@@ -6,7 +6,7 @@
 #include "agent/actions/herd_lists.hpp"
 #include "agent/actions/list_memory.hpp"
 #include "agent/api/move_service.hpp"
-#include "agent/problems/space_watcher.hpp"
+#include "agent/problems/machine_watcher.hpp"
 #include "agent/runtime/action_executor.hpp"
 #include "agent/store/store.hpp"
 
@@ -15,12 +15,12 @@ namespace dockherd::agent {
 class HostService {
  public:
   HostService(Herd& herd, const Store& store, ActionExecutor& executor, MoveService& moves,
-              const SpaceWatcher& space)
+              const MachineWatcher& machine)
       : herd_(herd),
         store_(store),
         executor_(executor),
         moves_(moves),
-        space_(space),
+        machine_(machine),
         peers_(herd) {}
 
   asio::awaitable<ActionReply> list(ListAction action);
@@ -40,7 +40,7 @@ class HostService {
   const Store& store_;
   ActionExecutor& executor_;
   MoveService& moves_;
-  const SpaceWatcher& space_;
+  const MachineWatcher& machine_;
   HerdClient peers_;
   ListMemory lists_;
 };

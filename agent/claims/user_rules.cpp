@@ -41,7 +41,8 @@ std::string_view refused_to_monitors(const Action& action) {
   if (const auto* work = std::get_if<WorkloadAction>(&action);
       work != nullptr && work->operation != "list-jobs" && work->operation != "list-clusters" &&
       work->operation != "list-routes" && work->operation != "list-volumes" &&
-      work->operation != "list-releases" && work->operation != "list-problems")
+      work->operation != "list-releases" && work->operation != "list-problems" &&
+      work->operation != "list-usage")
     return work->operation;
   return refused_to_viewers(action);
 }

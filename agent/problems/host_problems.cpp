@@ -221,21 +221,28 @@ Problem unreachable_host(const std::string& from, const std::string& host,
                       "the package) between the two hosts.");
 }
 
+bool is_nearly_full(const DiskSpace& disk, bool was_full) {
+  const std::int64_t percent = was_full ? 4 : 3;
+  return is_below(disk.free_bytes, disk.bytes, percent, (percent - 1) * gibibyte) ||
+         is_below(disk.free_inodes, disk.inodes, percent, (percent - 2) * 100'000);
+}
+
 std::optional<Problem> check_disk(const std::string& host, const std::string& path,
                                   const DiskSpace& disk, bool was_low) {
   const std::int64_t percent = was_low ? 15 : 10;
   const bool lacks_bytes = is_below(disk.free_bytes, disk.bytes, percent, percent * 2 * gibibyte);
   const bool lacks_inodes = is_below(disk.free_inodes, disk.inodes, percent, percent * 100'000);
   if (!lacks_bytes && !lacks_inodes) return std::nullopt;
-  const bool is_full = is_below(disk.free_bytes, disk.bytes, 3, 2 * gibibyte) ||
-                       is_below(disk.free_inodes, disk.inodes, 3, 100'000);
+  const bool is_full = is_nearly_full(disk, false);
   std::vector<std::string> left;
   if (lacks_bytes) left.push_back(size_text(disk.free_bytes) + " of " + size_text(disk.bytes));
   if (lacks_inodes) left.push_back(fmt::format("{} of {} inodes", disk.free_inodes, disk.inodes));
   Problem problem = make_problem(
       problem_kinds::disk_space, host, is_full ? Severity::error : Severity::warning,
       fmt::format("the disk of {} on {} has only {} free", path, host, join(left, " and ")),
-      "Free some space. To see what Docker uses, run there:", {"docker system df"});
+      std::string(is_full ? "New containers avoid this host. " : "") +
+          "Free some space. To see what Docker uses, run there:",
+      {"docker system df"});
   problem.host = host;
   return problem;
 }

@@ -1,8 +1,8 @@
 // Finds the problems of hosts, and the differences between them. Pure.
 #pragma once
 
-#include "agent/problems/disk_space.hpp"
 #include "agent/problems/host_health.hpp"
+#include "agent/problems/machine_port.hpp"
 #include "agent/problems/survey.hpp"
 
 namespace dockherd::agent {
@@ -38,5 +38,8 @@ Problem unreachable_host(const std::string& from, const std::string& host,
 /// them is one problem, and not many.
 std::optional<Problem> check_disk(const std::string& host, const std::string& path,
                                   const DiskSpace& disk, bool was_low);
+
+/// A disk that `was_full` needs somewhat more room, so that the answer does not flap.
+bool is_nearly_full(const DiskSpace& disk, bool was_full);
 
 }  // namespace dockherd::agent

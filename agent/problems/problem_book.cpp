@@ -8,7 +8,7 @@ namespace {
 constexpr const char *topic_candidate = "lists-problems", *topic_ledger = "problems",
                      *topic_handover = "known-problems";
 /// Its name is a stored format, like those of local_kinds.hpp.
-constexpr LocalKind stored_ledger{nullptr, "problems"};
+
 constexpr std::chrono::seconds candidate_after{5}, handover_time{3}, ledger_check_interval{1},
     ledger_save_retry{30};
 

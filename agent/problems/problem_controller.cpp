@@ -1,6 +1,7 @@
 #include "agent/problems/problem_controller.hpp"
 
 #include "agent/store/agent_steps.hpp"
+#include "model/history.hpp"
 
 namespace dockherd::agent {
 
@@ -24,6 +25,20 @@ std::set<std::string> open_problems_in(const ProblemLedger& ledger) {
     if (entry.is_open()) ids.insert(entry.problem.id());
   }
   return ids;
+}
+
+model::TimelineEvent problem_event(const Problem& problem) {
+  model::TimelineEvent event;
+  event.is_bad = problem.resolved == 0;
+  event.id =
+      problem.id() + (event.is_bad ? "/started/" : "/resolved/") + std::to_string(problem.started);
+  if (event.is_bad) event.time = problem.started * 1'000;
+  event.kind = "problem";
+  event.text = event.is_bad ? problem.cause : "resolved: " + problem.cause;
+  event.project = problem.project;
+  event.owner = problem.owner;
+  event.is_for_all = problem_kind_named(problem.kind).scope == ProblemKind::Scope::herd;
+  return event;
 }
 
 }  // namespace
@@ -62,7 +77,7 @@ asio::awaitable<Result<void>> ProblemController::survey_and_record(SurveyDepth d
   book_.update([&](ProblemLedger& ledger) {
     return tracker_.apply(survey, now, wall_seconds(herd_), ledger);
   });
-  log_changes(before);
+  report_changes(before);
   for (const SurveySchedule& schedule : survey_schedules) {
     if (schedule.depth == depth && tracker_.awaits(depth))
       next_[depth] = std::min(next_[depth], now + schedule.while_needed);
@@ -70,14 +85,18 @@ asio::awaitable<Result<void>> ProblemController::survey_and_record(SurveyDepth d
   co_return Result<void>();
 }
 
-void ProblemController::log_changes(const std::set<std::string>& open_before) const {
-  const std::set<std::string> open = open_problems_in(book_.ledger());
-  for (const std::string& id : open) {
-    if (!open_before.contains(id))
-      herd_.log->info("a problem has started id={}", loggable(id, 300));
+void ProblemController::report_changes(const std::set<std::string>& open_before) const {
+  std::map<std::string, const LedgerEntry*> latest;
+  for (const LedgerEntry& entry : book_.ledger().entries) {
+    const LedgerEntry*& known = latest[entry.problem.id()];
+    if (known == nullptr || !known->is_open()) known = &entry;
   }
-  for (const std::string& id : open_before) {
-    if (!open.contains(id)) herd_.log->info("a problem is resolved id={}", loggable(id, 300));
+  for (const auto& [id, entry] : latest) {
+    if (entry->is_open() == open_before.contains(id)) continue;
+    herd_.log->info("a problem {} id={}", entry->is_open() ? "has started" : "is resolved",
+                    loggable(id, 300));
+    if (entry->problem.severity != Severity::hint)
+      herd_.events.happened.emit(problem_event(entry->problem));
   }
 }
 

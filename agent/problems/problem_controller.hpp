@@ -17,7 +17,7 @@ class ProblemController {
   Duration reconcile();
 
   asio::awaitable<Result<void>> survey_and_record(SurveyDepth depth);
-  void log_changes(const std::set<std::string>& open_before) const;
+  void report_changes(const std::set<std::string>& open_before) const;
 
   Herd& herd_;
   ProblemBook& book_;

@@ -18,6 +18,7 @@ namespace {
 constexpr std::chrono::minutes max_transition_time{10};
 /// An application often crashes a few times until its database answers.
 constexpr std::chrono::seconds may_have_recovered_after{5};
+constexpr std::int64_t crashes_of_a_loop = 3;
 /// After a rollback the project runs, and a deploy of the old files adds no release to end this.
 constexpr std::chrono::hours rollback_listed_for{24};
 /// No problem has this id, so what it has caused is never added to the herd's list.
@@ -47,6 +48,8 @@ std::optional<TaskTrouble> trouble_of_task(const Service& service, const Service
   if (report.is_unstable)
     return TaskTrouble{"it keeps crashing" +
                        (report.error.empty() ? "" : " (" + report.error + ")")};
+  if (report.slow_crashes >= crashes_of_a_loop && seen.age < slow_crash_within)
+    return TaskTrouble{fmt::format("a task has crashed {} times in a row", report.slow_crashes)};
   if (report.state == "running" || task.desired != DesiredState::running) return std::nullopt;
   if (!report.error.empty() && (!report.is_slow || seen.age > max_transition_time))
     return TaskTrouble{report.error, report.waits_for_data ? survey.any_outage() : ""};

@@ -90,7 +90,8 @@ asio::awaitable<Result<void>> ImagePuller::fetch(std::string image,
     const auto here = co_await docker_.call(docker_client::inspect_image_request(image, deadline));
     if (here && here->ok()) co_return Result<void>();
   }
-  auto pulled = co_await ask_daemon(std::move(image), std::move(headers));
+  auto pulled = co_await ask_daemon(image, std::move(headers));
+  if (pulled && !sought.is_in_herd && !sought.is_unsure) herd_.events.image_pulled.emit(image);
   // The copy from the host that has it may succeed the next time.
   if (!pulled && sought.is_in_herd) co_return Error(errc::peer_lost, pulled.error().message);
   if (!pulled && sought.is_unsure) co_return Error(errc::daemon_down, pulled.error().message);

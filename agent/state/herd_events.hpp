@@ -12,6 +12,10 @@
 #include "base/signal.hpp"
 #include "docker_client/docker_types.hpp"
 
+namespace dockherd::model {
+struct TimelineEvent;
+}
+
 namespace dockherd::agent {
 
 struct DepartedPeer {
@@ -29,7 +33,11 @@ struct HerdEvents {
   Signal<const std::string&> volume_removed;  ///< By name.
   Signal<> networks_changed;
   Signal<> image_added;
+  Signal<const std::string&> image_pulled;  ///< By this agent, as no host had it; by name.
   Signal<> daemon_returned;
+
+  /// This agent has done or found something that belongs in the herd's timeline.
+  Signal<const model::TimelineEvent&> happened;
 
   // Other agents.
   Signal<const NodeId&> peer_joined;

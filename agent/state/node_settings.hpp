@@ -25,8 +25,10 @@
 namespace dockherd::agent {
 
 class Database;
+class HistoryDatabase;
 class IngressRelay;
 class LinkPort;
+class MachinePort;
 class NamesPort;
 class VolumeToolPort;
 
@@ -45,6 +47,8 @@ struct NodePorts {
   engine_api::NodeCaller* caller = nullptr;  ///< Null: daemons and agents are called by HTTP.
   VolumeToolPort* volume_tools = nullptr;    ///< Null: helpers are attached to by HTTP.
   Database* database = nullptr;              ///< Null: records are kept in labels.
+  HistoryDatabase* history = nullptr;        ///< Null: this host keeps no history.
+  MachinePort* machine = nullptr;            ///< Null: its disks, CPUs and memory are not measured.
   http::UpstreamTls upstream_tls = {};
   trust::HerdKeys keys = {};  ///< For secrets; empty in a herd without a key.
 };

@@ -39,6 +39,7 @@ std::string encode_status(const NodeStatus& status) {
                         {"applies_releases", status.applies_releases},
                         {"knows_route_auth", status.knows_route_auth},
                         {"has_database", status.has_database},
+                        {"is_disk_full", status.is_disk_full},
                         {"link_address", status.link_address},
                         {"is_linking", status.is_linking},
                         {"host_address", status.host_address},
@@ -75,6 +76,7 @@ Result<NodeStatus> decode_status(const std::string& text) {
   reader.read("applies_releases", status.applies_releases);
   reader.read("knows_route_auth", status.knows_route_auth);
   reader.read("has_database", status.has_database);
+  reader.read("is_disk_full", status.is_disk_full);
   reader.read("link_address", status.link_address);
   reader.read("is_linking", status.is_linking);
   reader.read("host_address", status.host_address);

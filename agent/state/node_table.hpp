@@ -40,6 +40,7 @@ struct NodeStatus {
   bool applies_releases = false;  ///< Its agent knows the releases of projects.
   bool knows_route_auth = false;  ///< Its agent knows the route options `auth` and `redirect-to`.
   bool has_database = false;      ///< It keeps records there, and remembers the disks of its peers.
+  bool is_disk_full = false;      ///< Or nearly so. It gets only what can run nowhere else.
   /// Where other hosts send what containers in common networks say to each other; empty: this host
   /// has no dockherd-net.
   std::string link_address;

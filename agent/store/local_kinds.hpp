@@ -31,5 +31,7 @@ inline constexpr LocalKind stored_tombstones{nullptr, "tombstone/"};
 inline constexpr LocalKind stored_rounds{nullptr, "rounds/"};
 inline constexpr LocalKind stored_routes{nullptr, "routes"};
 inline constexpr LocalKind stored_disk{nullptr, "disk"};
+inline constexpr LocalKind stored_ledger{nullptr, "problems"};
+inline constexpr LocalKind stored_brought_images{nullptr, "images"};
 
 }  // namespace dockherd::agent

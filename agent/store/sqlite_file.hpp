@@ -1,14 +1,8 @@
 // One SQLite file with texts by name. Every call blocks, and only one thread may call at a time.
 #pragma once
 
-#include <filesystem>
-#include <functional>
-#include <memory>
-
 #include "agent/store/database.hpp"
-
-struct sqlite3;
-struct sqlite3_stmt;
+#include "agent/store/sqlite_connection.hpp"
 
 namespace dockherd::agent {
 
@@ -18,12 +12,12 @@ class SqliteFile {
   /// agent has it open.
   Result<void> open(const std::filesystem::path& path);
   /// Moves all changes from the write-ahead log into the file.
-  void close() { connection_.reset(); }
+  void close() { connection_.close(); }
 
   /// Reads every page and every entry.
   Result<void> check();
   /// Whether a call has failed because of the file's contents.
-  bool is_damaged() const { return is_damaged_; }
+  bool is_damaged() const { return connection_.is_damaged(); }
 
   /// If the file is damaged, `visit` gets the entries that are intact and the call fails.
   Result<void> read(const std::string& prefix, const std::function<void(LocalEntry)>& visit);
@@ -34,22 +28,9 @@ class SqliteFile {
   void reserve_space();
 
  private:
-  struct Closer {
-    void operator()(sqlite3* connection) const;
-    void operator()(sqlite3_stmt* statement) const;
-  };
-  using Statement = std::unique_ptr<sqlite3_stmt, Closer>;
-
-  Statement prepare(const char* sql);
-  Result<void> execute(const std::string& sql);
-  Result<std::string> query(const char* sql);
   Result<void> try_write(const LocalChanges& changes);
-  Error last_error();
-  Error damage(const std::string& what);
 
-  std::filesystem::path path_;
-  std::unique_ptr<sqlite3, Closer> connection_;
-  bool is_damaged_ = false;
+  SqliteConnection connection_;
 };
 
 }  // namespace dockherd::agent

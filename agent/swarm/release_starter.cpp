@@ -4,6 +4,7 @@
 
 #include "agent/controllers/projects/project_access.hpp"
 #include "agent/controllers/projects/release_checks.hpp"
+#include "agent/controllers/projects/release_event.hpp"
 #include "agent/controllers/projects/release_plan.hpp"
 #include "agent/controllers/services/pinned_images.hpp"
 #include "agent/controllers/services/secret.hpp"
@@ -189,6 +190,8 @@ asio::awaitable<Result<model::ReleasePlan>> ReleaseStarter::start(Draft draft) {
   };
   if (project.releases.empty()) co_return draft.plan;
   if (auto added = co_await projects_.change(project.name, add); !added) co_return added.error();
+  if (draft.plan.number != 0)
+    herd_.events.happened.emit(release_event(project, project.releases.back().status));
   co_return draft.plan;
 }
 

@@ -3,10 +3,24 @@
 #include "agent/controllers/services/short_runs.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/swarm/swarm_filters.hpp"
+#include "base/event_time.hpp"
 #include "model/spec_validation.hpp"
 #include "trust/ownership.hpp"
 
 namespace dockherd::agent {
+
+namespace {
+
+/// With a slot's current task, as many as Swarm mode keeps by default.
+constexpr std::size_t earlier_tasks_of_a_slot = 4;
+
+std::string log_details(const std::string& host, const std::string& service_id,
+                        const std::string& task_id) {
+  return "com.docker.swarm.node.id=" + node_id_of(host) +
+         ",com.docker.swarm.service.id=" + service_id + ",com.docker.swarm.task.id=" + task_id;
+}
+
+}  // namespace
 
 Result<const ServiceBook::Entry*> ServiceReader::find_service(const SwarmCall& call,
                                                               const std::string& reference) const {
@@ -123,8 +137,10 @@ Result<SwarmAnswer> ServiceReader::serve(const SwarmCall& call) {
   if (call.kind == "tasks") {
     const ServiceHosts hosts = hosts_.all();
     const auto task = find_task(call, hosts);
-    if (!task) return task.error();
-    return SwarmAnswer{200, task_view(*task)};
+    if (task) return SwarmAnswer{200, task_view(*task)};
+    const model::KeptLog* const kept = kept_.found_before(call.name);
+    if (kept == nullptr || !call.sees(kept->owner)) return task.error();
+    return SwarmAnswer{200, removed_task_view(*kept)};
   }
   const auto found = find_service(call, call.name);
   if (!found) return found.error();
@@ -152,13 +168,43 @@ Result<std::vector<engine_api::TaskLog>> ServiceReader::logs_for(const SwarmCall
         task.outcome == "orphaned")
       continue;
     logs.push_back(
-        {task.host, report->container,
-         "com.docker.swarm.node.id=" + node_id_of(task.host) +
-             ",com.docker.swarm.service.id=" + service.id + ",com.docker.swarm.task.id=" + task.id,
+        {task.host, report->container, log_details(task.host, service.id, task.id),
          service.revision_of(task).task.has_terminal,
          report->state == "running" || report->state == "starting" || report->failures > 0});
   }
   return logs;
+}
+
+asio::awaitable<std::vector<engine_api::TaskLog>> ServiceReader::kept_logs_for(SwarmCall call) {
+  const LogSelection selection = log_selection_in(call.query);
+  KeptLogFilter filter;
+  filter.since = selection.since_nano / nanos_per_second;
+  if (call.kind == "tasks") {
+    const ServiceHosts hosts = hosts_.all();
+    const auto task = find_task(call, hosts);
+    filter.task = task ? task->task.id : call.name;
+  } else if (const auto found = find_service(call, call.name); found && call.kind == "services") {
+    filter.service_id = (*found)->service->id;
+  }
+  std::vector<engine_api::TaskLog> logs;
+  if (selection.tail == 0 || (filter.task.empty() && filter.service_id.empty())) co_return logs;
+  // A client that has listed a task's logs asks for each of them by its container.
+  const std::string container = engine_api::query_value(call.query, "container").value_or("");
+  std::vector<model::KeptLog> kept;
+  if (const model::KeptLog* const known = kept_.found_before(filter.task);
+      known != nullptr && known->container == container && call.sees(known->owner)) {
+    kept.push_back(*known);
+  } else {
+    KeptLogs::Found found = co_await kept_.find(std::move(filter), call.caller);
+    kept = std::move(found.logs);
+  }
+  if (selection.since_nano == 0) keep_last_of_each_slot(kept, earlier_tasks_of_a_slot);
+  for (const model::KeptLog& log : kept) {
+    if (container.empty() || container == log.container)
+      logs.push_back({log.host, log.container, log_details(log.host, log.service_id, log.task),
+                      log.has_terminal});
+  }
+  co_return logs;
 }
 
 }  // namespace dockherd::agent

@@ -1,10 +1,11 @@
-// The calls that read services and tasks. They are answered from this agent's memory.
+// The calls that read services and tasks. All but kept logs are in this agent's memory.
 #pragma once
 
 #include <vector>
 
 #include "agent/controllers/services/swarm_hosts.hpp"
 #include "agent/controllers/services/task_table.hpp"
+#include "agent/history/kept_logs.hpp"
 #include "agent/swarm/service_views.hpp"
 #include "agent/swarm/swarm_call.hpp"
 
@@ -12,12 +13,15 @@ namespace dockherd::agent {
 
 class ServiceReader {
  public:
-  ServiceReader(const Herd& herd, ServiceBook& book, SwarmHosts& hosts, TaskTable& table)
-      : herd_(herd), book_(book), hosts_(hosts), table_(table) {}
+  ServiceReader(const Herd& herd, ServiceBook& book, SwarmHosts& hosts, TaskTable& table,
+                KeptLogs& kept)
+      : herd_(herd), book_(book), hosts_(hosts), table_(table), kept_(kept) {}
 
   /// For a GET below /services or /tasks.
   Result<SwarmAnswer> serve(const SwarmCall& call);
   Result<std::vector<engine_api::TaskLog>> logs_for(const SwarmCall& call);
+  asio::awaitable<std::vector<engine_api::TaskLog>> kept_logs_for(SwarmCall call);
+  KeptLogs& kept_logs() { return kept_; }
   /// Valid until the agent next waits.
   Result<const ServiceBook::Entry*> find_service(const SwarmCall& call,
                                                  const std::string& reference) const;
@@ -33,6 +37,7 @@ class ServiceReader {
   ServiceBook& book_;
   SwarmHosts& hosts_;
   TaskTable& table_;
+  KeptLogs& kept_;
 };
 
 }  // namespace dockherd::agent

@@ -108,6 +108,17 @@ json task_view(const ShownTask& shown) {
   return view;
 }
 
+json removed_task_view(const model::KeptLog& log) {
+  json view = swarm_object(log.task, 1, log.started * 1'000, log.ended * 1'000);
+  view.update({{"ServiceID", log.service_id},
+               {"NodeID", node_id_of(log.host)},
+               {"DesiredState", "shutdown"},
+               {"Status", {{"Timestamp", view["UpdatedAt"]}, {"State", "shutdown"}}}});
+  view["Spec"]["ContainerSpec"]["TTY"] = log.has_terminal;
+  if (log.slot != 0) view["Slot"] = log.slot;
+  return view;
+}
+
 json service_status(const model::ServiceSettings& settings, const std::vector<ShownTask>& tasks) {
   std::set<SlotKey> running, wanted;
   std::size_t completed = 0;

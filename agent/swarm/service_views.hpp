@@ -6,6 +6,7 @@
 #include "agent/controllers/services/service.hpp"
 #include "agent/controllers/services/service_host.hpp"
 #include "agent/controllers/services/task_report.hpp"
+#include "model/history.hpp"
 #include "model/service_settings.hpp"
 
 namespace dockherd::agent {
@@ -29,6 +30,8 @@ json swarm_object(const std::string& id, std::int64_t index, std::int64_t create
 
 json service_view(const Service& service);
 json task_view(const ShownTask& shown);
+/// Of a task of which only the log is left.
+json removed_task_view(const model::KeptLog& log);
 /// The member ServiceStatus.
 json service_status(const model::ServiceSettings& settings, const std::vector<ShownTask>& tasks);
 

@@ -179,6 +179,20 @@ Result<std::vector<engine_api::TaskLog>> SwarmApi::logs_for(
   return reader_.logs_for(call);
 }
 
+asio::awaitable<std::vector<engine_api::TaskLog>> SwarmApi::kept_logs_for(
+    engine_api::SwarmRequest request) {
+  SwarmCall call(std::move(request));
+  if (!check_role(call)) co_return std::vector<engine_api::TaskLog>();
+  co_return co_await reader_.kept_logs_for(std::move(call));
+}
+
+asio::awaitable<Result<engine_api::KeptLines>> SwarmApi::read_kept_log(engine_api::TaskLog log,
+                                                                       engine_api::Query query,
+                                                                       std::int64_t from) {
+  return reader_.kept_logs().read(std::move(log.host), std::move(log.container),
+                                  log_selection_in(query), from);
+}
+
 std::set<std::string> SwarmApi::networks_in_use() {
   std::set<std::string> networks;
   for (const auto& [name, entry] : book_.all()) networks.merge(networks_needed_by(*entry.service));

@@ -33,6 +33,11 @@ class SwarmApi final : public engine_api::SwarmPort {
   asio::awaitable<Result<SwarmAnswer>> call(engine_api::SwarmRequest request) override;
   Result<std::vector<engine_api::TaskLog>> logs_for(
       const engine_api::SwarmRequest& request) override;
+  asio::awaitable<std::vector<engine_api::TaskLog>> kept_logs_for(
+      engine_api::SwarmRequest request) override;
+  asio::awaitable<Result<engine_api::KeptLines>> read_kept_log(engine_api::TaskLog log,
+                                                               engine_api::Query query,
+                                                               std::int64_t from) override;
   bool encrypts_networks() const override { return herd_.settings.encrypts_links; }
   std::set<std::string> networks_in_use() override;
   asio::awaitable<Result<void>> release_network(std::string name) override;

@@ -40,6 +40,8 @@ CommandMaker make_events_command;
 CommandMaker make_top_command;
 CommandMaker make_doctor_command;
 CommandMaker make_problems_command;
+CommandMaker make_timeline_command;
+CommandMaker make_usage_command;
 CommandMaker make_notify_command;
 
 CommandMaker make_ps_command;

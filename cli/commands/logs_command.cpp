@@ -1,6 +1,7 @@
 // `dockherd logs`: past and new output of containers on any host.
 #include "base/json_path.hpp"
 #include "base/service_names.hpp"
+#include "base/split.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/herd/herd_command.hpp"
 #include "cli/projects/service_target.hpp"
@@ -29,7 +30,16 @@ class LogsCommand final : public HerdCommand {
         selection_.labels = {target.key.empty() ? project_selector(target.project.full)
                                                 : std::string(swarm_service_label) + "=" +
                                                       target.services.front().name()};
+        flags_.project = target.project.shown;
+        flags_.service = target.key;
         flags_.follows_new = flags_.follow && !std::ranges::all_of(target.services, runs_once);
+      }
+      // The project or the service may have been removed.
+      if (flags_.since && selection_.references.size() == 1) {
+        const auto [project, key] = halves_of(selection_.references.front(), '/');
+        flags_.project = project;
+        flags_.service = key;
+        flags_.prefers_containers = true;
       }
     }
     return show_logs(herd, selection_, flags_);

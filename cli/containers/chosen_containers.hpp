@@ -14,6 +14,7 @@ struct ChosenContainer {
   std::string shown;  ///< Its name; HOST/NAME where several of those chosen have the same.
   std::string host;
   bool has_terminal = false;
+  std::string removed_task = {};  ///< The id of its task, if only its log is left.
 };
 
 struct ChosenContainers {

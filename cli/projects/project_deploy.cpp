@@ -272,7 +272,6 @@ void ProjectDeploy::clean_up() {
   const auto status = read_project_status(herd_, name());
   if (!status) return;
   stored_.remove_bundles_except(status->configs);
-  images_.untag_old_builds(status->images);
 }
 
 std::vector<std::string> ProjectDeploy::ports() {

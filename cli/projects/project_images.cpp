@@ -1,5 +1,6 @@
 #include "cli/projects/project_images.hpp"
 
+#include "base/pinned_image_names.hpp"
 #include "base/split.hpp"
 #include "base/words.hpp"
 #include "cli/herd/api_calls.hpp"
@@ -17,12 +18,13 @@ namespace {
 
 using docker_client::url_encode;
 
-/// Services refer to a build by a tag of its own, so that a rollback finds the one before.
-constexpr std::string_view build_tag_prefix = "build-";
-
 std::string repository_of(const std::string& image) {
   const std::size_t slash = image.rfind('/');
   return image.substr(0, image.find_first_of(":@", slash == image.npos ? 0 : slash));
+}
+
+std::string release_header(std::int64_t build_ms) {
+  return std::string(release_image_header) + ": " + std::to_string(build_ms);
 }
 
 std::string with_tag(const std::string& image) {
@@ -72,6 +74,7 @@ Result<void> ProjectImages::build(const std::string& key) {
   const bool builds = options_.builds && !options_.is_dry_run;
   if (options_.builds)
     print_progress(key + (builds ? ": building " : ": would build ") + order.image);
+  const auto began = std::chrono::steady_clock::now();
   if (builds) {
     known_.images.clear();
     if (auto done = build_image(herd_, order); !done) return done;
@@ -83,9 +86,12 @@ Result<void> ProjectImages::build(const std::string& key) {
   const std::string repository = repository_of(order.image),
                     tag = std::string(build_tag_prefix) + image->fingerprint;
   if (!options_.is_dry_run) {
+    const auto took =
+        std::chrono::ceil<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began);
     const auto tagged =
         call_api(herd_, "POST",
-                 "/images/" + order.image + "/tag?repo=" + url_encode(repository) + "&tag=" + tag);
+                 "/images/" + order.image + "/tag?repo=" + url_encode(repository) + "&tag=" + tag,
+                 {}, {release_header(builds ? took.count() : 0)});
     if (!tagged) return tagged.error();
   }
   image->name = repository + ":" + tag;
@@ -97,6 +103,7 @@ Result<void> ProjectImages::pull(const std::string& image, const std::string& pl
   HerdRequest request{"POST", "/images/create?fromImage=" + url_encode(with_tag(image)), "",
                       registry_headers(image)};
   if (!platform.empty()) request.target += "&platform=" + url_encode(platform);
+  request.headers.push_back(release_header(0));
   request.repeatable = true;
   const auto reply = herd_.call(std::move(request));
   if (!reply) return reply.error();
@@ -161,27 +168,6 @@ Result<void> ProjectImages::provide(const std::set<std::string>& chosen) {
       facts_.images[key] = source->second;
   }
   return {};
-}
-
-void ProjectImages::untag_old_builds(const std::set<std::string>& needed) {
-  for (const auto& [key, service] : model_["services"].items()) {
-    // Under a name of the file's choice, another project may have builds, too.
-    if (service.contains("image") || !service.contains("build")) continue;
-    const std::string prefix =
-        repository_of(name_to_build(key)) + ":" + std::string(build_tag_prefix);
-    const json filters{{"reference", json::array({prefix + "*"})}};
-    const auto images =
-        call_api(herd_, "GET", "/images/json?filters=" + url_encode(dump_json(filters)));
-    for (const json& image : images ? *images : json()) {
-      // Another `up` may have built it, and be waiting for its turn.
-      const std::chrono::seconds created(amount_at(image, {"Created"}));
-      if (std::chrono::system_clock::now().time_since_epoch() - created < std::chrono::hours(1))
-        continue;
-      for (const std::string& name : strings_in(member_at(image, {"RepoTags"})))
-        if (name.starts_with(prefix) && !needed.contains(name))
-          call_api(herd_, "DELETE", "/images/" + name);
-    }
-  }
 }
 
 }  // namespace dockherd::cli

@@ -30,8 +30,6 @@ class ProjectImages {
   /// Fills in the facts' images. A dry run says what it would build and pull. It takes a build to
   /// give what the last one gave. Only the images of the `chosen` services are built or pulled.
   Result<void> provide(const std::set<std::string>& chosen);
-  /// Takes the tags off earlier builds that are not `needed`.
-  void untag_old_builds(const std::set<std::string>& needed);
 
  private:
   bool is_built(const json& service) const;

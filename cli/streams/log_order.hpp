@@ -35,6 +35,8 @@ class LogOrder {
     ended_.resize(told_until_.size());
     ended_[container] = false;
   }
+  /// The container has no entries before that time.
+  void begins_at(std::size_t container, std::int64_t nano) { told_until_[container] = nano - 1; }
   void end(std::size_t container) { ended_[container] = true; }
 
   /// The entries that need not wait any longer.

@@ -3,9 +3,12 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <chrono>
+#include <deque>
 #include <map>
 
+#include "base/event_time.hpp"
 #include "base/service_names.hpp"
+#include "base/text.hpp"
 #include "cli/containers/chosen_containers.hpp"
 #include "cli/output/command.hpp"
 #include "cli/output/complaint.hpp"
@@ -14,6 +17,7 @@
 #include "cli/streams/container_output.hpp"
 #include "cli/streams/log_order.hpp"
 #include "cli/streams/log_stream.hpp"
+#include "model/history.hpp"
 
 namespace dockherd::cli {
 
@@ -21,6 +25,7 @@ namespace {
 
 /// Each log needs a connection to the host, which allows 512 for each client.
 constexpr std::size_t most_logs = 400;
+constexpr std::size_t kept_logs_at_once = 8;
 /// How long a follower waits for lines of other hosts, so that all are printed in order.
 constexpr std::chrono::milliseconds follower_patience{200};
 constexpr std::chrono::milliseconds held_turn{50};
@@ -39,6 +44,33 @@ void show_lines(const std::vector<LogOrder::Placed>& placed, const NamedLines* n
   }
 }
 
+/// Warns of what may be missing. An agent of an earlier release keeps no logs.
+std::vector<model::KeptLog> find_kept_logs(HerdClient& herd, const LogFlags& flags,
+                                           std::int64_t since_nano) {
+  json question{{"action", "list-logs"}, {"name", flags.project}, {"service", flags.service}};
+  // A minute more allows for a clock that differs.
+  question["since"] =
+      std::to_string(std::max<std::int64_t>(now_nano() - since_nano, 0) / nanos_per_second + 60) +
+      "s";
+  const auto answer = herd.action(question);
+  std::vector<model::KeptLog> logs;
+  if (!answer) {
+    if (answer.error().field != "action")
+      complain("the logs of removed tasks are left out: " + answer.error().message,
+               exit_code::done);
+    return logs;
+  }
+  if (const auto missing = strings_in(member_at(*answer, {"missing"})); !missing.empty())
+    complain("logs that are kept on " + join(missing) + " are left out: no answer",
+             exit_code::done);
+  for (const json& each : member_at(*answer, {"logs"})) {
+    auto log = struct_from<model::KeptLog>(each, "a log");
+    if (log && log->ended >= since_nano / nanos_per_second) logs.push_back(*std::move(log));
+  }
+  std::ranges::sort(logs, {}, &model::KeptLog::started);
+  return logs;
+}
+
 class LogReader {
  public:
   LogReader(HerdClient& herd, const SelectionFlags& selection, const LogFlags& flags)
@@ -47,11 +79,15 @@ class LogReader {
         flags_(flags),
         order_(0, flags.follow ? std::optional(follower_patience) : std::nullopt) {}
 
-  int run(const ChosenContainers& chosen, const LogQuery& query) {
+  int run(const ChosenContainers& chosen, const std::vector<model::KeptLog>& kept,
+          const LogQuery& query) {
     if (!chosen.all) code_ = exit_code::failed;
     open(chosen.found, query);
-    auto searched = std::chrono::steady_clock::now();
-    while (flags_.follows_new || !streams_.empty() || order_.holds()) {
+    queue(kept, query);
+    const auto began = std::chrono::steady_clock::now();
+    auto searched = began;
+    while (flags_.follows_new || !streams_.empty() || !queued_.empty() || order_.holds()) {
+      const bool reads_kept = open_queued();
       const auto longest = order_.holds() ? held_turn : quiet_turn;
       if (streams_.empty()) {
         herd_.pause(longest);
@@ -60,8 +96,9 @@ class LogReader {
       }
       const auto now = std::chrono::steady_clock::now();
       collect(now);
-      show_lines(order_.take(now), shown_.size() > 1 || flags_.follows_new ? &names_ : nullptr,
-                 flags_);
+      // A follower is not impatient while older lines are still to come.
+      show_lines(order_.take(reads_kept ? began : now),
+                 shown_.size() > 1 || flags_.follows_new ? &names_ : nullptr, flags_);
       if (!output_is_written()) break;
       if (!flags_.follows_new || now - searched < new_containers_interval) continue;
       searched = now;
@@ -86,6 +123,31 @@ class LogReader {
       order_.reopen(index);
     }
     names_ = NamedLines(shown_, wants_colour());
+  }
+
+  void queue(const std::vector<model::KeptLog>& logs, LogQuery query) {
+    query.follow = false;
+    for (const model::KeptLog& log : logs) {
+      const std::size_t index = shown_.size();
+      if (!indices_.try_emplace(log.container, index).second) continue;
+      shown_.push_back(log.name);
+      queries_.push_back(query);
+      order_.reopen(index);
+      order_.begins_at(index, log.started * nanos_per_second);
+      queued_.push_back({log.container, log.name, log.host, log.has_terminal, log.task});
+    }
+    names_ = NamedLines(shown_, wants_colour());
+  }
+
+  /// Returns whether kept logs are being read.
+  bool open_queued() {
+    std::erase_if(open_kept_, [this](std::size_t index) { return !streams_.contains(index); });
+    for (; !queued_.empty() && open_kept_.size() < kept_logs_at_once; queued_.pop_front()) {
+      const std::size_t index = indices_.at(queued_.front().id);
+      streams_.try_emplace(index, herd_, queued_.front(), queries_[index]);
+      open_kept_.push_back(index);
+    }
+    return !open_kept_.empty();
   }
 
   void open_new_containers() {
@@ -118,6 +180,8 @@ class LogReader {
   std::vector<std::string> shown_;
   std::vector<LogQuery> queries_;
   std::map<std::size_t, LogStream> streams_;
+  std::deque<ChosenContainer> queued_;  // Kept logs that have yet to be read.
+  std::vector<std::size_t> open_kept_;
   NamedLines names_{{}, false};
   LogOrder order_;
   int code_ = exit_code::done;
@@ -129,7 +193,8 @@ void add_log_options(CLI::App& app, LogFlags& flags) {
   app.add_flag("-f,--follow", flags.follow, "keep printing new output, until they exit");
   app.add_option("-n,--tail", flags.tail, "only so many of the last lines of each")
       ->type_name("NUMBER");
-  app.add_option("--since", flags.since, "only since then: 10m (ago), 2026-11-21T09:30")
+  app.add_option("--since", flags.since,
+                 "only since then: 10m (ago), 2026-11-21T09:30; includes a service's earlier tasks")
       ->type_name("TIME");
   app.add_flag("-t,--timestamps", flags.timestamps, "the time before each line");
 }
@@ -149,14 +214,19 @@ int show_logs(HerdClient& herd, const SelectionFlags& selection, const LogFlags&
     if (!since) return complain(since.error());
     query.since_nano = *since;
   }
-  const auto chosen = find_chosen(herd, selection);
+  std::vector<model::KeptLog> kept;
+  auto chosen = find_chosen(herd, selection);
+  if (query.since_nano && !flags.project.empty() && flags.tail != "0" &&
+      !(chosen && flags.prefers_containers))
+    kept = find_kept_logs(herd, flags, *query.since_nano);
+  if (!chosen && !kept.empty()) chosen = ChosenContainers();
   if (!chosen) return complain(chosen.error());
   if (chosen->found.size() > most_logs) {
     return complain(std::to_string(chosen->found.size()) + " containers are more than the " +
                         std::to_string(most_logs) + " whose logs can be read at a time",
                     exit_code::failed);
   }
-  return LogReader(herd, selection, flags).run(*chosen, query);
+  return LogReader(herd, selection, flags).run(*chosen, kept, query);
 }
 
 }  // namespace dockherd::cli

@@ -12,6 +12,9 @@ struct LogFlags {
   bool timestamps = false;
   std::string tail = "all";
   std::optional<std::string> since;
+  /// With `since`, the logs of removed tasks of this project or service are added.
+  std::string project, service;
+  bool prefers_containers = false;  ///< They are added only if no container is found.
 };
 
 void add_log_options(CLI::App& app, LogFlags& flags);

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/event_time.hpp"
+#include "base/swarm_paths.hpp"
 
 namespace dockherd::cli {
 
@@ -26,7 +27,11 @@ LogStream::LogStream(HerdClient& herd, const ChosenContainer& container, const L
 }
 
 std::string LogStream::target() const {
-  std::string target = "/containers/" + container_.id + "/logs?stdout=1&stderr=1&timestamps=1";
+  std::string target =
+      container_.removed_task.empty()
+          ? "/containers/" + container_.id + "/logs?"
+          : "/tasks/" + container_.removed_task + "/logs?container=" + container_.id + "&";
+  target += "stdout=1&stderr=1&timestamps=1";
   if (query_.follow) target += "&follow=1";
   if (query_.since_nano) target += "&since=" + event_time_text(*query_.since_nano);
   return target + "&tail=" + query_.tail;
@@ -35,6 +40,8 @@ std::string LogStream::target() const {
 void LogStream::begin() {
   HerdRequest request;
   request.target = target();
+  if (!container_.removed_task.empty())
+    request.headers.push_back(std::string(services_header) + ": 1");
   transfer_ = herd_.begin(std::move(request), [this](std::string_view piece) {
     broken_since_.reset();
     keep(entries_.take(piece));

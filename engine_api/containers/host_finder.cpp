@@ -90,6 +90,8 @@ asio::awaitable<Result<HostChoice>> HostFinder::find(placement::CreateRules rule
   for (const std::size_t place : found->spare) choice.eligible.push_back(choice.facts[place].id);
   choice.refusals = std::move(found->refusals);
   leave_out_older(choice, body);
+  // Without a body the caller only asks where the data is.
+  if (!body.empty()) leave_out_full(choice);
   if (!rules.linked_networks.empty()) {
     prefer_linked_hosts(choice);
     if (!rules.has_own_rules()) co_await prefer_range(choice, fixed_addresses(body));
@@ -221,6 +223,21 @@ void HostFinder::leave_out_older(HostChoice& choice, const json& body) const {
     choice.refusals.push_back({node.view.name, needed->feature + " needs Docker API " +
                                                    needed->version.text() +
                                                    ", and its daemon speaks " + spoken->text()});
+  }
+}
+
+/// Takes out the hosts whose disks are nearly full, unless the container can run nowhere else. It
+/// may be the one that is to free some space.
+void HostFinder::leave_out_full(HostChoice& choice) const {
+  std::vector<HerdNode> full = context_.herd.nodes();
+  std::erase_if(full, [&choice](const HerdNode& node) {
+    return !node.is_disk_full || !contains(choice.eligible, node.view.id);
+  });
+  if (full.size() == choice.eligible.size()) return;
+  for (const HerdNode& node : full) {
+    std::erase(choice.eligible, node.view.id);
+    std::erase(choice.preferred, node.view.id);
+    choice.refusals.push_back({node.view.name, "its disk is nearly full"});
   }
 }
 

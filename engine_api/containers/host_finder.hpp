@@ -57,6 +57,7 @@ class HostFinder {
                                      std::map<std::string, std::string> addresses);
   void prefer_linked_hosts(HostChoice& choice) const;
   void leave_out_older(HostChoice& choice, const json& body) const;
+  void leave_out_full(HostChoice& choice) const;
   asio::awaitable<void> bring_networks(HostChoice& choice, std::vector<std::string> networks);
 
   ApiContext& context_;

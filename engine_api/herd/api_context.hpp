@@ -33,6 +33,11 @@ using VolumeRemoved = std::function<void(const std::string& volume)>;
 using BeforeVolumeRemoval =
     std::function<asio::awaitable<VolumeRemoved>(std::string volume, TimePoint deadline)>;
 
+struct ApiRequest;
+/// Returns what is to be called after the request.
+using BeforeReleaseImage =
+    std::function<asio::awaitable<std::function<void()>>(const ApiRequest& request)>;
+
 class NodeCaller;
 class SwarmPort;
 
@@ -64,6 +69,15 @@ struct ApiContext {
   SwarmPort* swarm;              ///< Null: there are no services.
   /// Awaited before a call through the herd may remove a volume of this host; may be empty.
   BeforeVolumeRemoval before_volume_removal;
+  /// Awaited before a pull or a tag that has the release_image_header; may be empty.
+  BeforeReleaseImage before_release_image;
+  /// Saves what a container of this host has logged, if it is a task; may be empty.
+  std::function<asio::awaitable<void>(std::string container)> log_keeper;
+
+  /// To be awaited before a container of this host is removed.
+  asio::awaitable<void> keep_log(std::string container) const {
+    if (log_keeper) co_await log_keeper(std::move(container));
+  }
 
   bool is_swarm() const;
   TimePoint task_deadline() const { return clock.now() + settings.task_timeout; }

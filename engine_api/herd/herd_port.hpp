@@ -38,6 +38,7 @@ struct HerdNode {
   std::size_t containers = 0;  ///< Running or not.
   bool self = false;
   bool schedulable = true;
+  bool is_disk_full = false;  ///< Or nearly so.
   bool daemon_up = false;
   std::string daemon_error;  ///< Why it is not up.
   std::string api_version;   ///< Between its agent and its daemon; empty: not known yet.

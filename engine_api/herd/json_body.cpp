@@ -2,6 +2,7 @@
 
 #include <boost/beast/core/string.hpp>
 
+#include "base/json_path.hpp"
 #include "base/limits.hpp"
 #include "trust/ownership.hpp"
 #include "trust/user_book.hpp"
@@ -66,6 +67,7 @@ asio::awaitable<std::optional<JsonBody>> read_json_body(ApiContext& context, Api
     body.text = dump_json(*value);
   }
   if (value) body.value = std::move(*value);
+  request.exchange.set_object_name(text_at(body.value, {"Name"}));
   co_return body;
 }
 

@@ -34,6 +34,12 @@ struct TaskLog {
   bool runs = false;
 };
 
+/// A part of a log that was kept after its container's removal.
+struct KeptLines {
+  std::string frames;     ///< As a daemon sends them with timestamps=1, one for each line.
+  std::int64_t next = 0;  ///< Where the following part begins; 0: there is none.
+};
+
 class SwarmPort {
  public:
   virtual ~SwarmPort() = default;
@@ -49,6 +55,11 @@ class SwarmPort {
   virtual asio::awaitable<Result<SwarmAnswer>> call(SwarmRequest request) = 0;
   /// For "/services/NAME/logs" and "/tasks/ID/logs".
   virtual Result<std::vector<TaskLog>> logs_for(const SwarmRequest& request) = 0;
+  /// The same for containers that have been removed, the oldest first.
+  virtual asio::awaitable<std::vector<TaskLog>> kept_logs_for(SwarmRequest request) = 0;
+  /// The lines that `query` selects, as for a container's log. `from` is 0 for the first part.
+  virtual asio::awaitable<Result<KeptLines>> read_kept_log(TaskLog log, Query query,
+                                                           std::int64_t from) = 0;
 
   /// Whether what containers of different hosts say to each other is encrypted.
   virtual bool encrypts_networks() const = 0;

@@ -11,6 +11,13 @@ std::string output_frame(docker_client::Output stream, std::string_view bytes) {
   return frame.append(bytes);
 }
 
+std::string without_frames(std::string_view frames) {
+  std::string text;
+  docker_client::OutputFrames reader;
+  while (const auto piece = reader.next(frames)) text += piece->bytes;
+  return text;
+}
+
 std::string LogLines::take(std::string_view arrived) {
   std::string frames;
   while (const auto piece = frames_.next(arrived)) {

@@ -10,6 +10,9 @@ namespace dockherd::engine_api {
 
 std::string output_frame(docker_client::Output stream, std::string_view bytes);
 
+/// The contents of whole frames, as a terminal would show them.
+std::string without_frames(std::string_view frames);
+
 /// Reads a daemon's frames, each of which is one message that begins with its time.
 class LogLines {
  public:

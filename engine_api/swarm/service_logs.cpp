@@ -121,6 +121,26 @@ void read_new_tasks(const std::shared_ptr<MergedLog>& log, const std::vector<Tas
   }
 }
 
+/// Returns whether the client still listens.
+asio::awaitable<bool> send_kept_log(MergedLog& log, http_api::Exchange& exchange, TaskLog task,
+                                    bool is_raw) {
+  LogLines lines(query_flag(log.query, "details") && !is_raw ? task.details : "",
+                 query_flag(log.query, "timestamps"));
+  for (std::int64_t from = 0;;) {
+    const auto part = co_await log.context.swarm->read_kept_log(task, log.query, from);
+    if (!part) {
+      log.failures[task.host] = part.error().message;
+      co_return true;
+    }
+    std::string piece = lines.take(part->frames);
+    if (is_raw) piece = without_frames(piece);
+    bool is_open = !exchange.client_is_gone() && !exchange.stopping();
+    if (is_open && !piece.empty()) is_open = co_await exchange.write(piece);
+    if (!is_open || part->next <= from) co_return is_open;
+    from = part->next;
+  }
+}
+
 /// Swarm mode ends a log in the same way, and the docker command then fails.
 std::string incomplete_log_frame(const MergedLog& log) {
   std::vector<std::string> reasons;
@@ -138,10 +158,17 @@ asio::awaitable<void> serve_service_logs(ApiContext& context, ApiRequest& reques
   if (!query_flag(asked.query, "stdout") && !query_flag(asked.query, "stderr"))
     co_return co_await answer_error(context, exchange, 400,
                                     "Bad parameters: you must choose at least one stream");
+  std::vector<TaskLog> kept = co_await context.swarm->kept_logs_for(asked);
   auto tasks = context.swarm->logs_for(asked);
+  const bool is_only_kept = !kept.empty() && (!tasks || query_value(asked.query, "container"));
+  if (is_only_kept) tasks = std::vector<TaskLog>();
   if (!tasks) co_return co_await answer_error(context, exchange, tasks.error());
-  const bool follows = query_flag(asked.query, "follow");
-  const bool is_raw = std::ranges::any_of(*tasks, &TaskLog::has_terminal);
+  // A task's log is saved a moment before its container is removed.
+  std::erase_if(kept, [&tasks](const TaskLog& each) {
+    return std::ranges::count(*tasks, each.container, &TaskLog::container) > 0;
+  });
+  const bool follows = query_flag(asked.query, "follow") && !is_only_kept;
+  const bool is_raw = std::ranges::any_of(is_only_kept ? kept : *tasks, &TaskLog::has_terminal);
   const std::string type = is_raw || !request.speaks({1, 42}) ? "raw" : "multiplexed";
   http::HeaderList headers =
       own_headers(context.herd, "application/vnd.docker." + type + "-stream");
@@ -149,6 +176,9 @@ asio::awaitable<void> serve_service_logs(ApiContext& context, ApiRequest& reques
 
   const auto log = std::make_shared<MergedLog>(context, asked.query);
   const LogReaders readers(*log);
+  for (const TaskLog& task : kept) {
+    if (is_open) is_open = co_await send_kept_log(*log, exchange, task, is_raw);
+  }
   read_new_tasks(log, *tasks);
   TimePoint looked = context.clock.now();
   while (is_open && !exchange.client_is_gone() && !exchange.stopping()) {

@@ -1,5 +1,5 @@
-// The logs of a service's tasks, from all their hosts, as one stream. A client that follows also
-// gets those of tasks that start later.
+// The logs of a service's tasks, from all their hosts, as one stream. It begins with the logs that
+// were kept of earlier tasks. A client that follows also gets those of tasks that start later.
 #pragma once
 
 #include "engine_api/herd/api_context.hpp"

@@ -26,11 +26,12 @@ LOWEST_ROLES = {
         GET:/containers/json GET:/containers/ps GET:/containers/*/stats GET:/images/json GET:/networks GET:/networks/ GET:/networks/*
         GET:/volumes GET:/system/volume-conflicts GET:/plugins/*/json POST:/plugins/*/enable
         GET:/swarm GET:/nodes GET:/nodes/* GET:/services GET:/services/* GET:/tasks GET:/tasks/* GET:/secrets GET:/secrets/* GET:/configs GET:/configs/* GET:/projects/*
-        whoami list-containers list-images list-nodes list-moves list-updates list-warnings list-jobs list-clusters list-routes list-volumes list-releases list-problems""",
+        whoami list-containers list-images list-nodes list-moves list-updates list-warnings list-jobs list-clusters list-routes list-volumes list-releases list-problems
+        list-usage""",
     "viewer": """
         GET:/containers/*/json GET:/containers/*/top GET:/containers/*/logs GET:/containers/*/changes GET:/volumes/*
         GET:/images/*/json GET:/images/*/history GET:/images/*/attestations GET:/services/*/logs GET:/tasks/*/logs
-        inspect-container list-templates inspect-job job-logs list-snapshots wait-volume""",
+        inspect-container list-templates inspect-job job-logs list-snapshots wait-volume list-logs list-timeline""",
     "operator": """
         POST:/auth GET:/images/search GET:/distribution/*/json POST:/images/create GET:/herd/exec GET:/herd/port
         POST:/containers/create DELETE:/containers/* GET:/containers/*/export GET:/containers/*/attach/ws

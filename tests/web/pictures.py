@@ -56,9 +56,17 @@ def round_trips(page):
     time.sleep(CHART_SECONDS)  # They have forgotten how busy this machine was when all began.
 
 
-def projects(page: Page) -> None:
+def overview(page: Page) -> None:
+    page.forgive("401")
+    page.set_viewport_size({"width": 1440, "height": 720})
+    page.sees("protected by standby")
+    page.sees("1 problem")
+
+
+def project(page: Page) -> None:
     page.forgive("401")
     page.sees("postgres:16")
+    time.sleep(2)
 
 
 def certificates(page: Page) -> None:
@@ -81,11 +89,12 @@ PICTURES = {
     "console": ("container/api-1?tab=console", "dark", shell),
     "create": ("create?template=web", "light", plan),
     "hosts": ("hosts", "dark", round_trips),
-    "services": ("services", "light", projects),
+    "overview": ("", "light", overview),
+    "project": ("project/shop", "light", project),
     "routes": ("routes", "light", certificates),
     "standbys": ("standbys", "light", copies),
 }
-OF_PROJECTS = ("services", "routes", "standbys")  # These are of a herd with a key, users and an ACME authority.
+OF_PROJECTS = ("overview", "project", "routes", "standbys")  # These are of a herd with a key, users and an ACME authority.
 
 
 def take(browser, node, name, token=None):
@@ -115,6 +124,7 @@ def main():
     if names := [name for name in wanted if name in OF_PROJECTS]:
         with tempfile.TemporaryDirectory() as folder, routed_herd(pathlib.Path(folder)) as routed, Browser() as browser:
             shop.deploy(routed, pathlib.Path(folder))
+            shop.trade(routed, pathlib.Path(folder), minutes=5)
             for name in names:
                 take(browser, routed.herd.agents[0], name, TOKENS["root"])
 

@@ -2,6 +2,7 @@
 
 import json
 import pathlib
+import time
 from typing import TYPE_CHECKING
 
 from herdlab.lab import herd_is_whole
@@ -73,6 +74,14 @@ volumes: {{orders: {{labels: {{dockherd.standby: 2, dockherd.backup: "@daily"}}}
 """
 
 
+BLOG = f"""
+services:
+  web: {{image: "{IMAGES["nginx"]}", command: httpd -f -h /etc, init: true, labels: {{dockherd.http: blog.example.org}}, volumes: ["posts:/posts"]}}
+  mailer: {{image: "{IMAGES["worker"]}", command: sleep 100000, init: true, deploy: {{update_config: {{order: stop-first, failure_action: continue}}}}}}
+volumes: {{posts: null}}
+"""
+
+
 def deploy(routed: "RoutedHerd", folder: pathlib.Path) -> None:
     """The shop as a project, served by HTTPS."""
     for image in IMAGES.values():
@@ -86,6 +95,21 @@ def deploy(routed: "RoutedHerd", folder: pathlib.Path) -> None:
     routed.docker("secret", "create", "dockherd-backup", folder / "restic")
     for name in ("shop.example.org", "www.example.org"):
         routed.everywhere(f"https://{name}/")
+
+
+def trade(routed: "RoutedHerd", folder: pathlib.Path, minutes: int) -> None:
+    """Some requests and a second release for the charts, and another project, whose worker crashes."""
+    (folder / "blog.yaml").write_text(BLOG)
+    routed.pebble.point("blog.example.org", routed.hosts[0].address)
+    routed.dockherd()("up", folder / "blog.yaml")
+    routed.docker("service", "update", "-d", "--args", "false", "blog_mailer")
+    for second in range(minutes * 60):
+        for _ in range(1 + second // 45):
+            routed.fetch(routed.hosts[second % 3], "https://shop.example.org/")
+        if second == minutes * 30:
+            (folder / "shop.yaml").write_text(PROJECT.replace("echo shop", "echo sale"))
+            routed.dockherd()("up", folder / "shop.yaml")
+        time.sleep(1)
 
 
 def start(lab):

@@ -15,7 +15,7 @@ SCREENS = {"herd": "job", "herd?by=image": "job", "containers": "job", "containe
            "container/shop?tab=inspect": "HostConfig", "create?template=test": "container on 1 host.",
            "hosts": "Round trips", "images": "all 3 hosts", "networks": "bridge", "standbys": "No volume has a standby",
            "volumes": re.compile(r"^\d+ volume"),
-           "events": "die"}
+           "events": "die", "timeline": "create container"}
 TOO_WIDE = Function("""() => [...document.querySelectorAll("html, #main, .screen-body")]
     .filter(each => each.scrollWidth > each.clientWidth).map(each => each.outerHTML.slice(0, 80))""")
 

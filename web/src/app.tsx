@@ -25,13 +25,19 @@ import { JobScreen } from "./screens/job";
 import { JobsScreen } from "./screens/jobs";
 import { LogsScreen } from "./screens/logs";
 import { NetworksScreen } from "./screens/networks";
+import { OverviewScreen } from "./screens/overview";
+import { ProjectScreen } from "./screens/project";
 import { ServicesScreen } from "./screens/services";
 import { SignIn } from "./screens/sign_in";
 import { StandbysScreen } from "./screens/standbys";
+import { TimelineScreen } from "./screens/timeline";
 import { VolumesScreen } from "./screens/volumes";
 import { caller, signInAsked } from "./session";
 
 const screens: Record<Screen, FunctionComponent> = {
+  overview: OverviewScreen,
+  project: ProjectScreen,
+  timeline: TimelineScreen,
   herd: HerdScreen,
   containers: ContainersScreen,
   container: ContainerScreen,

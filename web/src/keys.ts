@@ -8,7 +8,7 @@ import { may } from "./session";
 export const keysShown = signal(false);
 
 export const goKeys: Record<string, Screen> = {
-  h: "herd", c: "containers", s: "services", o: "hosts", i: "images", v: "volumes", w: "networks", e: "events", n: "create",
+  a: "overview", t: "timeline", h: "herd", c: "containers", s: "services", o: "hosts", i: "images", v: "volumes", w: "networks", e: "events", n: "create",
 };
 
 /** After "g" the next key within this time says where to go. */

@@ -1,4 +1,4 @@
-// What somebody prefers on this browser: the theme, and whether single keys are commands.
+// What somebody prefers on this browser: the theme, whether single keys are commands, and whether the herd's helpers are shown.
 import { effect, signal } from "@preact/signals";
 
 export type Theme = "system" | "light" | "dark";
@@ -13,6 +13,7 @@ function kept<T extends string>(name: string, values: readonly T[], otherwise: T
 
 export const theme = kept<Theme>("theme", ["system", "light", "dark"], "system");
 export const singleKeys = kept("keys", ["on", "off"], "on");
+export const helpersShown = kept("helpers", ["on", "off"], "off");
 
 /** Says the theme to the style sheet. */
 export function applyTheme(): void {

@@ -1,6 +1,6 @@
 // Where in the page somebody is, as the address's fragment has it: #/containers?q=web. Pure.
 
-export const screens = ["herd", "containers", "container", "create", "services", "routes", "deploy", "clusters", "jobs", "job", "hosts", "images", "volumes", "standbys", "networks", "events", "logs"] as const;
+export const screens = ["overview", "project", "timeline", "herd", "containers", "container", "create", "services", "routes", "deploy", "clusters", "jobs", "job", "hosts", "images", "volumes", "standbys", "networks", "events", "logs"] as const;
 export type Screen = (typeof screens)[number];
 
 export interface Route {
@@ -13,7 +13,7 @@ export interface Route {
 export function readRoute(fragment: string): Route {
   const [path = "", query = ""] = fragment.replace(/^#?\/?/, "").split(/\?(.*)/s);
   const [first = "", second = ""] = path.split("/");
-  const screen = screens.find((name) => name === first) ?? "herd";
+  const screen = screens.find((name) => name === first) ?? "overview";
   return { screen, id: decodeText(second), query: Object.fromEntries(new URLSearchParams(query)) };
 }
 

@@ -43,6 +43,12 @@ export const may = computed(() => {
   };
 });
 
+/** An operator's projects have their name at the end, which the host adds. */
+export function typedProjectName(project: string): string {
+  const suffix = caller.value?.role === "operator" ? `-${caller.value.name?.toLowerCase().replace(/[^\w-]/g, "-")}` : "";
+  return suffix && project.endsWith(suffix) ? project.slice(0, -suffix.length) : project;
+}
+
 export function keepToken(value: string | null): void {
   if (value) sessionStorage.setItem(tokenKey, value);
   else sessionStorage.removeItem(tokenKey);

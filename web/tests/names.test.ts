@@ -47,5 +47,5 @@ test("a route's tasks are shown in order, without their ids", () => {
   const names = ["web.10.98ykwaek20hjgscydu7w0tr0h", "web.2.4757srlxi8uk84tn20qclrlbc", "plain.v2"];
   const containers = names.map((name) => ({ id: name, name, host: "oslo", state: "ready" as const }));
   const shown = shownContainers({ route: "a.org", owner: "", private: false, labels: {}, containers, certificate: null });
-  assert.deepEqual(shown.map(({ name }) => name), ["plain.v2", "web.2", "web.10"]);
+  assert.deepEqual(shown.map(({ name }) => name), ["plain.v2", "web-2", "web-10"]);
 });

@@ -28,8 +28,8 @@ globalThis.crypto ??= webcrypto as Crypto;
 test("a route reads as it was written", () => {
   const query = { q: "label:a=b&c #1?", sort: "-host" };
   assert.deepEqual(readRoute(writeRoute("container", query, "host1/web 1")), { screen: "container", id: "host1/web 1", query });
-  assert.equal(readRoute("#/nowhere").screen, "herd");
-  assert.equal(readRoute("").screen, "herd");
+  assert.equal(readRoute("#/nowhere").screen, "overview");
+  assert.equal(readRoute("").screen, "overview");
   assert.equal(readRoute("#/container/%zz").id, "%zz");
 });
 

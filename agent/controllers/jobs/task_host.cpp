@@ -131,6 +131,7 @@ asio::awaitable<void> TaskHost::carry_out(std::string name, std::shared_ptr<Task
 std::string TaskHost::refusal_of(const KnownJob& known) const {
   const Job& job = *known.job;
   if (!herd_.own_status().schedulable) return "it is cordoned";
+  if (herd_.own_status().is_disk_full) return "its disk is nearly full";
   if (auto closed = reservations_.why_closed()) return *closed;
   if (const std::int64_t left = herd_.settings.hours.seconds_left(herd_.clock.wall_now());
       left > 0 && left < job.time)

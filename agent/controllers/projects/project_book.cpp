@@ -1,6 +1,7 @@
 #include "agent/controllers/projects/project_book.hpp"
 
 #include "agent/controllers/leader.hpp"
+#include "agent/controllers/projects/release_event.hpp"
 #include "agent/controllers/projects/service_status.hpp"
 #include "agent/controllers/services/pinned_images.hpp"
 #include "agent/controllers/services/secret.hpp"
@@ -21,7 +22,8 @@ bool is_in_project(const Service& service, const std::string& project) {
 
 void note_needs_of(const model::ReleaseService& service, StoredRelease& release) {
   const ImageReference image = image_reference_of(service.spec.task);
-  release.images.insert(image.pin.empty() ? image.name : image.pin);
+  release.images.insert(image.name);
+  if (!image.pin.empty()) release.images.insert(image.pin);
   for (const std::string& name : service.spec.bundles)
     release.records.insert(configs_prefix + name);
 }
@@ -202,12 +204,19 @@ asio::awaitable<Result<void>> ProjectBook::change(std::string name, Change chang
 
 asio::awaitable<Result<void>> ProjectBook::change_release(
     std::string name, std::int64_t step, std::function<void(StoredRelease&)> edit) {
+  std::optional<model::TimelineEvent> event;
   const Change at_step = [&](Project& project) {
-    if (project.in_progress() != nullptr && project.releases.back().current_step() == step)
-      edit(project.releases.back());
+    if (project.in_progress() == nullptr || project.releases.back().current_step() != step)
+      return Result<void>();
+    StoredRelease& release = project.releases.back();
+    const model::ReleaseState before = release.status.state;
+    edit(release);
+    if (release.status.state != before) event = release_event(project, release.status);
     return Result<void>();
   };
-  co_return co_await change(std::move(name), at_step);
+  auto done = co_await change(std::move(name), at_step);
+  if (done && event) herd_.events.happened.emit(*event);
+  co_return done;
 }
 
 asio::awaitable<Result<void>> ProjectBook::remove_record(std::string key) {

@@ -10,21 +10,15 @@ namespace {
 
 /// A release's records are written before its project lists them. That takes far less time.
 constexpr std::chrono::minutes record_cleanup_interval{2};
-constexpr std::chrono::minutes pin_cleanup_interval{30};
 
 }  // namespace
 
-ReleaseCleaner::ReleaseCleaner(Herd& herd, Store& store, ControlLoop& loop, ProjectBook& book,
-                               PinnedImages& pins)
+ReleaseCleaner::ReleaseCleaner(Herd& herd, Store& store, ControlLoop& loop, ProjectBook& book)
     : herd_(herd), store_(store), book_(book) {
   loop.add_for_host("old releases", record_cleanup_interval, [this, &loop] {
     if (book_.leads() && knows_all_records())
       return loop.begin("old releases", remove_unused_records());
     unused_before_.clear();
-  });
-  loop.add_for_host("old pins", pin_cleanup_interval, [this, &loop, &pins] {
-    if (knows_all_records())
-      loop.begin("old pins", pins.keep_only([this] { return book_.needed_images(); }));
   });
 }
 

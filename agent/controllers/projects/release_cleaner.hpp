@@ -1,15 +1,13 @@
-// Removes the records and the pinned images that no release needs any more.
+// Removes the records that no release needs any more.
 #pragma once
 
 #include "agent/controllers/projects/project_book.hpp"
-#include "agent/controllers/services/pinned_images.hpp"
 
 namespace dockherd::agent {
 
 class ReleaseCleaner {
  public:
-  ReleaseCleaner(Herd& herd, Store& store, ControlLoop& loop, ProjectBook& book,
-                 PinnedImages& pins);
+  ReleaseCleaner(Herd& herd, Store& store, ControlLoop& loop, ProjectBook& book);
 
  private:
   bool knows_all_records() const;

@@ -98,21 +98,4 @@ asio::awaitable<Result<std::string>> PinnedImages::resolve(ImageReference image)
   co_return image.name;
 }
 
-asio::awaitable<Result<void>> PinnedImages::keep_only(
-    std::function<std::set<std::string>()> needed) {
-  const HostDaemon own = daemons_.own();
-  const auto images = co_await own.find("/images/json");
-  if (!images) co_return images.error();
-  std::set<std::string> kept = needed();
-  for (const json& image : *images) {
-    const std::vector<std::string> tags = strings_in(member_at(image, {"RepoTags"}));
-    for (const std::string& tag : tags) {
-      if (!tag.starts_with(pinned_image_prefix) || kept.contains(tag)) continue;
-      co_await own.remove("/images/" + tag);  // The daemon refuses while a container needs it.
-      kept = needed();
-    }
-  }
-  co_return Result<void>();
-}
-
 }  // namespace dockherd::agent

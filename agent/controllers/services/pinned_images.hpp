@@ -32,8 +32,6 @@ class PinnedImages {
   /// The name under which this host has the deployed image, which it may fetch from another host.
   /// That is the plain name if no host has a pin.
   asio::awaitable<Result<std::string>> resolve(ImageReference image);
-  /// Removes this host's pins except those that are `needed`.
-  asio::awaitable<Result<void>> keep_only(std::function<std::set<std::string>()> needed);
 
  private:
   asio::awaitable<Result<void>> pin_running();

@@ -25,6 +25,7 @@ struct ServiceHost {
   std::map<std::string, std::string> engine_labels = {};
   std::string system = {}, architecture = {};  ///< "linux", "x86_64".
   Resources capacity = {};
+  bool is_disk_full = false;
 
   bool operator==(const ServiceHost&) const = default;
 };

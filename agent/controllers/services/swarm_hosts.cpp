@@ -18,6 +18,7 @@ void describe(ServiceHost& host, const NodeStatus& status) {
   host.address = status.host_address.empty() ? status.address.substr(0, status.address.rfind(':'))
                                              : status.host_address;
   host.is_schedulable = status.schedulable;
+  host.is_disk_full = status.is_disk_full;
   host.engine_labels = status.labels;
   host.system = status.facts.os_type;
   host.architecture = status.facts.architecture;

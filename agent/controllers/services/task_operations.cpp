@@ -243,6 +243,8 @@ asio::awaitable<Result<void>> TaskOperations::create(const TaskOrder& order,
     action.body["Image"] = image->name;
     check_health_early(action.body, image->inspection);
   }
+  if (const auto logs = co_await log_rotation_.defaults(find_text(action.body, "Image")); logs)
+    add_log_rotation(action.body, *logs);
   if (headers) action.headers = *std::move(headers);
   action.agent_mounts = TaskSecrets::mounts_of(files_of(revision, order.task));
   // Programs in Compose files expect to see all containers. Those of a stack, and those that run on
@@ -276,6 +278,7 @@ asio::awaitable<Result<void>> TaskOperations::after_start(const TaskOrder& order
   auto done = co_await run_hooks(herd_.clock, own, hooks_of(order), "PostStart", container,
                                  longest_post_start);
   if (done) co_return done;
+  co_await daemons_.api().keep_log(container);
   co_await own.discard(container);
   daemons_.hosts().changed(container, engine_api::ContainerChange::removed);
   co_return done;
@@ -293,6 +296,7 @@ asio::awaitable<Result<void>> TaskOperations::start(const TaskOrder& order) {
   // A container refers to its networks by id. After a prune it can only be created again.
   if (reply.status == 404) {
     const HostDaemon own = daemons_.own();
+    co_await daemons_.api().keep_log(order.container.id);
     co_await own.remove("/containers/" + order.container.id);
   }
   co_return Error(errc::docker_refused, error_in(reply.body));
@@ -346,8 +350,11 @@ asio::awaitable<Result<void>> TaskOperations::shut_down(const TaskOrder& order) 
   const TaskContainer& container = order.container;
   if (container.runs() && order.task.drains && !container.addresses.empty())
     co_await let_clients_finish(order);
+  // Most of the log is read while the task still runs, as its successor may wait for its removal.
+  if (container.runs()) co_await daemons_.api().keep_log(container.id);
   Result<void> done;
   if (container.runs()) done = co_await stop(order);
+  if (done) co_await daemons_.api().keep_log(container.id);
   // The helper goes first, so that it is found again when the agent ends in between.
   if (done && order.task.drains)
     done = co_await own.discard(helpers_.name_for("drain", container.id.substr(0, 12)));

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "agent/claims/quota_arbiter.hpp"
+#include "agent/controllers/services/log_rotation.hpp"
 #include "agent/controllers/services/pinned_images.hpp"
 #include "agent/controllers/services/swarm_hosts.hpp"
 #include "agent/controllers/services/task_plan.hpp"
@@ -44,7 +45,8 @@ class TaskOperations {
         keys_(keys),
         volumes_(volumes),
         pins_(pins),
-        services_(services) {}
+        services_(services),
+        log_rotation_(herd, daemons, helpers) {}
 
   /// When it returns, this agent's list of containers shows the outcome. Fails with image_pulling
   /// while the image is on its way. `rejection` outlives the call, and is told when the task's
@@ -89,6 +91,7 @@ class TaskOperations {
   const VolumeBook& volumes_;
   PinnedImages& pins_;
   const ServiceBook& services_;
+  LogRotation log_rotation_;
   // The replicas of a service begin together, and an image's inspection is slow with containerd.
   SharedCalls<FoundImage> image_searches_;
   SharedCalls<void> network_checks_;

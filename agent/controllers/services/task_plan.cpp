@@ -63,6 +63,9 @@ void note_end(const TaskSight& sight, TaskMemory& memory, const std::string& err
       was_seen && !error.empty() && sight.now - *memory.started < quick_failure_within;
   memory.quick_failures = failed_quickly ? memory.quick_failures + 1 : 0;
   memory.report.is_unstable |= memory.quick_failures > 1;
+  if (was_seen && !failed_quickly && !error.empty() && !memory.was_stopped)
+    memory.report.slow_crashes =
+        sight.now - *memory.started < slow_crash_within ? memory.report.slow_crashes + 1 : 1;
   const bool is_server = memory.is_server && memory.quick_exits < max_quick_exits;
   const bool was_interrupted = policy.is_guessed && (memory.was_stopped || is_server);
   const bool is_done = error.empty() && ((was_seen && !was_interrupted) || sight.is_job);

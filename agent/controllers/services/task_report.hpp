@@ -33,6 +33,9 @@ struct TaskReport {
 
   bool is_unstable =
       false;  ///< It has failed several times in a row, and has not run for long since.
+  /// How often in a row it has crashed after it had run for a minute, but not for
+  /// slow_crash_within.
+  std::int64_t slow_crashes = 0;
   /// The rest is reported only for the tasks of projects.
   std::string output;  ///< Its last log lines and health check, after a failure or a slow start.
   bool is_listening = false;  ///< One of its ports has accepted a connection since its start.
@@ -43,10 +46,12 @@ struct TaskReport {
 };
 DOCKHERD_JSON_STRUCT(TaskReport, service, state, error, since, is_final, container, exit_code,
                      addresses, ports, failures, first_failure_after, moved_to, waits_for_data,
-                     only_on, is_unstable, output, is_listening, is_slow, warning)
+                     only_on, is_unstable, output, is_listening, is_slow, warning, slow_crashes)
 
 /// An update fails when one of its tasks has been slow for this long.
 inline constexpr std::chrono::minutes slow_start_timeout{2};
+
+inline constexpr std::chrono::minutes slow_crash_within{30};
 
 /// A report as an agent has heard it.
 struct SeenTask {

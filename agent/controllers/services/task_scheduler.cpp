@@ -186,6 +186,24 @@ void TaskScheduler::keep_least_used(Hosts& hosts, const std::string& key) const 
   std::erase_if(hosts, [&](const ServiceHost* host) { return host_value(*host, key) != least; });
 }
 
+/// Returns the names of the hosts that it has taken out. If all hosts are full, a slot that has run
+/// before may still have one, so that its service stays up and can be repaired.
+std::vector<std::string> TaskScheduler::leave_out_full(const ServiceTask& task,
+                                                       Hosts& hosts) const {
+  std::vector<std::string> full;
+  for (const ServiceHost* host : hosts) {
+    if (host->is_disk_full) full.push_back(host->name);
+  }
+  const auto is_predecessor = [&task](const ServiceTask& other) {
+    return other.slot == task.slot && other.serial != task.serial && !other.host.empty();
+  };
+  if (full.empty() ||
+      (full.size() == hosts.size() && std::ranges::any_of(service_.tasks, is_predecessor)))
+    return {};
+  std::erase_if(hosts, [](const ServiceHost* host) { return host->is_disk_full; });
+  return full;
+}
+
 Result<std::string> TaskScheduler::choose(const ServiceTask& task,
                                           const std::vector<std::string>& only_on) {
   const std::string of_data = only_on.empty() ? host_of_data(task) : "";
@@ -199,6 +217,10 @@ Result<std::string> TaskScheduler::choose(const ServiceTask& task,
     } else {
       refusals[why].push_back(name);
     }
+  }
+  if (only_on.empty() && of_data.empty()) {
+    for (std::string& name : leave_out_full(task, fitting))
+      refusals["its disk is nearly full"].push_back(std::move(name));
   }
   if (fitting.empty() && !of_data.empty()) {
     return Error(errc::declined, "its volume " + volumes_of(service_, task, needs(task)).front() +

@@ -68,6 +68,7 @@ class TaskScheduler {
   std::string why_not(const ServiceTask& task, const ServiceHost& host);
   const TaskLedger::Primary* primary_of(const ServiceTask& task);
   std::string host_of_data(const ServiceTask& task);
+  std::vector<std::string> leave_out_full(const ServiceTask& task, Hosts& hosts) const;
   void keep_least_used(Hosts& hosts, const std::string& key) const;
 
   const Service& service_;

@@ -6,6 +6,8 @@
 #include "agent/controllers/standby/volume_steps.hpp"
 #include "agent/store/split_guard.hpp"
 #include "base/durations.hpp"
+#include "base/project_labels.hpp"
+#include "model/history.hpp"
 
 namespace dockherd::agent {
 
@@ -152,6 +154,15 @@ asio::awaitable<Result<void>> Failover::carry_out(GroupVersion group, FailoverCh
                      {"age", choice.copy.age},
                      {"automatic", is_automatic}};
   webhook_.tell("volume-failover", text, details);
+  model::TimelineEvent event;
+  event.kind = "failover";
+  event.text = text;
+  event.owner = group->owner;
+  for (const GroupContainer& container : group->containers) {
+    if (const Store::Version service = store_.find(services_prefix + container.service))
+      event.project = text_at(service->body, {"spec", "Labels", stack_label});
+  }
+  herd_.events.happened.emit(event);
   co_return Result<void>();
 }
 

@@ -44,9 +44,9 @@ asio::awaitable<std::vector<std::string>> StandbyChooser::candidates(GroupVersio
   std::vector<std::string> hosts;
   for (const engine_api::HerdNode& node : daemons_.hosts().nodes()) {
     const std::string& name = node.view.name;
-    if (node.runs_services && node.daemon_up && node.schedulable && name != group->primary &&
-        node.facts.architecture == architecture && !group->standby_on(name) &&
-        !group->former_on(name))
+    if (node.runs_services && node.daemon_up && node.schedulable && !node.is_disk_full &&
+        name != group->primary && node.facts.architecture == architecture &&
+        !group->standby_on(name) && !group->former_on(name))
       hosts.push_back(name);
   }
   hosts = rank_for(Ranking::homes, group->key(), hosts);

@@ -236,6 +236,7 @@ asio::awaitable<Result<void>> EndOfMove::remove_old(const Member& member) {
   }
   // Docker does not sync the files that it unpacks, so a power cut could destroy their only copy.
   if (changes->needs_commit || !changes->written.empty()) done = co_await sync_files(*to_, record);
+  if (done) co_await from_.api().keep_log(record.id);
   if (done) done = co_await from_.remove("/containers/" + record.id);
   co_return done;
 }

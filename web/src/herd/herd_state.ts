@@ -1,6 +1,7 @@
 // All hosts and containers, and what lists and events make of them. What has not changed stays the
 // same object, so that only what has changed is drawn again. Pure: `now` is an argument.
 import { formatClock } from "../format";
+import { shownName, stackLabel } from "./container_names";
 import type { Container, ContainerState, HerdEvent, Host, ListedContainer, ListedNode, MissingHost } from "./types";
 
 export interface HerdState {
@@ -53,7 +54,7 @@ export function readContainer(entry: ListedContainer): Container {
   const labels = entry.Labels ?? {};
   return {
     id: entry.Id,
-    name: names.find((name) => !name.includes("/")) ?? names[0] ?? entry.Id.slice(0, 12),
+    name: shownName(names.find((name) => !name.includes("/")) ?? names[0] ?? entry.Id.slice(0, 12), labels[stackLabel]),
     host: entry.dockerInstance,
     image: entry.Image,
     state: entry.State as ContainerState,
@@ -140,6 +141,10 @@ function readHost(entry: ListedNode, known: Host | undefined, now: number): Host
     memoryBytes: entry.memory_bytes ?? known?.memoryBytes ?? 0,
     promisedCpus: entry.promised_cpus ?? known?.promisedCpus ?? 0,
     promisedMemoryBytes: entry.promised_memory_bytes ?? known?.promisedMemoryBytes ?? 0,
+    usedCpus: entry.used_cpus ?? null,
+    usedMemoryBytes: entry.used_memory_bytes ?? null,
+    diskBytes: entry.disk_bytes ?? 0,
+    diskFreeBytes: entry.disk_free_bytes ?? 0,
     system: entry.operating_system ?? known?.system ?? "",
     kernel: entry.kernel ?? known?.kernel ?? "",
     warning: entry.warning ?? "",
@@ -208,14 +213,14 @@ function containerAfter(known: Container | undefined, event: HerdEvent): Contain
   if (event.Action === "destroy") return undefined;
   if (event.Action === "create" && !known) {
     return {
-      id: event.Actor.ID, name: attributes["name"] ?? "", host: attributes["node.name"] ?? "",
+      id: event.Actor.ID, name: shownName(attributes["name"] ?? "", attributes[stackLabel]), host: attributes["node.name"] ?? "",
       image: attributes["image"] ?? "", state: "created", health: "", status: "Created", created: event.time,
       command: "", template: attributes["dockherd.template"] ?? "", project: attributes[projectLabel] ?? "", labels: {}, ports: "",
       networks: [], volumes: [], stale: false,
     };
   }
   if (!known) return undefined;
-  if (event.Action === "rename") return { ...known, name: attributes["name"] ?? known.name };
+  if (event.Action === "rename") return { ...known, name: shownName(attributes["name"] ?? known.name, attributes[stackLabel]) };
   const state = stateAfter[event.Action];
   if (!state || state === known.state) return known;
   return { ...known, state, status: statusAfter[state] ?? known.status, health: "" };

@@ -1,4 +1,5 @@
 // HTTP routes and their certificates, as the action list-routes has them. Pure.
+import { shownName, withoutProject } from "./container_names";
 
 export interface Certificate {
   name: string;
@@ -31,10 +32,10 @@ export function urlOf({ route, certificate }: HttpRoute): string | null {
   return /^[*/]/.test(route) ? null : `${certificate?.state === "valid" ? "https" : "http"}://${route}`;
 }
 
-/** In order, and a service's tasks without their ids: "shop_web.2". */
+/** In order, and a service's tasks without their ids: "web-2". */
 export function shownContainers({ containers }: HttpRoute): HttpRoute["containers"] {
   return containers
-    .map((each) => ({ ...each, name: each.name.replace(/(\.[a-z0-9]{25})+$/, "") }))
+    .map((each) => ({ ...each, name: withoutProject(shownName(each.name, each.name.split("_")[0])) }))
     .sort((one, other) => one.name.localeCompare(other.name, [], { numeric: true }));
 }
 

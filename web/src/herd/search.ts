@@ -1,12 +1,13 @@
 // Finds containers by what somebody types: each word must be in one of a container's texts, or, as
 // host:h1 or state:running, in that one; with host:=h1 it must be the whole of it. Pure.
+import { taskNameLabel } from "./container_names";
 import { withTag } from "./images";
 import type { Container } from "./types";
 
 export const ownerLabel = "dockherd.owner";
 
 const fields: Record<string, (container: Container) => readonly string[]> = {
-  name: (container) => [container.name],
+  name: (container) => [container.name, container.labels[taskNameLabel] ?? container.name],
   id: (container) => [container.id],
   host: (container) => [container.host],
   image: (container) => [container.image, withTag(container.image)],
@@ -55,7 +56,7 @@ export function matcher(search: string): (container: Container) => boolean {
 /** By id, by name, or by the beginning of an id that no other has: what somebody may have put into a link. */
 export function findContainer(containers: ReadonlyMap<string, Container>, reference: string): Container | undefined {
   const all = [...containers.values()];
-  const named = containers.get(reference) ?? all.find((each) => each.name === reference);
+  const named = containers.get(reference) ?? all.find((each) => each.name === reference || each.labels[taskNameLabel] === reference);
   if (named || !reference) return named;
   const begun = all.filter((each) => each.id.startsWith(reference));
   return begun.length === 1 ? begun[0] : undefined;

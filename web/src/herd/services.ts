@@ -1,4 +1,5 @@
 // What Swarm's API says of services, as far as the page reads it, and how it is put in words. Pure.
+import { stackLabel } from "./container_names";
 
 /** With it the services are served in a herd where nobody has run `docker swarm init`. */
 export const servicesHeader = { "X-Dockherd-Services": "1" };
@@ -7,7 +8,10 @@ export interface ServiceSpec {
   Name: string;
   Labels: Record<string, string>;
   Mode: { Replicated?: { Replicas: number }; ReplicatedJob?: { TotalCompletions: number } };
-  TaskTemplate: { ContainerSpec: { Image: string; Mounts?: { Type: string; Source?: string; ReadOnly?: boolean }[] } };
+  TaskTemplate: {
+    ContainerSpec: { Image: string; Env?: string[]; Secrets?: { SecretName: string }[]; Mounts?: { Type: string; Source?: string; ReadOnly?: boolean }[] };
+    ForceUpdate?: number;
+  };
 }
 
 export interface Service {
@@ -42,7 +46,6 @@ export interface Stack {
   owner: string;
 }
 
-const stackLabel = "com.docker.stack.namespace";
 /** The `files` of a project that was deployed from this page. */
 export const pastedFile = "web-ui.yaml";
 
@@ -80,6 +83,14 @@ export function stateOf({ Spec: { Mode }, ServiceStatus: status, UpdateStatus: u
   const wanted = Mode.Replicated?.Replicas ?? Mode.ReplicatedJob?.TotalCompletions ?? status.DesiredTasks + status.CompletedTasks;
   if (status.RunningTasks + status.CompletedTasks < wanted) return "degraded";
   return status.RunningTasks > 0 ? "ready" : status.CompletedTasks > 0 ? "done" : "stopped";
+}
+
+const worstFirst: ServiceState[] = ["failed", "rolling back", "updating", "degraded", "ready", "scheduled", "done", "stopped"];
+
+/** A stack is as its worst service. */
+export function stateOfStack({ services }: Stack): ServiceState {
+  const states = services.map(stateOf);
+  return worstFirst.find((state) => states.includes(state)) ?? "stopped";
 }
 
 /** Those that are history are left out, but for the last failure of a slot that has no other. */

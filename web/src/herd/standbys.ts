@@ -1,5 +1,6 @@
 // Volumes with standbys and backups, as the actions "list-volumes" and "failover" answer. Pure.
 import { formatBytes, formatMoment, formatSpan } from "../format";
+import { shownName } from "./container_names";
 
 export interface Standby {
   host: string;
@@ -59,7 +60,7 @@ export function volumeFacts(row: VolumeRow): (string | false)[] {
   return [
     `on ${row.host}`,
     row.size !== null && formatBytes(row.size),
-    Boolean(row.containers?.length) && `used by ${row.containers?.join(", ")}`,
+    Boolean(row.containers?.length) && `used by ${row.containers?.map((name) => shownName(name)).join(", ")}`,
     row.failover === "auto" && "fails over by itself",
     Boolean(row.kept) && `what ${row.kept} had before a failover or a restore`,
   ];

@@ -47,6 +47,12 @@ export interface Host {
   readonly memoryBytes: number;
   readonly promisedCpus: number;
   readonly promisedMemoryBytes: number;
+  /** By the whole machine; null where its agent does not say. */
+  readonly usedCpus: number | null;
+  readonly usedMemoryBytes: number | null;
+  /** The disk of Docker's data; 0 where its agent does not say. */
+  readonly diskBytes: number;
+  readonly diskFreeBytes: number;
   readonly system: string;
   readonly kernel: string;
   readonly warning: string;
@@ -84,6 +90,10 @@ export interface ListedNode {
   memory_bytes?: number;
   promised_cpus?: number;
   promised_memory_bytes?: number;
+  used_cpus?: number;
+  used_memory_bytes?: number;
+  disk_bytes?: number;
+  disk_free_bytes?: number;
   operating_system?: string;
   kernel?: string;
   warning?: string;

@@ -12,6 +12,14 @@ export interface ChartLook {
   /** What the scale reaches at least, so that a quiet container looks quiet. */
   least: number;
   onPoint: (index: number | null) => void;
+  /** Asked at each drawing. */
+  marks: () => readonly ChartMark[];
+}
+
+/** A vertical line at a moment, in Unix seconds. */
+export interface ChartMark {
+  time: number;
+  label: string;
 }
 
 export type ChartData = (number | null)[][]; // Times in Unix seconds, then the values of each line.
@@ -42,7 +50,12 @@ export function drawChart(place: HTMLElement, look: ChartLook): PageChart {
       legend: { show: false },
       cursor: { y: false, points: { size: 6 }, sync: { key: "container" }, drag: { x: false, y: false } },
       scales: {
-        x: { range: (_, from, to) => [Math.min(from ?? 0, (to ?? 0) - leastSeconds), to ?? 0] },
+        x: {
+          range: (_, from, to) => {
+            const end = Math.max(to ?? 0, ...look.marks().map((mark) => mark.time));
+            return [Math.min(from ?? 0, end - leastSeconds), end];
+          },
+        },
         y: { range: (_, __, most) => [0, Math.max(look.least, (most ?? 0) * 1.15)] },
       },
       series: [
@@ -55,10 +68,10 @@ export function drawChart(place: HTMLElement, look: ChartLook): PageChart {
         })),
       ],
       axes: [
-        { ...axis, grid: { show: false }, space: 70, size: 28, values: (_, times) => times.map((time) => clock.format(time * 1000)) },
+        { ...axis, grid: { show: false }, space: 70, size: 28, values: (_, times) => timeLabels(times) },
         { ...axis, grid: { stroke: line, width: 1 }, space: 32, size: (_, labels) => Math.max(50, ...(labels ?? []).map(widthOf)), values: (_, values) => values.map(look.format), ...(look.binary ? { incrs: powersOfTwo } : {}) },
       ],
-      hooks: { setCursor: [(shown) => look.onPoint(shown.cursor.idx ?? null)] },
+      hooks: { setCursor: [(shown) => look.onPoint(shown.cursor.idx ?? null)], draw: [(shown) => drawMarks(shown, look.marks(), faint)] },
     },
     [[], ...look.colors.map(() => [])],
     place,
@@ -74,4 +87,31 @@ export function drawChart(place: HTMLElement, look: ChartLook): PageChart {
   };
 }
 
-const clock = new Intl.DateTimeFormat([], { hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23" });
+function timeLabels(times: readonly number[]): string[] {
+  const step = (times[1] ?? 0) - (times[0] ?? 0);
+  const ofDay: Intl.DateTimeFormatOptions = { hour: "2-digit", minute: "2-digit", hourCycle: "h23", ...(step < 60 && { second: "2-digit" }) };
+  const format = new Intl.DateTimeFormat([], step >= 86_400 ? { month: "short", day: "numeric" } : ofDay);
+  return times.map((time) => format.format(time * 1000));
+}
+
+/** The newest first, so that it keeps its label where marks are close together. */
+function drawMarks(chart: uPlot, marks: readonly ChartMark[], color: string): void {
+  const { ctx: canvas, bbox: box } = chart;
+  const pixel = devicePixelRatio;
+  let labelsEnd = Infinity;
+  canvas.save();
+  Object.assign(canvas, { strokeStyle: color, fillStyle: color, lineWidth: pixel, textAlign: "right", textBaseline: "top" });
+  canvas.setLineDash([3 * pixel, 3 * pixel]);
+  for (const { time, label } of [...marks].sort((a, b) => b.time - a.time)) {
+    const x = Math.round(chart.valToPos(time, "x", true));
+    if (x < box.left) break;
+    canvas.beginPath();
+    canvas.moveTo(x, box.top);
+    canvas.lineTo(x, box.top + box.height);
+    canvas.stroke();
+    if (x > labelsEnd) continue;
+    canvas.fillText(label, x - 3 * pixel, box.top);
+    labelsEnd = x - canvas.measureText(label).width - 8 * pixel;
+  }
+  canvas.restore();
+}

@@ -3,7 +3,7 @@ import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { rate, type Sample } from "../api/stats";
 import { formatBytes, formatCpus } from "../format";
 import { theme } from "../preferences";
-import type { ChartData, PageChart } from "./chart";
+import type { ChartData, ChartMark, PageChart } from "./chart";
 import { notLoaded } from "./screen";
 import { useMedia } from "./use_media";
 import { useStats } from "./use_stats";
@@ -16,23 +16,24 @@ interface LiveChartProps {
   least: number;
   binary?: boolean;
   note?: string;
+  marks?: readonly ChartMark[];
 }
 
-function LiveChart({ title, lines, data, format, least, binary = false, note }: LiveChartProps) {
+export function LiveChart({ title, lines, data, format, least, binary = false, note, marks = [] }: LiveChartProps) {
   const place = useRef<HTMLDivElement>(null);
   const chart = useRef<PageChart | null>(null);
   const [point, setPoint] = useState<number | null>(null);
   const [problem, setProblem] = useState("");
   const isDark = useMedia("(prefers-color-scheme: dark)");
-  const latest = useRef(data);
-  latest.current = data;
+  const latest = useRef({ data, marks });
+  latest.current = { data, marks };
 
   useEffect(() => {
     let gone = false;
     void import("./chart").then(({ drawChart }) => {
       if (gone || !place.current) return;
-      chart.current = drawChart(place.current, { colors: lines.map((line) => line.color), format, least, binary, onPoint: setPoint });
-      chart.current.show(latest.current);
+      chart.current = drawChart(place.current, { colors: lines.map((line) => line.color), format, least, binary, onPoint: setPoint, marks: () => latest.current.marks });
+      chart.current.show(latest.current.data);
     }, () => setProblem(notLoaded));
     return () => {
       gone = true;

@@ -10,7 +10,7 @@ const groups: { title: string; keys: [string, string][] }[] = [
   },
   {
     title: "Go to",
-    keys: [["g h", "Herd"], ["g c", "Containers"], ["g s", "Services"], ["g o", "Hosts"], ["g i", "Images"], ["g v", "Volumes"], ["g w", "Networks"], ["g e", "Events"], ["g n", "New containers"]],
+    keys: [["g a", "Overview"], ["g h", "Containers by host"], ["g c", "Containers"], ["g s", "Services"], ["g o", "Hosts"], ["g i", "Images"], ["g v", "Volumes"], ["g w", "Networks"], ["g t", "Timeline"], ["g e", "Events"], ["g n", "New containers"]],
   },
   {
     title: "In lists",

@@ -1,6 +1,7 @@
 // The frame that all screens share: a heading with a line of facts, tools beside it, and what scrolls.
 import type { ComponentChildren, Ref } from "preact";
 import { useEffect } from "preact/hooks";
+import { SectionTabs } from "./section_tabs";
 
 interface ScreenProps {
   title: string;
@@ -27,7 +28,7 @@ export function Screen({ title, facts, tools, tabs, children, bodyRef, full }: S
         </div>
         {tools && <div class="tools">{tools}</div>}
       </header>
-      {tabs}
+      {tabs ?? <SectionTabs />}
       <div class={full ? "screen-body full" : "screen-body"} ref={bodyRef ?? null}>
         {children}
       </div>

@@ -1,6 +1,7 @@
 // One service: its replicas and their versions, an update under way, and what can be done to it.
 import { HerdError, request } from "../api/http";
 import { formatMoment } from "../format";
+import { stackLabel } from "../herd/container_names";
 import { herd } from "../herd/live";
 import { presentTasks, servicesHeader, shortServiceName, stateOf, volumeOfOneReplica, withoutDigest, type Service, type Task } from "../herd/services";
 import { writeRoute } from "../routes";
@@ -17,6 +18,11 @@ function update(service: Service, spec: object, query = ""): Promise<Response> {
 function scale(service: Service, replicas = ""): Promise<Response> {
   if (!/^\d{1,9}$/.test(replicas)) return Promise.reject(new HerdError("Replicas must be a number, as 3.", 400, "bad_request", undefined, "replicas"));
   return update(service, { ...service.Spec, Mode: { Replicated: { Replicas: Number(replicas) } } }, "&risks=accepted");
+}
+
+function restart(service: Service): Promise<Response> {
+  const template = service.Spec.TaskTemplate;
+  return update(service, { ...service.Spec, TaskTemplate: { ...template, ForceUpdate: (template.ForceUpdate ?? 0) + 1 } });
 }
 
 function TaskItem({ task, name, image }: { task: Task; name: string; image: string }) {
@@ -50,6 +56,9 @@ export function ServiceRow({ service, tasks }: { service: Service; tasks: readon
   ];
   const present = presentTasks(tasks);
   const fields = { name: spec.Name };
+  const logs = name === spec.Name
+    ? writeRoute("logs", { q: `label:=com.docker.swarm.service.name=${spec.Name}` })
+    : writeRoute("project", { tab: "logs", service: name }, spec.Labels[stackLabel]);
   const volume = volumeOfOneReplica(spec);
   return (
     <section class="service" aria-label={spec.Name}>
@@ -59,7 +68,10 @@ export function ServiceRow({ service, tasks }: { service: Service; tasks: readon
           <p class="facts">{facts.filter(Boolean).join(" · ")}</p>
         </div>
         <div class="actions">
-          {may.value.readLogs && <a class="button" href={writeRoute("logs", { q: `label:=com.docker.swarm.service.name=${spec.Name}` })}>Logs</a>}
+          {may.value.readLogs && <a class="button" href={logs}>Logs</a>}
+          {status.DesiredTasks > 0 && !service.Schedule && (
+            <ActionButton label="Restart" fields={fields} action={() => restart(service)} warning="Its tasks are replaced in the same way as in an update." />
+          )}
           {spec.Mode.Replicated && (
             <ActionButton label="Scale" fields={fields} inputs={[["replicas", "Replicas", `Now ${spec.Mode.Replicated.Replicas}.`]]} action={({ replicas }) => scale(service, replicas)}
               {...(volume ? { warning: `Several replicas would all write to the volume ${volume}, which would corrupt a database.` } : {})} />

@@ -4,39 +4,15 @@ import { keysShown } from "../keys";
 import { route } from "../navigation";
 import { theme, type Theme } from "../preferences";
 import { writeRoute, type Screen } from "../routes";
+import { isInSection, sections } from "../sections";
 import { caller, may, signOut } from "../session";
 import { Icon, type IconName } from "./icon";
-import { useMedia } from "./use_media";
-
-const places: { screen: Screen; label: string; icon: IconName }[] = [
-  { screen: "herd", label: "Herd", icon: "herd" },
-  { screen: "containers", label: "Containers", icon: "containers" },
-  { screen: "services", label: "Services", icon: "services" },
-  { screen: "routes", label: "Routes", icon: "routes" },
-  { screen: "clusters", label: "Clusters", icon: "clusters" },
-  { screen: "jobs", label: "Jobs", icon: "jobs" },
-  { screen: "hosts", label: "Hosts", icon: "hosts" },
-  { screen: "images", label: "Images", icon: "images" },
-  { screen: "volumes", label: "Volumes", icon: "volumes" },
-  { screen: "standbys", label: "Standbys", icon: "standbys" },
-  { screen: "networks", label: "Networks", icon: "networks" },
-  { screen: "events", label: "Events", icon: "events" },
-];
 
 const nextTheme: Record<Theme, Theme> = { system: "light", light: "dark", dark: "system" };
 
-/** On narrow screens several screens share a place: store_tabs.tsx. */
-function placeOf(screen: Screen, isNarrow: boolean): Screen {
-  if (screen === "container" || screen === "logs") return "containers";
-  if (screen === "deploy" || (isNarrow && ["routes", "clusters", "jobs", "job"].includes(screen))) return "services";
-  if (screen === "job") return "jobs";
-  return isNarrow && ["volumes", "standbys", "networks"].includes(screen) ? "images" : screen;
-}
-
-function Place({ screen, label, icon, isNarrow }: { screen: Screen; label: string; icon: IconName; isNarrow: boolean }) {
-  const at = placeOf(route.value.screen, isNarrow);
+function Place({ screen, label, icon, isCurrent }: { screen: Screen; label: string; icon: IconName; isCurrent: boolean }) {
   return (
-    <a href={writeRoute(screen)} aria-current={at === screen ? "page" : undefined}>
+    <a href={writeRoute(screen)} title={label} aria-current={isCurrent ? "page" : undefined}>
       <Icon name={icon} />
       <span>{label}</span>
     </a>
@@ -58,17 +34,18 @@ function ConnectionMark() {
 
 export function SideBar() {
   const who = caller.value;
-  const isNarrow = useMedia("(max-width: 720px)");
-  const shown = places.filter(({ screen }) => placeOf(screen, isNarrow) === screen);
+  const { screen } = route.value;
   return (
     <header class="side-bar">
-      <a class="brand" href={writeRoute("herd")}>
+      <a class="brand" href={writeRoute("overview")}>
         <span class="brand-mark" aria-hidden="true" />
         <span>dockherd</span>
       </a>
       <nav aria-label="Screens">
-        {shown.map((place) => <Place key={place.screen} {...place} isNarrow={isNarrow} />)}
-        {may.value.change && <Place screen="create" label="Create" icon="create" isNarrow={isNarrow} />}
+        {sections.map((section) => (
+          <Place key={section.label} screen={section.tabs[0]?.[0] ?? "overview"} label={section.label} icon={section.icon} isCurrent={isInSection(section, screen)} />
+        ))}
+        {may.value.change && <Place screen="create" label="Create" icon="create" isCurrent={screen === "create"} />}
       </nav>
       <div class="side-foot">
         <ConnectionMark />

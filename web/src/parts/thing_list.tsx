@@ -15,7 +15,6 @@ import { memo } from "./memo";
 import { PruneButton } from "./prune";
 import { Empty, Screen } from "./screen";
 import { SearchField } from "./search_field";
-import { StoreTabs } from "./store_tabs";
 import { RemoveThing, ThingDetails } from "./thing_dialogs";
 import { useList } from "./use_list";
 import { useMedia } from "./use_media";
@@ -143,7 +142,6 @@ export function ThingList({ kind }: { kind: ThingKind }) {
       title={kind.title}
       full
       bodyRef={body}
-      tabs={<StoreTabs />}
       facts={list !== null && (search ? `${shown.length} of ${count(all.length, kind.one)}` : `${count(all.length, kind.one)}${unused ? `, ${unused} without containers` : ""}`)}
       tools={
         <>

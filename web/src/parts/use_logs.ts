@@ -4,6 +4,7 @@ import { useRef, useState } from "preact/hooks";
 import { request } from "../api/http";
 import { LogReader, type LogLine } from "../api/log_frames";
 import { justAfter, mergeLines } from "../herd/log_buffer";
+import { servicesHeader } from "../herd/services";
 import { Turns } from "../herd/turns";
 import type { Container } from "../herd/types";
 import { useLogLines, type Log } from "./use_log_lines";
@@ -15,9 +16,13 @@ const firstLines = 200;
 /** The daemon is asked for no more than is written between two questions. */
 const mostNews = 2000;
 
-async function readNews(id: string, since: string, signal: AbortSignal): Promise<LogLine[]> {
+/** A container, or the log that was kept of one. */
+export type LogSource = Pick<Container, "id" | "name" | "state" | "stale"> & { removedTask?: string };
+
+async function readNews({ id, removedTask }: LogSource, since: string, signal: AbortSignal): Promise<LogLine[]> {
   const from = since ? `tail=${mostNews}&since=${justAfter(since)}` : `tail=${firstLines}`;
-  const response = await request(`containers/${id}/logs?stdout=1&stderr=1&timestamps=1&${from}`, { signal, timeoutMs: 15_000 });
+  const path = removedTask ? `tasks/${removedTask}/logs?container=${id}&` : `containers/${id}/logs?`;
+  const response = await request(`${path}stdout=1&stderr=1&timestamps=1&${from}`, { headers: removedTask ? servicesHeader : {}, signal, timeoutMs: 15_000 });
   const reader = new LogReader();
   const lines = [...reader.push(new Uint8Array(await response.arrayBuffer())), ...reader.end()];
   const first = lines[0];
@@ -25,7 +30,7 @@ async function readNews(id: string, since: string, signal: AbortSignal): Promise
   return lines.map((line) => ({ ...line, source: id }));
 }
 
-export function useLogs(containers: readonly Container[], paused: boolean): Log {
+export function useLogs(containers: readonly LogSource[], paused: boolean): Log {
   const { blocks, held, add } = useLogLines(paused, mergeLines);
   const [problem, setProblem] = useState("");
   const [loading, setLoading] = useState(true);
@@ -38,12 +43,13 @@ export function useLogs(containers: readonly Container[], paused: boolean): Log 
     while (!signal.aborted) {
       const began = Date.now();
       const problems: string[] = [];
-      const askOne = async ({ id, name, state }: Container) => {
+      const askOne = async (source: LogSource) => {
+        const { id, name, state } = source;
         const known = read.current.get(id);
         const isUp = state === "running";
         if (known && !known.wasUp && !isUp) return [];
         try {
-          const lines = await readNews(id, known?.last ?? "", signal);
+          const lines = await readNews(source, known?.last ?? "", signal);
           read.current.set(id, { last: lines.at(-1)?.time || known?.last || "", wasUp: isUp });
           return lines;
         } catch (error) {

@@ -4,7 +4,6 @@ import { sendAction } from "../api/http";
 import { count, formatSpan } from "../format";
 import { Empty, Screen } from "../parts/screen";
 import { StateMark } from "../parts/state_mark";
-import { StoreTabs } from "../parts/store_tabs";
 import { useAnswer } from "../parts/use_answer";
 import { ActionButton, type Input } from "../parts/action_button";
 import { WorkCard, type Work } from "../parts/work_card";
@@ -85,7 +84,7 @@ export function ClustersScreen() {
   const { answer, problem } = useAnswer<{ clusters: Cluster[] }>("list-clusters", {}, 2000);
   const create = <ActionButton label="Create a cluster" kind="primary" action="create-cluster" inputs={newCluster} />;
   return (
-    <Screen title="Clusters" facts={answer && count(answer.clusters.length, "cluster")} tabs={<StoreTabs />} tools={create}>
+    <Screen title="Clusters" facts={answer && count(answer.clusters.length, "cluster")} tools={create}>
       <div class="work">
         {problem && <p class="problem" role="alert">{problem}</p>}
         {answer?.clusters.length === 0 && <Empty title="No clusters">A cluster is a few containers with a network, files and a workspace of their own.</Empty>}

@@ -9,6 +9,7 @@ import type { Container } from "../herd/types";
 import { keepInAddress, route } from "../navigation";
 import { Choice } from "../parts/choice";
 import { ContainerTable } from "../parts/container_table";
+import { HelpersSwitch, shownContainers } from "../parts/helpers";
 import { Icon } from "../parts/icon";
 import { PruneButton } from "../parts/prune";
 import { ProjectList } from "../parts/project_list";
@@ -22,7 +23,8 @@ import { may } from "../session";
 export function ContainersScreen() {
   const { q: search = "", sort = "name", by = "" } = route.value.query;
   const usage = useUsage();
-  const { containers, hosts, untold } = herd.value;
+  const { hosts, untold } = herd.value;
+  const containers = shownContainers.value;
   const [selected, setSelected] = useState<ReadonlySet<string>>(new Set());
   const body = useRef<HTMLDivElement>(null);
   const sorted = useRef<readonly Container[]>([]);
@@ -63,6 +65,7 @@ export function ContainersScreen() {
               body.current?.scrollTo({ top: 0 });
             }}
           />
+          <HelpersSwitch />
           <PruneButton kind="containers" />
           {shown.length > 0 && search && (
             <a class="button" href={writeRoute("logs", { q: search })}>

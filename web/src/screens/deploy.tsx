@@ -5,13 +5,7 @@ import { deploy, planDeploy, storedFile, type Plan } from "../herd/deploy";
 import { go, route } from "../navigation";
 import { Field } from "../parts/field";
 import { Empty, Screen } from "../parts/screen";
-import { caller, may } from "../session";
-
-/** An operator's projects have their name at the end, which the host adds. */
-function typedName(stack: string): string {
-  const suffix = caller.value?.role === "operator" ? `-${caller.value.name?.toLowerCase().replace(/[^\w-]/g, "-")}` : "";
-  return suffix && stack.endsWith(suffix) ? stack.slice(0, -suffix.length) : stack;
-}
+import { may, typedProjectName } from "../session";
 
 function PlanCard({ plan }: { plan: Plan }) {
   const steps = [...plan.steps.filter((step) => step.prepares).map((step) => step.text), ...plan.changes];
@@ -27,7 +21,7 @@ function PlanCard({ plan }: { plan: Plan }) {
 
 export function DeployScreen() {
   const stack = route.value.id;
-  const [name, setName] = useState(typedName(stack));
+  const [name, setName] = useState(typedProjectName(stack));
   const [file, setFile] = useState("");
   const [plan, setPlan] = useState<Plan | null>(null);
   const [doing, setDoing] = useState("");

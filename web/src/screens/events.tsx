@@ -1,12 +1,14 @@
 // What happens in the herd, as it happens, newest first.
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { count, formatClock, shortId } from "../format";
-import type { EventLog } from "../herd/event_log";
+import { shownName, stackLabel } from "../herd/container_names";
+import { withoutHelperEvents, type EventLog } from "../herd/event_log";
 import { isGap } from "../herd/herd_state";
 import { events } from "../herd/live";
 import type { HerdEvent } from "../herd/types";
 import { keepInAddress, route } from "../navigation";
 import { Choice } from "../parts/choice";
+import { HelpersSwitch } from "../parts/helpers";
 import { Icon } from "../parts/icon";
 import { memo } from "../parts/memo";
 import { Empty, Screen } from "../parts/screen";
@@ -15,6 +17,7 @@ import { ShortName } from "../parts/short_name";
 import { shortNames } from "../parts/short_names";
 import { useRoom } from "../parts/use_room";
 import { useWindow } from "../parts/use_window";
+import { helpersShown } from "../preferences";
 import { writeRoute } from "../routes";
 
 const rowHeight = 34;
@@ -34,7 +37,7 @@ function details(event: HerdEvent): string {
   return [exitCode && `exit code ${exitCode}`, signal && `signal ${signal}`, others && `also ${others}`].filter(Boolean).join(", ");
 }
 
-const nameOf = (event: HerdEvent) => event.Actor.Attributes["name"] ?? shortId(event.Actor.ID);
+const nameOf = ({ Actor: { Attributes, ID } }: HerdEvent) => shownName(Attributes["name"] ?? shortId(ID), Attributes[stackLabel]);
 const hostOf = (event: HerdEvent) => event.Actor.Attributes["node.name"] ?? "";
 
 /** "since" and "until" are seconds since 1970, with decimals. */
@@ -70,7 +73,9 @@ const EventRow = memo(({ event, host, name }: { event: HerdEvent; host: string; 
 export function EventsScreen() {
   const { q: search = "", type = "" } = route.value.query;
   const [held, setHeld] = useState<EventLog | null>(null);
-  const { list } = held ?? events.value;
+  const all = (held ?? events.value).list;
+  const others = useMemo(() => withoutHelperEvents(all), [all]);
+  const list = helpersShown.value === "on" ? all : others;
   const body = useRef<HTMLDivElement>(null);
   const shown = useMemo(() => {
     const words = search.toLowerCase().split(/\s+/).filter(Boolean);
@@ -108,6 +113,7 @@ export function EventsScreen() {
             <Icon name={held ? "start" : "pause"} />
             {held ? "Go on" : "Pause"}
           </button>
+          <HelpersSwitch hasAny={others.length < all.length} />
           <Choice label="Kind" value={type} options={kinds} onChange={(value) => keepInAddress({ type: value })} />
         </>
       }

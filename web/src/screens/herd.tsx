@@ -1,4 +1,5 @@
 // The whole herd at a glance: a column for each host, a tile for each container.
+import type { ComponentChildren } from "preact";
 import { useMemo, useRef } from "preact/hooks";
 import { count } from "../format";
 import { groupContainers, groupings, HostLists, looksOf, looksText, type Group, type Grouping, type LookOf } from "../herd/grouping";
@@ -9,6 +10,7 @@ import type { Container, Host } from "../herd/types";
 import { keepInAddress, route } from "../navigation";
 import { Choice } from "../parts/choice";
 import { openMenu } from "../parts/container_menu";
+import { HelpersSwitch, shownContainers } from "../parts/helpers";
 import { memo } from "../parts/memo";
 import { Empty, Screen } from "../parts/screen";
 import { SearchField } from "../parts/search_field";
@@ -107,10 +109,12 @@ function Legend({ groups, by, search }: { groups: Map<string, Group>; by: Groupi
   );
 }
 
-export function HerdScreen() {
+/** The `children` come before the containers. */
+export function HerdScreen({ children }: { children?: ComponentChildren }) {
   const { q: search = "", by: given = "" } = route.value.query;
   const by = groupings.find((name) => name === given) ?? "state";
-  const { hosts, containers, untold } = herd.value;
+  const { hosts, untold } = herd.value;
+  const containers = shownContainers.value;
   const body = useRef<HTMLDivElement>(null);
   const { width, height } = useSize(body);
   const lists = useRef(new HostLists());
@@ -133,6 +137,7 @@ export function HerdScreen() {
       tools={
         <>
           <SearchField label="Search containers" value={search} onInput={(q) => keepInAddress({ q })} />
+          <HelpersSwitch />
           <Choice
             label="Colour by"
             value={by}
@@ -148,6 +153,7 @@ export function HerdScreen() {
       }
     >
       {listProblem.value && <p class="problem" role="alert">{listProblem.value}</p>}
+      {children}
       <Legend groups={groups} by={by} search={search} />
       <div
         class={named ? "herd named" : "herd"}

@@ -9,9 +9,12 @@ import { isAway, shownHostState, troubleOf } from "../herd/herd_state";
 import { herd, loaded, refreshHosts } from "../herd/live";
 import type { Container, Host } from "../herd/types";
 import { sumUsage, type Usage } from "../herd/usage";
+import { Gauge } from "../parts/gauge";
+import { shownContainers } from "../parts/helpers";
 import { requestMove } from "../parts/move_dialog";
 import { RoundTrips } from "../parts/round_trips";
 import { Screen } from "../parts/screen";
+import { UsageCharts } from "../parts/usage_charts";
 import { useUsage } from "../parts/use_usage";
 import { writeRoute } from "../routes";
 import { may } from "../session";
@@ -48,14 +51,7 @@ interface ShareProps {
 /** What containers take, and what is reserved for them, of what a host has. */
 function Share({ what, host, used, promised, all, format }: ShareProps) {
   if (all === 0) return null;
-  const line = (word: string, value: number) => {
-    const share = Math.min(1, value / all);
-    return (
-      <span class={`meter ${word}`} role="meter" aria-label={`${what} ${word} on ${host}`} aria-valuemin={0} aria-valuemax={100} aria-valuenow={Math.round(share * 100)}>
-        <i class={share > 0.9 ? "full" : ""} style={{ width: `${share * 100}%` }} />
-      </span>
-    );
-  };
+  const line = (word: string, value: number) => <Gauge label={`${what} ${word} on ${host}`} share={value / all} kind={word} />;
   return (
     <div class="share">
       <span><small class="share-what">{what} </small>{used === null ? "–" : format(used)} <small>of {format(all)}</small></span>
@@ -94,6 +90,15 @@ function HostRow({ host, containers, untold, usage }: HostRowProps) {
       </td>
       <td role="cell" class="col-cpus"><Share what="CPUs" host={host.name} used={usage?.cpus ?? null} promised={host.promisedCpus} all={host.cpus} format={(value) => `${Number(value.toFixed(value < 1 ? 2 : 1))}`} /></td>
       <td role="cell" class="col-memory"><Share what="Memory" host={host.name} used={usage?.memoryBytes ?? null} promised={host.promisedMemoryBytes} all={host.memoryBytes} format={formatBytes} /></td>
+      <td role="cell" class="col-disk">
+        {host.diskBytes > 0 && (
+          <div class="share">
+            <span><small class="share-what">Disk </small>{formatBytes(host.diskFreeBytes)} <small>free</small></span>
+            <Gauge label={`Disk used on ${host.name}`} share={1 - host.diskFreeBytes / host.diskBytes} />
+            <small>of {formatBytes(host.diskBytes)}</small>
+          </div>
+        )}
+      </td>
       <td role="cell" class="col-version" title={versions}>
         {host.dockerVersion && <>Docker {releaseOf(host.dockerVersion)}</>}
         {!isAway(host) && <small>agent {releaseOf(host.agentVersion)}, up {formatSpan(host.uptimeSeconds)}</small>}
@@ -136,7 +141,8 @@ function HostRow({ host, containers, untold, usage }: HostRowProps) {
 }
 
 export function HostsScreen() {
-  const { hosts, containers, untold } = herd.value;
+  const { hosts, untold } = herd.value;
+  const containers = shownContainers.value;
   const all = useMemo(() => [...hosts.values()], [hosts]);
   const byHost = useMemo(() => {
     const lists = new Map<string, Container[]>(all.map((host) => [host.name, []]));
@@ -165,6 +171,7 @@ export function HostsScreen() {
               <th scope="col" class="col-count">Containers</th>
               <th scope="col" class="col-cpus">CPUs that containers use</th>
               <th scope="col" class="col-memory">Memory that they use</th>
+              <th scope="col" class="col-disk">Disk</th>
               <th scope="col" class="col-version">Versions</th>
               <th scope="col" class="col-system">System</th>
               {may.value.manageHosts && <th class="col-pool"><span class="unseen">Actions</span></th>}
@@ -173,6 +180,7 @@ export function HostsScreen() {
           <tbody role="rowgroup">{all.map((host) => <HostRow key={host.name} host={host} containers={byHost.get(host.name) ?? []} untold={untold.get(host.name) ?? ""} usage={isAway(host) || untold.has(host.name) ? null : usedOn(host.name)} />)}</tbody>
         </table>
       </div>
+      <UsageCharts choices={all.map((host) => host.name)} />
       <RoundTrips hosts={there} />
     </Screen>
   );

@@ -4,7 +4,6 @@ import { certificateText, shownContainers, stateOfRoute, urlOf, type Certificate
 import { ActionButton } from "../parts/action_button";
 import { Empty, Screen } from "../parts/screen";
 import { StateMark } from "../parts/state_mark";
-import { StoreTabs } from "../parts/store_tabs";
 import { useAnswer } from "../parts/use_answer";
 import { WorkCard } from "../parts/work_card";
 import { writeRoute } from "../routes";
@@ -51,7 +50,7 @@ export function RoutesScreen() {
   const { answer, problem } = useAnswer<RouteList>("list-routes", {}, 2000);
   const api = answer?.api;
   return (
-    <Screen title="Routes" facts={answer && count(answer.routes.length, "route")} tabs={<StoreTabs />}>
+    <Screen title="Routes" facts={answer && count(answer.routes.length, "route")}>
       <div class="work">
         {problem && <p class="problem" role="alert">{problem}</p>}
         {answer?.routes.length === 0 && <Empty title="No routes">Every host serves a container by name when it has a label such as <code>dockherd.http=shop.example.org</code>.</Empty>}

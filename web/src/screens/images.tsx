@@ -10,7 +10,6 @@ import { Icon } from "../parts/icon";
 import { PruneButton } from "../parts/prune";
 import { Empty, Screen } from "../parts/screen";
 import { SearchField } from "../parts/search_field";
-import { StoreTabs } from "../parts/store_tabs";
 import { useList } from "../parts/use_list";
 import { useMedia } from "../parts/use_media";
 import { Where } from "../parts/where";
@@ -63,7 +62,6 @@ export function ImagesScreen() {
     <Screen
       title="Images"
       full
-      tabs={<StoreTabs />}
       facts={images && `${count(rows.length, "image")}${incomplete ? `, ${incomplete} not on all hosts` : ""}`}
       tools={
         <>

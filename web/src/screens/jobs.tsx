@@ -5,7 +5,6 @@ import { ActionButton, type Input } from "../parts/action_button";
 import { FailureList, JobCard, type BatchJob, type Failure } from "../parts/job_card";
 import { Empty, Screen } from "../parts/screen";
 import { StateMark } from "../parts/state_mark";
-import { StoreTabs } from "../parts/store_tabs";
 import { useAnswer } from "../parts/use_answer";
 import { writeRoute } from "../routes";
 import { may } from "../session";
@@ -62,7 +61,7 @@ export function JobsScreen() {
   for (const job of all) runs.get(job.part_of ?? "")?.push(job);
   const jobs = all.filter((job) => !runs.has(job.part_of ?? ""));
   return (
-    <Screen title="Jobs" facts={answer && count(jobs.length, "job")} tabs={<StoreTabs />} tools={<ActionButton label="Run a job" kind="primary" action="run-job" inputs={newJob} />}>
+    <Screen title="Jobs" facts={answer && count(jobs.length, "job")} tools={<ActionButton label="Run a job" kind="primary" action="run-job" inputs={newJob} />}>
       <div class="work">
         {problem && <p class="problem" role="alert">{problem}</p>}
         {answer && jobs.length === 0 && <Empty title="No jobs">A job runs a program once, a thousand times or by a schedule, wherever there is room.</Empty>}

@@ -55,6 +55,16 @@ TEST_F(ServiceProblems, a_task_that_runs_after_crashes_neither_starts_nor_resolv
   EXPECT_THAT(lines(), ElementsAre(StartsWith("error service-down shop/web")));
 }
 
+TEST_F(ServiceProblems, a_task_that_crashes_every_few_minutes_is_a_problem_while_it_runs) {
+  TaskReport& report = planned.report_newest("running");
+  report.slow_crashes = 2;
+  EXPECT_THAT(lines(), IsEmpty());
+  report.slow_crashes = 3;
+  EXPECT_THAT(lines(), ElementsAre(EndsWith("a task has crashed 3 times in a row")));
+  planned.age = slow_crash_within;
+  EXPECT_THAT(lines(), IsEmpty());
+}
+
 TEST_F(ServiceProblems, a_start_may_take_minutes) {
   planned.report_newest("starting").is_slow = true;
   EXPECT_THAT(lines(), IsEmpty());

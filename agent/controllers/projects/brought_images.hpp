@@ -1,0 +1,47 @@
+// Remembers which images the herd has pulled and built. The agent that sees it tells all others,
+// because they get the same images.
+#pragma once
+
+#include "agent/controllers/projects/build_cache.hpp"
+#include "agent/controllers/projects/image_cleanup.hpp"
+#include "agent/state/host_daemon.hpp"
+#include "agent/store/local_store.hpp"
+
+namespace dockherd::agent {
+
+struct BroughtList {
+  std::vector<PulledImage> pulled;  ///< The oldest first, in both.
+  std::vector<PastBuild> builds;
+};
+DOCKHERD_JSON_STRUCT(BroughtList, pulled, builds)
+
+class BroughtImages {
+ public:
+  BroughtImages(Herd& herd, const Daemons& daemons, LocalStore& local);
+
+  /// Whoever changes it calls save() afterwards.
+  BroughtList list;
+  void save();
+
+ private:
+  /// What the hosts have under one name. Hosts of different architectures have different images.
+  struct Versions {
+    std::set<std::string> fingerprints;
+    bool is_complete = true;  ///< All hosts have answered.
+  };
+
+  asio::awaitable<std::function<void()>> before_request(const engine_api::ApiRequest& request);
+  asio::awaitable<Versions> versions_of(std::string image);
+  asio::awaitable<void> announce_pull(std::string image, Versions before);
+  void announce(const BroughtList& news);
+  void take(const BroughtList& news);
+  asio::awaitable<void> load();
+  asio::awaitable<void> write();
+
+  Herd& herd_;
+  const Daemons& daemons_;
+  LocalStore& local_;
+  bool is_loaded_ = false, is_saving_ = false;
+};
+
+}  // namespace dockherd::agent
