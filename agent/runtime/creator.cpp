@@ -120,7 +120,9 @@ asio::awaitable<Result<void>> Creator::choose_hosts(BulkPlan& plan, json body) {
   const bool has_data = plan.instances == 1 && (!rules->volumes.empty() || !rules->folders.empty());
   const bool asks = rules->has_own_rules() || !rules->dependencies.empty() ||
                     !rules->soft_dependencies.empty() || !rules->networks.empty() ||
-                    !run.volumes.empty() || has_data;
+                    !run.volumes.empty() || has_data ||
+                    std::ranges::any_of(herd_.nodes.nodes(),
+                                        [](const auto& each) { return each.second.is_disk_full; });
   if (!asks) co_return Result<void>();
   const bool is_drawn =
       has_data || (plan.instances == 1 && (!run.volumes.empty() || !run.network.empty()));

@@ -199,6 +199,7 @@ asio::awaitable<std::vector<engine_api::TaskLog>> ServiceReader::kept_logs_for(S
     kept = std::move(found.logs);
   }
   if (selection.since_nano == 0) keep_last_of_each_slot(kept, earlier_tasks_of_a_slot);
+  std::ranges::stable_sort(kept, {}, &model::KeptLog::started);
   for (const model::KeptLog& log : kept) {
     if (container.empty() || container == log.container)
       logs.push_back({log.host, log.container, log_details(log.host, log.service_id, log.task),

@@ -15,7 +15,7 @@ from working_herd import WorkingHerd, working_herd
 
 pytestmark = pytest.mark.long  # Unit tests have these decisions, and test_history.py the rotation.
 
-KEPT_RELEASES = 11
+KEPT_VERSIONS = 12  # Of eleven releases, and the one that the oldest would have gone back to.
 QUICK = {"command": ["sleep", "600"], "stop_signal": "SIGKILL", "healthcheck": {"test": "true", "interval": "200ms"},
          "deploy": {"update_config": {"monitor": "200ms"}}}
 
@@ -25,7 +25,7 @@ def cached_steps(host: Any) -> list[str]:
 
 
 def test_images_and_build_cache_go_with_their_releases_and_the_users_own_stay(tmp_path: pathlib.Path, registry: Registry) -> None:
-    versions = range(1, KEPT_RELEASES + 4)
+    versions = range(1, KEPT_VERSIONS + 4)
     with working_herd(2) as herd:
         swarm = Swarm(herd, tmp_path)
         for host in herd.hosts:
@@ -40,8 +40,8 @@ def test_images_and_build_cache_go_with_their_releases_and_the_users_own_stay(tm
 
         def has_only_what_is_needed(host: Any) -> bool:
             tags = host.docker("images", "--format", "{{.Repository}}:{{.Tag}}").split()
-            assert len([tag for tag in tags if ":build-" in tag]) == KEPT_RELEASES and "shop-web:mine" in tags, tags
-            assert {tag for tag in tags if "/lib:" in tag} == {pulled(f"lib:{version}") for version in (2, *versions[-KEPT_RELEASES:])}, tags
+            assert len([tag for tag in tags if ":build-" in tag]) == KEPT_VERSIONS and "shop-web:mine" in tags, tags
+            assert {tag for tag in tags if "/lib:" in tag} == {pulled(f"lib:{version}") for version in (2, *versions[-KEPT_VERSIONS:])}, tags
             assert "<none>:<none>" not in tags
             return True
         for host in herd.hosts:
@@ -49,8 +49,8 @@ def test_images_and_build_cache_go_with_their_releases_and_the_users_own_stay(tm
         if steps := " ".join(cached_steps(herd.hosts[0])):  # Without buildx, the docker command uses the classic builder.
             until(lambda: "v1." not in " ".join(cached_steps(herd.hosts[0])), 30, interval=1)
             assert all(word in " ".join(cached_steps(herd.hosts[0])) for word in ("mine", "shared", "v4.")), steps
-        swarm.dockherd()("rollback", "shop", versions[-KEPT_RELEASES])
-        assert swarm.shell(swarm.runs_on("shop_web", "*")[0], "cat /version") == "v4."
+        swarm.dockherd()("rollback", "shop", versions[1 - KEPT_VERSIONS])
+        assert swarm.shell(swarm.runs_on("shop_web", "*")[0], "cat /version") == "v5."
 
 
 def test_a_daemon_s_own_rotation_is_left_alone(tmp_path: pathlib.Path) -> None:

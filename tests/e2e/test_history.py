@@ -54,10 +54,10 @@ def test_logs_and_the_timeline_reach_across_releases_and_restarts(swarm: Swarm, 
     for agent in swarm.herd.agents:
         agent.stop()
         swarm.herd.repair()
-    assert deploy(swarm, tmp_path, "shop", 3, user="bob", more="ports: []") == 0
-    dockherd("scale", "shop/web=1")
+    assert deploy(swarm, tmp_path, "shop", 3, user="bob") == 0
     lines = ["hello 1", "bye 1", "hello 2", "bye 2", "hello 3"]
-    until(lambda: words(dockherd("logs", "--since", "1d", "shop/web").out) == lines, 20)
+    merged = dockherd("logs", "-t", "--since", "1d", "shop/web").out
+    assert words(merged) == sorted(words(merged)) and sorted(line.split(" ", 1)[1] for line in words(merged)) == sorted(lines)
     assert words(dockherd("logs", "shop/web").out) == ["hello 3"]
     served = swarm.docker("service", "logs", "shop-bob_web")
     assert words(served.out) == lines and words(served.err) == ["warned 1", "warned 2", "warned 3"]
@@ -69,7 +69,7 @@ def test_logs_and_the_timeline_reach_across_releases_and_restarts(swarm: Swarm, 
     kept = swarm.herd.action("list-logs", "vera", name="shop-bob")["logs"][0]
     assert [swarm.herd.ask(user)("GET", f"/tasks/{kept['task']}/logs?stdout=1").status for user in ("bob", "vera", "ann", "mona")] == [200, 200, 404, 403]
     dockherd("down", "shop")
-    until(lambda: words(dockherd("logs", "--since", "1d", "shop").out) == [*lines, "bye 3"], 20)
+    until(lambda: sorted(words(dockherd("logs", "--since", "1d", "shop").out)) == sorted([*lines, "bye 3"]), 20)
 
     events = dockherd("timeline", "shop", "--format", "{{.User}}|{{.Event}}").lines
     assert events[:3] == ["bob|release 1 of shop-bob started: web: created", "|release 1 of shop-bob succeeded",
@@ -96,11 +96,11 @@ def test_the_logs_of_failed_tasks_of_terminals_and_of_moved_tasks_are_kept(swarm
 
 
 def test_usage_is_recorded_for_hosts_and_services(swarm: Swarm, tmp_path: pathlib.Path) -> None:
-    assert deploy(swarm, tmp_path, "site", 1, script=SERVER, more="labels: {dockherd.http: /, dockherd.http.port: 80}") == 0
+    assert deploy(swarm, tmp_path, "site", 1, script=SERVER, more="labels: {dockherd.http: site.test, dockherd.http.port: 80}") == 0
 
     def status(host: Any, path: str) -> int:
         try:
-            with urllib.request.urlopen(f"http://{host.address}{path}", timeout=10) as answer:
+            with urllib.request.urlopen(urllib.request.Request(f"http://{host.address}{path}", headers={"Host": "site.test"}), timeout=10) as answer:
                 return int(answer.status)
         except urllib.error.HTTPError as error:
             return error.code

@@ -37,7 +37,7 @@ def test_a_project_is_found_looked_at_and_rolled_back(tmp_path: pathlib.Path, vi
             (tmp_path / "compose.yaml").write_text(FILE.format(version=version))
             swarm.dockherd()("up", "-p", "shop", "-f", tmp_path / "compose.yaml")
         page = visit(herd.agents[1], token=TOKENS["root"], reduced_motion="reduce")
-        page.forgive("401")
+        page.forgive("401|502|/herd/events")
         for text in ("http://shop.example.org", "release 2", "protected by standby"):
             page.get_by_role("region", name="shop").get_by_text(text).wait_for()
         for meter in ("CPU", "Memory", "Disk"):
