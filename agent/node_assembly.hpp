@@ -235,7 +235,7 @@ struct NodeAssembly {
   HistoryService history_service{herd, kept_logs, timeline, ports.history};
 
   // Swarm mode's API.
-  ServiceReader service_reader{herd, services, swarm_hosts, service_tasks, kept_logs};
+  ServiceReader service_reader{herd, services, swarm_hosts, service_tasks, problems, kept_logs};
   RevisionBuilder revisions{herd, store, daemons, quotas, services, networks, route_records};
   ServiceWriter service_writer{herd, store, services, service_reader, revisions, ports.keys};
   SecretCalls secret_calls{herd, store, services, route_records, ports.keys};
@@ -251,8 +251,8 @@ struct NodeAssembly {
                                        daemons, projects, service_tasks, release_writer};
   ReleaseCleaner release_cleaner{herd, store, loop, projects};
   BroughtImages brought_images{herd, daemons, local};
-  ImageCleaner image_cleaner{herd,           store, daemons,
-                             brought_images, loop,  [this] { return images_needed(); }};
+  ImageCleaner image_cleaner{herd,     store,   daemons, brought_images, docker_api.build_gate(),
+                             projects, volumes, loop};
   OneOffCalls one_offs{herd, daemons, projects, service_writer};
   ProjectCalls project_calls{herd, projects, release_starter, one_offs};
   ComposeFileCalls compose_files{herd, daemons, executor.puller(), projects, release_starter};

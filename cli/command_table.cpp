@@ -232,7 +232,7 @@ constexpr CommandEntry commands[] = {
      &make_timeline_command},
     {"usage", herd_group, "Shows the CPU, memory, disk and requests of the last week.",
      "dockherd usage shop/web --since 1d\n"
-     "dockherd usage --node host2\n",
+     "dockherd usage --host host2\n",
      &make_usage_command},
     {"notify", herd_group, "Sends problems to Slack, Discord, ntfy, mail or a webhook.",
      "dockherd notify add phone https://ntfy.sh/TOPIC\n"

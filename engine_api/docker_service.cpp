@@ -4,8 +4,8 @@
 #include <exception>
 
 #include "base/cancellation.hpp"
+#include "base/counted.hpp"
 #include "base/json_reader.hpp"
-#include "base/pinned_image_names.hpp"
 #include "engine_api/herd/access_guard.hpp"
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/host_scope.hpp"
@@ -22,6 +22,7 @@ namespace dockherd::engine_api {
 namespace {
 
 constexpr docker_client::ApiVersion oldest_spoken{1, 24};
+constexpr std::chrono::milliseconds removal_poll_interval{20};
 
 }  // namespace
 
@@ -94,6 +95,11 @@ asio::awaitable<void> DockerService::serve_unless_cancelled(http_api::Exchange& 
   if (!request.only_of.empty()) {
     const auto may = co_await admit_image_change(context_, request);
     if (!may) co_return co_await answer_error(context_, exchange, may.error());
+  }
+  std::optional<Counted> build;
+  if (request.route.call == Call::build) {
+    while (build_gate_.removals > 0) co_await context_.clock.sleep_for(removal_poll_interval);
+    build.emplace(build_gate_.builds);
   }
   if (exchange.caller().asks_a_manager && exchange.caller().principal.is_admin())
     co_return co_await dispatch_as_manager(request);
@@ -194,8 +200,7 @@ asio::awaitable<void> DockerService::dispatch_pull_or_tag(ApiRequest& request) {
                     tag = query_value(request.query, "tag").value_or("");
   request.exchange.set_object_name(tag.empty() ? image : image + ":" + tag);
   std::function<void()> afterwards;
-  if (context_.before_release_image && !request.exchange.header(release_image_header).empty())
-    afterwards = co_await context_.before_release_image(request);
+  if (context_.before_release_image) afterwards = co_await context_.before_release_image(request);
   co_await dispatch_things(request);
   if (afterwards) afterwards();
 }

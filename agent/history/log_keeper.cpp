@@ -15,10 +15,10 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::size_t logs_read_at_once = 4, max_waiting_logs = 1'000;
-/// A log must not hold up a deploy for longer.
-constexpr std::chrono::seconds log_saving_timeout{10};
+/// A log must not hold up a deploy for longer. The first is for its last few lines.
+constexpr std::chrono::seconds log_saving_timeout{10}, long_log_timeout{5};
+constexpr std::size_t sampled_lines = 200, max_kept_lines = 30'000;
 constexpr std::chrono::minutes log_trimming_interval{10};
-constexpr const char* kept_lines_query = "/logs?stdout=1&stderr=1&timestamps=1&tail=30000";
 
 }  // namespace
 
@@ -70,9 +70,9 @@ asio::awaitable<void> LogKeeper::keep(std::string container) {
   // The client of `dockherd run` has had the output.
   const ServiceBook::Entry* const entry = services_.find(log.service);
   if (entry != nullptr && entry->service->spec.settings.is_one_off) co_return;
-  const bool is_saved = co_await with_deadline(herd_.clock, save_new_lines(log),
-                                               herd_.clock.now() + log_saving_timeout);
-  if (!is_saved) herd_.log->warn("a task's log was not saved in time name={}", loggable(log.name));
+  const auto turn = co_await readers_.acquire(herd_.clock.now() + log_saving_timeout);
+  if (turn) co_await save_new_lines(log);
+  if (!turn) herd_.log->warn("a task's log was not saved in time name={}", loggable(log.name));
 }
 
 /// A log driver that cannot be read gives no lines.
@@ -91,20 +91,40 @@ asio::awaitable<void> LogKeeper::download(std::string target, LogTail& tail) {
   }
 }
 
+/// The last few lines show whether there are more, and how many of them will fit.
+asio::awaitable<std::deque<LogPiece>> LogKeeper::read_end(std::string target, model::KeptLog& log) {
+  LogTail sample;
+  const bool is_read =
+      co_await with_deadline(herd_.clock, download(target + std::to_string(sampled_lines), sample),
+                             herd_.clock.now() + log_saving_timeout);
+  if (!is_read) herd_.log->warn("a task's log was not saved in time name={}", loggable(log.name));
+  log.has_terminal = sample.has_terminal();
+  std::deque<LogPiece> pieces = sample.finish();
+  std::size_t lines = 0, bytes = 0;
+  for (const LogPiece& piece : pieces) {
+    lines += static_cast<std::size_t>(piece.lines);
+    bytes += piece.frames.size();
+  }
+  if (lines < sampled_lines) co_return pieces;
+  const std::size_t fitting = std::min(LogTail::max_bytes / (bytes / lines), max_kept_lines);
+  LogTail tail;
+  const bool is_whole =
+      co_await with_deadline(herd_.clock, download(target + std::to_string(fitting), tail),
+                             herd_.clock.now() + long_log_timeout);
+  if (std::deque<LogPiece> more = tail.finish(); is_whole && !more.empty()) co_return more;
+  herd_.log->warn("only the end of a task's log was saved in time name={}", loggable(log.name));
+  co_return pieces;
+}
+
 asio::awaitable<void> LogKeeper::save_new_lines(model::KeptLog log) {
-  const auto turn = co_await readers_.acquire(herd_.clock.now() + log_saving_timeout);
-  if (!turn) co_return;
   HistoryDatabase::Work<std::int64_t> find_end = [id = log.container](SqliteConnection& file) {
     return last_kept_line(file, id);
   };
   const auto kept_until = co_await history_->read(std::move(find_end));
   if (!kept_until) co_return;
-  std::string target = "/containers/" + log.container + kept_lines_query;
+  std::string target = "/containers/" + log.container + "/logs?stdout=1&stderr=1&timestamps=1";
   if (*kept_until > 0) target += "&since=" + event_time_text(moment_after(*kept_until));
-  LogTail tail;
-  co_await download(std::move(target), tail);
-  log.has_terminal = tail.has_terminal();
-  std::deque<LogPiece> pieces = tail.finish();
+  std::deque<LogPiece> pieces = co_await read_end(target + "&tail=", log);
   if (pieces.empty()) co_return;
   HistoryDatabase::Work<void> save = [log, pieces = std::move(pieces),
                                       now = wall_seconds(herd_)](SqliteConnection& file) {

@@ -23,6 +23,7 @@ class LogKeeper {
  private:
   asio::awaitable<void> keep(std::string container);
   asio::awaitable<void> save_new_lines(model::KeptLog log);
+  asio::awaitable<std::deque<LogPiece>> read_end(std::string target, model::KeptLog& log);
   asio::awaitable<void> download(std::string target, LogTail& tail);
   asio::awaitable<void> trim();
 

@@ -41,7 +41,8 @@ bool is_chosen(const model::KeptLog& log, const KeptLogFilter& filter) {
     return wanted.empty() || wanted == value;
   };
   return fits(filter.project, log.project) && fits(filter.key, log.key) &&
-         fits(filter.service_id, log.service_id) && fits(filter.task, log.task);
+         fits(filter.service, log.service) && fits(filter.service_id, log.service_id) &&
+         fits(filter.task, log.task);
 }
 
 Result<void> remove_log(SqliteConnection& file, const std::string& container) {

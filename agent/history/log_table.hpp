@@ -24,10 +24,10 @@ struct LogLimits {
 
 /// Each member that is not empty must match.
 struct KeptLogFilter {
-  std::string project, key, service_id, task;
+  std::string project, key, service, service_id, task;
   std::int64_t since = 0;  ///< Seconds since 1970.
 };
-DOCKHERD_JSON_STRUCT(KeptLogFilter, project, key, service_id, task, since)
+DOCKHERD_JSON_STRUCT(KeptLogFilter, project, key, service, service_id, task, since)
 
 /// The time of the container's last line that is kept; 0: none is.
 Result<std::int64_t> last_kept_line(SqliteConnection& file, const std::string& container);

@@ -20,6 +20,22 @@ constexpr std::size_t max_unsent_changes = 50;
 constexpr std::size_t max_unsaved_events = 3'000, hosts_asked_for_events = 4;
 constexpr std::size_t max_event_text = 400;
 
+/// Docker's API has one call for all of these.
+void describe_update(const Service& service, UserChange& change) {
+  const json& replicas = member_at(service.previous_spec, {"Mode", "Replicated", "Replicas"});
+  const auto restarts = [](const json& spec) {
+    return amount_at(spec, {"TaskTemplate", "ForceUpdate"});
+  };
+  if (service.update.is_rollback() && service.update.is_under_way()) {
+    change.verb = "roll back";
+  } else if (replicas.is_number() && replicas != service.spec.settings.replicas) {
+    change.verb = "scale";
+    change.name += " to " + std::to_string(service.spec.settings.replicas);
+  } else if (restarts(service.spec.body) > restarts(service.previous_spec)) {
+    change.verb = "restart";
+  }
+}
+
 void add_events_in(const json& list, std::vector<model::TimelineEvent>& events) {
   for (const json& each : member_at(list, {"events"})) {
     if (auto event = struct_from<model::TimelineEvent>(each, "an event"))
@@ -68,18 +84,15 @@ void Timeline::resolve_names(UserChange& change, model::TimelineEvent& event) co
       change.name = names.front();
   }
   if (change.name.size() == 64 && is_hex(change.name)) change.name.resize(12);
-  if (change.kind != "service") return;
   for (const auto& [name, entry] : services_.all()) {
     const Service& service = *entry.service;
-    if (name != change.name && service.id != change.name) continue;
+    if (change.kind == "project" && service.spec.project == change.name)
+      event.owner = service.owner;
+    if (change.kind != "service" || (name != change.name && service.id != change.name)) continue;
     change.name = subject_of_service(service);
     event.project = service.spec.project;
     event.owner = service.owner;
-    const json& before = member_at(service.previous_spec, {"Mode", "Replicated", "Replicas"});
-    if (change.verb == "update" && before.is_number() && before != service.spec.settings.replicas) {
-      change.verb = "scale";
-      change.name += " to " + std::to_string(service.spec.settings.replicas);
-    }
+    if (change.verb == "update") describe_update(service, change);
     return;
   }
 }

@@ -2,6 +2,7 @@
 
 #include "agent/controllers/services/short_runs.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
+#include "agent/problems/survey.hpp"
 #include "agent/swarm/swarm_filters.hpp"
 #include "base/event_time.hpp"
 #include "model/spec_validation.hpp"
@@ -41,11 +42,21 @@ json ServiceReader::view_of(const SwarmCall& call, const Service& service) const
   return view;
 }
 
+ShownTask ServiceReader::show(const Service& service, const ServiceTask& task,
+                              const ServiceHosts& hosts) const {
+  const auto host = hosts.find(task.host);
+  const bool is_missing =
+      host != hosts.end() && host->second.presence == Presence::away &&
+      herd_.nodes.named(task.host).empty() &&
+      problems_.ledger().find_open(problem_id(problem_kinds::host_missing, task.host)) != nullptr;
+  return {service, task, table_.last_of(task), hosts, is_missing};
+}
+
 std::vector<ShownTask> ServiceReader::tasks_of(const Service& service,
                                                const ServiceHosts& hosts) const {
   std::vector<ShownTask> shown;
   for (const ServiceTask* task : tasks_to_show(service))
-    shown.push_back({service, *task, table_.last_of(*task), hosts});
+    shown.push_back(show(service, *task, hosts));
   return shown;
 }
 
@@ -64,7 +75,7 @@ Result<ShownTask> ServiceReader::find_task(const SwarmCall& call, const ServiceH
   });
   if (!found) return found.error();
   const auto [service, task] = **found;
-  return ShownTask{*service, *task, table_.last_of(*task), hosts};
+  return show(*service, *task, hosts);
 }
 
 Result<SwarmAnswer> ServiceReader::list_services(const SwarmCall& call) {
@@ -163,9 +174,14 @@ Result<std::vector<engine_api::TaskLog>> ServiceReader::logs_for(const SwarmCall
     tasks = tasks_of(*(*found)->service, hosts);
   }
   std::vector<engine_api::TaskLog> logs;
-  for (const auto& [service, task, report, unused] : tasks) {
+  for (const auto& [service, task, report, unused, is_on_missing_host] : tasks) {
     if (report == nullptr || report->container.empty() || task.gone != 0 ||
         task.outcome == "orphaned")
+      continue;
+    // The leader notes a moment later that a container is gone.
+    const std::vector<NodeId> agents = herd_.nodes.named(task.host);
+    if (!task.is_wanted() && agents.size() == 1 &&
+        !herd_.directory.has(agents.front(), report->container))
       continue;
     logs.push_back(
         {task.host, report->container, log_details(task.host, service.id, task.id),
@@ -179,15 +195,19 @@ asio::awaitable<std::vector<engine_api::TaskLog>> ServiceReader::kept_logs_for(S
   const LogSelection selection = log_selection_in(call.query);
   KeptLogFilter filter;
   filter.since = selection.since_nano / nanos_per_second;
+  std::string service_id;
   if (call.kind == "tasks") {
     const ServiceHosts hosts = hosts_.all();
     const auto task = find_task(call, hosts);
     filter.task = task ? task->task.id : call.name;
   } else if (const auto found = find_service(call, call.name); found && call.kind == "services") {
-    filter.service_id = (*found)->service->id;
+    service_id = (*found)->service->id;
+    // `dockherd down` and `up` give a service another id.
+    if (filter.since > 0) filter.service = (*found)->service->name;
+    if (filter.since == 0) filter.service_id = service_id;
   }
   std::vector<engine_api::TaskLog> logs;
-  if (selection.tail == 0 || (filter.task.empty() && filter.service_id.empty())) co_return logs;
+  if (selection.tail == 0 || (filter.task.empty() && service_id.empty())) co_return logs;
   // A client that has listed a task's logs asks for each of them by its container.
   const std::string container = engine_api::query_value(call.query, "container").value_or("");
   std::vector<model::KeptLog> kept;
@@ -202,8 +222,10 @@ asio::awaitable<std::vector<engine_api::TaskLog>> ServiceReader::kept_logs_for(S
   std::ranges::stable_sort(kept, {}, &model::KeptLog::started);
   for (const model::KeptLog& log : kept) {
     if (container.empty() || container == log.container)
-      logs.push_back({log.host, log.container, log_details(log.host, log.service_id, log.task),
-                      log.has_terminal});
+      logs.push_back(
+          {log.host, log.container,
+           log_details(log.host, service_id.empty() ? log.service_id : service_id, log.task),
+           log.has_terminal});
   }
   co_return logs;
 }

@@ -6,6 +6,7 @@
 #include "agent/controllers/services/swarm_hosts.hpp"
 #include "agent/controllers/services/task_table.hpp"
 #include "agent/history/kept_logs.hpp"
+#include "agent/problems/problem_book.hpp"
 #include "agent/swarm/service_views.hpp"
 #include "agent/swarm/swarm_call.hpp"
 
@@ -14,8 +15,8 @@ namespace dockherd::agent {
 class ServiceReader {
  public:
   ServiceReader(const Herd& herd, ServiceBook& book, SwarmHosts& hosts, TaskTable& table,
-                KeptLogs& kept)
-      : herd_(herd), book_(book), hosts_(hosts), table_(table), kept_(kept) {}
+                const ProblemBook& problems, KeptLogs& kept)
+      : herd_(herd), book_(book), hosts_(hosts), table_(table), problems_(problems), kept_(kept) {}
 
   /// For a GET below /services or /tasks.
   Result<SwarmAnswer> serve(const SwarmCall& call);
@@ -28,6 +29,7 @@ class ServiceReader {
 
  private:
   json view_of(const SwarmCall& call, const Service& service) const;
+  ShownTask show(const Service& service, const ServiceTask& task, const ServiceHosts& hosts) const;
   std::vector<ShownTask> tasks_of(const Service& service, const ServiceHosts& hosts) const;
   Result<ShownTask> find_task(const SwarmCall& call, const ServiceHosts& hosts) const;
   Result<SwarmAnswer> list_services(const SwarmCall& call);
@@ -37,6 +39,7 @@ class ServiceReader {
   ServiceBook& book_;
   SwarmHosts& hosts_;
   TaskTable& table_;
+  const ProblemBook& problems_;
   KeptLogs& kept_;
 };
 

@@ -19,6 +19,7 @@ std::string ShownTask::state() const {
   if (task.host.empty()) return "pending";
   if (is_on_lost_host()) return task.is_wanted() && task.slot != 0 ? "pending" : "orphaned";
   if (report == nullptr) return "assigned";
+  if (is_on_missing_host && report->state == "running") return "pending";
   return report->state == "moved" ? "starting" : report->state;
 }
 
@@ -37,6 +38,8 @@ std::string ShownTask::error() const {
                ? "it waits for " + task.host + ", which is lost and has its volumes"
                : "its host is lost";
   if (report == nullptr || task.gone != 0) return "";
+  if (is_on_missing_host && report->state == "running")
+    return "its host " + task.host + " does not answer";
   return report->error.empty() && task.desired == DesiredState::ready ? service.waits_for
                                                                       : report->error;
 }
@@ -72,7 +75,7 @@ json service_view(const Service& service) {
 }
 
 json task_view(const ShownTask& shown) {
-  const auto& [service, task, report, hosts] = shown;
+  const auto& [service, task, report, hosts, is_on_missing_host] = shown;
   const bool is_reported = report != nullptr && task.gone == 0;
   const std::int64_t changed = is_reported ? report->since : std::max(task.gone, task.created);
   json view = swarm_object(task.id, service.index, task.created, changed);

@@ -17,6 +17,8 @@ struct ShownTask {
   const ServiceTask& task;
   const TaskReport* report;  ///< The last one, or null.
   const ServiceHosts& hosts;
+  /// Its host has left in good order, but for longer than an upgrade takes.
+  bool is_on_missing_host = false;
 
   std::string state() const;
   std::string desired_state() const;

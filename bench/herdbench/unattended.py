@@ -35,7 +35,8 @@ def herd_of(bench: Bench, count: int) -> Iterator[tuple[list[Host], pathlib.Path
 
         def deploy(services: dict[str, object]) -> None:
             (project / "compose.yaml").write_text(json.dumps({"services": services}))
-            processes.run([bench.program("dockherd"), "-H", agents[-1].url, "up", "-f", project / "compose.yaml"], timeout=600)
+            processes.run([bench.program("dockherd"), "-H", agents[-1].url, "up", "-f", project / "compose.yaml"], timeout=600,
+                          env={"HOME": str(folder), "PATH": "/usr/bin", "DOCKER_BUILDKIT": "1"})
         yield hosts, project, deploy
 
 
@@ -88,7 +89,7 @@ def fill_a_week(file: pathlib.Path) -> None:
 
 
 def at_rest(bench: Bench) -> None:
-    services = {f"app{number}": {"image": "busybox", "command": ["httpd", "-f", "-h", "/etc"], "stop_signal": "SIGKILL",
+    services: dict[str, object] = {f"app{number}": {"image": "busybox", "command": ["httpd", "-f", "-h", "/etc"], "stop_signal": "SIGKILL",
                                  "labels": {"dockherd.http": f"/app{number}", "dockherd.http.port": "80"}} for number in range(50)}
     seconds = 60 if bench.quick else 180
     with herd_of(bench, 1) as (hosts, project, deploy):

@@ -23,6 +23,7 @@ Result<json> ask_about_the_past(HerdClient& herd, json question, const std::stri
     const auto moment = read_moment("--since", since, now_nano());
     if (!moment) return moment.error();
     const std::int64_t seconds = (now_nano() - *moment) / nanos_per_second;
+    if (seconds < 0) return Error(errc::bad_request, "--since must be in the past");
     question["since"] = std::to_string(std::max<std::int64_t>(seconds, 1)) + "s";
   }
   auto answer = herd.action(question);
@@ -49,6 +50,9 @@ class TimelineCommand final : public HerdCommand {
   }
 
   int ask(HerdClient& herd) override {
+    if (project_.find('/') != project_.npos)
+      return complain("the timeline is kept by project: name one without a service",
+                      exit_code::usage);
     const auto answer = ask_about_the_past(
         herd, {{"action", "list-timeline"}, {"name", project_}, {"kind", kind_}, {"tail", tail_}},
         since_);
@@ -69,6 +73,8 @@ class TimelineCommand final : public HerdCommand {
                               {"Project", event->project},
                               {"Event", event->text}});
     }
+    if (listing.rows.empty() && !project_.empty())
+      complain("there are no such events of a project " + quote_json(project_), exit_code::done);
     std::ranges::reverse(listing.rows);
     return show(listing, flags_);
   }
@@ -84,13 +90,16 @@ class UsageCommand final : public HerdCommand {
     app.add_option("subject", subject_, "a project or a service; without it, the hosts as a whole")
         ->type_name("PROJECT[/SERVICE]");
     app.add_option("--service", service_, "a service that is not in a project")->type_name("NAME");
-    app.add_option("--node", host_, "only on this host")->type_name("HOST");
+    app.add_option("--host", host_, "only on this host")->type_name("HOST");
     app.add_option("--since", since_, "since then, up to a week: 1d (ago); default 1h")
         ->type_name("TIME");
     add_listing_options(app, flags_, "times");
   }
 
   int ask(HerdClient& herd) override {
+    if (!subject_.empty() && !service_.empty())
+      return complain("--service is for a service without a project: use PROJECT/SERVICE",
+                      exit_code::usage);
     const auto [project, key] = halves_of(subject_, '/', service_);
     const auto answer = ask_about_the_past(
         herd, {{"action", "list-usage"}, {"name", project}, {"service", key}, {"hostname", host_}},

@@ -7,6 +7,7 @@
 #include <map>
 
 #include "base/event_time.hpp"
+#include "base/move_names.hpp"
 #include "base/service_names.hpp"
 #include "base/text.hpp"
 #include "cli/containers/chosen_containers.hpp"
@@ -116,6 +117,8 @@ class LogReader {
         shown_.push_back(container.shown);
         if (flags_.follows_new && container.shown.ends_with(starting_suffix))
           shown_.back().resize(container.shown.size() - starting_suffix.size());
+        if (is_leaving(container.shown, container.id))
+          shown_.back().resize(container.shown.size() - leaving_name("", container.id).size());
         queries_.push_back(query);
       }
       if (streams_.contains(index) || streams_.size() >= most_logs) continue;

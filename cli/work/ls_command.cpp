@@ -56,10 +56,9 @@ class LsCommand final : public HerdCommand {
     // Without a name this is what the names of the caller's own projects end in.
     const auto full_name = own_project_name(herd, project_);
     if (!full_name) return complain(full_name.error());
+    if (!project_.empty()) return list_services(herd, *full_name);
     const auto problems = ProjectProblems::read(herd);
-    if (!problems) return complain(problems.error());
-    return project_.empty() ? list_projects(herd, *full_name, *problems)
-                            : list_services(herd, *full_name, *problems);
+    return problems ? list_projects(herd, *full_name, *problems) : complain(problems.error());
   }
 
  private:
@@ -77,7 +76,6 @@ class LsCommand final : public HerdCommand {
                        {"Remark", "REMARK"}};
     listing.key = "Name";
     for (auto& [name, services] : *projects) {
-      problems.mark_tasks_of_down_hosts(services);
       const std::size_t length = name.size() - (name.ends_with(own_suffix) ? own_suffix.size() : 0);
       const bool is_project = services.front().spec.labels.contains(compose_project_label);
       listing.rows.push_back(project_row(project_as_cluster(name.substr(0, length), services, {}),
@@ -90,8 +88,7 @@ class LsCommand final : public HerdCommand {
     return show(listing, flags_);
   }
 
-  int list_services(HerdClient& herd, const std::string& full_name,
-                    const ProjectProblems& problems) const {
+  int list_services(HerdClient& herd, const std::string& full_name) const {
     auto services = read_project(herd, full_name);
     auto hosts = services ? read_host_names(herd) : services.error();
     if (!hosts) return complain(hosts.error());
@@ -99,7 +96,7 @@ class LsCommand final : public HerdCommand {
       return complain("there is no project " + quote_json(project_) +
                           "; for a cluster use \"dockherd cluster show\"",
                       exit_code::failed);
-    problems.mark_tasks_of_down_hosts(*services);
+
     Listing listing;
     listing.columns = {{"Service", "SERVICE"},      {"Name", "NAME", false},
                        {"Running", "RUNNING"},      {"Image", "IMAGE", true, 2},

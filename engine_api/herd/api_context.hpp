@@ -69,7 +69,7 @@ struct ApiContext {
   SwarmPort* swarm;              ///< Null: there are no services.
   /// Awaited before a call through the herd may remove a volume of this host; may be empty.
   BeforeVolumeRemoval before_volume_removal;
-  /// Awaited before a pull or a tag that has the release_image_header; may be empty.
+  /// Awaited before a pull or a tag, which may be for a release; may be empty.
   BeforeReleaseImage before_release_image;
   /// Saves what a container of this host has logged, if it is a task; may be empty.
   std::function<asio::awaitable<void>(std::string container)> log_keeper;

@@ -16,7 +16,7 @@ from working_herd import WorkingHerd, working_herd
 pytestmark = pytest.mark.long  # Unit tests have these decisions, and test_history.py the rotation.
 
 KEPT_VERSIONS = 12  # Of eleven releases, and the one that the oldest would have gone back to.
-QUICK = {"command": ["sleep", "600"], "stop_signal": "SIGKILL", "healthcheck": {"test": "true", "interval": "200ms"},
+QUICK: dict[str, Any] = {"command": ["sleep", "600"], "stop_signal": "SIGKILL", "healthcheck": {"test": "true", "interval": "200ms"},
          "deploy": {"update_config": {"monitor": "200ms"}}}
 
 
@@ -24,32 +24,37 @@ def cached_steps(host: Any) -> list[str]:
     return [record["Description"] for record in json.loads(ask(host.docker_socket, "GET", "/system/df")[1])["BuildCache"] or []]
 
 
-def test_images_and_build_cache_go_with_their_releases_and_the_users_own_stay(tmp_path: pathlib.Path, registry: Registry) -> None:
+@pytest.mark.parametrize("buildkit", ["0", "1"])
+def test_images_and_build_cache_go_with_their_releases_and_the_users_own_stay(tmp_path: pathlib.Path, registry: Registry, buildkit: str) -> None:
     versions = range(1, KEPT_VERSIONS + 4)
     with working_herd(2) as herd:
         swarm = Swarm(herd, tmp_path)
+        dockherd = swarm.dockherd()
+        dockherd.environment.update(DOCKER_BUILDKIT=buildkit, PATH="/usr/sbin:/usr/bin:/bin")  # Debian 12's command has BuildKit built in.
         for host in herd.hosts:
             registry.start(host, *(f"lib:{version}" for version in versions))
         swarm.docker("pull", pulled("lib:2"))
-        swarm.dockherd()("docker", "build", "-t", "shop-web:mine", "-", stdin="FROM busybox\nRUN echo mine > /version")
+        dockherd("docker", "build", "-t", "shop-web:mine", "-", stdin="FROM busybox\nRUN echo mine > /version")
         for version in versions:
             (tmp_path / "Dockerfile").write_text(f"FROM busybox\nRUN echo shared > /shared\nRUN echo v{version}. > /version")
             services = {"web": {"build": ".", **QUICK}, "lib": {"image": pulled(f"lib:{version}"), "deploy": {"replicas": 0}}}
             (tmp_path / "compose.yaml").write_text(json.dumps({"services": services}))
-            swarm.dockherd()("up", "-p", "shop", "-f", tmp_path / "compose.yaml")
+            dockherd("up", "-p", "shop", "-f", tmp_path / "compose.yaml")
+            if version == 3:
+                swarm.docker("pull", pulled("lib:3"))
 
         def has_only_what_is_needed(host: Any) -> bool:
             tags = host.docker("images", "--format", "{{.Repository}}:{{.Tag}}").split()
             assert len([tag for tag in tags if ":build-" in tag]) == KEPT_VERSIONS and "shop-web:mine" in tags, tags
-            assert {tag for tag in tags if "/lib:" in tag} == {pulled(f"lib:{version}") for version in (2, *versions[-KEPT_VERSIONS:])}, tags
+            assert {tag for tag in tags if "/lib:" in tag} == {pulled(f"lib:{version}") for version in (2, 3, *versions[-KEPT_VERSIONS:])}, tags
             assert "<none>:<none>" not in tags
             return True
         for host in herd.hosts:
             until(lambda: has_only_what_is_needed(host), 60, interval=1)
-        if steps := " ".join(cached_steps(herd.hosts[0])):  # Without buildx, the docker command uses the classic builder.
+        if buildkit == "1":
             until(lambda: "v1." not in " ".join(cached_steps(herd.hosts[0])), 30, interval=1)
-            assert all(word in " ".join(cached_steps(herd.hosts[0])) for word in ("mine", "shared", "v4.")), steps
-        swarm.dockherd()("rollback", "shop", versions[1 - KEPT_VERSIONS])
+            assert all(word in " ".join(cached_steps(herd.hosts[0])) for word in ("mine", "shared", "v4."))
+        dockherd("rollback", "shop", versions[1 - KEPT_VERSIONS])
         assert swarm.shell(swarm.runs_on("shop_web", "*")[0], "cat /version") == "v5."
 
 
@@ -66,7 +71,7 @@ def test_a_daemon_s_own_rotation_is_left_alone(tmp_path: pathlib.Path) -> None:
 
 def test_a_full_host_gets_only_what_can_run_nowhere_else(tmp_path: pathlib.Path) -> None:
     with shop_herd(2, tmp_path) as shop:
-        def plain_hosts(**rules: str) -> set[str]:
+        def plain_hosts(**rules: Any) -> set[str]:
             return {each["dockerInstance"] for each in shop.herd.action("create-container", "root", image="busybox", instances=4, dry_run=True, **rules)["plan"]
                     if each["count"] > 0}
 

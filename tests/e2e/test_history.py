@@ -93,6 +93,14 @@ def test_the_logs_of_failed_tasks_of_terminals_and_of_moved_tasks_are_kept(swarm
         assert [lines.count(line) for line in ("10000", "25000")] == [1, 2]
     assert "release 2 of blog failed: web" in dockherd("timeline", "blog").out
     dockherd("down", "blog")
+    long_lines = "head -c 150000000 /dev/zero | tr -c a a | fold -w 10000; echo; echo the end; sleep 600"
+    assert deploy(swarm, tmp_path, "blog", 4, script=long_lines, more="logging: {options: {max-size: 500m}}") == 0
+    until(lambda: "the end" in dockherd("logs", "--tail", "1", "blog/web").out, 60, interval=0.5)
+    dockherd("restart", "blog/web")
+    lines = words(swarm.docker("service", "logs", "--since", "1h", "blog_web").out)
+    assert lines[0] == "hello 1" and "the end" in lines
+    assert "restart service blog/web" in dockherd("timeline", "blog").out
+    dockherd("down", "blog")
 
 
 def test_usage_is_recorded_for_hosts_and_services(swarm: Swarm, tmp_path: pathlib.Path) -> None:
@@ -105,7 +113,7 @@ def test_usage_is_recorded_for_hosts_and_services(swarm: Swarm, tmp_path: pathli
         except urllib.error.HTTPError as error:
             return error.code
 
-    def totals(user: str = "mona", **subject: str) -> dict[str, float]:
+    def totals(user: str = "mona", **subject: Any) -> dict[str, float]:
         points = swarm.herd.action("list-usage", user, since="1h", **subject)["points"]
         return {key: sum(point[key] for point in points) for key in ("cpus", "memory_bytes", "disk_used_bytes", "requests", "errors")}
 

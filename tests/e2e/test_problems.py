@@ -38,6 +38,8 @@ def test_each_channel_hears_once_that_a_problem_has_started_and_once_that_it_is_
     with notified_shop(1, tmp_path, *CHANNELS, "heartbeat") as (shop, receivers):
         refused = shop.dockherd("notify", "add", "typo", receivers.url("nowhere"), check=False)
         assert refused.code == 1 and "status 404. The channel was not added" in refused.err
+        exposed = shop.dockherd("notify", "add", "plain", receivers.url("mail").replace("//", "//ann:SECRET@"), "--to", "ops@example.org", check=False)
+        assert exposed.code == 1 and "STARTTLS" in exposed.err and not receivers.shown["mail"]
         shop.docker("service", "create", "-d", "--no-resolve-image", "--name", "worker", "--entrypoint", f"'{MARKUP}'", "busybox")
         for kind in CHANNELS:
             assert MARKUP in receivers.until_shown(kind, "worker runs 0 of 1 tasks")
@@ -83,6 +85,7 @@ def test_hosts_that_were_shut_down_are_reported_without_a_quorum_and_despite_a_r
             shop.hosts[name].shut_down()
         until(lambda: {"host-missing host1", "host-missing host2", "no-quorum herd"} <= open_problems(shop).keys(), 60, interval=1)
         assert shop.dockherd("ls", "shop", "--format", "{{.Service}} {{.Running}}").lines == ["db 0/1", "web 0/1"]
+        assert shop.docker("service", "ls", "--format", "{{.Replicas}}").lines == ["0/1", "0/1"]
         receivers.is_rate_limited = False
         receivers.until_shown("discord", "host1 was shut down")
         shop.repair()

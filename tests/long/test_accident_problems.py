@@ -108,4 +108,4 @@ def test_a_lasting_fault_is_one_problem(tmp_path: pathlib.Path, fault: Fault, pr
         shop.until_it_serves()
         until(lambda: not open_problems(shop), 120, interval=1)
         receivers.until_shown("slack", "Resolved after")
-        assert first_words(messages) == ["Problem", "Resolved"], messages
+        assert first_words(messages) in (["Problem", "Resolved"], ["Warning", "Resolved"]), messages

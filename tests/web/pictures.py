@@ -58,7 +58,7 @@ def round_trips(page):
 
 def overview(page: Page) -> None:
     page.forgive("401")
-    page.set_viewport_size({"width": 1440, "height": 720})
+    page.set_viewport_size({"width": 1440, "height": 770})
     page.sees("protected by standby")
     page.sees("1 problem")
 

@@ -38,7 +38,7 @@ def test_a_project_is_found_looked_at_and_rolled_back(tmp_path: pathlib.Path, vi
             swarm.dockherd()("up", "-p", "shop", "-f", tmp_path / "compose.yaml")
         page = visit(herd.agents[1], token=TOKENS["root"], reduced_motion="reduce")
         page.forgive("401|502|/herd/events")
-        for text in ("http://shop.example.org", "release 2", "protected by standby"):
+        for text in ("http://shop.example.org", re.compile("^2$"), "protected by standby"):
             page.get_by_role("region", name="shop").get_by_text(text).wait_for()
         for meter in ("CPU", "Memory", "Disk"):
             page.get_by_role("meter", name=f"{meter} used on host1").wait_for()

@@ -2,6 +2,7 @@
 
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/store/agent_steps.hpp"
+#include "base/contains.hpp"
 #include "base/pinned_image_names.hpp"
 #include "base/split.hpp"
 #include "base/words.hpp"
@@ -47,13 +48,22 @@ asio::awaitable<std::function<void()>> BroughtImages::before_request(
     return engine_api::query_value(request.query, key).value_or("");
   };
   std::function<void()> afterwards;
-  if (request.route.call == engine_api::Call::image_tag) {
-    BroughtList news;
-    news.builds.push_back({listed_image_name(field("repo") + ":" + field("tag")), 0,
-                           digits_of(request.exchange.header(release_image_header))});
-    if (news.builds.back().tag.size() <= max_image_name) announce(news);
-  } else if (const std::string image = field("fromImage"); field("tag").empty()) {
-    const Versions before = co_await versions_of(image);
+  const std::string_view header = request.exchange.header(release_image_header);
+  const std::string tag = field("tag"),
+                    suffix = tag.empty() ? "" : (tag.starts_with("sha256:") ? "@" : ":") + tag;
+  const bool is_tagging = request.route.call == engine_api::Call::image_tag;
+  const std::string image = listed_image_name(field(is_tagging ? "repo" : "fromImage") + suffix);
+  BroughtList news;
+  if (image.size() > max_image_name) co_return afterwards;
+  if (header.empty()) {
+    news.claimed.push_back(image);
+    if (std::ranges::count(list.pulled, image, &PulledImage::name) > 0) announce(news);
+  } else if (is_tagging) {
+    news.builds.push_back({image, 0, digits_of(header)});
+    announce(news);
+  } else {
+    Versions before = co_await versions_of(image);
+    before.ids = co_await untagged_images();
     afterwards = [this, image, before] {
       herd_.tasks.spawn("pulled image", announce_pull(image, before));
     };
@@ -70,16 +80,33 @@ asio::awaitable<BroughtImages::Versions> BroughtImages::versions_of(std::string 
   const auto answers = co_await engine_api::call_all(daemons_.api(), std::move(call),
                                                      daemons_.api().task_deadline());
   for (const engine_api::HostAnswer& answer : answers) {
-    if (answer.status == 200)
-      versions.fingerprints.insert(
-          compose::project_image(image, json_or_null(answer.body)).fingerprint);
+    if (answer.status == 200) {
+      const json inspection = json_or_null(answer.body);
+      versions.fingerprints.insert(compose::project_image(image, inspection).fingerprint);
+      versions.ids.insert(find_text(inspection, "Id"));
+    }
     versions.is_complete &= answer.status == 200 || answer.status == 404;
   }
   co_return versions;
 }
 
+/// A user may have pulled them by their digests. They would go with a tag that the herd has added.
+asio::awaitable<std::set<std::string>> BroughtImages::untagged_images() {
+  engine_api::NodeCall call("GET", "/images/json");
+  const auto answers = co_await engine_api::call_all(daemons_.api(), std::move(call),
+                                                     daemons_.api().task_deadline());
+  std::set<std::string> ids;
+  for (const engine_api::HostAnswer& answer : answers) {
+    for (const json& image : json_or_null(answer.body)) {
+      if (image.is_object() && tags_of_image(image).empty()) ids.insert(find_text(image, "Id"));
+    }
+  }
+  co_return ids;
+}
+
 asio::awaitable<void> BroughtImages::announce_pull(std::string image, Versions before) {
   const Versions after = co_await versions_of(image);
+  if (std::ranges::find_first_of(after.ids, before.ids) != after.ids.end()) co_return;
   BroughtList news;
   for (const std::string& fingerprint : after.fingerprints) {
     if (!before.fingerprints.contains(fingerprint))
@@ -95,6 +122,7 @@ void BroughtImages::announce(const BroughtList& news) {
 }
 
 void BroughtImages::take(const BroughtList& news) {
+  for (PulledImage& image : list.pulled) image.owns_name &= !contains(news.claimed, image.name);
   for (PulledImage image : news.pulled) {
     image.time = wall_seconds(herd_);
     image.owns_name |= std::ranges::any_of(list.pulled, [&image](const PulledImage& earlier) {

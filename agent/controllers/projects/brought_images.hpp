@@ -12,8 +12,9 @@ namespace dockherd::agent {
 struct BroughtList {
   std::vector<PulledImage> pulled;  ///< The oldest first, in both.
   std::vector<PastBuild> builds;
+  std::vector<std::string> claimed;  ///< Only in a notice: names that a user has pulled, too.
 };
-DOCKHERD_JSON_STRUCT(BroughtList, pulled, builds)
+DOCKHERD_JSON_STRUCT(BroughtList, pulled, builds, claimed)
 
 class BroughtImages {
  public:
@@ -27,11 +28,13 @@ class BroughtImages {
   /// What the hosts have under one name. Hosts of different architectures have different images.
   struct Versions {
     std::set<std::string> fingerprints;
+    std::set<std::string> ids;
     bool is_complete = true;  ///< All hosts have answered.
   };
 
   asio::awaitable<std::function<void()>> before_request(const engine_api::ApiRequest& request);
   asio::awaitable<Versions> versions_of(std::string image);
+  asio::awaitable<std::set<std::string>> untagged_images();
   asio::awaitable<void> announce_pull(std::string image, Versions before);
   void announce(const BroughtList& news);
   void take(const BroughtList& news);

@@ -1,7 +1,9 @@
 #include "agent/controllers/projects/image_cleaner.hpp"
 
+#include "agent/controllers/workloads/workload.hpp"
 #include "agent/store/agent_steps.hpp"
 #include "agent/store/split_guard.hpp"
+#include "base/counted.hpp"
 #include "base/text.hpp"
 #include "compose/translation/project_facts.hpp"
 #include "docker_client/docker_requests.hpp"
@@ -13,6 +15,7 @@ namespace {
 /// Listing a daemon's images is slow, so that is done only at this interval, and after a release.
 constexpr std::chrono::minutes image_cleanup_interval{30};
 constexpr std::chrono::seconds needed_images_interval{5};
+constexpr std::chrono::milliseconds build_poll_interval{200};
 /// By then a pulled image has arrived on this host, and its release has been recorded.
 constexpr std::int64_t pull_settles_within = 24L * 3'600;
 constexpr std::size_t cache_records_at_once = 200;
@@ -20,13 +23,16 @@ constexpr std::size_t cache_records_at_once = 200;
 }  // namespace
 
 ImageCleaner::ImageCleaner(Herd& herd, Store& store, const Daemons& daemons, BroughtImages& brought,
-                           ControlLoop& loop, ImagesNeeded needed)
+                           engine_api::BuildGate& gate, const ProjectBook& projects,
+                           const VolumeBook& volumes, ControlLoop& loop)
     : herd_(herd),
       store_(store),
       daemons_(daemons),
       brought_(brought),
-      loop_(loop),
-      needed_(std::move(needed)) {
+      gate_(gate),
+      projects_(projects),
+      volumes_(volumes),
+      loop_(loop) {
   herd.events.container_listed.connect([this](const docker_client::ContainerSummary& listed) {
     container_images_[listed.id] = listed.image_id;
   });
@@ -35,11 +41,25 @@ ImageCleaner::ImageCleaner(Herd& herd, Store& store, const Daemons& daemons, Bro
   loop.add_for_host("old images", needed_images_interval, [this] { reconcile(); });
 }
 
+/// A job that has ended can be run again, so it counts.
+NeededImages ImageCleaner::needed_images() const {
+  NeededImages images = projects_.images_by_project();
+  std::set<std::string>& others = images[""];
+  for (const std::string& image : volumes_.images()) others.insert(image);
+  for (const Store::Version& job : store_.all(jobs_prefix))
+    others.insert(text_at(job->body, {"container", "Image"}));
+  for (const Store::Version& cluster : store_.all(clusters_prefix)) {
+    for (const json& service : member_at(cluster->body, {"services"}))
+      others.insert(text_at(service, {"container", "Image"}));
+  }
+  return images;
+}
+
 /// False if this agent may not know all records.
 bool ImageCleaner::update_needed() {
   if (std::vector<std::string> lost; !is_on_larger_side(herd_, store_, lost)) return false;
   const TimePoint now = herd_.clock.now();
-  if (cleanup_->set_needed(needed_(), now))
+  if (cleanup_->set_needed(needed_images(), now))
     rounds_due_.insert(now + ImageCleanup::confirmation_delay);
   for (PulledImage& image : brought_.list.pulled) {
     if (!image.was_needed && cleanup_->is_needed(image.name)) {
@@ -66,9 +86,7 @@ asio::awaitable<Result<std::vector<LocalImage>>> ImageCleaner::list_images() {
   std::vector<LocalImage> images;
   std::map<std::string, std::string> known = std::exchange(fingerprints_, {});
   for (const json& each : *listed) {
-    LocalImage image{find_text(each, "Id"), strings_in(member_at(each, {"RepoTags"})), ""};
-    // Docker 20.10 lists "<none>:<none>", and containerd's store lists digests among the tags.
-    std::erase_if(image.tags, [](const auto& tag) { return tag.find_first_of("<@") != tag.npos; });
+    LocalImage image{find_text(each, "Id"), tags_of_image(each), ""};
     image.fingerprint = known[image.id];
     if (image.fingerprint.empty() && may_be_brought(image.tags, brought_.list.pulled)) {
       const auto inspection = co_await own.inspect_image(image.id);
@@ -126,7 +144,9 @@ asio::awaitable<Result<void>> ImageCleaner::clean() {
   const HostDaemon own = daemons_.own();
   std::set<std::string> removed;
   for (const std::string& name : names) {
+    while (gate_.builds > 0) co_await herd_.clock.sleep_for(build_poll_interval);
     if (!update_needed() || cleanup_->is_needed(name)) continue;
+    const Counted removal(gate_.removals);
     // Without `force`, the daemon refuses if a container has been created from it meanwhile.
     if (const auto done = co_await own.remove("/images/" + name); !done) continue;
     herd_.log->info("removed an image that no release needs image={}", loggable(name));

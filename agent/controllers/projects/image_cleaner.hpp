@@ -4,19 +4,21 @@
 
 #include "agent/controllers/control_loop.hpp"
 #include "agent/controllers/projects/brought_images.hpp"
-#include "agent/store/store.hpp"
+#include "agent/controllers/projects/project_book.hpp"
+#include "agent/runtime/volume_book.hpp"
+#include "engine_api/images/build_gate.hpp"
 
 namespace dockherd::agent {
 
 class ImageCleaner {
  public:
-  using ImagesNeeded = std::function<std::vector<std::string>()>;
-
   ImageCleaner(Herd& herd, Store& store, const Daemons& daemons, BroughtImages& brought,
-               ControlLoop& loop, ImagesNeeded needed);
+               engine_api::BuildGate& gate, const ProjectBook& projects, const VolumeBook& volumes,
+               ControlLoop& loop);
 
  private:
   void reconcile();
+  NeededImages needed_images() const;
   bool update_needed();
   asio::awaitable<Result<void>> clean();
   asio::awaitable<Result<std::vector<LocalImage>>> list_images();
@@ -28,8 +30,10 @@ class ImageCleaner {
   Store& store_;
   const Daemons& daemons_;
   BroughtImages& brought_;
+  engine_api::BuildGate& gate_;
+  const ProjectBook& projects_;
+  const VolumeBook& volumes_;
   ControlLoop& loop_;
-  ImagesNeeded needed_;
   std::optional<ImageCleanup> cleanup_;
   std::set<TimePoint> rounds_due_;
   std::map<std::string, std::string> fingerprints_;      // By the image's id.

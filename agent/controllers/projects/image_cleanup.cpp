@@ -9,10 +9,10 @@ namespace dockherd::agent {
 
 namespace {
 
-/// A build's release may still wait for its turn.
-constexpr std::chrono::hours unreleased_image_kept_for{1};
 /// After `dockherd down`, the next `up` or a restore should find the same images.
 constexpr std::chrono::hours last_image_kept_for{7 * 24};
+/// The same on a full disk. A build's release may still wait for its turn.
+constexpr std::chrono::hours last_image_kept_at_least{1};
 constexpr std::chrono::minutes unknown_pin_kept_for{30};
 
 std::string_view repository_in(std::string_view name) {
@@ -34,6 +34,13 @@ std::string listed_image_name(std::string_view reference) {
   return std::string(reference) + (repository_in(reference) == reference ? ":latest" : "");
 }
 
+std::vector<std::string> tags_of_image(const json& listed) {
+  std::vector<std::string> tags = strings_in(member_at(listed, {"RepoTags"}));
+  // Docker 20.10 lists "<none>:<none>", and containerd's store lists digests among the tags.
+  std::erase_if(tags, [](const auto& tag) { return tag.find_first_of("<@") != tag.npos; });
+  return tags;
+}
+
 bool may_be_brought(const std::vector<std::string>& tags, const std::vector<PulledImage>& pulled) {
   const auto is_candidate = [&pulled](const std::string& tag) {
     return tag.find(std::string(":") + build_tag_prefix) != tag.npos ||
@@ -45,45 +52,44 @@ bool may_be_brought(const std::vector<std::string>& tags, const std::vector<Pull
          (!pulled.empty() && std::ranges::all_of(tags, is_pin));
 }
 
-bool ImageCleanup::set_needed(const std::vector<std::string>& names, TimePoint now) {
-  const std::set<std::string> before = std::exchange(needed_, {});
-  for (const std::string& name : names) needed_.insert(listed_image_name(name));
-  bool has_dropped = false;
-  for (const std::string& name : before) {
-    if (needed_.contains(name)) continue;
-    dropped_[name] = now;
-    has_dropped = true;
+bool ImageCleanup::set_needed(const NeededImages& images, TimePoint now) {
+  auto before = std::exchange(needed_, {});
+  for (const auto& [user, names] : images) {
+    for (const std::string& name : names) {
+      needed_[listed_image_name(name)].insert(user);
+      if (std::string alias = digest_alias_of(name); !alias.empty()) needed_[alias].insert(user);
+    }
   }
-  for (auto* times : {&dropped_, &first_seen_})
-    std::erase_if(*times, [this](const auto& each) { return needed_.contains(each.first); });
-  return has_dropped;
+  std::erase_if(dropped_, [this](const auto& each) { return needed_.contains(each.first); });
+  std::erase_if(before, [this](const auto& each) { return needed_.contains(each.first); });
+  for (auto& [name, users] : before) dropped_[name] = {now, std::move(users)};
+  return !before.empty();
 }
 
-/// Whether another version of the same repository is needed.
-bool ImageCleanup::has_successor(std::string_view name) const {
+/// Whether each of its last users now needs another image of the same repository.
+bool ImageCleanup::is_replaced(const std::string& name, const Dropped& dropped) const {
   const std::string repository(repository_in(name));
-  return std::ranges::any_of(std::string_view(":@"), [&](char separator) {
-    const auto next = needed_.lower_bound(repository + separator);
-    return next != needed_.end() && repository_in(*next) == repository;
-  });
+  std::set<std::string> users = dropped.users;
+  for (auto each = needed_.lower_bound(repository);
+       each != needed_.end() && each->first.starts_with(repository); ++each) {
+    if (repository_in(each->first) != repository) continue;
+    std::erase_if(
+        users, [&each](const auto& user) { return !user.empty() && each->second.contains(user); });
+  }
+  return users.empty() && !dropped.users.empty();
 }
 
 bool ImageCleanup::is_due(const std::string& name, const Circumstances& circumstances) {
   if (needed_.contains(name)) return false;
   const TimePoint now = circumstances.now;
-  const auto dropped = dropped_.find(name);
+  const Dropped& dropped = dropped_.try_emplace(name, Dropped{now}).first->second;
   if (is_pin(name))
-    return now >= (dropped == dropped_.end() ? started_ + unknown_pin_kept_for
-                                             : dropped->second + confirmation_delay);
-  const bool was_needed = dropped != dropped_.end();
-  const TimePoint since =
-      was_needed ? dropped->second : first_seen_.try_emplace(name, now).first->second;
-  if (!was_needed && !circumstances.has_all_hosts) return false;
-  if (!has_successor(name))
-    return now - since >=
-           (circumstances.is_disk_full ? unreleased_image_kept_for : last_image_kept_for);
-  return now - since >=
-         (was_needed ? Duration(confirmation_delay) : Duration(unreleased_image_kept_for));
+    return now >= (dropped.users.empty() ? started_ + unknown_pin_kept_for
+                                         : dropped.since + confirmation_delay);
+  if (is_replaced(name, dropped)) return now - dropped.since >= confirmation_delay;
+  return (circumstances.has_all_hosts || !dropped.users.empty()) &&
+         now - dropped.since >=
+             (circumstances.is_disk_full ? last_image_kept_at_least : last_image_kept_for);
 }
 
 bool ImageCleanup::is_removable_tag(const std::string& tag, const LocalImage& image,
@@ -117,13 +123,13 @@ std::vector<std::string> ImageCleanup::removable(const std::vector<LocalImage>& 
     }
     // It was pulled by its digest, or a later pull has taken its tag.
     const auto is_outdated = [&](const PulledImage* each) {
-      return each->name.find('@') == std::string::npos || is_due(each->name, circumstances);
+      return each->name.find('@') == std::string::npos ||
+             (each->owns_name && is_due(each->name, circumstances));
     };
     if (image.tags.empty() && !pulls.empty() && std::ranges::all_of(pulls, is_outdated))
       names.push_back(image.id);
   }
-  for (auto* times : {&dropped_, &first_seen_})
-    std::erase_if(*times, [&present](const auto& each) { return !present.contains(each.first); });
+  std::erase_if(dropped_, [&present](const auto& each) { return !present.contains(each.first); });
   return names;
 }
 

@@ -27,8 +27,13 @@ struct LocalImage {
   bool is_in_use = false;   ///< By a container, running or not.
 };
 
+/// The names of images by who needs them: a project, a service without one, or "" for all others.
+using NeededImages = std::map<std::string, std::set<std::string>>;
+
 /// As Docker lists it: "nginx:latest" for "docker.io/library/nginx".
 std::string listed_image_name(std::string_view reference);
+/// Of an entry in a daemon's list of images.
+std::vector<std::string> tags_of_image(const json& listed);
 bool may_be_brought(const std::vector<std::string>& tags, const std::vector<PulledImage>& pulled);
 
 /// Owns what is needed, and since when other images have not been.
@@ -40,7 +45,7 @@ class ImageCleanup {
   explicit ImageCleanup(TimePoint started) : started_(started) {}
 
   /// Returns whether a name is no longer needed.
-  bool set_needed(const std::vector<std::string>& names, TimePoint now);
+  bool set_needed(const NeededImages& images, TimePoint now);
   bool is_needed(const std::string& listed_name) const { return needed_.contains(listed_name); }
 
   struct Circumstances {
@@ -54,15 +59,19 @@ class ImageCleanup {
                                      const Circumstances& circumstances);
 
  private:
-  bool has_successor(std::string_view name) const;
+  struct Dropped {
+    TimePoint since;
+    std::set<std::string> users = {};  ///< Empty if this agent has never seen it needed.
+  };
+
+  bool is_replaced(const std::string& name, const Dropped& dropped) const;
   bool is_due(const std::string& name, const Circumstances& circumstances);
   bool is_removable_tag(const std::string& tag, const LocalImage& image, const PulledImage* pulled,
                         const Circumstances& circumstances);
 
   TimePoint started_;
-  std::set<std::string> needed_;
-  std::map<std::string, TimePoint> dropped_;     // Names that were needed until then.
-  std::map<std::string, TimePoint> first_seen_;  // Names that this agent has never seen needed.
+  std::map<std::string, std::set<std::string>> needed_;  // The users of each name.
+  std::map<std::string, Dropped> dropped_;
 };
 
 }  // namespace dockherd::agent

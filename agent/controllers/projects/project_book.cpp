@@ -113,11 +113,11 @@ Result<ReleaseContents> ProjectBook::read_contents(const std::string& key) const
   return contents;
 }
 
-std::set<std::string> ProjectBook::listed_in_releases(const char* member) const {
+std::set<std::string> ProjectBook::records_of_releases() const {
   std::set<std::string> names;
   for (const Store::Version& record : store_.all(projects_prefix)) {
     for (const json& release : member_at(record->body, {"releases"})) {
-      for (std::string& name : strings_in(member_at(release, {member})))
+      for (std::string& name : strings_in(member_at(release, {"records"})))
         names.insert(std::move(name));
     }
   }
@@ -125,13 +125,35 @@ std::set<std::string> ProjectBook::listed_in_releases(const char* member) const 
 }
 
 std::set<std::string> ProjectBook::needed_images() const {
-  std::set<std::string> images = listed_in_releases("images");
-  images.merge(services_.images());
+  std::set<std::string> images;
+  for (auto& [project, own] : images_by_project()) images.merge(own);
+  return images;
+}
+
+std::map<std::string, std::set<std::string>> ProjectBook::images_by_project() const {
+  std::map<std::string, std::set<std::string>> images;
+  for (const Store::Version& record : store_.all(projects_prefix)) {
+    for (const json& release : member_at(record->body, {"releases"})) {
+      for (std::string& name : strings_in(member_at(release, {"images"})))
+        images[record->key].insert(std::move(name));
+    }
+  }
+  for (const auto& [name, entry] : services_.all()) {
+    const Service& service = *entry.service;
+    if (service.is_removed) continue;
+    auto& own =
+        images[service.spec.project.empty() ? name : projects_prefix + service.spec.project];
+    for (const auto& [hash, revision] : service.revisions) {
+      const ImageReference image = image_reference_of(revision.task);
+      own.insert(image.name);
+      if (!image.pin.empty()) own.insert(image.pin);
+    }
+  }
   return images;
 }
 
 std::set<std::string> ProjectBook::needed_records() const {
-  std::set<std::string> keys = listed_in_releases("records");
+  std::set<std::string> keys = records_of_releases();
   for (const auto& [name, entry] : services_.all()) {
     for (const auto& [hash, revision] : entry.service->revisions) {
       for (const auto& [key, version] : revision.files) keys.insert(file_version_key(key, version));

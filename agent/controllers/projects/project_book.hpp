@@ -31,6 +31,8 @@ class ProjectBook {
   /// The images and the records that releases or services need.
   std::set<std::string> needed_images() const;
   std::set<std::string> needed_records() const;
+  /// The same images by project, and by service for those without a project.
+  std::map<std::string, std::set<std::string>> images_by_project() const;
 
   /// Whether this agent applies releases: its host is the first by name that knows them.
   bool leads() const;
@@ -48,7 +50,7 @@ class ProjectBook {
  private:
   Result<std::string> read_sealed(const std::string& key) const;
   asio::awaitable<Result<void>> write_sealed(std::string key, std::string owner, std::string data);
-  std::set<std::string> listed_in_releases(const char* member) const;
+  std::set<std::string> records_of_releases() const;
 
   Herd& herd_;
   Store& store_;

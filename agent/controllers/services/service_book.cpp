@@ -1,6 +1,5 @@
 #include "agent/controllers/services/service_book.hpp"
 
-#include "agent/controllers/services/pinned_images.hpp"
 #include "model/service_extensions.hpp"
 
 namespace dockherd::agent {
@@ -60,19 +59,6 @@ const Service* ServiceBook::with_container_name(const std::string& name) {
   }
   const auto found = by_container_name_->find(name);
   return found == by_container_name_->end() ? nullptr : found->second.get();
-}
-
-std::set<std::string> ServiceBook::images() const {
-  std::set<std::string> images;
-  for (const auto& [name, entry] : entries_) {
-    if (entry.service->is_removed) continue;
-    for (const auto& [hash, revision] : entry.service->revisions) {
-      const ImageReference image = image_reference_of(revision.task);
-      images.insert(image.name);
-      if (!image.pin.empty()) images.insert(image.pin);
-    }
-  }
-  return images;
 }
 
 }  // namespace dockherd::agent

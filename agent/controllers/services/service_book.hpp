@@ -29,10 +29,9 @@ class ServiceBook {
   const std::set<std::string>& used_hosts();
   /// The service that has the name by its label container_name_extension; null: none.
   const Service* with_container_name(const std::string& name);
-  /// Those of all revisions, so that a rollback finds its image.
-  std::set<std::string> images() const;
 
-  Signal<const std::string&> changed;  ///< With the service's name.
+  /// With the service's name.
+  Signal<const std::string&> changed;
 
  private:
   void refresh();

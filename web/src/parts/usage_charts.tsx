@@ -1,7 +1,7 @@
 // Up to a week of what hosts or a project have used. A project's charts mark its releases.
 import { useMemo, useState } from "preact/hooks";
 import { formatBytes, formatCpus } from "../format";
-import { seriesOf, type UsageHistory } from "../herd/history";
+import { seriesOf, type UsageHistory, type UsagePoint } from "../herd/history";
 import type { Release } from "../herd/project_summary";
 import { typedProjectName } from "../session";
 import { LiveChart } from "./charts";
@@ -25,11 +25,13 @@ export function UsageCharts({ project, choices, releases = [] }: UsageProps) {
   const subject = project ? { name: typedProjectName(project), service: chosen } : { hostname: chosen };
   const { answer, problem } = useAnswer<UsageHistory>("list-usage", { ...subject, since }, 20_000);
   const usage = answer ?? nothing;
+  // The last interval is not over yet.
+  const minutesOf = ({ time }: UsagePoint) => Math.max(1, Math.round(Math.min(usage.step, Date.now() / 1000 - time) / 60));
   const data = useMemo(() => ({
     cpu: seriesOf(usage, (point) => point.cpus),
     memory: seriesOf(usage, (point) => point.memory_bytes),
     disk: seriesOf(usage, (point) => (project ? point.disk_bytes_per_second : point.disk_used_bytes)),
-    requests: seriesOf(usage, (point) => (point.requests * 60) / usage.step, (point) => (point.errors * 60) / usage.step),
+    requests: seriesOf(usage, (point) => point.requests / minutesOf(point), (point) => point.errors / minutesOf(point)),
   }), [usage, releases.length]);
   const marks = releases.map(({ created, number }) => ({ time: created / 1000, label: `#${number}` }));
   const line = (color: string) => [{ label: "used", color }];

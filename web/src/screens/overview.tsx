@@ -22,7 +22,7 @@ const urlsShown = 3;
 function ReleaseFact({ stack: { name, services } }: { stack: Stack }) {
   const version = services.map((service) => `${service.Version.Index}${service.UpdateStatus?.State}`).join();
   const { answer } = useProjectStatus(name, 10_000, version);
-  return <>{answer && (releaseText(answer) || "none: it is a stack")}</>;
+  return <>{answer && (releaseText(answer).replace("release ", "") || "none: it is a stack")}</>;
 }
 
 interface ProjectProps {

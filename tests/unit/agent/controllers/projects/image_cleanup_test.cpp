@@ -17,7 +17,9 @@ class OldImages : public testing::Test {
     circumstances.now += time;
     return cleanup.removable(images, pulled, circumstances);
   }
-  void need(const std::vector<std::string>& names) { cleanup.set_needed(names, circumstances.now); }
+  void need(const std::set<std::string>& names) {
+    cleanup.set_needed({{"shop", names}}, circumstances.now);
+  }
 
   ImageCleanup cleanup{TimePoint()};
   ImageCleanup::Circumstances circumstances;
@@ -40,11 +42,12 @@ TEST_F(OldImages, go_soon_after_their_release_unless_they_are_a_user_s) {
   EXPECT_THAT(removable_after(10s), ElementsAre("app:build-f1", "redis:6", "dockherd-release:p"));
 }
 
-TEST_F(OldImages, stay_for_a_week_after_their_project) {
+TEST_F(OldImages, stay_for_a_week_after_their_project_whatever_others_use) {
   images = {{"1", {"postgres:latest"}, "f1"}};
   pulled = {{"postgres:latest", "f1", true, true}};
   need({"postgres"});
-  need({"postgres-exporter:1"});
+  cleanup.set_needed({{"shop", {"postgres-exporter:1"}}, {"blog", {"postgres:15"}}},
+                     circumstances.now);
   EXPECT_THAT(removable_after(6 * 24h), IsEmpty());
   EXPECT_THAT(removable_after(25h), ElementsAre("postgres:latest"));
 }
@@ -52,6 +55,7 @@ TEST_F(OldImages, stay_for_a_week_after_their_project) {
 TEST_F(OldImages, wait_for_a_release_and_for_hosts_that_may_know_of_one) {
   images = {{"1", {"app:build-f1"}, "f1"}};
   need({"app:build-f0"});
+  circumstances.is_disk_full = true;
   EXPECT_THAT(removable_after(0s), IsEmpty());
   EXPECT_THAT(removable_after(59min), IsEmpty());
   circumstances.has_all_hosts = false;
