@@ -251,7 +251,7 @@ struct NodeAssembly {
                                        daemons, projects, service_tasks, release_writer};
   ReleaseCleaner release_cleaner{herd, store, loop, projects};
   BroughtImages brought_images{herd, daemons, local};
-  ImageCleaner image_cleaner{herd,     store,   daemons, brought_images, docker_api.build_gate(),
+  ImageCleaner image_cleaner{herd,     store,   daemons, brought_images, docker_api.removal_gate(),
                              projects, volumes, loop};
   OneOffCalls one_offs{herd, daemons, projects, service_writer};
   ProjectCalls project_calls{herd, projects, release_starter, one_offs};

@@ -24,6 +24,11 @@ namespace {
 constexpr docker_client::ApiVersion oldest_spoken{1, 24};
 constexpr std::chrono::milliseconds removal_poll_interval{20};
 
+bool reads_all_images(Call call) {
+  return call == Call::build || call == Call::list_images || call == Call::disk_usage ||
+         call == Call::image_layers;
+}
+
 }  // namespace
 
 DockerService::DockerService(ApiContext& context)
@@ -96,10 +101,10 @@ asio::awaitable<void> DockerService::serve_unless_cancelled(http_api::Exchange& 
     const auto may = co_await admit_image_change(context_, request);
     if (!may) co_return co_await answer_error(context_, exchange, may.error());
   }
-  std::optional<Counted> build;
-  if (request.route.call == Call::build) {
-    while (build_gate_.removals > 0) co_await context_.clock.sleep_for(removal_poll_interval);
-    build.emplace(build_gate_.builds);
+  std::optional<Counted> reader;
+  if (reads_all_images(request.route.call)) {
+    reader.emplace(removal_gate_.readers);
+    while (removal_gate_.removals > 0) co_await context_.clock.sleep_for(removal_poll_interval);
   }
   if (exchange.caller().asks_a_manager && exchange.caller().principal.is_admin())
     co_return co_await dispatch_as_manager(request);

@@ -11,10 +11,10 @@
 #include "engine_api/events/event_calls.hpp"
 #include "engine_api/herd/api_context.hpp"
 #include "engine_api/images/build_calls.hpp"
-#include "engine_api/images/build_gate.hpp"
 #include "engine_api/images/buildkit_calls.hpp"
 #include "engine_api/images/image_calls.hpp"
 #include "engine_api/images/known_layers.hpp"
+#include "engine_api/images/removal_gate.hpp"
 #include "engine_api/networks/network_calls.hpp"
 #include "engine_api/system/system_calls.hpp"
 #include "engine_api/volumes/volume_calls.hpp"
@@ -43,7 +43,7 @@ class DockerService final : public http_api::DockerApi {
   HostFinder& host_finder() { return hosts_; }
   OwnerInspection& owner_inspection() { return inspections_; }
 
-  BuildGate& build_gate() { return build_gate_; }
+  RemovalGate& removal_gate() { return removal_gate_; }
 
  private:
   asio::awaitable<void> serve_unless_cancelled(http_api::Exchange& exchange);
@@ -55,7 +55,7 @@ class DockerService final : public http_api::DockerApi {
   std::optional<std::string> version_refused(const DockerRoute& route) const;
 
   ApiContext& context_;
-  BuildGate build_gate_;
+  RemovalGate removal_gate_;
   ImageIds image_ids_;
   ContainerCalls containers_;
   ListCalls lists_;

@@ -44,7 +44,8 @@ def test_images_and_build_cache_go_with_their_releases_and_the_users_own_stay(tm
                 swarm.docker("pull", pulled("lib:3"))
 
         def has_only_what_is_needed(host: Any) -> bool:
-            tags = host.docker("images", "--format", "{{.Repository}}:{{.Tag}}").split()
+            # The daemon's list may fail while an image is being removed.
+            tags = host.docker("images", "--format", "{{.Repository}}:{{.Tag}}", check=False).split()
             assert len([tag for tag in tags if ":build-" in tag]) == KEPT_VERSIONS and "shop-web:mine" in tags, tags
             assert {tag for tag in tags if "/lib:" in tag} == {pulled(f"lib:{version}") for version in (2, 3, *versions[-KEPT_VERSIONS:])}, tags
             assert "<none>:<none>" not in tags

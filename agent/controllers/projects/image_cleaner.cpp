@@ -15,7 +15,7 @@ namespace {
 /// Listing a daemon's images is slow, so that is done only at this interval, and after a release.
 constexpr std::chrono::minutes image_cleanup_interval{30};
 constexpr std::chrono::seconds needed_images_interval{5};
-constexpr std::chrono::milliseconds build_poll_interval{200};
+constexpr std::chrono::milliseconds reader_poll_interval{200};
 /// By then a pulled image has arrived on this host, and its release has been recorded.
 constexpr std::int64_t pull_settles_within = 24L * 3'600;
 constexpr std::size_t cache_records_at_once = 200;
@@ -23,7 +23,7 @@ constexpr std::size_t cache_records_at_once = 200;
 }  // namespace
 
 ImageCleaner::ImageCleaner(Herd& herd, Store& store, const Daemons& daemons, BroughtImages& brought,
-                           engine_api::BuildGate& gate, const ProjectBook& projects,
+                           engine_api::RemovalGate& gate, const ProjectBook& projects,
                            const VolumeBook& volumes, ControlLoop& loop)
     : herd_(herd),
       store_(store),
@@ -144,7 +144,7 @@ asio::awaitable<Result<void>> ImageCleaner::clean() {
   const HostDaemon own = daemons_.own();
   std::set<std::string> removed;
   for (const std::string& name : names) {
-    while (gate_.builds > 0) co_await herd_.clock.sleep_for(build_poll_interval);
+    while (gate_.readers > 0) co_await herd_.clock.sleep_for(reader_poll_interval);
     if (!update_needed() || cleanup_->is_needed(name)) continue;
     const Counted removal(gate_.removals);
     // Without `force`, the daemon refuses if a container has been created from it meanwhile.

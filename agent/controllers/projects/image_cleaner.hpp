@@ -6,15 +6,15 @@
 #include "agent/controllers/projects/brought_images.hpp"
 #include "agent/controllers/projects/project_book.hpp"
 #include "agent/runtime/volume_book.hpp"
-#include "engine_api/images/build_gate.hpp"
+#include "engine_api/images/removal_gate.hpp"
 
 namespace dockherd::agent {
 
 class ImageCleaner {
  public:
   ImageCleaner(Herd& herd, Store& store, const Daemons& daemons, BroughtImages& brought,
-               engine_api::BuildGate& gate, const ProjectBook& projects, const VolumeBook& volumes,
-               ControlLoop& loop);
+               engine_api::RemovalGate& gate, const ProjectBook& projects,
+               const VolumeBook& volumes, ControlLoop& loop);
 
  private:
   void reconcile();
@@ -30,7 +30,7 @@ class ImageCleaner {
   Store& store_;
   const Daemons& daemons_;
   BroughtImages& brought_;
-  engine_api::BuildGate& gate_;
+  engine_api::RemovalGate& gate_;
   const ProjectBook& projects_;
   const VolumeBook& volumes_;
   ControlLoop& loop_;

@@ -106,6 +106,8 @@ class Transfer {
     curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
     curl_easy_getinfo(easy, CURLINFO_RETRY_AFTER, &retry_after);
     if (is_mail ? result == CURLE_OK : status / 100 == 2) return {};
+    if (result == CURLE_USE_SSL_FAILED)
+      return {"the server does not offer STARTTLS, which a password needs"};
     return {result == CURLE_OK || status >= 400
                 ? "the server answered with status " + std::to_string(status)
                 : curl_easy_strerror(result),
