@@ -19,3 +19,6 @@ export const withoutProject = (name: string): string => name.replace(/^[^/]*\//,
 
 /** They copy volumes, hold secrets, and wait for a task's clients. */
 export const isHelperName = (name: string): boolean => /^dockherd-(carrier-|[a-z]+-.+-[0-9a-f]{8,16}$)/.test(name);
+
+/** Their images, and the second tags that keep the images of releases. */
+export const isHelperImage = (name: string): boolean => /^dockherd-(carrier|files|task|release|moved):/.test(name);

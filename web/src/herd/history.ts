@@ -35,6 +35,7 @@ export interface KeptLog {
   task: string;
   name: string;
   project: string;
+  host: string;
   ended: number;
 }
 

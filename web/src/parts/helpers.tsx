@@ -16,7 +16,7 @@ export const shownContainers = computed(() => (helpersShown.value === "on" ? all
 export function HelpersSwitch({ hasAny = withoutHelpers.value.size < allContainers.value.size }: { hasAny?: boolean }) {
   if (!hasAny) return null;
   return (
-    <label class="check" title="Containers that dockherd runs for itself, such as those that copy volumes">
+    <label class="check" title="Containers and images that dockherd has for itself, such as those that copy volumes">
       <input type="checkbox" checked={helpersShown.value === "on"} onChange={(event) => (helpersShown.value = event.currentTarget.checked ? "on" : "off")} />
       Show helpers
     </label>

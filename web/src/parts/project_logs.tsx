@@ -12,9 +12,12 @@ import type { LogSource } from "./use_logs";
 
 const mostKeptLogs = 15;
 
-function sourceOfKept({ container, task, name, project, ended }: KeptLog): LogSource {
+/** The tasks of a global service have no number, and differ by their hosts. */
+const nameOn = (name: string, host: string) => withoutProject(name) + (/-\d+( |$)/.test(name) ? "" : ` on ${host}`);
+
+function sourceOfKept({ container, task, name, project, host, ended }: KeptLog): LogSource {
   const until = Date.now() / 1000 - ended < 86_400 ? formatClock(ended).slice(0, 5) : new Date(ended * 1000).toLocaleDateString([], { month: "short", day: "numeric" });
-  return { id: container, name: `${withoutProject(shownName(name, project))} until ${until}`, state: "exited", stale: false, removedTask: task };
+  return { id: container, name: `${nameOn(shownName(name, project), host)} until ${until}`, state: "exited", stale: false, removedTask: task };
 }
 
 /** `service` is empty for all of them. */
@@ -24,7 +27,7 @@ export function ProjectLogs({ project, service }: { project: string; service: st
   const sources = useMemo((): LogSource[] => {
     const running = [...containers.values()]
       .filter(({ labels }) => labels[stackLabel] === project && (!service || labels["com.docker.swarm.service.name"] === `${project}_${service}`))
-      .map((container) => ({ ...container, name: withoutProject(container.name) }))
+      .map((container) => ({ ...container, name: nameOn(container.name, container.host) }))
       .sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
     const earlier = (kept ?? []).filter((log) => !containers.has(log.container)).slice(-mostKeptLogs).reverse();
     return [...running.slice(0, mostLogs), ...earlier.map(sourceOfKept)];

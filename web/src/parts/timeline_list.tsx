@@ -21,7 +21,7 @@ export function TimelineList({ project = "", kind = "" }: { project?: string; ki
           <small>{event.kind}</small>
           <p>
             <span class={event.is_bad ? "bad" : ""}>{event.text}</span> {event.user && <small>by {event.user}</small>}{" "}
-            {!project && event.project && <a href={writeRoute("project", {}, event.project)}>{event.project}</a>}
+            {!project && event.project && <a href={writeRoute("project", {}, event.project)}>Open {event.project}</a>}
           </p>
         </li>
       ))}

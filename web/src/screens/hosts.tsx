@@ -81,6 +81,7 @@ function HostRow({ host, containers, untold, usage }: HostRowProps) {
         <strong>{host.name}</strong> <span class="host-address">{shownAddress(host)}</span>
         {host.address && !openAddress(host) && <span class="host-state">its page and API are open on that machine alone</span>}
         {/in the pool|out of the pool/.test(host.state) && <span class="host-state">{shownHostState(host)}</span>}
+        {host.system && <span class="host-state host-system">{host.system}, {host.kernel}</span>}
         {trouble && <span class="host-state bad">{trouble}</span>}
         {host.warning && <span class="host-warning">{host.warning}</span>}
       </th>
@@ -103,7 +104,6 @@ function HostRow({ host, containers, untold, usage }: HostRowProps) {
         {host.dockerVersion && <>Docker {releaseOf(host.dockerVersion)}</>}
         {!isAway(host) && <small>agent {releaseOf(host.agentVersion)}, up {formatSpan(host.uptimeSeconds)}</small>}
       </td>
-      <td role="cell" class="col-system">{host.system}<small>{host.kernel}</small></td>
       {may.value.manageHosts && (
         <td role="cell" class="col-pool">
           {isAway(host) ? (
@@ -173,7 +173,6 @@ export function HostsScreen() {
               <th scope="col" class="col-memory">Memory that they use</th>
               <th scope="col" class="col-disk">Disk</th>
               <th scope="col" class="col-version">Versions</th>
-              <th scope="col" class="col-system">System</th>
               {may.value.manageHosts && <th class="col-pool"><span class="unseen">Actions</span></th>}
             </tr>
           </thead>

@@ -1,11 +1,13 @@
 // The images of all hosts, by name: who has them, who lacks them, and pulls that make up for it.
 import { useMemo, useState } from "preact/hooks";
 import { count, formatBytes, formatSpan } from "../format";
+import { isHelperImage } from "../herd/container_names";
 import { groupImages, withTag, type ImageRow, type ListedImage } from "../herd/images";
 import { herd } from "../herd/live";
 import { pull } from "../herd/pull";
 import type { Host } from "../herd/types";
 import { keepInAddress, route } from "../navigation";
+import { HelpersSwitch } from "../parts/helpers";
 import { Icon } from "../parts/icon";
 import { PruneButton } from "../parts/prune";
 import { Empty, Screen } from "../parts/screen";
@@ -13,6 +15,7 @@ import { SearchField } from "../parts/search_field";
 import { useList } from "../parts/use_list";
 import { useMedia } from "../parts/use_media";
 import { Where } from "../parts/where";
+import { helpersShown } from "../preferences";
 import { writeRoute } from "../routes";
 import { may } from "../session";
 
@@ -48,7 +51,9 @@ export function ImagesScreen() {
   const { hosts, containers } = herd.value;
   const isNarrow = useMedia("(max-width: 720px)");
   const there = useMemo(() => [...hosts.values()].filter((host) => !host.awaySince), [hosts]);
-  const rows = useMemo(() => groupImages(images ?? []), [images]);
+  const all = useMemo(() => groupImages(images ?? []), [images]);
+  const others = all.filter((row) => !isHelperImage(row.name));
+  const rows = helpersShown.value === "on" ? all : others;
   const used = useMemo(() => {
     const counts = new Map<string, number>();
     for (const { image } of containers.values()) counts.set(withTag(image), (counts.get(withTag(image)) ?? 0) + 1);
@@ -56,7 +61,7 @@ export function ImagesScreen() {
   }, [containers]);
   const words = search.toLowerCase().split(/\s+/).filter(Boolean);
   const shown = rows.filter((row) => words.every((word) => row.name.toLowerCase().includes(word)));
-  const incomplete = rows.filter((row) => row.named && there.some((host) => !row.hosts.includes(host.name))).length;
+  const incomplete = others.filter((row) => row.named && there.some((host) => !row.hosts.includes(host.name))).length;
 
   return (
     <Screen
@@ -66,6 +71,7 @@ export function ImagesScreen() {
       tools={
         <>
           <SearchField label="Search images" value={search} onInput={(q) => keepInAddress({ q })} />
+          <HelpersSwitch hasAny={others.length < all.length} />
           <PruneButton kind="images" />
           {may.value.change && <PullForm />}
         </>

@@ -25,9 +25,10 @@ const allTabs = [
 ] as const;
 
 function Variables({ service }: { service: Service }) {
-  const { Env: variables = [], Secrets: secrets = [] } = service.Spec.TaskTemplate.ContainerSpec;
+  const { Env: all = [], Secrets: secrets = [] } = service.Spec.TaskTemplate.ContainerSpec;
+  const variables = all.filter((variable) => !variable.startsWith("DOCKHERD_NODE={{")); // The herd adds it.
   return (
-    <section class="card" aria-label={`Variables of ${shortServiceName(service)}`}>
+    <section class="card variables" aria-label={`Variables of ${shortServiceName(service)}`}>
       <h2>{shortServiceName(service)}</h2>
       {variables.length === 0 && <p class="facts">No variables.</p>}
       <dl class="facts-list">
@@ -68,7 +69,7 @@ export function ProjectScreen() {
     <Screen
       title={name}
       full={tab === "logs"}
-      facts={answer && <>{facts.filter(Boolean).join(" · ")}{urlsOf(stack, routes).slice(0, 3).map((url) => <span key={url}> · <a href={url} target="_blank" rel="noreferrer">{url}</a></span>)}</>}
+      facts={answer && <>{facts.filter(Boolean).join(" · ")}{urlsOf(stack, routes).slice(0, 1).map((url) => <span key={url}> · <a href={url} target="_blank" rel="noreferrer">{url}</a></span>)}</>}
       tools={
         <>
           {tab === "logs" && (
