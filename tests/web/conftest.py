@@ -6,6 +6,7 @@ import pytest
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE))
 sys.path.insert(0, str(HERE.parent / "lab"))
+sys.path.append(str(HERE.parent / "e2e"))
 
 from access import GuardedHerd  # noqa: E402
 from browser import Browser  # noqa: E402
