@@ -79,7 +79,8 @@ void Timeline::resolve_names(UserChange& change, model::TimelineEvent& event) co
   for (const auto& [node, status] : herd_.nodes.nodes()) {
     if (change.kind == "node" && node_id_of(status.hostname) == change.name)
       change.name = status.hostname;
-    if (change.kind != "container") continue;
+    // An operator's action may list another user's container, and fail only for that one.
+    if (change.kind != "container" || !herd_.is_admins(event.owner)) continue;
     if (const auto names = herd_.directory.names_of(node, change.name); !names.empty())
       change.name = names.front();
   }

@@ -127,6 +127,8 @@ def violation_of(role: str, call: str, request: Request, reply: Any) -> str:
         return "" if reply.status in ((401, 429) if role == "nobody" else (403,)) else "is not refused"
     if role == "operator" and call == "update-containers":
         return "" if reply.status == 200 else "is refused"  # It only queues the names, so the test checks their outcome.
+    if role == "operator" and call == "list-timeline":  # It repeats the names that the operator has typed.
+        return "" if {each["owner"] for each in reply.json["events"] if not each["is_for_all"]} <= {CALLERS[role]} else "reveals another user's data"
     if role == "operator" and request.names_an_object:
         return "" if reply.status == 404 or (call.startswith("list-") and "target" not in reply.text) else "does not hide another user's object"
     hidden = [DATA, base64.b64encode(DATA.encode()).decode(), *{"monitor": [VARIABLE], "operator": [VARIABLE, "target"]}.get(role, [])]

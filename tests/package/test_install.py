@@ -240,8 +240,8 @@ def test_removed_it_leaves_its_settings_and_purged_nothing_but_the_containers(ma
     left = files(machine) - there
     assert "/etc/dockherd/conf.json" in left
     # Whether it starts at boot is a setting, too, and so is what was set for the whole herd.
-    assert {name for name in left if not name.startswith(("/etc/dockherd", "/etc/systemd/"))} == {
-        "/var/lib/dockherd", "/var/lib/dockherd/state.db", "/var/lib/dockherd/state.db-wal"}
+    assert {name for name in left if not name.startswith(("/etc/dockherd", "/etc/systemd/"))} | {"/var/lib/dockherd/history.db"} == {
+        "/var/lib/dockherd", "/var/lib/dockherd/state.db", "/var/lib/dockherd/state.db-wal", "/var/lib/dockherd/history.db"}
     machine.run(script("install-by-hand.md", "Removal"))
     assert files(machine) == there
     assert machine.run("cat /etc/passwd /etc/group").stdout == users

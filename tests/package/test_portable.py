@@ -13,8 +13,9 @@ from pages import script
 
 # All four systems have these names. The numbers are those of Ubuntu 22.04's glibc 2.35, GCC 12, OpenSSL 3.0 and libmnl 1.0.4.
 LIBRARIES = {"libc.so.6", "libm.so.6", "libstdc++.so.6", "libgcc_s.so.1", "libssl.so.3", "libcrypto.so.3", "libcurl.so.4", "libzmq.so.5",
-             "libczmq.so.4", "libmnl.so.0", "libsqlite3.so.0"}
-NEWEST_SYMBOLS = {"GLIBC": "2.35", "GLIBCXX": "3.4.30", "CXXABI": "1.3.13", "GCC": "12.0.0", "OPENSSL": "3.0.0", "CURL_OPENSSL": "4", "LIBMNL": "1.2"}
+             "libczmq.so.4", "libmnl.so.0", "libsqlite3.so.0", "libz.so.1"}
+NEWEST_SYMBOLS = {"GLIBC": "2.35", "GLIBCXX": "3.4.30", "CXXABI": "1.3.13", "GCC": "12.0.0", "OPENSSL": "3.0.0", "CURL_OPENSSL": "4", "LIBMNL": "1.2",
+                  "ZLIB": "1.2.9"}
 # What HAProxy's changelog has as new since 2.4, of what has ever been written for it here.
 AFTER_HAPROXY_2_4 = (b"fd-hard-limit", b"host_only", b"tcp-request connection set-var")
 

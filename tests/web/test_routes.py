@@ -2,15 +2,12 @@
 
 import pathlib
 import subprocess
-import sys
 from collections.abc import Callable
 
-from browser import HERE, Browser, Function
+from browser import Browser, Function
 from page import Page
+from routed_herd import routed_herd
 from working_herd import TOKENS
-
-sys.path.append(str(HERE.parent / "e2e"))
-from routed_herd import routed_herd  # noqa: E402
 
 CHAT = Function("""() => Promise.all([
   new Promise((done) => { new EventSource("/events").onmessage = () => done("an event"); }),

@@ -1,16 +1,12 @@
 """The screen of standbys, through the loss of a volume's host."""
 
 import pathlib
-import sys
 from collections.abc import Callable
 
-from browser import HERE
 from herdlab import until
 from page import Page
+from standby_herd import Standbys, running
 from working_herd import TOKENS, working_herd
-
-sys.path.append(str(HERE.parent / "e2e"))
-from standby_herd import Standbys, running  # noqa: E402
 
 
 def test_a_failover_says_what_it_loses_and_starts_the_container_on_the_copy(visit: Callable[..., Page], tmp_path: pathlib.Path) -> None:
