@@ -6,6 +6,7 @@
 #include "agent/store/agent_steps.hpp"
 #include "base/limits.hpp"
 #include "base/parallel.hpp"
+#include "docker_client/container_stats.hpp"
 #include "docker_client/docker_requests.hpp"
 
 namespace dockherd::agent {
@@ -20,14 +21,16 @@ std::int64_t all_requests(const RouteCount& count) {
   return std::accumulate(count.by_status.begin(), count.by_status.end(), std::int64_t());
 }
 
-std::int64_t in_units(std::uint64_t count, std::uint64_t unit) {
-  return static_cast<std::int64_t>(count / unit);
+ContainerLoad load_in(const docker_client::ContainerStats& stats) {
+  return {static_cast<std::int64_t>(stats.cpu_nanoseconds / 1'000'000),
+          static_cast<std::int64_t>(stats.working_set_bytes),
+          static_cast<std::int64_t>(stats.read_bytes + stats.written_bytes)};
 }
 
-UsageSum totals_of(const docker_client::ContainerStats& stats) {
+UsageSum totals_of(const ContainerLoad& load) {
   UsageSum totals;
-  totals.cpu_ms = in_units(stats.cpu_nanoseconds, 1'000'000);
-  totals.disk_io_kib = in_units(stats.read_bytes + stats.written_bytes, 1'024);
+  totals.cpu_ms = load.cpu_ms;
+  totals.disk_io_kib = load.disk_io_bytes / 1'024;
   return totals;
 }
 
@@ -43,7 +46,8 @@ UsageRecorder::UsageRecorder(Herd& herd, docker_client::Docker& docker, const Se
       tasks_(tasks),
       ingress_(ingress),
       machine_(machine),
-      history_(history) {
+      history_(history),
+      turns_(herd.tasks.executor()) {
   if (history == nullptr) return;
   herd.events.container_event.connect([this](const docker_client::DockerEvent& event) {
     if (event.action == "start") started_.insert(event.id);
@@ -82,14 +86,19 @@ void UsageRecorder::find_tasks(Reading& reading) {
 
 asio::awaitable<void> UsageRecorder::measure_container(std::shared_ptr<Reading> reading,
                                                        std::string id) {
+  co_await turns_.next();
+  if (const auto load = machine_.load_of(id)) {
+    reading->containers[id] = *load;
+    co_return;
+  }
   // A daemon that hangs does not get a timeout for each of its containers.
   const TimePoint deadline = reading->time + 2 * limits::docker_inspect_timeout;
   if (herd_.clock.now() >= deadline) co_return;
   auto request = docker_client::stats_request(id, deadline);
   const auto response = co_await docker_.call(std::move(request));
   if (!response || !response->ok()) co_return;
-  if (auto stats = docker_client::decode_container_stats(response->body))
-    reading->containers[id] = *std::move(stats);
+  if (const auto stats = docker_client::decode_container_stats(response->body))
+    reading->containers[id] = load_in(*stats);
 }
 
 asio::awaitable<std::shared_ptr<UsageRecorder::Reading>> UsageRecorder::measure() {
@@ -112,15 +121,15 @@ asio::awaitable<std::shared_ptr<UsageRecorder::Reading>> UsageRecorder::measure(
 
 void UsageRecorder::add_containers(const Reading& now, std::int64_t ms,
                                    UsageSamples& samples) const {
-  for (const auto& [id, stats] : now.containers) {
-    const UsageSum totals = totals_of(stats);
+  for (const auto& [id, load] : now.containers) {
+    const UsageSum totals = totals_of(load);
     UsageSum before = started_.contains(id) ? UsageSum() : totals;
     if (const auto known = last_->containers.find(id); known != last_->containers.end())
       before = totals_of(known->second);
     UsageSum used;
     used.cpu_ms = increase_of(before.cpu_ms, totals.cpu_ms);
     used.disk_io_kib = increase_of(before.disk_io_kib, totals.disk_io_kib);
-    used.memory_kib_seconds = in_units(stats.working_set_bytes, 1'024) * ms / 1'000;
+    used.memory_kib_seconds = load.memory_bytes / 1'024 * ms / 1'000;
     samples[now.subjects.at(id)] += used;
     samples[{}].disk_io_kib += used.disk_io_kib;
   }

@@ -7,7 +7,7 @@
 #include "agent/history/usage_series.hpp"
 #include "agent/ingress/ingress_service.hpp"
 #include "agent/problems/machine_watcher.hpp"
-#include "docker_client/container_stats.hpp"
+#include "base/turns.hpp"
 
 namespace dockherd::agent {
 
@@ -25,7 +25,7 @@ class UsageRecorder {
     std::int64_t wall_time = 0;
     std::optional<MachineLoad> load;
     std::map<std::string, UsageSubject> subjects;  ///< Of this host's tasks, by container.
-    std::map<std::string, docker_client::ContainerStats> containers;
+    std::map<std::string, ContainerLoad> containers;
     RouteCounts routes;
   };
 
@@ -43,6 +43,7 @@ class UsageRecorder {
   IngressService& ingress_;
   const MachineWatcher& machine_;
   HistoryDatabase* history_;
+  Turns turns_;
   std::shared_ptr<const Reading> last_;
   std::set<std::string> started_;  // The containers that have started since `last_`.
   /// A route keeps its service while that has no container, as its errors count then.

@@ -1,7 +1,7 @@
-// Measures this machine by statvfs(3) and /proc.
+// Measures this machine by statvfs(3), /proc and the cgroups.
 #pragma once
 
-#include "agent/problems/machine_port.hpp"
+#include "agent/problems/cgroup_reader.hpp"
 
 namespace dockherd::agent {
 
@@ -14,6 +14,12 @@ class LinuxMachine final : public MachinePort {
   /// Blocks that are reserved for root do not count as free.
   std::optional<DiskSpace> disk_space(const std::string& path) const override;
   std::optional<MachineLoad> load() const override;
+  std::optional<ContainerLoad> load_of(const std::string& container) override {
+    return cgroups_.read(container);
+  }
+
+ private:
+  CgroupReader cgroups_;
 };
 
 }  // namespace dockherd::agent

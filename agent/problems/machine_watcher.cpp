@@ -7,7 +7,7 @@ namespace dockherd::agent {
 
 MachineWatcher::MachineWatcher(Herd& herd, const Daemons& daemons,
                                const config::SettingsStore* state, ControlLoop& loop,
-                               const MachinePort* machine)
+                               MachinePort* machine)
     : herd_(herd), daemons_(daemons), machine_(machine) {
   if (state != nullptr) state_directory_ = state->directory();
   if (machine == nullptr || !herd.settings.daemon_address.starts_with("unix:")) return;

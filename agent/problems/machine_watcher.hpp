@@ -12,12 +12,15 @@ class MachineWatcher {
  public:
   /// Without a `machine` nothing is measured.
   MachineWatcher(Herd& herd, const Daemons& daemons, const config::SettingsStore* state,
-                 ControlLoop& loop, const MachinePort* machine);
+                 ControlLoop& loop, MachinePort* machine);
 
   /// That of Docker's data, if this agent can see it, and else that of its own state.
   std::optional<DiskSpace> space() const;
   /// Nothing if the daemon is on another machine.
   std::optional<MachineLoad> load() const;
+  std::optional<ContainerLoad> load_of(const std::string& container) const {
+    return machine_ == nullptr ? std::nullopt : machine_->load_of(container);
+  }
   /// How many CPUs have been busy in the last few seconds.
   std::optional<double> busy_cpus() const { return busy_cpus_; }
   /// Measures now.
@@ -31,7 +34,7 @@ class MachineWatcher {
 
   Herd& herd_;
   const Daemons& daemons_;
-  const MachinePort* machine_;
+  MachinePort* machine_;
   std::string state_directory_;
   std::optional<std::string> docker_root_;
   bool is_low_ = false;

@@ -1,6 +1,7 @@
 #include "agent/history/usage_table.hpp"
 
 #include <gmock/gmock.h>
+#include <fstream>
 
 #include "agent/problems/linux_machine.hpp"
 #include "tests/unit/agent/history/history_file.hpp"
@@ -61,6 +62,38 @@ TEST(MachineLoadText, counts_busy_time_and_memory_that_cannot_be_freed) {
   EXPECT_EQ(load.cpu_ms, 1'600);
   EXPECT_EQ(load.memory_bytes, 1'000 * 1'024);
   EXPECT_FALSE(machine_load_in("", memory, 100));
+}
+
+/// The files are as the kernel's documentation describes them.
+class Cgroups : public HistoryFile {
+ protected:
+  void write(const std::filesystem::path& name, const char* text) {
+    std::filesystem::create_directories((folder / name).parent_path());
+    std::ofstream(folder / name) << text;
+  }
+
+  CgroupReader reader{folder};
+};
+
+TEST_F(Cgroups, of_version_2_under_systemd_are_found_and_read) {
+  write("cgroup.controllers", "cpu io memory\n");
+  EXPECT_FALSE(reader.read("abc"));
+  const std::filesystem::path scope = "system.slice/docker-abc.scope";
+  write(scope / "cpu.stat", "usage_usec 2500000\nuser_usec 2000000\n");
+  write(scope / "memory.current", "9000\n");
+  write(scope / "memory.stat", "anon 5000\ninactive_file 3000\nactive_file 1000\n");
+  write(scope / "io.stat", "8:16 rbytes=1 wbytes=20 rios=7\n8:0 rbytes=300 wbytes=4000 rios=7\n");
+  EXPECT_EQ(reader.read("abc"), (ContainerLoad{2'500, 6'000, 4'321}));
+  EXPECT_FALSE(reader.read("ab"));
+}
+
+TEST_F(Cgroups, of_version_1_are_found_and_read) {
+  write("cpuacct/docker/abc/cpuacct.usage", "2500000000\n");
+  write("memory/docker/abc/memory.usage_in_bytes", "9000\n");
+  write("memory/docker/abc/memory.stat", "inactive_file 1000\ntotal_inactive_file 3000\n");
+  write("blkio/docker/abc/blkio.throttle.io_service_bytes_recursive",
+        "8:0 Read 1\n8:0 Write 20\n8:0 Total 21\n8:16 Read 300\n8:16 Write 0\nTotal 321\n");
+  EXPECT_EQ(reader.read("abc"), (ContainerLoad{2'500, 6'000, 321}));
 }
 
 }  // namespace
