@@ -324,9 +324,7 @@ std::string Agent::why_outdated() const {
   if (herd_settings_ && herd_settings_->settings().values_of("setting") !=
                             config_.herd_settings->settings().values_of("setting"))
     return "a setting of the herd has changed";
-  if (outside_.address.is_loopback() || std::ranges::count(bus::list_interfaces(), outside_.address,
-                                                           &bus::NetworkInterface::address) > 0)
-    return "";
+  if (outside_.address.is_loopback() || bus::is_still_assigned(outside_)) return "";
   const auto now = outside_interface(config_);
   return now ? "this host's address is " + now->address.to_string() + " now" : "";
 }

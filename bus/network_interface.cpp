@@ -5,12 +5,14 @@
 #include <net/if.h>
 #include <netinet/in.h>
 
+#include <sys/ioctl.h>
 #include <algorithm>
 #include <cstring>
 #include <fstream>
 #include <memory>
 #include <sstream>
 
+#include "base/owned_descriptor.hpp"
 #include "base/text.hpp"
 
 namespace dockherd::bus {
@@ -95,6 +97,18 @@ std::vector<NetworkInterface> list_interfaces() {
     if (entry->ifa_addr->sa_family == AF_INET) interfaces.push_back(to_interface(*entry));
   }
   return interfaces;
+}
+
+bool is_still_assigned(const NetworkInterface& interface) {
+  // Listing all interfaces takes milliseconds on a host with many containers.
+  const OwnedDescriptor socket(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  ifreq request{};
+  interface.name.copy(request.ifr_name, IFNAMSIZ - 1);
+  sockaddr_in first{};
+  if (::ioctl(socket.get(), SIOCGIFADDR, &request) == 0)
+    std::memcpy(&first, &request.ifr_addr, sizeof first);
+  return ntohl(first.sin_addr.s_addr) == interface.address.to_uint() ||
+         std::ranges::count(list_interfaces(), interface.address, &NetworkInterface::address) > 0;
 }
 
 std::string default_route_interface(std::string_view routes) {

@@ -33,6 +33,8 @@ NetworkInterface loopback_interface();
 
 /// Every IPv4 address that the machine has now.
 std::vector<NetworkInterface> list_interfaces();
+/// Whether this machine still has that interface's address.
+bool is_still_assigned(const NetworkInterface& interface);
 
 /// The interface of the default route in the text of /proc/self/net/route; empty when there is
 /// none.

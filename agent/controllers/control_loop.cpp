@@ -10,6 +10,9 @@ constexpr int longest_delay_factor = 4;
 constexpr std::uint64_t most_jitter_ms = 200;
 constexpr std::chrono::minutes failures_remembered_for{1};
 constexpr std::chrono::seconds delay_after_exception{10};
+/// Controllers that poll at multiples of this run together, so that an idle agent wakes up less
+/// often.
+constexpr std::chrono::milliseconds polling_beat{250};
 
 }  // namespace
 
@@ -63,7 +66,11 @@ void ControlLoop::reconcile(Controller& controller, TimePoint now) {
   } catch (const std::exception& error) {
     herd_.log->error("a controller has failed kind={} error={}", controller.kind_, error.what());
   }
-  if (again) controller.due_ = std::min(controller.due_, now + *again);
+  if (!again) return;
+  TimePoint due = now + *again;
+  if (*again > Duration() && *again % polling_beat == Duration())
+    due -= due.time_since_epoch() % polling_beat;
+  controller.due_ = std::min(controller.due_, due);
 }
 
 void ControlLoop::end_backoffs(TimePoint now) {

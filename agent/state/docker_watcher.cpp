@@ -23,6 +23,10 @@ constexpr std::chrono::milliseconds first_retry{100};
 constexpr std::chrono::milliseconds last_retry{1'000};
 constexpr std::chrono::milliseconds status_fresh_for{1'000};
 constexpr std::chrono::milliseconds surely_subscribed{500};
+/// With containerd's store, each container in a list costs Docker about 3 ms. So a quiet daemon
+/// with many containers is asked for only one of them, five times out of six.
+constexpr std::size_t long_list = 20;
+constexpr int max_skipped_lists = 5;
 constexpr std::size_t read_at_once = 200;  // Containers of a list; takes a millisecond or so.
 
 std::string owner_of_container(const ContainerSummary& summary) {
@@ -171,8 +175,17 @@ asio::awaitable<void> DockerWatcher::list_twice() {
 /// Finds changes that no event has reported. Also finds a daemon that hangs, as that one keeps its
 /// event stream open.
 asio::awaitable<void> DockerWatcher::list_all_at_intervals() {
-  for (;;) {
+  for (int skipped = 0;;) {
     co_await herd_.clock.sleep_for(herd_.settings.relist_interval);
+    // A daemon loses events only when it has many to send.
+    if (!std::exchange(has_seen_a_change_, false) && herd_.own_status().daemon_up &&
+        table_.size() >= long_list && ++skipped <= max_skipped_lists) {
+      docker_client::DockerRequest probe("GET", "/containers/json?limit=1", call_deadline());
+      const auto answer = co_await docker_.call(std::move(probe).as_own_look());
+      if (answer && answer->ok()) continue;
+      if (!answer && answer.error().code == errc::timeout) set_daemon_down(answer.error().message);
+    }
+    skipped = 0;
     freshness_.all_changed();
     wake();
   }
@@ -277,6 +290,7 @@ void DockerWatcher::on_event(std::string_view line) {
   }
   herd_.events.container_event.emit(*event);
   if (!changes_listing(event->action)) return;
+  has_seen_a_change_ = true;
   if (event->action == "destroy") {
     removed(event->id);
   } else if (event->action == "create") {
@@ -371,7 +385,10 @@ asio::awaitable<Result<engine_api::OwnList>> DockerWatcher::herd_list(engine_api
 
 /// A text such as "Up 5 seconds" changes without an event.
 void DockerWatcher::refresh_status_texts() {
-  const bool stale = table_.counts_seconds() && herd_.clock.now() - all_listed_ > status_fresh_for;
+  const Duration age = herd_.clock.now() - all_listed_;
+  const bool stale =
+      age > status_fresh_for &&
+      (table_.counts_seconds() || age > herd_.settings.relist_interval + status_fresh_for);
   if (!stale || !herd_.own_status().daemon_up || freshness_.will_list_all()) return;
   freshness_.all_changed();
   wake();

@@ -102,6 +102,7 @@ class DockerWatcher {
   ListFreshness freshness_;
   TimePoint all_listed_{};  // When the daemon last listed all containers.
   bool streaming_ = false;
+  bool has_seen_a_change_ = false;  // Since the last turn of list_all_at_intervals().
   Backoff retry_;
   asio::experimental::channel<void(boost::system::error_code)> wake_;
   std::vector<Reader*> readers_;  // They wait for the next answer.
