@@ -73,4 +73,10 @@ asio::awaitable<std::vector<NodeAnswer>> HerdClient::ask_all(std::string action,
   co_return answers;
 }
 
+/// An agent's messages arrive in order, so any answer comes after its earlier notices.
+asio::awaitable<void> HerdClient::catch_up() const {
+  co_await ask_all(R"({"action":"whoami"})", herd_.clock.now() + std::chrono::milliseconds(500),
+                   bus::Lane::control);
+}
+
 }  // namespace dockherd::agent

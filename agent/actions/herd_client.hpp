@@ -31,6 +31,10 @@ class HerdClient {
   asio::awaitable<std::vector<NodeAnswer>> ask_all(std::string action, TimePoint deadline,
                                                    bus::Lane lane = bus::Lane::work) const;
 
+  /// Returns when this agent has heard all that the others have announced so far, or after half a
+  /// second. A client may name a container that it has just created through another host.
+  asio::awaitable<void> catch_up() const;
+
   /// For a task that begins now.
   TimePoint task_deadline() const { return herd_.clock.now() + herd_.settings.task_timeout; }
 

@@ -79,7 +79,11 @@ asio::awaitable<Result<NodeId>> MoveService::host_concerned(MoveAction& action) 
       co_return Error(to.error()).at_field("to");
   }
   if (!action.is_about_a_container()) co_return peers_.node_named(action.subject);
-  const auto found = co_await daemons_.hosts().find(action.subject);
+  auto found = co_await daemons_.hosts().find(action.subject);
+  if (!found) {
+    co_await peers_.catch_up();
+    found = co_await daemons_.hosts().find(action.subject);
+  }
   // Other errors name containers, which may be other users'.
   if (!found)
     co_return action.user && !action.user->is_admin() ? unknown_container(action.subject)

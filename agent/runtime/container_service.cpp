@@ -177,6 +177,8 @@ asio::awaitable<ActionReply> ContainerService::act_on_one(ContainerAction action
   }
   if (!located && !action.several) {  // For several, act() has waited.
     co_await await_unseen_containers(herd_, std::vector<std::string>(1, reference));
+    if (changes_container(action.operation) && !looks_like_container_id(reference))
+      co_await peers_.catch_up();
     located = locate(reference);
   }
   if (!located) co_return may_see_all(action) ? not_located(located.error()) : hidden(reference);
