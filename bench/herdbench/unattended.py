@@ -18,15 +18,20 @@ from .report import Row
 MB = 1e6
 OUR_PROGRAMS = ("dockherd", "dockherd-net", "haproxy")
 DOCKER_PROGRAMS = ("dockerd", "containerd", "containerd-shim")
+# BuildKit deletes its records of builds when they are 48 hours old, which these never become. It looks for them every two minutes.
+SHORT_BUILD_HISTORY: dict[str, object] = {"builder": {"history": {"maxAge": "1s", "maxEntries": 20}}}
 # 20,000 lines, as of an access log, with 2.5 MB in all.
 CHATTY = "head -c 900000 /dev/urandom | base64 -w 60 | sed 's#^#GET /products/search?session= HTTP/1.1 200 Mozilla/5.0 (X11; Linux) #'; touch /ready; exec sleep 3600"
 
 
 @contextlib.contextmanager
-def herd_of(bench: Bench, count: int) -> Iterator[tuple[list[Host], pathlib.Path, Callable[[dict[str, object]], None]]]:
+def herd_of(bench: Bench, count: int, daemon_settings: dict[str, object] | None = None) -> Iterator[tuple[list[Host], pathlib.Path, Callable[[dict[str, object]], None]]]:
     """The hosts, a project's folder, and a function that deploys services from it."""
     with Lab(binaries=bench.binaries, linked=True) as lab:
         hosts, folder = lab.up(count, daemon="containerd"), pathlib.Path(lab.directory)
+        for host in hosts if daemon_settings else []:
+            (host.directory / "etc-docker" / "daemon.json").write_text(json.dumps(daemon_settings))
+            host.restart_dockerd()
         processes.run([bench.program("dockherd"), "keygen", folder / "herd.key"])
         agents = lab.start_agents(conf={"key": str(folder / "herd.key")}, cluster=LIVENESS_OF_HOST_ADD)
         herd_is_whole(agents)
@@ -52,8 +57,8 @@ def history_files(host: Host) -> list[pathlib.Path]:
     return list(host.agents[0].state_directory.glob("history.db*"))
 
 
-def holdings(hosts: list[Host], folder: pathlib.Path) -> dict[str, float]:
-    time.sleep(25)  # The hosts remove the images of the last dropped release.
+def holdings(hosts: list[Host], folder: pathlib.Path, pause: int) -> dict[str, float]:
+    time.sleep(pause)
     pids = pids_of(folder, OUR_PROGRAMS)
     return {"Docker's data": disk_bytes(*(host.directory / "data" for host in hosts)) / MB,
             "the agents' state and history": disk_bytes(*(host.agents[0].state_directory for host in hosts)) / MB,
@@ -67,12 +72,12 @@ def run(bench: Bench) -> None:
            "healthcheck": {"test": "test -e /ready", "interval": "250ms", "start_period": "1m"},
            "deploy": {"mode": "global", "update_config": {"monitor": "100ms", "parallelism": 0}}}
     figures = []
-    with herd_of(bench, 2) as (hosts, project, deploy):
+    with herd_of(bench, 2, SHORT_BUILD_HISTORY) as (hosts, project, deploy):
         for number in range(1, last + 1):
             (project / "Dockerfile").write_text(f"FROM busybox\nRUN head -c 1000000 /dev/urandom > /app-{number}")
             deploy({"web": web})
             if number in (first, last):
-                figures.append(holdings(hosts, project.parent))
+                figures.append(holdings(hosts, project.parent, 25 if bench.quick else 130))
     for what, early in figures[0].items():
         bench.report.add(Row(f"{what} on 2 hosts, after {last} deploys", figures[1][what], early, "" if "descriptors" in what else "MB", 1.1,
                              reference_name=f"after {first}"))
