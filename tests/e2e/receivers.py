@@ -1,5 +1,6 @@
 """Local stand-ins for Slack, Discord, ntfy and a mail server. Each refuses what its service's documentation rules out."""
 
+import base64
 import email
 import email.policy
 import html
@@ -7,6 +8,7 @@ import http.server
 import json
 import re
 import socketserver
+import ssl
 import threading
 from collections.abc import Callable
 from email.message import Message
@@ -51,6 +53,7 @@ class Receivers:
         self.shown: dict[str, list[str]] = {kind: [] for kind in (*READERS, "mail")}
         self.refused: list[str] = []
         self.is_rate_limited = False
+        self.tls: ssl.SSLContext | None = None  # With it, the mail server offers STARTTLS and a login.
         receivers = self
 
         class Web(http.server.BaseHTTPRequestHandler):
@@ -63,11 +66,29 @@ class Receivers:
         class Mail(socketserver.StreamRequestHandler):
             def handle(self) -> None:
                 self.wfile.write(b"220 ready\r\n")
-                for line in self.rfile:
+                while line := self.rfile.readline():
+                    if receivers.tls and self.take_login(receivers.tls, line):
+                        continue
                     if line == b"DATA\r\n":
                         self.wfile.write(b"354 go on\r\n")
                         receivers.take_mail(list(iter(lambda: self.rfile.readline() or b".\r\n", b".\r\n")))
                     self.wfile.write(b"221 bye\r\n" if line == b"QUIT\r\n" else b"250 ok\r\n")
+
+            def take_login(self, tls: ssl.SSLContext, line: bytes) -> bool:
+                """RFC 3207 and RFC 4954: AUTH is offered only after STARTTLS."""
+                if line.startswith(b"EHLO"):
+                    self.wfile.write(b"250-mail\r\n250 " + (b"AUTH PLAIN\r\n" if isinstance(self.connection, ssl.SSLSocket) else b"STARTTLS\r\n"))
+                elif line == b"STARTTLS\r\n":
+                    self.wfile.write(b"220 go on\r\n")
+                    self.request = tls.wrap_socket(self.request, server_side=True)
+                    self.setup()
+                elif line == b"AUTH PLAIN\r\n":
+                    self.wfile.write(b"334 \r\n")
+                    is_known = base64.b64decode(self.rfile.readline()).endswith(b"\0ann@example.org\0SECRET")
+                    self.wfile.write(b"235 ok\r\n" if is_known else b"535 wrong password\r\n")
+                else:
+                    return False
+                return True
 
         self._servers = [socketserver.ThreadingTCPServer((address, 0), handler) for handler in (Web, Mail)]
         self._address = address

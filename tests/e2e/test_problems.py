@@ -2,12 +2,14 @@
 
 import contextlib
 import pathlib
+import ssl
 from collections.abc import Iterator
 from typing import Any
 
 import pytest
 
 from accident_herd import Shop, shop_herd
+from certificates import Authority
 from herdlab import throughout, until
 from receivers import Receivers
 
@@ -123,3 +125,21 @@ def test_good_deploys_and_restarts_of_agents_raise_no_alarm(tmp_path: pathlib.Pa
         throughout(lambda: not receivers.shown["slack"] and not shop.herd.listener.heard, 30)
         shop.dockherd("notify", "test", "slack")
         assert len(receivers.shown["slack"]) == 1
+
+
+@pytest.mark.long  # The first test has mail without a login.
+def test_a_mail_password_goes_only_to_a_server_with_a_valid_certificate(tmp_path: pathlib.Path) -> None:
+    with notified_shop(1, tmp_path) as (shop, receivers):
+        authority = Authority(tmp_path / "ca")
+        files = authority.issue(tmp_path / "mail", "mail", shop.herd.listener.server_address[0])
+        receivers.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        receivers.tls.load_cert_chain(files / "cert.pem", files / "key.pem")
+
+        def add(password: str) -> Any:
+            url = receivers.url("mail").replace("//", f"//ann%40example.org:{password}@")
+            return shop.dockherd("notify", "add", "ops", url, "--to", "ops@example.org", check=False)
+
+        assert "certificate" in add("SECRET").err and not receivers.shown["mail"]
+        shop.hosts["host1"].run("mount", "--bind", authority.file, "/etc/ssl/certs/ca-certificates.crt")
+        assert "denied" in add("wrong").err and not receivers.shown["mail"]
+        assert add("SECRET").code == 0 and len(receivers.shown["mail"]) == 1
