@@ -1,14 +1,31 @@
 #include "agent/actions/action_audit.hpp"
 
+#include <set>
 #include <variant>
 
 #include "base/json_path.hpp"
+#include "base/split.hpp"
+#include "base/text.hpp"
 
 namespace dockherd::agent {
 
 namespace {
 
 constexpr std::size_t longest_names = 128;
+
+/// "user ann, tokens of ann" for the keys "user/ann" and "token/ann/HASH". Values may be secret.
+std::string settings_named_in(const json& changes) {
+  if (!changes.is_object()) return "";
+  std::set<std::string> names;
+  for (const auto& [key, value] : changes.items()) {
+    const auto [kind, rest] = halves_of(key, '/');
+    const std::string name(halves_of(rest, '/').first);
+    if (kind == "token") names.insert("tokens of " + name);
+    if (kind == "user" || kind == "host" || kind == "setting")
+      names.insert(std::string(kind) + " " + name);
+  }
+  return shortened(join({names.rbegin(), names.rend()}), longest_names);
+}
 
 struct RecordOf {
   http_api::AuditEntry operator()(const CreateAction& action) const {
@@ -43,6 +60,7 @@ struct RecordOf {
   http_api::AuditEntry operator()(const WorkloadAction& action) const {
     http_api::AuditEntry record = question(action.operation);
     record.container = find_text(action.fields, "name").substr(0, longest_names);
+    record.name = settings_named_in(member_at(action.fields, {"changes"}));
     record.changes = action.changes && member_at(action.fields, {"dry_run"}) != true;
     return record;
   }

@@ -21,6 +21,8 @@ std::optional<UserChange> change_by_action(const http_api::AuditEntry& entry) {
   const std::string& name = entry.container.empty() ? entry.node : entry.container;
   if (action == "register") return UserChange{"uncordon", "host", name};
   if (action == "unregister") return UserChange{"cordon", "host", name};
+  if (action == "change-settings" && !entry.name.empty())
+    return UserChange{"change", "", entry.name};
   if (action == "up") return UserChange{"deploy", "cluster", name};
   auto [verb, kind] = halves_of(action, '-');
   UserChange change{std::string(verb), std::string(kind), name};
@@ -43,6 +45,7 @@ std::optional<UserChange> change_by_docker_call(std::string_view method, std::st
   const std::string kind(objects.substr(0, objects.size() - 1));
   if (method == "DELETE") {
     const std::string_view name = kind == "project" ? halves_of(rest, '/').first : rest;
+    if (kind == "network" && !entry.name.empty()) return UserChange{"remove", kind, entry.name};
     return UserChange{"remove", kind, engine_api::percent_decode(name)};
   }
   if (rest == "prune") return UserChange{"prune", std::string(objects), ""};

@@ -196,12 +196,14 @@ asio::awaitable<std::vector<engine_api::TaskLog>> ServiceReader::kept_logs_for(S
   KeptLogFilter filter;
   filter.since = selection.since_nano / nanos_per_second;
   std::string service_id;
+  std::set<std::string> hosts_used;
   if (call.kind == "tasks") {
     const ServiceHosts hosts = hosts_.all();
     const auto task = find_task(call, hosts);
     filter.task = task ? task->task.id : call.name;
   } else if (const auto found = find_service(call, call.name); found && call.kind == "services") {
     service_id = (*found)->service->id;
+    for (const ServiceTask& task : (*found)->service->tasks) hosts_used.insert(task.host);
     // `dockherd down` and `up` give a service another id.
     if (filter.since > 0) filter.service = (*found)->service->name;
     if (filter.since == 0) filter.service_id = service_id;
@@ -217,6 +219,10 @@ asio::awaitable<std::vector<engine_api::TaskLog>> ServiceReader::kept_logs_for(S
   } else {
     KeptLogs::Found found = co_await kept_.find(std::move(filter), call.caller);
     kept = std::move(found.logs);
+    // Reading these fails, so that the client learns that the log is incomplete.
+    for (const std::string& host : found.missing) {
+      if (selection.since_nano > 0 && hosts_used.contains(host)) logs.push_back({host, "", ""});
+    }
   }
   if (selection.since_nano == 0) keep_last_of_each_slot(kept, earlier_tasks_of_a_slot);
   std::ranges::stable_sort(kept, {}, &model::KeptLog::started);

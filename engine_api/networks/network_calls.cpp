@@ -256,6 +256,7 @@ asio::awaitable<void> NetworkCalls::remove(ApiRequest& request) {
       co_return co_await answer_error(context_, request.exchange, released.error());
     search = co_await find_network(context_, request.route.name, Query());
   }
+  request.exchange.set_object_name(search.name);
   std::vector<HerdNode> holders = search.holders();
   const HostAnswer* silent = holders.empty() ? silent_host(search.answers) : nullptr;
   if (silent != nullptr)

@@ -128,3 +128,19 @@ def test_usage_is_recorded_for_hosts_and_services(swarm: Swarm, tmp_path: pathli
     assert not any(totals("bob", service="site_web").values())
     assert sum(map(int, swarm.dockherd()("usage", "site/web", "--since", "7d", "--format", "{{.Errors}}").lines)) == service["errors"]
     swarm.dockherd()("down", "site")
+
+
+@pytest.mark.long  # The first test has kept logs while all hosts are there.
+def test_a_log_says_that_the_part_on_a_lost_host_is_missing(tmp_path: pathlib.Path) -> None:
+    with working_herd(3) as herd:
+        swarm = Swarm(herd, tmp_path)
+        swarm.docker("swarm", "init")
+        swarm.create("web", "--constraint", "node.hostname==host3")
+        swarm.runs_on("web", "host3")
+        swarm.docker("service", "update", "-d", "--constraint-rm", "node.hostname==host3", "--constraint-add", "node.hostname==host1", "web")
+        swarm.runs_on("web", "host1")
+        until(lambda: len(swarm.containers()) == 1, 30)
+        swarm.docker("service", "logs", "--since", "1h", "web")
+        herd.hosts[2].off()
+        until(lambda: "incomplete log stream: host3" in swarm.docker("service", "logs", "--since", "1h", "web", check=False).err, 30)
+        swarm.docker("service", "logs", "web")

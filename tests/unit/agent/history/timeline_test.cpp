@@ -83,6 +83,8 @@ TEST(ChangeText, names_what_a_user_has_done_and_leaves_out_its_steps) {
       {"DELETE /images/shop/web:1", "remove image shop/web:1"},
       {"DELETE /projects/shop/releases", "remove project shop"},
       {"POST /images/prune", "prune images"},
+      {"DELETE /networks/4f1c", "remove network rows"},
+      {"change-settings", "change rows"},
       {"POST /services/abc/update", "update service abc"},
       {"create-raw-container", "create raw container web"},
       {"unregister", "cordon host web"},
