@@ -158,6 +158,11 @@ bool Liveness::suspects(const NodeId& id) const {
   return it != records_.end() && it->second.phase == Phase::suspected;
 }
 
+bool Liveness::is_unreachable(const NodeId& id) const {
+  const auto it = records_.find(id);
+  return it != records_.end() && it->second.unanswered > 0;
+}
+
 void Liveness::allow_for_stall(TimePoint now) {
   if (deadlines_.empty() || now - deadlines_.begin()->first <= usual_lateness) return;
   const Duration lateness = now - deadlines_.begin()->first;

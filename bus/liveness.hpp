@@ -94,6 +94,7 @@ class Liveness {
   std::vector<LivenessAction> take_actions() { return std::exchange(actions_, {}); }
   RoundTrips round_trips(const NodeId& id) const;
   bool suspects(const NodeId& id) const;
+  bool is_unreachable(const NodeId& id) const;  ///< See PeerInfo.
   const AdaptiveTimeout& adaptive_timeout() const { return adaptive_timeout_; }
 
  private:

@@ -384,6 +384,7 @@ std::optional<PeerInfo> Membership::peer(const NodeId& id) const {
   if (it == peers_.end() || it->second.state != State::ready) return std::nullopt;
   PeerInfo info = it->second.info;
   info.round_trips = liveness_.round_trips(id);
+  info.is_unreachable = liveness_.is_unreachable(id);
   return info;
 }
 

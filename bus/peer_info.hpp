@@ -47,6 +47,8 @@ struct PeerInfo {
   std::map<std::string, std::string> headers;
   bool is_agent = false;  ///< A dockherd agent of this herd; else a foreign peer.
   RoundTrips round_trips;
+  /// It does not answer this agent, and is still a peer only because it is known to be alive.
+  bool is_unreachable = false;
 };
 
 }  // namespace dockherd::bus

@@ -116,6 +116,7 @@ asio::awaitable<Survey> HerdSurveyor::survey(SurveyDepth depth) {
   HostReporter::Answers answers;
   std::vector<std::string> unmeasured;
   Survey survey;
+  survey.observer = herd_.settings.hostname;
   survey.depth = depth;
   if (depth == SurveyDepth::sizes) conflicts = co_await find_volume_conflicts(unmeasured);
   if (depth == SurveyDepth::quick) {
@@ -133,7 +134,7 @@ asio::awaitable<Survey> HerdSurveyor::survey(SurveyDepth depth) {
   check_known_state(survey);
   check_clocks(answers.clocks, survey);
   for (const auto& [host, error] : answers.errors) {
-    if (survey.outage_of(host).empty())
+    if (survey.outage_of(host).empty() && survey.broken_link_of(host).empty())
       survey.add(unreachable_host(herd_.settings.hostname, host, error));
     survey.unobserved_hosts.insert(host);
   }

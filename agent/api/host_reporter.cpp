@@ -45,7 +45,10 @@ HostHealth HostReporter::own_report() {
   if (herd_.users != nullptr && herd_.users->in_use())
     report.users_id = trust::id_of(herd_.users->users());
   std::set<std::string> seen;
-  for (const auto& [node, status] : herd_.nodes.nodes()) seen.insert(status.hostname);
+  for (const auto& [node, status] : herd_.nodes.nodes()) {
+    const std::optional<bus::PeerInfo> peer = herd_.bus.peer(node);
+    if (!peer || !peer->is_unreachable) seen.insert(status.hostname);
+  }
   report.sees.assign(seen.begin(), seen.end());
   report.problems = containers_.find();
   if (auto disk = machine_.find_problem()) report.problems.push_back(*std::move(disk));

@@ -7,6 +7,7 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::size_t max_remembered_hosts = 1'000;
+constexpr std::chrono::seconds departure_reported_within{4};
 
 }  // namespace
 
@@ -14,6 +15,11 @@ AbsenceWatcher::AbsenceWatcher(Herd& herd, const Store& store, ServiceBook& serv
                                const ProblemBook& book)
     : herd_(herd), store_(store), services_(services), book_(book) {
   herd.events.peer_departed.connect([this](const DepartedPeer& peer) {
+    const TimePoint now = herd_.clock.now();
+    std::erase_if(recent_departures_, [now](const auto& each) {
+      return now - each.second >= departure_reported_within;
+    });
+    recent_departures_[peer.hostname] = now;
     if (herd_.nodes.named(peer.hostname).empty() && departed_.size() < max_remembered_hosts)
       departed_[peer.hostname] = {
           peer.said_goodbye ? AbsentHost::Reason::stopped : AbsentHost::Reason::lost,
@@ -53,6 +59,9 @@ AbsentHosts AbsenceWatcher::absent_hosts() const {
         host, AbsentHost{Reason::unseen, "it is in the herd's list of hosts, and does not answer"});
   for (const auto& [node, status] : herd_.nodes.nodes()) absent.erase(status.hostname);
   for (auto& [name, host] : absent) {
+    const auto left = recent_departures_.find(name);
+    host.has_just_left = left != recent_departures_.end() &&
+                         herd_.clock.now() - left->second < departure_reported_within;
     host.is_listed = contains(listed, name);
     host.is_needed =
         host.reason == Reason::lost || host.is_listed || services_.used_hosts().contains(name);

@@ -20,6 +20,7 @@ class AbsenceWatcher {
   ServiceBook& services_;
   const ProblemBook& book_;
   AbsentHosts departed_;
+  std::map<std::string, TimePoint> recent_departures_;
   std::set<std::string> forgotten_;
 };
 

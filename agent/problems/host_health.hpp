@@ -23,7 +23,7 @@ struct HostHealth {
   bool is_detailed = false;  ///< Whether it has the members below.
   bool is_settled = false;   ///< Its controllers have had time to find their problems.
   std::string key_id, users_id;
-  std::vector<std::string> sees;  ///< Sorted; itself among them.
+  std::vector<std::string> sees;  ///< The hosts that answer it, and itself; sorted.
   std::vector<model::Problem> problems;
   /// Docker's list entries of the containers that publish a database's port.
   std::vector<json> databases;

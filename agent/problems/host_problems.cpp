@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "agent/problems/link_problems.hpp"
 #include "base/size_text.hpp"
 #include "base/text.hpp"
 
@@ -67,21 +68,6 @@ void check_daemon(const HostHealth& report, Survey& survey) {
                                   : "Start Docker there:",
                         {is_denied ? "dockherd doctor" : "systemctl start docker"}))
       .host = report.hostname;
-}
-
-void check_peers(const HealthByHost& reports, Survey& survey) {
-  for (const auto& [host, report] : reports) {
-    if (!report.is_detailed || report.sees.size() >= reports.size()) continue;
-    std::vector<std::string> unseen;
-    for (const auto& [other, unused] : reports) {
-      if (!std::ranges::binary_search(report.sees, other)) unseen.push_back(other);
-    }
-    survey.add(make_problem(problem_kinds::link_broken, host, Severity::error,
-                            host + " does not see " + abridged_list(unseen),
-                            "Open the ports of the bus (bus.ports, 7401-7409 with the package) "
-                            "between them, in both directions."));
-  }
-  survey.pass("one herd", "every host sees all others");
 }
 
 void check_credentials(const HealthByHost& reports, Survey& survey) {
@@ -157,8 +143,9 @@ bool is_below(std::int64_t free, std::int64_t total, std::int64_t percent, std::
 }  // namespace
 
 void check_hosts(const HealthByHost& reports, const AbsentHosts& absent, Survey& survey) {
+  check_links(reports, absent, survey);
   for (const auto& [name, host] : absent) {
-    survey.add(absent_host(name, host));
+    if (!survey.hidden_hosts.contains(name)) survey.add(absent_host(name, host));
     survey.unobserved_hosts.insert(name);
   }
   std::vector<std::string> older;
@@ -177,7 +164,6 @@ void check_hosts(const HealthByHost& reports, const AbsentHosts& absent, Survey&
   survey.pass("hosts", fmt::format("{} host{}, with a Docker daemon each", reports.size(),
                                    reports.size() == 1 ? "" : "s"));
   for (const auto& [name, report] : reports) check_store(report, survey);
-  check_peers(reports, survey);
   check_credentials(reports, survey);
   check_versions(reports, survey);
 }

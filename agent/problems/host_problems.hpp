@@ -18,6 +18,7 @@ struct AbsentHost {
   std::string detail;
   bool is_needed = true;  ///< It is in the herd's list of hosts, or has tasks or data.
   bool is_listed = false;
+  bool has_just_left = false;  ///< Other hosts may not have reported that yet.
 };
 using AbsentHosts = std::map<std::string, AbsentHost>;
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "agent/problems/link_problems.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
 #include "config/firewall_commands.hpp"
@@ -45,12 +46,15 @@ void check_host_networks(const HealthByHost& reports, const HostHealth& report, 
             ", and run:",
         fmt::format("docker network rm {}/{}", host, name));
   for (const std::string& other : report.networks_do_not_reach) {
+    const std::string pair = pair_of_hosts(host, other);
     if (!reports.contains(other)) continue;
-    survey.add(make_problem(
-        problem_kinds::network_failing, std::min(host, other) + " and " + std::max(host, other),
-        Severity::error, fmt::format("containers on {} do not reach those on {}", host, other),
-        "Unless a host's own firewall is listed too, a firewall between them, such as the "
-        "provider's, blocks UDP port 7401 (networkPort)."));
+    survey
+        .add(make_problem(
+            problem_kinds::network_failing, pair, Severity::error,
+            fmt::format("containers on {} do not reach those on {}", host, other),
+            "Unless a host's own firewall is listed too, a firewall between them, such as the "
+            "provider's, blocks UDP port 7401 (networkPort)."))
+        .caused_by = survey.find(problem_kinds::link_broken, pair);
   }
 }
 

@@ -7,7 +7,11 @@ namespace {
 /// The first says that the sender can lead. The other two carry a ledger, from and to the leader.
 constexpr const char *topic_candidate = "lists-problems", *topic_ledger = "problems",
                      *topic_handover = "known-problems";
-/// Its name is a stored format, like those of local_kinds.hpp.
+/// An agent that is about to lead says so, with a hash of its ledger. Those who still reach an
+/// earlier leader object, and send their ledger if it differs. So a broken link to the leader does
+/// not make a second one.
+constexpr const char *topic_claim = "will-lead-problems",
+                     *topic_objection = "problems-have-a-leader";
 
 constexpr std::chrono::seconds candidate_after{5}, handover_time{3}, ledger_check_interval{1},
     ledger_save_retry{30};
@@ -16,6 +20,10 @@ constexpr std::size_t published_bytes_per_ms = 2'000;
 
 Result<ProblemLedger> ledger_in(const std::string& text) {
   return struct_from<ProblemLedger>(json_or_null(text), "the list of problems");
+}
+
+std::string ledger_hash(const std::string& text) {
+  return dump_json(json{{"hash", std::hash<std::string>()(text)}});
 }
 
 }  // namespace
@@ -36,6 +44,8 @@ ProblemBook::ProblemBook(Herd& herd, LocalStore& local, ControlLoop& loop)
   });
   herd.events.on_notice(topic_ledger, std::bind_front(&ProblemBook::take_from_leader, this));
   herd.events.on_notice(topic_handover, std::bind_front(&ProblemBook::take_from_follower, this));
+  herd.events.on_notice(topic_claim, std::bind_front(&ProblemBook::answer_claim, this));
+  herd.events.on_notice(topic_objection, std::bind_front(&ProblemBook::take_objection, this));
 }
 
 std::optional<NodeId> ProblemBook::leader() const {
@@ -70,6 +80,8 @@ Duration ProblemBook::reconcile() {
     leads_since_ = now;
     handed_to_.reset();
   }
+  if (leads_since_ && now - *leads_since_ < handover_time)
+    herd_.bus.notify_all(topic_claim, ledger_hash(dump_json(ledger_)));
   publish();
   return ledger_check_interval;
 }
@@ -81,6 +93,26 @@ void ProblemBook::hand_over() {
     return;
   handed_to_ = next;
   herd_.bus.notify(*next, topic_handover, dump_json(ledger_));
+}
+
+Result<void> ProblemBook::answer_claim(const NodeId& from, const std::string& hash) {
+  const std::optional<NodeId> known = leader();
+  if (!known || !lists_problems(from) || known == from) return {};
+  const std::string text = dump_json(ledger_);
+  herd_.bus.notify(from, topic_objection, ledger_hash(text) == hash ? "{}" : text);
+  return {};
+}
+
+Result<void> ProblemBook::take_objection(const NodeId&, const std::string& notice) {
+  if (!leads_since_) return {};
+  leads_since_ = herd_.clock.now();
+  if (notice == "{}") return {};
+  const auto theirs = ledger_in(notice);
+  if (!theirs) return theirs.error();
+  const std::string before = dump_json(ledger_);
+  ledger_.merge(*theirs);
+  is_saved_ &= dump_json(ledger_) == before;
+  return {};
 }
 
 void ProblemBook::update(const std::function<bool(ProblemLedger&)>& change) {

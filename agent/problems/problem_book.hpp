@@ -15,7 +15,7 @@ class ProblemBook {
   /// The first agent by hostname that lists problems and has run for some seconds. Unlike the
   /// leader of the records it needs no daemon, as it must report that its daemon is down.
   std::optional<NodeId> leader() const;
-  /// Whether this agent leads, and the others have had the time to send their ledgers.
+  /// Whether this agent leads, and the others have had the time to send their ledgers or to object.
   bool leads() const;
   /// False for an agent of an earlier release, and for one that has just started.
   bool lists_problems(const NodeId& node) const { return candidates_.contains(node); }
@@ -27,6 +27,8 @@ class ProblemBook {
  private:
   Duration reconcile();
   void hand_over();
+  Result<void> answer_claim(const NodeId& from, const std::string& hash);
+  Result<void> take_objection(const NodeId& from, const std::string& notice);
   void publish();
   Result<void> take_from_leader(const NodeId& from, const std::string& notice);
   Result<void> take_from_follower(const NodeId& from, const std::string& notice);

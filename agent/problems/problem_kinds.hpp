@@ -35,7 +35,7 @@ using enum SurveyDepth;
 
 inline constexpr ProblemKind host_lost{"host-lost", "hosts", 5},
     host_missing{"host-missing", "hosts", 20}, docker_down{"docker-down", "hosts", 15},
-    disk_space{"disk-space", "disks", 10}, link_broken{"link-broken", "one herd", 20},
+    disk_space{"disk-space", "disks", 10}, link_broken{"link-broken", "one herd", 15},
     host_unreachable{"host-unreachable", "one herd", 60, herd, daemons},
     slow_link{"slow-link", "round trips", 60, herd, daemons},
     clocks_differ{"clocks-differ", "clocks", 60, herd, daemons},

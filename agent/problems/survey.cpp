@@ -52,7 +52,7 @@ std::string Survey::outage_of(const std::string& host) const {
   for (const ProblemKind& kind : outage_kinds) {
     if (std::string id = find(kind, host); !id.empty()) return id;
   }
-  return "";
+  return hidden_hosts.contains(host) ? hidden_hosts.at(host) : "";
 }
 
 std::string Survey::any_outage() const {
@@ -60,7 +60,11 @@ std::string Survey::any_outage() const {
     const auto first = problems_.lower_bound(problem_id(kind, ""));
     if (first != problems_.end() && first->second.kind == kind.name) return first->first;
   }
-  return "";
+  return hidden_hosts.empty() ? "" : hidden_hosts.begin()->second;
+}
+
+std::string Survey::broken_link_of(const std::string& host) const {
+  return broken_links.contains(host) ? broken_links.at(host) : "";
 }
 
 model::ProblemList Survey::list() const {

@@ -13,6 +13,7 @@ namespace {
 std::string outage_behind(const VolumeRow& row, const Survey& survey) {
   if (std::string outage = survey.outage_of(row.host); !outage.empty()) return outage;
   if (row.has_failing_backup) return "";
+  if (std::string link = survey.broken_link_of(row.host); !link.empty()) return link;
   for (const std::string& host : row.standby_hosts) {
     for (const std::string& cause :
          {survey.outage_of(host), survey.find(problem_kinds::disk_space, host)}) {

@@ -29,6 +29,7 @@ class HostProblems : public testing::Test {
 
   Survey survey() const {
     Survey found;
+    found.observer = "h1";
     check_hosts(hosts, absent, found);
     check_round_trips(hosts, found);
     check_networks(hosts, found);
@@ -75,12 +76,12 @@ TEST_F(HostProblems, each_has_a_cause_and_a_remedy) {
   second().warning = "insecure";
   second().round_trips["h1"] = 80;
   second().ports_do_not_answer = "haproxy is not installed";
-  EXPECT_THAT(
-      lines(),
-      ElementsAre(EndsWith("h2: daemon down (connection refused)"), EndsWith("h2: insecure"),
-                  EndsWith("1a2b (h1), 5e6f (h2)"), EndsWith("h2 does not see h1"),
-                  StartsWith("warning ports-not-served h2"), EndsWith("80.0 ms between h2 and h1"),
-                  HasSubstr("none (h2)"), HasSubstr("0.9 (h2)")));
+  EXPECT_THAT(lines(), ElementsAre(EndsWith("h2: daemon down (connection refused)"),
+                                   EndsWith("h2: insecure"), EndsWith("1a2b (h1), 5e6f (h2)"),
+                                   EndsWith("h1 and h2 are both up, but do not reach each other"),
+                                   StartsWith("warning ports-not-served h2"),
+                                   EndsWith("80.0 ms between h2 and h1"), HasSubstr("none (h2)"),
+                                   HasSubstr("0.9 (h2)")));
   for (const Problem& problem : survey().list().problems)
     EXPECT_NE(problem.remedy, "") << problem.cause;
 }
@@ -102,6 +103,25 @@ TEST_F(HostProblems, both_ends_of_a_broken_link_are_one_problem) {
   EXPECT_THAT(lines(), ElementsAre(EndsWith("containers on h1 do not reach those on h2")));
 }
 
+TEST_F(HostProblems, a_host_that_another_one_still_reaches_is_not_lost) {
+  second().sees = {"h1", "h2", "h3"};
+  absent["h3"] = {AbsentHost::Reason::lost, "silence"};
+  EXPECT_THAT(lines(), ElementsAre(StartsWith("error link-broken h1 and h3")));
+  EXPECT_EQ(survey().outage_of("h3"), "link-broken h1 and h3");
+  absent["h3"].has_just_left = true;
+  EXPECT_THAT(lines(), ElementsAre(StartsWith("error host-lost h3")));
+}
+
+TEST_F(HostProblems, the_old_report_of_a_host_behind_a_broken_link_does_not_hide_a_lost_host) {
+  hosts["h1"].sees = {"h1"};
+  hosts["h1"].networks_do_not_reach = {"h2"};
+  second().sees = {"h1", "h2", "h3"};
+  absent["h3"] = {AbsentHost::Reason::lost, "silence"};
+  EXPECT_THAT(lines(), ElementsAre(StartsWith("error host-lost h3"),
+                                   StartsWith("error link-broken h1 and h2"),
+                                   EndsWith("<- link-broken h1 and h2")));
+}
+
 TEST_F(HostProblems, dockherd_net_is_missed_only_where_other_hosts_have_it) {
   second().links_networks = false;
   EXPECT_THAT(lines(), ElementsAre(HasSubstr("host-local on h2")));
@@ -119,7 +139,9 @@ TEST_F(HostProblems, what_a_firewall_drops_between_hosts_counts_only_when_hosts_
   EXPECT_THAT(lines().front(), StartsWith("error firewall h2"));
   EXPECT_THAT(survey().problems().at("firewall h2").commands, ElementsAre("ufw allow 7411/udp"));
   hosts.erase("h1");
-  EXPECT_THAT(lines(), ElementsAre(StartsWith("hint firewall h2")));
+  Survey alone;
+  check_firewalls(hosts, alone);
+  EXPECT_THAT(lines_of(alone), ElementsAre(StartsWith("hint firewall h2")));
 }
 
 TEST_F(HostProblems,

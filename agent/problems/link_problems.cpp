@@ -1,0 +1,74 @@
+#include "agent/problems/link_problems.hpp"
+
+#include <algorithm>
+
+namespace dockherd::agent {
+
+namespace {
+
+/// The last report of a host that the observer cannot reach may be hours old.
+std::vector<const HostHealth*> current_reports(const HealthByHost& reports, Survey& survey) {
+  const std::vector<std::string>& reached = reports.at(survey.observer).sees;
+  std::vector<const HostHealth*> current;
+  for (const auto& [host, report] : reports) {
+    if (!std::ranges::binary_search(reached, host)) {
+      survey.unobserved_hosts.insert(host);
+    } else if (report.is_detailed) {
+      current.push_back(&report);
+    }
+  }
+  return current;
+}
+
+std::set<std::string> living_hosts(const HealthByHost& reports,
+                                   const std::vector<const HostHealth*>& current,
+                                   const AbsentHosts& absent) {
+  std::set<std::string> living;
+  for (const auto& [host, report] : reports) living.insert(host);
+  const std::vector<std::string>* previous = nullptr;
+  for (const HostHealth* report : current) {
+    if (previous == nullptr || report->sees != *previous)
+      living.insert(report->sees.begin(), report->sees.end());
+    previous = &report->sees;
+  }
+  for (const auto& [name, host] : absent) {
+    if (host.has_just_left) living.erase(name);
+  }
+  return living;
+}
+
+std::string add_broken_link(const std::string& one, const std::string& other, Survey& survey) {
+  const std::string pair = pair_of_hosts(one, other);
+  std::string id =
+      survey
+          .add(make_problem(problem_kinds::link_broken, pair, Severity::error,
+                            pair + " are both up, but do not reach each other",
+                            "Check the network and the firewalls between them. With the package, "
+                            "they need the ports 7400-7409 in both directions, for TCP and UDP."))
+          .id();
+  survey.broken_links.try_emplace(one, id);
+  survey.broken_links.try_emplace(other, id);
+  return id;
+}
+
+}  // namespace
+
+std::string pair_of_hosts(const std::string& one, const std::string& other) {
+  return std::min(one, other) + " and " + std::max(one, other);
+}
+
+void check_links(const HealthByHost& reports, const AbsentHosts& absent, Survey& survey) {
+  const std::vector<const HostHealth*> current = current_reports(reports, survey);
+  const std::set<std::string> living = living_hosts(reports, current, absent);
+  for (const HostHealth* report : current) {
+    std::vector<std::string> unseen;
+    std::ranges::set_difference(living, report->sees, std::back_inserter(unseen));
+    for (const std::string& other : unseen) {
+      std::string id = add_broken_link(report->hostname, other, survey);
+      if (!reports.contains(other)) survey.hidden_hosts.try_emplace(other, std::move(id));
+    }
+  }
+  survey.pass("one herd", "every host sees all others");
+}
+
+}  // namespace dockherd::agent
