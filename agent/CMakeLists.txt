@@ -27,7 +27,7 @@ dockherd_folder(agent/controllers/routes WITH agent/controllers/certificates LIN
 dockherd_folder(agent/controllers/standby LINKS dockherd_agent_controllers_services dockherd_compose)
 dockherd_folder(agent/controllers/projects LINKS dockherd_agent_controllers_routes)
 
-dockherd_folder(agent/problems LINKS dockherd_agent_controllers_projects)
+dockherd_folder(agent/problems LINKS dockherd_agent_controllers_jobs dockherd_agent_controllers_projects)
 
 dockherd_folder(agent/history LINKS dockherd_agent_problems PkgConfig::ZLIB)
 

@@ -181,8 +181,8 @@ herd_api::NodeFigures Node::figures() const {
   figures.create_failed = herd.counters.failed;
   figures.create_unknown = herd.counters.unknown;
   figures.rescheduled = herd.counters.rescheduled;
-  for (const auto& [id, warnings] : herd.warnings)
-    figures.data_warnings += warnings.by_kind.count("data");
+  for (const auto& [id, faults] : herd.faults)
+    figures.data_warnings += faults.count(fault_kinds::data.name);
   figures.volumes = parts_->volume_list.own_figures();
   if (const std::optional<DiskSpace> disk = parts_->machine.space())
     figures.disk = {disk->bytes, disk->free_bytes, disk->free_inodes};

@@ -219,8 +219,8 @@ struct NodeAssembly {
   ContainerProblems container_problems{herd, services};
   AbsenceWatcher absences{herd, store, services, problems};
   HostReporter reporter{herd, hosts, problems, machine, container_problems, loop, ports.keys};
-  HerdSurveyor surveyor{herd,        store,         daemons, reporter, absences,   services,
-                        swarm_hosts, service_tasks, routes,  volumes,  volume_list};
+  HerdSurveyor surveyor{herd,        store,         daemons, reporter, absences,    services,
+                        swarm_hosts, service_tasks, routes,  volumes,  volume_list, book};
   Notifier notifier{herd, store, leader, problems, loop, ports.keys};
   ProblemController problem_controller{herd, problems, notifier, loop,
                                        std::bind_front(&HerdSurveyor::survey, &surveyor)};

@@ -2,6 +2,7 @@
 
 #include "agent/controllers/services/project_record.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
+#include "agent/problems/job_problems.hpp"
 #include "agent/problems/network_problems.hpp"
 #include "agent/problems/route_problems.hpp"
 #include "agent/problems/service_problems.hpp"
@@ -55,6 +56,9 @@ void HerdSurveyor::check_known_state(Survey& survey) {
   check_firewalls(reports, survey);
   check_exposure(reports, survey);
   check_names(survey);
+  std::vector<const Job*> jobs;
+  for (const auto& [name, entry] : jobs_.read()) jobs.push_back(entry.job.get());
+  check_scheduled_jobs(jobs, survey);
 
   ObservedHerdServices observed;
   std::set<std::string> task_containers;

@@ -4,6 +4,7 @@
 #include "agent/api/host_reporter.hpp"
 #include "agent/api/route_service.hpp"
 #include "agent/api/volume_list.hpp"
+#include "agent/controllers/jobs/job_book.hpp"
 #include "agent/controllers/services/swarm_hosts.hpp"
 #include "agent/controllers/services/task_table.hpp"
 #include "agent/problems/absence_watcher.hpp"
@@ -15,7 +16,7 @@ class HerdSurveyor {
   HerdSurveyor(Herd& herd, const Store& store, const Daemons& daemons, HostReporter& reporter,
                const AbsenceWatcher& absences, const ServiceBook& services, SwarmHosts& hosts,
                const TaskTable& tasks, const RouteService& routes, const VolumeBook& volumes,
-               VolumeList& volume_list)
+               VolumeList& volume_list, JobBook& jobs)
       : herd_(herd),
         store_(store),
         daemons_(daemons),
@@ -26,7 +27,8 @@ class HerdSurveyor {
         tasks_(tasks),
         routes_(routes),
         volumes_(volumes),
-        volume_list_(volume_list) {}
+        volume_list_(volume_list),
+        jobs_(jobs) {}
 
   asio::awaitable<Survey> survey(SurveyDepth depth);
 
@@ -47,6 +49,7 @@ class HerdSurveyor {
   const RouteService& routes_;
   const VolumeBook& volumes_;
   VolumeList& volume_list_;
+  JobBook& jobs_;
 };
 
 }  // namespace dockherd::agent

@@ -38,15 +38,15 @@ json own_rows(const Herd& herd, const Mover& mover, MoveOperation operation,
     }
     return rows;
   }
-  for (const auto& [id, warnings] : herd.warnings) {
-    if (!sees_all && warnings.owner != user.name) continue;
-    const std::string name = herd.name_of(id);
-    for (const auto& [kind, text] : warnings.by_kind)
+  for (const auto& [id, faults] : herd.faults) {
+    for (const auto& [kind, fault] : faults) {
+      if (!sees_all && fault.owner != user.name) continue;
       rows.push_back({{"id", id},
-                      {"name", name},
+                      {"name", herd.name_of(id)},
                       {"host", herd.settings.hostname},
                       {"kind", kind},
-                      {"text", text}});
+                      {"text", fault.text}});
+    }
   }
   return rows;
 }

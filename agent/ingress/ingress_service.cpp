@@ -39,8 +39,6 @@ constexpr std::chrono::milliseconds looked_again{50};
 constexpr std::chrono::seconds longest_ingress_wait{1};
 constexpr std::chrono::milliseconds port_look{2};
 
-constexpr const char* unserved_route = "unserved route";  // A kind of warning.
-
 template <typename Protocol>
 bool can_bind(const asio::any_io_executor& executor, std::uint16_t port) {
   boost::system::error_code failure;
@@ -127,7 +125,8 @@ void IngressService::make_plan() {
   plan_ = plan_ingress(table_, herd_.self(), is_linked, relay_->own_port(), &routes_);
   if (const auto own = table_.hosts().find(herd_.self()); own != table_.hosts().end()) {
     for (const auto& [id, container] : own->second.containers)
-      herd_.warn_of(id, container.owner, unserved_route, why_not_served(routes_, container));
+      herd_.warn_of(id, container.owner, fault_kinds::unserved_route,
+                    why_not_served(routes_, container));
     add_local_targets(own->second, networks_.own(), networks_.directory(), plan_);
   }
   // All users' workspaces share one wildcard certificate.
@@ -229,7 +228,7 @@ void IngressService::keep_allowed_routes(const docker_client::ContainerSummary& 
   const std::string owner = label == container.labels.end() ? "" : label->second;
   const auto checked = check_routes(herd_, owner, json{{"Labels", container.labels}});
   if (!owner.empty()) owned_.insert_or_assign(container.id, container);
-  herd_.warn_of(container.id, owner, "routes",
+  herd_.warn_of(container.id, owner, fault_kinds::routes,
                 checked ? "" : "not all of its routes are served: " + checked.error().message);
   if (!served) return;
   std::erase_if(served->web,
@@ -261,7 +260,7 @@ void IngressService::listed(const docker_client::ContainerSummary& container) {
     change.containers.push_back(std::move(*served));
   } else {
     change.gone.push_back(container.id);
-    herd_.warn_of(container.id, "", unserved_route, "");
+    herd_.warn_of(container.id, "", fault_kinds::unserved_route, "");
   }
   tell(std::move(change));
 }

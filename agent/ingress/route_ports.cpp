@@ -7,7 +7,6 @@ namespace {
 constexpr std::chrono::seconds route_ports_look{5};
 /// A program may need some time to start.
 constexpr int refusals_before_a_warning = 3;
-constexpr const char* closed_port = "closed port";  // A kind of warning.
 
 struct PortWatch {
   IngressTarget target;
@@ -27,7 +26,8 @@ PortWatches with_present_containers(PortWatches before, Herd& herd, const Ingres
       watch.owner = ingress.routes().at(route).owner;
     }
   }
-  for (const auto& [container, watch] : before) herd.warn_of(container, "", closed_port, "");
+  for (const auto& [container, watch] : before)
+    herd.warn_of(container, "", fault_kinds::closed_port, "");
   return watches;
 }
 
@@ -50,7 +50,7 @@ asio::awaitable<void> watch_route_ports(Herd& herd, const IngressService& ingres
       const bool is_refused = co_await relay.is_refused_by(herd.clock, watch.target);
       watch.is_done = !is_refused;
       ++watch.refusals;
-      herd.warn_of(container, watch.owner, closed_port, closed_port_warning(watch));
+      herd.warn_of(container, watch.owner, fault_kinds::closed_port, closed_port_warning(watch));
     }
   }
 }

@@ -71,7 +71,7 @@ void EndpointWatcher::listed(const docker_client::ContainerSummary& container) {
 void EndpointWatcher::removed(const std::string& container) {
   changed_.erase(container);
   askers_.erase(container);
-  herd_.warn_of(container, "", "names", "");
+  herd_.warn_of(container, "", fault_kinds::names, "");
   if (signatures_.erase(container) > 0) tell_(container, {});
 }
 
@@ -117,7 +117,7 @@ asio::awaitable<void> EndpointWatcher::look_up(std::string container) {
   const NameAsker& asker = askers_[container] =
       name_asker_in(inspection, networks_, outside_.servers());
   herd_.warn_of(
-      container, text_at(inspection, {"Config", "Labels", trust::owner_label}), "names",
+      container, text_at(inspection, {"Config", "Labels", trust::owner_label}), fault_kinds::names,
       asker.misses_other_hosts
           ? "it finds no names of other hosts: create it through the herd, in a herd-wide network"
           : "");

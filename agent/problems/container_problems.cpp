@@ -15,16 +15,17 @@ namespace {
 constexpr std::chrono::minutes memory_kill_listed_for{10};
 constexpr std::size_t max_container_problems = 200;
 
-Problem problem_of_warning(const std::string& warning_kind, std::string subject,
-                           std::string cause) {
-  const bool is_of_route = warning_kind == "routes" || warning_kind == "unserved route" ||
-                           warning_kind == "closed port" || warning_kind == "passwords";
-  const bool endangers_data = warning_kind == "data" || warning_kind == "standby";
-  return make_problem(warning_kind == "data" ? problem_kinds::container_data
-                      : is_of_route          ? problem_kinds::route_warning
-                                             : problem_kinds::container_warning,
-                      std::move(subject), endangers_data ? Severity::error : Severity::warning,
-                      std::move(cause), "");
+Problem problem_of_fault(const ContainerFault& fault) {
+  using enum FaultKind::Affects;
+  const FaultKind::Affects affects = fault.kind.affects;
+  Problem problem =
+      make_problem(affects == data     ? problem_kinds::container_data
+                   : affects == routes ? problem_kinds::route_warning
+                                       : problem_kinds::container_warning,
+                   "", affects == data || affects == standby ? Severity::error : Severity::warning,
+                   fault.text, std::string(fault.kind.remedy));
+  problem.owner = fault.owner;
+  return problem;
 }
 
 }  // namespace
@@ -33,34 +34,54 @@ ContainerProblems::ContainerProblems(Herd& herd, const ServiceBook& services)
     : herd_(herd), services_(services) {
   herd.events.container_event.connect(std::bind_front(&ContainerProblems::note_event, this));
   herd.events.container_listed.connect(std::bind_front(&ContainerProblems::note_listed, this));
-  herd.events.container_removed.connect([this](const std::string& id) { databases_.erase(id); });
+  herd.events.container_removed.connect([this](const std::string& id) {
+    herd_.faults.erase(id);
+    crashes_.forget(id);
+    service_labels_.erase(id);
+    databases_.erase(id);
+  });
+}
+
+/// Anybody can put a service's label on a container, so its owner must fit.
+const Service* ContainerProblems::service_named(const std::string& label,
+                                                const std::string& owner) const {
+  const ServiceBook::Entry* const entry = services_.find(label);
+  return entry != nullptr && (entry->service->owner == owner || herd_.is_admins(owner))
+             ? entry->service.get()
+             : nullptr;
+}
+
+std::string ContainerProblems::assign(Problem& problem, const std::string& container_name,
+                                      const std::string& service_label) const {
+  problem.host = herd_.settings.hostname;
+  const Service* const service = service_named(service_label, problem.owner);
+  problem.subject =
+      service == nullptr ? problem.host + "/" + container_name : subject_of_service(*service);
+  if (service != nullptr) problem.project = service->spec.project;
+  return (service == nullptr ? container_name : problem.subject) + " on " + problem.host;
 }
 
 void ContainerProblems::note_event(const docker_client::DockerEvent& event) {
+  const auto label = [&event](std::string_view name) {
+    const auto found = event.attributes.find(std::string(name));
+    return found == event.attributes.end() ? std::string() : found->second;
+  };
+  if (is_task(event.name, label(task_label))) return;  // Its job reports its failures.
+  if (label(swarm_service_label).empty()) crashes_.note(event, herd_.clock.now());
   if (event.action != "oom" || kills_.size() >= max_container_problems) return;
-  const json labels = event.attributes;
-  if (is_task(event.name, find_text(labels, task_label))) return;  // Its job reports that.
-  const std::string& host = herd_.settings.hostname;
-  const ServiceBook::Entry* const entry = services_.find(find_text(labels, swarm_service_label));
-  const std::string owner = find_text(labels, trust::owner_label);
-  // Anybody can put a service's label on a container.
-  const Service* const service =
-      entry != nullptr && (entry->service->owner == owner || herd_.is_admins(owner))
-          ? entry->service.get()
-          : nullptr;
-  const std::string name = service == nullptr ? event.name : subject_of_service(*service);
-  Problem problem = make_problem(
-      problem_kinds::out_of_memory, service == nullptr ? host + "/" + name : name, Severity::error,
-      fmt::format("a process of {} on {} was killed for lack of memory", name, host),
-      "Raise its memory limit, or reduce what it uses.");
-  problem.host = host;
-  problem.owner = owner;
-  if (service != nullptr) problem.project = service->spec.project;
+  Problem problem = make_problem(problem_kinds::out_of_memory, "", Severity::error, "",
+                                 "Raise its memory limit, or reduce what it uses.");
+  problem.owner = label(trust::owner_label);
+  problem.cause = "a process of " + assign(problem, event.name, label(swarm_service_label)) +
+                  " was killed for lack of memory";
   MemoryKill& kill = kills_[problem.subject];
   kill = {std::move(problem), herd_.clock.now()};
 }
 
 void ContainerProblems::note_listed(const docker_client::ContainerSummary& container) {
+  if (const auto label = container.labels.find(swarm_service_label);
+      label != container.labels.end())
+    service_labels_[container.id] = label->second;
   databases_.erase(container.id);
   const bool publishes = container.raw.find("\"PublicPort\"") != std::string::npos ||
                          container.labels.contains(service_task_label);
@@ -84,6 +105,17 @@ std::vector<json> ContainerProblems::databases() const {
   return entries;
 }
 
+Problem ContainerProblems::problem_of_loop(const CrashLoop& loop) const {
+  const std::string name = herd_.name_of(loop.container);
+  Problem problem = make_problem(problem_kinds::container_crashing, "", Severity::warning, "",
+                                 "Look at its log:", {"dockherd logs --tail 50 " + name});
+  problem.owner = loop.owner;
+  problem.cause = assign(problem, name, "") + " keeps crashing, with exit code " + loop.exit_code;
+  if (kills_.contains(problem.subject))
+    problem.caused_by = problem_id(problem_kinds::out_of_memory, problem.subject);
+  return problem;
+}
+
 std::vector<Problem> ContainerProblems::find() {
   const TimePoint now = herd_.clock.now();
   std::erase_if(
@@ -91,17 +123,19 @@ std::vector<Problem> ContainerProblems::find() {
   std::vector<Problem> problems;
   problems.reserve(kills_.size());
   for (const auto& [subject, kill] : kills_) problems.push_back(kill.problem);
-  const std::string& host = herd_.settings.hostname;
-  for (const auto& [id, warnings] : herd_.warnings) {
-    for (const auto& [kind, text] : warnings.by_kind) {
+  for (const auto& [id, faults] : herd_.faults) {
+    const auto label = service_labels_.find(id);
+    for (const auto& [kind, fault] : faults) {
       if (problems.size() >= max_container_problems) return problems;
-      const std::string name = herd_.name_of(id);
-      Problem& problem = problems.emplace_back(
-          problem_of_warning(kind, fmt::format("{}/{} ({})", host, name, kind),
-                             fmt::format("{} on {}: {}", name, host, text)));
-      problem.host = host;
-      problem.owner = warnings.owner;
+      Problem& problem = problems.emplace_back(problem_of_fault(fault));
+      const std::string place =
+          assign(problem, herd_.name_of(id), label == service_labels_.end() ? "" : label->second);
+      problem.cause.insert(0, place + ": ");
+      problem.subject += fmt::format(" ({})", kind);
     }
+  }
+  for (const CrashLoop& loop : crashes_.loops(now)) {
+    if (problems.size() < max_container_problems) problems.push_back(problem_of_loop(loop));
   }
   return problems;
 }

@@ -24,8 +24,6 @@ struct ProblemKind {
   int delay_seconds = 0;
   Scope scope = Scope::herd;
   SurveyDepth depth = SurveyDepth::quick;
-  /// The setting `webhook` gets the events that earlier releases sent for it, and no others.
-  bool has_own_events = false;
 };
 
 namespace problem_kinds {
@@ -57,23 +55,25 @@ inline constexpr ProblemKind host_lost{"host-lost", "hosts", 5},
     route_down{"route-down", "routes", 60, object},
     route_warning{"route-warning", "routes", 60, object},
     container_warning{"container-warning", "containers", 15, object},
-    certificate{"certificate", "certificates", 10, object, quick, true},
-    container_data{"container-data", "volumes", 0, object, quick, true},
-    volume_at_risk{"volume-at-risk", "standbys", 15, object, quick, true},
+    container_crashing{"container-crashing", "containers", 0, object},
+    job_failed{"job-failed", "jobs", 0, object},
+    certificate{"certificate", "certificates", 10, object},
+    container_data{"container-data", "volumes", 0, object},
+    volume_at_risk{"volume-at-risk", "standbys", 15, object},
     volume_unprotected{"volume-unprotected", "protection", 10, object},
-    volume_kept{"volume-kept", "standbys", 0, object, daemons, true},
+    volume_kept{"volume-kept", "standbys", 0, object, daemons},
     copy_left_over{"copy-left-over", "standbys", 60, object, daemons},
     volume_conflict{"volume-conflict", "volumes", 60, object, sizes};
 
 inline constexpr ProblemKind all[] = {
-    host_lost,        host_missing,     docker_down,    disk_space,         link_broken,
-    host_unreachable, slow_link,        clocks_differ,  keys_differ,        users_differ,
-    versions_differ,  settings_differ,  insecure,       no_quorum,          store_failing,
-    network_failing,  ports_not_served, firewall,       channel_failing,    duplicate_names,
-    public_database,  service_down,     service_exited, out_of_memory,      run_failed,
-    update_failed,    release_failed,   route_down,     route_warning,      container_warning,
-    certificate,      container_data,   volume_at_risk, volume_unprotected, volume_kept,
-    copy_left_over,   volume_conflict};
+    host_lost,        host_missing,     docker_down,        disk_space,         link_broken,
+    host_unreachable, slow_link,        clocks_differ,      keys_differ,        users_differ,
+    versions_differ,  settings_differ,  insecure,           no_quorum,          store_failing,
+    network_failing,  ports_not_served, firewall,           channel_failing,    duplicate_names,
+    public_database,  service_down,     service_exited,     out_of_memory,      run_failed,
+    update_failed,    release_failed,   route_down,         route_warning,      container_warning,
+    certificate,      container_data,   volume_at_risk,     volume_unprotected, volume_kept,
+    copy_left_over,   volume_conflict,  container_crashing, job_failed};
 
 /// For a kind that a newer agent has reported.
 inline constexpr ProblemKind unknown{"", "", 15, object};

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "agent/state/container_directory.hpp"
+#include "agent/state/container_faults.hpp"
 #include "agent/state/former_hosts.hpp"
 #include "agent/state/freeze_gate.hpp"
 #include "agent/state/herd_events.hpp"
@@ -54,12 +55,6 @@ struct HerdCounters {
   std::uint64_t rescheduled = 0;
 };
 
-/// What list-warnings has to say about a container.
-struct ContainerWarnings {
-  std::string owner;
-  std::map<std::string, std::string> by_kind;
-};
-
 /// Owned by Node; outlives every service.
 struct Herd {
   Herd(const NodePorts& ports, NodeSettings node_settings, bus::BusSettings bus_settings)
@@ -101,17 +96,16 @@ struct Herd {
     return names.empty() ? container.substr(0, 12) : names.front();
   }
 
-  /// Sets one kind of warning about a container of this host; an empty text takes it back.
-  void warn_of(const std::string& container, const std::string& owner, const std::string& kind,
+  /// Reports a problem of a container of this host; an empty text resolves it.
+  void warn_of(const std::string& container, const std::string& owner, const FaultKind& kind,
                const std::string& text) {
     if (text.empty()) {
-      if (const auto known = warnings.find(container); known != warnings.end())
-        known->second.by_kind.erase(kind);
+      if (const auto known = faults.find(container); known != faults.end())
+        known->second.erase(kind.name);
       return;
     }
-    warnings[container].owner = owner;
-    if (std::exchange(warnings[container].by_kind[kind], text) != text)
-      log->warn("container warning name={} kind={} text={}", name_of(container), kind,
+    if (std::exchange(faults[container][kind.name], {kind, owner, text}).text != text)
+      log->warn("container warning name={} kind={} text={}", name_of(container), kind.name,
                 loggable(text, 512));
   }
 
@@ -179,7 +173,7 @@ struct Herd {
   std::uint64_t returns = 0;
   CreatesUnderWay creating_here;  ///< By this host's own daemon, for any caller.
   HerdCounters counters;
-  std::map<std::string, ContainerWarnings> warnings;  ///< Of this host, by id.
+  ContainerFaults faults;
   TimePoint started{};
   bool may_be_off = false;  ///< The daemon has yet to say whether this host was switched off.
   bool stopping = false;    ///< Takes no more work for peers.

@@ -21,7 +21,7 @@ void BandwidthController::reconcile() {
     if (container.policy.kilobits == 0) continue;
     if (!container.addresses.empty())
       wanted.limits.push_back({container.policy.kilobits, container.addresses});
-    monitored_.warn(id, "bandwidth", container.runs ? failure_ : "");
+    monitored_.warn(id, fault_kinds::bandwidth, container.runs ? failure_ : "");
   }
   if (wanted != asked_ || herd_.clock.now() >= again_)
     loop_.begin("bandwidth", apply(std::move(wanted)));

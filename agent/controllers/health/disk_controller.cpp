@@ -34,7 +34,7 @@ asio::awaitable<Result<void>> DiskController::measure() {
     const auto usage = co_await usage_of(inspection, volumes);
     if (!usage) {
       if (warned.contains(id)) beyond_.insert(id);
-      monitored_.warn(id, "disk", "it cannot be measured: " + usage.error().message);
+      monitored_.warn(id, fault_kinds::disk, "it cannot be measured: " + usage.error().message);
       continue;
     }
     const auto used = static_cast<std::int64_t>(*usage);
@@ -44,9 +44,9 @@ asio::awaitable<Result<void>> DiskController::measure() {
       loop_.begin("disk/" + id, stop(id, text));
     } else if (step == DiskStep::last_warning) {
       beyond_.insert(id);
-      monitored_.warn(id, "disk", text + ": it is stopped at the next look");
+      monitored_.warn(id, fault_kinds::disk, text + ": it is stopped at the next look");
     } else {
-      monitored_.warn(id, "disk", step == DiskStep::warn ? text : "");
+      monitored_.warn(id, fault_kinds::disk, step == DiskStep::warn ? text : "");
     }
   }
   // Pause for three times as long as measuring took, so that a slow disk is not kept busy.
@@ -76,7 +76,7 @@ asio::awaitable<Result<std::uint64_t>> DiskController::usage_of(
 asio::awaitable<Result<void>> DiskController::stop(std::string id, std::string usage) {
   const auto done = co_await own_containers_.act_on(id, ContainerOperation::stop);
   monitored_.warn(
-      id, "disk",
+      id, fault_kinds::disk,
       usage + (done ? ": it was stopped" : ", and its stop has failed: " + done.error().message));
   co_return done;
 }

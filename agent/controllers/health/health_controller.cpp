@@ -63,7 +63,7 @@ void HealthController::reconcile() {
   for (const auto& [id, container] : monitored_.all()) {
     if (!loop_.is_free("health/" + id) || container.serves_a_move) continue;
     const Remedy remedy = histories_[id].due(container, herd_.clock.now());
-    if (histories_[id].restarts() == 0) monitored_.warn(id, "health", "");
+    if (histories_[id].restarts() == 0) monitored_.warn(id, fault_kinds::health, "");
     if (remedy == Remedy::ignore || under_way_ >= remedies_at_once || mover_.is_busy(id)) continue;
     ++under_way_;
     loop_.begin("health/" + id, apply_remedy(id, remedy));
@@ -87,17 +87,17 @@ asio::awaitable<Result<void>> HealthController::apply_remedy(std::string id, Rem
   const bool is_due = co_await still_needs_remedy(id);
   if (is_due) histories_[id].done(remedy);
   if (is_due && remedy == Remedy::move) {
-    monitored_.warn(id, "health", "restarts have not helped, so another host is tried");
+    monitored_.warn(id, fault_kinds::health, "restarts have not helped, so another host is tried");
     MoveStatus request = mover_.new_move(id, monitored_.all().at(id).owner);
     if (!herd_.is_admins(request.owner)) request.user = {request.owner, trust::Role::operator_};
     mover_.begin({request});
   } else if (is_due) {
-    monitored_.warn(id, "health",
+    monitored_.warn(id, fault_kinds::health,
                     "unhealthy: restart " + std::to_string(histories_[id].restarts()));
     const auto done = co_await own_containers_.act_on(id, ContainerOperation::restart);
     restarted_[id] = herd_.clock.now();
     if (!done)
-      monitored_.warn(id, "health",
+      monitored_.warn(id, fault_kinds::health,
                       "unhealthy, and its restart has failed: " + done.error().message);
   }
   --under_way_;

@@ -7,10 +7,7 @@ namespace dockherd::agent {
 
 MonitoredContainers::MonitoredContainers(Herd& herd) : herd_(herd) {
   herd.events.container_listed.connect(std::bind_front(&MonitoredContainers::listed, this));
-  herd.events.container_removed.connect([this](const std::string& id) {
-    monitored_.erase(id);
-    herd_.warnings.erase(id);
-  });
+  herd.events.container_removed.connect([this](const std::string& id) { monitored_.erase(id); });
   herd.events.container_event.connect([this](const docker_client::DockerEvent& event) {
     if (event.action == "kill" && monitored_.contains(event.id))
       monitored_.at(event.id).signalled = herd_.clock.now();
@@ -45,10 +42,10 @@ void MonitoredContainers::listed(const docker_client::ContainerSummary& summary)
         container.addresses.push_back(*address);
     }
   }
-  if (container.policy.error) warn(summary.id, "label", container.policy.error->message);
+  if (container.policy.error) warn(summary.id, fault_kinds::label, container.policy.error->message);
 }
 
-void MonitoredContainers::warn(const std::string& id, const std::string& kind,
+void MonitoredContainers::warn(const std::string& id, const FaultKind& kind,
                                const std::string& text) {
   if (monitored_.contains(id)) herd_.warn_of(id, monitored_.at(id).owner, kind, text);
 }

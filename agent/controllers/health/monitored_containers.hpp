@@ -24,8 +24,8 @@ class MonitoredContainers {
   explicit MonitoredContainers(Herd& herd);
 
   const std::map<std::string, MonitoredContainer>& all() const { return monitored_; }
-  /// For list-warnings and, when it is new, the log. An empty text ends the warning of that kind.
-  void warn(const std::string& id, const std::string& kind, const std::string& text);
+  /// See Herd::warn_of().
+  void warn(const std::string& id, const FaultKind& kind, const std::string& text);
 
  private:
   void listed(const docker_client::ContainerSummary& summary);

@@ -24,7 +24,7 @@ void DataWarnings::listed(const docker_client::ContainerSummary& summary) {
   const std::string old_host = ids.empty() ? "" : find_text(labels, started_empty_label);
   if (!is_old && old_host.empty()) {
     parties_.erase(summary.id);
-    return herd_.warn_of(summary.id, "", "data", "");
+    return herd_.warn_of(summary.id, "", fault_kinds::data, "");
   }
   auto entry = parse_json(summary.raw);
   if (!entry) return;
@@ -46,7 +46,8 @@ asio::awaitable<void> DataWarnings::watch() {
       const std::string warning = co_await warning_for(id, party);
       if (!parties_.contains(id)) continue;
       parties_[id].data = party.data;
-      herd_.warn_of(id, text_at(party.entry, {"Labels", trust::owner_label}), "data", warning);
+      herd_.warn_of(id, text_at(party.entry, {"Labels", trust::owner_label}), fault_kinds::data,
+                    warning);
     }
     co_await herd_.clock.sleep_for(choice_look);
   }

@@ -91,7 +91,7 @@ void RouteRecords::add_logins(IngressPlan& plan) {
     if (!logins && plan.may_lack_records) continue;
     for (const RouteView::Container& container : view.containers) {
       if (container.node == herd_.self())
-        herd_.warn_of(container.id, view.owner, "passwords",
+        herd_.warn_of(container.id, view.owner, fault_kinds::passwords,
                       logins ? "" : "nobody can sign in at its routes: " + logins.error().message);
     }
     std::vector<std::string>& hashes = plan.logins[route];

@@ -266,7 +266,7 @@ asio::awaitable<Result<void>> TaskOperations::create(const TaskOrder& order,
   warn_if_other_image(order, *id, image->inspection);
   if (!choice->facts.empty()) {
     const auto warnings = co_await finder_.settle(*choice, herd_.settings.hostname);
-    herd_.warn_of(*id, revision.owner, "volumes", join(warnings, "; "));
+    herd_.warn_of(*id, revision.owner, fault_kinds::volumes, join(warnings, "; "));
   }
   co_return co_await after_start(order, *id);
 }
@@ -376,7 +376,7 @@ void TaskOperations::warn_if_other_image(const TaskOrder& order, const std::stri
   const ImageReference deployed = image_reference_of(revision.task);
   if (!deployed.pin.empty() && service.release.revision == order.task.revision &&
       !deployed.matches(image) && !engine_api::has_several_architectures(daemons_.hosts().nodes()))
-    herd_.warn_of(container, revision.owner, "image",
+    herd_.warn_of(container, revision.owner, fault_kinds::image,
                   "no host has the image of its release, so it runs the present " + deployed.name);
 }
 

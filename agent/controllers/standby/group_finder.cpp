@@ -294,7 +294,7 @@ void GroupFinder::warn(const Seen& seen) {
     for (const auto& [name, writes] : mounter.volumes) {
       if (complaints_.contains(name)) texts.push_back(complaints_[name]);
     }
-    herd_.warn_of(id, mounter.owner, "standby", join(texts, "; "));
+    herd_.warn_of(id, mounter.owner, fault_kinds::standby, join(texts, "; "));
   }
 }
 
