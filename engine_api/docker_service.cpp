@@ -29,6 +29,12 @@ bool reads_all_images(Call call) {
          call == Call::image_layers;
 }
 
+/// A user's pull through the herd is among these, as `before_release_image` hears of that.
+bool may_deliver_images(Call call, bool is_from_an_agent) {
+  return call == Call::image_create || call == Call::image_chain ||
+         (call == Call::image_load && is_from_an_agent);
+}
+
 }  // namespace
 
 DockerService::DockerService(ApiContext& context)
@@ -106,6 +112,9 @@ asio::awaitable<void> DockerService::serve_unless_cancelled(http_api::Exchange& 
     reader.emplace(removal_gate_.readers);
     while (removal_gate_.removals > 0) co_await context_.clock.sleep_for(removal_poll_interval);
   }
+  std::optional<ImageDeliveries::UnderWay> delivery;
+  if (may_deliver_images(request.route.call, !meant_for.empty()))
+    delivery.emplace(context_.image_deliveries);
   if (exchange.caller().asks_a_manager && exchange.caller().principal.is_admin())
     co_return co_await dispatch_as_manager(request);
   if (meant_for.empty()) {

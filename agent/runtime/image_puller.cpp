@@ -84,14 +84,18 @@ ImagePuller::Ending::~Ending() {
 /// From another host if one has it, else from the registry.
 asio::awaitable<Result<void>> ImagePuller::fetch(std::string image,
                                                  docker_client::Headers headers) {
+  const engine_api::ImageDeliveries::UnderWay delivery(api_.image_deliveries);
   const engine_api::SoughtImage sought = co_await engine_api::seek_image(api_, image);
   if (sought.is_in_herd) {
     const TimePoint deadline = herd_.clock.now() + limits::docker_inspect_timeout;
     const auto here = co_await docker_.call(docker_client::inspect_image_request(image, deadline));
     if (here && here->ok()) co_return Result<void>();
   }
+  std::function<void()> afterwards;
+  if (api_.before_own_pull && !sought.is_in_herd && !sought.is_unsure)
+    afterwards = co_await api_.before_own_pull(image);
   auto pulled = co_await ask_daemon(image, std::move(headers));
-  if (pulled && !sought.is_in_herd && !sought.is_unsure) herd_.events.image_pulled.emit(image);
+  if (pulled && afterwards) afterwards();
   // The copy from the host that has it may succeed the next time.
   if (!pulled && sought.is_in_herd) co_return Error(errc::peer_lost, pulled.error().message);
   if (!pulled && sought.is_unsure) co_return Error(errc::daemon_down, pulled.error().message);

@@ -315,6 +315,8 @@ void DockerWatcher::on_event(std::string_view line) {
 void DockerWatcher::note_surroundings(const docker_client::DockerEvent& event) {
   if (event.type == "image" && contains(split_at("load pull import tag", " "), event.action))
     herd_.events.image_added.emit();
+  if (event.type == "image" && (event.action == "pull" || event.action == "load"))
+    herd_.events.image_received.emit(event.id);
   if (event.type == "network") {
     const bool is_new_or_gone = event.action == "create" || event.action == "destroy";
     if (is_new_or_gone) herd_.events.networks_changed.emit();
@@ -385,10 +387,7 @@ asio::awaitable<Result<engine_api::OwnList>> DockerWatcher::herd_list(engine_api
 
 /// A text such as "Up 5 seconds" changes without an event.
 void DockerWatcher::refresh_status_texts() {
-  const Duration age = herd_.clock.now() - all_listed_;
-  const bool stale =
-      age > status_fresh_for &&
-      (table_.counts_seconds() || age > herd_.settings.relist_interval + status_fresh_for);
+  const bool stale = table_.counts_seconds() && herd_.clock.now() - all_listed_ > status_fresh_for;
   if (!stale || !herd_.own_status().daemon_up || freshness_.will_list_all()) return;
   freshness_.all_changed();
   wake();

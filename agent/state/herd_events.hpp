@@ -33,7 +33,7 @@ struct HerdEvents {
   Signal<const std::string&> volume_removed;  ///< By name.
   Signal<> networks_changed;
   Signal<> image_added;
-  Signal<const std::string&> image_pulled;  ///< By this agent, as no host had it; by name.
+  Signal<const std::string&> image_received;  ///< Pulled or loaded, by anybody; its name or id.
   Signal<> daemon_returned;
 
   /// This agent has done or found something that belongs in the herd's timeline.

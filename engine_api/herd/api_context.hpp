@@ -12,6 +12,7 @@
 #include "docker_client/api_version.hpp"
 #include "engine_api/herd/docker_routes.hpp"
 #include "engine_api/herd/herd_port.hpp"
+#include "engine_api/herd/image_deliveries.hpp"
 #include "http/upstream_pool.hpp"
 #include "http_api/exchange.hpp"
 #include "trust/user_book.hpp"
@@ -71,6 +72,9 @@ struct ApiContext {
   BeforeVolumeRemoval before_volume_removal;
   /// Awaited before a pull or a tag, which may be for a release; may be empty.
   BeforeReleaseImage before_release_image;
+  /// The same before this agent pulls an image that no host has.
+  std::function<asio::awaitable<std::function<void()>>(std::string image)> before_own_pull;
+  ImageDeliveries image_deliveries{clock};
   /// Saves what a container of this host has logged, if it is a task; may be empty.
   std::function<asio::awaitable<void>(std::string container)> log_keeper;
 

@@ -2,12 +2,13 @@
 
 import json
 import pathlib
+import time
 from typing import Any
 
 import pytest
 
 from accident_herd import shop_herd
-from herdlab import Lab, until
+from herdlab import Lab, throughout, until
 from herdlab.daemon import ask
 from registries import Registry, pulled
 from swarming import Swarm
@@ -57,6 +58,32 @@ def test_images_and_build_cache_go_with_their_releases_and_the_users_own_stay(tm
             assert all(word in " ".join(cached_steps(herd.hosts[0])) for word in ("mine", "shared", "v4."))
         dockherd("rollback", "shop", versions[1 - KEPT_VERSIONS])
         assert swarm.shell(swarm.runs_on("shop_web", "*")[0], "cat /version") == "v5."
+
+
+def test_an_image_that_a_user_brings_again_stays(tmp_path: pathlib.Path, registry: Registry) -> None:
+    names = ("pulled", "loaded", "untouched")
+    with working_herd(2) as herd:
+        swarm = Swarm(herd, tmp_path)
+        for host in herd.hosts:
+            registry.start(host, *(f"{name}:{version}" for name in names for version in (1, 2)))
+
+        def deploy(number: int) -> None:
+            services = {name: {"image": pulled(f"{name}:{min(number, 2)}"), "command": str(number), "deploy": {"replicas": 0}} for name in names}
+            (tmp_path / "compose.yaml").write_text(json.dumps({"services": services}))
+            swarm.dockherd()("up", "-p", "shop", "-f", tmp_path / "compose.yaml")
+
+        def first_versions() -> list[str]:
+            return [tag for tag in herd.everywhere("images", "--format", "{{.Repository}}:{{.Tag}}") if tag.startswith(pulled("")) and tag.endswith(":1")]
+
+        deploy(1)
+        time.sleep(8)  # The herd's own delivery must be over.
+        herd.hosts[0].docker("pull", pulled("pulled:1"))
+        swarm.docker("save", "-o", tmp_path / "image.tar", pulled("loaded:1"))
+        swarm.docker("load", "-i", tmp_path / "image.tar")
+        for number in range(2, KEPT_VERSIONS + 3):
+            deploy(number)
+        until(lambda: pulled("untouched:1") not in first_versions(), 60, interval=1)
+        throughout(lambda: first_versions() == [pulled("loaded:1")] * 2 + [pulled("pulled:1")] * 2, 3)
 
 
 def test_a_daemon_s_own_rotation_is_left_alone(tmp_path: pathlib.Path) -> None:

@@ -30,8 +30,10 @@ BroughtImages::BroughtImages(Herd& herd, const Daemons& daemons, LocalStore& loc
     : herd_(herd), daemons_(daemons), local_(local) {
   if (!local.has_database()) return;
   daemons.api().before_release_image = std::bind_front(&BroughtImages::before_request, this);
-  herd.events.image_pulled.connect([this](const std::string& image) {
-    herd_.tasks.spawn("pulled image", announce_pull(image, {}));
+  daemons.api().before_own_pull = std::bind_front(&BroughtImages::before_own_pull, this);
+  herd.events.image_received.connect([this](const std::string& image) {
+    if (!list.pulled.empty() && !daemons_.api().image_deliveries.explain_an_event())
+      herd_.tasks.spawn("user's image", leave_to_user(image));
   });
   herd.events.on_notice(topic_brought, [this](const NodeId&, const std::string& notice) {
     const auto news = struct_from<BroughtList>(json_or_null(notice), "a notice of images");
@@ -63,12 +65,38 @@ asio::awaitable<std::function<void()>> BroughtImages::before_request(
     announce(news);
   } else {
     Versions before = co_await versions_of(image);
-    before.ids = co_await untagged_images();
-    afterwards = [this, image, before] {
-      herd_.tasks.spawn("pulled image", announce_pull(image, before));
-    };
+    before.ids = co_await untagged_images(daemons_.hosts().nodes());
+    afterwards = announcer_of_pull(image, std::move(before));
   }
   co_return afterwards;
+}
+
+/// All hosts may pull at once, so each lists only its own images.
+asio::awaitable<std::function<void()>> BroughtImages::before_own_pull(std::string image) {
+  std::vector<engine_api::HerdNode> own{daemons_.hosts().self()};
+  Versions before;
+  before.ids = co_await untagged_images(std::move(own));
+  co_return announcer_of_pull(std::move(image), std::move(before));
+}
+
+std::function<void()> BroughtImages::announcer_of_pull(std::string image, Versions before) {
+  return [this, name = std::move(image), versions = std::move(before)] {
+    herd_.tasks.spawn("pulled image", announce_pull(name, versions));
+  };
+}
+
+asio::awaitable<void> BroughtImages::leave_to_user(std::string image) {
+  const HostDaemon own = daemons_.own();
+  const auto inspection = co_await own.inspect_image(image);
+  if (!inspection || !inspection->is_object()) co_return;
+  const std::string fingerprint = compose::project_image(image, *inspection).fingerprint;
+  const std::vector<std::string> tags = tags_of_image(*inspection);
+  BroughtList news;
+  for (const PulledImage& each : list.pulled) {
+    if (each.owns_name && (each.fingerprint == fingerprint || contains(tags, each.name)))
+      news.claimed.push_back(each.name);
+  }
+  if (!news.claimed.empty()) announce(news);
 }
 
 asio::awaitable<BroughtImages::Versions> BroughtImages::versions_of(std::string image) {
@@ -91,10 +119,11 @@ asio::awaitable<BroughtImages::Versions> BroughtImages::versions_of(std::string 
 }
 
 /// A user may have pulled them by their digests. They would go with a tag that the herd has added.
-asio::awaitable<std::set<std::string>> BroughtImages::untagged_images() {
+asio::awaitable<std::set<std::string>> BroughtImages::untagged_images(
+    std::vector<engine_api::HerdNode> hosts) {
   engine_api::NodeCall call("GET", "/images/json");
-  const auto answers = co_await engine_api::call_all(daemons_.api(), std::move(call),
-                                                     daemons_.api().task_deadline());
+  const auto answers = co_await engine_api::call_nodes(
+      daemons_.api(), std::move(hosts), std::move(call), daemons_.api().task_deadline());
   std::set<std::string> ids;
   for (const engine_api::HostAnswer& answer : answers) {
     for (const json& image : json_or_null(answer.body)) {

@@ -12,7 +12,7 @@ namespace dockherd::agent {
 struct BroughtList {
   std::vector<PulledImage> pulled;  ///< The oldest first, in both.
   std::vector<PastBuild> builds;
-  std::vector<std::string> claimed;  ///< Only in a notice: names that a user has pulled, too.
+  std::vector<std::string> claimed;  ///< Only in a notice: names that a user has pulled or loaded.
 };
 DOCKHERD_JSON_STRUCT(BroughtList, pulled, builds, claimed)
 
@@ -33,8 +33,12 @@ class BroughtImages {
   };
 
   asio::awaitable<std::function<void()>> before_request(const engine_api::ApiRequest& request);
+  asio::awaitable<std::function<void()>> before_own_pull(std::string image);
+  std::function<void()> announcer_of_pull(std::string image, Versions before);
+  /// A user has pulled or loaded it, so it stays.
+  asio::awaitable<void> leave_to_user(std::string image);
   asio::awaitable<Versions> versions_of(std::string image);
-  asio::awaitable<std::set<std::string>> untagged_images();
+  asio::awaitable<std::set<std::string>> untagged_images(std::vector<engine_api::HerdNode> hosts);
   asio::awaitable<void> announce_pull(std::string image, Versions before);
   void announce(const BroughtList& news);
   void take(const BroughtList& news);
