@@ -3,6 +3,7 @@
 #include "agent/controllers/services/project_record.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/problems/job_problems.hpp"
+#include "agent/problems/link_problems.hpp"
 #include "agent/problems/network_problems.hpp"
 #include "agent/problems/route_problems.hpp"
 #include "agent/problems/service_problems.hpp"
@@ -138,7 +139,8 @@ asio::awaitable<Survey> HerdSurveyor::survey(SurveyDepth depth) {
   check_known_state(survey);
   check_clocks(answers.clocks, survey);
   for (const auto& [host, error] : answers.errors) {
-    if (survey.outage_of(host).empty() && survey.broken_link_of(host).empty())
+    if (survey.outage_of(host).empty() &&
+        broken_link_between(survey.observer, host, survey).empty())
       survey.add(unreachable_host(herd_.settings.hostname, host, error));
     survey.unobserved_hosts.insert(host);
   }

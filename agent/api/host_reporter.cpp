@@ -37,6 +37,16 @@ HostReporter::HostReporter(Herd& herd, const HostService& hosts, const ProblemBo
   });
 }
 
+/// They cannot reach the leader themselves.
+void HostReporter::add_problems_of_followers(HostHealth& report) const {
+  for (const NodeId& follower : book_.followers()) {
+    const auto theirs = reports_.find(herd_.hostname_of(follower));
+    if (theirs == reports_.end()) continue;
+    std::ranges::copy_if(theirs->second.problems, std::back_inserter(report.problems),
+                         [&theirs](const Problem& each) { return each.host == theirs->first; });
+  }
+}
+
 HostHealth HostReporter::own_report() {
   auto report = json_or_null(hosts_.node_info().body).get<HostHealth>();
   report.is_detailed = true;
@@ -52,6 +62,7 @@ HostHealth HostReporter::own_report() {
   report.sees.assign(seen.begin(), seen.end());
   report.problems = containers_.find();
   if (auto disk = machine_.find_problem()) report.problems.push_back(*std::move(disk));
+  if (book_.contact()) add_problems_of_followers(report);
   report.databases = containers_.databases();
   report.time_ms = wall_milliseconds(herd_.clock);
   return report;
@@ -63,8 +74,8 @@ HostHealth HostReporter::answer_request() {
 }
 
 Duration HostReporter::send_if_changed() {
-  const std::optional<NodeId> leader = book_.leader();
-  if (!leader || leader == herd_.self()) {
+  const std::optional<NodeId> contact = book_.contact();
+  if (!contact) {
     sent_to_.reset();
     return report_interval;
   }
@@ -72,8 +83,8 @@ Duration HostReporter::send_if_changed() {
   report.round_trips.clear();
   report.time_ms = 0;
   std::string text = dump_json(report);
-  if (std::exchange(sent_to_, leader) != leader || text != sent_)
-    herd_.bus.notify(*leader, topic_host_report, text);
+  if (std::exchange(sent_to_, contact) != contact || text != sent_)
+    herd_.bus.notify(*contact, topic_host_report, text);
   sent_ = std::move(text);
   return report_interval;
 }

@@ -31,6 +31,7 @@ class HostReporter {
 
  private:
   HostHealth own_report();
+  void add_problems_of_followers(HostHealth& report) const;
   Duration send_if_changed();
   Result<void> take(const NodeId& from, const json& report);
   asio::awaitable<void> ask(NodeId node, std::shared_ptr<Answers> answers);

@@ -1,7 +1,7 @@
 #include "agent/problems/crash_counter.hpp"
 
 #include "base/json_path.hpp"
-#include "trust/principal.hpp"
+#include "trust/users.hpp"
 
 namespace dockherd::agent {
 

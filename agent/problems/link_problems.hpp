@@ -8,7 +8,11 @@ namespace dockherd::agent {
 /// The subject of a problem between two hosts, whichever of them has found it.
 std::string pair_of_hosts(const std::string& one, const std::string& other);
 
-/// Also fills the survey's `broken_links` and `hidden_hosts`.
+/// The id of that problem; empty if the survey has none.
+std::string broken_link_between(const std::string& one, const std::string& other,
+                                const Survey& survey);
+
+/// Also fills the survey's `hidden_hosts`.
 void check_links(const HealthByHost& reports, const AbsentHosts& absent, Survey& survey);
 
 }  // namespace dockherd::agent

@@ -7,9 +7,8 @@ namespace {
 /// The first says that the sender can lead. The other two carry a ledger, from and to the leader.
 constexpr const char *topic_candidate = "lists-problems", *topic_ledger = "problems",
                      *topic_handover = "known-problems";
-/// An agent that is about to lead says so, with a hash of its ledger. Those who still reach an
-/// earlier leader object, and send their ledger if it differs. So a broken link to the leader does
-/// not make a second one.
+/// An agent that is about to lead says so, and those who reach an earlier leader object. They also
+/// object to their former contact. So a broken link to the leader does not make a second one.
 constexpr const char *topic_claim = "will-lead-problems",
                      *topic_objection = "problems-have-a-leader";
 
@@ -22,10 +21,6 @@ Result<ProblemLedger> ledger_in(const std::string& text) {
   return struct_from<ProblemLedger>(json_or_null(text), "the list of problems");
 }
 
-std::string ledger_hash(const std::string& text) {
-  return dump_json(json{{"hash", std::hash<std::string>()(text)}});
-}
-
 }  // namespace
 
 ProblemBook::ProblemBook(Herd& herd, LocalStore& local, ControlLoop& loop)
@@ -36,8 +31,10 @@ ProblemBook::ProblemBook(Herd& herd, LocalStore& local, ControlLoop& loop)
 
     if (peer == handed_to_) handed_to_.reset();
   });
-  herd.events.peer_departed.connect(
-      [this](const DepartedPeer& peer) { candidates_.erase(peer.id); });
+  herd.events.peer_departed.connect([this](const DepartedPeer& peer) {
+    candidates_.erase(peer.id);
+    followers_.erase(peer.id);
+  });
   herd.events.on_notice(topic_candidate, [this](const NodeId& from, const std::string&) {
     if (herd_.nodes.find(from) != nullptr) candidates_.insert(from);
     return Result<void>();
@@ -48,16 +45,25 @@ ProblemBook::ProblemBook(Herd& herd, LocalStore& local, ControlLoop& loop)
   herd.events.on_notice(topic_objection, std::bind_front(&ProblemBook::take_objection, this));
 }
 
-std::optional<NodeId> ProblemBook::leader() const {
+std::optional<NodeId> ProblemBook::first_candidate(bool only_reachable_peers) const {
   const std::string* first_name = nullptr;
   std::optional<NodeId> first;
   for (const NodeId& node : candidates_) {
     const NodeStatus* const status = herd_.nodes.find(node);
     if (status == nullptr || (first_name != nullptr && *first_name <= status->hostname)) continue;
+    if (only_reachable_peers) {
+      const std::optional<bus::PeerInfo> peer = herd_.bus.peer(node);
+      if (!peer || peer->is_unreachable) continue;
+    }
     first_name = &status->hostname;
     first = node;
   }
   return first;
+}
+
+std::optional<NodeId> ProblemBook::contact() const {
+  if (leader() == herd_.self() && herd_.clock.now() >= objected_until_) return std::nullopt;
+  return first_candidate(true);
 }
 
 bool ProblemBook::leads() const {
@@ -75,19 +81,21 @@ Duration ProblemBook::reconcile() {
     herd_.bus.notify_all(topic_candidate, "{}");
   if (leader() != herd_.self()) {
     leads_since_.reset();
-    hand_over();
   } else if (!leads_since_) {
     leads_since_ = now;
-    handed_to_.reset();
   }
-  if (leads_since_ && now - *leads_since_ < handover_time)
-    herd_.bus.notify_all(topic_claim, ledger_hash(dump_json(ledger_)));
+  hand_over();
+  if (leads_since_ && now - *leads_since_ < handover_time) claim_lead();
   publish();
   return ledger_check_interval;
 }
 
 void ProblemBook::hand_over() {
-  const std::optional<NodeId> next = leader();
+  const std::optional<NodeId> next = contact();
+  if (const auto former = std::exchange(followed_, next); former && former != next) {
+    handed_to_.reset();
+    if (lists_problems(*former)) herd_.bus.notify(*former, topic_objection, "{}");
+  }
   if (!next || next == handed_to_ ||
       (local_.has_database() && !is_loaded_ && !lists_problems(herd_.self())))
     return;
@@ -95,23 +103,27 @@ void ProblemBook::hand_over() {
   herd_.bus.notify(*next, topic_handover, dump_json(ledger_));
 }
 
-Result<void> ProblemBook::answer_claim(const NodeId& from, const std::string& hash) {
-  const std::optional<NodeId> known = leader();
-  if (!known || !lists_problems(from) || known == from) return {};
-  const std::string text = dump_json(ledger_);
-  herd_.bus.notify(from, topic_objection, ledger_hash(text) == hash ? "{}" : text);
+/// One objection is enough, so the others are not asked while it is repeated.
+void ProblemBook::claim_lead() {
+  if (const auto objector = std::exchange(objector_, std::nullopt)) {
+    herd_.bus.notify(*objector, topic_claim, "{}");
+  } else {
+    herd_.bus.notify_all(topic_claim, "{}");
+  }
+}
+
+Result<void> ProblemBook::answer_claim(const NodeId& from, const std::string&) {
+  if (lists_problems(from) && leader() != from) herd_.bus.notify(from, topic_objection, "{}");
   return {};
 }
 
-Result<void> ProblemBook::take_objection(const NodeId&, const std::string& notice) {
+Result<void> ProblemBook::take_objection(const NodeId& from, const std::string&) {
+  // A follower may leave for other reasons, so only the answer to a claim counts in full.
+  const bool was_follower = followers_.erase(from) > 0;
   if (!leads_since_) return {};
   leads_since_ = herd_.clock.now();
-  if (notice == "{}") return {};
-  const auto theirs = ledger_in(notice);
-  if (!theirs) return theirs.error();
-  const std::string before = dump_json(ledger_);
-  ledger_.merge(*theirs);
-  is_saved_ &= dump_json(ledger_) == before;
+  objector_ = from;
+  if (!was_follower) objected_until_ = *leads_since_ + handover_time;
   return {};
 }
 
@@ -138,6 +150,11 @@ Result<void> ProblemBook::take_from_leader(const NodeId& from, const std::string
     hand_over();
     has_heard_a_leader_ = true;
     ledger_ = *std::move(ledger);
+    for (const NodeId& follower : followers_) {
+      if (follower != from) herd_.bus.notify(follower, topic_ledger, notice);
+    }
+  } else if (contact() == from) {
+    ledger_.merge(*ledger);
   } else {
     // A former leader has finished a delivery, or this agent has not noticed the change yet.
     ledger_.merge(*ledger);
@@ -148,6 +165,7 @@ Result<void> ProblemBook::take_from_leader(const NodeId& from, const std::string
 }
 
 Result<void> ProblemBook::take_from_follower(const NodeId& from, const std::string& notice) {
+  if (herd_.nodes.find(from) != nullptr) followers_.insert(from);
   const std::string before = dump_json(ledger_);
   if (notice == before) return {};
   const auto theirs = ledger_in(notice);
@@ -155,8 +173,7 @@ Result<void> ProblemBook::take_from_follower(const NodeId& from, const std::stri
   ledger_.merge(*theirs);
   const std::string after = dump_json(ledger_);
   is_saved_ &= after == before;
-  if (leader() != herd_.self()) return {};
-  if (after != before) {
+  if (leader() == herd_.self() && after != before) {
     is_published_ = false;
     publish();
   } else {

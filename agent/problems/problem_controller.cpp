@@ -9,6 +9,8 @@ namespace {
 
 using std::chrono::seconds, std::chrono::minutes, std::chrono::hours;
 
+constexpr std::chrono::milliseconds max_wake_up_jitter{500};
+
 struct SurveySchedule {
   SurveyDepth depth;
   Duration first, usual;
@@ -60,7 +62,7 @@ Duration ProblemController::reconcile() {
     TimePoint& next = next_.try_emplace(schedule.depth, now + schedule.first).first->second;
     // A deep survey can take many seconds, and must not hold up the quick ones.
     const std::string key = "survey/" + std::to_string(static_cast<int>(schedule.depth));
-    if (now < next || !loop_.is_free(key)) continue;
+    if (now + max_wake_up_jitter < next || !loop_.is_free(key)) continue;
     next = now + schedule.usual;
     loop_.begin(key, survey_and_record(schedule.depth));
   }

@@ -63,10 +63,6 @@ std::string Survey::any_outage() const {
   return hidden_hosts.empty() ? "" : hidden_hosts.begin()->second;
 }
 
-std::string Survey::broken_link_of(const std::string& host) const {
-  return broken_links.contains(host) ? broken_links.at(host) : "";
-}
-
 model::ProblemList Survey::list() const {
   model::ProblemList list{{}, passed_};
   std::set<std::string> failed_areas;

@@ -36,15 +36,11 @@ class Survey {
   std::string outage_of(const std::string& host) const;
   /// The same for any host.
   std::string any_outage() const;
-  /// Empty if the host has none.
-  std::string broken_link_of(const std::string& host) const;
   model::ProblemList list() const;
 
   std::string observer;  ///< The host that makes the survey.
   SurveyDepth depth = SurveyDepth::quick;
-  /// The id of a broken link of each host that has one.
-  std::map<std::string, std::string> broken_links;
-  /// The same for the hosts that are up, but are no peers of the observer.
+  /// The hosts that are up but are no peers of the observer, each with the id of a broken link.
   std::map<std::string, std::string> hidden_hosts;
   /// Hosts that are away, or whose agent has just started. Their earlier problems may still exist.
   std::set<std::string> unobserved_hosts;

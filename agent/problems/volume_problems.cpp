@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "agent/problems/link_problems.hpp"
 #include "base/size_text.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
@@ -13,13 +14,15 @@ namespace {
 std::string outage_behind(const VolumeRow& row, const Survey& survey) {
   if (std::string outage = survey.outage_of(row.host); !outage.empty()) return outage;
   if (row.has_failing_backup) return "";
-  if (std::string link = survey.broken_link_of(row.host); !link.empty()) return link;
   for (const std::string& host : row.standby_hosts) {
     for (const std::string& cause :
-         {survey.outage_of(host), survey.find(problem_kinds::disk_space, host)}) {
+         {survey.outage_of(host), survey.find(problem_kinds::disk_space, host),
+          broken_link_between(row.host, host, survey)}) {
       if (!cause.empty()) return cause;
     }
   }
+  if (std::string link = broken_link_between(survey.observer, row.host, survey); !link.empty())
+    return link;
   return row.lacks_standbys ? survey.any_outage() : "";
 }
 

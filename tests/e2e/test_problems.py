@@ -143,3 +143,48 @@ def test_a_mail_password_goes_only_to_a_server_with_a_valid_certificate(tmp_path
         shop.hosts["host1"].run("mount", "--bind", authority.file, "/etc/ssl/certs/ca-certificates.crt")
         assert "denied" in add("wrong").err and not receivers.shown["mail"]
         assert add("SECRET").code == 0 and len(receivers.shown["mail"]) == 1
+
+
+@pytest.mark.long  # The simulation has the same.
+def test_a_broken_link_to_the_leader_is_one_message(tmp_path: pathlib.Path) -> None:
+    with notified_shop(3, tmp_path, "slack") as (shop, receivers):
+        def change_rules(option: str) -> None:
+            for one, other in (("host1", "host2"), ("host2", "host1")):
+                shop.hosts[one].run("iptables", "-t", "raw", option, "PREROUTING", "-s", shop.hosts[other].address, "-j", "DROP")
+
+        messages = receivers.shown["slack"]
+        shop.open_on("host1")
+        change_rules("-I")
+        receivers.until_shown("slack", "host1 and host2 are both up, but do not reach each other")
+        for name in ("host2", "host1"):
+            shop.agent(name).stop()
+            shop.agent(name).start()
+            throughout(lambda: len(messages) == 1 or pytest.fail(str(messages)), 40)
+        with shop.hosts["host2"].disk.filled():
+            receivers.until_shown("slack", "host2 has only")
+        assert "link-broken" in [each["kind"] for each in shop.herd.action("list-problems", "root", at=1)["problems"]]
+        change_rules("-D")
+        until(lambda: not open_problems(shop), 120, interval=1)
+        until(lambda: "\n".join(messages).count("Resolved after") == 2, 30)
+
+
+@pytest.mark.long  # Unit tests have the rules for crash loops and jobs.
+def test_what_warnings_and_the_webhook_report_is_in_the_list(tmp_path: pathlib.Path) -> None:
+    with notified_shop(1, tmp_path, "slack") as (shop, receivers):
+        shop.docker("run", "-d", "--name", "flaky", "--restart", "always", "busybox", "sh", "-c", "exit 3")
+        shop.herd.run("report", "exit 4", schedule="* * * * *")
+        shop.docker("service", "create", "-d", "--no-resolve-image", "--name", "deaf", "--replicas", 2, "--stop-signal", "SIGKILL",
+                    "--container-label", "dockherd.http=/deaf", "--container-label", "dockherd.http.port=81", "--health-cmd", "true",
+                    "--health-interval", "2s", "busybox", "sleep", 600)
+        expected = {"container-crashing host1/flaky", "job-failed report.bob", "route-warning deaf (closed port)"}
+        until(lambda: open_problems(shop).keys() == expected, 150, interval=1)
+        assert all(problem["remedy"] for problem in open_problems(shop).values())
+        assert len(shop.dockherd("warnings", "-q").lines) == 2 and list(open_problems(shop, "bob")) == ["job-failed report.bob"]
+        for problem in open_problems(shop).values():
+            receivers.until_shown("slack", problem["cause"])
+            for command in problem["commands"]:
+                shop.dockherd(*command.split()[1:])
+        shop.docker("stop", "flaky")
+        shop.docker("service", "rm", "deaf")
+        shop.herd.action("delete-job", name="report")
+        until(lambda: not open_problems(shop), 60, interval=1)

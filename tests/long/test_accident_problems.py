@@ -72,6 +72,26 @@ def reinstall(shop: Shop) -> Iterator[None]:
 
 
 @contextlib.contextmanager
+def old_snapshot(shop: Shop) -> Iterator[None]:
+    snapshot = shop.hosts["host1"].disk.snapshot()
+    for _ in range(3):
+        shop.insert_and_copy()
+    shop.hosts["host1"].restore(snapshot)
+    shop.repair()
+    yield
+    shop.dockherd("failover", "-y", "shop_rows")
+
+
+@contextlib.contextmanager
+def prune_while_down(shop: Shop) -> Iterator[None]:
+    shop.dockherd("down", "shop")
+    shop.hosts["host1"].docker("volume", "prune", "-f")
+    shop.deploy("--detach")
+    yield
+    shop.dockherd("failover", "-y", "shop_rows")
+
+
+@contextlib.contextmanager
 def broken_deploy(shop: Shop) -> Iterator[None]:
     assert shop.dockherd(*shop.up_command(shop.version + 1, is_broken=True), check=False).code == 1
     yield
@@ -87,6 +107,8 @@ CAUSES: list[tuple[Fault, str, str]] = [
     (full_disk, "disk-space host1", "host1 has only 0 B"),
     (damaged_database, "store-failing host2", "damaged"),
     (reinstall, "volume-at-risk shop_rows", "dockherd failover shop_rows"),
+    (old_snapshot, "volume-at-risk shop_rows", "dockherd failover shop_rows"),
+    (prune_while_down, "volume-at-risk shop_rows", "dockherd failover shop_rows"),
     (broken_deploy, "release-failed shop", "non-zero exit (3)"),
 ]
 

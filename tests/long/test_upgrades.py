@@ -97,6 +97,8 @@ def test_a_filled_herd_is_upgraded_host_by_host(stored_format: int, tmp_path: pa
         if has_work:
             assert herd.hosts[0].docker("exec", "db", "stat", "-c", "%s", "/rows/all") == "12000000"
             assert not any(kind in host.docker("volume", "ls", "-q") for host in herd.hosts for kind in ("dockherd-move", "dockherd-card"))
+        alerts = [each for each in herd.action("list-problems", resolved=True)["problems"] if each["severity"] != "hint"]
+        assert not alerts, "the upgrade has raised an alert"
         herd.hosts[1].off()
         until(lambda: "guarded" in herd.hosts[0].docker("ps") + herd.hosts[2].docker("ps"), 60,
               what="the container that asks for it is rescheduled")

@@ -408,6 +408,40 @@ TEST(Swarm, the_last_host_lists_the_others_as_lost_until_they_return) {
   EXPECT_THAT(lost_hosts(*world.hosts.front()), testing::ElementsAre(false, false));
 }
 
+void break_a_link_and_restart_both_ends(std::size_t one, std::size_t other) {
+  SCOPED_TRACE(testing::Message() << one << " and " << other);
+  SwarmSimulation simulation(5, 3);
+  WiredHerd& world = simulation.world;
+  const auto expect_one_problem = [&](bool is_open) {
+    for (const auto& host : world.hosts) {
+      const json problems = simulation.problems_at(*host);
+      ASSERT_EQ(problems.size(), 1u) << host->hostname() << problems;
+      EXPECT_EQ(problems[0]["kind"], "link-broken");
+      EXPECT_EQ(problems[0]["resolved"] == 0, is_open) << host->hostname();
+    }
+  };
+  world.time.run_for(20s);
+  world.network.cut(world.hosts[one]->number(), world.hosts[other]->number());
+  world.network.cut(world.hosts[other]->number(), world.hosts[one]->number());
+  world.time.run_for(30s);
+  expect_one_problem(true);
+  for (const std::size_t restarted : {other, one}) {
+    world.hosts[restarted]->end_agent(Ending::power_off);
+    world.hosts[restarted]->start_agent();
+    world.time.run_for(60s);
+    expect_one_problem(true);
+  }
+  world.heal();
+  world.time.run_for(60s);
+  expect_one_problem(false);
+}
+
+TEST(Swarm, a_broken_link_is_one_problem_at_every_host_also_after_restarts) {
+  break_a_link_and_restart_both_ends(0, 1);
+  break_a_link_and_restart_both_ends(0, 2);
+  break_a_link_and_restart_both_ends(1, 2);
+}
+
 TEST(Swarm, a_task_is_restarted_while_its_record_has_no_quorum) {
   SwarmSimulation simulation(4, 3);
   WiredHerd& world = simulation.world;
