@@ -159,10 +159,21 @@ ActionReply ContainerService::hidden(const std::string& reference) const {
   return http_api::error_reply(Error(error).at_field("id"));
 }
 
+/// The client may have created them through another host a moment ago.
+asio::awaitable<void> ContainerService::await_new_containers(ContainerOperation operation,
+                                                             std::vector<std::string> references) {
+  co_await await_unseen_containers(herd_, references);
+  const auto is_unknown_name = [this](const std::string& reference) {
+    return !looks_like_container_id(reference) && !locate(reference);
+  };
+  if (changes_container(operation) && std::ranges::any_of(references, is_unknown_name))
+    co_await peers_.catch_up();
+}
+
 asio::awaitable<ActionReply> ContainerService::act(ContainerAction action) {
   if (action.select) co_return co_await act_on_selected(std::move(action));
   if (!action.several) co_return co_await act_on_one(std::move(action));
-  co_await await_unseen_containers(herd_, action.ids);
+  co_await await_new_containers(action.operation, action.ids);
   std::vector<Target> targets(action.ids.size());
   for (std::size_t i = 0; i < targets.size(); ++i) targets[i].reference = action.ids[i];
   co_return co_await act_on_several(std::move(action), std::move(targets));
@@ -176,9 +187,7 @@ asio::awaitable<ActionReply> ContainerService::act_on_one(ContainerAction action
     located = locate(reference);
   }
   if (!located && !action.several) {  // For several, act() has waited.
-    co_await await_unseen_containers(herd_, std::vector<std::string>(1, reference));
-    if (changes_container(action.operation) && !looks_like_container_id(reference))
-      co_await peers_.catch_up();
+    co_await await_new_containers(action.operation, action.ids);
     located = locate(reference);
   }
   if (!located) co_return may_see_all(action) ? not_located(located.error()) : hidden(reference);

@@ -35,6 +35,8 @@ class ContainerService {
     std::optional<SelectedContainer> selected;
   };
 
+  asio::awaitable<void> await_new_containers(ContainerOperation operation,
+                                             std::vector<std::string> references);
   asio::awaitable<ActionReply> act_on_one(ContainerAction action);
   asio::awaitable<ActionReply> act_on_selected(ContainerAction action);
   asio::awaitable<ActionReply> act_on_target(ContainerAction action, Target target);
