@@ -49,7 +49,7 @@ void HerdSurveyor::check_names(Survey& survey) const {
   survey.pass("names", "each container has a name of its own");
 }
 
-void HerdSurveyor::check_known_state(Survey& survey) {
+void HerdSurveyor::check_known_state(const json& volumes, Survey& survey) {
   const HealthByHost& reports = reporter_.reports();
   check_hosts(reports, absences_.absent_hosts(), survey);
   if (survey.depth != SurveyDepth::quick) check_round_trips(reports, survey);
@@ -57,6 +57,7 @@ void HerdSurveyor::check_known_state(Survey& survey) {
   check_firewalls(reports, survey);
   check_exposure(reports, survey);
   check_names(survey);
+  check_volumes(volume_rows_in(volumes), survey);
   std::vector<const Job*> jobs;
   for (const auto& [name, entry] : jobs_.read()) jobs.push_back(entry.job.get());
   check_scheduled_jobs(jobs, survey);
@@ -136,7 +137,7 @@ asio::awaitable<Survey> HerdSurveyor::survey(SurveyDepth depth) {
     for (const json& host : listed.at("missing"))
       survey.unobserved_hosts.insert(find_text(host, "dockerInstance"));
   }
-  check_known_state(survey);
+  check_known_state(volumes, survey);
   check_clocks(answers.clocks, survey);
   for (const auto& [host, error] : answers.errors) {
     if (survey.outage_of(host).empty() &&
@@ -144,7 +145,6 @@ asio::awaitable<Survey> HerdSurveyor::survey(SurveyDepth depth) {
       survey.add(unreachable_host(herd_.settings.hostname, host, error));
     survey.unobserved_hosts.insert(host);
   }
-  check_volumes(volume_rows_in(volumes), survey);
   check_volume_conflicts(volume_conflicts_in(conflicts), survey);
   if (!unmeasured.empty())
     survey.add(make_problem(

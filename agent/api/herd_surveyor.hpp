@@ -33,7 +33,7 @@ class HerdSurveyor {
   asio::awaitable<Survey> survey(SurveyDepth depth);
 
  private:
-  void check_known_state(Survey& survey);
+  void check_known_state(const json& volumes, Survey& survey);
   void check_names(Survey& survey) const;
   asio::awaitable<std::map<std::string, std::string>> ping_daemons();
   asio::awaitable<json> find_volume_conflicts(std::vector<std::string>& unmeasured);

@@ -12,6 +12,23 @@ namespace {
 constexpr const char* topic_host_report = "host-report";
 constexpr std::chrono::seconds report_interval{2}, report_timeout{5}, agent_settles_after{30};
 constexpr std::size_t reports_asked_at_once = 64;
+/// Docker waits up to a minute between restarts, and it takes three crashes to make a loop.
+constexpr std::chrono::minutes events_recur_within{4};
+
+/// An agent that has just started has not seen the events behind these problems yet.
+void add_problems_from_before_the_start(const Herd& herd, const ProblemLedger& ledger,
+                                        HostHealth& report) {
+  const auto uptime = std::chrono::ceil<std::chrono::seconds>(herd.clock.now() - herd.started);
+  if (uptime >= events_recur_within) return;
+  const std::int64_t started = wall_milliseconds(herd.clock) / 1'000 - uptime.count();
+  for (const LedgerEntry& entry : ledger.entries) {
+    const Problem& problem = entry.problem;
+    if (entry.is_open() && problem.host == herd.settings.hostname && problem.started <= started &&
+        (problem.kind == problem_kinds::container_crashing.name ||
+         problem.kind == problem_kinds::out_of_memory.name))
+      report.problems.push_back(problem);
+  }
+}
 
 }  // namespace
 
@@ -62,6 +79,7 @@ HostHealth HostReporter::own_report() {
   report.sees.assign(seen.begin(), seen.end());
   report.problems = containers_.find();
   if (auto disk = machine_.find_problem()) report.problems.push_back(*std::move(disk));
+  add_problems_from_before_the_start(herd_, book_.ledger(), report);
   if (book_.contact()) add_problems_of_followers(report);
   report.databases = containers_.databases();
   report.time_ms = wall_milliseconds(herd_.clock);

@@ -4,7 +4,7 @@ namespace dockherd::agent {
 
 namespace {
 
-constexpr std::chrono::seconds route_ports_look{5};
+constexpr std::chrono::seconds route_ports_look{5}, open_port_probe_interval{60};
 /// A program may need some time to start.
 constexpr int refusals_before_a_warning = 3;
 
@@ -12,7 +12,7 @@ struct PortWatch {
   IngressTarget target;
   std::string owner;
   int refusals = 0;
-  bool is_done = false;
+  TimePoint next_probe;
 };
 using PortWatches = std::map<std::string, PortWatch>;  // By container.
 
@@ -32,7 +32,7 @@ PortWatches with_present_containers(PortWatches before, Herd& herd, const Ingres
 }
 
 std::string closed_port_warning(const PortWatch& watch) {
-  if (watch.is_done || watch.refusals < refusals_before_a_warning) return "";
+  if (watch.refusals < refusals_before_a_warning) return "";
   return "nothing listens at its port " + std::to_string(watch.target.port) +
          ", so its routes answer 503: name the right one by the label dockherd.http.port, and "
          "have the program listen on 0.0.0.0";
@@ -46,10 +46,10 @@ asio::awaitable<void> watch_route_ports(Herd& herd, const IngressService& ingres
     co_await herd.clock.sleep_for(route_ports_look);
     watches = with_present_containers(std::move(watches), herd, ingress);
     for (auto& [container, watch] : watches) {
-      if (watch.is_done) continue;
+      if (herd.clock.now() < watch.next_probe) continue;
       const bool is_refused = co_await relay.is_refused_by(herd.clock, watch.target);
-      watch.is_done = !is_refused;
-      ++watch.refusals;
+      if (!is_refused) watch.next_probe = herd.clock.now() + open_port_probe_interval;
+      watch.refusals = is_refused ? watch.refusals + 1 : 0;
       herd.warn_of(container, watch.owner, fault_kinds::closed_port, closed_port_warning(watch));
     }
   }

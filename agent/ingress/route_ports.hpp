@@ -5,7 +5,7 @@
 
 namespace dockherd::agent {
 
-/// Runs until it is cancelled. A container is tried only while it refuses connections.
+/// Runs until it is cancelled. An open port is tried again every minute.
 asio::awaitable<void> watch_route_ports(Herd& herd, const IngressService& ingress,
                                         IngressRelay& relay);
 

@@ -75,7 +75,8 @@ void ContainerProblems::note_event(const docker_client::DockerEvent& event) {
   problem.cause = "a process of " + assign(problem, event.name, label(swarm_service_label)) +
                   " was killed for lack of memory";
   MemoryKill& kill = kills_[problem.subject];
-  kill = {std::move(problem), herd_.clock.now()};
+  const Service* const service = service_named(label(swarm_service_label), problem.owner);
+  kill = {std::move(problem), herd_.clock.now(), service == nullptr ? "" : service->name};
 }
 
 void ContainerProblems::note_listed(const docker_client::ContainerSummary& container) {
@@ -118,8 +119,11 @@ Problem ContainerProblems::problem_of_loop(const CrashLoop& loop) const {
 
 std::vector<Problem> ContainerProblems::find() {
   const TimePoint now = herd_.clock.now();
-  std::erase_if(
-      kills_, [now](const auto& each) { return now - each.second.time > memory_kill_listed_for; });
+  std::erase_if(kills_, [&](const auto& each) {
+    const MemoryKill& kill = each.second;
+    return now - kill.time > memory_kill_listed_for ||
+           (!kill.service.empty() && services_.find(kill.service) == nullptr);
+  });
   std::vector<Problem> problems;
   problems.reserve(kills_.size());
   for (const auto& [subject, kill] : kills_) problems.push_back(kill.problem);

@@ -20,6 +20,7 @@ class ContainerProblems {
   struct MemoryKill {
     Problem problem;
     TimePoint time;
+    std::string service;  // Empty for a plain container.
   };
 
   const Service* service_named(const std::string& label, const std::string& owner) const;

@@ -16,6 +16,7 @@ constexpr std::chrono::minutes max_pause_of_a_loop{10};
 
 void CrashCounter::note(const docker_client::DockerEvent& event, TimePoint now) {
   if (event.action == "kill" || event.action == "stop") forget(event.id);
+  if (event.action == "start" && series_.contains(event.id)) series_[event.id].is_running = true;
   if (event.action != "die") return;
   const json attributes = event.attributes;
   const std::string code = find_text(attributes, "exitCode");
@@ -24,16 +25,18 @@ void CrashCounter::note(const docker_client::DockerEvent& event, TimePoint now) 
   if (now - series.last > max_pause_of_a_loop) series.crashes = 0;
   if (++series.crashes == 1) series.first = now;
   series.last = now;
+  series.is_running = false;
   series.loop = {event.id, find_text(attributes, trust::owner_label), code};
 }
 
 std::vector<CrashLoop> CrashCounter::loops(TimePoint now) {
-  std::erase_if(series_,
-                [now](const auto& each) { return now - each.second.last > max_pause_of_a_loop; });
+  std::erase_if(series_, [now](const auto& each) {
+    return each.second.is_running && now - each.second.last > max_pause_of_a_loop;
+  });
   std::vector<CrashLoop> found;
   for (const auto& [container, series] : series_) {
     if (series.crashes >= min_crashes_of_a_loop &&
-        series.last - series.first >= min_duration_of_a_loop)
+        (series.is_running ? series.last : now) - series.first >= min_duration_of_a_loop)
       found.push_back(series.loop);
   }
   return found;

@@ -18,7 +18,7 @@ class CrashCounter {
  public:
   void note(const docker_client::DockerEvent& event, TimePoint now);
   void forget(const std::string& container) { series_.erase(container); }
-  /// A loop ends when its container is stopped, exits with 0, or has not crashed for ten minutes.
+  /// A loop ends when its container is stopped, exits with 0, or has run for ten minutes.
   std::vector<CrashLoop> loops(TimePoint now);
 
  private:
@@ -26,6 +26,7 @@ class CrashCounter {
     CrashLoop loop;
     TimePoint first, last;
     int crashes = 0;
+    bool is_running = false;
   };
 
   std::map<std::string, Series> series_;  // By container.

@@ -60,13 +60,17 @@ Problem absent_host(const std::string& name, const AbsentHost& host) {
 
 void check_daemon(const HostHealth& report, Survey& survey) {
   if (report.state != "daemon down") return;
+  const bool is_hung = report.error.ends_with("in time");
   const bool is_denied = report.error.find("denied") != std::string::npos;
   survey
       .add(make_problem(problem_kinds::docker_down, report.hostname, Severity::error,
                         report.hostname + ": daemon down (" + report.error + ")",
                         is_denied ? "Check the permissions of its socket. As root on that host:"
+                        : is_hung ? "Docker hangs. Restart it there:"
                                   : "Start Docker there:",
-                        {is_denied ? "dockherd doctor" : "systemctl start docker"}))
+                        {is_denied ? "dockherd doctor"
+                         : is_hung ? "systemctl restart docker"
+                                   : "systemctl start docker"}))
       .host = report.hostname;
 }
 

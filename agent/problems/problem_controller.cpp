@@ -97,8 +97,15 @@ void ProblemController::report_changes(const std::set<std::string>& open_before)
     if (entry->is_open() == open_before.contains(id)) continue;
     herd_.log->info("a problem {} id={}", entry->is_open() ? "has started" : "is resolved",
                     loggable(id, 300));
-    if (entry->problem.severity != Severity::hint)
-      herd_.events.happened.emit(problem_event(entry->problem));
+    if (entry->problem.severity == Severity::hint) continue;
+    // What a minority has found enters the timeline only when it has proved to be true.
+    if (!entry->minority_observer.empty()) {
+      if (entry->is_open()) continue;
+      Problem at_its_start = entry->problem;
+      at_its_start.resolved = 0;
+      herd_.events.happened.emit(problem_event(at_its_start));
+    }
+    herd_.events.happened.emit(problem_event(entry->problem));
   }
 }
 

@@ -29,10 +29,25 @@ void merge_entry(LedgerEntry& own, const LedgerEntry& other) {
   const std::int64_t resolved = std::max(own.problem.resolved, other.problem.resolved);
   if (other.updated > own.updated) own.problem = other.problem;
   own.updated = std::max(own.updated, other.updated);
+  if (other.minority_observer.empty()) own.minority_observer.clear();
   own.problem.started = started;
   own.problem.resolved = resolved;
   for (const auto& [channel, state] : other.notified)
     own.notified[channel] = std::max(own.notified[channel], state);
+}
+
+/// A host that the majority has lost was itself cut off, so what it has found meanwhile is untrue.
+/// A channel that has heard of such a problem must still hear of its end.
+void drop_findings_of_lost_hosts(std::vector<LedgerEntry>& entries) {
+  std::set<std::string> lost;
+  for (const LedgerEntry& entry : entries) {
+    if (entry.is_open() && entry.minority_observer.empty() &&
+        entry.problem.kind == problem_kinds::host_lost.name)
+      lost.insert(entry.problem.subject);
+  }
+  std::erase_if(entries, [&lost](const LedgerEntry& entry) {
+    return entry.is_open() && entry.notified.empty() && lost.contains(entry.minority_observer);
+  });
 }
 
 }  // namespace
@@ -79,6 +94,7 @@ void ProblemLedger::merge(const ProblemLedger& other) {
       entries.push_back(theirs);
     }
   }
+  drop_findings_of_lost_hosts(entries);
   pruned_until = std::max(pruned_until, other.pruned_until);
   prune();
 }

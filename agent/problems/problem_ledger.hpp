@@ -12,6 +12,8 @@ struct LedgerEntry {
   Problem problem;
   std::int64_t updated = 0;                    ///< Grows with each change of `problem`.
   std::map<std::string, NotifiedAs> notified;  ///< By the channel's id.
+  /// The host that has found it, if that host missed most others then. It may have been cut off.
+  std::string minority_observer = {};
 
   bool is_open() const { return problem.resolved == 0; }
   NotifiedAs state() const;
@@ -19,7 +21,7 @@ struct LedgerEntry {
   /// it is not reported: a host that was cut off has taken all others for lost.
   bool is_due_for(const std::string& channel) const;
 };
-DOCKHERD_JSON_STRUCT(LedgerEntry, problem, updated, notified)
+DOCKHERD_JSON_STRUCT(LedgerEntry, problem, updated, notified, minority_observer)
 
 /// It needs no quorum, because the loss of the quorum must be reported too. Both sides of a split
 /// keep their own, and merge them afterwards.

@@ -51,11 +51,14 @@ std::optional<TaskTrouble> trouble_of_task(const Service& service, const Service
   if (report.slow_crashes >= crashes_of_a_loop && seen.age < slow_crash_within)
     return TaskTrouble{fmt::format("a task has crashed {} times in a row", report.slow_crashes)};
   if (report.state == "running" || task.desired != DesiredState::running) return std::nullopt;
+  if (report.is_slow && report.failures > 0)
+    return TaskTrouble{"a task has failed and was restarted, and " + report.error};
   if (!report.error.empty() && (!report.is_slow || seen.age > max_transition_time))
     return TaskTrouble{report.error, report.waits_for_data ? survey.any_outage() : ""};
   if (report.state != "complete" && seen.age > max_transition_time)
     return TaskTrouble{"a task is still " + report.state + " on " + task.host};
-  return std::nullopt;
+  if (report.state == "complete") return std::nullopt;
+  return TaskTrouble{"", "", true};  // A start neither begins a problem nor ends one.
 }
 
 Problem& add_for_service(const Service& service, Problem problem, Survey& survey) {
@@ -75,6 +78,18 @@ bool is_being_deployed(const Service& service, const ObservedHerdServices& obser
          (service.update.is_under_way() &&
           std::chrono::milliseconds(observed.now_ms - service.update.started) <
               max_transition_time);
+}
+
+/// The id of a volume's problem that already gives this reason; empty if there is none.
+std::string volume_problem_with(const std::string& reason, const Survey& survey) {
+  const auto& all = survey.problems();
+  for (auto each = all.lower_bound(problem_id(problem_kinds::volume_at_risk, ""));
+       each != all.end() && each->second.kind == problem_kinds::volume_at_risk.name; ++each) {
+    const auto& [id, problem] = *each;
+    if (!reason.empty() && problem.cause.find(reason) != std::string::npos)
+      return problem.caused_by.empty() ? id : problem.caused_by;
+  }
+  return "";
 }
 
 void check_tasks(const Service& service, const ObservedHerdServices& observed, Survey& survey) {
@@ -101,6 +116,7 @@ void check_tasks(const Service& service, const ObservedHerdServices& observed, S
                       survey);
   for (const std::string& cause :
        {worst->outage, std::string(is_being_deployed(service, observed) ? deploy_in_progress : ""),
+        service.spec.volumes.empty() ? "" : volume_problem_with(worst->reason, survey),
         survey.find(problem_kinds::out_of_memory, subject),
         service.update.is_paused() ? survey.find(problem_kinds::update_failed, subject) : "",
         status.ready == 0 && service.release.was_changed && !status.was_rolled_back

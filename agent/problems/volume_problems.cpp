@@ -21,8 +21,6 @@ std::string outage_behind(const VolumeRow& row, const Survey& survey) {
       if (!cause.empty()) return cause;
     }
   }
-  if (std::string link = broken_link_between(survey.observer, row.host, survey); !link.empty())
-    return link;
   return row.lacks_standbys ? survey.any_outage() : "";
 }
 
@@ -62,6 +60,12 @@ void check_volumes(const std::vector<VolumeRow>& rows, Survey& survey) {
     }
     // The volumes of a group have the same problems.
     if ((!row.group.empty() && !groups.insert(row.group).second) || row.problems.empty()) continue;
+    // The volume's host is up, so the row's advice to fail over would be wrong.
+    if (survey.hidden_hosts.contains(row.host) ||
+        !broken_link_between(survey.observer, row.host, survey).empty()) {
+      survey.undecided.insert(problem_id(problem_kinds::volume_at_risk, row.name));
+      continue;
+    }
     Problem& problem = survey.add(make_problem(
         row.group.empty() ? problem_kinds::copy_left_over : problem_kinds::volume_at_risk,
         row.group.empty() ? row.host + "/" + row.name : row.name, Severity::error,

@@ -188,3 +188,22 @@ def test_what_warnings_and_the_webhook_report_is_in_the_list(tmp_path: pathlib.P
         shop.docker("service", "rm", "deaf")
         shop.herd.action("delete-job", name="report")
         until(lambda: not open_problems(shop), 60, interval=1)
+
+
+@pytest.mark.long  # Unit tests have the rule for unhealthy tasks.
+def test_an_application_that_stops_serving_is_a_problem_through_an_agent_restart(tmp_path: pathlib.Path) -> None:
+    (tmp_path / "app.yaml").write_text("""
+services:
+  sick: {image: busybox, init: true, command: sleep 900, healthcheck: {test: "test ! -e /sick", interval: 3s, retries: 2}}
+  deaf: {image: busybox, init: true, command: sh -c 'httpd; sleep 900', labels: {dockherd.http: /deaf, dockherd.http.port: "80"}}""")
+    with notified_shop(1, tmp_path, "slack") as (shop, receivers):
+        shop.dockherd("up", "-p", "app", "-f", tmp_path / "app.yaml")
+        shop.docker("run", "-d", "--name", "flaky", "--restart", "always", "busybox", "sh", "-c", "sleep 15; exit 3")
+        shop.dockherd("exec", "app/sick", "touch", "/sick")
+        receivers.until_shown("slack", "app/sick runs 0 of 1")
+        shop.dockherd("exec", "app/deaf", "killall", "httpd")
+        expected = {"service-down app/sick", "route-warning app/deaf (closed port)", "container-crashing host1/flaky"}
+        until(lambda: open_problems(shop).keys() == expected, 200, interval=1)
+        shop.agent("host1").stop()
+        shop.repair()
+        throughout(lambda: "Resolved" not in str(receivers.shown["slack"]) or pytest.fail(str(receivers.shown["slack"])), 60)

@@ -86,9 +86,9 @@ def old_snapshot(shop: Shop) -> Iterator[None]:
 def prune_while_down(shop: Shop) -> Iterator[None]:
     shop.dockherd("down", "shop")
     shop.hosts["host1"].docker("volume", "prune", "-f")
-    shop.deploy("--detach")
     yield
     shop.dockherd("failover", "-y", "shop_rows")
+    shop.deploy()
 
 
 @contextlib.contextmanager

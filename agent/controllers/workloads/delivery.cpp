@@ -108,6 +108,8 @@ class Transfer {
     if (is_mail ? result == CURLE_OK : status / 100 == 2) return {};
     if (result == CURLE_USE_SSL_FAILED)
       return {"the server does not offer STARTTLS, which a password needs"};
+    if (result == CURLE_LOGIN_DENIED)
+      return {"the server denied the login: check the user name and the password"};
     return {result == CURLE_OK || status >= 400
                 ? "the server answered with status " + std::to_string(status)
                 : curl_easy_strerror(result),

@@ -12,6 +12,8 @@ using testing::IsEmpty;
 struct TrackingLeader {
   std::vector<std::string> run(int seconds, const std::vector<Problem>& found) {
     Survey survey;
+    survey.observer = "h1";
+    survey.is_in_minority = is_in_minority;
     survey.unobserved_hosts = unobserved;
     for (const Problem& problem : found) survey.add(problem);
     std::vector<std::string> messages;
@@ -30,7 +32,7 @@ struct TrackingLeader {
   ProblemLedger ledger;
   std::set<std::string> unobserved;
   std::int64_t now = 1'000;
-  bool is_connected = true;
+  bool is_connected = true, is_in_minority = false;
 };
 
 Problem lost_host(const std::string& name) {
@@ -96,6 +98,19 @@ TEST(ProblemTracker, the_two_sides_of_a_split_resolve_only_what_they_have_report
   isolated.run(20, {});
   isolated.is_connected = true;
   EXPECT_THAT(isolated.run(1, {}), ElementsAre("resolved host-lost h1"));
+}
+
+TEST(ProblemTracker, a_host_that_was_cut_off_leaves_no_false_outages_in_the_list) {
+  TrackingLeader isolated, others;
+  isolated.is_connected = false;
+  isolated.is_in_minority = true;
+  isolated.run(60, {lost_host("h2"), lost_host("h3")});
+  isolated.ledger.merge(others.ledger);
+  EXPECT_EQ(isolated.ledger.entries.size(), 2u);
+  others.run(60, {lost_host("h1")});
+  isolated.ledger.merge(others.ledger);
+  ASSERT_EQ(isolated.ledger.entries.size(), 1u);
+  EXPECT_NE(isolated.ledger.find_open("host-lost h1"), nullptr);
 }
 
 TEST(ProblemTracker, a_returning_leader_repeats_nothing) {

@@ -65,6 +65,13 @@ TEST_F(ServiceProblems, a_task_that_crashes_every_few_minutes_is_a_problem_while
   EXPECT_THAT(lines(), IsEmpty());
 }
 
+TEST_F(ServiceProblems, a_task_that_stays_unhealthy_after_its_restart_is_no_slow_start) {
+  TaskReport& report = planned.report_newest("starting");
+  report.is_slow = true;
+  report.failures = 1;
+  EXPECT_THAT(lines(), ElementsAre(testing::HasSubstr("has failed and was restarted")));
+}
+
 TEST_F(ServiceProblems, a_start_may_take_minutes) {
   planned.report_newest("starting").is_slow = true;
   EXPECT_THAT(lines(), IsEmpty());

@@ -28,6 +28,11 @@ TEST_F(CrashLoops, a_few_quick_crashes_at_the_start_are_none) {
   EXPECT_FALSE(after(20, "exec_start"));
 }
 
+TEST_F(CrashLoops, one_that_docker_has_given_up_on_lasts) {
+  for (int crash = 0; crash < 4; ++crash) EXPECT_FALSE(after(1, "die"));
+  EXPECT_EQ(counter.loops(now + std::chrono::hours(5)).size(), 1u);
+}
+
 TEST_F(CrashLoops, kills_and_good_exits_end_the_series) {
   for (int round = 0; round < 4; ++round) {
     after(60, "kill");
@@ -59,6 +64,15 @@ TEST(JobProblems, a_failed_run_counts_until_a_later_one_has_succeeded) {
   EXPECT_THAT(lines({&failed}), testing::IsEmpty());
   next.progress.ended = 210;
   EXPECT_THAT(lines({&schedule, &next, &failed}), testing::IsEmpty());
+}
+
+TEST(VolumeProblems, a_broken_link_to_the_observer_is_no_reason_for_a_failover) {
+  Survey survey;
+  survey.observer = "h1";
+  survey.add(make_problem(problem_kinds::link_broken, "h1 and h2", Severity::error, "", ""));
+  check_volumes({{"rows", "h2", "", "", {"rows"}, {"its host h2 does not answer"}, {"h3"}}},
+                survey);
+  EXPECT_EQ(survey.find(problem_kinds::volume_at_risk, "rows"), "");
 }
 
 TEST(VolumeProblems, a_lost_standby_host_explains_a_late_copy_but_not_a_failed_backup) {
