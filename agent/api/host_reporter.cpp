@@ -56,7 +56,7 @@ HostReporter::HostReporter(Herd& herd, const HostService& hosts, const ProblemBo
 
 /// They cannot reach the leader themselves.
 void HostReporter::add_problems_of_followers(HostHealth& report) const {
-  for (const NodeId& follower : book_.followers()) {
+  for (const NodeId& follower : book_.leader().followers()) {
     const auto theirs = reports_.find(herd_.hostname_of(follower));
     if (theirs == reports_.end()) continue;
     std::ranges::copy_if(theirs->second.problems, std::back_inserter(report.problems),
@@ -80,7 +80,7 @@ HostHealth HostReporter::own_report() {
   report.problems = containers_.find();
   if (auto disk = machine_.find_problem()) report.problems.push_back(*std::move(disk));
   add_problems_from_before_the_start(herd_, book_.ledger(), report);
-  if (book_.contact()) add_problems_of_followers(report);
+  if (book_.leader().contact()) add_problems_of_followers(report);
   report.databases = containers_.databases();
   report.time_ms = wall_milliseconds(herd_.clock);
   return report;
@@ -92,7 +92,7 @@ HostHealth HostReporter::answer_request() {
 }
 
 Duration HostReporter::send_if_changed() {
-  const std::optional<NodeId> contact = book_.contact();
+  const std::optional<NodeId> contact = book_.leader().contact();
   if (!contact) {
     sent_to_.reset();
     return report_interval;

@@ -61,7 +61,7 @@ bool Notifier::is_for_the_setting(const LedgerEntry& entry) const {
   if (entry.problem.kind != problem_kinds::host_lost.name) return true;
   // An older agent that leads the records reports lost hosts itself.
   const std::vector<NodeId> others = herd_.nodes.named(leader_.host());
-  return !entry.is_open() || others.empty() || book_.lists_problems(others.front());
+  return !entry.is_open() || others.empty() || book_.leader().is_candidate(others.front());
 }
 
 std::vector<LedgerEntry> Notifier::due_for(

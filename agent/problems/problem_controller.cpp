@@ -52,7 +52,7 @@ ProblemController::ProblemController(Herd& herd, ProblemBook& book, Notifier& no
 }
 
 Duration ProblemController::reconcile() {
-  if (!book_.leads()) {
+  if (!book_.leader().is_self()) {
     next_.clear();
     tracker_ = {};
     return seconds(1);
@@ -72,7 +72,7 @@ Duration ProblemController::reconcile() {
 
 asio::awaitable<Result<void>> ProblemController::survey_and_record(SurveyDepth depth) {
   Survey survey = co_await survey_(depth);
-  if (!book_.leads() || !next_.contains(depth)) co_return Result<void>();
+  if (!book_.leader().is_self() || !next_.contains(depth)) co_return Result<void>();
   notifier_.check_channels(survey);
   const TimePoint now = herd_.clock.now();
   const std::set<std::string> before = open_problems_in(book_.ledger());
