@@ -160,6 +160,10 @@ void check_hosts(const HealthByHost& reports, const AbsentHosts& absent, Survey&
     if (report.is_settled && !report.is_detailed) older.push_back(name);
   }
   survey.is_in_minority = reports.size() < absent.size();
+  survey.may_be_cut_off =
+      std::ssize(reports) <= std::ranges::count_if(absent, [](const auto& each) {
+        return each.second.reason != AbsentHost::Reason::stopped;
+      });
   if (!older.empty())
     survey.add(
         make_problem(problem_kinds::versions_differ, "older agents", Severity::hint,

@@ -14,6 +14,7 @@ constexpr const char* setting_channel = "(webhook setting)";
 constexpr std::chrono::seconds heartbeat_interval{60};
 /// A channel that has failed for this long is told so when it works again.
 constexpr std::chrono::minutes reported_outage{10};
+constexpr std::chrono::seconds peers_reconnect_within{15};
 
 Notification recovery_notification(Duration outage) {
   Notification message;
@@ -64,11 +65,12 @@ bool Notifier::is_for_the_setting(const LedgerEntry& entry) const {
   return !entry.is_open() || others.empty() || book_.leader().is_candidate(others.front());
 }
 
-std::vector<LedgerEntry> Notifier::due_for(
-    const Channel& channel, const std::function<bool(const std::string&)>& is_confirmed) const {
+std::vector<LedgerEntry> Notifier::due_for(const Channel& channel,
+                                           const ProblemTracker& tracker) const {
   std::vector<LedgerEntry> due;
   for (const LedgerEntry& entry : book_.ledger().entries) {
-    if (!entry.is_due_for(channel.id) || (entry.is_open() && !is_confirmed(entry.problem.id())) ||
+    if (!entry.is_due_for(channel.id) ||
+        (entry.is_open() && !tracker.is_confirmed(entry.problem.id())) ||
         (entry.problem.kind == problem_kinds::channel_failing.name &&
          entry.problem.subject == channel.name) ||
         (channel.name == setting_channel && !is_for_the_setting(entry)))
@@ -82,21 +84,26 @@ std::vector<LedgerEntry> Notifier::due_for(
   return due;
 }
 
-void Notifier::send_due(const std::function<bool(const std::string& id)>& is_confirmed) {
+void Notifier::send_due(const ProblemTracker& tracker) {
   const TimePoint now = herd_.clock.now();
   for (OpenChannel& each : channels()) {
     const std::string key = "notify/" + each.channel.name;
     Attempts& attempts = attempts_[each.channel.name];
+    attempts.is_reachable &= tracker.may_be_cut_off();
     if (now < attempts.next || !loop_.is_free(key)) continue;
     Notification message;
     std::vector<LedgerEntry> due;
     if (each.channel.type != ChannelType::heartbeat) {
-      due = due_for(each.channel, is_confirmed);
+      due = due_for(each.channel, tracker);
       if (due.empty() && attempts.next - attempts.failing_since < reported_outage)
         attempts.error.clear();
       if (due.empty() && attempts.error.empty()) continue;
       message = due.empty() ? recovery_notification(now - attempts.failing_since)
                             : notification_of(due, book_.ledger());
+    }
+    if (!due.empty() && tracker.may_be_cut_off() && !attempts.is_reachable) {
+      loop_.begin(key, probe(std::move(each)));
+      continue;
     }
     if (each.channel.name == setting_channel && !due.empty() && due.front().is_open() &&
         due.front().problem.kind == problem_kinds::host_lost.name) {
@@ -112,27 +119,48 @@ asio::awaitable<DeliveryOutcome> Notifier::send(OpenChannel to, Notification mes
   return deliver(herd_.clock, delivery_for(to, message, origin));
 }
 
+void Notifier::note_failure(const Channel& channel, const DeliveryOutcome& outcome) {
+  const TimePoint now = herd_.clock.now();
+  Attempts& attempts = attempts_[channel.name];
+  attempts.is_reachable = false;
+  if (std::exchange(attempts.error, outcome.error).empty()) {
+    attempts.failing_since = now;
+    attempts.backoff.reset();
+    herd_.log->warn("a notification was not sent channel={} error={}", loggable(channel.name),
+                    loggable(outcome.error));
+  }
+  Duration delay = attempts.backoff.next();
+  if (channel.type == ChannelType::heartbeat) delay = std::min<Duration>(delay, heartbeat_interval);
+  attempts.next = now + std::max(delay, outcome.retry_after);
+}
+
+/// When a host's network returns, it can reach a channel before it has found its peers again. So it
+/// reports them as lost only if they stay away while the network works.
+asio::awaitable<Result<void>> Notifier::probe(OpenChannel to) {
+  Delivery delivery = delivery_for(to, {}, {});
+  delivery.only_connects = true;
+  const DeliveryOutcome connected = co_await deliver(herd_.clock, std::move(delivery));
+  if (connected.error.empty()) {
+    Attempts& attempts = attempts_[to.channel.name];
+    attempts.is_reachable = true;
+    attempts.next = herd_.clock.now() + peers_reconnect_within;
+  } else {
+    note_failure(to.channel, connected);
+  }
+  co_return Result<void>();
+}
+
 asio::awaitable<Result<void>> Notifier::send_and_note(OpenChannel to, Notification message,
                                                       std::vector<LedgerEntry> due) {
   const DeliveryOutcome sent = co_await send(to, std::move(message));
-  const std::string& name = to.channel.name;
-  const TimePoint now = herd_.clock.now();
-  Attempts& attempts = attempts_[name];
   if (!sent.error.empty()) {
-    if (std::exchange(attempts.error, sent.error).empty()) {
-      attempts.failing_since = now;
-      attempts.backoff.reset();
-      herd_.log->warn("a notification was not sent channel={} error={}", loggable(name),
-                      loggable(sent.error));
-    }
-    Duration delay = attempts.backoff.next();
-    if (to.channel.type == ChannelType::heartbeat)
-      delay = std::min<Duration>(delay, heartbeat_interval);
-    attempts.next = now + std::max(delay, sent.retry_after);
+    note_failure(to.channel, sent);
     co_return Result<void>();
   }
+  Attempts& attempts = attempts_[to.channel.name];
   attempts.error.clear();
-  if (to.channel.type == ChannelType::heartbeat) attempts.next = now + heartbeat_interval;
+  if (to.channel.type == ChannelType::heartbeat)
+    attempts.next = herd_.clock.now() + heartbeat_interval;
   book_.update([&](ProblemLedger& ledger) {
     for (const LedgerEntry& entry : due) ledger.note_sent(entry, to.channel.id);
     return !due.empty();

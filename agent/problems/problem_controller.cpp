@@ -66,7 +66,7 @@ Duration ProblemController::reconcile() {
     next = now + schedule.usual;
     loop_.begin(key, survey_and_record(schedule.depth));
   }
-  notifier_.send_due(std::bind_front(&ProblemTracker::is_confirmed, &tracker_));
+  notifier_.send_due(tracker_);
   return seconds(1);
 }
 

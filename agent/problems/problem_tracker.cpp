@@ -72,6 +72,7 @@ bool ProblemTracker::resolve_if_gone(const Survey& survey, TimePoint now, std::i
 bool ProblemTracker::apply(const Survey& survey, TimePoint now, std::int64_t wall_now,
                            ProblemLedger& ledger) {
   note_found(survey, now);
+  may_be_cut_off_ = survey.may_be_cut_off;
   bool has_changed = false;
   std::map<std::string, std::int64_t> open;  // When each has started.
   for (LedgerEntry& entry : ledger.entries) {

@@ -17,6 +17,8 @@ class ProblemTracker {
 
   /// Whether the last survey that could find this problem has found it.
   bool is_confirmed(const std::string& id) const { return found_.contains(id); }
+  /// See Survey.
+  bool may_be_cut_off() const { return may_be_cut_off_; }
   /// Whether a survey of this depth is needed to decide about a problem.
   bool awaits(SurveyDepth depth) const;
 
@@ -36,6 +38,7 @@ class ProblemTracker {
 
   std::map<std::string, Found> found_;  // By id, as is the other.
   std::map<std::string, TimePoint> gone_since_;
+  bool may_be_cut_off_ = false;
 };
 
 }  // namespace dockherd::agent

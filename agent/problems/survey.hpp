@@ -47,6 +47,7 @@ class Survey {
   /// The ids of problems that may or may not be over. They stay as they are, open or not.
   std::set<std::string> undecided;
   bool is_in_minority = false;  ///< Most hosts are away, so this agent may lack some records.
+  bool may_be_cut_off = false;  ///< At least half of the hosts are away without a goodbye.
 
  private:
   std::map<std::string, Problem> problems_;

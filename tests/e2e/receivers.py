@@ -53,6 +53,7 @@ class Receivers:
         self.shown: dict[str, list[str]] = {kind: [] for kind in (*READERS, "mail")}
         self.refused: list[str] = []
         self.is_rate_limited = False
+        self.connections = 0
         self.tls: ssl.SSLContext | None = None  # With it, the mail server offers STARTTLS and a login.
         receivers = self
 
@@ -90,7 +91,12 @@ class Receivers:
                     return False
                 return True
 
-        self._servers = [socketserver.ThreadingTCPServer((address, 0), handler) for handler in (Web, Mail)]
+        class Server(socketserver.ThreadingTCPServer):
+            def verify_request(self, request: object, client_address: object) -> bool:
+                receivers.connections += 1
+                return True
+
+        self._servers = [Server((address, 0), handler) for handler in (Web, Mail)]
         self._address = address
         for server in self._servers:
             server.daemon_threads = True

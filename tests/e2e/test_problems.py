@@ -207,3 +207,24 @@ services:
         shop.agent("host1").stop()
         shop.repair()
         throughout(lambda: "Resolved" not in str(receivers.shown["slack"]) or pytest.fail(str(receivers.shown["slack"])), 60)
+
+
+@pytest.mark.long  # Unit tests have what a host that was cut off keeps in its list.
+def test_a_host_whose_network_returns_does_not_report_its_peer_as_lost(tmp_path: pathlib.Path) -> None:
+    with notified_shop(2, tmp_path, "slack", "mail", as_host_add=True) as (shop, receivers):
+        def change_rule(option: str) -> None:
+            shop.hosts["host2"].run("iptables", "-t", "raw", option, "PREROUTING", "-s", shop.hosts["host1"].address, "-j", "DROP")
+
+        change_rule("-I")
+        shop.hosts["host1"].cut()
+        until(lambda: "host-lost host2" in open_problems(shop), 60, interval=0.5)
+        for kind in ("slack", "mail"):
+            receivers.until_shown(kind, "host1: lost")
+        connections = receivers.connections
+        shop.hosts["host1"].heal()
+        until(lambda: receivers.connections > connections, 90, what="host1 reaches a channel before its peer")
+        change_rule("-D")
+        for kind in ("slack", "mail"):
+            receivers.until_shown(kind, "Resolved after")
+        throughout(lambda: "host2: lost" not in str(receivers.shown) or pytest.fail(str(receivers.shown)), 20)
+        assert len(receivers.shown["slack"]) == len(receivers.shown["mail"]) == 2, receivers.shown

@@ -94,6 +94,7 @@ class Transfer {
     curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
     // Otherwise a timeout would wait for the name lookup to finish.
     curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L);
+    curl_easy_setopt(easy, CURLOPT_CONNECT_ONLY, static_cast<long>(delivery_.only_connects));
     if (is_mail) {
       set_up_mail(easy, recipients.get());
     } else if (!delivery_.body.empty()) {
@@ -105,7 +106,7 @@ class Transfer {
     curl_off_t retry_after = 0;
     curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
     curl_easy_getinfo(easy, CURLINFO_RETRY_AFTER, &retry_after);
-    if (is_mail ? result == CURLE_OK : status / 100 == 2) return {};
+    if (is_mail || delivery_.only_connects ? result == CURLE_OK : status / 100 == 2) return {};
     if (result == CURLE_USE_SSL_FAILED)
       return {"the server does not offer STARTTLS, which a password needs"};
     if (result == CURLE_LOGIN_DENIED)

@@ -15,6 +15,7 @@ struct Delivery {
   std::string body;                  ///< Empty: the request is a GET.
   std::string sender;                ///< Set for mail, like the recipients.
   std::vector<std::string> recipients;
+  bool only_connects = false;  ///< To see whether the server can be reached. Nothing is sent.
 };
 
 struct DeliveryOutcome {
