@@ -69,7 +69,7 @@ std::vector<LedgerEntry> Notifier::due_for(const Channel& channel,
                                            const ProblemTracker& tracker) const {
   std::vector<LedgerEntry> due;
   for (const LedgerEntry& entry : book_.ledger().entries) {
-    if (!entry.is_due_for(channel.id) ||
+    if (!entry.is_due_for(channel.id) || entry.is_held_back(wall_seconds(herd_)) ||
         (entry.is_open() && !tracker.is_confirmed(entry.problem.id())) ||
         (entry.problem.kind == problem_kinds::channel_failing.name &&
          entry.problem.subject == channel.name) ||

@@ -1,6 +1,7 @@
 #include "agent/problems/problem_ledger.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace dockherd::agent {
 
@@ -8,6 +9,8 @@ namespace {
 
 /// A channel that has been removed is owed its messages for ever.
 constexpr std::int64_t owed_for_seconds = 86'400;
+constexpr std::int64_t flapping_window_seconds = 3'600, flapping_ends_after_seconds = 600;
+constexpr int occurrences_before_flapping = 2;
 
 bool is_same_problem(const Problem& one, const Problem& other) {
   return one.kind == other.kind && one.subject == other.subject;
@@ -30,6 +33,7 @@ void merge_entry(LedgerEntry& own, const LedgerEntry& other) {
   if (other.updated > own.updated) own.problem = other.problem;
   own.updated = std::max(own.updated, other.updated);
   if (other.minority_observer.empty()) own.minority_observer.clear();
+  own.is_flapping |= other.is_flapping;
   own.problem.started = started;
   own.problem.resolved = resolved;
   for (const auto& [channel, state] : other.notified)
@@ -62,6 +66,27 @@ bool LedgerEntry::is_due_for(const std::string& channel) const {
   const auto found = notified.find(channel);
   const NotifiedAs heard = found == notified.end() ? NotifiedAs::nothing : found->second;
   return state() > heard && (is_open() || heard != NotifiedAs::nothing);
+}
+
+bool LedgerEntry::is_held_back(std::int64_t wall_now) const {
+  return is_flapping && !is_open() && wall_now - problem.resolved < flapping_ends_after_seconds;
+}
+
+void ProblemLedger::add(LedgerEntry added) {
+  int recent = 0;
+  for (LedgerEntry& earlier : entries) {
+    if (earlier.is_open() || !is_same_problem(earlier.problem, added.problem)) continue;
+    if (!earlier.notified.empty() &&
+        added.problem.started - earlier.problem.started < flapping_window_seconds)
+      ++recent;
+    if (!earlier.is_held_back(added.updated)) continue;
+    for (auto& [channel, heard] : earlier.notified) {
+      if (heard != NotifiedAs::resolved)
+        added.notified[channel] = std::exchange(heard, NotifiedAs::resolved);
+    }
+  }
+  added.is_flapping = recent >= occurrences_before_flapping;
+  entries.push_back(std::move(added));
 }
 
 const LedgerEntry* ProblemLedger::find_open(const std::string& id) const {
