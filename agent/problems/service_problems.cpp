@@ -19,6 +19,8 @@ constexpr std::chrono::minutes max_transition_time{10};
 /// An application often crashes a few times until its database answers.
 constexpr std::chrono::seconds may_have_recovered_after{5};
 constexpr std::int64_t crashes_of_a_loop = 3;
+/// With a longer restart delay, a task is meant to run from time to time.
+constexpr std::chrono::seconds max_restart_delay_of_a_loop{5};
 /// After a rollback the project runs, and a deploy of the old files adds no release to end this.
 constexpr std::chrono::hours rollback_listed_for{24};
 /// No problem has this id, so what it has caused is never added to the herd's list.
@@ -29,6 +31,26 @@ struct TaskTrouble {
   std::string outage = {};  ///< The problem of a host that explains it.
   bool may_have_recovered = false;
 };
+
+std::optional<TaskTrouble> trouble_of_restarts(const TaskReport& report, Duration age,
+                                               const model::RestartPolicy& policy) {
+  const bool is_running = report.state == "running";
+  if (report.is_unstable && is_running && age > may_have_recovered_after)
+    return TaskTrouble{"", "", true};
+  if (report.is_unstable)
+    return TaskTrouble{"it keeps crashing" +
+                       (report.error.empty() ? "" : " (" + report.error + ")")};
+  if (report.slow_crashes >= crashes_of_a_loop && age < slow_crash_within)
+    return TaskTrouble{fmt::format("a task has crashed {} times in a row", report.slow_crashes)};
+  if (report.failures == 0 || report.is_final || policy.delay > max_restart_delay_of_a_loop)
+    return std::nullopt;
+  // This is never listed for a worker that exits after each batch, as its runs interrupt it.
+  if (report.state == "complete")
+    return TaskTrouble{"it keeps exiting with 0, and is restarted", "",
+                       report.failures < crashes_of_a_loop};
+  if (is_running && age <= may_have_recovered_after) return TaskTrouble{"", "", true};
+  return std::nullopt;
+}
 
 std::optional<TaskTrouble> trouble_of_task(const Service& service, const ServiceTask& task,
                                            const ObservedHerdServices& observed,
@@ -43,13 +65,9 @@ std::optional<TaskTrouble> trouble_of_task(const Service& service, const Service
   const SeenTask seen = observed.seen(task);
   if (seen.report == nullptr) return std::nullopt;
   const TaskReport& report = *seen.report;
-  if (report.is_unstable && report.state == "running" && seen.age > may_have_recovered_after)
-    return TaskTrouble{"", "", true};
-  if (report.is_unstable)
-    return TaskTrouble{"it keeps crashing" +
-                       (report.error.empty() ? "" : " (" + report.error + ")")};
-  if (report.slow_crashes >= crashes_of_a_loop && seen.age < slow_crash_within)
-    return TaskTrouble{fmt::format("a task has crashed {} times in a row", report.slow_crashes)};
+  if (report.is_paused) return TaskTrouble{"its container " + service.name_of(task) + " is paused"};
+  if (auto trouble = trouble_of_restarts(report, seen.age, service.spec.settings.restart))
+    return trouble;
   if (report.state == "running" || task.desired != DesiredState::running) return std::nullopt;
   if (report.is_slow && report.failures > 0)
     return TaskTrouble{"a task has failed and was restarted, and " + report.error};
@@ -107,11 +125,13 @@ void check_tasks(const Service& service, const ObservedHerdServices& observed, S
   if (!worst) return;
   const model::ServiceStatus status =
       status_of_service(service, observed.hosts, observed.seen, false);
+  const std::string count = status.running < status.wanted
+                                ? fmt::format(" runs {} of {} tasks", status.running, status.wanted)
+                                : "";
   Problem& problem =
       add_for_service(service,
                       make_problem(problem_kinds::service_down, subject, Severity::error,
-                                   fmt::format("{} runs {} of {} tasks: {}", subject,
-                                               status.running, status.wanted, worst->reason),
+                                   subject + count + ": " + worst->reason,
                                    "Look at its tasks and its log:", inspection_commands(service)),
                       survey);
   for (const std::string& cause :

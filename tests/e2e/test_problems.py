@@ -195,6 +195,9 @@ def test_an_application_that_stops_serving_is_a_problem_through_an_agent_restart
     (tmp_path / "app.yaml").write_text("""
 services:
   sick: {image: busybox, init: true, command: sleep 900, healthcheck: {test: "test ! -e /sick", interval: 3s, retries: 2}}
+  frozen: {image: busybox, init: true, command: sleep 900}
+  idle: {image: busybox, init: true, restart: always, command: sh -c 'until test -e /done; do sleep 1; done'}
+  batches: {image: busybox, init: true, restart: always, command: sleep 40}
   deaf: {image: busybox, init: true, command: sh -c 'httpd; sleep 900', labels: {dockherd.http: /deaf, dockherd.http.port: "80"}}""")
     with notified_shop(1, tmp_path, "slack") as (shop, receivers):
         shop.dockherd("up", "-p", "app", "-f", tmp_path / "app.yaml")
@@ -202,7 +205,11 @@ services:
         shop.dockherd("exec", "app/sick", "touch", "/sick")
         receivers.until_shown("slack", "app/sick runs 0 of 1")
         shop.dockherd("exec", "app/deaf", "killall", "httpd")
-        expected = {"service-down app/sick", "route-warning app/deaf (closed port)", "container-crashing host1/flaky"}
+        shop.dockherd("exec", "app/idle", "touch", "/done", check=False)  # The container may exit first.
+        shop.docker("pause", shop.docker("ps", "-qf", "name=app_frozen").text)
+        shop.docker("run", "-d", "--name", "abandoned", "--restart", "on-failure:3", "busybox", "false")
+        expected = {"service-down app/sick", "service-down app/frozen", "service-down app/idle", "route-warning app/deaf (closed port)",
+                    "container-crashing host1/flaky", "container-crashing host1/abandoned"}
         until(lambda: open_problems(shop).keys() == expected, 200, interval=1)
         shop.agent("host1").stop()
         shop.repair()

@@ -296,6 +296,7 @@ TaskPlan plan_task(const TaskSight& sight, TaskMemory& memory) {
   report.addresses = container.addresses;
   report.ports = container.ports;
   report.is_listening = memory.ports == TaskPorts::open;
+  report.is_paused = container.state == "paused";
   report.warning.clear();
   report.waits_for_data = report.is_slow = false;
   report.only_on.clear();

@@ -36,6 +36,7 @@ struct TaskReport {
   /// How often in a row it has crashed after it had run for a minute, but not for
   /// slow_crash_within.
   std::int64_t slow_crashes = 0;
+  bool is_paused = false;  ///< Its state is still "running" then, as in Swarm mode.
   /// The rest is reported only for the tasks of projects.
   std::string output;  ///< Its last log lines and health check, after a failure or a slow start.
   bool is_listening = false;  ///< One of its ports has accepted a connection since its start.
@@ -46,7 +47,8 @@ struct TaskReport {
 };
 DOCKHERD_JSON_STRUCT(TaskReport, service, state, error, since, is_final, container, exit_code,
                      addresses, ports, failures, first_failure_after, moved_to, waits_for_data,
-                     only_on, is_unstable, output, is_listening, is_slow, warning, slow_crashes)
+                     only_on, is_unstable, output, is_listening, is_slow, warning, slow_crashes,
+                     is_paused)
 
 /// An update fails when one of its tasks has been slow for this long.
 inline constexpr std::chrono::minutes slow_start_timeout{2};

@@ -72,6 +72,21 @@ TEST_F(ServiceProblems, a_task_that_stays_unhealthy_after_its_restart_is_no_slow
   EXPECT_THAT(lines(), ElementsAre(testing::HasSubstr("has failed and was restarted")));
 }
 
+TEST_F(ServiceProblems, a_paused_task_is_a_problem) {
+  planned.report_newest("running").is_paused = true;
+  EXPECT_THAT(lines(), ElementsAre(EndsWith(" is paused")));
+}
+
+TEST_F(ServiceProblems, a_task_that_keeps_exiting_with_0_is_a_problem_unless_it_has_a_long_delay) {
+  TaskReport& report = planned.report_newest("complete");
+  report.error.clear();
+  report.is_final = false;
+  report.failures = 3;
+  EXPECT_THAT(lines(), ElementsAre(EndsWith("it keeps exiting with 0, and is restarted")));
+  planned.service.spec.settings.restart.delay = std::chrono::hours(1);
+  EXPECT_THAT(lines(), IsEmpty());
+}
+
 TEST_F(ServiceProblems, a_start_may_take_minutes) {
   planned.report_newest("starting").is_slow = true;
   EXPECT_THAT(lines(), IsEmpty());
