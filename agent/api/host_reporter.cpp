@@ -12,23 +12,6 @@ namespace {
 constexpr const char* topic_host_report = "host-report";
 constexpr std::chrono::seconds report_interval{2}, report_timeout{5}, agent_settles_after{30};
 constexpr std::size_t reports_asked_at_once = 64;
-/// Docker waits up to a minute between restarts, and it takes three crashes to make a loop.
-constexpr std::chrono::minutes events_recur_within{4};
-
-/// An agent that has just started has not seen the events behind these problems yet.
-void add_problems_from_before_the_start(const Herd& herd, const ProblemLedger& ledger,
-                                        HostHealth& report) {
-  const auto uptime = std::chrono::ceil<std::chrono::seconds>(herd.clock.now() - herd.started);
-  if (uptime >= events_recur_within) return;
-  const std::int64_t started = wall_milliseconds(herd.clock) / 1'000 - uptime.count();
-  for (const LedgerEntry& entry : ledger.entries) {
-    const Problem& problem = entry.problem;
-    if (entry.is_open() && problem.host == herd.settings.hostname && problem.started <= started &&
-        (problem.kind == problem_kinds::container_crashing.name ||
-         problem.kind == problem_kinds::out_of_memory.name))
-      report.problems.push_back(problem);
-  }
-}
 
 }  // namespace
 
@@ -59,6 +42,7 @@ void HostReporter::add_problems_of_followers(HostHealth& report) const {
   for (const NodeId& follower : book_.leader().followers()) {
     const auto theirs = reports_.find(herd_.hostname_of(follower));
     if (theirs == reports_.end()) continue;
+    if (auto daemon = check_daemon(theirs->second)) report.problems.push_back(*std::move(daemon));
     std::ranges::copy_if(theirs->second.problems, std::back_inserter(report.problems),
                          [&theirs](const Problem& each) { return each.host == theirs->first; });
   }
@@ -77,9 +61,9 @@ HostHealth HostReporter::own_report() {
     if (!peer || !peer->is_unreachable) seen.insert(status.hostname);
   }
   report.sees.assign(seen.begin(), seen.end());
+  containers_.resume(book_.ledger());
   report.problems = containers_.find();
   if (auto disk = machine_.find_problem()) report.problems.push_back(*std::move(disk));
-  add_problems_from_before_the_start(herd_, book_.ledger(), report);
   if (book_.leader().contact()) add_problems_of_followers(report);
   report.databases = containers_.databases();
   report.time_ms = wall_milliseconds(herd_.clock);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "agent/problems/service_problems.hpp"
+#include "agent/store/agent_steps.hpp"
 #include "base/service_names.hpp"
 #include "base/workload_names.hpp"
 #include "model/exposed_ports.hpp"
@@ -37,6 +38,7 @@ ContainerProblems::ContainerProblems(Herd& herd, const ServiceBook& services)
   herd.events.container_removed.connect([this](const std::string& id) {
     herd_.faults.erase(id);
     crashes_.forget(id);
+    exited_containers_.erase(id);
     service_labels_.erase(id);
     databases_.erase(id);
   });
@@ -83,6 +85,8 @@ void ContainerProblems::note_listed(const docker_client::ContainerSummary& conta
   if (const auto label = container.labels.find(swarm_service_label);
       label != container.labels.end())
     service_labels_[container.id] = label->second;
+  exited_containers_.erase(container.id);
+  if (container.state == "exited") exited_containers_.insert(container.id);
   databases_.erase(container.id);
   const bool publishes = container.raw.find("\"PublicPort\"") != std::string::npos ||
                          container.labels.contains(service_task_label);
@@ -111,10 +115,32 @@ Problem ContainerProblems::problem_of_loop(const CrashLoop& loop) const {
   Problem problem = make_problem(problem_kinds::container_crashing, "", Severity::warning, "",
                                  "Look at its log:", {"dockherd logs --tail 50 " + name});
   problem.owner = loop.owner;
-  problem.cause = assign(problem, name, "") + " keeps crashing, with exit code " + loop.exit_code;
+  problem.cause = assign(problem, name, "") + " keeps crashing";
+  if (!loop.exit_code.empty()) problem.cause += ", with exit code " + loop.exit_code;
   if (kills_.contains(problem.subject))
     problem.caused_by = problem_id(problem_kinds::out_of_memory, problem.subject);
   return problem;
+}
+
+void ContainerProblems::resume(const ProblemLedger& ledger) {
+  const TimePoint now = herd_.clock.now();
+  const std::int64_t started =
+      wall_seconds(herd_) - std::chrono::ceil<std::chrono::seconds>(now - herd_.started).count();
+  for (const LedgerEntry& entry : ledger.entries) {
+    const Problem& problem = entry.problem;
+    if (!entry.is_open() || problem.host != herd_.settings.hostname || problem.started > started)
+      continue;
+    if (problem.kind == problem_kinds::out_of_memory.name &&
+        resumed_problems_.insert(problem.id()).second)
+      kills_.try_emplace(problem.subject, MemoryKill{problem, herd_.started, ""});
+    if (problem.kind != problem_kinds::container_crashing.name) continue;
+    const Resolution named =
+        herd_.directory.named(problem.subject.substr(problem.subject.rfind('/') + 1));
+    for (const ContainerLocation& each : named.candidates) {
+      if (each.node == herd_.self() && resumed_problems_.insert(problem.id()).second)
+        crashes_.resume({each.id, problem.owner, ""}, !exited_containers_.contains(each.id), now);
+    }
+  }
 }
 
 std::vector<Problem> ContainerProblems::find() {

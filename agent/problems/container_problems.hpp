@@ -4,7 +4,7 @@
 
 #include "agent/controllers/services/service_book.hpp"
 #include "agent/problems/crash_counter.hpp"
-#include "agent/problems/survey.hpp"
+#include "agent/problems/problem_ledger.hpp"
 
 namespace dockherd::agent {
 
@@ -12,6 +12,8 @@ class ContainerProblems {
  public:
   ContainerProblems(Herd& herd, const ServiceBook& services);
 
+  /// Takes over the problems whose events came before this agent's start.
+  void resume(const ProblemLedger& ledger);
   std::vector<Problem> find();
   /// See HostHealth.
   std::vector<json> databases() const;
@@ -36,8 +38,9 @@ class ContainerProblems {
   const ServiceBook& services_;
   std::map<std::string, MemoryKill> kills_;  // By subject.
   CrashCounter crashes_;
-  std::map<std::string, std::string> service_labels_;  // By id.
-  std::map<std::string, json> databases_;              // By id.
+  std::set<std::string> resumed_problems_, exited_containers_;  // Their ids.
+  std::map<std::string, std::string> service_labels_;           // By id.
+  std::map<std::string, json> databases_;                       // By id.
 };
 
 }  // namespace dockherd::agent

@@ -29,6 +29,11 @@ void CrashCounter::note(const docker_client::DockerEvent& event, TimePoint now) 
   series.loop = {event.id, find_text(attributes, trust::owner_label), code};
 }
 
+void CrashCounter::resume(const CrashLoop& loop, bool is_running, TimePoint now) {
+  series_[loop.container] = {loop, now - min_duration_of_a_loop, now, min_crashes_of_a_loop,
+                             is_running};
+}
+
 std::vector<CrashLoop> CrashCounter::loops(TimePoint now) {
   std::erase_if(series_, [now](const auto& each) {
     return each.second.is_running && now - each.second.last > max_pause_of_a_loop;

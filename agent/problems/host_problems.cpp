@@ -58,22 +58,6 @@ Problem absent_host(const std::string& name, const AbsentHost& host) {
   return problem;
 }
 
-void check_daemon(const HostHealth& report, Survey& survey) {
-  if (report.state != "daemon down") return;
-  const bool is_hung = report.error.ends_with("in time");
-  const bool is_denied = report.error.find("denied") != std::string::npos;
-  survey
-      .add(make_problem(problem_kinds::docker_down, report.hostname, Severity::error,
-                        report.hostname + ": daemon down (" + report.error + ")",
-                        is_denied ? "Check the permissions of its socket. As root on that host:"
-                        : is_hung ? "Docker hangs. Restart it there:"
-                                  : "Start Docker there:",
-                        {is_denied ? "dockherd doctor"
-                         : is_hung ? "systemctl restart docker"
-                                   : "systemctl start docker"}))
-      .host = report.hostname;
-}
-
 void check_credentials(const HealthByHost& reports, Survey& survey) {
   const HostGroups keys = group_hosts(reports, &HostHealth::key_id, true);
   if (keys.size() > 1)
@@ -146,6 +130,20 @@ bool is_below(std::int64_t free, std::int64_t total, std::int64_t percent, std::
 
 }  // namespace
 
+std::optional<Problem> check_daemon(const HostHealth& report) {
+  if (report.state != "daemon down") return std::nullopt;
+  // Agents of all releases report only the error's text.
+  const bool is_denied = report.error.find("denied") != std::string::npos;
+  Problem problem =
+      make_problem(problem_kinds::docker_down, report.hostname, Severity::error,
+                   report.hostname + ": daemon down (" + report.error + ")",
+                   is_denied ? "Check the permissions of its socket. As root on that host:"
+                             : "If Docker hangs, restart it. Otherwise start it there:",
+                   {is_denied ? "dockherd doctor" : "systemctl start docker"});
+  problem.host = report.hostname;
+  return problem;
+}
+
 void check_hosts(const HealthByHost& reports, const AbsentHosts& absent, Survey& survey) {
   check_links(reports, absent, survey);
   for (const auto& [name, host] : absent) {
@@ -154,7 +152,7 @@ void check_hosts(const HealthByHost& reports, const AbsentHosts& absent, Survey&
   }
   std::vector<std::string> older;
   for (const auto& [name, report] : reports) {
-    check_daemon(report, survey);
+    if (auto daemon = check_daemon(report)) survey.add(*std::move(daemon));
     for (const Problem& problem : report.problems) survey.add(problem);
     if (!report.is_settled || report.state == "daemon down") survey.unobserved_hosts.insert(name);
     if (report.is_settled && !report.is_detailed) older.push_back(name);

@@ -25,6 +25,8 @@ using AbsentHosts = std::map<std::string, AbsentHost>;
 /// Call this first: other checks ask the survey which hosts are out.
 void check_hosts(const HealthByHost& reports, const AbsentHosts& absent, Survey& survey);
 
+std::optional<Problem> check_daemon(const HostHealth& report);
+
 /// How far a host's clock is ahead of this agent's: by at least `low`, and at most `high`.
 struct ClockOffset {
   std::int64_t low_ms = 0, high_ms = 0;

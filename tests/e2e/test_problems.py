@@ -162,10 +162,13 @@ def test_a_broken_link_to_the_leader_is_one_message(tmp_path: pathlib.Path) -> N
             throughout(lambda: len(messages) == 1 or pytest.fail(str(messages)), 40)
         with shop.hosts["host2"].disk.filled():
             receivers.until_shown("slack", "host2 has only")
+        shop.hosts["host2"].crash_dockerd()
+        receivers.until_shown("slack", "host2: daemon down")
+        shop.hosts["host2"].restart_dockerd()
         assert "link-broken" in [each["kind"] for each in shop.herd.action("list-problems", "root", at=1)["problems"]]
         change_rules("-D")
         until(lambda: not open_problems(shop), 120, interval=1)
-        until(lambda: "\n".join(messages).count("Resolved after") == 2, 30)
+        until(lambda: "\n".join(messages).count("Resolved after") == 3, 30)
 
 
 @pytest.mark.long  # Unit tests have the rules for crash loops and jobs.
@@ -214,6 +217,9 @@ services:
         shop.agent("host1").stop()
         shop.repair()
         throughout(lambda: "Resolved" not in str(receivers.shown["slack"]) or pytest.fail(str(receivers.shown["slack"])), 60)
+        shop.docker("rm", "-f", "flaky")
+        until(lambda: open_problems(shop).keys() == expected - {"container-crashing host1/flaky"}, 60, interval=1)
+        assert "batches" not in str(receivers.shown["slack"])
 
 
 @pytest.mark.long  # Unit tests have what a host that was cut off keeps in its list.

@@ -33,6 +33,14 @@ TEST_F(CrashLoops, one_that_docker_has_given_up_on_lasts) {
   EXPECT_EQ(counter.loops(now + std::chrono::hours(5)).size(), 1u);
 }
 
+TEST_F(CrashLoops, one_from_before_the_agents_start_ends_like_any_other) {
+  counter.resume({"abc", "", ""}, false, now);
+  EXPECT_EQ(counter.loops(now + std::chrono::hours(5)).size(), 1u);
+  counter.resume({"abc", "", ""}, true, now);
+  EXPECT_TRUE(after(590, "exec_start"));
+  EXPECT_FALSE(after(20, "exec_start"));
+}
+
 TEST_F(CrashLoops, kills_and_good_exits_end_the_series) {
   for (int round = 0; round < 4; ++round) {
     after(60, "kill");
