@@ -39,6 +39,12 @@ class CordonCommand final : public HerdCommand {
         remark("the host that was asked does not know " + host +
                " as lost; it has told the others to forget it");
       }
+      if (member(body, "listed") == true) {
+        remark(
+            "it stays in the herd's list of hosts, and so shows as lost. Remove it from the "
+            "cluster file, or run: dockherd host rm --force " +
+            host);
+      }
       if (const json& silent = list_member(body, "not_confirmed_by"); !silent.empty()) {
         remark("these hosts have not confirmed it: " + value_text(silent));
       }
