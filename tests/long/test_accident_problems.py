@@ -80,6 +80,8 @@ def old_snapshot(shop: Shop) -> Iterator[None]:
     shop.repair()
     yield
     shop.dockherd("failover", "-y", "shop_rows")
+    kept = shop.kept("shop_rows")["name"]
+    until(lambda: shop.docker("volume", "rm", kept, check=False).code == 0, 30, interval=0.5)
 
 
 @contextlib.contextmanager
