@@ -42,14 +42,11 @@ std::optional<TaskTrouble> trouble_of_restarts(const TaskReport& report, Duratio
                        (report.error.empty() ? "" : " (" + report.error + ")")};
   if (report.slow_crashes >= crashes_of_a_loop && age < slow_crash_within)
     return TaskTrouble{fmt::format("a task has crashed {} times in a row", report.slow_crashes)};
-  if (report.failures == 0 || report.is_final || policy.delay > max_restart_delay_of_a_loop)
+  if (report.brief_exits == 0 || report.is_final || policy.delay > max_restart_delay_of_a_loop ||
+      (report.state != "complete" && age > brief_run))
     return std::nullopt;
-  // This is never listed for a worker that exits after each batch, as its runs interrupt it.
-  if (report.state == "complete")
-    return TaskTrouble{"it keeps exiting with 0, and is restarted", "",
-                       report.failures < crashes_of_a_loop};
-  if (is_running && age <= may_have_recovered_after) return TaskTrouble{"", "", true};
-  return std::nullopt;
+  return TaskTrouble{"it keeps exiting with 0 right after its start", "",
+                     report.brief_exits < crashes_of_a_loop};
 }
 
 std::optional<TaskTrouble> trouble_of_task(const Service& service, const ServiceTask& task,

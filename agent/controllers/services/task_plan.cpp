@@ -29,6 +29,8 @@ constexpr std::chrono::minutes unknown_start_timeout{10};
 /// For a task that may never open its ports.
 constexpr std::chrono::seconds uncertain_port_timeout{30};
 constexpr std::chrono::seconds slow_output_interval{15}, closed_ports_reported_after{3};
+/// The herd itself pauses containers briefly, to copy their volumes.
+constexpr std::chrono::seconds pause_reported_after{10};
 constexpr std::size_t anonymous_volume_digits = 64;
 
 TaskPlan reported(TaskMemory& memory, std::string state, std::string error = "",
@@ -48,6 +50,25 @@ TaskPlan trying(TaskMemory& memory, TaskStep step, std::string state) {
   return reported(memory, "rejected", memory.rejection->error, {step});
 }
 
+void count_end(TimePoint now, bool has_failed, TaskMemory& memory) {
+  if (!memory.started) {
+    memory.quick_failures = 0;
+    return;
+  }
+  const Duration uptime = now - *memory.started;
+  TaskReport& report = memory.report;
+  const bool failed_quickly = has_failed && uptime < quick_failure_within;
+  memory.quick_failures = failed_quickly ? memory.quick_failures + 1 : 0;
+  report.is_unstable |= memory.quick_failures > 1;
+  report.brief_exits = !has_failed && uptime < brief_run ? report.brief_exits + 1 : 0;
+  if (memory.was_stopped) return;
+  if (!has_failed) {
+    memory.quick_exits = uptime < quick_exit_within ? memory.quick_exits + 1 : 0;
+  } else if (!failed_quickly) {
+    report.slow_crashes = uptime < slow_crash_within ? report.slow_crashes + 1 : 1;
+  }
+}
+
 void note_end(const TaskSight& sight, TaskMemory& memory, const std::string& error) {
   const model::RestartPolicy& policy = sight.restart;
   while (policy.window > Duration() && !memory.restarts.empty() &&
@@ -56,16 +77,7 @@ void note_end(const TaskSight& sight, TaskMemory& memory, const std::string& err
   // One that was found stopped, as after a boot, starts at once and has not failed. Its exit code
   // may be a server's answer to the shutdown, and so does not say that it is done.
   const bool was_seen = memory.started.has_value();
-  if (was_seen && error.empty() && !memory.was_stopped)
-    memory.quick_exits =
-        sight.now - *memory.started < quick_exit_within ? memory.quick_exits + 1 : 0;
-  const bool failed_quickly =
-      was_seen && !error.empty() && sight.now - *memory.started < quick_failure_within;
-  memory.quick_failures = failed_quickly ? memory.quick_failures + 1 : 0;
-  memory.report.is_unstable |= memory.quick_failures > 1;
-  if (was_seen && !failed_quickly && !error.empty() && !memory.was_stopped)
-    memory.report.slow_crashes =
-        sight.now - *memory.started < slow_crash_within ? memory.report.slow_crashes + 1 : 1;
+  count_end(sight.now, !error.empty(), memory);
   const bool is_server = memory.is_server && memory.quick_exits < max_quick_exits;
   const bool was_interrupted = policy.is_guessed && (memory.was_stopped || is_server);
   const bool is_done = error.empty() && ((was_seen && !was_interrupted) || sight.is_job);
@@ -149,6 +161,16 @@ TaskPlan plan_running(const TaskSight& sight, TaskMemory& memory) {
   if (memory.report.is_unstable)
     return reported(memory, "running", "", {TaskStep::none, until_stable});
   return reported(memory, "running");
+}
+
+TaskPlan plan_paused(const TaskSight& sight, TaskMemory& memory) {
+  const TimePoint since = *(memory.paused_since = memory.paused_since.value_or(sight.now));
+  memory.report.is_paused = sight.now - since >= pause_reported_after;
+  TaskPlan plan = plan_running(sight, memory);
+  if (!memory.report.is_paused)
+    plan.again =
+        std::min(plan.again.value_or(Duration::max()), since + pause_reported_after - sight.now);
+  return plan;
 }
 
 TaskPlan plan_stopped(const TaskSight& sight, TaskMemory& memory) {
@@ -296,9 +318,9 @@ TaskPlan plan_task(const TaskSight& sight, TaskMemory& memory) {
   report.addresses = container.addresses;
   report.ports = container.ports;
   report.is_listening = memory.ports == TaskPorts::open;
-  report.is_paused = container.state == "paused";
+  if (container.state != "paused") memory.paused_since.reset();
   report.warning.clear();
-  report.waits_for_data = report.is_slow = false;
+  report.waits_for_data = report.is_slow = report.is_paused = false;
   report.only_on.clear();
   if (sight.is_moving) {
     memory.started.reset();
@@ -320,6 +342,7 @@ TaskPlan plan_task(const TaskSight& sight, TaskMemory& memory) {
   }
   if (sight.container == nullptr) return plan_without_container(sight, memory);
   memory.had_container = true;
+  if (container.state == "paused") return plan_paused(sight, memory);
   return container.runs() ? plan_running(sight, memory) : plan_stopped(sight, memory);
 }
 

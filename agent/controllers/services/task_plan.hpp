@@ -68,7 +68,7 @@ struct TaskMemory {
   std::optional<TimePoint> output_read;    ///< Since its last start.
   bool has_final_output = false;           ///< The output was requested after the container's exit.
   std::optional<TaskRejection> rejection;  ///< Why the last step has failed.
-  std::optional<TimePoint> started, ready, restart_at;
+  std::optional<TimePoint> started, ready, restart_at, paused_since;
   std::deque<TimePoint> restarts;
 
   /// To be called when a step has succeeded.

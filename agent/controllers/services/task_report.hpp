@@ -36,7 +36,8 @@ struct TaskReport {
   /// How often in a row it has crashed after it had run for a minute, but not for
   /// slow_crash_within.
   std::int64_t slow_crashes = 0;
-  bool is_paused = false;  ///< Its state is still "running" then, as in Swarm mode.
+  std::int64_t brief_exits = 0;  ///< How often in a row it has exited with 0 within brief_run.
+  bool is_paused = false;        ///< For a while. Its state is still "running", as in Swarm mode.
   /// The rest is reported only for the tasks of projects.
   std::string output;  ///< Its last log lines and health check, after a failure or a slow start.
   bool is_listening = false;  ///< One of its ports has accepted a connection since its start.
@@ -48,12 +49,13 @@ struct TaskReport {
 DOCKHERD_JSON_STRUCT(TaskReport, service, state, error, since, is_final, container, exit_code,
                      addresses, ports, failures, first_failure_after, moved_to, waits_for_data,
                      only_on, is_unstable, output, is_listening, is_slow, warning, slow_crashes,
-                     is_paused)
+                     brief_exits, is_paused)
 
 /// An update fails when one of its tasks has been slow for this long.
 inline constexpr std::chrono::minutes slow_start_timeout{2};
 
 inline constexpr std::chrono::minutes slow_crash_within{30};
+inline constexpr std::chrono::seconds brief_run{5};
 
 /// A report as an agent has heard it.
 struct SeenTask {

@@ -81,8 +81,8 @@ TEST_F(ServiceProblems, a_task_that_keeps_exiting_with_0_is_a_problem_unless_it_
   TaskReport& report = planned.report_newest("complete");
   report.error.clear();
   report.is_final = false;
-  report.failures = 3;
-  EXPECT_THAT(lines(), ElementsAre(EndsWith("it keeps exiting with 0, and is restarted")));
+  report.brief_exits = 3;
+  EXPECT_THAT(lines(), ElementsAre(EndsWith("it keeps exiting with 0 right after its start")));
   planned.service.spec.settings.restart.delay = std::chrono::hours(1);
   EXPECT_THAT(lines(), IsEmpty());
 }

@@ -63,6 +63,25 @@ TEST_F(TaskPlanTest, starts_at_once_after_a_boot_also_without_the_store) {
   EXPECT_EQ(memory.report.failures, 0);
 }
 
+TEST_F(TaskPlanTest, reports_only_a_lasting_pause) {
+  step_when("paused");
+  step_when("running", 9s);
+  step_when("paused", 9s);
+  EXPECT_FALSE(memory.report.is_paused);
+  step_when("paused", plan_task(sight, memory).again.value_or(0s));
+  EXPECT_TRUE(memory.report.is_paused);
+  step_when("running");
+  EXPECT_FALSE(memory.report.is_paused);
+}
+
+TEST_F(TaskPlanTest, tells_a_worker_that_exits_after_a_batch_from_one_that_exits_at_once) {
+  for (const auto& [uptime, count] : {std::pair(1s, 1), {1s, 2}, {40s, 0}}) {
+    step_when("running");
+    step_when("exited", uptime);
+    EXPECT_EQ(memory.report.brief_exits, count);
+  }
+}
+
 TEST_F(TaskPlanTest, does_not_run_a_completed_task_again) {
   restart.condition = "on-failure";
   step_when("running");
