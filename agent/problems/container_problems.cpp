@@ -29,6 +29,15 @@ Problem problem_of_fault(const ContainerFault& fault) {
   return problem;
 }
 
+/// 0, 137 and 143 are the exit codes of a container that has finished or was stopped.
+bool has_crashed_for_good(const docker_client::ContainerSummary& container) {
+  const auto has_status = [&container](const char* status) {
+    return container.raw.find(status) != std::string::npos;
+  };
+  return container.state == "exited" && !has_status("Exited (0)") && !has_status("Exited (137)") &&
+         !has_status("Exited (143)");
+}
+
 }  // namespace
 
 ContainerProblems::ContainerProblems(Herd& herd, const ServiceBook& services)
@@ -38,7 +47,7 @@ ContainerProblems::ContainerProblems(Herd& herd, const ServiceBook& services)
   herd.events.container_removed.connect([this](const std::string& id) {
     herd_.faults.erase(id);
     crashes_.forget(id);
-    exited_containers_.erase(id);
+    crashed_containers_.erase(id);
     service_labels_.erase(id);
     databases_.erase(id);
   });
@@ -85,8 +94,8 @@ void ContainerProblems::note_listed(const docker_client::ContainerSummary& conta
   if (const auto label = container.labels.find(swarm_service_label);
       label != container.labels.end())
     service_labels_[container.id] = label->second;
-  exited_containers_.erase(container.id);
-  if (container.state == "exited") exited_containers_.insert(container.id);
+  crashed_containers_.erase(container.id);
+  if (has_crashed_for_good(container)) crashed_containers_.insert(container.id);
   databases_.erase(container.id);
   const bool publishes = container.raw.find("\"PublicPort\"") != std::string::npos ||
                          container.labels.contains(service_task_label);
@@ -112,8 +121,9 @@ std::vector<json> ContainerProblems::databases() const {
 
 Problem ContainerProblems::problem_of_loop(const CrashLoop& loop) const {
   const std::string name = herd_.name_of(loop.container);
-  Problem problem = make_problem(problem_kinds::container_crashing, "", Severity::warning, "",
-                                 "Look at its log:", {"dockherd logs --tail 50 " + name});
+  Problem problem =
+      make_problem(problem_kinds::container_crashing, "", Severity::warning, "",
+                   "Fix it or remove it. To see its log:", {"dockherd logs --tail 50 " + name});
   problem.owner = loop.owner;
   problem.cause = assign(problem, name, "") + " keeps crashing";
   if (!loop.exit_code.empty()) problem.cause += ", with exit code " + loop.exit_code;
@@ -138,7 +148,7 @@ void ContainerProblems::resume(const ProblemLedger& ledger) {
         herd_.directory.named(problem.subject.substr(problem.subject.rfind('/') + 1));
     for (const ContainerLocation& each : named.candidates) {
       if (each.node == herd_.self() && resumed_problems_.insert(problem.id()).second)
-        crashes_.resume({each.id, problem.owner, ""}, !exited_containers_.contains(each.id), now);
+        crashes_.resume({each.id, problem.owner, ""}, !crashed_containers_.contains(each.id), now);
     }
   }
 }

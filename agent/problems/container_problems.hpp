@@ -38,9 +38,9 @@ class ContainerProblems {
   const ServiceBook& services_;
   std::map<std::string, MemoryKill> kills_;  // By subject.
   CrashCounter crashes_;
-  std::set<std::string> resumed_problems_, exited_containers_;  // Their ids.
-  std::map<std::string, std::string> service_labels_;           // By id.
-  std::map<std::string, json> databases_;                       // By id.
+  std::set<std::string> resumed_problems_, crashed_containers_;  // Their ids.
+  std::map<std::string, std::string> service_labels_;            // By id.
+  std::map<std::string, json> databases_;                        // By id.
 };
 
 }  // namespace dockherd::agent

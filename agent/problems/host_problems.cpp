@@ -133,13 +133,17 @@ bool is_below(std::int64_t free, std::int64_t total, std::int64_t percent, std::
 std::optional<Problem> check_daemon(const HostHealth& report) {
   if (report.state != "daemon down") return std::nullopt;
   // Agents of all releases report only the error's text.
+  const bool is_hung = report.error.ends_with("in time");
   const bool is_denied = report.error.find("denied") != std::string::npos;
   Problem problem =
       make_problem(problem_kinds::docker_down, report.hostname, Severity::error,
                    report.hostname + ": daemon down (" + report.error + ")",
                    is_denied ? "Check the permissions of its socket. As root on that host:"
-                             : "If Docker hangs, restart it. Otherwise start it there:",
-                   {is_denied ? "dockherd doctor" : "systemctl start docker"});
+                   : is_hung ? "Docker hangs. Restart it there:"
+                             : "Start Docker there:",
+                   {is_denied ? "dockherd doctor"
+                    : is_hung ? "systemctl restart docker"
+                              : "systemctl start docker"});
   problem.host = report.hostname;
   return problem;
 }

@@ -69,11 +69,13 @@ std::vector<LedgerEntry> Notifier::due_for(const Channel& channel,
                                            const ProblemTracker& tracker) const {
   std::vector<LedgerEntry> due;
   for (const LedgerEntry& entry : book_.ledger().entries) {
-    if (!entry.is_due_for(channel.id) || entry.is_held_back(wall_seconds(herd_)) ||
+    if (!entry.is_due_for(channel.id) ||
         (entry.is_open() && !tracker.is_confirmed(entry.problem.id())) ||
         (entry.problem.kind == problem_kinds::channel_failing.name &&
          entry.problem.subject == channel.name) ||
-        (channel.name == setting_channel && !is_for_the_setting(entry)))
+        (channel.name == setting_channel
+             ? !is_for_the_setting(entry)
+             : book_.ledger().is_held_back(entry, channel.id, wall_seconds(herd_))))
       continue;
     due.push_back(entry);
     if (channel.type == ChannelType::webhook) break;  // Programs get one event for each problem.
@@ -86,9 +88,12 @@ std::vector<LedgerEntry> Notifier::due_for(const Channel& channel,
 
 void Notifier::send_due(const ProblemTracker& tracker) {
   const TimePoint now = herd_.clock.now();
+  const bool has_rejoined = was_cut_off_ && !tracker.may_be_cut_off();
+  was_cut_off_ = tracker.may_be_cut_off();
   for (OpenChannel& each : channels()) {
     const std::string key = "notify/" + each.channel.name;
     Attempts& attempts = attempts_[each.channel.name];
+    if (has_rejoined) attempts.next = std::min(attempts.next, now + peers_reconnect_within);
     attempts.is_reachable &= tracker.may_be_cut_off();
     if (now < attempts.next || !loop_.is_free(key)) continue;
     Notification message;

@@ -48,6 +48,7 @@ class Notifier {
   ControlLoop& loop_;
   const trust::HerdKeys& keys_;
   std::map<std::string, Attempts> attempts_;  // By the channel's name.
+  bool was_cut_off_ = false;
 };
 
 }  // namespace dockherd::agent

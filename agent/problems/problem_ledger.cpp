@@ -1,7 +1,6 @@
 #include "agent/problems/problem_ledger.hpp"
 
 #include <algorithm>
-#include <utility>
 
 namespace dockherd::agent {
 
@@ -9,8 +8,8 @@ namespace {
 
 /// A channel that has been removed is owed its messages for ever.
 constexpr std::int64_t owed_for_seconds = 86'400;
-constexpr std::int64_t flapping_window_seconds = 3'600, flapping_ends_after_seconds = 600;
-constexpr int occurrences_before_flapping = 2;
+constexpr std::int64_t flapping_window_seconds = 3'600, flapping_delay_seconds = 120;
+constexpr int reports_before_flapping = 3;
 
 bool is_same_problem(const Problem& one, const Problem& other) {
   return one.kind == other.kind && one.subject == other.subject;
@@ -33,7 +32,6 @@ void merge_entry(LedgerEntry& own, const LedgerEntry& other) {
   if (other.updated > own.updated) own.problem = other.problem;
   own.updated = std::max(own.updated, other.updated);
   if (other.minority_observer.empty()) own.minority_observer.clear();
-  own.is_flapping |= other.is_flapping;
   own.problem.started = started;
   own.problem.resolved = resolved;
   for (const auto& [channel, state] : other.notified)
@@ -68,32 +66,22 @@ bool LedgerEntry::is_due_for(const std::string& channel) const {
   return state() > heard && (is_open() || heard != NotifiedAs::nothing);
 }
 
-bool LedgerEntry::is_held_back(std::int64_t wall_now) const {
-  return is_flapping && !is_open() && wall_now - problem.resolved < flapping_ends_after_seconds;
-}
-
-void ProblemLedger::add(LedgerEntry added) {
-  int recent = 0;
-  for (LedgerEntry& earlier : entries) {
-    if (earlier.is_open() || !is_same_problem(earlier.problem, added.problem)) continue;
-    if (!earlier.notified.empty() &&
-        added.problem.started - earlier.problem.started < flapping_window_seconds)
-      ++recent;
-    if (!earlier.is_held_back(added.updated)) continue;
-    for (auto& [channel, heard] : earlier.notified) {
-      if (heard != NotifiedAs::resolved)
-        added.notified[channel] = std::exchange(heard, NotifiedAs::resolved);
-    }
-  }
-  added.is_flapping = recent >= occurrences_before_flapping;
-  entries.push_back(std::move(added));
-}
-
 const LedgerEntry* ProblemLedger::find_open(const std::string& id) const {
   const auto found = std::ranges::find_if(entries, [&id](const LedgerEntry& entry) {
     return entry.is_open() && id.starts_with(entry.problem.kind) && entry.problem.id() == id;
   });
   return found == entries.end() ? nullptr : &*found;
+}
+
+bool ProblemLedger::is_held_back(const LedgerEntry& entry, const std::string& channel,
+                                 std::int64_t wall_now) const {
+  if (!entry.is_open() || wall_now - entry.problem.started >= flapping_delay_seconds) return false;
+  const auto was_reported_recently = [&](const LedgerEntry& earlier) {
+    return !earlier.is_open() && is_same_problem(earlier.problem, entry.problem) &&
+           wall_now - earlier.problem.started < flapping_window_seconds &&
+           earlier.notified.contains(channel);
+  };
+  return std::ranges::count_if(entries, was_reported_recently) >= reports_before_flapping;
 }
 
 void ProblemLedger::note_sent(const LedgerEntry& sent, const std::string& channel) {

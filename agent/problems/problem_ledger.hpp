@@ -14,17 +14,14 @@ struct LedgerEntry {
   std::map<std::string, NotifiedAs> notified;  ///< By the channel's id.
   /// The host that has found it, if that host missed most others then. It may have been cut off.
   std::string minority_observer = {};
-  bool is_flapping = false;  ///< It has started for at least the third time within an hour.
 
   bool is_open() const { return problem.resolved == 0; }
   NotifiedAs state() const;
   /// Whether the channel is owed a message. A problem that is over before the channel has heard of
   /// it is not reported: a host that was cut off has taken all others for lost.
   bool is_due_for(const std::string& channel) const;
-  /// The end of a flapping problem is reported only when it has stayed away for a while.
-  bool is_held_back(std::int64_t wall_now) const;
 };
-DOCKHERD_JSON_STRUCT(LedgerEntry, problem, updated, notified, minority_observer, is_flapping)
+DOCKHERD_JSON_STRUCT(LedgerEntry, problem, updated, notified, minority_observer)
 
 /// It needs no quorum, because the loss of the quorum must be reported too. Both sides of a split
 /// keep their own, and merge them afterwards.
@@ -36,8 +33,9 @@ struct ProblemLedger {
 
   /// The open problem with that id; null if there is none.
   const LedgerEntry* find_open(const std::string& id) const;
-  /// A channel that has not heard of a flapping problem's last end is not told of its new start.
-  void add(LedgerEntry added);
+  /// A problem that keeps coming and going must last longer before it is reported once more.
+  bool is_held_back(const LedgerEntry& entry, const std::string& channel,
+                    std::int64_t wall_now) const;
   void note_sent(const LedgerEntry& sent, const std::string& channel);
   void merge(const ProblemLedger& other);
   /// Drops the oldest resolved problems, and last those of which a channel has yet to hear.

@@ -105,7 +105,8 @@ bool ProblemTracker::apply(const Survey& survey, TimePoint now, std::int64_t wal
     const bool is_minor = problem.severity == Severity::hint || !problem.caused_by.empty();
     if (!is_due || open.size() >= ProblemLedger::max_open / (is_minor ? 2 : 1)) continue;
     open[problem.id()] = problem.started;
-    ledger.add({std::move(problem), wall_now, {}, survey.is_in_minority ? survey.observer : ""});
+    ledger.entries.push_back(
+        {std::move(problem), wall_now, {}, survey.is_in_minority ? survey.observer : ""});
     has_changed = true;
   }
   ledger.prune();

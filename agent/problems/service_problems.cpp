@@ -30,6 +30,7 @@ struct TaskTrouble {
   std::string reason;
   std::string outage = {};  ///< The problem of a host that explains it.
   bool may_have_recovered = false;
+  std::string command = {};  ///< What ends it, if that is known.
 };
 
 std::optional<TaskTrouble> trouble_of_restarts(const TaskReport& report, Duration age,
@@ -62,7 +63,9 @@ std::optional<TaskTrouble> trouble_of_task(const Service& service, const Service
   const SeenTask seen = observed.seen(task);
   if (seen.report == nullptr) return std::nullopt;
   const TaskReport& report = *seen.report;
-  if (report.is_paused) return TaskTrouble{"its container " + service.name_of(task) + " is paused"};
+  if (report.is_paused)
+    return TaskTrouble{"its task on " + task.host + " is paused", "", false,
+                       "docker unpause " + service.name_of(task)};
   if (auto trouble = trouble_of_restarts(report, seen.age, service.spec.settings.restart))
     return trouble;
   if (report.state == "running" || task.desired != DesiredState::running) return std::nullopt;
@@ -140,6 +143,10 @@ void check_tasks(const Service& service, const ObservedHerdServices& observed, S
             ? survey.find(problem_kinds::release_failed, service.spec.project)
             : ""}) {
     if (problem.caused_by.empty()) problem.caused_by = cause;
+  }
+  if (!worst->command.empty()) {
+    problem.remedy = "Unless that is intended, run:";
+    problem.commands = {worst->command};
   }
   if (!worst->outage.empty()) {
     problem.remedy = "See the problem of that host.";

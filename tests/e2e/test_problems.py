@@ -218,7 +218,8 @@ services:
         shop.repair()
         throughout(lambda: "Resolved" not in str(receivers.shown["slack"]) or pytest.fail(str(receivers.shown["slack"])), 60)
         shop.docker("rm", "-f", "flaky")
-        until(lambda: open_problems(shop).keys() == expected - {"container-crashing host1/flaky"}, 60, interval=1)
+        shop.docker(*open_problems(shop)["service-down app/frozen"]["commands"][0].split()[1:])
+        until(lambda: open_problems(shop).keys() == expected - {"container-crashing host1/flaky", "service-down app/frozen"}, 60, interval=1)
         assert "batches" not in str(receivers.shown["slack"])
 
 

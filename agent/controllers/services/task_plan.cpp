@@ -60,7 +60,7 @@ void count_end(TimePoint now, bool has_failed, TaskMemory& memory) {
   const bool failed_quickly = has_failed && uptime < quick_failure_within;
   memory.quick_failures = failed_quickly ? memory.quick_failures + 1 : 0;
   report.is_unstable |= memory.quick_failures > 1;
-  report.brief_exits = !has_failed && uptime < brief_run ? report.brief_exits + 1 : 0;
+  report.brief_exits = uptime < brief_run ? report.brief_exits + (has_failed ? 0 : 1) : 0;
   if (memory.was_stopped) return;
   if (!has_failed) {
     memory.quick_exits = uptime < quick_exit_within ? memory.quick_exits + 1 : 0;
@@ -164,6 +164,8 @@ TaskPlan plan_running(const TaskSight& sight, TaskMemory& memory) {
 }
 
 TaskPlan plan_paused(const TaskSight& sight, TaskMemory& memory) {
+  // An agent that has just started must not resolve what it has reported before.
+  if (!memory.started) memory.paused_since = sight.now - pause_reported_after;
   const TimePoint since = *(memory.paused_since = memory.paused_since.value_or(sight.now));
   memory.report.is_paused = sight.now - since >= pause_reported_after;
   TaskPlan plan = plan_running(sight, memory);

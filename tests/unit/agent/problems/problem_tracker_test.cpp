@@ -20,7 +20,8 @@ struct TrackingLeader {
     for (const std::int64_t end = now + seconds; now < end; ++now) {
       tracker.apply(survey, TimePoint(std::chrono::seconds(now)), now, ledger);
       for (const LedgerEntry& entry : std::vector(ledger.entries)) {
-        if (!is_connected || !entry.is_due_for("chat") || entry.is_held_back(now)) continue;
+        if (!is_connected || !entry.is_due_for("chat") || ledger.is_held_back(entry, "chat", now))
+          continue;
         messages.push_back((entry.is_open() ? "" : "resolved ") + entry.problem.id());
         ledger.note_sent(entry, "chat");
       }
@@ -56,15 +57,16 @@ TEST(ProblemTracker, reports_a_lasting_problem_once_and_a_short_one_never) {
   EXPECT_THAT(leader.run(60, {}), ElementsAre("resolved service-down web"));
 }
 
-TEST(ProblemTracker, a_flapping_problem_is_always_listed_but_soon_no_longer_reported) {
+TEST(ProblemTracker, a_flapping_problem_is_always_listed_but_then_reported_only_if_it_lasts) {
   TrackingLeader leader;
-  for (int flap = 1; flap <= 50; ++flap) {
+  for (int flap = 1; flap <= 30; ++flap) {
     EXPECT_EQ(leader.run(30, {lost_host("h2")}).size(), flap <= 3 ? 1u : 0u);
     EXPECT_NE(leader.ledger.find_open("host-lost h2"), nullptr);
-    EXPECT_EQ(leader.run(60, {}).size(), flap <= 2 ? 1u : 0u);
+    EXPECT_EQ(leader.run(60, {}).size(), flap <= 3 ? 1u : 0u);
     EXPECT_EQ(leader.ledger.find_open("host-lost h2"), nullptr);
   }
-  EXPECT_THAT(leader.run(600, {}), ElementsAre("resolved host-lost h2"));
+  EXPECT_THAT(leader.run(130, {lost_host("h2")}), ElementsAre("host-lost h2"));
+  EXPECT_THAT(leader.run(900, {}), ElementsAre("resolved host-lost h2"));
   EXPECT_THAT(leader.run(30, {lost_host("h2")}), ElementsAre("host-lost h2"));
 }
 

@@ -65,6 +65,7 @@ TEST_F(TaskPlanTest, starts_at_once_after_a_boot_also_without_the_store) {
 
 TEST_F(TaskPlanTest, reports_only_a_lasting_pause) {
   step_when("paused");
+  EXPECT_TRUE(memory.report.is_paused) << "it was found paused";
   step_when("running", 9s);
   step_when("paused", 9s);
   EXPECT_FALSE(memory.report.is_paused);
