@@ -2,6 +2,7 @@
 #include "base/json_path.hpp"
 #include "base/service_names.hpp"
 #include "base/split.hpp"
+#include "base/text.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/herd/herd_command.hpp"
 #include "cli/projects/service_target.hpp"
@@ -15,6 +16,17 @@ namespace {
 bool runs_once(const ProjectService& each) {
   return each.service.contains("JobStatus") ||
          text_at(each.service, {"Spec", "TaskTemplate", "RestartPolicy", "Condition"}) == "none";
+}
+
+/// A mistyped PROJECT/SERVICE is taken for HOST/NAME, so its error speaks only of hosts.
+void suggest_services(HerdClient& herd, const std::string& reference) {
+  const auto [project, key] = halves_of(reference, '/');
+  if (key.empty()) return;
+  const auto target = find_service_target(herd, std::string(project));
+  if (!target || !target->key.empty()) return;
+  std::vector<std::string> keys;
+  for (const ProjectService& each : target->services) keys.push_back(each.key());
+  remark("the services of the project " + target->project.shown + " are: " + join(keys));
 }
 
 class LogsCommand final : public HerdCommand {
@@ -42,7 +54,10 @@ class LogsCommand final : public HerdCommand {
         flags_.prefers_containers = true;
       }
     }
-    return show_logs(herd, selection_, flags_);
+    const int code = show_logs(herd, selection_, flags_);
+    if (code == exit_code::failed && selection_.references.size() == 1)
+      suggest_services(herd, selection_.references.front());
+    return code;
   }
 
  private:

@@ -56,6 +56,7 @@ def test_logs_and_the_timeline_reach_across_releases_and_restarts(swarm: Swarm, 
         swarm.herd.repair()
     assert deploy(swarm, tmp_path, "shop", 3, user="bob") == 0
     lines = ["hello 1", "bye 1", "hello 2", "bye 2", "hello 3"]
+    assert "the services of the project shop are: web" in dockherd("logs", "--since", "1d", "shop/wbe", check=False).err
     merged = dockherd("logs", "-t", "--since", "1d", "shop/web").out
     assert words(merged) == sorted(words(merged)) and sorted(line.split(" ", 1)[1] for line in words(merged)) == sorted(lines)
     assert words(dockherd("logs", "shop/web").out) == ["hello 3"]
