@@ -93,7 +93,10 @@ void Notifier::send_due(const ProblemTracker& tracker) {
   for (OpenChannel& each : channels()) {
     const std::string key = "notify/" + each.channel.name;
     Attempts& attempts = attempts_[each.channel.name];
-    if (has_rejoined) attempts.next = std::min(attempts.next, now + peers_reconnect_within);
+    if (has_rejoined && !attempts.error.empty()) {  // The fault was probably not the channel's.
+      attempts.error.clear();
+      attempts.next = now + peers_reconnect_within;
+    }
     attempts.is_reachable &= tracker.may_be_cut_off();
     if (now < attempts.next || !loop_.is_free(key)) continue;
     Notification message;

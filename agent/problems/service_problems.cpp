@@ -66,6 +66,9 @@ std::optional<TaskTrouble> trouble_of_task(const Service& service, const Service
   if (report.is_paused)
     return TaskTrouble{"its task on " + task.host + " is paused", "", false,
                        "docker unpause " + service.name_of(task)};
+  if (report.state == "running" && report.is_listening && report.addresses.empty())
+    return TaskTrouble{"its task on " + task.host + " was disconnected from its networks", "",
+                       false, "docker service update --force " + service.name};
   if (auto trouble = trouble_of_restarts(report, seen.age, service.spec.settings.restart))
     return trouble;
   if (report.state == "running" || task.desired != DesiredState::running) return std::nullopt;

@@ -231,14 +231,28 @@ def test_a_host_whose_network_returns_does_not_report_its_peer_as_lost(tmp_path:
 
         change_rule("-I")
         shop.hosts["host1"].cut()
-        until(lambda: "host-lost host2" in open_problems(shop), 60, interval=0.5)
+        until(lambda: 'id="channel-failing mail"' in shop.agent("host1").log_text(), 150, interval=1)
         for kind in ("slack", "mail"):
             receivers.until_shown(kind, "host1: lost")
         connections = receivers.connections
         shop.hosts["host1"].heal()
-        until(lambda: receivers.connections > connections, 90, what="host1 reaches a channel before its peer")
+        until(lambda: receivers.connections > connections, 150, what="host1 reaches a channel before its peer")
         change_rule("-D")
         for kind in ("slack", "mail"):
             receivers.until_shown(kind, "Resolved after")
         throughout(lambda: "host2: lost" not in str(receivers.shown) or pytest.fail(str(receivers.shown)), 20)
         assert len(receivers.shown["slack"]) == len(receivers.shown["mail"]) == 2, receivers.shown
+
+
+@pytest.mark.long  # A unit test has the rule.
+def test_a_server_that_is_disconnected_by_hand_is_a_problem_whose_remedy_works(tmp_path: pathlib.Path) -> None:
+    with notified_shop(1, tmp_path, "slack") as (shop, receivers):
+        host = shop.hosts["host1"]
+        shop.deploy()
+        (web,) = [each for each in host.containers() if "shop_web" in each["Names"][0]]
+        for network in web["NetworkSettings"]["Networks"]:
+            host.docker("network", "disconnect", network, web["Id"])
+        receivers.until_shown("slack", "shop/web: its task on host1 was disconnected")
+        shop.docker(*open_problems(shop)["service-down shop/web"]["commands"][0].split()[1:])
+        shop.until_it_serves()
+        receivers.until_shown("slack", "Resolved after")

@@ -72,6 +72,15 @@ TEST_F(ServiceProblems, a_task_that_stays_unhealthy_after_its_restart_is_no_slow
   EXPECT_THAT(lines(), ElementsAre(testing::HasSubstr("has failed and was restarted")));
 }
 
+TEST_F(ServiceProblems, a_server_that_has_lost_its_address_is_a_problem) {
+  TaskReport& report = planned.report_newest("running");
+  report.is_listening = true;
+  report.addresses = {{"shop", "10.0.0.2/24"}};
+  EXPECT_THAT(lines(), IsEmpty());
+  report.addresses.clear();
+  EXPECT_THAT(lines(), ElementsAre(EndsWith("was disconnected from its networks")));
+}
+
 TEST_F(ServiceProblems, a_paused_task_is_a_problem) {
   planned.report_newest("running").is_paused = true;
   EXPECT_THAT(lines(), ElementsAre(EndsWith(" is paused")));
