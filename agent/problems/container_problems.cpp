@@ -38,6 +38,14 @@ bool has_crashed_for_good(const docker_client::ContainerSummary& container) {
          !has_status("Exited (143)");
 }
 
+/// Its name; empty if there is none.
+std::string service_with_subject(const ServiceBook& services, const std::string& subject) {
+  for (const auto& [name, entry] : services.all()) {
+    if (subject_of_service(*entry.service) == subject) return name;
+  }
+  return "";
+}
+
 }  // namespace
 
 ContainerProblems::ContainerProblems(Herd& herd, const ServiceBook& services)
@@ -142,7 +150,9 @@ void ContainerProblems::resume(const ProblemLedger& ledger) {
       continue;
     if (problem.kind == problem_kinds::out_of_memory.name &&
         resumed_problems_.insert(problem.id()).second)
-      kills_.try_emplace(problem.subject, MemoryKill{problem, herd_.started, ""});
+      kills_.try_emplace(
+          problem.subject,
+          MemoryKill{problem, herd_.started, service_with_subject(services_, problem.subject)});
     if (problem.kind != problem_kinds::container_crashing.name) continue;
     const Resolution named =
         herd_.directory.named(problem.subject.substr(problem.subject.rfind('/') + 1));

@@ -169,9 +169,12 @@ TaskPlan plan_paused(const TaskSight& sight, TaskMemory& memory) {
   const TimePoint since = *(memory.paused_since = memory.paused_since.value_or(sight.now));
   memory.report.is_paused = sight.now - since >= pause_reported_after;
   TaskPlan plan = plan_running(sight, memory);
-  if (!memory.report.is_paused)
-    plan.again =
-        std::min(plan.again.value_or(Duration::max()), since + pause_reported_after - sight.now);
+  if (memory.report.is_paused) {
+    memory.report.warning = "it is paused";
+    return plan;
+  }
+  plan.again =
+      std::min(plan.again.value_or(Duration::max()), since + pause_reported_after - sight.now);
   return plan;
 }
 

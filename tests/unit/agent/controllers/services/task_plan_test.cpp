@@ -71,6 +71,7 @@ TEST_F(TaskPlanTest, reports_only_a_lasting_pause) {
   EXPECT_FALSE(memory.report.is_paused);
   step_when("paused", plan_task(sight, memory).again.value_or(0s));
   EXPECT_TRUE(memory.report.is_paused);
+  EXPECT_EQ(memory.report.warning, "it is paused");
   step_when("running");
   EXPECT_FALSE(memory.report.is_paused);
 }
