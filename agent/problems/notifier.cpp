@@ -93,8 +93,10 @@ void Notifier::send_due(const ProblemTracker& tracker) {
   for (OpenChannel& each : channels()) {
     const std::string key = "notify/" + each.channel.name;
     Attempts& attempts = attempts_[each.channel.name];
-    if (has_rejoined && !attempts.error.empty()) {  // The fault was probably not the channel's.
-      attempts.error.clear();
+    if (has_rejoined && !attempts.error.empty()) {
+      // The fault was not the channel's. But a long outage may have cut off all hosts, and then no
+      // other host has reported it.
+      if (now - attempts.failing_since < reported_outage) attempts.error.clear();
       attempts.next = now + peers_reconnect_within;
     }
     attempts.is_reachable &= tracker.may_be_cut_off();
