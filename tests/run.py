@@ -140,7 +140,7 @@ def planted_mistakes() -> Rows:
 
 def tests_of_release(commit: str) -> Rows:
     yield from agent_in("bench")
-    yield released_tests.run(commit, releases.sources(commit), OPTIMIZED)
+    yield from released_tests.run(commit, releases.sources(commit), OPTIMIZED)
 
 
 def step(part: str, rows: Callable[..., Rows], *arguments: object, **keywords: object) -> Step:

@@ -1,6 +1,7 @@
 """What a release offers still works: its own end-to-end tests, in its own lab, pass with today's programs."""
 
 import pathlib
+from collections.abc import Iterator
 
 from . import steps
 from .tally import Row
@@ -74,6 +75,9 @@ REWORDED['"bobs", "busybox"), "not found"'] = '"bobs", "busybox"), "No such netw
 REWORDED['and len(work.everywhere("volume", "ls", "-q")) == 3'] = (
     'and until(lambda: len(work.everywhere("volume", "ls", "-q")) == 3, 90, interval=1)')
 
+# A single lab would still be busy with this file long after the others have finished, so all labs share its tests.
+SLOW_FILE = "tests/e2e/test_standby_faults.py"
+
 
 def reword(checkout: pathlib.Path) -> None:
     for file in (checkout / "tests" / "e2e").glob("*.py"):
@@ -83,11 +87,14 @@ def reword(checkout: pathlib.Path) -> None:
         file.write_text(text)
 
 
-def run(commit: str, checkout: pathlib.Path, programs: pathlib.Path) -> Row:
+def run(commit: str, checkout: pathlib.Path, programs: pathlib.Path) -> Iterator[Row]:
     reword(checkout)
     left_out = [f"--deselect=tests/e2e/{test}" for test in OUTDATED[commit]]
     # With -vv the log names each failure at once, also in a run that reaches its limit.
     # With this PATH they find one docker command, and run once.
     environment = {"DOCKHERD_BIN": str(programs), "PATH": "/usr/sbin:/usr/bin:/sbin:/bin"}
-    return steps.pytest_on_hosts(f"long-tests-of-{commit}", "-vv", "-n", "4", "--dist", "loadfile", *left_out, "tests/e2e",
-                                 limit=3600, environment=environment, checkout=checkout)
+    parts = {f"long-tests-of-{commit}": ["--dist", "loadfile", f"--ignore={SLOW_FILE}", "tests/e2e"]}
+    if (checkout / SLOW_FILE).exists():
+        parts[f"long-standby-faults-of-{commit}"] = [SLOW_FILE]
+    for name, chosen in parts.items():
+        yield steps.pytest_on_hosts(name, "-vv", "-n", "4", *left_out, *chosen, limit=3600, environment=environment, checkout=checkout)
