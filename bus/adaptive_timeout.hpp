@@ -1,5 +1,5 @@
-// How much longer than configured to wait for an answer while processors are busy, here or on the
-// peers' hosts. Pure, header only.
+// How much longer than configured to wait for an answer on a slow link, or while processors are
+// busy, here or on the peers' hosts. Pure, header only.
 #pragma once
 
 #include <algorithm>
@@ -19,6 +19,8 @@ inline Duration longest_silence(const LivenessSettings& times) {
 /// After a stall, a process gets this long to read what was sent to it meanwhile.
 inline constexpr std::chrono::milliseconds reading_time{50};
 
+inline constexpr std::chrono::seconds round_trip_lifetime{10};
+
 /// Learns from what this node can measure itself: how late its own deadlines are handled,
 /// and how long peers take to answer. A single stall, or a single frozen peer, changes
 /// nothing; on a quiet machine the configured times apply.
@@ -33,11 +35,13 @@ class AdaptiveTimeout {
   /// happens.
   bool is_stall(Duration late) const { return late >= stall + lateness_.middle(); }
 
-  /// To be added to every timeout for an answer from a peer.
-  Duration extra() const {
-    const Duration ways = std::max(beyond(turns * lateness_.middle(), turns * quiet_lateness),
-                                   beyond(spread * round_trips_.middle(), spread * quiet_trip));
-    return std::min<Duration>(ways, most);
+  /// To be added to every timeout for an answer from a peer, going by the latest answers of all.
+  Duration extra() const { return extra_for(round_trips_.middle()); }
+
+  /// The same for one link. An old measurement may predate today's load, so it can only add time.
+  Duration extra(const RoundTrips& link, TimePoint now) const {
+    if (const auto recent = link.usual(now - round_trip_lifetime)) return extra_for(*recent);
+    return std::max(extra(), extra_for(link.usual().value_or(Duration())));
   }
 
  private:
@@ -59,6 +63,12 @@ class AdaptiveTimeout {
 
   static Duration beyond(Duration value, Duration usual) {
     return value > usual ? value - usual : Duration::zero();
+  }
+
+  Duration extra_for(Duration round_trip) const {
+    const Duration ways = std::max(beyond(turns * lateness_.middle(), turns * quiet_lateness),
+                                   beyond(spread * round_trip, spread * quiet_trip));
+    return std::min<Duration>(ways, most);
   }
 
   /// How often a request and its reply have to wait for a processor: each of them passes two

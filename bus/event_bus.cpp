@@ -86,6 +86,15 @@ std::optional<PeerInfo> EventBus::peer(const NodeId& id) const {
   return core_->membership.peer(id);
 }
 
+void EventBus::check_link(const NodeId& id) {
+  core_->membership.check_link(id, core_->clock.now());
+  core_->act();
+}
+
+bool EventBus::is_silent(const NodeId& id) const {
+  return core_->membership.is_silent(id, core_->clock.now());
+}
+
 std::vector<NodeId> EventBus::members(const std::string& group) const {
   return core_->membership.addresses().members(group);
 }

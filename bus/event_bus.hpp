@@ -128,6 +128,10 @@ class EventBus {
   /// Agents and foreign peers that are ready, by id.
   std::vector<PeerInfo> peers() const;
   std::optional<PeerInfo> peer(const NodeId& id) const;
+  /// Probes a peer unless it was heard lately. By itself the bus watches only one link closely.
+  void check_link(const NodeId& id);
+  /// Whether this agent's probe of the peer is overdue, even if other agents still reach it.
+  bool is_silent(const NodeId& id) const;
   /// Members of a group, this node included, by id.
   std::vector<NodeId> members(const std::string& group) const;
   bool is_member(const std::string& group, const NodeId& node) const;

@@ -23,6 +23,11 @@ constexpr unsigned longest_pause_periods = 16;
 /// for agents, since nobody else can be asked about it.
 constexpr milliseconds foreign_probe_timeout{2'000};
 
+/// TCP doubles its pause with each loss in a row. A suspect on a slow link gets this many more
+/// timeouts, which covers three such losses.
+constexpr int retransmission_timeouts = 3;
+constexpr milliseconds max_retransmission_time{5'000};
+
 /// An event loop is never quite on time.
 constexpr milliseconds usual_lateness{5};
 
@@ -53,6 +58,7 @@ void Liveness::heard(const NodeId& id, TimePoint now) {
   const auto it = records_.find(id);
   if (it == records_.end()) return;
   it->second.last_heard = now;
+  it->second.awaited_since.reset();
   if (it->second.phase != Phase::watched) clear(it, now);
   for (const NodeId& asker : std::exchange(it->second.askers, {})) {
     tell(asker, Kind::alive, id, it->second.incarnation);
@@ -133,6 +139,13 @@ void Liveness::doubt(const NodeId& id, TimePoint now) {
   if (it != records_.end() && it->second.phase == Phase::watched) probe(it, now);
 }
 
+void Liveness::check_link(const NodeId& id, TimePoint now) {
+  const auto it = records_.find(id);
+  if (it == records_.end() || it->second.ping_sent) return;
+  if (now - it->second.last_heard >= settings_.probe_period) return doubt(id, now);
+  if (!it->second.round_trips.usual(now - round_trip_lifetime / 2)) doubt(id, now);
+}
+
 void Liveness::tick(TimePoint now) {
   if (const TimePoint due = next_deadline(); due <= now) adaptive_timeout_.note_lateness(now - due);
   allow_for_stall(now);
@@ -161,6 +174,23 @@ bool Liveness::suspects(const NodeId& id) const {
 bool Liveness::is_unreachable(const NodeId& id) const {
   const auto it = records_.find(id);
   return it != records_.end() && it->second.unanswered > 0;
+}
+
+bool Liveness::is_silent(const NodeId& id, TimePoint now) const {
+  const auto it = records_.find(id);
+  return it != records_.end() &&
+         now - it->second.awaited_since.value_or(now) >= 2 * probe_timeout_of(it->second, now);
+}
+
+Duration Liveness::probe_timeout_of(const Record& record, TimePoint now) const {
+  return settings_.probe_timeout + adaptive_timeout_.extra(record.round_trips, now);
+}
+
+Duration Liveness::suspicion_of(const Record& record, TimePoint now) const {
+  const Duration extra = adaptive_timeout_.extra(record.round_trips, now);
+  if (settings_.is_suspicion_configured) return settings_.suspicion + extra;
+  return settings_.suspicion + extra +
+         std::min<Duration>(retransmission_timeouts * extra, max_retransmission_time);
 }
 
 void Liveness::allow_for_stall(TimePoint now) {
@@ -249,7 +279,8 @@ void Liveness::probe(Records::iterator it, TimePoint now) {
   const Duration answers_in =
       it->second.is_agent ? settings_.probe_timeout
                           : std::max<Duration>(foreign_probe_timeout, longest_silence(settings_));
-  enter(it, Phase::probing, now + answers_in + adaptive_timeout_.extra());
+  enter(it, Phase::probing,
+        now + answers_in + adaptive_timeout_.extra(it->second.round_trips, now));
   count_unanswered(it, now);
   ping(it, now);
 }
@@ -257,7 +288,7 @@ void Liveness::probe(Records::iterator it, TimePoint now) {
 void Liveness::count_unanswered(Records::iterator it, TimePoint now) {
   Record& record = it->second;
   if (!record.is_agent || !record.ping_sent) return;
-  if (now - *record.ping_sent < settings_.probe_timeout + adaptive_timeout_.extra()) return;
+  if (now - *record.ping_sent < probe_timeout_of(record, now)) return;
   if (++record.unanswered % unanswered_for_new_link != 0) return;
   record.ping_sent.reset();  // The PING is lost with the link.
   actions_.emplace_back(RenewLink{it->first});
@@ -287,12 +318,11 @@ void Liveness::ask_others(Records::iterator it, TimePoint now) {
     std::swap(others[i], others[i + random_() % (others.size() - i)]);
     tell(others[i], Kind::probe, it->first, it->second.incarnation);
   }
-  enter(it, Phase::asking,
-        wanted == 0 ? now : now + settings_.probe_timeout + adaptive_timeout_.extra());
+  enter(it, Phase::asking, wanted == 0 ? now : now + probe_timeout_of(it->second, now));
 }
 
 void Liveness::suspect(Records::iterator it, TimePoint now) {
-  enter(it, Phase::suspected, now + settings_.suspicion + adaptive_timeout_.extra());
+  enter(it, Phase::suspected, now + suspicion_of(it->second, now));
   // The suspect is told as well: it may hear us while we do not hear it.
   if (it->second.accused_by_us) tell_all_agents(Kind::suspect, it->first, it->second.incarnation);
 }
@@ -339,6 +369,7 @@ void Liveness::drop_deadline(Records::iterator it) {
 void Liveness::ping(Records::iterator it, TimePoint now) {
   // With two PINGs on the way, the first answer belongs to the first one.
   if (!it->second.ping_sent) it->second.ping_sent = now;
+  if (!it->second.awaited_since) it->second.awaited_since = now;
   actions_.emplace_back(SendPing{it->first});
 }
 

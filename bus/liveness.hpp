@@ -23,8 +23,8 @@
 // not answer, its link is replaced.
 //
 // After this process itself stood still, it has not yet read what was sent to it meanwhile: running
-// timeouts are extended by the stall (Lifeguard's idea) before any peer is checked. Where
-// processors are busy all the time, all times are longer (adaptive_timeout).
+// timeouts are extended by the stall (Lifeguard's idea) before any peer is checked. On a slow
+// link, and where processors are busy all the time, all times are longer (adaptive_timeout).
 #pragma once
 
 #include <cstdint>
@@ -86,6 +86,9 @@ class Liveness {
   /// A hint that the peer may be gone (a departure, an answer that never came): probe it now.
   void doubt(const NodeId& id, TimePoint now);
 
+  /// See EventBus::check_link().
+  void check_link(const NodeId& id, TimePoint now);
+
   /// Does what is due.
   void tick(TimePoint now);
   /// When tick() has something to do next.
@@ -94,7 +97,8 @@ class Liveness {
   std::vector<LivenessAction> take_actions() { return std::exchange(actions_, {}); }
   RoundTrips round_trips(const NodeId& id) const;
   bool suspects(const NodeId& id) const;
-  bool is_unreachable(const NodeId& id) const;  ///< See PeerInfo.
+  bool is_unreachable(const NodeId& id) const;            ///< See PeerInfo.
+  bool is_silent(const NodeId& id, TimePoint now) const;  ///< See EventBus.
   const AdaptiveTimeout& adaptive_timeout() const { return adaptive_timeout_; }
 
  private:
@@ -112,14 +116,17 @@ class Liveness {
     bool accused_by_us = false;     ///< We found the silence, so we tell the others.
     bool accused_by_other = false;  ///< Others ask already: a missed probe is enough to suspect.
     bool condemned = false;         ///< Others gave it up: a missed probe is enough to lose it.
-    std::optional<TimePoint> ping_sent;  ///< The first PING not answered yet.
-    unsigned unanswered = 0;             ///< Probes since its last PING-OK, without the first.
+    std::optional<TimePoint> ping_sent;      ///< The first PING not answered yet.
+    std::optional<TimePoint> awaited_since;  ///< The first PING since it was last heard.
+    unsigned unanswered = 0;                 ///< Probes since its last PING-OK, without the first.
     RoundTrips round_trips;
     std::uint64_t incarnation = 0;
     std::vector<NodeId> askers;  ///< To be told when it is heard.
   };
   using Records = std::map<NodeId, Record>;
 
+  Duration probe_timeout_of(const Record& record, TimePoint now) const;
+  Duration suspicion_of(const Record& record, TimePoint now) const;
   void allow_for_stall(TimePoint now);
   void check(Records::iterator it, TimePoint now);
   void look_at_foreign(Records::iterator it, TimePoint now);

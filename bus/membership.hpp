@@ -135,6 +135,7 @@ class Membership {
   void doubt(const NodeId& peer, TimePoint now);
 
   // Commands.
+  void check_link(const NodeId& peer, TimePoint now);
   void join(const std::string& group);
   void leave(const std::string& group);
   /// One content frame to a ready peer; false when `to` is none.
@@ -151,6 +152,7 @@ class Membership {
   std::vector<NodeId> agents() const;
   bool is_ready(const NodeId& id) const;
   bool is_agent(const NodeId& id) const;
+  bool is_silent(const NodeId& id, TimePoint now) const { return liveness_.is_silent(id, now); }
   const AddressTable& addresses() const { return addresses_; }
   /// Messages that were dropped because they break the protocol.
   std::uint64_t malformed() const { return malformed_; }

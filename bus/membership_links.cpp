@@ -313,6 +313,11 @@ void Membership::apply_liveness(TimePoint now) {
 
 // ---- commands
 
+void Membership::check_link(const NodeId& peer, TimePoint now) {
+  liveness_.check_link(peer, now);
+  apply_liveness(now);
+}
+
 void Membership::join(const std::string& group) {
   if (group.empty() || group.size() > 255 || !addresses_.join(group, settings_.id)) return;
   tell_groups(ZreKind::join, group);

@@ -38,6 +38,8 @@ struct LivenessSettings {
   Duration evasive = std::chrono::milliseconds(5'000);      ///< Foreign peers: silence until PING.
   Duration expired = std::chrono::milliseconds(30'000);     ///< Foreign peers: silence until lost.
   std::size_t indirect_probes = 3;                          ///< Agents asked about one silence.
+  /// Otherwise a suspect behind a slow link gets the time that TCP needs to recover from losses.
+  bool is_suspicion_configured = false;
 };
 
 struct PeerInfo {

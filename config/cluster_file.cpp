@@ -150,6 +150,7 @@ void read_liveness(const YamlReader& top, bus::LivenessSettings& liveness) {
   read("probe_period_ms", 50, 60'000, liveness.probe_period);
   read("probe_timeout_ms", 10, 60'000, liveness.probe_timeout);
   read("suspicion_ms", 50, 600'000, liveness.suspicion);
+  liveness.is_suspicion_configured = reader.integer("suspicion_ms", 50, 600'000).has_value();
   read("evasive_ms", 100, 3'600'000, liveness.evasive);
   read("expired_ms", 200, 86'400'000, liveness.expired);
   if (const auto indirect = reader.integer("indirect_probes", 0, 16))
