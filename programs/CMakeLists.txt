@@ -1,4 +1,4 @@
-set(dockherd_net_sources filters.cpp flows.cpp links.cpp local_ports.cpp main.cpp mesh.cpp name_sockets.cpp net_server.cpp netlink.cpp
+set(dockherd_net_sources connection_resets.cpp filters.cpp flows.cpp links.cpp local_ports.cpp main.cpp mesh.cpp name_sockets.cpp net_server.cpp netlink.cpp
     nft_tables.cpp port_guard.cpp programs.cpp redirects.cpp virtual_addresses.cpp tunnel.cpp)
 # The library has only what the agent needs too: the requests, and pure rules.
 dockherd_folder(programs/net LINKS dockherd_base EXCLUDE ${dockherd_net_sources})

@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <ctime>
 #include <fstream>
@@ -41,6 +42,12 @@ bool was_answered(const OwnedDescriptor& socket) {
   return ::poll(&connecting, 1, 0) == 1 &&
          ::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &error, &size) == 0 &&
          (error == 0 || error == ECONNREFUSED);
+}
+
+bool has_had_handshake(const MeshHost& host, const TunnelPeers& peers) {
+  return std::ranges::any_of(host.keys, [&peers](const std::string& key) {
+    return peers.contains(key) && peers.at(key).handshake != 0;
+  });
 }
 
 }  // namespace
@@ -88,6 +95,22 @@ void Mesh::stop() {
   ::unlink(file_.c_str());
 }
 
+/// `wg` has no command for that, so the peer is removed, and route() adds it again.
+Result<void> Mesh::drop_session(const IpAddress& inside) {
+  if (!wanted_) return {};
+  const auto host = std::ranges::find(wanted_->hosts, inside, &MeshHost::inside);
+  if (host == wanted_->hosts.end()) return {};
+  const auto dump = run_program({"wg", "show", std::string(tunnel_name), "dump"});
+  if (!dump) return dump.error();
+  // Two hosts behind NATs never have a session, and that is no fault.
+  if (!has_had_handshake(*host, read_tunnel_peers(*dump))) return {};
+  broken_links_.insert(inside);
+  std::vector<std::string> command{"wg", "set", std::string(tunnel_name)};
+  for (const std::string& key : host->keys) command.insert(command.end(), {"peer", key, "remove"});
+  if (auto done = run_program(std::move(command)); !done) return done.error();
+  return route();
+}
+
 Result<void> Mesh::route() {
   if (!wanted_) return {};
   const auto dump = run_program({"wg", "show", std::string(tunnel_name), "dump"});
@@ -96,7 +119,12 @@ Result<void> Mesh::route() {
   for (const auto& [host, state] : probes_) {
     if (state.misses >= misses_of_a_silent_host) silent.insert(host);
   }
-  MeshRoutes routes = route_mesh(*wanted_, read_tunnel_peers(*dump), std::time(nullptr), silent);
+  const TunnelPeers peers = read_tunnel_peers(*dump);
+  std::erase_if(broken_links_, [&peers, &hosts = wanted_->hosts](const IpAddress& inside) {
+    const auto host = std::ranges::find(hosts, inside, &MeshHost::inside);
+    return host == hosts.end() || has_had_handshake(*host, peers);
+  });
+  MeshRoutes routes = route_mesh(*wanted_, peers, std::time(nullptr), silent);
   probe(routes.watched);
   if (routes.changes.empty()) return {};
   routes.changes.insert(routes.changes.begin(), {"wg", "set", std::string(tunnel_name)});

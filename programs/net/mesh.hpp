@@ -4,6 +4,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 
 #include "base/owned_descriptor.hpp"
 #include "programs/net/links.hpp"
@@ -23,6 +24,10 @@ class Mesh {
   Result<void> set(Links& links, const SetMesh& wanted);
   /// Leaves the tunnel as it is, to whoever sets it up in another way.
   void stop();
+
+  /// See DropSession. By itself, WireGuard keeps the session of a broken link for three minutes.
+  Result<void> drop_session(const IpAddress& inside);
+  const std::set<IpAddress>& broken_links() const { return broken_links_; }
 
   /// To be called each second.
   Result<void> route();
@@ -44,6 +49,7 @@ class Mesh {
   std::string file_;
   std::optional<SetMesh> wanted_;
   std::map<IpAddress, Probe> probes_;
+  std::set<IpAddress> broken_links_;
 };
 
 }  // namespace dockherd::net

@@ -85,6 +85,7 @@ void NetServer::each_second() {
     local_ports_.follow_rules();
     mesh_.allow_relaying();
   }
+  if (const auto repeated = resets_.repeat(); !repeated) complain_of(repeated.error().message);
   const auto routed = mesh_.route();
   const std::string failure = routed ? "" : routed.error().message;
   if (std::exchange(mesh_failure_, failure) != failure && !routed) complain_of(failure);
@@ -208,6 +209,22 @@ NetServer::Answer NetServer::carry_out(const SetLocalPorts& request) {
   const auto is_direct = local_ports_.set(request);
   if (!is_direct) return {is_direct.error()};
   return {*is_direct ? std::vector<std::string>{"direct"} : std::vector<std::string>()};
+}
+
+NetServer::Answer NetServer::carry_out(const ResetConnections& request) {
+  const auto count = resets_.begin(request);
+  if (!count) return {count.error()};
+  return {std::vector{std::to_string(*count)}};
+}
+
+NetServer::Answer NetServer::carry_out(const DropSession& request) {
+  return {done_or_why(mesh_.drop_session(request.inside))};
+}
+
+NetServer::Answer NetServer::carry_out(const ListBrokenLinks&) {
+  std::vector<std::string> hosts;
+  for (const IpAddress& host : mesh_.broken_links()) hosts.push_back(host.to_string());
+  return {std::move(hosts)};
 }
 
 NetServer::Answer NetServer::carry_out(const LimitRates& request) {

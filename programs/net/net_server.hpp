@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "programs/net/connection_resets.hpp"
 #include "programs/net/links.hpp"
 #include "programs/net/local_ports.hpp"
 #include "programs/net/mesh.hpp"
@@ -56,6 +57,9 @@ class NetServer {
   Answer carry_out(const CountDropped& request);
   Answer carry_out(const SetVirtualAddresses& request);
   Answer carry_out(const SetLocalPorts& request);
+  Answer carry_out(const ResetConnections& request);
+  Answer carry_out(const DropSession& request);
+  Answer carry_out(const ListBrokenLinks& request);
 
   Links links_;
   OwnedDescriptor listener_;
@@ -66,6 +70,7 @@ class NetServer {
   LocalPorts local_ports_{links_, rules_, redirects_};
   VirtualAddresses virtual_addresses_{rules_};
   PortGuard guard_{rules_};
+  ConnectionResets resets_{rules_};
   Mesh mesh_;
   std::optional<CountDropped> counted_;
   bool has_seen_dockers_rules_ = false;  // With iptables-legacy nft never shows them.

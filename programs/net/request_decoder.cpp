@@ -192,6 +192,18 @@ Result<NetRequest> read_virtual_addresses(Words& words) {
   return words.done(std::move(request));
 }
 
+Result<NetRequest> read_resets(Words& words, bool only_probes) {
+  ResetConnections request{only_probes};
+  request.ends = words.all<RemoteEnd>([&words] {
+    const std::string_view word = words.next();
+    const auto [host, digits] = halves_of(word, ':');
+    const auto port = number_of(digits);
+    if (!port || *port > UINT16_MAX) words.fail(word, "ADDRESS:PORT with an IPv4 address");
+    return RemoteEnd{words.host_of(host), static_cast<std::uint16_t>(port.value_or(0))};
+  });
+  return words.done(std::move(request));
+}
+
 Result<NetRequest> read_rates(Words& words) {
   LimitRates request;
   while (!words.empty()) {
@@ -399,10 +411,14 @@ Result<NetRequest> decode_request(std::string_view text) {
   if (what == "guard") return read_guard(words);
   if (what == "virtual") return read_virtual_addresses(words);
   if (what == "local") return read_local_ports(words);
+  if (what == "reset" || what == "probe") return read_resets(words, what == "probe");
+  if (what == "drop-session") return words.done(DropSession{words.tunnel_address(words.next())});
+  if (what == "broken-links") return words.done(ListBrokenLinks{});
   if (what == "dropped") return read_count(words);
   return wrong(what,
                "connect, disconnect, list, only-from, tunnel, tunnel-hosts, tunnel-mtu, names, "
-               "redirect, redirect-names, rates, close, mesh, guard, local, virtual or dropped");
+               "redirect, redirect-names, rates, close, mesh, guard, local, virtual, reset, probe, "
+               "drop-session, broken-links or dropped");
 }
 
 Result<std::vector<std::string>> decode_answer(std::string_view text) {

@@ -122,6 +122,21 @@ std::string encoded(const SetVirtualAddresses& request) {
   return text;
 }
 
+std::string encoded(const ResetConnections& request) {
+  std::string text = request.only_probes ? "probe" : "reset";
+  for (const RemoteEnd& end : request.ends)
+    add_word(text, end.address.to_string() + ":" + std::to_string(end.port));
+  return text;
+}
+
+std::string encoded(const DropSession& request) {
+  return "drop-session " + request.inside.to_string();
+}
+
+std::string encoded(const ListBrokenLinks&) {
+  return "broken-links";
+}
+
 std::string encoded(const SetMesh& request) {
   std::string text = "mesh";
   add_word(text, request.port);

@@ -259,6 +259,36 @@ struct SetLocalPorts {
 /// The IPv4 dummy address of RFC 7600. It is in none of the private ranges that servers trust.
 inline constexpr std::string_view unknown_client = "192.0.0.8";
 
+/// The far end of TCP connections, after any NAT on this host.
+struct RemoteEnd {
+  IpAddress address;       ///< IPv4.
+  std::uint16_t port = 0;  ///< 0: any.
+
+  bool operator==(const RemoteEnd&) const = default;
+};
+
+/// Resets the connections that this host and its containers have with these ends. The answer is
+/// their number.
+struct ResetConnections {
+  /// Each connection only sends a packet, so that the far end can reset those that it has lost.
+  bool only_probes = false;
+  std::vector<RemoteEnd> ends = {};
+
+  bool operator==(const ResetConnections&) const = default;
+};
+
+/// Drops the tunnel's session with a host. Its traffic is relayed until a new handshake succeeds.
+struct DropSession {
+  IpAddress inside;
+
+  bool operator==(const DropSession&) const = default;
+};
+
+/// The answer has the tunnel addresses of the hosts without a handshake since their DropSession.
+struct ListBrokenLinks {
+  bool operator==(const ListBrokenLinks&) const = default;
+};
+
 /// Where questions to port 53 are answered.
 inline constexpr std::uint16_t names_port = 7453;
 /// For so many published UDP ports a firewall is opened, from the ingress's first port on.
@@ -267,7 +297,8 @@ inline constexpr std::uint16_t usual_udp_ports = 256;
 using NetRequest =
     std::variant<ConnectBridge, Disconnect, ListConnected, TakeOnlyFrom, OpenTunnel, SetTunnelHosts,
                  BindNames, RedirectPorts, CloseToBridges, LimitRates, SetTunnelMtu, RedirectNames,
-                 SetMesh, GuardPorts, CountDropped, SetVirtualAddresses, SetLocalPorts>;
+                 SetMesh, GuardPorts, CountDropped, SetVirtualAddresses, SetLocalPorts,
+                 ResetConnections, DropSession, ListBrokenLinks>;
 
 /// With this ending of a request's first word, hosts that are not named are kept.
 inline constexpr std::string_view keeps_unnamed = "-also";

@@ -48,6 +48,17 @@ TEST(NetRequests, virtual_addresses_are_ipv4_and_each_has_its_targets) {
              {"10.1.64.9", "fd00::1=", "10.1.64.9;flush="});
 }
 
+TEST(NetRequests, resets_name_ipv4_ends_and_sessions_name_tunnel_addresses) {
+  const std::vector<NetRequest> requests{
+      ResetConnections{false, {{ip("10.1.128.2")}, {ip("248.0.0.7"), 80}}},
+      ResetConnections{true, {{ip("10.1.128.2")}}}, DropSession{ip("248.0.0.7")},
+      ListBrokenLinks()};
+  for (const NetRequest& request : requests)
+    EXPECT_EQ(decode_request(encode_request(request)).value(), request);
+  check_word("reset *", {"10.1.1.2:65535"}, {"10.1.1.2", "10.1.1.2:65536", "fd00::1:80", "::1"});
+  check_word("drop-session *", {"248.0.0.7"}, {"10.0.0.7"});
+}
+
 TEST(NetRequests, read_the_same_as_they_were_written) {
   ConnectBridge lone = connection();
   lone.others.clear();
