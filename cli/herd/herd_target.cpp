@@ -36,11 +36,14 @@ Error unknown_context(const std::string& name, const Contexts& contexts) {
 
 /// The context to use, if any. The order is: the one of --context; none when an address is given;
 /// the one of the environment; the current one.
-Result<HerdContext> chosen_context(const HerdFlags& flags, const HerdEnvironment& environment,
-                                   const Contexts& contexts) {
-  if (!needs_context(flags, environment)) return HerdContext();
-  std::string name = flags.context.value_or("");
-  if (name.empty()) name = environment.context.empty() ? contexts.current : environment.context;
+std::string chosen_context_name(const HerdFlags& flags, const HerdEnvironment& environment,
+                                const Contexts& contexts) {
+  if (!needs_context(flags, environment)) return "";
+  if (flags.context && !flags.context->empty()) return *flags.context;
+  return environment.context.empty() ? contexts.current : environment.context;
+}
+
+Result<HerdContext> chosen_context(const std::string& name, const Contexts& contexts) {
   if (name.empty()) return HerdContext();
   const auto found = contexts.known.find(name);
   if (found == contexts.known.end()) return unknown_context(name, contexts);
@@ -112,9 +115,10 @@ Result<HerdTarget> resolve_target(const HerdFlags& flags, const HerdEnvironment&
   if (flags.herd && flags.context) {
     return Error(errc::bad_request, "--herd and --context each name a herd: give one of them");
   }
-  const auto context = chosen_context(flags, environment, contexts);
-  if (!context) return context.error();
   HerdTarget target;
+  target.context = chosen_context_name(flags, environment, contexts);
+  const auto context = chosen_context(target.context, contexts);
+  if (!context) return context.error();
   target.tls.authority = flags.tls_ca.value_or(context->tls.authority);
   target.tls.certificate = flags.tls_cert.value_or(context->tls.certificate);
   target.tls.key = flags.tls_key.value_or(context->tls.key);

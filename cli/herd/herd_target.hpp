@@ -44,6 +44,7 @@ struct HerdTarget {
   std::vector<HerdAddress> addresses;  ///< Hosts of one herd; the next is asked when one is down.
   std::string token;                   ///< Empty: none.
   TlsPaths tls;
+  std::string context = {};  ///< The name of the context that all this is from; or empty.
 };
 
 /// The text of a token file, without white space around it; "-" is standard input. Fails with

@@ -5,6 +5,7 @@
 
 #include "base/fnv1a.hpp"
 #include "base/hex.hpp"
+#include "cli/herd/docker_context.hpp"
 
 namespace dockherd::cli {
 
@@ -30,7 +31,7 @@ std::size_t last_responder(const HerdTarget& target) {
   std::error_code failure;
   const auto written = std::filesystem::last_write_time(file, failure);
   if (failure || std::filesystem::file_time_type::clock::now() - written > responder_lifetime)
-    return 0;
+    return docker_context_address(target).value_or(0);
   std::size_t address = 0;
   std::ifstream(file) >> address;
   return address < target.addresses.size() ? address : 0;
@@ -42,6 +43,7 @@ void remember_responder(const HerdTarget& target, std::size_t address) {
   std::error_code ignored;
   std::filesystem::create_directories(file.parent_path(), ignored);
   std::ofstream(file) << address << '\n';
+  repoint_docker_context(target, address);
 }
 
 }  // namespace dockherd::cli

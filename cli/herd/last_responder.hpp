@@ -8,10 +8,12 @@
 
 namespace dockherd::cli {
 
-/// An index into the target's addresses; 0 when nothing is remembered.
+/// An index into the target's addresses. When nothing is remembered it is the host of the docker
+/// command's context, so that a failure of that host is noticed; otherwise 0.
 std::size_t last_responder(const HerdTarget& target);
 
-/// A failure to write is ignored, as it only costs the next command some time.
+/// The docker command's context follows. A failure to write is ignored, as it only costs the next
+/// command some time.
 void remember_responder(const HerdTarget& target, std::size_t address);
 
 }  // namespace dockherd::cli
