@@ -15,6 +15,7 @@
 #include "agent/api/gatekeeper.hpp"
 #include "agent/api/move_service.hpp"
 #include "agent/controllers/health/cpu_controller.hpp"
+#include "agent/controllers/traffic/address_hook.hpp"
 #include "agent/history/history_database.hpp"
 #include "agent/host_programs.hpp"
 #include "agent/http_servers.hpp"
@@ -345,19 +346,27 @@ asio::awaitable<void> Agent::end_when_outdated() {
 asio::awaitable<void> Agent::run_until_signalled() {
   endings_.add(SIGINT);
   endings_.add(SIGTERM);
+  endings_.add(SIGUSR1);  // The whole host is shutting down.
   boost::system::error_code outdated;
   const int signal =
       co_await endings_.async_wait(asio::redirect_error(asio::use_awaitable, outdated));
   is_ending_ = true;
   if (!outdated) {
     end_ = AgentEnd::stopped;
-    log_->info("stopping signal={}", signal == SIGINT ? "SIGINT" : "SIGTERM");
+    log_->info("stopping signal={}", signal == SIGINT    ? "SIGINT"
+                                     : signal == SIGUSR1 ? "SIGUSR1"
+                                                         : "SIGTERM");
   }
-  // A second signal ends the program at once.
-  endings_.clear();
+  // A second signal ends the program at once. After SIGUSR1, systemd still sends its SIGTERM.
+  const bool is_shutdown = !outdated && signal == SIGUSR1;
+  if (!is_shutdown) endings_.clear();
   hangups_.cancel();
   std::signal(SIGINT, SIG_DFL);
-  std::signal(SIGTERM, SIG_DFL);
+  if (!is_shutdown) std::signal(SIGTERM, SIG_DFL);
+  if (is_shutdown || (!outdated && config_.drain_on_stop.count() > 0)) {
+    notifier_.stop_takes(max_withdrawal_time + 2 * limits::drain);
+    co_await node_->turn_visitors_away();
+  }
   if (!outdated && config_.drain_on_stop.count() > 0) {
     notifier_.stop_takes(config_.drain_on_stop + longest_wind_down + 2 * limits::drain);
     co_await node_->drain(clock_.now() + config_.drain_on_stop);

@@ -18,6 +18,9 @@ constexpr std::chrono::milliseconds drain_look{20};
 /// carried out.
 constexpr std::chrono::milliseconds on_its_way{100};
 
+/// A load balancer gets this long to see the health URL fail before a shutdown goes on.
+constexpr std::chrono::seconds health_check_time{5};
+
 }  // namespace
 
 Node::Node(NodePorts ports, NodeSettings settings)
@@ -33,6 +36,8 @@ void Node::start() {
   status.address = herd.settings.http_address;
   status.agents_address = herd.settings.agents_address;
   status.host_address = herd.settings.host_address;
+  status.public_addresses = herd.settings.public_addresses;
+  if (parts_->ports.relay != nullptr) status.availability = Availability::undecided;
   status.version = version();
   status.insecure = herd.settings.insecure;
   status.is_after_0_1 = true;
@@ -93,6 +98,16 @@ asio::awaitable<http_api::ActionReply> Node::execute_action(std::string request,
   const Counted running(actions_running_);
   co_return co_await parts_->actions.execute(std::move(request), std::move(caller.principal),
                                              std::move(caller.idempotency_key));
+}
+
+asio::awaitable<void> Node::turn_visitors_away() {
+  parts_->availability.note_shutdown();
+  Herd& herd = parts_->herd;
+  const TimePoint noticed = herd.clock.now() + health_check_time;
+  co_await parts_->ingress.flush(noticed);
+  co_await parts_->address_hook.wait_until_withdrawn();
+  if (!parts_->ingress.plan().web.empty() && herd.nodes.nodes().size() > 1)
+    co_await herd.clock.sleep_until(noticed);
 }
 
 asio::awaitable<void> Node::drain(TimePoint deadline) {

@@ -61,6 +61,8 @@ class Node final : public http_api::ActionApi, public herd_api::FiguresPort {
   /// Both live as long as the node.
   engine_api::DockerService& docker_api();
   engine_api::HerdPort& docker_herd();
+  /// Before the host shuts down: its health URL fails, and its addresses are withdrawn.
+  asio::awaitable<void> turn_visitors_away();
   /// Moves the managed containers away before a stop.
   asio::awaitable<void> drain(TimePoint deadline);
   /// Brings the standbys of this host's volumes up to date before a stop.

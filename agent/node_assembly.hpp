@@ -27,6 +27,9 @@
 #include "agent/controllers/services/spare_images.hpp"
 #include "agent/controllers/services/task_runner.hpp"
 #include "agent/controllers/standby/retirement.hpp"
+#include "agent/controllers/standby/singleton_guard.hpp"
+#include "agent/controllers/traffic/connection_resetter.hpp"
+#include "agent/controllers/traffic/link_watcher.hpp"
 #include "agent/controllers/workloads/deletion.hpp"
 #include "agent/history/log_keeper.hpp"
 #include "agent/history/usage_recorder.hpp"
@@ -40,8 +43,8 @@
 namespace dockherd::agent {
 
 /// Some references lead to parts further down, and are not used before the node starts: `api`,
-/// which has `swarm`, the mover's `handover`, the actions' `problem_service` and
-/// `history_service`, and the lambdas.
+/// which has `swarm`, the mover's `handover`, the task runner's `singletons`, the actions'
+/// `problem_service` and `history_service`, and the lambdas.
 struct NodeAssembly {
   NodeAssembly(NodePorts node_ports, NodeSettings settings);
 
@@ -108,7 +111,10 @@ struct NodeAssembly {
   ContainerService containers{herd, executor, docker_api.owner_inspection()};
   OwnContainers own_containers{herd, daemons, executor};
   ImageMemory images{herd, ports.docker};
-  Mover mover{herd, daemons, local, executor, chooser, quotas, images, handover};
+  HelperContainers task_helpers{herd, daemons, networks, task_helper_program()};
+  RoutingBarrier routing{herd, networks, ingress};
+  ClientDrain client_drain{herd, networks, ingress, routing, task_helpers};
+  Mover mover{herd, daemons, local, executor, chooser, quotas, images, handover, client_drain};
 
   // Controllers of containers and hosts.
   ControlLoop loop{herd};
@@ -154,15 +160,23 @@ struct NodeAssembly {
   ServiceController service_controller{herd,     store,       leader,        loop,
                                        services, swarm_hosts, service_tasks, volumes};
   SecretController secret_controller{herd, store, leader, loop, swarm_hosts, ports.keys};
-  HelperContainers task_helpers{herd, daemons, networks, task_helper_program()};
   TaskSecrets task_secrets{herd, store, loop, services, task_helpers, ports.keys};
   PinnedImages pinned_images{herd, daemons, services, executor.images(), loop};
   TaskOperations task_operations{
       herd,    daemons,       executor,    ingress,      docker_api.host_finder(),
       quotas,  task_helpers,  swarm_hosts, task_secrets, ports.keys,
-      volumes, pinned_images, services};
-  TaskRunner task_runner{herd,         store, loop,        services, service_tasks, task_operations,
-                         task_secrets, mover, host_switch, volumes};
+      volumes, pinned_images, services,    client_drain};
+  TaskRunner task_runner{herd,
+                         store,
+                         loop,
+                         services,
+                         service_tasks,
+                         task_operations,
+                         task_secrets,
+                         mover,
+                         host_switch,
+                         volumes,
+                         std::bind_front(&SingletonGuard::why_blocked, &singletons)};
   ServiceNetworks service_networks{herd, store, daemons, services, swarm_hosts, loop};
   SpareImages spare_images{herd, daemons, services, swarm_hosts, executor.images(), loop};
 
@@ -173,11 +187,20 @@ struct NodeAssembly {
   CertificateController certificate_controller{herd,         store,   loop,      swarm_hosts,
                                                certificates, webhook, ports.keys};
 
+  // Controllers that keep traffic away from failed hosts.
+  LinkWatcher link_watcher{herd, networks, ingress, ports.links, loop};
+  ConnectionResetter connections{herd,    ports,    networks,      ingress,
+                                 routing, services, service_tasks, loop};
+  HostAvailability availability{herd, ports, store, networks, ingress, host_switch, loop};
+  AddressHook address_hook{herd, store, availability, loop, ports.keys};
+
   // Controllers of standbys and backups.
   MountedVolumes mounted{herd, daemons};
   VolumeTools volume_tools{herd, daemons, networks, ports.volume_tools};
+  Fence fence{herd, volume_tools, loop};
+  SingletonGuard singletons{herd, store, daemons, services, fence, loop};
   PrimaryGuard primaries{herd,           store,   local,        volumes, daemons,
-                         own_containers, mounted, volume_tools, loop};
+                         own_containers, mounted, volume_tools, fence,   loop};
   GroupFinder volume_groups{herd, store, volumes, mounted, primaries, loop};
   StandbyChooser standby_chooser{herd,        daemons, volumes,          services,
                                  swarm_hosts, chooser, executor.images()};
@@ -198,7 +221,8 @@ struct NodeAssembly {
   // The JSON actions, by HTTP and by the bus.
   WorkloadService workloads{herd, store,     daemons,  helpers,      book,
                             jobs, task_host, clusters, cluster_host, member_replacer};
-  MoveService moves{herd, daemons, own_containers, mover, updates, host_switch, workloads};
+  MoveService moves{herd,    daemons,     own_containers, mover,
+                    updates, host_switch, workloads,      address_hook};
   MachineWatcher machine{herd, daemons, ports.settings, loop, ports.machine};
   HostService hosts{herd, store, executor, moves, machine};
   RouteService routes{herd, ingress, certificates, certificate_controller};
@@ -218,7 +242,8 @@ struct NodeAssembly {
   ProblemBook problems{herd, local, loop};
   ContainerProblems container_problems{herd, services};
   AbsenceWatcher absences{herd, store, services, problems};
-  HostReporter reporter{herd, hosts, problems, machine, container_problems, loop, ports.keys};
+  HostReporter reporter{herd, hosts,      problems,    machine, container_problems,
+                        loop, ports.keys, address_hook};
   HerdSurveyor surveyor{herd,        store,         daemons, reporter, absences,    services,
                         swarm_hosts, service_tasks, routes,  volumes,  volume_list, book};
   Notifier notifier{herd, store, leader, problems, loop, ports.keys};

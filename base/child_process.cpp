@@ -30,6 +30,7 @@ pid_t start_child(ChildCommand command) {
   // Only system calls from here on: the parent's other threads are not in this process.
   ::prctl(PR_SET_PDEATHSIG, command.signal_at_our_end);
   if (::getppid() != parent) ::_exit(EXIT_FAILURE);
+  if (command.leads_group) ::setpgid(0, 0);
   std::signal(SIGPIPE, SIG_DFL);
   if (rlimit files{};
       ::getrlimit(RLIMIT_NOFILE, &files) == 0 && files.rlim_max > command.most_descriptors) {
@@ -47,12 +48,12 @@ pid_t start_child(ChildCommand command) {
 
 ChildProcess::~ChildProcess() {
   if (!runs()) return;
-  ::kill(process_, SIGKILL);
+  ::kill(::getpgid(process_) == process_ ? -process_ : process_, SIGKILL);
   ::waitpid(process_, nullptr, 0);
 }
 
 bool ChildProcess::runs() {
-  if (process_ > 0 && ::waitpid(process_, nullptr, WNOHANG) != 0) process_ = -1;
+  if (process_ > 0 && ::waitpid(process_, &status_, WNOHANG) != 0) process_ = -1;
   return process_ > 0;
 }
 

@@ -19,6 +19,7 @@ struct ChildCommand {
   bool keeps_standard_output = false;  ///< That one stays ours, and does not go to the log.
   int signal_at_our_end = SIGKILL;
   rlim_t most_descriptors = RLIM_INFINITY;
+  bool leads_group = false;  ///< Then ChildProcess also kills the processes that it has started.
 };
 
 /// Returns -1, with errno, when there is no process. A program that cannot be started is like one
@@ -34,9 +35,12 @@ class ChildProcess {
   ChildProcess& operator=(const ChildProcess&) = delete;
 
   bool runs();
+  /// Whether runs() has seen it exit with 0.
+  bool has_succeeded() const { return status_ == 0; }
 
  private:
   pid_t process_;
+  int status_ = -1;
 };
 
 }  // namespace dockherd

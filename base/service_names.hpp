@@ -14,6 +14,8 @@ inline constexpr const char* swarm_task_label = "com.docker.swarm.task.id";
 inline constexpr const char* service_task_label = "dockherd.service.task";
 /// On the tasks of a global service, which belong to their host.
 inline constexpr const char* global_service_label = "dockherd.service.global";
+/// "true" on a service, and on its containers: it never runs twice.
+inline constexpr const char* singleton_label = "dockherd.singleton";
 /// The ports that the ingress of every host publishes for it: "8080:80/tcp,53:53/udp".
 inline constexpr const char* service_ports_label = "dockherd.service.ports";
 

@@ -167,6 +167,16 @@ void read_trusted_proxies(const JsonReader& conf, std::string_view key, NodeOpti
   }
 }
 
+void read_public_addresses(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  options.public_addresses.clear();
+  for (const std::string& text : conf.strings(key, max_public_addresses)) {
+    const auto address = parse_ip(text, IpVersion::any);
+    conf.check(address && address != "0.0.0.0" && address != "::", key,
+               R"(IP addresses, as ["203.0.113.7", "2001:db8::7"])");
+    if (address) options.public_addresses.push_back(*address);
+  }
+}
+
 void read_access_log(const JsonReader& conf, std::string_view key, NodeOptions& options) {
   conf.read(key, options.has_access_log);
 }
@@ -235,6 +245,8 @@ constexpr OtherOption other_options[] = {
     {"httpCertificates", read_absolute_path<&NodeOptions::web_certificates>},
     {"trustedProxies", read_trusted_proxies},
     {"httpAccessLog", read_access_log},
+    {"addressHook", read_absolute_path<&NodeOptions::address_hook>},
+    {"publicAddresses", read_public_addresses},
     {"acmeEmail", read_acme_email},
     {"acmeDirectory", read_acme_directory},
     {"acmeCa", read_acme_authority},

@@ -99,7 +99,7 @@ std::vector<std::string_view> herd_wide_keys() {
   // The others are about one host. Hosts that differ in networkPort would not hear of its next
   // change.
   constexpr std::string_view of_one_host[] = {"offer", "networkSocket", "proxySocket",
-                                              "networkPort"};
+                                              "networkPort", "publicAddresses"};
   std::vector<std::string_view> keys = node_option_keys();
   std::erase_if(keys,
                 [&](std::string_view key) { return std::ranges::count(of_one_host, key) > 0; });

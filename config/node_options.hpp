@@ -20,6 +20,8 @@ namespace dockherd::config {
 
 inline constexpr std::string_view lets_encrypt = "https://acme-v02.api.letsencrypt.org/directory";
 
+inline constexpr std::size_t max_public_addresses = 16;
+
 /// How the herd gets certificates.
 struct AcmeOptions {
   std::string email;                    ///< `acmeEmail`; empty: it orders none.
@@ -56,8 +58,10 @@ struct NodeOptions {
   std::filesystem::path web_certificates;  ///< `httpCertificates`: a folder.
   /// `trustedProxies`: subnets. Nothing: clients' X-Forwarded-* are passed on, but not believed.
   std::optional<std::vector<std::string>> trusted_proxies;
-  bool has_strict_deploys = false;  ///< `strictDeploys`
-  bool has_access_log = false;      ///< `httpAccessLog`
+  bool has_strict_deploys = false;            ///< `strictDeploys`
+  bool has_access_log = false;                ///< `httpAccessLog`
+  std::string address_hook;                   ///< `addressHook`: a program.
+  std::vector<std::string> public_addresses;  ///< `publicAddresses`; empty: the host's address.
   AcmeOptions acme;
   HostPort api_name;  ///< `apiName`: where the API is served with a certificate of the herd's.
   bool remove_superseded = false;  ///< `superseded` is "remove", not "stop".

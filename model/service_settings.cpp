@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/project_labels.hpp"
+#include "base/service_names.hpp"
 #include "model/service_extensions.hpp"
 
 namespace dockherd::model {
@@ -57,6 +58,8 @@ ServiceSettings settings_of(const json& spec) {
   if (settings.is_job && settings.restart.condition == "any")
     settings.restart.condition = "on-failure";
   settings.is_one_off = member_at(spec, {"Labels"}).contains(one_off_extension);
+  settings.is_singleton =
+      !settings.is_one_off && text_at(spec, {"Labels", singleton_label}) == "true";
   settings.schedule = text_at(spec, {"Labels", schedule_label});
   // A run that is restarted for ever would block all later ones.
   if (!settings.schedule.empty() &&

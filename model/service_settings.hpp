@@ -37,6 +37,7 @@ struct ServiceSettings {
   std::size_t most_at_once = 0;  ///< Of a replicated job.
   std::string schedule;          ///< Empty: its tasks run all the time.
   bool is_one_off = false;       ///< Its client starts its task; see one_off_extension.
+  bool is_singleton = false;     ///< See singleton_label.
   RestartPolicy restart;
   Duration stop_grace = std::chrono::seconds(10);
   UpdatePolicy update, rollback;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/service_names.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
 #include "base/words.hpp"
@@ -203,6 +204,24 @@ void check_schedule(SpecCheck& check, const json& spec) {
                "replicated in a service with a schedule");
 }
 
+void check_singleton(SpecCheck& check, const json& spec) {
+  const json& value = member_at(spec, {"Labels", singleton_label});
+  const json& of_containers =
+      member_at(spec, {"TaskTemplate", "ContainerSpec", "Labels", singleton_label});
+  const std::string label = std::string("the label ") + singleton_label;
+  const ServiceSettings settings = settings_of(spec);
+  if (settings.is_one_off) return;
+  check.expect(of_containers.is_null() || of_containers == value, label,
+               "on the service, not on its containers");
+  check.expect(value.is_null() || value == "true" || value == "false", label,
+               R"("true" or "false")");
+  if (!settings.is_singleton) return;
+  check.expect(!settings.is_global && settings.replicas <= 1, "Mode",
+               "replicated with at most one replica in a service with " + label);
+  check.expect(settings.update.order != "start-first" && settings.rollback.order != "start-first",
+               "the order of updates and rollbacks", "stop-first in a service with " + label);
+}
+
 /// The labels of a volume, where a mount gives them.
 void check_volume_policies(SpecCheck& check, const json& spec) {
   const ServiceSettings settings = settings_of(spec);
@@ -248,6 +267,7 @@ Result<json> read_service_spec(const json& body) {
   check_mode(check, *spec);
   check_ports(check, *spec);
   check_schedule(check, *spec);
+  check_singleton(check, *spec);
   if (check.verdict) check_volume_policies(check, *spec);
   if (!check.verdict) return check.verdict.error();
   return spec;

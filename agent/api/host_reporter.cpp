@@ -17,13 +17,15 @@ constexpr std::size_t reports_asked_at_once = 64;
 
 HostReporter::HostReporter(Herd& herd, const HostService& hosts, const ProblemBook& book,
                            MachineWatcher& machine, ContainerProblems& containers,
-                           ControlLoop& loop, const trust::HerdKeys& keys)
+                           ControlLoop& loop, const trust::HerdKeys& keys,
+                           const AddressHook& address_hook)
     : herd_(herd),
       hosts_(hosts),
       book_(book),
       machine_(machine),
       containers_(containers),
-      keys_(keys) {
+      keys_(keys),
+      address_hook_(address_hook) {
   loop.add(
       "host report", [this] { return send_if_changed(); }, report_interval);
   herd.events.on_notice(topic_host_report, [this](const NodeId& from, const std::string& notice) {
@@ -58,12 +60,16 @@ HostHealth HostReporter::own_report() {
   std::set<std::string> seen;
   for (const auto& [node, status] : herd_.nodes.nodes()) {
     const std::optional<bus::PeerInfo> peer = herd_.bus.peer(node);
-    if (!peer || !peer->is_unreachable) seen.insert(status.hostname);
+    const bool is_relayed = !herd_.broken_links.empty() &&
+                            herd_.broken_links.contains(config::tunnel_address_of(status.hostname));
+    if (!is_relayed && (!peer || !peer->is_unreachable)) seen.insert(status.hostname);
   }
   report.sees.assign(seen.begin(), seen.end());
   containers_.resume(book_.ledger());
   report.problems = containers_.find();
   if (auto disk = machine_.find_problem()) report.problems.push_back(*std::move(disk));
+  if (const std::string failure = address_hook_.failure(); !failure.empty())
+    report.problems.push_back(address_hook_problem(herd_.settings.hostname, failure));
   if (book_.leader().contact()) add_problems_of_followers(report);
   report.databases = containers_.databases();
   report.time_ms = wall_milliseconds(herd_.clock);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "agent/api/host_service.hpp"
+#include "agent/controllers/traffic/address_hook.hpp"
 #include "agent/problems/container_problems.hpp"
 #include "agent/problems/host_problems.hpp"
 #include "agent/problems/problem_book.hpp"
@@ -15,7 +16,7 @@ class HostReporter {
  public:
   HostReporter(Herd& herd, const HostService& hosts, const ProblemBook& book,
                MachineWatcher& machine, ContainerProblems& containers, ControlLoop& loop,
-               const trust::HerdKeys& keys);
+               const trust::HerdKeys& keys, const AddressHook& address_hook);
 
   /// For an agent that asks. It includes the members that change all the time.
   HostHealth answer_request();
@@ -42,6 +43,7 @@ class HostReporter {
   MachineWatcher& machine_;
   ContainerProblems& containers_;
   const trust::HerdKeys& keys_;
+  const AddressHook& address_hook_;
   HealthByHost reports_;
   std::optional<NodeId> sent_to_;
   std::string sent_;

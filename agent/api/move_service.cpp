@@ -146,8 +146,9 @@ asio::awaitable<Result<void>> MoveService::switch_host(const MoveAction& action,
     co_return trust::forbidden("only admins and the owner of " + action.subject + " may switch it");
   const bool is_on = action.operation == MoveOperation::switch_on;
   auto done = co_await set_schedulable(is_on);
-  if (done && !is_on && !herd_.own_status().schedulable)
-    co_await host_switch_.switch_off(action.eviction == Eviction::stop);
+  if (!done || is_on || herd_.own_status().schedulable) co_return done;
+  co_await host_switch_.switch_off(action.eviction == Eviction::stop);
+  co_await address_hook_.wait_until_withdrawn();
   co_return done;
 }
 

@@ -8,6 +8,7 @@
 #include "agent/actions/herd_client.hpp"
 #include "agent/api/workload_service.hpp"
 #include "agent/controllers/drain/host_switch.hpp"
+#include "agent/controllers/traffic/address_hook.hpp"
 #include "agent/controllers/updates/update_controller.hpp"
 #include "agent/runtime/replace/mover.hpp"
 #include "agent/state/herd.hpp"
@@ -20,7 +21,8 @@ inline constexpr std::chrono::minutes longest_wind_down{10};
 class MoveService {
  public:
   MoveService(Herd& herd, const Daemons& daemons, const OwnContainers& own_containers, Mover& mover,
-              UpdateController& updates, HostSwitch& host_switch, WorkloadService& workloads)
+              UpdateController& updates, HostSwitch& host_switch, WorkloadService& workloads,
+              AddressHook& address_hook)
       : herd_(herd),
         daemons_(daemons),
         own_containers_(own_containers),
@@ -28,6 +30,7 @@ class MoveService {
         updates_(updates),
         host_switch_(host_switch),
         workloads_(workloads),
+        address_hook_(address_hook),
         peers_(herd) {}
 
   /// For a client: asks the hosts concerned.
@@ -54,6 +57,7 @@ class MoveService {
   UpdateController& updates_;
   HostSwitch& host_switch_;
   WorkloadService& workloads_;
+  AddressHook& address_hook_;
   HerdClient peers_;
 };
 

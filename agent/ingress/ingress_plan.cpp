@@ -81,7 +81,7 @@ class Planner {
       if (!known_.emplace(id, &container).second) continue;
       if (node != self_ && container.exposure != model::Exposure::everybody)
         restricted_.emplace(id, container.exposure);
-      Fitness fitness = host.away_since ? Fitness::agent_away : Fitness::ready;
+      Fitness fitness = host.away_since || host.is_silent ? Fitness::agent_away : Fitness::ready;
       if (!container.is_ready) fitness = Fitness::not_ready;
       const std::string direct = direct_address(node, container);
       for (const model::PublishedPort& port : container.ports) {

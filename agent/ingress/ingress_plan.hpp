@@ -89,6 +89,8 @@ struct IngressPlan {
   std::set<std::string> expected;  ///< Routes from before a boot, which answer 503 for a while.
   /// The agent has just started. The relay keeps the logins and pages that are missing here.
   bool may_lack_records = false;
+  /// Whether the health URL succeeds. Nothing: as before, and it fails after a boot.
+  std::optional<bool> is_available;
 
   bool empty() const {
     return ports.empty() && web.empty() && challenges.empty() && local_targets.empty() &&

@@ -79,6 +79,7 @@ IngressService::IngressService(Herd& herd, docker_client::Docker& docker,
   herd.events.peer_needs_state.connect(std::bind_front(&IngressService::tell_everything, this));
   herd.events.checksums_due.connect(std::bind_front(&IngressService::tell_everything, this));
   herd.events.peer_departed.connect([this](const DepartedPeer&) { wake(); });
+  herd.events.silent_hosts_changed.connect([this] { wake(); });
   herd.events.containers_replaced.connect([this](const std::set<std::string>& containers) {
     replaced_ = containers;
     wake();
@@ -120,6 +121,7 @@ void IngressService::make_plan() {
   planned_ = herd_.clock.now();
   is_plan_served_ = false;
   table_.update(herd_.nodes, planned_);
+  table_.set_silent(herd_.silent_hosts);
   table_.drop(replaced_);
   const auto is_linked = [this](const std::string& name) { return networks_.is_connected(name); };
   plan_ = plan_ingress(table_, herd_.self(), is_linked, relay_->own_port(), &routes_);
@@ -137,6 +139,8 @@ void IngressService::make_plan() {
     if (options.limits_clients()) plan_.passes[route] = passes_for(keys_, route);
   }
   plan_.challenges = challenges_;
+  if (const Availability own = herd_.own_status().availability; own != Availability::undecided)
+    plan_.is_available = own == Availability::available;
   plan_.thumbprint = thumbprint_;
   plan_.trusted_proxies = herd_.settings.trusted_proxies;
   plan_.has_access_log = herd_.settings.has_access_log;
@@ -249,6 +253,8 @@ void IngressService::listed(const docker_client::ContainerSummary& container) {
   ServedNotice change;
   if (served) {
     if (herd_.is_admins(served->owner)) served->owner.clear();
+    std::erase_if(withdrawn_, [](const auto& each) { return each.second.expired(); });
+    if (withdrawn_.contains(container.id)) served->is_ready = false;
     // Older daemons show a gateway for internal networks, too.
     std::stable_partition(served->addresses.begin(), served->addresses.end(),
                           [this](const model::NetworkAddress& each) {
@@ -319,6 +325,23 @@ asio::awaitable<void> IngressService::wait_for(std::string container) {
     if (!change && table_.has(container)) change = changes_;
     if (!change || served_ < *change) co_await herd_.clock.sleep_for(port_look);
   }
+}
+
+asio::awaitable<void> IngressService::flush(TimePoint deadline) {
+  const std::uint64_t changes = changes_;
+  while (is_open() && served_ < changes && herd_.clock.now() < deadline)
+    co_await herd_.clock.sleep_for(port_look);
+}
+
+std::shared_ptr<void> IngressService::withdraw(const std::string& container) {
+  std::shared_ptr<void> token = std::make_shared<bool>();
+  withdrawn_[container] = token;
+  if (const model::ServedContainer* const served = table_.find(herd_.self(), container)) {
+    ServedNotice change;
+    change.containers.emplace_back(*served).is_ready = false;
+    tell(std::move(change));
+  }
+  return token;
 }
 
 asio::awaitable<void> IngressService::prepare(json& body) {

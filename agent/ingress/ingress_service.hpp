@@ -37,6 +37,12 @@ class IngressService {
   /// Waits a moment until this host's ingress forwards to an expected container that runs now.
   asio::awaitable<void> wait_for(std::string container);
 
+  /// Waits until this host's ingress reflects all that this agent knows now, or that has failed.
+  asio::awaitable<void> flush(TimePoint deadline);
+  const ServedTable& table() const { return table_; }
+  /// A container of this host counts as not ready for as long as the result lives.
+  std::shared_ptr<void> withdraw(const std::string& container);
+
   /// To be called before a container is created here: chooses the host ports that its user has left
   /// open, so that no two hosts have the same.
   asio::awaitable<void> prepare(json& body);
@@ -88,6 +94,7 @@ class IngressService {
   std::set<std::string> replaced_;  // See HerdEvents::containers_replaced.
   IngressPlan plan_;                // The latest plan.
   RouteViews routes_;
+  std::map<std::string, std::weak_ptr<void>> withdrawn_;  // By container.
   /// This host's containers with routes and an owner, whose rights may change.
   std::map<std::string, docker_client::ContainerSummary> owned_;
   TimePoint planned_{};

@@ -103,6 +103,26 @@ bool ServedTable::has(const std::string& container) const {
   });
 }
 
+const model::ServedContainer* ServedTable::find(const NodeId& node,
+                                                const std::string& container) const {
+  const auto host = hosts_.find(node);
+  if (host == hosts_.end()) return nullptr;
+  const auto found = host->second.containers.find(container);
+  return found == host->second.containers.end() ? nullptr : &found->second;
+}
+
+bool ServedTable::has_replica_of(const model::ServedContainer& container) const {
+  for (const auto& [node, host] : hosts_) {
+    if (host.away_since) continue;
+    for (const auto& [id, other] : host.containers) {
+      if (id != container.id && other.is_ready && other.owner == container.owner &&
+          other.web == container.web && (!other.web.empty() || other.ports == container.ports))
+        return true;
+    }
+  }
+  return false;
+}
+
 bool ServedTable::has_port(std::uint16_t port, bool is_udp) const {
   return std::ranges::any_of(hosts_, [&](const auto& host) {
     return std::ranges::any_of(host.second.containers, [&](const auto& container) {

@@ -21,6 +21,7 @@ struct ServingHost {
   std::optional<TimePoint> away_since;
   std::map<std::string, model::ServedContainer> containers;  ///< By id.
   std::optional<TimePoint> succeeded_since = {};  ///< Another agent is there for its host.
+  bool is_silent = false;                         ///< See Herd::silent_hosts.
 };
 
 class ServedTable {
@@ -36,6 +37,10 @@ class ServedTable {
   /// back as another agent, are forgotten.
   void update(const NodeTable& nodes, TimePoint now);
 
+  void set_silent(const std::set<NodeId>& silent) {
+    for (auto& [node, host] : hosts_) host.is_silent = silent.contains(node);
+  }
+
   void drop(const std::set<std::string>& containers) {
     for (auto& [node, host] : hosts_) {
       for (const std::string& id : containers) host.containers.erase(id);
@@ -48,6 +53,10 @@ class ServedTable {
 
   const std::map<NodeId, ServingHost>& hosts() const { return hosts_; }
   bool has(const std::string& container) const;
+  /// Null if that host has no such container, or it offers nothing.
+  const model::ServedContainer* find(const NodeId& node, const std::string& container) const;
+  /// Whether another ready container has the same routes or, without routes, the same ports.
+  bool has_replica_of(const model::ServedContainer& container) const;
   /// Whether a container of any host publishes the port.
   bool has_port(std::uint16_t port, bool is_udp) const;
 

@@ -43,6 +43,11 @@ constexpr std::string_view retrying_defaults = R"(  srvtcpka-idle 3s
   retry-on conn-failure empty-response
 )";
 
+/// For load balancers, at any host name. HAProxy checks it before all rules, and does not log it.
+constexpr std::string_view health_url = R"(  monitor-uri /.well-known/dockherd/health
+  monitor fail unless { str(available),map_str(@DIRECTORY@/options.map) -m found }
+)";
+
 /// Finds txn.route by the host name as it is written, by its usual form, by its wildcard, and then
 /// by the path alone. The keys end with a "/", so that "/shop" does not lead "/shopping" to itself.
 /// @EARLY@ lets most requests skip all further rules.
@@ -208,7 +213,8 @@ std::string public_frontend(const HaproxySettings& settings, const WebFrontends&
     text += bind_lines(settings, settings.secure_port,
                        " ssl crt-list " + settings.directory + "/" + certificate_list +
                            " ssl-min-ver TLSv1.2 alpn h2,http/1.1");
-  text.append(client_rules(frontends))
+  text.append(health_url)
+      .append(client_rules(frontends))
       .append(route_lookup)
       .append(public_rules)
       .append(simple_exit)

@@ -46,6 +46,8 @@ void WebRelay::keep_names(IngressPlan& plan) {
     plan.logins.merge(logins_);
     plan.maintenance.merge(pages_);
   }
+  if (!plan.is_available.has_value())
+    plan.is_available = process_.runs() && state_.tables.maps[options_map].contains(available_key);
   logins_ = plan.logins;
   pages_ = plan.maintenance;
   for (const auto& [name, seen] : names_seen_) plan.web.try_emplace(name);

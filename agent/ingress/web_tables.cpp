@@ -197,6 +197,7 @@ WebTables web_tables(const IngressPlan& plan, std::map<std::string, std::size_t>
   }
   for (const std::string& name : plan.challenges)
     tables.maps[routes_map][name + "/.well-known/acme-challenge/"] = "x0_acme/" + plan.thumbprint;
+  if (plan.is_available == true) tables.maps[options_map][available_key] = "yes";
   add_allowed(tables, plan);
   add_guards(tables, limited);
   return tables;

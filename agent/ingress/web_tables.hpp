@@ -33,6 +33,8 @@ inline constexpr const char* guards_map = "guards.map";
 /// From "12/to" to the host name that route 12 redirects to, and from "12/page" to a page_id(). Has
 /// "12/HASH" for each of its logins.
 inline constexpr const char* options_map = "options.map";
+/// A key of options_map while the health URL succeeds.
+inline constexpr const char* available_key = "available";
 
 struct WebTables {
   /// By route, from 1. A process never gives a number to another route, as it counts requests by

@@ -8,6 +8,7 @@ namespace {
 
 /// A daemon that restarts makes its bridges anew, and a firewall that restarts may flush all rules.
 constexpr std::chrono::seconds forwarding_repeated_after{15}, forwarding_retried_after{2};
+constexpr std::chrono::milliseconds max_forwarding_wait{3'000}, forwarding_poll_interval{2};
 
 }  // namespace
 
@@ -15,6 +16,11 @@ void AddressForwarder::follow_table(bool is_whole) {
   is_whole_ = is_whole;
   is_due_ = true;
   if (!std::exchange(runs_, true)) tasks_.spawn("virtual IPs", run());
+}
+
+asio::awaitable<void> AddressForwarder::wait_until_applied() const {
+  const TimePoint deadline = clock_.now() + max_forwarding_wait;
+  while (runs_ && clock_.now() < deadline) co_await clock_.sleep_for(forwarding_poll_interval);
 }
 
 AddressForwarder::State AddressForwarder::state_of(std::uint32_t vni,

@@ -20,6 +20,8 @@ class AddressForwarder {
   /// After each change of the table, and at least once a second. Until the table `is_whole`, it
   /// leaves networks alone in which it knows of nothing to forward.
   void follow_table(bool is_whole);
+  /// Waits a few seconds at most until dockherd-net has been told of the table as it is now.
+  asio::awaitable<void> wait_until_applied() const;
   State state_of(std::uint32_t vni, const std::string& address) const;
 
  private:

@@ -47,7 +47,8 @@ NamesUpdate NameFeed::next_update() {
   for (auto& [id, told] : told_hosts_) {
     const NodeStatus* const status = herd_.nodes.find(id);
     const bool is_gone = !directory_.has(id) && status == nullptr;
-    const bool is_away = directory_.is_away(id) || (status != nullptr && !status->daemon_up);
+    const bool is_away = directory_.is_away(id) || herd_.silent_hosts.contains(id) ||
+                         (status != nullptr && !status->daemon_up);
     std::string sum = directory_.sum(id) + replaced;
     if (!is_gone && told.sum == sum && told.is_away == is_away) continue;
     told.sum = std::move(sum);
@@ -66,7 +67,9 @@ NamesUpdate NameFeed::next_update() {
 /// A proxy that replaces itself breaks the connection once, which is no failure.
 asio::awaitable<void> NameFeed::run(NamesPort& server) {
   for (int failures = 0;;) {
+    const std::uint64_t flushes = flushes_asked_;
     NamesUpdate update = next_update();
+    update.waits_for_rules = flushes != flushes_done_;
     auto gateways = co_await server.tell(std::move(update));
     failures = gateways ? 0 : failures + 1;
     if (gateways) {
@@ -75,6 +78,7 @@ asio::awaitable<void> NameFeed::run(NamesPort& server) {
       for (const NamedNetwork& each : told_.networks.value_or(std::vector<NamedNetwork>()))
         answered_for_.insert(each.id);
       failure_.clear();
+      flushes_done_ = flushes;
     } else {
       told_ = {};
       for (auto& [id, told] : told_hosts_) told.sum.clear();
@@ -86,6 +90,14 @@ asio::awaitable<void> NameFeed::run(NamesPort& server) {
     co_await wakeup_.wait(herd_.clock,
                           failures == 1 ? Duration(after_first_failure) : between_updates);
   }
+}
+
+asio::awaitable<void> NameFeed::flush(TimePoint deadline) {
+  if (linker_.own().empty()) co_return;
+  const std::uint64_t asked = ++flushes_asked_;
+  wake();
+  while (flushes_done_ < asked && failure_.empty() && herd_.clock.now() < deadline)
+    co_await herd_.clock.sleep_for(names_look);
 }
 
 asio::awaitable<bool> NameFeed::serves(OwnNetwork network) {

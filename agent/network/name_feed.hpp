@@ -22,6 +22,8 @@ class NameFeed {
   /// `server` outlives the host's tasks.
   void start(NamesPort& server);
   void wake() { wakeup_.wake(); }
+  /// Waits until names and virtual IPs reflect all that this agent knows now, or that has failed.
+  asio::awaitable<void> flush(TimePoint deadline);
   /// Replaces the names of that service.
   void declare(const std::string& service, DeclaredNames names);
 
@@ -52,6 +54,7 @@ class NameFeed {
   std::set<std::string> answered_for_;  // Ids of networks.
   NamesPort::Gateways gateways_;
   std::string failure_;
+  std::uint64_t flushes_asked_ = 0, flushes_done_ = 0;
 };
 
 }  // namespace dockherd::agent

@@ -96,6 +96,7 @@ asio::awaitable<Result<NamesPort::Gateways>> NameServer::tell(NamesUpdate update
   for (const NamedNetwork& network : std::vector(table_.networks())) {
     if (!served_.contains(network.gateway)) co_await open(network);
   }
+  if (update.waits_for_rules) co_await forwarder_.wait_until_applied();
   Gateways gateways;
   for (const auto& [gateway, served] : served_) gateways.insert(gateway);
   co_return gateways;

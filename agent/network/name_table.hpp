@@ -39,6 +39,7 @@ struct NamesUpdate {
   std::optional<NameAskers> askers;
   std::map<NodeId, HostNames> hosts;
   std::optional<DeclaredNames> declared = {};
+  bool waits_for_rules = false;  ///< It is answered only when the virtual IPs follow the table.
 
   bool changes_nothing() const {
     return !is_first && !networks && !askers && !declared && hosts.empty();

@@ -143,6 +143,17 @@ NetworksNotice NetworkDirectory::snapshot(const NodeId& node) const {
   return notice;
 }
 
+std::vector<Endpoint> NetworkDirectory::endpoints_of(const NodeId& node,
+                                                     const std::string& container) const {
+  std::vector<Endpoint> found;
+  if (!has(node)) return found;
+  const auto& all = nodes_.at(node).endpoints;
+  for (auto each = all.lower_bound({container, 0});
+       each != all.end() && each->first.first == container; ++each)
+    found.push_back(each->second);
+  return found;
+}
+
 std::string NetworkDirectory::sum(const NodeId& node) const {
   const auto known = nodes_.find(node);
   return hex_of(known == nodes_.end() ? 0 : known->second.sum);

@@ -34,6 +34,7 @@ class NetworkDirectory {
 
   /// All that the host has, with the sum.
   NetworksNotice snapshot(const NodeId& node) const;
+  std::vector<Endpoint> endpoints_of(const NodeId& node, const std::string& container) const;
   /// A checksum, 16 hexadecimal digits: two directories that know the same of a host have the same.
   std::string sum(const NodeId& node) const;
 

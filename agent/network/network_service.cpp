@@ -48,6 +48,7 @@ NetworkService::NetworkService(Herd& herd, docker_client::Docker& docker, LinkPo
     directory_.set_replaced(containers);
     feed_.wake();
   });
+  events.silent_hosts_changed.connect([this] { feed_.wake(); });
   events.networks_changed.connect([this] { linker_.wake(); });
   events.daemon_returned.connect([this] { linker_.daemon_came_back(); });
   events.peer_link_changed.connect([this] { linker_.wake(); });

@@ -243,4 +243,14 @@ std::optional<Problem> check_disk(const std::string& host, const std::string& pa
   return problem;
 }
 
+Problem address_hook_problem(const std::string& host, const std::string& failure) {
+  Problem problem = make_problem(
+      problem_kinds::address_hook_failing, host, Severity::warning,
+      "the address hook fails on " + host + ": " + failure,
+      "Visitors may be sent to hosts that are down. Check the program of the setting addressHook, "
+      "and its variables in the secret dockherd-address-hook.");
+  problem.host = host;
+  return problem;
+}
+
 }  // namespace dockherd::agent

@@ -45,4 +45,6 @@ std::optional<Problem> check_disk(const std::string& host, const std::string& pa
 /// A disk that `was_full` needs somewhat more room, so that the answer does not flap.
 bool is_nearly_full(const DiskSpace& disk, bool was_full);
 
+Problem address_hook_problem(const std::string& host, const std::string& failure);
+
 }  // namespace dockherd::agent

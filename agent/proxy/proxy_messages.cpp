@@ -62,21 +62,20 @@ DOCKHERD_JSON_STRUCT(LocalTarget, published, target, by_daemon)
 DOCKHERD_JSON_STRUCT(IngressPlan, ports, web, own_web, private_ports, private_web, inside,
                      out_of_sight, options, uncertified, private_names, is_https_taken, passes,
                      challenges, thumbprint, trusted_proxies, has_access_log, local_targets,
-                     gateways, logins, maintenance, expected, may_lack_records)
+                     gateways, logins, maintenance, expected, may_lack_records, is_available)
 DOCKHERD_JSON_STRUCT(RelayState, templates, ports_processes, web_processes, port_map, routes,
                      datagram_ports)
 
 inline void to_json(json& text, const NamesUpdate& update) {
-  text = {{"is_first", update.is_first},
-          {"networks", update.networks},
-          {"askers", update.askers},
-          {"declared", update.declared},
-          {"hosts", json::object()}};
+  text = {{"is_first", update.is_first}, {"networks", update.networks},
+          {"askers", update.askers},     {"waits_for_rules", update.waits_for_rules},
+          {"declared", update.declared}, {"hosts", json::object()}};
   for (const auto& [id, names] : update.hosts) text["hosts"][id.hex()] = names;
 }
 
 inline void from_json(const json& text, NamesUpdate& update) {
   update.is_first = member_at(text, {"is_first"}) == true;
+  update.waits_for_rules = member_at(text, {"waits_for_rules"}) == true;
   member_at(text, {"networks"}).get_to(update.networks);
   member_at(text, {"askers"}).get_to(update.askers);
   member_at(text, {"declared"}).get_to(update.declared);

@@ -164,6 +164,11 @@ struct Herd {
   /// than such a mix-up.
   NameCollisions name_collisions{std::chrono::milliseconds(500)};
   NodeTable nodes;
+  /// Peers that do not answer this host. Their containers get no new clients while there are
+  /// others.
+  std::set<NodeId> silent_hosts;
+  /// The tunnel addresses of hosts whose direct link has broken, so that another host relays.
+  std::set<std::string> broken_links;
   std::string settings_sum;  ///< Of the herd-wide settings; empty: this host takes none.
   std::vector<std::string> listed_hosts;  ///< By the cluster file, or by `dockherd host add`.
   HerdEvents events;

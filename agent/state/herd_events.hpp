@@ -46,6 +46,7 @@ struct HerdEvents {
   Signal<const NodeId&> peer_needs_state;
   Signal<const NodeId&> checksums_due;  ///< It is this peer's turn to compare what it knows.
   Signal<const DepartedPeer&> peer_departed;
+  Signal<> silent_hosts_changed;              ///< See Herd::silent_hosts.
   Signal<> peer_link_changed;                 ///< A peer's tunnel address or key.
   Signal<const std::string&> address_unused;  ///< No agent is at this HTTP address any more.
   /// "join", "leave" or "lost", for Docker's event stream.

@@ -7,6 +7,7 @@
 #include "base/hex.hpp"
 #include "base/json_fields.hpp"
 #include "base/json_path.hpp"
+#include "config/node_options.hpp"
 
 namespace dockherd::agent {
 
@@ -43,6 +44,10 @@ std::string encode_status(const NodeStatus& status) {
                         {"link_address", status.link_address},
                         {"is_linking", status.is_linking},
                         {"host_address", status.host_address},
+                        {"is_undecided", status.availability == Availability::undecided},
+                        {"is_unavailable", status.availability == Availability::unavailable},
+                        {"public_addresses", status.public_addresses},
+                        {"has_address_hook", status.has_address_hook},
                         {"link_key", status.link_key},
                         {"network_mtu", status.network_mtu},
                         {"newest_api_version", status.newest_api_version},
@@ -80,6 +85,10 @@ Result<NodeStatus> decode_status(const std::string& text) {
   reader.read("link_address", status.link_address);
   reader.read("is_linking", status.is_linking);
   reader.read("host_address", status.host_address);
+  if (reader.boolean("is_undecided") == true) status.availability = Availability::undecided;
+  if (reader.boolean("is_unavailable") == true) status.availability = Availability::unavailable;
+  status.public_addresses = reader.strings("public_addresses", config::max_public_addresses);
+  reader.read("has_address_hook", status.has_address_hook);
   reader.read("link_key", status.link_key);
   reader.read("network_mtu", status.network_mtu, 0);
   reader.read("newest_api_version", status.newest_api_version);

@@ -20,6 +20,13 @@ namespace dockherd::agent {
 
 class ContainerDirectory;
 
+/// Whether visitors should be sent to a host.
+enum class Availability {
+  available,
+  undecided,  ///< Its agent has just started, so the previous answer holds.
+  unavailable,
+};
+
 /// What a host says of itself (notice "status") and shows in list-nodes.
 struct NodeStatus {
   std::string hostname;
@@ -46,7 +53,10 @@ struct NodeStatus {
   std::string link_address;
   bool is_linking = false;   ///< It has just started, and cannot tell its link_address yet.
   std::string host_address;  ///< Where clients reach its published ports; empty: it does not say.
-  std::string link_key;      ///< The tunnel's public key, in a herd with a key.
+  Availability availability = Availability::available;
+  std::vector<std::string> public_addresses;  ///< Empty: its host_address.
+  bool has_address_hook = false;              ///< It can run the program of `addressHook`.
+  std::string link_key;                       ///< The tunnel's public key, in a herd with a key.
   std::int64_t network_mtu = 0;      ///< What its link leaves for containers; 0: it does not say.
   std::vector<std::string> subnets;  ///< Reached other than by Docker's networks.
   std::int64_t cpus = 0;  ///< What its daemon says of the host; 0 and empty: not known yet.

@@ -15,6 +15,21 @@ namespace {
 constexpr std::chrono::seconds sum_interval{20};
 /// For this long no second request is sent: the answer to the first may be on its way.
 constexpr std::chrono::seconds ask_again_after{2};
+/// The tunnel may cross the Internet, where short outages are common. `docker exec`, logs and
+/// copies outlast those.
+constexpr std::chrono::seconds tunnel_stream_patience{9};
+
+/// An agent that has restarted or returned is there again under the same address.
+void release_address(Herd& herd, const std::string& address) {
+  const bool is_used = std::ranges::any_of(
+      herd.nodes.nodes(), [&](const auto& entry) { return entry.second.called_at() == address; });
+  if (!address.empty() && !is_used) herd.events.address_unused.emit(address);
+}
+
+asio::awaitable<void> release_address_later(Herd& herd, std::string address) {
+  co_await herd.clock.sleep_for(tunnel_stream_patience);
+  release_address(herd, address);
+}
 
 }  // namespace
 
@@ -95,11 +110,9 @@ void PeerWatcher::on_peer_lost(const bus::PeerInfo& peer, const std::string& rea
                      herd_.clock.now(), std::move(containers));
   herd_.events.node_changed.emit(said_goodbye ? "leave" : "lost", peer.id, status);
   herd_.events.peer_departed.emit({peer.id, peer.name, said_goodbye});
-  const auto& nodes = herd_.nodes.nodes();
-  // An agent that has restarted is there again under the same address.
-  const bool still_used = std::ranges::any_of(
-      nodes, [&](const auto& entry) { return entry.second.called_at() == address; });
-  if (!address.empty() && !still_used) herd_.events.address_unused.emit(address);
+  if (said_goodbye || !herd_.settings.is_meshed || herd_.settings.liveness.is_suspicion_configured)
+    return release_address(herd_, address);
+  herd_.tasks.spawn("streams of a lost host", release_address_later(herd_, address));
 }
 
 void PeerWatcher::on_notice(const NodeId& from, const std::string& topic, const std::string& body) {

@@ -53,6 +53,7 @@ bool was_used_unchecked(const Service& service, const trust::OwnedObject& object
 std::string new_feature_in(const json& spec) {
   const model::ServiceSettings settings = model::settings_of(spec);
   if (settings.is_one_off) return "a one-off container";
+  if (settings.is_singleton) return "a singleton service";
   if (!settings.schedule.empty()) return "a service with a schedule";
   for (const json& mount : member_at(spec, {"TaskTemplate", "ContainerSpec", "Mounts"})) {
     if (placement::names_time_zone(text_at(mount, {"VolumeOptions", "Labels", "dockherd.backup"})))

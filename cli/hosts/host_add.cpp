@@ -156,7 +156,7 @@ bool HostAdder::show_plan() const {
     const auto step = [](const std::string& text) { print("  " + printable(text) + "\n"); };
     print(printable(host.facts.hostname + " (" + host.ssh + ", " + host.facts.system + ")") + "\n");
     if (steps.installs_docker) step("install Docker (docker.io)");
-    if (package) step("install " + package->file + ", HAProxy, lego and restic");
+    if (package) step("install " + package->file + ", HAProxy, lego, nsupdate and restic");
     if (steps.gets_files)
       step(member_ == nullptr && all.empty()
                ? "make the key of a new herd, a certificate and your token"

@@ -35,7 +35,7 @@ new=/var/cache/dockherd/new/${package##*/}
 cat >"$new"
 )sh" + (installs_docker ? docker_script() : apt_function) +
          R"sh(
-get --no-install-recommends --no-upgrade ca-certificates haproxy lego openssl restic
+get --no-install-recommends --no-upgrade bind9-dnsutils ca-certificates haproxy lego openssl restic
 # dpkg would go on with a downgrade although this step had failed.
 prerm=$(dpkg-query --control-show dockherd prerm 2>/dev/null || true)
 sh -c "$prerm" prerm upgrade "$(dpkg-deb -f "$new" Version)"
@@ -66,11 +66,6 @@ bus:
 # All traffic between hosts goes by UDP 7401. "dockherd host add" keeps the list of hosts.
 tunnel:
   enabled: true
-# For hosts that may be on other continents: a silent one is lost after 10 s. On a LAN, leave this out.
-liveness:
-  probe_period_ms: 2000
-  probe_timeout_ms: 1000
-  suspicion_ms: 5000
 END
 chmod 644 ca.pem cluster.yaml
 chown dockherd herd.key users.json

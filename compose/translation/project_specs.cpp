@@ -2,6 +2,7 @@
 
 #include "base/project_labels.hpp"
 #include "base/route_labels.hpp"
+#include "base/service_names.hpp"
 #include "base/words.hpp"
 #include "compose/project_checks.hpp"
 #include "compose/translation/colocation.hpp"
@@ -48,7 +49,7 @@ void draft_names(ServiceDraft& draft) {
       {{compose_service_label, draft.key}, {compose_files_label, draft.facts.file_names}});
   labels[project_folder_label] = draft.facts.directory.substr(draft.facts.directory.rfind('/') + 1);
   copy_keys(member_at(service, {"labels"}), labels,
-            {{model::schedule_label, model::schedule_label}});
+            {{model::schedule_label, model::schedule_label}, {singleton_label, singleton_label}});
   if (!draft.facts.default_limits.empty())
     labels[default_limits_label] = dump_json(draft.facts.default_limits);
   const std::string name = service.contains("container_name") ? find_text(service, "container_name")

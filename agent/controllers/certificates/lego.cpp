@@ -1,6 +1,6 @@
 #include "agent/controllers/certificates/lego.hpp"
 
-#include "base/child_process.hpp"
+#include "agent/controllers/outside_program.hpp"
 #include "base/limits.hpp"
 #include "base/split.hpp"
 #include "base/system_programs.hpp"
@@ -14,22 +14,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::chrono::milliseconds lego_look{50};
 constexpr std::size_t longest_lego_error = 600;
-
-class RemovedFolder {
- public:
-  explicit RemovedFolder(fs::path path) : path_(std::move(path)) {}
-  ~RemovedFolder() {
-    std::error_code ignored;
-    fs::remove_all(path_, ignored);
-  }
-  RemovedFolder(const RemovedFolder&) = delete;
-  RemovedFolder& operator=(const RemovedFolder&) = delete;
-
- private:
-  fs::path path_;
-};
 
 /// With only the key in its place, lego asks the authority for that key's account, or registers
 /// one.
@@ -69,29 +54,6 @@ std::vector<std::string> lego_command(const std::string& program, const std::str
   return words;
 }
 
-std::vector<std::string> lego_environment(const std::string& folder, const LegoOrder& order) {
-  std::map<std::string, std::string> variables = order.variables;
-  variables.emplace("HOME", folder);
-  variables.emplace("PATH", "/usr/local/bin:/usr/bin:/bin");
-  if (!order.settings.authority.empty())
-    variables["LEGO_CA_CERTIFICATES"] = order.settings.authority;
-  std::vector<std::string> environment;
-  for (const auto& [name, value] : variables)
-    environment.emplace_back(name).append("=").append(value);
-  return environment;
-}
-
-/// Some providers' errors repeat the request, with its credentials.
-std::string without_credentials(std::string text, const LegoOrder& order) {
-  constexpr std::size_t shortest_credential = 12;
-  for (const auto& [name, value] : order.variables) {
-    if (value.size() < shortest_credential) continue;
-    for (std::size_t at = 0; (at = text.find(value, at)) != text.npos; at += name.size() + 1)
-      text.replace(at, value.size(), "$" + name);
-  }
-  return text;
-}
-
 }  // namespace
 
 Error lego_error(std::string_view output) {
@@ -121,19 +83,17 @@ asio::awaitable<Result<std::string>> order_by_lego(Clock& clock, LegoOrder order
   const RemovedFolder removed(*folder);
   if (!write_account_key(*folder, order))
     co_return Error(errc::not_sent, *folder + ": " + std::strerror(errno));
-  const std::string log = *folder + "/log";
-  ChildProcess lego({lego_command(program, *folder, order), log, lego_environment(*folder, order)});
-  const TimePoint deadline = clock.now() + std::chrono::seconds(longest_order_seconds - 60);
-  while (lego.runs()) {
-    if (clock.now() > deadline) co_return Error(errc::timeout, "lego has not ended in time");
-    co_await clock.sleep_for(lego_look);
-  }
+  OutsideProgram lego{lego_command(program, *folder, order), order.variables, *folder,
+                      std::chrono::seconds(longest_order_seconds - 60)};
+  if (!order.settings.authority.empty())
+    lego.variables["LEGO_CA_CERTIFICATES"] = order.settings.authority;
+  const ProgramOutcome outcome = co_await run_outside_program(clock, std::move(lego));
+  if (outcome.has_timed_out) co_return Error(errc::timeout, "lego has not ended in time");
   std::string file = order.name + ".pem";
   std::ranges::replace(file, '*', '_');
   if (auto pem = read_text_file(*folder + "/certificates/" + file, limits::json_bytes))
     co_return pem;
-  const auto output = read_text_file(log, limits::json_bytes);
-  co_return lego_error(without_credentials(output ? *output : "", order));
+  co_return lego_error(outcome.output);
 }
 
 }  // namespace dockherd::agent

@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "agent/controllers/clusters/shared_files.hpp"
-#include "agent/controllers/workloads/helper_containers.hpp"
 #include "agent/controllers/workloads/herd_networks.hpp"
 #include "agent/controllers/workloads/owners.hpp"
+#include "agent/runtime/helper_containers.hpp"
 #include "agent/runtime/own_containers.hpp"
 #include "agent/store/agent_steps.hpp"
 #include "base/move_names.hpp"

@@ -1,6 +1,6 @@
 #include "agent/controllers/clusters/shared_files.hpp"
 
-#include "agent/controllers/workloads/helper_containers.hpp"
+#include "agent/runtime/helper_containers.hpp"
 #include "base/workload_names.hpp"
 #include "trust/ownership.hpp"
 

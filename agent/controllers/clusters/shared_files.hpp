@@ -5,7 +5,7 @@
 #include <string>
 
 #include "agent/controllers/workloads/cluster.hpp"
-#include "agent/controllers/workloads/helper_containers.hpp"
+#include "agent/runtime/helper_containers.hpp"
 #include "agent/runtime/volume_book.hpp"
 
 namespace dockherd::agent {

@@ -22,6 +22,7 @@ class HostSwitch {
   asio::awaitable<void> switch_off(bool stops_containers);
   /// Starts the managed containers that were stopped.
   asio::awaitable<void> switch_on();
+  bool is_off() const { return wanted_ >= Position::off; }
   /// Whether the managed containers are to stay stopped.
   bool keeps_stopped() const { return wanted_ == Position::stopped; }
 

@@ -2,7 +2,7 @@
 
 #include "agent/controllers/jobs/task_container.hpp"
 #include "agent/controllers/jobs/task_log.hpp"
-#include "agent/controllers/workloads/helper_containers.hpp"
+#include "agent/runtime/helper_containers.hpp"
 #include "agent/runtime/transfers.hpp"
 #include "base/split.hpp"
 #include "base/tar_writer.hpp"

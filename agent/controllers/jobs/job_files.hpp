@@ -6,7 +6,7 @@
 #include <string>
 
 #include "agent/controllers/jobs/job.hpp"
-#include "agent/controllers/workloads/helper_containers.hpp"
+#include "agent/runtime/helper_containers.hpp"
 
 namespace dockherd::agent {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "agent/controllers/workloads/helper_containers.hpp"
+#include "agent/runtime/helper_containers.hpp"
 #include "base/split.hpp"
 #include "base/workload_names.hpp"
 #include "engine_api/herd/host_facts.hpp"

@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "agent/controllers/jobs/job_files.hpp"
-#include "agent/controllers/workloads/helper_containers.hpp"
 #include "agent/controllers/workloads/herd_networks.hpp"
 #include "agent/controllers/workloads/owners.hpp"
+#include "agent/runtime/helper_containers.hpp"
 #include "agent/runtime/own_containers.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"

@@ -8,7 +8,7 @@
 
 #include "agent/controllers/jobs/task_container.hpp"
 #include "agent/controllers/jobs/task_creator.hpp"
-#include "agent/controllers/workloads/helper_containers.hpp"
+#include "agent/runtime/helper_containers.hpp"
 #include "agent/runtime/own_containers.hpp"
 
 namespace dockherd::agent {

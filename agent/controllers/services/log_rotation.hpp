@@ -1,7 +1,7 @@
 // Limits the logs of new tasks, where neither the service nor the daemon's configuration does.
 #pragma once
 
-#include "agent/controllers/workloads/helper_containers.hpp"
+#include "agent/runtime/helper_containers.hpp"
 #include "base/shared_end.hpp"
 
 namespace dockherd::agent {

@@ -26,6 +26,7 @@ struct ServiceHost {
   std::string system = {}, architecture = {};  ///< "linux", "x86_64".
   Resources capacity = {};
   bool is_disk_full = false;
+  bool was_just_lost = false;  ///< For a service with one replica it still counts as away.
 
   bool operator==(const ServiceHost&) const = default;
 };

@@ -13,6 +13,9 @@ namespace {
 constexpr std::chrono::seconds daemon_returns_within{10};
 /// A drain is noted in the record a moment before the host is cordoned.
 constexpr std::chrono::seconds drain_begins_within{5};
+/// A service with one replica may not expect to run twice. This outlasts an outage of 8 s and the
+/// reconnection after it.
+constexpr std::chrono::seconds single_replica_patience{12};
 
 void describe(ServiceHost& host, const NodeStatus& status) {
   host.address = status.host_address.empty() ? status.address.substr(0, status.address.rfind(':'))
@@ -93,6 +96,9 @@ ServiceHosts SwarmHosts::all() {
     host.name = name;
     host.id = node_id_of(name);
     host.presence = presence_of(name, status, lost);
+    if (const auto loss = std::ranges::find(lost, name, &LostNode::hostname); loss != lost.end())
+      host.was_just_lost =
+          host.presence == Presence::lost && now < loss->since + single_replica_patience;
     if (status != nullptr) describe(host, *status);
     if (!swarm || !swarm->nodes.contains(name)) continue;
     host.labels = swarm->nodes[name].labels;

@@ -25,9 +25,6 @@ namespace {
 
 /// A pull goes on meanwhile, and the task can be stopped between two waits.
 constexpr std::chrono::seconds longest_pull_wait{2};
-/// By then the ingresses and name servers of all hosts send no new clients to a leaving container.
-constexpr std::chrono::seconds clients_turn_away_in{1};
-constexpr std::chrono::milliseconds drain_poll_interval{50};
 constexpr std::chrono::minutes longest_post_start{5};
 
 json hooks_of(const TaskOrder& order) {
@@ -233,7 +230,8 @@ asio::awaitable<Result<void>> TaskOperations::create(const TaskOrder& order,
   CreateOneAction action;
   action.name = service.name_of(order.task).append(order.task.starts_first ? starting_suffix : "");
   action.body = body_for(order);
-  action.start = !order.settings.is_one_off;
+  // A singleton's lease may end while it is being created, so its start is a step of its own.
+  action.start = !order.settings.is_one_off && !order.settings.is_singleton;
   action.was_accepted = !revision.checks_owners;
   if (auto exist = co_await check_volumes_exist(order, action.body, rejection); !exist)
     co_return exist;
@@ -268,6 +266,7 @@ asio::awaitable<Result<void>> TaskOperations::create(const TaskOrder& order,
     const auto warnings = co_await finder_.settle(*choice, herd_.settings.hostname);
     herd_.warn_of(*id, revision.owner, fault_kinds::volumes, join(warnings, "; "));
   }
+  if (order.settings.is_singleton) co_return Result<void>();
   co_return co_await after_start(order, *id);
 }
 
@@ -325,24 +324,7 @@ asio::awaitable<void> TaskOperations::let_clients_finish(const TaskOrder& order)
     co_await own.tell(container.id, "rename?name=" + leaving_name(container.name, container.id));
     daemons_.hosts().changed(container.id, engine_api::ContainerChange::touched);
   }
-  const std::string helper = helpers_.name_for("drain", container.id.substr(0, 12));
-  const auto longest = std::chrono::ceil<std::chrono::milliseconds>(order.settings.stop_grace);
-  json body;
-  body["Cmd"] = json::array({"drain", std::to_string(longest.count())});
-  body["HostConfig"]["NetworkMode"] = "container:" + container.id;
-  const TimePoint turned_away = herd_.clock.now() + clients_turn_away_in;
-  Result<void> done = co_await helpers_.create(helper, std::move(body));
-  co_await herd_.clock.sleep_until(turned_away);
-  if (done) done = co_await own.tell(helper, "start");
-  for (const TimePoint deadline = herd_.clock.now() + longest;
-       done && herd_.clock.now() < deadline;) {
-    const auto inspection = co_await own.inspect(helper);
-    if (!inspection || member_at(*inspection, {"State", "Running"}) != true) break;
-    co_await herd_.clock.sleep_for(drain_poll_interval);
-  }
-  if (!done)
-    herd_.log->warn("a task's clients are not waited for name={} error={}", container.name,
-                    loggable(done.error().message, 256));
+  co_await drain_.drain_leaving(container.id, order.settings.stop_grace);
 }
 
 asio::awaitable<Result<void>> TaskOperations::shut_down(const TaskOrder& order) {
@@ -356,8 +338,7 @@ asio::awaitable<Result<void>> TaskOperations::shut_down(const TaskOrder& order) 
   if (container.runs()) done = co_await stop(order);
   if (done) co_await daemons_.api().keep_log(container.id);
   // The helper goes first, so that it is found again when the agent ends in between.
-  if (done && order.task.drains)
-    done = co_await own.discard(helpers_.name_for("drain", container.id.substr(0, 12)));
+  if (done && order.task.drains) done = co_await drain_.remove_helper(container.id);
   if (done) done = co_await own.discard(container.id);
   co_return done;
 }

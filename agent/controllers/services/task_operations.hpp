@@ -11,6 +11,7 @@
 #include "agent/controllers/services/task_plan.hpp"
 #include "agent/controllers/services/task_secrets.hpp"
 #include "agent/runtime/action_executor.hpp"
+#include "agent/runtime/client_drain.hpp"
 #include "agent/runtime/volume_book.hpp"
 #include "base/shared_calls.hpp"
 #include "engine_api/containers/host_finder.hpp"
@@ -32,14 +33,14 @@ class TaskOperations {
                  IngressService& ingress, engine_api::HostFinder& finder, QuotaArbiter& quotas,
                  const HelperContainers& helpers, SwarmHosts& hosts, TaskSecrets& secrets,
                  const trust::HerdKeys& keys, const VolumeBook& volumes, PinnedImages& pins,
-                 const ServiceBook& services)
+                 const ServiceBook& services, ClientDrain& drain)
       : herd_(herd),
         daemons_(daemons),
         executor_(executor),
         ingress_(ingress),
         finder_(finder),
         quotas_(quotas),
-        helpers_(helpers),
+        drain_(drain),
         hosts_(hosts),
         secrets_(secrets),
         keys_(keys),
@@ -84,7 +85,7 @@ class TaskOperations {
   IngressService& ingress_;
   engine_api::HostFinder& finder_;
   QuotaArbiter& quotas_;
-  const HelperContainers& helpers_;
+  ClientDrain& drain_;
   SwarmHosts& hosts_;
   TaskSecrets& secrets_;
   const trust::HerdKeys& keys_;

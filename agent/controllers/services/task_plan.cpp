@@ -185,9 +185,9 @@ TaskPlan plan_stopped(const TaskSight& sight, TaskMemory& memory) {
     return reported(memory, "rejected", "its host is switched off",
                     {TaskStep::none, std::chrono::seconds(1)});
   }
-  if (!sight.waits_for_volume.empty()) {
+  if (!sight.blocked_because.empty()) {
     memory.started.reset();  // It was stopped for that, and has not failed.
-    return reported(memory, "starting", sight.waits_for_volume, {TaskStep::none, volume_look});
+    return reported(memory, "starting", sight.blocked_because, {TaskStep::none, volume_look});
   }
   if (container.state == "created" && sight.is_one_off) return reported(memory, "ready");
   if (container.state == "created") return trying(memory, TaskStep::start, "starting");
@@ -225,8 +225,8 @@ TaskPlan plan_without_container(const TaskSight& sight, TaskMemory& memory) {
   if (!memory.is_prepared) return trying(memory, TaskStep::prepare, "preparing");
   if (sight.task.desired == DesiredState::ready || sight.follows_removed_service)
     return reported(memory, "ready");
-  if (!sight.waits_for_volume.empty())
-    return reported(memory, "preparing", sight.waits_for_volume, {TaskStep::none, volume_look});
+  if (!sight.blocked_because.empty())
+    return reported(memory, "preparing", sight.blocked_because, {TaskStep::none, volume_look});
   return trying(memory, sight.is_sure ? TaskStep::create : TaskStep::none, "preparing");
 }
 

@@ -87,10 +87,10 @@ struct TaskSight {
   bool is_sure = true;
   TimePoint now = {};
   bool is_job = false;
-  std::string waits_for_volume = {};  ///< Why it must not start yet, although its data is here.
-  bool is_of_project = false;         ///< Other tasks start as they do in Swarm mode.
-  bool has_listened = false;          ///< See Service.
-  bool is_one_off = false;            ///< Its client attaches to the container, and then starts it.
+  std::string blocked_because = {};  ///< Why it must not start yet, although its data is here.
+  bool is_of_project = false;        ///< Other tasks start as they do in Swarm mode.
+  bool has_listened = false;         ///< See Service.
+  bool is_one_off = false;           ///< Its client attaches to the container, and then starts it.
   bool follows_removed_service = false;  ///< A container of that one still runs on its volume.
 };
 

@@ -38,7 +38,8 @@ std::pair<TaskStep, std::string> queue_of(const TaskOrder& order) {
 
 TaskRunner::TaskRunner(Herd& herd, Store& store, ControlLoop& loop, ServiceBook& book,
                        TaskTable& table, TaskOperations& operations, TaskSecrets& secrets,
-                       const Mover& mover, const HostSwitch& host_switch, const VolumeBook& volumes)
+                       const Mover& mover, const HostSwitch& host_switch, const VolumeBook& volumes,
+                       StartGate gate)
     : herd_(herd),
       store_(store),
       loop_(loop),
@@ -49,6 +50,7 @@ TaskRunner::TaskRunner(Herd& herd, Store& store, ControlLoop& loop, ServiceBook&
       mover_(mover),
       host_switch_(host_switch),
       volumes_(volumes),
+      gate_(std::move(gate)),
       controller_(loop.add("tasks of services", [this] { return reconcile(); })) {
   controller_.woken_by(loop.key_freed);
   book.changed.connect([this](const std::string&) { controller_.wake(); });
@@ -199,12 +201,13 @@ void TaskRunner::tend(const ServiceBook::Entry& entry, const ServiceTask& task, 
     sight.is_job = entry.service->spec.settings.is_job;
     sight.is_one_off = entry.service->spec.settings.is_one_off;
     sight.now = herd_.clock.now();
-    sight.waits_for_volume = wait_for_volume(*entry.service, sight);
+    sight.blocked_because = wait_for_volume(*entry.service, sight);
+    if (sight.blocked_because.empty()) sight.blocked_because = gate_(*entry.service, task);
     if (const Service* const rival =
             sight.container == nullptr ? round.rivals.rival_of(*entry.service, task) : nullptr) {
       sight.follows_removed_service = rival->is_removed;
       if (!rival->is_removed)
-        sight.waits_for_volume = rival->name + " runs the same program on its volume";
+        sight.blocked_because = rival->name + " runs the same program on its volume";
     }
     const std::string before = report.state;
     const TaskPlan plan = plan_task(sight, running->memory);

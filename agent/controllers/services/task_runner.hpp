@@ -17,9 +17,12 @@ namespace dockherd::agent {
 
 class TaskRunner {
  public:
+  /// Why a task must not start now; empty if it may.
+  using StartGate = std::function<std::string(const Service&, const ServiceTask&)>;
+
   TaskRunner(Herd& herd, Store& store, ControlLoop& loop, ServiceBook& book, TaskTable& table,
              TaskOperations& operations, TaskSecrets& secrets, const Mover& mover,
-             const HostSwitch& host_switch, const VolumeBook& volumes);
+             const HostSwitch& host_switch, const VolumeBook& volumes, StartGate gate);
 
  private:
   struct Running {
@@ -61,6 +64,7 @@ class TaskRunner {
   const Mover& mover_;
   const HostSwitch& host_switch_;
   const VolumeBook& volumes_;
+  StartGate gate_;
   ControlLoop::Controller& controller_;
   std::map<std::string, TaskContainer> containers_;        // By id.
   std::map<std::string, std::shared_ptr<Running>> tasks_;  // By id.

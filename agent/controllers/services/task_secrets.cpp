@@ -8,8 +8,6 @@
 
 namespace dockherd::agent {
 
-extern "C" const char dockherd_task_helper_begin[], dockherd_task_helper_end[];
-
 namespace {
 
 constexpr std::chrono::seconds container_exists_within{60};
@@ -19,10 +17,6 @@ constexpr std::chrono::milliseconds secret_arrives_within{2'000}, secret_poll_in
 constexpr const char* secrets_in_helper = "/secrets";
 
 }  // namespace
-
-EmbeddedProgram task_helper_program() {
-  return {"dockherd-task", {dockherd_task_helper_begin, dockherd_task_helper_end}};
-}
 
 bool may_mount(const Herd& herd, const TaskRevision& revision, const TaskFile& file,
                const StoredFile& stored) {

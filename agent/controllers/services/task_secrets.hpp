@@ -10,14 +10,11 @@
 #include "agent/controllers/services/secret.hpp"
 #include "agent/controllers/services/service_book.hpp"
 #include "agent/controllers/services/task_body.hpp"
-#include "agent/controllers/workloads/helper_containers.hpp"
+#include "agent/runtime/helper_containers.hpp"
 #include "model/file_bundle.hpp"
 #include "trust/herd_key.hpp"
 
 namespace dockherd::agent {
-
-/// dockherd-task, for services.
-EmbeddedProgram task_helper_program();
 
 /// Whether the record is the one that the revision means, and one that its owner may have.
 bool may_mount(const Herd& herd, const TaskRevision& revision, const TaskFile& file,

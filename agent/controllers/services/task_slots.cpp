@@ -37,7 +37,9 @@ const Partner* TaskSlots::partner_of(const ServiceTask& task) const {
 
 Presence TaskSlots::presence_of(const ServiceTask& task) const {
   const auto host = facts.hosts.find(task.host);
-  return host == facts.hosts.end() ? Presence::away : host->second.presence;
+  if (host == facts.hosts.end()) return Presence::away;
+  const bool is_single = !settings.is_global && settings.replicas == 1;
+  return is_single && host->second.was_just_lost ? Presence::away : host->second.presence;
 }
 
 bool TaskSlots::is_due(const ServiceTask& task) const {

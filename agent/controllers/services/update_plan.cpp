@@ -170,8 +170,8 @@ class UpdatePlanner {
     }
     next.must_keep_running = is_of_release() && !update_.is_rollback() && !may_be_script();
     scheduler.set_replaced(old, true);
-    const bool is_alone =
-        scheduler.needs(old).wants_to_be_alone && scheduler.needs(next).wants_to_be_alone;
+    const bool is_alone = slots_.settings.is_singleton || (scheduler.needs(old).wants_to_be_alone &&
+                                                           scheduler.needs(next).wants_to_be_alone);
     next.starts_first = policy_.order.empty() ? !is_alone : policy_.order == "start-first";
     next.starts_first = next.starts_first && slots_.place(next);
     if (!next.starts_first) {

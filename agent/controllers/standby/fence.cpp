@@ -28,9 +28,16 @@ bool Fence::is_stuck() const {
   return is_armed_ && waiting_since_ && herd_.clock.now() - *waiting_since_ > fence_stuck_after;
 }
 
-void Fence::set(Deadlines deadlines) {
-  if (deadlines == wanted_) return;
-  wanted_ = std::move(deadlines);
+void Fence::set(Owner owner, Deadlines deadlines) {
+  if (deadlines == by_owner_[owner]) return;
+  by_owner_[owner] = std::move(deadlines);
+  wanted_.clear();
+  for (const auto& [each_owner, its_deadlines] : by_owner_) {
+    for (const auto& [container, deadline] : its_deadlines) {
+      TimePoint& earliest = wanted_.try_emplace(container, deadline).first->second;
+      earliest = std::min(earliest, deadline);
+    }
+  }
   is_outdated_ = true;
   controller_.wake();
 }

@@ -16,7 +16,9 @@ class Fence {
 
   Fence(Herd& herd, VolumeTools& tools, ControlLoop& loop);
 
-  void set(Deadlines deadlines);
+  enum class Owner { volumes, singletons };
+  /// Replaces the deadlines of that owner. Of two for one container, the earlier one holds.
+  void set(Owner owner, Deadlines deadlines);
   /// Whether a helper has deadlines that cannot be moved. A renewal would not save the containers.
   bool is_stuck() const;
 
@@ -29,6 +31,7 @@ class Fence {
   VolumeTools& tools_;
   ControlLoop& loop_;
   ControlLoop::Controller& controller_;
+  std::map<Owner, Deadlines> by_owner_;
   Deadlines wanted_;
   bool is_outdated_ = false, has_failed_ = false, is_armed_ = false;
   std::optional<TimePoint> waiting_since_;  // For the helper to take new deadlines.

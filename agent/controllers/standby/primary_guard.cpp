@@ -27,7 +27,8 @@ std::string ways_to_recover(const VolumeGroup& group) {
 
 PrimaryGuard::PrimaryGuard(Herd& herd, Store& store, LocalStore& local, VolumeBook& book,
                            const Daemons& daemons, const OwnContainers& containers,
-                           MountedVolumes& mounted, VolumeTools& tools, ControlLoop& loop)
+                           MountedVolumes& mounted, VolumeTools& tools, Fence& fence,
+                           ControlLoop& loop)
     : freezing(herd.tasks.executor()),
       sent_rounds(local),
       herd_(herd),
@@ -41,7 +42,7 @@ PrimaryGuard::PrimaryGuard(Herd& herd, Store& store, LocalStore& local, VolumeBo
       controller_(loop.add("primary volumes", [this] { return reconcile(); })),
       local_(local),
       storing_(herd.tasks.executor()),
-      fence_(herd, tools, loop) {
+      fence_(fence) {
   controller_.woken_by(book.changed).woken_by(loop.key_freed);
   herd.events.volume_removed.connect(std::bind_front(&PrimaryGuard::note_removal, this));
   daemons.api().before_volume_removal = std::bind_front(&PrimaryGuard::before_removal, this);
@@ -177,7 +178,7 @@ std::optional<Duration> PrimaryGuard::reconcile() {
     tend(entry, group);
   }
   book_.set_held(held_);
-  fence_.set(kill_times());
+  fence_.set(Fence::Owner::volumes, kill_times());
   return guarded_.empty() ? std::nullopt : std::optional<Duration>(guard_look);
 }
 

@@ -35,7 +35,7 @@ class PrimaryGuard {
  public:
   PrimaryGuard(Herd& herd, Store& store, LocalStore& local, VolumeBook& book,
                const Daemons& daemons, const OwnContainers& containers, MountedVolumes& mounted,
-               VolumeTools& tools, ControlLoop& loop);
+               VolumeTools& tools, Fence& fence, ControlLoop& loop);
   void start();
 
   bool is_loaded() const { return is_loaded_; }
@@ -139,7 +139,7 @@ class PrimaryGuard {
   ControlLoop::Controller& controller_;
   LocalStore& local_;
   KeyedMutex storing_;
-  Fence fence_;
+  Fence& fence_;
   std::map<std::string, Entry> guarded_;  // By the group's id.
   std::map<std::string, std::string> held_;
   bool is_loaded_ = false;

@@ -3,7 +3,7 @@
 
 #include <string>
 #include "agent/controllers/standby/volume_tool.hpp"
-#include "agent/controllers/workloads/helper_containers.hpp"
+#include "agent/runtime/helper_containers.hpp"
 #include "agent/runtime/volume_group.hpp"
 
 namespace dockherd::agent {

@@ -207,6 +207,8 @@ asio::awaitable<Result<void>> ContainerMove::create_successor(bool with_volumes)
 
 asio::awaitable<Result<void>> ContainerMove::stop() {
   progress_.step = "stopping it";
+  const auto withdrawal =
+      co_await drain_.drain_replica(plan_.id, drain_timeout_of(plan_.inspection));
   // A daemon that restarts must not start it beside its successor.
   auto done = co_await from_.tell(plan_.id, "update", never_restarting());
   stopped_ = herd_.clock.now();

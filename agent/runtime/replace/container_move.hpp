@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "agent/runtime/action_executor.hpp"
+#include "agent/runtime/client_drain.hpp"
 #include "agent/runtime/replace/volume_copy.hpp"
 
 namespace dockherd::agent {
@@ -17,7 +18,7 @@ class ContainerMove {
  public:
   ContainerMove(Herd& herd, ActionExecutor& executor, const HostDaemon& from, const HostDaemon& to,
                 const MovePlan& plan, const MoveRecord& record, MoveProgress& progress,
-                StandbyPort& standbys)
+                StandbyPort& standbys, ClientDrain& drain)
       : herd_(herd),
         executor_(executor),
         from_(from),
@@ -25,6 +26,7 @@ class ContainerMove {
         plan_(plan),
         record_(record),
         progress_(progress),
+        drain_(drain),
         api_(from.api()),
         volumes_(from, to, record, progress, standbys) {}
 
@@ -59,6 +61,7 @@ class ContainerMove {
   const MovePlan& plan_;
   const MoveRecord& record_;
   MoveProgress& progress_;
+  ClientDrain& drain_;
   engine_api::ApiContext& api_;
   VolumeCopy volumes_;
   std::optional<TimePoint> stopped_;

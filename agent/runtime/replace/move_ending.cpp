@@ -15,7 +15,7 @@ namespace dockherd::agent {
 
 namespace {
 
-/// By then the ingresses and name servers of all hosts point to the new container.
+/// For clients that the herd does not route, such as those of a proxy that follows Docker's events.
 constexpr std::chrono::milliseconds clients_follow_in{1500};
 
 asio::awaitable<Result<void>> stop_for_good(const HostDaemon& host, std::string id) {
@@ -28,10 +28,11 @@ asio::awaitable<Result<void>> stop_for_good(const HostDaemon& host, std::string 
 class EndOfMove {
  public:
   EndOfMove(Herd& herd, const Daemons& daemons, LocalStore& local, StandbyPort& standbys,
-            MoveRecord& record, bool has_failed)
+            ClientDrain& drain, MoveRecord& record, bool has_failed)
       : herd_(herd),
         daemons_(daemons),
         standbys_(standbys),
+        drain_(drain),
         local_(local),
         record_(record),
         has_failed_(has_failed),
@@ -72,6 +73,7 @@ class EndOfMove {
   Herd& herd_;
   const Daemons& daemons_;
   StandbyPort& standbys_;
+  ClientDrain& drain_;
   LocalStore& local_;
   MoveRecord& record_;
   bool has_failed_;
@@ -96,6 +98,7 @@ asio::awaitable<MoveOutcome> EndOfMove::run() {
       outcome_.remark += "; starting " + members_.front().old.name + " rolls the move back";
     co_return outcome_;
   }
+  for (const Member& member : members_) co_await drain_.remove_helper(member.record->id);
   const auto freed = co_await remove_volume_sync(from_, record_);
   Result<void> done = freed;
   if (*ending == MoveEnding::roll_back) done = co_await roll_back();
@@ -220,7 +223,10 @@ asio::awaitable<Result<void>> EndOfMove::finish() {
 asio::awaitable<Result<void>> EndOfMove::remove_old(const Member& member) {
   const MoveRecord& record = *member.record;
   if (member.old.runs) {
-    co_await herd_.clock.sleep_for(clients_follow_in);
+    const TimePoint others_have_followed = herd_.clock.now() + clients_follow_in;
+    if (drain_.gets_clients(record.id))
+      co_await drain_.drain_leaving(record.id, drain_timeout_of(member.inspection));
+    co_await herd_.clock.sleep_until(others_have_followed);
     if (auto stopped = co_await from_.tell(record.id, "stop"); !stopped) co_return stopped;
   }
   Result<FileChanges> changes = FileChanges();
@@ -382,8 +388,9 @@ asio::awaitable<Result<void>> EndOfMove::retire(const HostDaemon& host, std::str
 }  // namespace
 
 asio::awaitable<MoveOutcome> end_move(Herd& herd, const Daemons& daemons, LocalStore& local,
-                                      StandbyPort& standbys, MoveRecord& record, bool has_failed) {
-  EndOfMove end(herd, daemons, local, standbys, record, has_failed);
+                                      StandbyPort& standbys, ClientDrain& drain, MoveRecord& record,
+                                      bool has_failed) {
+  EndOfMove end(herd, daemons, local, standbys, drain, record, has_failed);
   co_return co_await end.run();
 }
 

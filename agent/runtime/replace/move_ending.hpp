@@ -2,6 +2,7 @@
 // agent that has restarted.
 #pragma once
 
+#include "agent/runtime/client_drain.hpp"
 #include "agent/runtime/replace/move_record.hpp"
 #include "agent/runtime/replace/standby_port.hpp"
 #include "agent/state/host_daemon.hpp"
@@ -16,6 +17,7 @@ struct MoveOutcome {
 
 /// `has_failed`: see ending_of(). `record` is kept up to date, and outlives the call.
 asio::awaitable<MoveOutcome> end_move(Herd& herd, const Daemons& daemons, LocalStore& local,
-                                      StandbyPort& standbys, MoveRecord& record, bool has_failed);
+                                      StandbyPort& standbys, ClientDrain& drain, MoveRecord& record,
+                                      bool has_failed);
 
 }  // namespace dockherd::agent

@@ -216,6 +216,7 @@ std::string why_it_stops(const MovePlan& plan, const FileChanges& changes, MoveO
     has_address = has_address || !find_text(set, "IPv4Address").empty() ||
                   !find_text(set, "IPv6Address").empty() || endpoint.contains("MacAddress");
   }
+  if (text_at(plan.body, {"Labels", singleton_label}) == "true") return "it is a singleton";
   if (has_address) return "it has a fixed address";
   if (std::string held = held_on_host(plan.body.at("HostConfig")); plan.stays && !held.empty())
     return held;

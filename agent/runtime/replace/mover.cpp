@@ -324,10 +324,11 @@ asio::awaitable<bool> Mover::try_host(std::shared_ptr<Move> move,
   std::list<ContainerMove> steps;
   std::vector<ContainerMove*> group;
   group.push_back(&steps.emplace_back(herd_, executor_, from, to, plans.front(), record,
-                                      move->progress, standbys_));
+                                      move->progress, standbys_, drain_));
   for (std::size_t i = 1; i < plans.size(); ++i)
     group.push_back(&steps.emplace_back(herd_, executor_, from, to, plans[i],
-                                        record.companions[i - 1], move->progress, standbys_));
+                                        record.companions[i - 1], move->progress, standbys_,
+                                        drain_));
   move->to = to.name();
   for (const auto& companion : move->companions) companion->to = to.name();
   move->arriving_name = record.arriving_name();
@@ -404,7 +405,7 @@ asio::awaitable<bool> Mover::end_try(std::shared_ptr<Move> move, MoveRecord reco
   // A call that broke off says nothing about the new container.
   const bool has_failed = !done && done.error().code == errc::declined;
   const MoveOutcome outcome =
-      co_await end_move(herd_, daemons_, local_, standbys_, record, has_failed);
+      co_await end_move(herd_, daemons_, local_, standbys_, drain_, record, has_failed);
   const bool tries_next = is_refused && outcome.ending == MoveEnding::roll_back;
   if (!tries_next) note(*move, outcome);
   if (!outcome.is_over) herd_.tasks.spawn("end of a move", end_later(move, record));
@@ -433,7 +434,7 @@ asio::awaitable<void> Mover::end_later(std::shared_ptr<Move> move, MoveRecord re
   for (;;) {
     const bool was_decided = record.is_rolled_back;
     const MoveOutcome outcome =
-        co_await end_move(herd_, daemons_, local_, standbys_, record, false);
+        co_await end_move(herd_, daemons_, local_, standbys_, drain_, record, false);
     if (!was_decided) {
       note(*move, outcome);
     } else if (outcome.is_over && !outcome.remark.empty()) {

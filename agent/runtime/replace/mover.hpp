@@ -18,12 +18,13 @@ class Mover {
  public:
   Mover(Herd& herd, const Daemons& daemons, LocalStore& local, ActionExecutor& executor,
         HostChooser& chooser, QuotaArbiter& quotas, const ImageMemory& images,
-        StandbyPort& standbys)
+        StandbyPort& standbys, ClientDrain& drain)
       : herd_(herd),
         daemons_(daemons),
         executor_(executor),
         quotas_(quotas),
         standbys_(standbys),
+        drain_(drain),
         plans_(herd, daemons, executor.images(), images),
         hosts_(herd, daemons, chooser),
         local_(local) {}
@@ -88,6 +89,7 @@ class Mover {
   ActionExecutor& executor_;
   QuotaArbiter& quotas_;
   StandbyPort& standbys_;
+  ClientDrain& drain_;
   PlanReader plans_;
   MoveHosts hosts_;
   LocalStore& local_;

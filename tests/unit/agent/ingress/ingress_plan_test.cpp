@@ -291,5 +291,15 @@ TEST_F(IngressPlanTest, beyond_the_limit_of_routes_those_of_admins_come_first) {
             "its route www.example.com is not served: another user has that name");
 }
 
+TEST_F(IngressPlanTest, a_silent_host_gets_clients_only_if_no_other_can) {
+  put(second, {publishing('a', "10.77.128.2", 8080)});
+  table.set_silent({second});
+  EXPECT_THAT(behind(8080), ElementsAre("10.77.128.2:80"));
+  put(third, {publishing('b', "10.77.129.2", 8080)});
+  EXPECT_THAT(behind(8080), ElementsAre("10.77.129.2:80"));
+  table.set_silent({});
+  EXPECT_EQ(behind(8080).size(), 2u);
+}
+
 }  // namespace
 }  // namespace dockherd::agent

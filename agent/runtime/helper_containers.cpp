@@ -1,4 +1,4 @@
-#include "agent/controllers/workloads/helper_containers.hpp"
+#include "agent/runtime/helper_containers.hpp"
 
 #include "base/fnv1a.hpp"
 #include "base/hex.hpp"
@@ -11,6 +11,7 @@
 namespace dockherd::agent {
 
 extern "C" const char dockherd_shared_fs_begin[], dockherd_shared_fs_end[];
+extern "C" const char dockherd_task_helper_begin[], dockherd_task_helper_end[];
 
 namespace {
 
@@ -25,6 +26,10 @@ std::string short_hash(std::string_view text) {
 
 EmbeddedProgram shared_fs_program() {
   return {"dockherd-files", {dockherd_shared_fs_begin, dockherd_shared_fs_end}};
+}
+
+EmbeddedProgram task_helper_program() {
+  return {"dockherd-task", {dockherd_task_helper_begin, dockherd_task_helper_end}};
 }
 
 std::string HelperContainers::unique_name_for(const std::string& role,

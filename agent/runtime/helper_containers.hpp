@@ -14,6 +14,8 @@ struct EmbeddedProgram {
 
 /// dockherd-files, for jobs and clusters.
 EmbeddedProgram shared_fs_program();
+/// dockherd-task, for services and for draining.
+EmbeddedProgram task_helper_program();
 
 class HelperContainers {
  public:
