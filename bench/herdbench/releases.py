@@ -13,7 +13,7 @@ from typing import Any
 
 from herdlab import Lab, client, processes
 from herdlab.host import Host
-from herdlab.lab import LIVENESS_OF_HOST_ADD, herd_is_whole
+from herdlab.lab import herd_is_whole
 from herdlab.network import entered
 from herdlab.recent import RecentClient
 
@@ -93,7 +93,7 @@ def measure_herd(bench: Bench, rounds: int) -> dict[str, list[float]]:
     with Lab(binaries=bench.binaries, linked=True) as lab:
         hosts, folder = hosts_with_images(lab), pathlib.Path(lab.directory)
         processes.run([bench.program("dockherd"), "keygen", folder / "herd.key"])
-        agents = lab.start_agents(conf={"limits": UNLIMITED, "key": str(folder / "herd.key")}, cluster=LIVENESS_OF_HOST_ADD)
+        agents = lab.start_agents(conf={"limits": UNLIMITED, "key": str(folder / "herd.key")})
         herd_is_whole(agents)
         processes.prefer(processes.marked_pids(lab.directory), bench.nice)
         requests: list[bytes] = []

@@ -9,7 +9,7 @@ from typing import Any
 
 from herdlab import Lab, processes
 from herdlab.host import Host
-from herdlab.lab import LIVENESS_OF_HOST_ADD, herd_is_whole
+from herdlab.lab import herd_is_whole
 
 from .bench import UNLIMITED, Bench, call
 from .report import Row, interleave, medians
@@ -105,7 +105,7 @@ def three_hosts(bench: Bench, is_herd: bool) -> Iterator[tuple[Ask, list[Host], 
         hosts = lab.up(3)
         if is_herd:
             processes.run([bench.program("dockherd"), "keygen", key := f"{lab.directory}/herd.key"])
-            agents = lab.start_agents(conf={"limits": UNLIMITED, "key": key}, cluster=LIVENESS_OF_HOST_ADD)
+            agents = lab.start_agents(conf={"limits": UNLIMITED, "key": key})
             herd_is_whole(agents)
         else:
             swarm = Swarm(hosts)

@@ -11,7 +11,7 @@ from typing import Any
 from herdlab import Lab
 from herdlab.databases import DATABASES, POSTGRES
 from herdlab.host import Host
-from herdlab.lab import LIVENESS_OF_HOST_ADD, herd_is_whole
+from herdlab.lab import herd_is_whole
 from herdlab.package_image import package_image
 
 from .bench import Bench
@@ -30,7 +30,7 @@ class Volumes:
     def __init__(self, lab: Lab, bench: Bench) -> None:
         self.hosts = {host.name: host for host in lab.up(3)}
         self.first = self.hosts["host1"]
-        self.agents = lab.start_agents(conf=bench.key(lab), cluster=LIVENESS_OF_HOST_ADD)
+        self.agents = lab.start_agents(conf=bench.key(lab))
         herd_is_whole(self.agents)
 
     def action(self, action: str, **fields: object) -> Any:

@@ -6,7 +6,7 @@ import threading
 import time
 
 from herdlab import Lab, processes
-from herdlab.lab import LIVENESS_OF_HOST_ADD, herd_is_whole
+from herdlab.lab import herd_is_whole
 
 from .bench import SLEEPER, UNLIMITED, call
 from .freshness import Events
@@ -23,7 +23,7 @@ def herd_and_swarm(bench):
     """Three hosts: agents beside their daemons, which are a swarm as well."""
     with Lab(binaries=bench.binaries) as lab:
         hosts = lab.up(3)
-        agents = lab.start_agents(conf={"limits": UNLIMITED}, cluster=LIVENESS_OF_HOST_ADD)
+        agents = lab.start_agents(conf={"limits": UNLIMITED})
         herd_is_whole(agents)
         swarm = Swarm(hosts)
         processes.prefer(processes.marked_pids(lab.directory), bench.nice)

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 
 from herdlab import Lab, processes
 from herdlab.host import Host
-from herdlab.lab import LIVENESS_OF_HOST_ADD, herd_is_whole
+from herdlab.lab import herd_is_whole
 
 from . import usage
 from .bench import Bench
@@ -33,7 +33,7 @@ def herd_of(bench: Bench, count: int, daemon_settings: dict[str, object] | None 
             (host.directory / "etc-docker" / "daemon.json").write_text(json.dumps(daemon_settings))
             host.restart_dockerd()
         processes.run([bench.program("dockherd"), "keygen", folder / "herd.key"])
-        agents = lab.start_agents(conf={"key": str(folder / "herd.key")}, cluster=LIVENESS_OF_HOST_ADD)
+        agents = lab.start_agents(conf={"key": str(folder / "herd.key")})
         herd_is_whole(agents)
         project = folder / "shop"
         project.mkdir()

@@ -18,7 +18,6 @@ NEEDED = ("ip", "nsenter", "unshare", "tini", "setpriv")
 ARP_TABLE_HOSTS = 8
 # States of a node that answers and whose daemon does.
 REACHABLE = ("in the pool", "out of the pool")
-LIVENESS_OF_HOST_ADD = "liveness: {probe_period_ms: 2000, probe_timeout_ms: 1000, suspicion_ms: 5000}\n"
 
 
 class Lab:
@@ -169,5 +168,5 @@ def _which(name):
 
 
 def settings_of_host_add(hosts: list[Host]) -> str:
-    """A cluster file with the tunnel and the times that `dockherd host add` sets."""
-    return f"tunnel: {{hosts: {json.dumps([f'{host.name}={host.address}' for host in hosts])}}}\n" + LIVENESS_OF_HOST_ADD
+    """A cluster file with the tunnel, as `dockherd host add` sets it up."""
+    return f"tunnel: {{hosts: {json.dumps([f'{host.name}={host.address}' for host in hosts])}}}\n"
