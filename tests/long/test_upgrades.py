@@ -98,6 +98,8 @@ def test_a_filled_herd_is_upgraded_host_by_host(stored_format: int, tmp_path: pa
             assert herd.hosts[0].docker("exec", "db", "stat", "-c", "%s", "/rows/all") == "12000000"
             assert not any(kind in host.docker("volume", "ls", "-q") for host in herd.hosts for kind in ("dockherd-move", "dockherd-card"))
         alerts = [each for each in herd.action("list-problems", resolved=True)["problems"] if each["severity"] != "hint"]
+        if stored_format == 2:  # That release's networks do have too large an MTU, which is listed after 20 s.
+            alerts = [each for each in alerts if (each["kind"], each["subject"]) != ("network-failing", "MTU")]
         assert not alerts, "the upgrade has raised an alert"
         herd.hosts[1].off()
         until(lambda: "guarded" in herd.hosts[0].docker("ps") + herd.hosts[2].docker("ps"), 60,
