@@ -1,6 +1,7 @@
 """`ssh://` addresses with this machine's libcurl. A script stands for ssh; package/test_servers.py has the real one."""
 
 import pathlib
+import shlex
 import subprocess
 from collections.abc import Iterator
 
@@ -8,6 +9,7 @@ import pytest
 
 from herdlab import Lab
 from herdlab.host import Host
+from herdlab.recent import RecentClient, entered
 
 SSH = """#!/bin/bash
 [ "${@: -2:1}" != slow ] || sleep 8
@@ -52,3 +54,18 @@ def test_a_long_stream_passes_both_ways(server: Host) -> None:
     assert dockherd(server, ["server"], "wait", "--timeout", "30", "box").returncode == 0
     typed = b"0123456789abcde\n" * 500_000
     assert dockherd(server, ["server"], "exec", "-i", "box", "cat", typed=typed).stdout == typed
+
+
+@pytest.mark.parametrize(("before", "after"), [("away", "server"), ("stranger", "stranger")])
+def test_the_docker_context_follows_if_it_points_to_the_herd(server: Host, tmp_path: pathlib.Path, before: str, after: str) -> None:
+    def address(name: str) -> str:
+        return f"ssh://ann@{name}{server.directory}/herd.sock"
+
+    program, docker = pathlib.Path(server.lab.program("dockherd")), RecentClient(tmp_path, "")
+    (tmp_path / "docker").write_text(f'#!/bin/sh\nPATH=/usr/sbin:/usr/bin\nexec {shlex.join(map(str, entered(tmp_path, tmp_path, "docker")))} "$@"\n')
+    (tmp_path / "docker").chmod(0o755)
+    docker("context", "create", "herd", "--docker", f"host={address(before)}")
+    for arguments in (["context", "create", "herd", "--herd", f"{address('server')},{address('away')}"], ["nodes"]):
+        subprocess.run([program, *arguments], check=True, timeout=120,
+                       env={"HOME": str(tmp_path), "PATH": f"{tmp_path}:{server.directory}:{program.parent}:/usr/bin:/bin"})
+    assert docker("context", "inspect", "-f", "{{.Endpoints.docker.Host}}", "herd").stdout.strip() == address(after)

@@ -62,7 +62,8 @@ class VisitedHerd:
     def create(self, name: str, hosts: list[Host], labels: dict[str, str] | None = None, ports: dict[int, int] | None = None,
                **container: object) -> None:
         """A service with a task on each of these hosts. Afterwards its tasks may run anywhere."""
-        spec = {"Image": "busybox", "Command": ["sh", "-c", SERVER], "StopSignal": "SIGKILL", "Env": ["NODE={{.Node.Hostname}}"], **container}
+        spec: dict[str, object] = {
+            "Image": "busybox", "Command": ["sh", "-c", SERVER], "StopSignal": "SIGKILL", "Env": ["NODE={{.Node.Hostname}}"], **container}
         elsewhere = [f"node.hostname!={host.name}" for host in self.hosts if host not in hosts]
         self.call("POST", "/services/create", {
             "Name": name, "Labels": labels or {}, "Mode": {"Replicated": {"Replicas": len(hosts)}},
@@ -90,7 +91,7 @@ class VisitedHerd:
 
     def network_of(self, service: str, host: Host) -> str:
         """The network namespace of its task on that host."""
-        return f"/proc/{host.init}/root/proc/{self.inspect(service, host)['State']['Pid']}/ns/net"
+        return str(pathlib.Path(f"/proc/{host.init}/root", f"proc/{self.inspect(service, host)['State']['Pid']}/ns/net"))
 
     def virtual_ip(self, service: str) -> str:
         return str(self.call("GET", f"/services/{service}")["Endpoint"]["VirtualIPs"][-1]["Addr"].partition("/")[0])

@@ -46,10 +46,10 @@ def test_a_site_from_the_guide_survives_its_first_host(site: Site, host: Host, t
         task = site.servers["web1"].run("docker inspect -f '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' $(docker ps -qf name=shop_web)")
         client = site.servers["web2"]  # It has a firewall.
         client.run(f"systemd-run -u reader nsenter -n -t $(docker inspect -f '{{{{.State.Pid}}}}' $(docker ps -qf name=shop_web)) "
-                   f"bash -c 'cat </dev/tcp/{task.stdout.strip()}/80 2>/root/read'; sleep 1")
+                   f"bash -c 'cat </dev/tcp/{task.stdout.strip()}/80 2>/run/read'; sleep 1")
         site.servers["web1"].run("iptables -t raw -I PREROUTING -i eth0 -j DROP; iptables -t raw -I OUTPUT -o eth0 -j DROP")
         until(lambda: resolves_to("web2", "home-box"), 60, interval=0.5)
-        until(lambda: "reset by peer" in client.run("cat /root/read").stdout, 60, interval=1)
+        until(lambda: "reset by peer" in client.run("cat /run/read").stdout, 60, interval=1)
         until(lambda: [follow("Your own commands").count(f"shop_{name}.") for name in ("web", "db", "worker")] == [3, 1, 1], 180, interval=5)
         for name in ("web2", "home-box"):
             assert run(f"curl -fsS -H 'Host: shop.example.org' {ADDRESSES[name]}") == "hello\n"
