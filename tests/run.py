@@ -27,9 +27,9 @@ AGENT_PROGRAMS = ("dockherd", "fake_dockerd", "dockherd-carrier-checked", "dockh
 BENCH_PROGRAMS = ("bench_micro", "http_load", "bus_ping", "sim_scale")
 # Under sanitizers the simulation is more than ten times slower. So the usual run has only the tests there that begin with
 # random faults or with stored files; it has all of them optimized.
-# Two slow ones are excluded; long/sim runs them under sanitizers.
+# Three slow ones are excluded; long/sim runs them under sanitizers.
 SANITIZED_SIM_TESTS = ("*many_seeds*:*StoredByRelease*:*DamagedJob*:ThreeHostsOfARecord.*"
-                       "-*.names_on_several_hosts_*:*.creates_that_are_repeated_*")
+                       "-*.names_on_several_hosts_*:*.creates_that_are_repeated_*:Singleton.*")
 # After each exception, AddressSanitizer searches the frames that it keeps to find uses after return. Each wait that is cancelled
 # throws one, so tests with long virtual times take ten times as long, and slow down the tests after them.
 WITHOUT_USE_AFTER_RETURN = {"ASAN_OPTIONS": steps.SANITIZER_OPTIONS["ASAN_OPTIONS"] + ":detect_stack_use_after_return=0"}

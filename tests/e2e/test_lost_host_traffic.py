@@ -56,6 +56,7 @@ def problems(site: VisitedHerd, kind: str) -> list[str]:
     return [each["cause"] for each in site.herd.action("list-problems", "root")["problems"] if each["kind"] == kind]
 
 
+@pytest.mark.sanitized
 def test_a_power_cut_resets_its_connections_and_takes_the_host_out_of_dns(site: VisitedHerd) -> None:
     dead, living, client = site.hosts
     reading, writing = (connections_to(site, "web", 7007, dead, client) for _ in range(2))
