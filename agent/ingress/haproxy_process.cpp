@@ -1,6 +1,7 @@
 #include "agent/ingress/haproxy_process.hpp"
 
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <boost/asio/buffer.hpp>
@@ -35,6 +36,14 @@ constexpr std::size_t most_former_processes = 32;
 constexpr rlim_t most_descriptors = 65'536;
 constexpr std::size_t most_log_bytes = 64u << 10;
 
+/// HAProxy keeps only a few of our large buffers. By default glibc would return the others to the
+/// kernel after each burst of requests, and fault them in again for the next.
+std::vector<std::string> haproxy_environment() {
+  std::vector<std::string> variables{"MALLOC_TRIM_THRESHOLD_=8388608"};
+  for (char** each = environ; *each != nullptr; ++each) variables.emplace_back(*each);
+  return variables;
+}
+
 }  // namespace
 
 bool HaproxyProcess::is_installed() {
@@ -63,6 +72,7 @@ Result<pid_t> HaproxyProcess::spawn(bool takes_over) {
   }
   const pid_t child = start_child({.words = std::move(command),
                                    .log = file(".log"),
+                                   .environment = haproxy_environment(),
                                    .keeps_standard_output = true,  // For the access log.
                                    .signal_at_our_end = SIGTERM,
                                    .most_descriptors = most_descriptors});

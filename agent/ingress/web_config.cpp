@@ -7,10 +7,12 @@ namespace dockherd::agent {
 
 namespace {
 
-/// A buffer must hold a request's headers, and what is added to them.
+/// A buffer must hold a request's headers, and what is added to them. The cache of patterns costs
+/// more than our short patterns do, and maps do not use it.
 constexpr std::string_view web_tuning = R"(  tune.bufsize 73728
   tune.maxrewrite 4096
   tune.http.maxhdr 256
+  tune.pattern.cache-size 0
 )";
 
 constexpr std::string_view frontend_defaults = R"(defaults
@@ -159,8 +161,8 @@ constexpr std::string_view public_backend =
 /// busy does without. Then most requests need no more rules.
 constexpr std::string_view early_exit = R"(  acl is_busy fe_req_rate gt 1000
   acl is_simple var(txn.route) -m beg s
-  http-request allow if is_simple is_busy { ssl_fc } || is_simple is_busy !{ var(txn.route) -m sub _redirect }
-)";
+  http-request allow if is_busy is_simple)";
+constexpr std::string_view unless_redirected = " !{ var(txn.route) -m sub _redirect }";
 
 constexpr std::string_view pass_rules =
     R"(  http-request set-var(txn.pass) req.hdr(dockherd-pass) if limits_clients
@@ -191,13 +193,12 @@ std::string filled_in(std::string text, const std::map<std::string, std::string>
 }
 
 /// Says who the client is, to the container and in txn.client.
-std::string client_rules(const WebFrontends& frontends) {
+std::string client_rules(const WebFrontends& frontends, const std::string& scheme) {
   std::string text = "  option forwardfor\n  http-request del-header Dockherd-Prefix\n";
   if (frontends.has_access_log) text += access_log;
   if (frontends.has_access_log || frontends.trusted_proxies)
     text += "  http-request set-var(txn.client) src\n";
-  const std::string protocol =
-      "  http-request set-header X-Forwarded-Proto %[ssl_fc,iif(https,http)]";
+  const std::string protocol = "  http-request set-header X-Forwarded-Proto " + scheme;
   if (!frontends.trusted_proxies) return text + protocol + "\n";
   text += "  acl from_proxy always_false\n  acl client_is_proxy always_false\n";
   for (const std::string& subnet : *frontends.trusted_proxies) {
@@ -207,14 +208,17 @@ std::string client_rules(const WebFrontends& frontends) {
   return text.append(proxy_rules) + protocol + " unless { req.hdr(x-forwarded-proto) -m found }\n";
 }
 
-std::string public_frontend(const HaproxySettings& settings, const WebFrontends& frontends) {
-  std::string text = "frontend web\n" + bind_lines(settings, settings.web_port);
-  if (frontends.has_certificates)
-    text += bind_lines(settings, settings.secure_port,
-                       " ssl crt-list " + settings.directory + "/" + certificate_list +
-                           " ssl-min-ver TLSv1.2 alpn h2,http/1.1");
+/// HTTP and HTTPS each have their own, so that the usual request is not tested for its scheme.
+std::string public_frontend(const HaproxySettings& settings, const WebFrontends& frontends,
+                            const std::string& scheme) {
+  const bool is_secure = scheme == "https";
+  std::string text = "frontend " + scheme + "\n";
+  text += is_secure ? bind_lines(settings, settings.secure_port,
+                                 " ssl crt-list " + settings.directory + "/" + certificate_list +
+                                     " ssl-min-ver TLSv1.2 alpn h2,http/1.1")
+                    : bind_lines(settings, settings.web_port);
   text.append(health_url)
-      .append(client_rules(frontends))
+      .append(client_rules(frontends, scheme))
       .append(route_lookup)
       .append(public_rules)
       .append(simple_exit)
@@ -224,7 +228,8 @@ std::string public_frontend(const HaproxySettings& settings, const WebFrontends&
   for (const std::string& id : frontends.pages)
     pages += filled_in(std::string(page_rule),
                        {{"@ID@", id}, {"@FILE@", page_file(frontends.pages, id)}});
-  return filled_in(text, {{"@EARLY@", std::string(early_exit)},
+  const std::string early = std::string(early_exit).append(is_secure ? "" : unless_redirected);
+  return filled_in(text, {{"@EARLY@", early + "\n"},
                           {"@PAGES@", pages},
                           {"@CLIENT@", frontends.trusted_proxies ? "var(txn.client)" : "src"}});
 }
@@ -253,10 +258,12 @@ std::string web_frontends(const HaproxySettings& settings, const WebFrontends& f
   for (std::ptrdiff_t depth = 0; depth <= model::deepest_prefix; ++depth)
     by_depth += filled_in(std::string(depth_rules), {{"@DEPTH@", std::to_string(depth)},
                                                      {"@FIELD@", std::to_string(depth + 2)}});
+  std::string text = public_frontend(settings, frontends, "http");
+  if (frontends.has_certificates) text += public_frontend(settings, frontends, "https");
   const std::string answer = "http-request return content-type text/plain status ";
   return global_section(settings, "web").append(web_tuning).append(frontend_defaults) +
          filled_in(
-             public_frontend(settings, frontends) + own_frontend(settings),
+             text + own_frontend(settings),
              {{"@BY_DEPTH@", by_depth},
               {"@DIRECTORY@", settings.directory},
               {"@NO_SUCH_NAME@", answer + R"(404 string "No container has this name.\n")"},

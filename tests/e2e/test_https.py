@@ -41,6 +41,9 @@ def test_a_label_gives_https_on_every_host_by_one_order(routed: RoutedHerd) -> N
     assert len({routed.serial_at(host, "shop.example.org") for host in routed.hosts}) == 1 and routed.pebble.orders() == orders + 1
     assert routed.fetch(first, "https://shop.example.org/").echo["headers"]["x-forwarded-proto"] == "https"
     routed.everywhere("http://shop.example.org/", 308)
+    for scheme in ("http", "https"):
+        health = routed.fetch(first, f"{scheme}://shop.example.org/.well-known/dockherd/health", {"Host": first.address})
+        assert health.status == 200
 
     dockherd = routed.dockherd()
     (row,) = map(json.loads, dockherd("ports", "--format", "json").lines)
