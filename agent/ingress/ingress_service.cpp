@@ -34,6 +34,7 @@ constexpr std::uint16_t last_chosen = 32'767;
 constexpr std::chrono::seconds compared_again{1};
 constexpr std::chrono::seconds planned_again{5};
 constexpr std::chrono::seconds tried_again{5};
+constexpr std::chrono::seconds proxy_restart_time{15}, max_announcement_delay{5};
 constexpr std::chrono::milliseconds looked_again{50};
 /// A client does not wait longer for the ingress than this.
 constexpr std::chrono::seconds longest_ingress_wait{1};
@@ -58,6 +59,11 @@ std::vector<std::string> passes_for(const trust::HerdKeys& keys, const std::stri
   }
   if (passes.empty()) passes.emplace_back("checked");
   return passes;
+}
+
+ServedNotice notice_without(const std::set<std::string>& containers, ServedNotice notice) {
+  std::erase_if(notice.containers, [&](const auto& each) { return containers.contains(each.id); });
+  return notice;
 }
 
 }  // namespace
@@ -209,7 +215,8 @@ asio::awaitable<void> IngressService::run() {
       }
       failure_ = failure;
       if (served) served_challenges_ = plan_.challenges;
-      if (!served) pause = tried_again;
+      if (served) last_success_ = herd_.clock.now();
+      if (herd_.clock.now() - last_success_ >= proxy_restart_time) pause = tried_again;
       // A container that has just ended may still have had its port.
       if (served && served_ != changes) pause = looked_again;
     }
@@ -221,8 +228,32 @@ asio::awaitable<void> IngressService::run() {
 
 void IngressService::tell(ServedNotice change) {
   if (!table_.apply(herd_.self(), change)) return;
-  herd_.bus.notify_all(std::string(topic_served), encode_served(change));
+  announce(std::move(change));
   wake();
+}
+
+void IngressService::announce(ServedNotice change) {
+  change = notice_without(unannounced_, std::move(change));
+  if (!change.containers.empty() || !change.gone.empty())
+    herd_.bus.notify_all(std::string(topic_served), encode_served(change));
+}
+
+/// Until this host has the rules for a new container's ports, clients that other hosts pass on
+/// would seem to come from its subnet. Routes cannot wait, as they never fall back on the container
+/// that is being replaced. Nor can the containers that a starting agent finds.
+bool IngressService::needs_rules_first(const model::ServedContainer& container) const {
+  return !container.ports.empty() && container.web.empty() && is_open() &&
+         herd_.own_status().availability != Availability::undecided &&
+         table_.find(herd_.self(), container.id) == nullptr;
+}
+
+asio::awaitable<void> IngressService::announce_after_rules(std::string container) {
+  co_await flush(herd_.clock.now() + max_announcement_delay);
+  unannounced_.erase(container);
+  ServedNotice change;
+  if (const model::ServedContainer* const served = table_.find(herd_.self(), container))
+    change.containers.push_back(*served);
+  announce(std::move(change));
 }
 
 /// A container may have been created at its daemon, or before its owner's rights were changed.
@@ -250,6 +281,8 @@ void IngressService::listed(const docker_client::ContainerSummary& container) {
   auto served = model::read_served(container);
   if (container.labels.contains(std::string(model::web_label)))
     keep_allowed_routes(container, served);
+  const bool is_held_back = served && needs_rules_first(*served);
+  if (is_held_back) unannounced_.insert(container.id);
   ServedNotice change;
   if (served) {
     if (herd_.is_admins(served->owner)) served->owner.clear();
@@ -269,6 +302,7 @@ void IngressService::listed(const docker_client::ContainerSummary& container) {
     herd_.warn_of(container.id, "", fault_kinds::unserved_route, "");
   }
   tell(std::move(change));
+  if (is_held_back) herd_.tasks.spawn("new ports", announce_after_rules(container.id));
 }
 
 void IngressService::removed(const std::string& container) {
@@ -282,7 +316,8 @@ void IngressService::removed(const std::string& container) {
 
 void IngressService::tell_everything(const NodeId& to) {
   if (relay_ == nullptr) return;
-  herd_.bus.notify(to, std::string(topic_served), encode_served(table_.snapshot(herd_.self())));
+  herd_.bus.notify(to, std::string(topic_served),
+                   encode_served(notice_without(unannounced_, table_.snapshot(herd_.self()))));
 }
 
 Result<void> IngressService::take(const NodeId& from, const std::string& notice) {
@@ -327,10 +362,15 @@ asio::awaitable<void> IngressService::wait_for(std::string container) {
   }
 }
 
-asio::awaitable<void> IngressService::flush(TimePoint deadline) {
+asio::awaitable<bool> IngressService::flush(TimePoint deadline) {
   const std::uint64_t changes = changes_;
-  while (is_open() && served_ < changes && herd_.clock.now() < deadline)
+  while (has_ingress() && (served_ < changes || !failure_.empty())) {
+    const TimePoint now = herd_.clock.now();
+    if (now >= deadline || (!failure_.empty() && now - last_success_ >= proxy_restart_time))
+      co_return false;
     co_await herd_.clock.sleep_for(port_look);
+  }
+  co_return true;
 }
 
 std::shared_ptr<void> IngressService::withdraw(const std::string& container) {

@@ -37,8 +37,9 @@ class IngressService {
   /// Waits a moment until this host's ingress forwards to an expected container that runs now.
   asio::awaitable<void> wait_for(std::string container);
 
-  /// Waits until this host's ingress reflects all that this agent knows now, or that has failed.
-  asio::awaitable<void> flush(TimePoint deadline);
+  /// Waits until this host's ingress reflects all that this agent knows now, and returns whether it
+  /// does. It waits for a proxy that is restarting, but not for one that keeps failing.
+  asio::awaitable<bool> flush(TimePoint deadline);
   const ServedTable& table() const { return table_; }
   /// A container of this host counts as not ready for as long as the result lives.
   std::shared_ptr<void> withdraw(const std::string& container);
@@ -82,6 +83,9 @@ class IngressService {
   void make_plan();
   asio::awaitable<void> wait_for_wake();
   void tell(ServedNotice change);
+  void announce(ServedNotice change);
+  bool needs_rules_first(const model::ServedContainer& container) const;
+  asio::awaitable<void> announce_after_rules(std::string container);
   std::optional<std::uint16_t> choose_port(bool is_udp);
   bool is_free(std::uint16_t port, bool is_udp) const;
 
@@ -108,6 +112,8 @@ class IngressService {
   std::uint64_t changes_ = 0;  // Counts the changes of what is to be served.
   std::uint64_t served_ = 0;   // The changes that the ingress has applied.
   std::string failure_;
+  TimePoint last_success_{};
+  std::set<std::string> unannounced_;  // Containers; see needs_rules_first().
   asio::experimental::channel<void(boost::system::error_code)> wake_;
 };
 

@@ -11,7 +11,6 @@ constexpr std::size_t header_bytes = 12;
 constexpr std::size_t longest_name = 253;
 constexpr std::size_t longest_label = 63;
 constexpr std::uint16_t internet = 1;
-constexpr std::uint32_t seconds_valid = 1;
 constexpr std::string_view reverse_suffix = ".in-addr.arpa";
 
 constexpr std::uint16_t flag_response = 0x8000;
@@ -48,7 +47,7 @@ void add_record(std::string& text, std::uint16_t type, std::string_view data) {
   append_number(text, type);
   append_number(text, internet);
   append_number(text, std::uint16_t{0});
-  append_number(text, std::uint16_t{seconds_valid});
+  append_number(text, dns_ttl_seconds);
   append_number(text, static_cast<std::uint16_t>(data.size()));
   text += data;
 }

@@ -34,6 +34,7 @@ struct DnsAnswer {
 };
 
 inline constexpr std::size_t dns_datagram_bytes = 512;
+inline constexpr std::uint16_t dns_ttl_seconds = 1;
 
 /// An answer that is longer than `longest` bytes has the addresses that fit, and says that there
 /// are more. Most clients then ask again by TCP; busybox and musl before 1.2.4 take what they have.

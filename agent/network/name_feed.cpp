@@ -92,12 +92,13 @@ asio::awaitable<void> NameFeed::run(NamesPort& server) {
   }
 }
 
-asio::awaitable<void> NameFeed::flush(TimePoint deadline) {
-  if (linker_.own().empty()) co_return;
+asio::awaitable<bool> NameFeed::flush(TimePoint deadline) {
+  if (linker_.own().empty()) co_return true;
   const std::uint64_t asked = ++flushes_asked_;
   wake();
   while (flushes_done_ < asked && failure_.empty() && herd_.clock.now() < deadline)
     co_await herd_.clock.sleep_for(names_look);
+  co_return flushes_done_ >= asked;
 }
 
 asio::awaitable<bool> NameFeed::serves(OwnNetwork network) {

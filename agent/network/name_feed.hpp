@@ -22,8 +22,9 @@ class NameFeed {
   /// `server` outlives the host's tasks.
   void start(NamesPort& server);
   void wake() { wakeup_.wake(); }
-  /// Waits until names and virtual IPs reflect all that this agent knows now, or that has failed.
-  asio::awaitable<void> flush(TimePoint deadline);
+  /// Waits until names and virtual IPs reflect all that this agent knows now, and returns whether
+  /// they do.
+  asio::awaitable<bool> flush(TimePoint deadline);
   /// Replaces the names of that service.
   void declare(const std::string& service, DeclaredNames names);
 

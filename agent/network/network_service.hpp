@@ -47,7 +47,7 @@ class NetworkService {
   /// Why names are not served; empty when they are.
   const std::string& names_failure() const { return feed_.failure(); }
   /// See NameFeed.
-  asio::awaitable<void> flush(TimePoint deadline) { return feed_.flush(deadline); }
+  asio::awaitable<bool> flush(TimePoint deadline) { return feed_.flush(deadline); }
   json firewall() const { return firewall_.report(); }
   /// Whether it looks for dockherd-net at all.
   bool will_link() const { return port_ != nullptr; }

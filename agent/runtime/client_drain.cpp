@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agent/network/dns_message.hpp"
 #include "base/json_path.hpp"
 
 namespace dockherd::agent {
@@ -11,7 +12,7 @@ namespace {
 constexpr std::chrono::milliseconds drain_poll_interval{50}, announcement_poll_interval{10};
 constexpr std::chrono::seconds max_announcement_time{5};
 /// Clients may keep a container's own address for as long as the name server's answers are valid.
-constexpr std::chrono::seconds name_cache_time{1};
+constexpr std::chrono::seconds name_cache_time{dns_ttl_seconds};
 constexpr std::chrono::seconds default_stop_timeout{10}, max_drain_timeout{3'600};
 
 }  // namespace

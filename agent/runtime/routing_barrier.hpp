@@ -15,12 +15,14 @@ class RoutingBarrier {
  public:
   RoutingBarrier(Herd& herd, NetworkService& networks, IngressService& ingress);
 
-  asio::awaitable<void> wait_for_this_host();
-  /// Does not wait for hosts that are away or silent. Logs those that do not confirm in time.
+  /// False if its proxy fails, or takes too long.
+  asio::awaitable<bool> wait_for_this_host();
+  /// Does not wait for hosts that are away or silent. Logs those that fail to confirm.
   asio::awaitable<void> wait_for_all_hosts();
 
  private:
-  asio::awaitable<void> confirm(NodeId asker, std::string ticket);
+  asio::awaitable<void> confirm(NodeId asker, std::uint64_t ticket);
+  void warn_of_old_routing(const NodeId& host) const;
 
   Herd& herd_;
   NetworkService& networks_;

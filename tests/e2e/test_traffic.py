@@ -1,16 +1,18 @@
 """Which container a name leads to, and which address that container sees."""
 
+import contextlib
 import ipaddress
 import json
 import pathlib
 import socket
+import time
 from collections.abc import Iterator
 from typing import Any
 
 import pytest
 
 from docker_cli import on
-from herdlab import until
+from herdlab import processes, throughout, until
 from herdlab.host import Host
 from herdlab.recent import RecentClient
 from linked_herd import machines_programs
@@ -96,6 +98,28 @@ def test_a_port_of_a_service_with_only_internal_networks_gets_a_warning(pair: Sw
     create = ["service", "create", "-d", "--no-resolve-image", "--replicas=0", "-p=25", "--network=private"]
     assert "its own subnet" in pair.docker(*create, "busybox").err
     assert pair.docker(*create, "--network=shared", "busybox").err == ""
+
+
+@pytest.mark.long  # The next test has the same without a slow proxy.
+def test_a_new_port_gets_no_clients_from_other_hosts_before_its_rules_exist(pair: Swarm) -> None:
+    first, second = pair.hosts
+    serve(pair, "mail", "-p=2525:25")
+    pair.docker("create", "--name=late", "-l=plain", *on(first), "--network=shared", "-p=2528:25", *machines_programs(first),
+                "busybox", "/usr/bin/python3", "-c", SERVER)
+
+    def seen() -> str:
+        with contextlib.suppress(OSError):
+            return seen_through(second, 2528)
+        return ""
+
+    processes.freeze(first.proxy)
+    try:
+        gives_up_at = time.monotonic() + 5  # The agent does not wait longer for its proxy.
+        first.docker("start", "late")
+        throughout(lambda: seen() == "" or time.monotonic() > gives_up_at, 3)
+    finally:
+        processes.thaw(first.proxy)
+    assert until(seen, 30) == UNKNOWN_CLIENT
 
 
 def test_outside_clients_never_come_from_the_subnet(pair: Swarm) -> None:
