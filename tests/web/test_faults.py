@@ -95,7 +95,7 @@ def test_a_console_and_a_log_outlive_their_host_s_agent(breakable_herd, visit):
     herd[0].start()
     written = len(herd.hosts[0].docker("logs", "web").splitlines())
     lines.get_by_text(f"line {written + 1}", exact=True).wait_for()
-    told = [int(text.split()[1]) for text in lines.all_inner_texts()]
+    told = [int(text.split()[1]) for text in lines.all_text_contents()]  # Lines out of view have no inner text.
     assert told == list(range(1, len(told) + 1))
 
 
