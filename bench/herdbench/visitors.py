@@ -2,7 +2,6 @@
 
 import concurrent.futures
 import contextlib
-import subprocess
 import threading
 import time
 
@@ -130,8 +129,7 @@ def pools(bench: Bench) -> None:
     with visited_herd(3, bench.binaries) as site:
         front, primary, standby = site.hosts
         for host in (primary, standby):
-            subprocess.run(["/usr/bin/docker", "-H", f"unix://{host.docker_socket}", "load"], input=package_image("postgresql", "postgresql"),
-                           check=True, capture_output=True)
+            host.daemon.load(package_image("postgresql:latest", *DATABASES["postgresql"].packages))
         site.create("client", [front])
         site.herd.action("cordon", "root", hostname=front.name)
         labels = {"dockherd.standby": "1", "dockherd.standby.interval": "1s", "dockherd.failover": "auto", "dockherd.failover.after": "20s"}
@@ -148,7 +146,8 @@ def pools(bench: Bench) -> None:
             ready = time_of_readiness(site, standby)
             for way, client in clients.items():
                 rounds[way].append(max(0, client.has_written_to(number + 2) - ready))
-            site.herd.repair()
+            primary.on()
+            primary.agents[0].start()
             primary, standby = standby, primary
         for client in clients.values():
             client.ended.set()
