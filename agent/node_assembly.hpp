@@ -192,13 +192,13 @@ struct NodeAssembly {
   ConnectionResetter connections{herd,    ports,    networks,      ingress,
                                  routing, services, service_tasks, loop};
   HostAvailability availability{herd, ports, store, networks, ingress, host_switch, loop};
-  AddressHook address_hook{herd, store, availability, loop, ports.keys};
+  AddressHook address_hook{herd, store, availability, herd_settings, loop, ports.keys};
 
   // Controllers of standbys and backups.
   MountedVolumes mounted{herd, daemons};
   VolumeTools volume_tools{herd, daemons, networks, ports.volume_tools};
   Fence fence{herd, volume_tools, loop};
-  SingletonGuard singletons{herd, store, daemons, services, fence, loop};
+  SingletonGuard singletons{herd, store, daemons, services, fence, leader, loop};
   PrimaryGuard primaries{herd,           store,   local,        volumes, daemons,
                          own_containers, mounted, volume_tools, fence,   loop};
   GroupFinder volume_groups{herd, store, volumes, mounted, primaries, loop};
@@ -242,8 +242,8 @@ struct NodeAssembly {
   ProblemBook problems{herd, local, loop};
   ContainerProblems container_problems{herd, services};
   AbsenceWatcher absences{herd, store, services, problems};
-  HostReporter reporter{herd, hosts,      problems,    machine, container_problems,
-                        loop, ports.keys, address_hook};
+  HostReporter reporter{herd, hosts,      problems,     machine,    container_problems,
+                        loop, ports.keys, address_hook, connections};
   HerdSurveyor surveyor{herd,        store,         daemons, reporter, absences,    services,
                         swarm_hosts, service_tasks, routes,  volumes,  volume_list, book};
   Notifier notifier{herd, store, leader, problems, loop, ports.keys};

@@ -18,14 +18,15 @@ constexpr std::size_t reports_asked_at_once = 64;
 HostReporter::HostReporter(Herd& herd, const HostService& hosts, const ProblemBook& book,
                            MachineWatcher& machine, ContainerProblems& containers,
                            ControlLoop& loop, const trust::HerdKeys& keys,
-                           const AddressHook& address_hook)
+                           const AddressHook& address_hook, const ConnectionResetter& connections)
     : herd_(herd),
       hosts_(hosts),
       book_(book),
       machine_(machine),
       containers_(containers),
       keys_(keys),
-      address_hook_(address_hook) {
+      address_hook_(address_hook),
+      connections_(connections) {
   loop.add(
       "host report", [this] { return send_if_changed(); }, report_interval);
   herd.events.on_notice(topic_host_report, [this](const NodeId& from, const std::string& notice) {
@@ -70,6 +71,8 @@ HostHealth HostReporter::own_report() {
   if (auto disk = machine_.find_problem()) report.problems.push_back(*std::move(disk));
   if (const std::string failure = address_hook_.failure(); !failure.empty())
     report.problems.push_back(address_hook_problem(herd_.settings.hostname, failure));
+  if (const std::string failure = connections_.failure(); !failure.empty())
+    report.problems.push_back(hanging_connections_problem(herd_.settings.hostname, failure));
   if (book_.leader().contact()) add_problems_of_followers(report);
   report.databases = containers_.databases();
   report.time_ms = wall_milliseconds(herd_.clock);

@@ -4,6 +4,7 @@
 
 #include "agent/api/host_service.hpp"
 #include "agent/controllers/traffic/address_hook.hpp"
+#include "agent/controllers/traffic/connection_resetter.hpp"
 #include "agent/problems/container_problems.hpp"
 #include "agent/problems/host_problems.hpp"
 #include "agent/problems/problem_book.hpp"
@@ -16,7 +17,8 @@ class HostReporter {
  public:
   HostReporter(Herd& herd, const HostService& hosts, const ProblemBook& book,
                MachineWatcher& machine, ContainerProblems& containers, ControlLoop& loop,
-               const trust::HerdKeys& keys, const AddressHook& address_hook);
+               const trust::HerdKeys& keys, const AddressHook& address_hook,
+               const ConnectionResetter& connections);
 
   /// For an agent that asks. It includes the members that change all the time.
   HostHealth answer_request();
@@ -44,6 +46,7 @@ class HostReporter {
   ContainerProblems& containers_;
   const trust::HerdKeys& keys_;
   const AddressHook& address_hook_;
+  const ConnectionResetter& connections_;
   HealthByHost reports_;
   std::optional<NodeId> sent_to_;
   std::string sent_;

@@ -161,8 +161,8 @@ asio::awaitable<Result<void>> MoveService::set_schedulable(bool schedulable) {
   co_return Result<void>();
 }
 
-/// Adds moves for what the host has besides containers. Volumes that cannot be listed, and networks
-/// that cannot be shared, are reported as failed moves.
+/// Adds moves for what the host has besides containers. Volumes that cannot be listed, networks
+/// that cannot be shared, and an address that is still published are reported as failed moves.
 asio::awaitable<void> MoveService::add_the_rest(const MoveAction& action,
                                                 std::vector<MoveStatus>& requests) {
   const auto fail = [&](const char* what, const Error& error) {
@@ -177,6 +177,11 @@ asio::awaitable<void> MoveService::add_the_rest(const MoveAction& action,
   if (data) requests.insert(requests.end(), data->begin(), data->end());
   if (!data) fail("its volumes", data.error());
   if (action.dry_run) co_return;
+  if (address_hook_.is_withdrawal_pending() && !action.options.force)
+    fail("its public address",
+         Error(errc::declined,
+               "the address hook has not withdrawn it, so visitors are still sent "
+               "here. See \"dockherd problems\", or add --force"));
   if (const auto shared = co_await mover_.hosts().share_networks();
       !shared && !action.options.force)
     fail("its networks", shared.error());

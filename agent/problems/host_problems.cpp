@@ -253,4 +253,14 @@ Problem address_hook_problem(const std::string& host, const std::string& failure
   return problem;
 }
 
+Problem hanging_connections_problem(const std::string& host, const std::string& failure) {
+  Problem problem = make_problem(
+      problem_kinds::network_failing, host + "/connections", Severity::warning,
+      host + " could not reset its connections with a lost host: " + failure,
+      "Restart the containers there whose connections hang. The log on that host may say more:",
+      {"journalctl -u dockherd-net -n 20"});
+  problem.host = host;
+  return problem;
+}
+
 }  // namespace dockherd::agent

@@ -46,5 +46,6 @@ std::optional<Problem> check_disk(const std::string& host, const std::string& pa
 bool is_nearly_full(const DiskSpace& disk, bool was_full);
 
 Problem address_hook_problem(const std::string& host, const std::string& failure);
+Problem hanging_connections_problem(const std::string& host, const std::string& failure);
 
 }  // namespace dockherd::agent

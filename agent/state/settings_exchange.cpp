@@ -52,6 +52,7 @@ void SettingsExchange::show_to_herd() {
   }
   herd_.listed_hosts.clear();
   for (const auto& [name, address] : hosts) herd_.listed_hosts.push_back(name);
+  listed_hosts_ = std::move(hosts);
 }
 
 void SettingsExchange::tell_sum(const NodeId& to) {

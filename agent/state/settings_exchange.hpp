@@ -15,6 +15,9 @@ class SettingsExchange {
   /// Without a store this host takes no part.
   SettingsExchange(Herd& herd, config::SettingsStore* store);
 
+  /// By the cluster file, or by `dockherd host add`.
+  const config::TunnelHosts& listed_hosts() const { return listed_hosts_; }
+
   void tell_sum(const NodeId& to);
   Result<void> take(const NodeId& from, const std::string& notice);
 
@@ -29,6 +32,7 @@ class SettingsExchange {
 
   Herd& herd_;
   config::SettingsStore* store_;
+  config::TunnelHosts listed_hosts_;
   std::string write_failure_;  // Logged once.
 };
 

@@ -13,6 +13,7 @@ import pytest
 from herdlab import throughout, until
 from herdlab.host import Host
 from name_server import name_server
+from swarming import Swarm
 from visited_herd import HEALTH, HOOK, NAME, ROUTE, VisitedHerd, echo_connection, visit, visited_herd
 
 
@@ -146,7 +147,7 @@ def test_visitors_are_sent_away_from_a_host_that_is_drained_cut_off_or_shutting_
         assert site.resolves_to(left) and visit(leaving, HEALTH)[0] == 503
 
 
-@pytest.mark.long  # The next test has the hook's failures.
+@pytest.mark.long  # The test of nsupdate has the hook's failures.
 def test_a_failing_hook_is_a_problem_and_is_retried_on_another_host(site: VisitedHerd) -> None:
     rule = ("OUTPUT", "-p", "tcp", "--dport", site.dns.port, "-j", "REJECT")
     site.hosts[0].run("iptables", "-I", *rule)
@@ -155,6 +156,25 @@ def test_a_failing_hook_is_a_problem_and_is_retried_on_another_host(site: Visite
     until(lambda: site.resolves_to(site.hosts[::2]), 60, interval=0.5)
     site.hosts[0].run("iptables", "-D", *rule)
     until(lambda: site.resolves_to(site.hosts[::2]) and not problems(site, "address-hook-failing"), 90, interval=1)
+
+
+@pytest.mark.long  # The test of nsupdate has the hook's failures.
+def test_a_drain_fails_while_its_host_stays_in_dns(site: VisitedHerd, tmp_path: pathlib.Path) -> None:
+    dockherd = Swarm(site.herd, tmp_path).dockherd()
+    site.set_hook_variables(site.dns.variables(NAME) | {"DNS_KEY": "hmac-sha256:herd:d3Jvbmc="})
+    refused = dockherd("drain", "--wait", "host2", check=False)
+    assert refused.code == 1 and "the address hook has not withdrawn" in refused.out + refused.err and site.resolves_to(site.hosts)
+    site.set_hook_variables(site.dns.variables(NAME))
+    until(lambda: site.resolves_to(site.hosts[::2]), 60, interval=0.5)
+    dockherd("drain", "--wait", "host2")
+
+
+@pytest.mark.long  # A unit test has the rule.
+def test_a_host_without_its_proxy_is_taken_out_of_dns(site: VisitedHerd) -> None:
+    os.kill(site.hosts[1].proxy, signal.SIGKILL)
+    until(lambda: site.resolves_to(site.hosts[::2]), 60, interval=0.5)
+    site.hosts[1].start_proxy()
+    until(lambda: site.resolves_to(site.hosts) and health(site) == [200] * 3, 60, interval=0.5)
 
 
 def test_the_nsupdate_hook_replaces_records_and_reports_refusals(tmp_path: pathlib.Path) -> None:

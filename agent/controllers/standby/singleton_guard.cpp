@@ -1,6 +1,5 @@
 #include "agent/controllers/standby/singleton_guard.hpp"
 
-#include "agent/controllers/leader.hpp"
 #include "agent/store/split_guard.hpp"
 
 namespace dockherd::agent {
@@ -14,12 +13,14 @@ constexpr std::chrono::minutes unused_record_lifetime{2};
 }  // namespace
 
 SingletonGuard::SingletonGuard(Herd& herd, Store& store, const Daemons& daemons,
-                               ServiceBook& services, Fence& fence, ControlLoop& loop)
+                               ServiceBook& services, Fence& fence, const Leader& leader,
+                               ControlLoop& loop)
     : herd_(herd),
       store_(store),
       daemons_(daemons),
       services_(services),
       fence_(fence),
+      leader_(leader),
       loop_(loop),
       controller_(loop.add("singletons", [this] { return reconcile(); })) {
   store.changed().connect([this] { observe_records(); });
@@ -160,14 +161,21 @@ void SingletonGuard::enforce_leases() {
   fence_.set(Fence::Owner::singletons, std::move(deadlines));
 }
 
+/// A service that this agent has not heard of, or cannot read, may still be a singleton.
+bool SingletonGuard::is_confirmed_unused(const std::string& service) const {
+  if (singletons_.contains(service)) return false;
+  const Record last = store_.last_of(services_prefix + service);
+  return (last.is_sure || last.is_void) &&
+         (last.body.is_null() || services_.find(service) != nullptr);
+}
+
 void SingletonGuard::remove_unused_records() {
+  if (!leader_.is_here()) return;
   for (const auto& [service, observed] : std::map(records_)) {
     const std::string key = singletons_prefix + service;
-    if (singletons_.contains(service) ||
-        herd_.clock.now() - observed.since < unused_record_lifetime)
+    if (herd_.clock.now() - observed.since < unused_record_lifetime ||
+        !is_confirmed_unused(service))
       continue;
-    const std::set<std::string> hosts = working_hosts(herd_);
-    if (hosts.empty() || *hosts.begin() != herd_.settings.hostname) return;
     const RecordEdit remove = [unused = json(observed.record)](json& body) {
       if (body == unused) body = json();
       return Result<void>();

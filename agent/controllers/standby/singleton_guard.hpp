@@ -2,6 +2,7 @@
 // service's SingletonRecord, with the same Lease and Fence that guard volumes.
 #pragma once
 
+#include "agent/controllers/leader.hpp"
 #include "agent/controllers/services/service_book.hpp"
 #include "agent/controllers/services/task_plan.hpp"
 #include "agent/controllers/standby/fence.hpp"
@@ -13,7 +14,7 @@ namespace dockherd::agent {
 class SingletonGuard {
  public:
   SingletonGuard(Herd& herd, Store& store, const Daemons& daemons, ServiceBook& services,
-                 Fence& fence, ControlLoop& loop);
+                 Fence& fence, const Leader& leader, ControlLoop& loop);
 
   /// See TaskRunner::StartGate.
   std::string why_blocked(const Service& service, const ServiceTask& task) const;
@@ -40,6 +41,7 @@ class SingletonGuard {
   std::optional<Duration> reconcile();
   void renew_if_due(const std::shared_ptr<OwnTask>& task);
   void enforce_leases();
+  bool is_confirmed_unused(const std::string& service) const;
   void remove_unused_records();
   asio::awaitable<bool> may_take_over(std::shared_ptr<OwnTask> task, Observed holder);
   asio::awaitable<Result<void>> renew(std::shared_ptr<OwnTask> task);
@@ -50,6 +52,7 @@ class SingletonGuard {
   const Daemons& daemons_;
   ServiceBook& services_;
   Fence& fence_;
+  const Leader& leader_;
   ControlLoop& loop_;
   ControlLoop::Controller& controller_;
   std::set<std::string> singletons_;                       // Names of services.

@@ -2,8 +2,8 @@
 
 #include "agent/controllers/outside_program.hpp"
 #include "agent/controllers/services/secret.hpp"
+#include "agent/controllers/traffic/hook_turn.hpp"
 #include "agent/state/notice_codec.hpp"
-#include "agent/state/reschedule_rules.hpp"
 #include "base/split.hpp"
 #include "base/system_programs.hpp"
 #include "base/text.hpp"
@@ -35,8 +35,14 @@ std::string hook_failure_text(const ProgramOutcome& outcome) {
 }  // namespace
 
 AddressHook::AddressHook(Herd& herd, const Store& store, const HostAvailability& availability,
-                         ControlLoop& loop, const trust::HerdKeys& keys)
-    : herd_(herd), store_(store), availability_(availability), loop_(loop), keys_(keys) {
+                         const SettingsExchange& settings, ControlLoop& loop,
+                         const trust::HerdKeys& keys)
+    : herd_(herd),
+      store_(store),
+      availability_(availability),
+      settings_(settings),
+      loop_(loop),
+      keys_(keys) {
   if (herd.settings.address_hook.empty()) return;
   loop.add(hook_operation, [this] { return reconcile(); });
   // The peer may have run the hook while the two were apart.
@@ -67,19 +73,6 @@ void AddressHook::look_for_program() {
     herd_.bus.notify_all(std::string(topic_status), encode_status(herd_.own_status()));
 }
 
-bool AddressHook::is_this_hosts_turn() const {
-  const NodeStatus& own = herd_.own_status();
-  if (!own.has_address_hook || own.availability == Availability::undecided) return false;
-  std::vector<std::string> present;
-  for (const auto& [node, status] : herd_.nodes.nodes()) {
-    if (status.has_address_hook && status.hostname < own.hostname) return false;
-    present.push_back(status.hostname);
-  }
-  // A host that boots alone may have been forgotten meanwhile, so it wins no tie.
-  const std::vector<std::string>& unreached = availability_.unreached_hosts();
-  return (unreached.empty() || store_.has_met_a_peer()) && may_reschedule(present, unreached);
-}
-
 Duration AddressHook::reconcile() {
   const TimePoint now = herd_.clock.now();
   // An agent that has said goodbye is probably being upgraded, while its proxy serves.
@@ -87,8 +80,9 @@ Duration AddressHook::reconcile() {
     return availability_.has_said_goodbye(host) ? herd_.settings.lost_task_after
                                                 : hosts_return_within;
   };
-  addresses_.update(herd_.nodes, patience, now);
-  if (!is_this_hosts_turn()) {
+  addresses_.update(herd_.nodes, settings_.listed_hosts(), patience, now);
+  if (!has_hook_turn(herd_.own_status(), herd_.nodes, availability_.unreached_hosts(),
+                     store_.has_met_a_peer())) {
     last_without_turn_ = now;
     is_due_ = true;
     if (herd_.own_status().has_address_hook) failure_.clear();
@@ -161,22 +155,23 @@ asio::awaitable<Result<void>> AddressHook::publish(Addresses addresses) {
   co_return done;
 }
 
+/// The last host stays in the list, and so does an address that another host has too.
+bool AddressHook::is_withdrawal_pending() const {
+  const Addresses wanted = addresses_.list();
+  const auto is_stale = [&](const std::string& address) {
+    return !wanted.contains(address) && (published_.empty() || published_.contains(address));
+  };
+  return !wanted.empty() && std::ranges::any_of(public_addresses_of(herd_.own_status()), is_stale);
+}
+
 asio::awaitable<void> AddressHook::wait_until_withdrawn() {
   if (herd_.settings.address_hook.empty()) co_return;
-  const std::vector<std::string> own = public_addresses_of(herd_.own_status());
-  // The last host stays in the list, and so does an address that another host has too.
-  const auto is_done = [&] {
-    const Addresses wanted = addresses_.list();
-    const auto is_stale = [&](const std::string& address) {
-      return !wanted.contains(address) && (published_.empty() || published_.contains(address));
-    };
-    return wanted.empty() || std::ranges::none_of(own, is_stale);
-  };
   const TimePoint deadline = herd_.clock.now() + max_withdrawal_time;
   while (herd_.clock.now() < deadline) {
     co_await herd_.clock.sleep_for(hook_poll_interval);
     reconcile();
-    if (herd_.own_status().availability == Availability::unavailable && is_done()) co_return;
+    if (herd_.own_status().availability == Availability::unavailable && !is_withdrawal_pending())
+      co_return;
   }
   herd_.log->warn("the address hook has not withdrawn this host's addresses in time");
 }

@@ -4,6 +4,7 @@
 
 #include "agent/controllers/traffic/host_availability.hpp"
 #include "agent/controllers/traffic/public_addresses.hpp"
+#include "agent/state/settings_exchange.hpp"
 
 namespace dockherd::agent {
 
@@ -14,11 +15,13 @@ inline constexpr std::chrono::seconds max_withdrawal_time{15};
 class AddressHook {
  public:
   AddressHook(Herd& herd, const Store& store, const HostAvailability& availability,
-              ControlLoop& loop, const trust::HerdKeys& keys);
+              const SettingsExchange& settings, ControlLoop& loop, const trust::HerdKeys& keys);
 
   /// For a host that is becoming unavailable: waits until the hook has run without its addresses,
   /// for max_withdrawal_time at most.
   asio::awaitable<void> wait_until_withdrawn();
+  /// Whether the hook has yet to run without this host's addresses.
+  bool is_withdrawal_pending() const;
   /// Why this host cannot run the hook, or why its last run here has failed; or empty.
   std::string failure() const;
 
@@ -27,7 +30,6 @@ class AddressHook {
 
   Duration reconcile();
   void look_for_program();
-  bool is_this_hosts_turn() const;
   Result<std::map<std::string, std::string>> variables() const;
   asio::awaitable<Result<void>> publish(Addresses addresses);
   asio::awaitable<Result<void>> run_program(Addresses addresses);
@@ -35,6 +37,7 @@ class AddressHook {
   Herd& herd_;
   const Store& store_;
   const HostAvailability& availability_;
+  const SettingsExchange& settings_;
   ControlLoop& loop_;
   const trust::HerdKeys& keys_;
   PublicAddresses addresses_;

@@ -13,6 +13,7 @@ constexpr std::chrono::seconds reset_retry_delay{1};
 /// By then a host that is back has announced the containers that have kept running.
 constexpr std::chrono::seconds endpoints_known_after{5};
 constexpr std::chrono::seconds agent_restart_time{10};
+constexpr std::chrono::minutes tcp_gives_up_after{16};
 constexpr int max_missed_probes = 4;
 /// Nothing listens there, so the kernel of a living host refuses a connection.
 constexpr std::uint16_t discard_port = 9;
@@ -55,6 +56,10 @@ ConnectionResetter::ConnectionResetter(Herd& herd, const NodePorts& ports,
       });
   herd.events.containers_replaced.connect(
       [this](const std::set<std::string>& containers) { failed_over_ = containers; });
+}
+
+std::string ConnectionResetter::failure() const {
+  return herd_.clock.now() - refused_at_ < tcp_gives_up_after ? refusal_ : "";
 }
 
 /// An agent that says goodbye counts too, as its host may fail before it is back.
@@ -175,7 +180,7 @@ asio::awaitable<Result<void>> ConnectionResetter::check_after_return(std::shared
   co_return done;
 }
 
-/// Fails if dockherd-net does not answer. Its refusal is logged, and not tried again.
+/// Fails if dockherd-net does not answer. Its refusal is reported, and not tried again.
 asio::awaitable<Result<void>> ConnectionResetter::send(std::shared_ptr<LostHost> host,
                                                        std::vector<net::RemoteEnd> ends,
                                                        bool only_probes) {
@@ -187,6 +192,10 @@ asio::awaitable<Result<void>> ConnectionResetter::send(std::shared_ptr<LostHost>
     const auto answer = co_await ports_.links->ask(std::move(request));
     if (!answer && answer.error().code != errc::declined) co_return answer.error();
     if (!answer) {
+      if (!only_probes) {
+        refusal_ = answer.error().message;
+        refused_at_ = herd_.clock.now();
+      }
       herd_.log->warn("connections with a lost host cannot be reset host={} error={}",
                       loggable(host->name), loggable(answer.error().message, 256));
     } else if (const std::string count = join(answer->words); !only_probes && count != "0") {

@@ -17,6 +17,9 @@ class ConnectionResetter {
                      const IngressService& ingress, RoutingBarrier& barrier,
                      const ServiceBook& services, const TaskTable& tasks, ControlLoop& loop);
 
+  /// Why connections could not be reset, for as long as they may hang; or empty.
+  std::string failure() const;
+
  private:
   struct LostHost {
     NodeId agent;
@@ -48,6 +51,8 @@ class ConnectionResetter {
   ControlLoop& loop_;
   std::map<std::string, std::shared_ptr<LostHost>> lost_;  // By name.
   std::set<std::string> failed_over_;                      // See HerdEvents::containers_replaced.
+  std::string refusal_;
+  TimePoint refused_at_{};
 };
 
 }  // namespace dockherd::agent

@@ -19,7 +19,9 @@ HostAvailability::HostAvailability(Herd& herd, const NodePorts& ports, const Sto
       store_(store),
       networks_(networks),
       ingress_(ingress),
-      host_switch_(host_switch) {
+      host_switch_(host_switch),
+      relay_(ports.relay),
+      loop_(loop) {
   if (ports.relay == nullptr) return;
   loop.add("availability", [this] { return reconcile(); });
   herd.events.peer_departed.connect([this](const DepartedPeer& peer) {
@@ -46,7 +48,21 @@ void HostAvailability::find_unreached_hosts() {
   std::erase_if(unreached_, [this](const std::string& host) { return has_said_goodbye(host); });
 }
 
+/// A failure of the ingress is not enough: HAProxy usually keeps serving what it knows, and the
+/// same failure may be on all hosts.
+asio::awaitable<Result<void>> HostAvailability::probe_proxy() {
+  IngressTarget haproxy{"", "127.0.0.1", relay_->own_port(), ""};
+  refuses_visitors_ = co_await relay_->is_refused_by(herd_.clock, std::move(haproxy));
+  co_await herd_.clock.sleep_for(availability_interval);
+  co_return Result<void>();
+}
+
 Duration HostAvailability::reconcile() {
+  if (ingress_.failure().empty() || ingress_.plan().web.empty()) {
+    refuses_visitors_ = false;
+  } else {
+    loop_.begin("proxy probe", probe_proxy());
+  }
   NodeStatus& own = herd_.own_status();
   if (own.availability != Availability::available || !unreached_.empty()) find_unreached_hosts();
   const Availability next =
@@ -55,7 +71,8 @@ Duration HostAvailability::reconcile() {
                                (own.link_address.empty() ||
                                 (networks_.has_tried_to_link() && ingress_.has_ingress())),
                   .is_leaving = is_shutting_down_ || host_switch_.is_off(),
-                  .is_outnumbered = unreached_.size() > herd_.nodes.nodes().size()});
+                  .is_outnumbered = unreached_.size() > herd_.nodes.nodes().size(),
+                  .refuses_visitors = refuses_visitors_});
   if (std::exchange(own.availability, next) == next) return availability_interval;
   if (ingress_.has_ingress())
     herd_.log->info("this host is {} for visitors",

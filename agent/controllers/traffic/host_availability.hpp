@@ -21,16 +21,20 @@ class HostAvailability {
  private:
   Duration reconcile();
   void find_unreached_hosts();
+  asio::awaitable<Result<void>> probe_proxy();
 
   Herd& herd_;
   const Store& store_;
   const NetworkService& networks_;
   IngressService& ingress_;
   const HostSwitch& host_switch_;
+  IngressRelay* relay_;
+  ControlLoop& loop_;
   AvailabilityRule rule_;
   std::set<std::string> departed_;
   std::vector<std::string> unreached_;
   bool is_shutting_down_ = false;
+  bool refuses_visitors_ = false;
 };
 
 }  // namespace dockherd::agent

@@ -13,7 +13,8 @@ std::vector<std::string> public_addresses_of(const NodeStatus& host) {
   return addresses;
 }
 
-void PublicAddresses::update(const NodeTable& nodes, const Patience& patience, TimePoint now) {
+void PublicAddresses::update(const NodeTable& nodes, const config::TunnelHosts& listed,
+                             const Patience& patience, TimePoint now) {
   is_complete_ = true;
   for (const auto& [node, status] : nodes.nodes()) {
     const bool is_undecided = status.version.empty() || status.is_linking ||
@@ -32,12 +33,16 @@ void PublicAddresses::update(const NodeTable& nodes, const Patience& patience, T
   for (auto& [name, host] : hosts_) {
     if (now - host.last_seen > patience(name)) host.is_available = false;
   }
+  has_unseen_public_host_ = std::ranges::any_of(listed, [this](const auto& host) {
+    return !hosts_.contains(host.first) && is_public_address(host.second);
+  });
 }
 
 std::set<std::string> PublicAddresses::list() const {
-  const bool has_public_host = std::ranges::any_of(hosts_, [](const auto& host) {
-    return std::ranges::any_of(host.second.addresses, is_public_address);
-  });
+  const bool has_public_host =
+      has_unseen_public_host_ || std::ranges::any_of(hosts_, [](const auto& host) {
+        return std::ranges::any_of(host.second.addresses, is_public_address);
+      });
   std::set<std::string> addresses;
   for (const auto& [name, host] : hosts_) {
     if (host.is_available && !(host.is_private && has_public_host))

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "agent/state/node_table.hpp"
+#include "config/tunnel_hosts.hpp"
 
 namespace dockherd::agent {
 
@@ -15,7 +16,9 @@ class PublicAddresses {
   /// How long a host stays in the list without an agent, by its name.
   using Patience = std::function<Duration(const std::string&)>;
 
-  void update(const NodeTable& nodes, const Patience& patience, TimePoint now);
+  /// `listed` tells an agent that has restarted about hosts that are down.
+  void update(const NodeTable& nodes, const config::TunnelHosts& listed, const Patience& patience,
+              TimePoint now);
   void forget(const std::string& host) { hosts_.erase(host); }
 
   /// If any host has a public address, the private addresses of others are left out, unless they
@@ -33,6 +36,7 @@ class PublicAddresses {
 
   std::map<std::string, Host> hosts_;  // By name.
   bool is_complete_ = false;
+  bool has_unseen_public_host_ = false;
 };
 
 std::vector<std::string> public_addresses_of(const NodeStatus& host);

@@ -25,5 +25,12 @@ TEST(AvailabilityRule, a_drain_counts_at_once_and_a_cut_after_a_moment) {
   EXPECT_EQ(rule.next({.uptime = 9s}), Availability::available);
 }
 
+TEST(AvailabilityRule, a_proxy_may_restart_but_not_stay_down) {
+  AvailabilityRule rule;
+  EXPECT_EQ(rule.next({.uptime = 5s, .is_set_up = true}), Availability::available);
+  EXPECT_EQ(rule.next({.uptime = 6s, .refuses_visitors = true}), Availability::available);
+  EXPECT_EQ(rule.next({.uptime = 8s, .refuses_visitors = true}), Availability::unavailable);
+}
+
 }  // namespace
 }  // namespace dockherd::agent

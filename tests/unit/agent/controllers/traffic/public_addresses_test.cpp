@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include "agent/controllers/traffic/hook_turn.hpp"
+
 namespace dockherd::agent {
 namespace {
 
@@ -20,11 +22,12 @@ class PublicAddressesTest : public testing::Test {
   }
   std::set<std::string> after(Duration time) {
     addresses.update(
-        nodes, [](const std::string&) { return 3s; }, now += time);
+        nodes, listed, [](const std::string&) { return 3s; }, now += time);
     return addresses.list();
   }
 
   NodeTable nodes;
+  config::TunnelHosts listed;
   PublicAddresses addresses;
   TimePoint now{1h};
 };
@@ -51,6 +54,29 @@ TEST_F(PublicAddressesTest, a_restart_keeps_a_host_in_and_a_boot_keeps_it_out) {
   add(2, "10.0.0.2").availability = Availability::undecided;
   after(1s);
   EXPECT_FALSE(addresses.is_complete());
+}
+
+TEST_F(PublicAddressesTest, private_addresses_do_not_replace_a_public_host_that_was_never_seen) {
+  add(1, "10.0.0.1");
+  listed = {{"h1", ""}, {"h2", "203.0.113.2"}};
+  EXPECT_THAT(after(1s), testing::IsEmpty());
+  listed["h2"] = "10.0.0.2";
+  EXPECT_THAT(after(1s), ElementsAre("10.0.0.1"));
+}
+
+TEST_F(PublicAddressesTest, the_first_host_with_the_program_publishes_them_on_the_larger_side) {
+  NodeStatus& own = add(2, "10.0.0.2");
+  EXPECT_FALSE(has_hook_turn(own, nodes, {}, false));
+  own.has_address_hook = true;
+  EXPECT_TRUE(has_hook_turn(own, nodes, {}, false));
+  EXPECT_TRUE(has_hook_turn(own, nodes, {"h3"}, true));
+  EXPECT_FALSE(has_hook_turn(own, nodes, {"h3"}, false));
+  EXPECT_FALSE(has_hook_turn(own, nodes, {"h1"}, true));
+  EXPECT_FALSE(has_hook_turn(own, nodes, {"h3", "h4"}, true));
+  NodeStatus& first = add(1, "10.0.0.1");
+  EXPECT_TRUE(has_hook_turn(own, nodes, {"h3"}, true));
+  first.has_address_hook = true;
+  EXPECT_FALSE(has_hook_turn(own, nodes, {"h3"}, true));
 }
 
 }  // namespace
