@@ -26,6 +26,8 @@ namespace {
 
 constexpr std::chrono::seconds longest_start{15};
 constexpr std::chrono::seconds longest_command{5};
+constexpr std::chrono::seconds hang_check_interval{5};
+constexpr int missed_checks_when_hung = 3;
 constexpr std::chrono::milliseconds haproxy_start_look{5};
 constexpr std::size_t longest_line = 8u << 10;  // HAProxy takes twice as much.
 constexpr std::size_t longest_haproxy_complaint = 400;
@@ -171,6 +173,17 @@ void HaproxyProcess::adopt(const std::vector<pid_t>& processes) {
   process_ = processes.front();
   former_.assign(processes.begin() + 1, processes.end());
   reap();  // Also forgets those that are no children, after a crash.
+}
+
+asio::awaitable<bool> HaproxyProcess::end_if_hung() {
+  if (clock_.now() < next_check_ || !runs()) co_return false;
+  next_check_ = clock_.now() + hang_check_interval;
+  const auto answer = co_await ask("show cli level");
+  missed_checks_ = answer ? 0 : missed_checks_ + 1;
+  if (missed_checks_ < missed_checks_when_hung) co_return false;
+  missed_checks_ = 0;
+  end();
+  co_return true;
 }
 
 void HaproxyProcess::end() {

@@ -37,6 +37,8 @@ class HaproxyProcess {
   asio::awaitable<Result<std::string>> ask(std::string command);
 
   void end();
+  /// To be called regularly. A process that hangs would keep its ports, and answer nobody.
+  asio::awaitable<bool> end_if_hung();
 
   /// The one that serves (0: none), and then those that have connections left.
   std::vector<pid_t> processes() const;
@@ -54,6 +56,8 @@ class HaproxyProcess {
   std::string name_;
   pid_t process_ = 0;          // 0: none.
   std::vector<pid_t> former_;  // Have connections left.
+  TimePoint next_check_{};
+  int missed_checks_ = 0;  // In a row.
 };
 
 }  // namespace dockherd::agent

@@ -115,6 +115,8 @@ asio::awaitable<Result<void>> HaproxyRelay::serve_ports(const IngressPlan& plan,
   const std::string file = settings_.directory + "/" + port_map_file;
   std::map<std::string, std::string> map = port_map(plan);
   if (has_direct_clients) map.merge(remote_port_map(plan));
+  const bool was_hung = co_await ports_process_->end_if_hung();
+  if (was_hung) log_->warn("restarting the haproxy for published ports, as it does not answer");
   if (ports_process_->runs() && !ports_are_outdated_) {
     // New keys come first, so that a port always has one.
     const MapChanges changes = map_changes(file, port_map_, map);

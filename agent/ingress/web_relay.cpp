@@ -66,6 +66,8 @@ asio::awaitable<Result<void>> WebRelay::serve(IngressPlan plan) {
     process_.end();
     co_return Result<void>();
   }
+  const bool was_hung = co_await process_.end_if_hung();
+  if (was_hung) log_->warn("restarting the haproxy for HTTP routes, as it does not answer");
   if (certificates_.refresh()) served_.reset();
   std::string frontends = web_frontends(
       settings_,

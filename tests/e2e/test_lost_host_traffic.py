@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from herdlab import throughout, until
+from herdlab import processes, throughout, until
 from herdlab.host import Host
 from name_server import name_server
 from swarming import Swarm
@@ -170,7 +170,12 @@ def test_a_drain_fails_while_its_host_stays_in_dns(site: VisitedHerd, tmp_path: 
 
 
 @pytest.mark.long  # A unit test has the rule.
-def test_a_host_without_its_proxy_is_taken_out_of_dns(site: VisitedHerd) -> None:
+def test_a_hung_haproxy_is_restarted_and_a_host_without_one_is_taken_out_of_dns(site: VisitedHerd) -> None:
+    processes.freeze(*processes.children_of(site.hosts[1].proxy))
+    assert visit(site.hosts[1], timeout=1)[0] == 0
+    until(lambda: visit(site.hosts[1])[0] == 200, 120)
+    with echo_connection(site.hosts[1].address, 7007, site.hosts[0]) as connection:
+        assert echoes(connection)
     os.kill(site.hosts[1].proxy, signal.SIGKILL)
     until(lambda: site.resolves_to(site.hosts[::2]), 60, interval=0.5)
     site.hosts[1].start_proxy()
