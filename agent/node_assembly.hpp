@@ -114,7 +114,11 @@ struct NodeAssembly {
   HelperContainers task_helpers{herd, daemons, networks, task_helper_program()};
   RoutingBarrier routing{herd, networks, ingress};
   ClientDrain client_drain{herd, networks, ingress, routing, task_helpers};
-  Mover mover{herd, daemons, local, executor, chooser, quotas, images, handover, client_drain};
+  Mover mover{herd,         daemons,
+              local,        executor,
+              chooser,      quotas,
+              images,       handover,
+              client_drain, std::bind_front(&TaskOperations::refresh_rules, &task_operations)};
 
   // Controllers of containers and hosts.
   ControlLoop loop{herd};

@@ -51,3 +51,15 @@ def test_a_leaving_task_waits_for_a_slow_proxy() -> None:
             processes.thaw(slow.proxy)
         until(lambda: old not in site.containers("web"), 30)
         assert visit(slow)[0] == 200
+
+
+def test_a_drain_follows_the_constraints_that_a_service_has_now(tmp_path: pathlib.Path) -> None:
+    with visited_herd(2) as site:
+        dockherd = Swarm(site.herd, tmp_path).dockherd()
+        site.create("web", site.hosts[1:])  # It removes its constraint once the task runs.
+        dockherd("drain", "--wait", "host2")
+        until(lambda: site.running("web") == ["host1"], 30)
+        dockherd("uncordon", "host2")
+        site.change("web", Placement={"Constraints": ["node.hostname==host1"]})
+        refused = dockherd("drain", "--wait", "host1", check=False)
+        assert refused.code == 1 and "no host fits" in refused.out + refused.err and site.running("web") == ["host1"]

@@ -38,6 +38,21 @@ bool has_answered(const std::vector<placement::HostFacts>& facts, const std::str
   return found != facts.end() && found->daemon_up && !found->is_silent;
 }
 
+/// A move knows only the rules in a container's labels.
+void write_allowed_hosts(const model::ServiceSettings& settings, const ServiceHosts& hosts,
+                         json& labels) {
+  constexpr const char* label = "com.docker.swarm.whitelists";
+  std::vector<std::string> allowed;
+  for (const auto& [name, host] : hosts) {
+    if (why_excluded(settings, host).empty()) allowed.push_back(name);
+  }
+  if (allowed.size() == hosts.size()) {
+    labels.erase(label);
+  } else if (!allowed.empty()) {
+    labels[label] = dump_json(json::array({"node==" + join(allowed, "|")}));
+  }
+}
+
 }  // namespace
 
 asio::awaitable<Result<void>> TaskOperations::carry_out(TaskOrder order, TaskRejection& rejection) {
@@ -199,15 +214,16 @@ json TaskOperations::body_for(const TaskOrder& order) {
   const ServiceHosts hosts = hosts_.all();
   json body = service_task_body({*order.service, order.task, hosts.at(herd_.settings.hostname)},
                                 order.settings);
-  // A move knows only the rules in a container's labels.
-  std::vector<std::string> allowed;
-  for (const auto& [name, host] : hosts) {
-    if (why_excluded(order.settings, host).empty()) allowed.push_back(name);
-  }
-  if (!allowed.empty() && allowed.size() < hosts.size())
-    body["Labels"]["com.docker.swarm.whitelists"] =
-        dump_json(json::array({"node==" + join(allowed, "|")}));
+  write_allowed_hosts(order.settings, hosts, body["Labels"]);
   return body;
+}
+
+void TaskOperations::refresh_rules(const std::string& name, json& labels) {
+  const std::string task = find_text(labels, swarm_task_label);
+  const ServiceBook::Entry* const entry = services_.find(name.substr(0, name.find('.')));
+  if (entry != nullptr && is_service_task(name, task) &&
+      std::ranges::count(entry->service->tasks, task, &ServiceTask::id) > 0)
+    write_allowed_hosts(entry->service->spec.settings, hosts_.all(), labels);
 }
 
 asio::awaitable<Result<void>> TaskOperations::create(const TaskOrder& order,

@@ -55,6 +55,8 @@ class TaskOperations {
   asio::awaitable<Result<void>> carry_out(TaskOrder order, TaskRejection& rejection);
   /// See task_output(). Leaves out what the daemon does not provide.
   asio::awaitable<std::string> read_output(std::string container);
+  /// See PlanReader::RuleRefresher. Constraints and hosts change while a task keeps running.
+  void refresh_rules(const std::string& name, json& labels);
 
  private:
   struct FoundImage {

@@ -18,14 +18,14 @@ class Mover {
  public:
   Mover(Herd& herd, const Daemons& daemons, LocalStore& local, ActionExecutor& executor,
         HostChooser& chooser, QuotaArbiter& quotas, const ImageMemory& images,
-        StandbyPort& standbys, ClientDrain& drain)
+        StandbyPort& standbys, ClientDrain& drain, PlanReader::RuleRefresher refresh_rules)
       : herd_(herd),
         daemons_(daemons),
         executor_(executor),
         quotas_(quotas),
         standbys_(standbys),
         drain_(drain),
-        plans_(herd, daemons, executor.images(), images),
+        plans_(herd, daemons, executor.images(), images, std::move(refresh_rules)),
         hosts_(herd, daemons, chooser),
         local_(local) {}
 

@@ -107,6 +107,7 @@ asio::awaitable<Result<MovePlan>> PlanReader::read_plan(const MoveStatus& move,
   }
   auto plan = plan_move(std::move(facts), move.options);
   if (!plan || plan->is_current) co_return plan;
+  refresh_rules_(plan->name, plan->body["Labels"]);
   if (is_specified) plan->specified_by = move.user;
   if (auto may = check_for(move.user, herd_, without_task_secrets(plan->body)); !may)
     co_return may.error();

@@ -13,8 +13,16 @@ asio::awaitable<Result<FileChanges>> changes_of(const HostDaemon& from, const js
 
 class PlanReader {
  public:
-  PlanReader(Herd& herd, const Daemons& daemons, ImageCheck& images, const ImageMemory& memory)
-      : herd_(herd), daemons_(daemons), images_(images), memory_(memory) {}
+  /// Writes a service's current placement rules into the labels of the container with that name.
+  using RuleRefresher = std::function<void(const std::string& name, json& labels)>;
+
+  PlanReader(Herd& herd, const Daemons& daemons, ImageCheck& images, const ImageMemory& memory,
+             RuleRefresher refresh_rules)
+      : herd_(herd),
+        daemons_(daemons),
+        images_(images),
+        memory_(memory),
+        refresh_rules_(std::move(refresh_rules)) {}
 
   /// The plan for the container, and after it those for all that share volumes with it or with
   /// these, if the move's options let them go together. The first plan has the volumes of all.
@@ -32,6 +40,7 @@ class PlanReader {
   const Daemons& daemons_;
   ImageCheck& images_;
   const ImageMemory& memory_;
+  RuleRefresher refresh_rules_;
 };
 
 void note_plan(MoveStatus& move, const MovePlan& plan);
