@@ -14,6 +14,7 @@
 #include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "base/run_both.hpp"
+#include "base/service_names.hpp"
 #include "base/text.hpp"
 #include "docker_client/api_version.hpp"
 #include "docker_client/docker_codec.hpp"
@@ -209,6 +210,9 @@ asio::awaitable<ActionReply> ActionExecutor::create_checked(CreateGuard::Checked
         placement::misplaced_label_warning(labels_in(member_at(action.body, {"Labels"}))));
     warnings.insert(warnings.end(), checked.warnings.begin(), checked.warnings.end());
     warnings.push_back(model::unused_option_warning(labels_in(member_at(action.body, {"Labels"}))));
+    if (text_at(action.body, {"Labels", singleton_label}) == "true" &&
+        text_at(action.body, {"Labels", swarm_task_label}).empty())
+      warnings.push_back(std::string("the label ") + singleton_label + " works only on a service");
     std::erase(warnings, "");
     response->body = docker_client::with_warnings(std::move(response->body), warnings);
   }

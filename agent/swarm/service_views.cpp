@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agent/controllers/services/swarm_ids.hpp"
+#include "agent/controllers/services/task_needs.hpp"
 #include "agent/controllers/services/task_slots.hpp"
 #include "engine_api/herd/network_id.hpp"
 
@@ -33,10 +34,13 @@ std::string ShownTask::desired_state() const {
 
 std::string ShownTask::error() const {
   if (!task.error.empty()) return task.error;
-  if (is_on_lost_host())
-    return state() == "pending"
-               ? "it waits for " + task.host + ", which is lost and has its volumes"
-               : "its host is lost";
+  if (is_on_lost_host()) {
+    if (state() != "pending") return "its host is lost";
+    if (needs_of(service.revision_of(task)).volumes.empty())
+      return "its host " + task.host +
+             " is lost. If it is not replaced shortly, see \"dockherd problems\"";
+    return "it waits for " + task.host + ", which is lost and has its volumes";
+  }
   if (report == nullptr || task.gone != 0) return "";
   if (is_on_missing_host && report->state == "running")
     return "its host " + task.host + " does not answer";

@@ -3,7 +3,9 @@
 #include "agent/controllers/services/task_body.hpp"
 #include "agent/controllers/services/task_socket.hpp"
 #include "base/project_labels.hpp"
+#include "base/service_names.hpp"
 #include "base/text.hpp"
+#include "base/words.hpp"
 #include "model/constraints.hpp"
 #include "model/route_options.hpp"
 #include "placement/volume_policy.hpp"
@@ -46,6 +48,12 @@ std::vector<std::string> warnings_about(const std::string& name, const TaskRevis
   std::vector<std::string> warnings{placement::misplaced_label_warning(labels),
                                     model::unused_option_warning(labels),
                                     internal_networks_warning(revision)};
+  for (const auto& [label, value] : labels) {
+    const auto meant = nearest_word(label, {singleton_label, model::schedule_label});
+    if (meant && *meant != label)
+      warnings.push_back("the label " + quote_json(label) + " has no effect; did you mean " +
+                         std::string(*meant) + "?");
+  }
   for (const std::string& key : revision.task.spread_over) {
     if (!model::is_label_key(key))
       warnings.push_back(

@@ -9,6 +9,7 @@ import pytest
 
 from herdlab import processes, throughout, until
 from herdlab.host import Host
+from swarming import Swarm
 from visited_herd import VisitedHerd, visited_herd
 
 pytestmark = pytest.mark.long  # They wait for leases. sim/singleton_test.cpp has the same without real processes.
@@ -84,3 +85,18 @@ def test_on_two_hosts_it_keeps_running_until_its_host_is_forgotten() -> None:
         second.off()
         worker.site.herd.action("forget", "root", 0, hostname=second.name)
         assert worker.is_replaced() is first
+
+
+def test_a_label_that_protects_nothing_gets_a_warning(tmp_path: pathlib.Path) -> None:
+    with visited_herd(1) as site:
+        docker = Swarm(site.herd, tmp_path).docker
+        typo = docker("service", "create", "-d", "--no-resolve-image", "--replicas=0", "-l", "dockherd.singelton=true", "busybox")
+        assert "did you mean dockherd.singleton?" in typo.err
+        assert "only on a service" in docker("create", "-l", "dockherd.singleton=true", "busybox").err
+
+
+def test_a_task_without_volumes_is_not_said_to_wait_for_them() -> None:
+    with singleton_among(3) as worker:
+        for host in worker.site.hosts[1:]:
+            host.off()
+        until(lambda: "its host host3 is lost" in str(worker.site.call("GET", "/tasks")), 90, interval=1)
