@@ -73,6 +73,14 @@ void AddressHook::look_for_program() {
     herd_.bus.notify_all(std::string(topic_status), encode_status(herd_.own_status()));
 }
 
+void AddressHook::retry_if_secret_changed() {
+  const Store::Version record = store_.find(secrets_prefix + address_hook_secret);
+  const json secret = record ? record->body : json();
+  if (std::exchange(secret_, secret) == secret) return;
+  attempted_.clear();
+  yields_until_ = {};
+}
+
 Duration AddressHook::reconcile() {
   const TimePoint now = herd_.clock.now();
   // An agent that has said goodbye is probably being upgraded, while its proxy serves.
@@ -85,21 +93,20 @@ Duration AddressHook::reconcile() {
                      store_.has_met_a_peer())) {
     last_without_turn_ = now;
     is_due_ = true;
-    if (herd_.own_status().has_address_hook) failure_.clear();
+    // Another host has succeeded since.
+    if (herd_.own_status().has_address_hook && !published_.empty()) failure_.clear();
   }
+  retry_if_secret_changed();
   look_for_program();
   const Addresses wanted = addresses_.list();
   if (now - last_without_turn_ < hosts_return_within || !addresses_.is_complete() || wanted.empty())
     return hook_poll_interval;
-  const Store::Version record = store_.find(secrets_prefix + address_hook_secret);
-  const json secret = record ? record->body : json();
-  if (wanted != attempted_ || secret != secret_) {
+  if (wanted != attempted_) {
     loop_.reset_backoff(hook_operation);
     is_due_ = true;
   }
   if ((is_due_ || wanted != published_) && loop_.is_free(hook_operation)) {
     attempted_ = wanted;
-    secret_ = secret;
     is_due_ = false;
     loop_.begin(hook_operation, publish(wanted), hook_retry_delay);
   }
@@ -134,13 +141,15 @@ asio::awaitable<Result<void>> AddressHook::run_program(Addresses addresses) {
   hook.words.insert(hook.words.end(), addresses.begin(), addresses.end());
   const ProgramOutcome outcome = co_await run_outside_program(herd_.clock, std::move(hook));
   if (outcome.has_succeeded) co_return Result<void>();
-  co_return Error(errc::declined, hook_failure_text(outcome));
+  std::string why = hook_failure_text(outcome);
+  if (secret_.is_null()) why += std::string(" (there is no secret ") + address_hook_secret + ")";
+  co_return Error(outcome.has_timed_out ? errc::timeout : errc::declined, std::move(why));
 }
 
 asio::awaitable<Result<void>> AddressHook::publish(Addresses addresses) {
   auto done = co_await run_program(addresses);
   if (!done) {
-    if (++failures_ >= failures_before_yielding)
+    if (++failures_ >= failures_before_yielding || done.error().code == errc::timeout)
       yields_until_ = herd_.clock.now() + hook_yield_time;
     published_.clear();  // It may have done a part of its work.
     if (std::exchange(failure_, done.error().message) != done.error().message)

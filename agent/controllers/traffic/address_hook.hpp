@@ -30,6 +30,7 @@ class AddressHook {
 
   Duration reconcile();
   void look_for_program();
+  void retry_if_secret_changed();
   Result<std::map<std::string, std::string>> variables() const;
   asio::awaitable<Result<void>> publish(Addresses addresses);
   asio::awaitable<Result<void>> run_program(Addresses addresses);
@@ -43,7 +44,7 @@ class AddressHook {
   PublicAddresses addresses_;
   Addresses published_;  // By any host. Empty: not known.
   Addresses attempted_;
-  json secret_;  // As it was at the last run.
+  json secret_;  // As it was last seen.
   bool is_due_ = true;
   TimePoint last_without_turn_{};
   int failures_ = 0;          // In a row.
