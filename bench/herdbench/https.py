@@ -65,6 +65,7 @@ PORTS = {"http": {"entry": 80, "HAProxy set up by hand": 9180, "Debian's Caddy":
          "https": {"entry": 443, "HAProxy set up by hand": 9143, "Debian's Caddy": 9243}}
 TARGETS = {"HAProxy set up by hand": 0.95, "Debian's Caddy": 1.5}
 EARLIER = releases.RELEASES[3]
+TURNS_PER_ROUND = 6  # For close comparisons, as single turns differ by a fifth.
 
 
 def create(agent: Agent, host: Host, labels: dict[str, str]) -> str:
@@ -95,8 +96,8 @@ def answers(host: Host, name: str, trusting: ssl.SSLContext | None = None) -> bo
         client.close()
 
 
-def per_second(client: Host, url: str, name: str, seconds: int) -> float:
-    said = client.run("wrk", "-t1", "-c16", f"-d{seconds}s", "-H", f"Host: {name}", url).stdout
+def per_second(client: Host, url: str, name: str) -> float:
+    said = client.run("wrk", "-t1", "-c16", "-d1s", "-H", f"Host: {name}", url).stdout
     rate = re.search(r"Requests/sec:\s*(\S+)", said)
     if not rate or "Non-2xx" in said or "Socket errors" in said:
         raise RuntimeError(f"{url}: {said}")
@@ -104,10 +105,11 @@ def per_second(client: Host, url: str, name: str, seconds: int) -> float:
 
 
 def compare(bench: Bench, front: Host, client: Host, scheme: str, name: str, what: str) -> None:
-    speeds = interleave(bench.rounds, {way: lambda port=port: per_second(client, f"{scheme}://{front.address}:{port}/", name, 1 if bench.quick else 2)
-                                       for way, port in PORTS[scheme].items()})
-    speed = medians(speeds)
     for way, target in TARGETS.items():
+        turns = bench.rounds * (TURNS_PER_ROUND if target < 1 and not bench.quick else 1)
+        speeds = interleave(turns, {each: functools.partial(per_second, client, f"{scheme}://{front.address}:{PORTS[scheme][each]}/", name)
+                                    for each in ("entry", way)})
+        speed = medians(speeds)
         bench.report.add(Row(f"requests by {scheme.upper()} to {what}", speed["entry"], speed[way], "/s", target, more_is_better=True,
                              reference_name=way, rounds=speeds))
 
@@ -168,7 +170,7 @@ def compare_with_earlier_release(bench: Bench) -> None:
             start(agents[0], front, {"dockherd.http": name, "dockherd.http.redirect": "false"})
             until(functools.partial(answers, front, name, ssl.create_default_context(cafile=pebble.root)), 60)
         for scheme in PORTS:
-            speeds = interleave(bench.rounds * 6, {version: functools.partial(per_second, client, f"{scheme}://{front.address}/", name, 1)
+            speeds = interleave(bench.rounds * TURNS_PER_ROUND, {version: functools.partial(per_second, client, f"{scheme}://{front.address}/", name)
                                                    for version, (front, client) in herds.items()})
             speed = medians(speeds)
             bench.report.add(Row(f"requests by {scheme.upper()} to a route without options", speed["ours"], speed[EARLIER], "/s", 1,
