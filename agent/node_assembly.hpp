@@ -188,8 +188,10 @@ struct NodeAssembly {
   RouteRecords route_records{herd, store, ingress, ports.keys};
   RouteMemory route_memory{herd, local, ingress};
   CertificateBook certificates{herd, store, loop, ingress, ports.keys};
-  CertificateController certificate_controller{herd,         store,   loop,      swarm_hosts,
-                                               certificates, webhook, ports.keys};
+  LegoSource lego_source{herd, daemons, executor.puller(), ports.settings};
+  Lego lego{herd, lego_source};
+  CertificateController certificate_controller{herd,         store, loop,    swarm_hosts,
+                                               certificates, lego,  webhook, ports.keys};
 
   // Controllers that keep traffic away from failed hosts.
   LinkWatcher link_watcher{herd, networks, ingress, ports.links, loop};
@@ -246,8 +248,9 @@ struct NodeAssembly {
   ProblemBook problems{herd, local, loop};
   ContainerProblems container_problems{herd, services};
   AbsenceWatcher absences{herd, store, services, problems};
-  HostReporter reporter{herd, hosts,      problems,     machine,    container_problems,
-                        loop, ports.keys, address_hook, connections};
+  ProgramWatcher programs{herd, loop, ports.machine != nullptr};
+  HostReporter reporter{herd, hosts,      problems,     machine,     container_problems,
+                        loop, ports.keys, address_hook, connections, programs};
   HerdSurveyor surveyor{herd,        store,         daemons, reporter, absences,    services,
                         swarm_hosts, service_tasks, routes,  volumes,  volume_list, book};
   Notifier notifier{herd, store, leader, problems, loop, ports.keys};

@@ -38,7 +38,7 @@ pid_t start_child(ChildCommand command) {
     ::setrlimit(RLIMIT_NOFILE, &files);
   }
   const int output = ::open(command.log.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_APPEND, 0600);
-  ::dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO);
+  ::dup2(::open(command.input.c_str(), O_RDONLY), STDIN_FILENO);
   if (!command.keeps_standard_output) ::dup2(output, STDOUT_FILENO);
   ::dup2(output, STDERR_FILENO);
   ::close_range(STDERR_FILENO + 1, ~0u, 0);

@@ -20,6 +20,7 @@ struct ChildCommand {
   int signal_at_our_end = SIGKILL;
   rlim_t most_descriptors = RLIM_INFINITY;
   bool leads_group = false;  ///< Then ChildProcess also kills the processes that it has started.
+  std::string input = "/dev/null";  ///< The file that it reads as its standard input.
 };
 
 /// Returns -1, with errno, when there is no process. A program that cannot be started is like one

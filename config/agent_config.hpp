@@ -21,11 +21,6 @@ namespace dockherd::config {
 
 using std::chrono::milliseconds;
 
-inline constexpr std::uint16_t default_http_port = 8080;
-inline constexpr std::uint16_t default_beacon_port = 5670;
-inline constexpr std::uint16_t default_gossip_port = 5671;
-inline constexpr std::uint16_t first_bus_port = 49152;
-
 struct BeaconConfig {
   std::uint16_t port = default_beacon_port;
   /// Name or IPv4 address of the interface; empty: the one that bus.bind_address belongs to, or

@@ -11,7 +11,7 @@
 #include "base/address.hpp"
 #include "base/error.hpp"
 #include "bus/event_bus.hpp"
-#include "config/tunnel_hosts.hpp"
+#include "config/hosts/tunnel_hosts.hpp"
 #include "placement/scheduler.hpp"
 
 namespace dockherd::config {

@@ -229,8 +229,4 @@ bool is_log_level(std::string_view text) {
   return contains(log_levels, text);
 }
 
-bool is_group_word(std::string_view text) {
-  return !text.empty() && text.size() <= 128 && is_alphanumeric(text, "._-");
-}
-
 }  // namespace dockherd::config

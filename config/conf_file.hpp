@@ -12,6 +12,7 @@
 #include "base/address.hpp"
 #include "base/error.hpp"
 #include "base/log.hpp"
+#include "config/hosts/group_word.hpp"
 #include "config/node_options.hpp"
 #include "http_api/client_limits.hpp"
 #include "trust/certificate_tls.hpp"
@@ -53,11 +54,6 @@ Result<ConfFile> parse_conf_file(std::string_view text, const std::string& file)
 
 /// The same from the disk, up to 1 MiB.
 Result<ConfFile> read_conf_file(const std::filesystem::path& file);
-
-/// Names of hosts, herds and cluster addresses become parts of ZRE group names: 1 to 128 letters,
-/// digits or "._-".
-bool is_group_word(std::string_view text);
-inline constexpr std::string_view group_word_rule = "1 to 128 letters, digits or \"._-\"";
 
 /// trace, debug, info, warn, error or off.
 bool is_log_level(std::string_view text);

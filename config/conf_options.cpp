@@ -208,7 +208,7 @@ void read_acme_authority(const JsonReader& conf, std::string_view key, NodeOptio
 void read_acme_dns(const JsonReader& conf, std::string_view key, NodeOptions& options) {
   conf.read(key, options.acme.dns_provider);
   conf.check(is_plain_name(options.acme.dns_provider) && options.acme.dns_provider != "manual", key,
-             R"(a provider that "lego dnshelp" lists, as "hetzner")");
+             R"(a provider that "lego dnshelp" lists, such as "cloudflare")");
 }
 
 void read_acme_resolver(const JsonReader& conf, std::string_view key, NodeOptions& options) {
@@ -219,6 +219,13 @@ void read_acme_resolver(const JsonReader& conf, std::string_view key, NodeOption
 
 void read_acme_check(const JsonReader& conf, std::string_view key, NodeOptions& options) {
   conf.read(key, options.acme.checks_dns);
+}
+
+void read_lego_image(const JsonReader& conf, std::string_view key, NodeOptions& options) {
+  std::string& image = options.acme.lego_image;
+  conf.read(key, image);
+  conf.check(!image.empty() && image.size() <= 512 && is_alphanumeric(image, "./:@_-"), key,
+             R"(the name of an image, such as "goacme/lego")");
 }
 
 void read_api_name(const JsonReader& conf, std::string_view key, NodeOptions& options) {
@@ -253,6 +260,7 @@ constexpr OtherOption other_options[] = {
     {"acmeDns", read_acme_dns},
     {"acmeDnsResolver", read_acme_resolver},
     {"acmeDnsCheck", read_acme_check},
+    {"legoImage", read_lego_image},
     {"apiName", read_api_name},
     {"plainNames", read_name_style},
     {"prefixedNames", read_name_style},

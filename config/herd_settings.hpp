@@ -9,8 +9,8 @@
 #include <string>
 
 #include "base/json_reader.hpp"
+#include "config/hosts/tunnel_hosts.hpp"
 #include "config/node_options.hpp"
-#include "config/tunnel_hosts.hpp"
 #include "trust/users.hpp"
 
 namespace dockherd::config {

@@ -10,6 +10,7 @@
 
 #include "base/address.hpp"
 #include "bus/event_bus.hpp"
+#include "config/hosts/default_ports.hpp"
 #include "config/rebalancing.hpp"
 #include "engine_api/herd/node_view.hpp"
 #include "placement/hours.hpp"
@@ -30,6 +31,7 @@ struct AcmeOptions {
   std::string dns_provider;             ///< `acmeDns`: by lego's name for it.
   std::string dns_resolver;             ///< `acmeDnsResolver`
   bool checks_dns = true;               ///< `acmeDnsCheck`
+  std::string lego_image;               ///< `legoImage`; empty: the host's own lego is used.
 };
 
 /// In backticks: the key of conf.json or of the cluster file.
@@ -49,12 +51,13 @@ struct NodeOptions {
   /// `overcommitPercent`: how much more than it has a host may reserve, as a fraction.
   double overcommit = 0.05;
   std::chrono::milliseconds reschedule_after{2'000};  ///< `rescheduleAfter`: after a host is lost.
-  std::uint16_t network_port = 7401;  ///< `networkPort`: UDP, between the hosts' networks.
+  /// `networkPort`: UDP, between the hosts' networks.
+  std::uint16_t network_port = default_network_port;
   std::string network_socket = "/run/dockherd-net.sock";  ///< `networkSocket`: dockherd-net's.
   std::string proxy_socket = "/run/dockherd-proxy.sock";  ///< `proxySocket`
   bool has_private_ports = false;                         ///< `expose` is "private".
-  std::uint16_t ingress_port =
-      7480;  ///< `entryPort`: the first of four for all hosts' ports; 0: none.
+  /// `entryPort`: the first of four for all hosts' ports; 0: none.
+  std::uint16_t ingress_port = default_ingress_port;
   std::filesystem::path web_certificates;  ///< `httpCertificates`: a folder.
   /// `trustedProxies`: subnets. Nothing: clients' X-Forwarded-* are passed on, but not believed.
   std::optional<std::vector<std::string>> trusted_proxies;

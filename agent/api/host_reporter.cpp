@@ -18,7 +18,8 @@ constexpr std::size_t reports_asked_at_once = 64;
 HostReporter::HostReporter(Herd& herd, const HostService& hosts, const ProblemBook& book,
                            MachineWatcher& machine, ContainerProblems& containers,
                            ControlLoop& loop, const trust::HerdKeys& keys,
-                           const AddressHook& address_hook, const ConnectionResetter& connections)
+                           const AddressHook& address_hook, const ConnectionResetter& connections,
+                           const ProgramWatcher& programs)
     : herd_(herd),
       hosts_(hosts),
       book_(book),
@@ -26,7 +27,8 @@ HostReporter::HostReporter(Herd& herd, const HostService& hosts, const ProblemBo
       containers_(containers),
       keys_(keys),
       address_hook_(address_hook),
-      connections_(connections) {
+      connections_(connections),
+      programs_(programs) {
   loop.add(
       "host report", [this] { return send_if_changed(); }, report_interval);
   herd.events.on_notice(topic_host_report, [this](const NodeId& from, const std::string& notice) {
@@ -73,6 +75,7 @@ HostHealth HostReporter::own_report() {
     report.problems.push_back(address_hook_problem(herd_.settings.hostname, failure));
   if (const std::string failure = connections_.failure(); !failure.empty())
     report.problems.push_back(hanging_connections_problem(herd_.settings.hostname, failure));
+  std::ranges::move(programs_.problems(), std::back_inserter(report.problems));
   if (book_.leader().contact()) add_problems_of_followers(report);
   report.databases = containers_.databases();
   report.time_ms = wall_milliseconds(herd_.clock);

@@ -8,6 +8,7 @@
 #include "agent/problems/container_problems.hpp"
 #include "agent/problems/host_problems.hpp"
 #include "agent/problems/problem_book.hpp"
+#include "agent/problems/program_watcher.hpp"
 
 namespace dockherd::agent {
 
@@ -18,7 +19,7 @@ class HostReporter {
   HostReporter(Herd& herd, const HostService& hosts, const ProblemBook& book,
                MachineWatcher& machine, ContainerProblems& containers, ControlLoop& loop,
                const trust::HerdKeys& keys, const AddressHook& address_hook,
-               const ConnectionResetter& connections);
+               const ConnectionResetter& connections, const ProgramWatcher& programs);
 
   /// For an agent that asks. It includes the members that change all the time.
   HostHealth answer_request();
@@ -47,6 +48,7 @@ class HostReporter {
   const trust::HerdKeys& keys_;
   const AddressHook& address_hook_;
   const ConnectionResetter& connections_;
+  const ProgramWatcher& programs_;
   HealthByHost reports_;
   std::optional<NodeId> sent_to_;
   std::string sent_;

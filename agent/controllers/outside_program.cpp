@@ -1,5 +1,7 @@
 #include "agent/controllers/outside_program.hpp"
 
+#include <fstream>
+
 #include "base/child_process.hpp"
 #include "base/limits.hpp"
 #include "base/text_file.hpp"
@@ -19,7 +21,8 @@ ChildCommand child_command_for(OutsideProgram program) {
   return {.words = std::move(program.words),
           .log = program.home + "/log",
           .environment = std::move(environment),
-          .leads_group = true};
+          .leads_group = true,
+          .input = program.home + "/input"};
 }
 
 /// Some providers' errors repeat the request, with its credentials.
@@ -33,15 +36,23 @@ std::string without_credentials(std::string text, const OutsideProgram& program)
   return text;
 }
 
+bool has_written(const std::string& log, const std::string& text) {
+  if (text.empty()) return false;
+  const auto output = read_text_file(log, limits::json_bytes);
+  return output && output->find(text) != std::string::npos;
+}
+
 }  // namespace
 
 asio::awaitable<ProgramOutcome> run_outside_program(Clock& clock, OutsideProgram program) {
   const ChildCommand command = child_command_for(program);
+  std::ofstream(command.input) << program.input;
   ChildProcess child(command);
   const TimePoint deadline = clock.now() + program.timeout;
-  while (child.runs() && clock.now() < deadline) co_await clock.sleep_for(program_poll_interval);
+  while (child.runs() && clock.now() < deadline && !has_written(command.log, program.fatal_output))
+    co_await clock.sleep_for(program_poll_interval);
   ProgramOutcome outcome;
-  outcome.has_timed_out = child.runs();
+  outcome.has_timed_out = child.runs() && clock.now() >= deadline;
   outcome.has_succeeded = child.has_succeeded();
   if (const auto output = read_text_file(command.log, limits::json_bytes))
     outcome.output = without_credentials(*output, program);

@@ -30,6 +30,8 @@ struct OutsideProgram {
   std::map<std::string, std::string> variables;  ///< Besides HOME and PATH.
   std::string home;                              ///< A private folder.
   Duration timeout{};
+  std::string input = {};
+  std::string fatal_output = {};  ///< The program is ended as soon as it has written this.
 };
 
 struct ProgramOutcome {

@@ -7,7 +7,7 @@
 #include "agent/problems/link_problems.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
-#include "config/firewall_commands.hpp"
+#include "config/hosts/firewall_commands.hpp"
 #include "model/exposed_ports.hpp"
 #include "trust/principal.hpp"
 

@@ -39,6 +39,7 @@ inline constexpr ProblemKind host_lost{"host-lost", "hosts", 5},
     clocks_differ{"clocks-differ", "clocks", 60, herd, daemons},
     keys_differ{"keys-differ", "key", 3'600}, users_differ{"users-differ", "users", 300},
     versions_differ{"versions-differ", "versions", 3'600},
+    program_unsuitable{"program-unsuitable", "versions", 0},
     settings_differ{"settings-differ", "settings", 120}, insecure{"insecure", "access", 10},
     no_quorum{"no-quorum", "records", 20}, store_failing{"store-failing", "records", 10},
     network_failing{"network-failing", "networks", 20},
@@ -67,16 +68,17 @@ inline constexpr ProblemKind host_lost{"host-lost", "hosts", 5},
     volume_conflict{"volume-conflict", "volumes", 60, object, sizes};
 
 inline constexpr ProblemKind all[] = {
-    host_lost,        host_missing,       docker_down,     disk_space,
-    link_broken,      host_unreachable,   slow_link,       clocks_differ,
-    keys_differ,      users_differ,       versions_differ, settings_differ,
-    insecure,         no_quorum,          store_failing,   network_failing,
-    ports_not_served, firewall,           channel_failing, duplicate_names,
-    public_database,  service_down,       service_exited,  out_of_memory,
-    run_failed,       update_failed,      release_failed,  route_down,
-    route_warning,    container_warning,  certificate,     container_data,
-    volume_at_risk,   volume_unprotected, volume_kept,     copy_left_over,
-    volume_conflict,  container_crashing, job_failed,      address_hook_failing};
+    host_lost,         host_missing,       docker_down,     disk_space,
+    link_broken,       host_unreachable,   slow_link,       clocks_differ,
+    keys_differ,       users_differ,       versions_differ, settings_differ,
+    insecure,          no_quorum,          store_failing,   network_failing,
+    ports_not_served,  firewall,           channel_failing, duplicate_names,
+    public_database,   service_down,       service_exited,  out_of_memory,
+    run_failed,        update_failed,      release_failed,  route_down,
+    route_warning,     container_warning,  certificate,     container_data,
+    volume_at_risk,    volume_unprotected, volume_kept,     copy_left_over,
+    volume_conflict,   container_crashing, job_failed,      address_hook_failing,
+    program_unsuitable};
 
 /// For a kind that a newer agent has reported.
 inline constexpr ProblemKind unknown{"", "", 15, object};

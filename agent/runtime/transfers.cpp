@@ -122,27 +122,45 @@ asio::awaitable<Result<std::string>> read_small_file(engine_api::ApiContext& api
   co_return std::move(archive->body);
 }
 
-asio::awaitable<Result<void>> read_output(engine_api::ApiContext& api, std::string container,
-                                          OutputSink sink) {
+namespace {
+
+asio::awaitable<Result<void>> read_from_own_daemon(engine_api::ApiContext& api, std::string target,
+                                                   std::string what, OutputSink sink) {
   const engine_api::HerdNode self = api.herd.self();
-  std::string framed;
+  std::string piece;
   http::UpstreamCall download(api.upstreams, engine_api::upstream_of(api, self));
-  auto done = co_await engine_api::begin_download(
-      api, self, download, "/containers/" + container + "/logs?stdout=1&stderr=1");
+  auto done = co_await engine_api::begin_download(api, self, download, target);
   if (!done) co_return done;
-  download.decode_into(&framed, limits::upstream_response_bytes);
-  docker_client::OutputFrames frames;
+  download.decode_into(&piece, limits::upstream_response_bytes);
   for (bool goes_on = true; goes_on && done;) {
     const std::string_view arrived = co_await download.read_raw();
     goes_on = !arrived.empty();
-    std::string text;
-    std::string_view rest = framed;
-    while (const auto piece = frames.next(rest)) text += piece->bytes;
-    framed.clear();
-    done = co_await sink(text);
+    done = co_await sink(piece);
+    piece.clear();
   }
-  if (done && !download.complete()) co_return Error(errc::daemon_lost, "the log broke off");
+  if (done && !download.complete()) co_return Error(errc::daemon_lost, what + " broke off");
   co_return done;
+}
+
+}  // namespace
+
+asio::awaitable<Result<void>> read_output(engine_api::ApiContext& api, std::string container,
+                                          OutputSink sink) {
+  docker_client::OutputFrames frames;
+  std::string text;
+  const OutputSink without_frames = [&frames, &text, &sink](std::string_view framed) {
+    text.clear();
+    while (const auto piece = frames.next(framed)) text += piece->bytes;
+    return sink(text);
+  };
+  co_return co_await read_from_own_daemon(
+      api, "/containers/" + container + "/logs?stdout=1&stderr=1", "the log", without_frames);
+}
+
+asio::awaitable<Result<void>> read_archive(engine_api::ApiContext& api, std::string container,
+                                           std::string path, OutputSink sink) {
+  co_return co_await read_from_own_daemon(api, "/containers/" + container + "/archive?path=" + path,
+                                          "the archive", sink);
 }
 
 }  // namespace dockherd::agent

@@ -40,5 +40,8 @@ asio::awaitable<Result<std::string>> read_small_file(engine_api::ApiContext& api
 using OutputSink = std::function<asio::awaitable<Result<void>>(std::string_view piece)>;
 asio::awaitable<Result<void>> read_output(engine_api::ApiContext& api, std::string container,
                                           OutputSink sink);
+/// The same for the archive of a path in that container.
+asio::awaitable<Result<void>> read_archive(engine_api::ApiContext& api, std::string container,
+                                           std::string path, OutputSink sink);
 
 }  // namespace dockherd::agent

@@ -33,6 +33,7 @@ class Gate(http.server.ThreadingHTTPServer):
     def __init__(self, address: str, directory: pathlib.Path, pebble_port: int) -> None:
         self.paths: list[str] = []
         self.is_away = False
+        self.limits_orders = False
         self.holds = ""  # The beginning of a path. Its next request reaches Pebble, and gets no answer.
         self.has_held = threading.Event()
         trusting = ssl.create_default_context(cafile=directory / "server.pem")
@@ -43,6 +44,9 @@ class Gate(http.server.ThreadingHTTPServer):
                 if gate.is_away:
                     return
                 gate.paths.append(self.path)
+                if gate.limits_orders and self.path == "/order-plz":
+                    self.refuse_order()
+                    return
                 pebble = http.client.HTTPSConnection(address, pebble_port, context=trusting, timeout=30)
                 pebble.request(self.command, self.path, self.rfile.read(int(self.headers.get("Content-Length", 0))), dict(self.headers))
                 answer = pebble.getresponse()
@@ -57,6 +61,14 @@ class Gate(http.server.ThreadingHTTPServer):
                         self.send_header(name, value)
                 self.end_headers()
                 self.wfile.write(answer.read())
+
+            def refuse_order(self) -> None:
+                self.rfile.read(int(self.headers["Content-Length"]))
+                self.send_response_only(429)
+                self.send_header("Retry-After", "86400")
+                self.send_header("Content-Type", "application/problem+json")
+                self.end_headers()
+                self.wfile.write(json.dumps({"type": "urn:ietf:params:acme:error:rateLimited", "status": 429, "detail": "too many certificates"}).encode())
 
             do_GET = do_HEAD = do_POST = pass_on
 

@@ -1,7 +1,6 @@
 #include "agent/controllers/certificates/certificate_controller.hpp"
 
 #include "agent/controllers/certificates/account_keys.hpp"
-#include "agent/controllers/certificates/lego.hpp"
 #include "agent/store/agent_steps.hpp"
 #include "agent/store/split_guard.hpp"
 #include "base/counted.hpp"
@@ -35,13 +34,14 @@ RecordEdit edit_as(std::function<Result<void>(Body&)> edit) {
 }  // namespace
 
 CertificateController::CertificateController(Herd& herd, Store& store, ControlLoop& loop,
-                                             SwarmHosts& hosts, CertificateBook& book,
+                                             SwarmHosts& hosts, CertificateBook& book, Lego& lego,
                                              Webhook& webhook, const trust::HerdKeys& keys)
     : herd_(herd),
       store_(store),
       loop_(loop),
       hosts_(hosts),
       book_(book),
+      lego_(lego),
       webhook_(webhook),
       keys_(keys) {
   loop.add("certificates", [this] { return reconcile(); }).woken_by(book.changed);
@@ -174,7 +174,7 @@ asio::awaitable<Result<std::string>> CertificateController::fetch(std::string na
   const json secrets = json_or_null(*opened);
   LegoOrder order{std::move(name), challenge, herd_.settings.acme, find_text(secrets, "key"),
                   labels_in(member_at(secrets, {"variables"}))};
-  co_return co_await order_by_lego(herd_.clock, std::move(order));
+  co_return co_await lego_.order(std::move(order));
 }
 
 asio::awaitable<Result<void>> CertificateController::write_outcome(std::string name, std::string id,

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "agent/controllers/certificates/certificate_book.hpp"
+#include "agent/controllers/certificates/lego.hpp"
 #include "agent/controllers/services/swarm_hosts.hpp"
 #include "agent/controllers/workloads/webhook.hpp"
 
@@ -19,7 +20,8 @@ inline constexpr const char* challenge_step = "challenge";
 class CertificateController {
  public:
   CertificateController(Herd& herd, Store& store, ControlLoop& loop, SwarmHosts& hosts,
-                        CertificateBook& book, Webhook& webhook, const trust::HerdKeys& keys);
+                        CertificateBook& book, Lego& lego, Webhook& webhook,
+                        const trust::HerdKeys& keys);
 
   /// Has a certificate ordered now, whatever its age and delay.
   asio::awaitable<Result<void>> ask_for(std::string name);
@@ -42,6 +44,7 @@ class CertificateController {
   ControlLoop& loop_;
   SwarmHosts& hosts_;
   CertificateBook& book_;
+  Lego& lego_;
   Webhook& webhook_;
   const trust::HerdKeys& keys_;
   std::size_t orders_ = 0;  // Under way on this agent.

@@ -2,9 +2,7 @@
 
 #include "agent/controllers/outside_program.hpp"
 #include "base/limits.hpp"
-#include "base/split.hpp"
 #include "base/system_programs.hpp"
-#include "base/text.hpp"
 #include "base/text_file.hpp"
 #include "trust/atomic_file.hpp"
 
@@ -12,88 +10,85 @@ namespace dockherd::agent {
 
 namespace {
 
-namespace fs = std::filesystem;
+/// The runs of lego for one order. They share a folder and a deadline.
+struct LegoAttempt {
+  Clock& clock;
+  LegoOrder order;
+  std::string program, folder;
+  TimePoint deadline;
+  LegoVersion version = LegoVersion::v4;
 
-constexpr std::size_t longest_lego_error = 600;
-
-/// With only the key in its place, lego asks the authority for that key's account, or registers
-/// one.
-bool write_account_key(const fs::path& folder, const LegoOrder& order) {
-  std::string server(
-      halves_of(halves_of(order.settings.directory, '/').second.substr(1), '/').first);
-  std::ranges::replace(server, ':', '_');
-  const fs::path keys = folder / "accounts" / server / order.settings.email / "keys";
-  std::error_code ignored;
-  fs::create_directories(keys, ignored);
-  return trust::replace_file(keys / (order.settings.email + ".key"), order.account_key);
-}
-
-/// The ingresses answer an HTTP challenge by themselves, so nobody reads lego's files for it.
-std::vector<std::string> lego_command(const std::string& program, const std::string& folder,
-                                      const LegoOrder& order) {
-  const config::AcmeOptions& acme = order.settings;
-  std::vector<std::string> words{program,
-                                 "--accept-tos",
-                                 "--path=" + folder,
-                                 "--email=" + acme.email,
-                                 "--server=" + acme.directory,
-                                 "--domains=" + order.name,
-                                 "--pem",
-                                 "--cert.timeout=90"};
-  if (order.challenge == Challenge::http) {
-    words.insert(words.end(), {"--http", "--http.webroot=" + folder});
-  } else {
-    words.push_back("--dns=" + acme.dns_provider);
-    if (!acme.dns_resolver.empty()) words.push_back("--dns.resolvers=" + acme.dns_resolver);
-    if (!acme.checks_dns) words.emplace_back("--dns.disable-cp");
+  /// Returns its output.
+  asio::awaitable<Result<std::string>> run(LegoArguments words) const {
+    words.insert(words.begin(), program);
+    OutsideProgram lego{std::move(words), order.variables, folder, deadline - clock.now()};
+    lego.input = "Y\n";  // A change of the account's key must be confirmed.
+    lego.fatal_output = acme_rate_limit;
+    lego.variables["LEGO_LOG_FORMAT"] = "json";
+    if (!order.settings.authority.empty())
+      lego.variables["LEGO_CA_CERTIFICATES"] = order.settings.authority;
+    const ProgramOutcome outcome = co_await run_outside_program(clock, std::move(lego));
+    if (outcome.has_succeeded) co_return outcome.output;
+    const Error error = lego_error(outcome.output);
+    if (!outcome.has_timed_out) co_return error;
+    co_return Error(errc::timeout,
+                    "lego has not ended in time. Its last message: " + error.message);
   }
-  const auto id = order.variables.find("LEGO_EAB_KID"), key = order.variables.find("LEGO_EAB_HMAC");
-  if (id != order.variables.end() && key != order.variables.end())
-    words.insert(words.end(), {"--eab", "--kid=" + id->second, "--hmac=" + key->second});
-  words.emplace_back("run");
-  return words;
-}
+
+  asio::awaitable<Result<void>> prepare() {
+    const LegoArguments ask_for_help{"--help"};
+    const auto help = co_await run(ask_for_help);
+    if (!help) co_return Error(errc::not_sent, program + " cannot be run: " + help.error().message);
+    version = lego_version_in(*help);
+    for (const auto& [name, text] : lego_account_files(order, version)) {
+      const std::filesystem::path file = std::filesystem::path(folder) / name;
+      std::error_code ignored;
+      std::filesystem::create_directories(file.parent_path(), ignored);
+      if (!trust::replace_file(file, text))
+        co_return Error(errc::not_sent, folder + ": " + std::strerror(errno));
+    }
+    co_return Result<void>();
+  }
+
+  asio::awaitable<Result<std::string>> obtain() const {
+    const auto output = co_await run(lego_order_arguments(order, version, folder));
+    std::string file = order.name + ".pem";
+    std::ranges::replace(file, '*', '_');
+    auto pem = read_text_file(folder + "/certificates/" + file, limits::json_bytes);
+    if (!pem && !output) co_return output.error();
+    co_return pem;
+  }
+
+  bool needs_registration(const Result<std::string>& outcome) const {
+    return version == LegoVersion::v5 && !outcome &&
+           outcome.error().message.find(acme_unknown_account) != std::string::npos;
+  }
+};
 
 }  // namespace
 
-Error lego_error(std::string_view output) {
-  // Each entry of its log begins with a time, and the last one has the error.
-  constexpr std::string_view time = "2026/01/02 03:04:05 ";
-  std::vector<std::string> last;
-  for (std::string_view line : split_at(output, "\n")) {
-    if (line.size() > time.size() && line[4] == '/' && line[13] == ':') {
-      last.clear();
-      line.remove_prefix(time.size());
-    }
-    line = trimmed(line);
-    if (!line.starts_with("Could not obtain certificates") && !line.ends_with("had a problem:"))
-      last.emplace_back(line);
-  }
-  const bool has_asked =
-      output.find("acme: Obtaining") != output.npos || output.find("acme: error:") != output.npos;
-  return {has_asked ? errc::declined : errc::not_sent,
-          last.empty() ? "lego has failed" : shortened(join(last, " "), longest_lego_error)};
-}
-
-asio::awaitable<Result<std::string>> order_by_lego(Clock& clock, LegoOrder order) {
-  const std::string program = find_program("lego");
-  if (program.empty()) co_return Error(errc::not_sent, "lego is not installed");
+asio::awaitable<Result<std::string>> Lego::order(LegoOrder order) {
+  const TimePoint deadline = clock_.now() + std::chrono::seconds(longest_order_seconds - 60);
+  const auto program = co_await source_.program();
+  if (!program) co_return Error(errc::not_sent, program.error().message);
   const auto folder = create_private_folder("dockherd-acme");
   if (!folder) co_return Error(errc::not_sent, folder.error().message);
   const RemovedFolder removed(*folder);
-  if (!write_account_key(*folder, order))
-    co_return Error(errc::not_sent, *folder + ": " + std::strerror(errno));
-  OutsideProgram lego{lego_command(program, *folder, order), order.variables, *folder,
-                      std::chrono::seconds(longest_order_seconds - 60)};
-  if (!order.settings.authority.empty())
-    lego.variables["LEGO_CA_CERTIFICATES"] = order.settings.authority;
-  const ProgramOutcome outcome = co_await run_outside_program(clock, std::move(lego));
-  if (outcome.has_timed_out) co_return Error(errc::timeout, "lego has not ended in time");
-  std::string file = order.name + ".pem";
-  std::ranges::replace(file, '*', '_');
-  if (auto pem = read_text_file(*folder + "/certificates/" + file, limits::json_bytes))
-    co_return pem;
-  co_return lego_error(outcome.output);
+  LegoAttempt attempt{clock_, std::move(order), *program, *folder, deadline};
+  if (auto prepared = co_await attempt.prepare(); !prepared) co_return prepared.error();
+  auto pem = co_await attempt.obtain();
+  if (!attempt.needs_registration(pem)) co_return pem;
+
+  // Another order may register the account while this one waits.
+  KeyedMutex::Lock lock = co_await registering_.lock(attempt.order.settings.directory);
+  pem = co_await attempt.obtain();
+  if (!attempt.needs_registration(pem)) co_return pem;
+  const std::vector<LegoArguments> steps = lego_registration(attempt.order, *folder);
+  for (const LegoArguments& step : steps) {
+    if (auto done = co_await attempt.run(step); !done) co_return done;
+  }
+  lock.reset();
+  co_return co_await attempt.obtain();
 }
 
 }  // namespace dockherd::agent

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "agent/state/node_table.hpp"
-#include "config/tunnel_hosts.hpp"
+#include "config/hosts/tunnel_hosts.hpp"
 
 namespace dockherd::agent {
 

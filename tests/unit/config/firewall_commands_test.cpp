@@ -1,4 +1,4 @@
-#include "config/firewall_commands.hpp"
+#include "config/hosts/firewall_commands.hpp"
 
 #include <gmock/gmock.h>
 

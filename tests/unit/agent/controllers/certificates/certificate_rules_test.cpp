@@ -2,8 +2,6 @@
 
 #include <gmock/gmock.h>
 
-#include "agent/controllers/certificates/lego.hpp"
-
 namespace dockherd::agent {
 namespace {
 
@@ -118,16 +116,6 @@ TEST(CertificatePlans, have_one_for_each_public_name_that_nothing_else_covers) {
   EXPECT_EQ(planned().name_for("x.b.org"), "x.b.org") << "it is renewed while the wildcard fails";
   issued.insert("*.b.org");
   EXPECT_EQ(planned().name_for("x.b.org"), "*.b.org");
-}
-
-TEST(LegoErrors, are_the_last_entry_and_say_whether_the_authority_was_asked) {
-  const Error refused = lego_error(
-      "2026/01/02 03:04:05 [INFO] [a.org] acme: Obtaining bundled SAN certificate\n"
-      "2026/01/02 03:04:06 Could not obtain certificates:\n"
-      "\terror: one or more domains had a problem:\n[a.org] acme: error: 400 :: no address\n");
-  EXPECT_EQ(refused.message, "[a.org] acme: error: 400 :: no address");
-  EXPECT_EQ(refused.code, errc::declined);
-  EXPECT_EQ(lego_error("2026/01/02 03:04:05 Could not create client: EOF\n").code, errc::not_sent);
 }
 
 }  // namespace

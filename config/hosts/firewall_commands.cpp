@@ -1,4 +1,4 @@
-#include "config/firewall_commands.hpp"
+#include "config/hosts/firewall_commands.hpp"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,6 @@
 
 #include "base/json_path.hpp"
 #include "base/split.hpp"
-#include "config/agent_config.hpp"
 #include "programs/net/requests.hpp"
 
 namespace dockherd::config {
@@ -60,9 +59,8 @@ std::string by_firewalld(const Opening& each) {
   return each.protocol.empty() ? "firewall-cmd --permanent --zone=trusted --add-interface=" + each.interface : "";
 }
 
-std::string by_iptables(const Opening& each) {
-  return std::string(
-             each.is_forwarded ? "iptables -I FORWARD -o " + each.interface : "iptables -I INPUT") +
+std::string by_iptables(const Opening& each, const std::string& program) {
+  return program + (each.is_forwarded ? " -I FORWARD -o " + each.interface : " -I INPUT") +
          (each.interface.empty() ? "" : " -i " + each.interface) +
          (each.protocol.empty() ? "" : " -p " + each.protocol + " --dport " + each.ports(":")) +
          " -j ACCEPT";
@@ -100,11 +98,12 @@ FirewallNeeds firewall_needs_in(const json& report) {
 std::vector<std::string> firewall_commands(const FirewallNeeds& needs) {
   std::vector<std::string> commands;
   for (const Opening& each : openings_for(needs)) {
-    std::string command = needs.program == "ufw"         ? by_ufw(each)
-                          : needs.program == "firewalld" ? by_firewalld(each)
-                          : needs.program.starts_with("nftables")
-                              ? by_nftables(each, split_at(needs.program, ":"))
-                              : by_iptables(each);
+    std::string command =
+        needs.program == "ufw"         ? by_ufw(each)
+        : needs.program == "firewalld" ? by_firewalld(each)
+        : needs.program.starts_with("nftables")
+            ? by_nftables(each, split_at(needs.program, ":"))
+            : by_iptables(each, needs.program == "ip6tables" ? "ip6tables" : "iptables");
     if (!command.empty() && std::ranges::count(commands, command) == 0)
       commands.push_back(std::move(command));
   }

@@ -1,4 +1,4 @@
-#include "config/tunnel_hosts.hpp"
+#include "config/hosts/tunnel_hosts.hpp"
 
 #include <boost/asio/ip/address.hpp>
 

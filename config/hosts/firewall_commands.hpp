@@ -6,13 +6,14 @@
 #include <vector>
 
 #include "base/json_reader.hpp"
+#include "config/hosts/default_ports.hpp"
 
 namespace dockherd::config {
 
 struct FirewallNeeds {
-  std::string program;          ///< As programs/net/firewall_report names it.
+  std::string program;          ///< As programs/net/firewall_report names it, or "ip6tables".
   std::set<std::string> kinds;  ///< Its kinds of traffic, and "beacons".
-  std::int64_t network_port = 7401, ingress_port = 7480;
+  std::int64_t network_port = default_network_port, ingress_port = default_ingress_port;
   std::vector<std::int64_t> agent_ports = {};
 };
 
