@@ -2,6 +2,9 @@ set(dockherd_net_sources connection_resets.cpp filters.cpp flows.cpp links.cpp l
     nft_tables.cpp port_guard.cpp programs.cpp redirects.cpp virtual_addresses.cpp tunnel.cpp)
 # The library has only what the agent needs too: the requests, and pure rules.
 dockherd_folder(programs/net LINKS dockherd_base EXCLUDE ${dockherd_net_sources})
+if(NOT DOCKHERD_AGENT)
+  return()
+endif()
 list(TRANSFORM dockherd_net_sources PREPEND net/)
 add_executable(dockherd-net)
 dockherd_add_sources(dockherd-net program_net ${dockherd_net_sources})

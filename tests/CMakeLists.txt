@@ -29,7 +29,7 @@ dockherd_unit_tests(herd_api SOURCES ${servers_on_loopback} unit/engine_api/fake
 dockherd_unit_tests(agent APART state+actions+store+controllers/services+swarm+controllers/projects+problems+history
                     network+ingress+proxy+runtime+runtime/replace+controllers/drain+controllers/reschedule SOURCES sim/sim_host.cpp)
 dockherd_tests(unit_programs DIR ${CMAKE_CURRENT_SOURCE_DIR}/unit/programs WITH_FOLDERS LINKS dockherd_programs_net
-               dockherd_programs_task_helper)
+               dockherd_programs_task_helper SOURCES ${CMAKE_SOURCE_DIR}/programs/net/programs.cpp)
 dockherd_tests(sim_tests DIR ${CMAKE_CURRENT_SOURCE_DIR}/sim
                LINKS dockherd_agent dockherd_fakes dockherd_wire_samples)
 add_subdirectory(wire)

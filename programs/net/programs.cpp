@@ -8,11 +8,14 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
+#include <chrono>
 #include <csignal>
 #include <cstdio>
 #include <cstring>
-#include <memory>
+
+#include "base/owned_descriptor.hpp"
 
 namespace dockherd::net {
 
@@ -20,78 +23,99 @@ namespace {
 
 constexpr std::size_t longest_output = 1u << 20;
 constexpr std::size_t longest_complaint = 300;
-constexpr int longest_run_ms = 30'000;
+constexpr std::chrono::seconds program_timeout{30};
+constexpr int exit_poll_ms = 20;
 
-using File = std::unique_ptr<std::FILE, int (*)(std::FILE*)>;
+/// Input and output are pipes. Ubuntu's AppArmor profile denies `wg` every file outside
+/// /etc/wireguard, even one that it inherits.
+struct Pipe {
+  Pipe() {
+    std::array<int, 2> ends{-1, -1};
+    if (::pipe2(ends.data(), O_CLOEXEC) != 0) return;
+    reader = OwnedDescriptor(ends[0]);
+    writer = OwnedDescriptor(ends[1]);
+  }
 
-/// Input and output are files without a name: no program can wait for us to read or write.
-File unnamed_file(const std::string& text = "") {
-  File file(std::tmpfile(), std::fclose);
-  if (file == nullptr) return file;
-  std::fwrite(text.data(), 1, text.size(), file.get());
-  std::rewind(file.get());
-  return file;
+  OwnedDescriptor reader, writer;
+};
+
+/// Writes as much as fits, and closes the pipe after the last byte.
+void write_some(OwnedDescriptor& pipe, std::string_view& input) {
+  const ssize_t written = input.empty() ? 0 : ::write(pipe.get(), input.data(), input.size());
+  if (written > 0) input.remove_prefix(static_cast<std::size_t>(written));
+  if (input.empty()) pipe = OwnedDescriptor();
 }
 
-std::string read_all(std::FILE* file) {
-  std::string text(longest_output, '\0');
-  std::rewind(file);
-  text.resize(std::fread(text.data(), 1, text.size(), file));
-  return text;
+void read_available(const OwnedDescriptor& pipe, std::string& output) {
+  std::array<char, 16'384> buffer{};
+  for (std::size_t total = 0; total < longest_output;) {
+    const ssize_t count = ::read(pipe.get(), buffer.data(), buffer.size());
+    if (count <= 0) return;
+    total += static_cast<std::size_t>(count);
+    if (output.size() < longest_output)
+      output.append(buffer.data(), static_cast<std::size_t>(count));
+  }
 }
 
-/// A program that hangs would hold up all later requests.
-void kill_unless_it_ends(pid_t child) {
-  pollfd process{static_cast<int>(::syscall(SYS_pidfd_open, child, 0)), POLLIN, 0};
-  if (process.fd < 0) return;
-  if (::poll(&process, 1, longest_run_ms) == 0) ::kill(child, SIGKILL);
-  ::close(process.fd);
-}
-
-/// Its exit code; -1: it did not run or was killed.
-int run_with(std::vector<std::string>& command, std::FILE* input, std::FILE* output) {
+/// Returns -1, with errno, if it cannot be started.
+pid_t spawn(std::vector<std::string>& command, int input, int output) {
   std::vector<char*> arguments;
   arguments.reserve(command.size() + 1);
   for (std::string& word : command) arguments.push_back(word.data());
   arguments.push_back(nullptr);
   posix_spawn_file_actions_t files;
   posix_spawn_file_actions_init(&files);
-  posix_spawn_file_actions_adddup2(&files, fileno(input), STDIN_FILENO);
-  posix_spawn_file_actions_adddup2(&files, fileno(output), STDOUT_FILENO);
-  posix_spawn_file_actions_adddup2(&files, fileno(output), STDERR_FILENO);
+  posix_spawn_file_actions_adddup2(&files, input, STDIN_FILENO);
+  posix_spawn_file_actions_adddup2(&files, output, STDOUT_FILENO);
+  posix_spawn_file_actions_adddup2(&files, output, STDERR_FILENO);
   pid_t child = 0;
   const int error =
       posix_spawnp(&child, arguments.front(), &files, nullptr, arguments.data(), environ);
   posix_spawn_file_actions_destroy(&files);
-  if (error != 0) {
-    errno = error;
-    return -1;
+  errno = error;
+  return error == 0 ? child : -1;
+}
+
+/// Its exit code; -1: it did not run or was killed. Both pipes keep a reader here, so no write
+/// raises SIGPIPE.
+int run_with(std::vector<std::string>& command, std::string_view input, std::string& output) {
+  Pipe given, written;
+  if (!given.reader.is_open() || !written.reader.is_open()) return -1;
+  for (const int ours : {given.writer.get(), written.reader.get()})
+    ::fcntl(ours, F_SETFL, O_NONBLOCK);
+  write_some(given.writer, input);
+  const pid_t child = spawn(command, given.reader.get(), written.writer.get());
+  if (child < 0) return -1;
+  // It ends the wait at once. On a kernel without it, the exit is found by polling.
+  const OwnedDescriptor process(static_cast<int>(::syscall(SYS_pidfd_open, child, 0)));
+  const auto deadline = std::chrono::steady_clock::now() + program_timeout;
+  for (;;) {
+    std::array<pollfd, 3> events{{{process.get(), POLLIN, 0},
+                                  {given.writer.get(), POLLOUT, 0},
+                                  {written.reader.get(), POLLIN, 0}}};
+    ::poll(events.data(), events.size(), exit_poll_ms);
+    int status = 0;
+    const pid_t ended = ::waitpid(child, &status, WNOHANG);
+    write_some(given.writer, input);
+    read_available(written.reader, output);
+    if (ended != 0) return ended == child && WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+    // A program that hangs would hold up all later requests.
+    if (std::chrono::steady_clock::now() > deadline) ::kill(child, SIGKILL);
   }
-  kill_unless_it_ends(child);
-  int status = 0;
-  while (waitpid(child, &status, 0) < 0) {
-    if (errno != EINTR) return -1;
-  }
-  return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 }
 
 }  // namespace
 
 Result<std::string> run_program(std::vector<std::string> command, const std::string& input) {
   const std::string name = command.front();
-  const File given = unnamed_file(input);
-  const File written = unnamed_file();
-  if (given == nullptr || written == nullptr) {
-    return Error(errc::internal, std::string("a temporary file: ") + std::strerror(errno));
-  }
-  errno = 0;
-  const int code = run_with(command, given.get(), written.get());
+  std::string text;
+  const int code = run_with(command, input, text);
   const int why = errno;
-  std::string text = read_all(written.get());
   if (code == 0) return text;
   if (code < 0 && why == ENOENT) {
     return Error(errc::not_found, name + " is not installed");
   }
+  if (code < 0 && text.empty() && why != EAGAIN) text = std::strerror(why);
   std::replace(text.begin(), text.end(), '\n', ' ');
   // The reason stands at the end.
   if (text.size() > longest_complaint) text.erase(0, text.size() - longest_complaint);
