@@ -1,4 +1,5 @@
-dockherd_folder(base LINKS dockherd_asio nlohmann_json::nlohmann_json dockherd_spdlog EXCLUDE json_syntax.cpp spdlog_library.cpp)
+dockherd_folder(base LINKS dockherd_asio nlohmann_json::nlohmann_json dockherd_spdlog EXCLUDE json_syntax.cpp spdlog_library.cpp
+                AGENT_ONLY child_process.cpp inherited_sockets.cpp)
 dockherd_folder(base/yaml LINKS dockherd_base yaml-cpp)
 
 # Looked up at each build; a new commit has this one file compiled.

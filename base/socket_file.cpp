@@ -7,8 +7,13 @@ namespace dockherd {
 std::optional<SocketFile> socket_file_at(const std::string& path) {
   struct stat found {};
   if (::stat(path.c_str(), &found) != 0 || !S_ISSOCK(found.st_mode)) return std::nullopt;
-  // Not st_ctim: dockerd sets its socket's group after creating it.
-  return SocketFile{found.st_dev, found.st_ino, found.st_mtim.tv_sec, found.st_mtim.tv_nsec};
+    // Not st_ctim: dockerd sets its socket's group after creating it.
+#ifdef __APPLE__
+  const timespec modified = found.st_mtimespec;
+#else
+  const timespec modified = found.st_mtim;
+#endif
+  return SocketFile{found.st_dev, found.st_ino, modified.tv_sec, modified.tv_nsec};
 }
 
 }  // namespace dockherd

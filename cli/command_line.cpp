@@ -58,7 +58,7 @@ class HelpFormatter : public CLI::Formatter {
 
 PrintAndExit usage_error(const std::string& what, const std::string& command) {
   const std::string where = command.empty() ? "" : command + " ";
-  return {"dockherd: " + what + "\nRun \"dockherd " + where + "--help\" for what there is.\n",
+  return {"dockherd: " + what + "\nRun \"dockherd " + where + "--help\" for usage.\n",
           exit_code::usage};
 }
 
@@ -145,6 +145,7 @@ std::string command_list() {
     rows.clear();
   };
   for (const CommandEntry& entry : command_table()) {
+    if (entry.group.empty()) continue;
     if (entry.group != group) end_group();
     group = entry.group;
     rows.push_back({{"  " + std::string(entry.name)}, {std::string(entry.summary)}});
@@ -218,6 +219,7 @@ PrintAndExit no_subcommand(const CLI::App& app, const std::string& name) {
 CommandLine parse_command(const CommandEntry& entry, std::vector<std::string> arguments) {
   const std::string name(entry.name);
   auto command = entry.make();
+  if (command->ignores_arguments()) return command;
   CLI::App app;
   declare(entry, *command, app);
   if (name == "agent") {

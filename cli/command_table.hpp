@@ -11,7 +11,7 @@ namespace dockherd::cli {
 
 struct CommandEntry {
   std::string_view name;
-  std::string_view group;     ///< The heading under which `dockherd --help` has it.
+  std::string_view group;     ///< Its heading in `dockherd --help`; empty for a synonym.
   std::string_view summary;   ///< A sentence.
   std::string_view examples;  ///< Lines for the end of its help.
   std::unique_ptr<Command> (*make)();

@@ -1,8 +1,11 @@
 # One library per folder: dockherd_folder(agent/state LINKS dockherd_bus ...) makes dockherd_agent_state.
-# Sources are found by name; EXCLUDE leaves some out.
+# Sources are found by name; EXCLUDE leaves some out, and AGENT_ONLY does so in a build without the agent.
 # A folder that names another one as WITH joins that one's unit and library.
 function(dockherd_folder folder)
-  cmake_parse_arguments(ARG "" "WITH" "LINKS;EXCLUDE" ${ARGN})
+  cmake_parse_arguments(ARG "" "WITH" "LINKS;EXCLUDE;AGENT_ONLY" ${ARGN})
+  if(NOT DOCKHERD_AGENT)
+    list(APPEND ARG_EXCLUDE ${ARG_AGENT_ONLY})
+  endif()
   string(REPLACE "/" "_" name ${folder})
   set(directory ${CMAKE_SOURCE_DIR}/${folder})
   file(GLOB sources CONFIGURE_DEPENDS ${directory}/*.cpp)

@@ -5,7 +5,7 @@
 #include <boost/beast/core/string.hpp>
 #include <boost/beast/http/rfc7230.hpp>
 
-#include "http/token_protocol.hpp"
+#include "trust/token_protocol.hpp"
 
 namespace dockherd::http {
 
@@ -67,7 +67,7 @@ bool is_about_the_caller(std::string_view name) {
 /// A browser's token, which stands among the protocols of a WebSocket.
 bool has_token(const beast_http::fields::value_type& field) {
   return field.name() == beast_http::field::sec_websocket_protocol &&
-         !token_in_protocols(as_view(field.value())).empty();
+         !trust::token_in_protocols(as_view(field.value())).empty();
 }
 
 /// Whether "Connection: NAME" says that the header is for this connection only. Headers that frame

@@ -2,7 +2,7 @@
 #include "http_api/session.hpp"
 
 #include "http/message_head.hpp"
-#include "http/token_protocol.hpp"
+#include "trust/token_protocol.hpp"
 
 namespace dockherd::http_api {
 
@@ -56,7 +56,7 @@ Result<Caller> Session::identify(const Head& head) const {
   credentials.role =
       http::as_view(head[boost::beast::string_view(role_header.data(), role_header.size())]);
   const std::string_view by_protocol =
-      http::token_in_protocols(http::as_view(head[beast_http::field::sec_websocket_protocol]));
+      trust::token_in_protocols(http::as_view(head[beast_http::field::sec_websocket_protocol]));
   // If there are two tokens, a proxy before us may have checked the other one.
   if (head.count(beast_http::field::authorization) + (by_protocol.empty() ? 0 : 1) > 1) {
     return Error(errc::bad_request, "two tokens");

@@ -1,7 +1,7 @@
 // Connects the commands `agent`, `proxy` and `doctor` to the agent.
 #pragma once
 
-#include "cli/health/agent_port.hpp"
+#include "cli/local/agent_port.hpp"
 
 namespace dockherd {
 

@@ -1,42 +1,9 @@
-// The program's entry: command line in, exit code out.
-
-#include <cstdio>
-#include <exception>
-#include <memory>
-#include <string>
-#include <variant>
-#include <vector>
-
-#include "cli/command_line.hpp"
-#include "cli/output/complaint.hpp"
-#include "cli/output/terminal.hpp"
+// The program for hosts: the command line with the agent.
+#include "cli/entry_point.hpp"
 #include "main/local_agent.hpp"
-
-namespace {
-
-using namespace dockherd::cli;
-
-/// Makes it a failure when the output could not be written, unless its reader has closed it.
-int end_with(int code) {
-  if (output_is_written() || reader_has_left()) return code;
-  return complain("standard output cannot be written",
-                  code == exit_code::done ? exit_code::failed : code);
-}
-
-}  // namespace
 
 int main(int argc, char** argv) {
   static dockherd::LocalAgent agent;
-  agent_port = &agent;
-  try {
-    const CommandLine line =
-        parse_command_line(std::vector<std::string>(argv + (argc > 0 ? 1 : 0), argv + argc));
-    if (const auto* text = std::get_if<PrintAndExit>(&line)) {
-      std::fputs(text->text.c_str(), text->exit_code == exit_code::done ? stdout : stderr);
-      return end_with(text->exit_code);
-    }
-    return end_with(std::get<std::unique_ptr<Command>>(line)->run());
-  } catch (const std::exception& error) {
-    return complain(std::string("cannot go on: ") + error.what(), exit_code::failed);
-  }
+  dockherd::cli::agent_port = &agent;
+  return dockherd::cli::run_command_line(argc, argv);
 }

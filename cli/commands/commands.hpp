@@ -9,10 +9,6 @@ namespace dockherd::cli {
 
 using CommandMaker = std::unique_ptr<Command>();
 
-CommandMaker make_agent_command;
-CommandMaker make_keygen_command;
-CommandMaker make_proxy_command;
-CommandMaker make_dial_command;
 CommandMaker make_ports_command;
 CommandMaker make_certificate_command;
 CommandMaker make_user_command;

@@ -62,15 +62,16 @@ class ContainerCommand final : public HerdCommand {
 void ContainerCommand::declare_own(CLI::App& app) {
   if (action_.takes_time) {
     app.add_option("-t,--time,--timeout", time_,
-                   "how long it may take to end (default: as the container says)")
+                   "time to wait before killing it (default: the container's setting)")
         ->type_name("SECONDS");
   }
   if (action_.takes_signal) {
-    app.add_option("-s,--signal", signal_, "what it is sent: TERM, HUP, 9")->type_name("SIGNAL");
+    app.add_option("-s,--signal", signal_, "signal to send, such as TERM, HUP or 9")
+        ->type_name("SIGNAL");
   }
   if (action_.removes) {
-    app.add_flag("-f,--force", force_, "also those that run");
-    app.add_flag("-v,--volumes", volumes_, "their anonymous volumes, too");
+    app.add_flag("-f,--force", force_, "also remove running containers");
+    app.add_flag("-v,--volumes", volumes_, "also remove their anonymous volumes");
   }
   app.add_flag("-y,--yes", yes_, "do not ask first when containers are selected");
   add_selection_options(app, selection_);

@@ -66,7 +66,8 @@ CLI::App* ContextCommand::declare_action(CLI::App& app, const char* name, const 
 void ContextCommand::declare(CLI::App& app) {
   app.require_subcommand(1);
   CLI::App* creates =
-      declare_action(app, "create", "Gives a herd a name.", &ContextCommand::create);
+      declare_action(app, "create", "Saves a herd's addresses and credentials under a name.",
+                     &ContextCommand::create);
   creates->add_option("NAME", name_, "what it is to be called")->required();
   add_address_options(*creates, herd_);
   creates->get_option("--herd")->required()->description(
@@ -74,13 +75,13 @@ void ContextCommand::declare(CLI::App& app) {
   declare_action(app, "use", "Sets the default context.", &ContextCommand::use)
       ->add_option("CONTEXT", name_, "its name")
       ->required();
-  CLI::App* lists = declare_action(app, "ls", "Lists them.", &ContextCommand::list);
+  CLI::App* lists = declare_action(app, "ls", "Lists contexts.", &ContextCommand::list);
   add_listing_options(*lists->alias("list"), listing_, "names");
-  declare_action(app, "rm", "Forgets them.", &ContextCommand::remove)
+  declare_action(app, "rm", "Removes contexts.", &ContextCommand::remove)
       ->add_option("CONTEXT", names_, "their names")
       ->required();
-  declare_action(app, "show", "Prints one, without its token.", &ContextCommand::show_one)
-      ->add_option("CONTEXT", name_, "its name; without it, the one in use");
+  declare_action(app, "show", "Prints a context without its token.", &ContextCommand::show_one)
+      ->add_option("CONTEXT", name_, "its name (default: the current context)");
 }
 
 bool ContextCommand::knows(const Contexts& contexts, const std::string& name) const {

@@ -75,43 +75,44 @@ class CreateCommand final : public HerdCommand {
 
 void CreateCommand::declare_own(CLI::App& app) {
   app.prefix_command();
-  app.add_option("-n,--instances", instances_, "how many")->type_name("NUMBER");
-  app.add_option("--template", template_, "what they are created from: see \"dockherd templates\"")
+  app.add_option("-n,--instances", instances_, "number of containers to create")
+      ->type_name("NUMBER");
+  app.add_option("--template", template_, "template to use; see \"dockherd templates\"")
       ->type_name("TEMPLATE");
-  app.add_option("--image", image_, "instead of a template, or instead of the template's")
+  app.add_option("--image", image_, "image to use; overrides the template's image")
       ->type_name("IMAGE");
-  app.add_option("--name", name_, "their name; {n} in it is the number of each: 'web-{n}'")
+  app.add_option("--name", name_, "container name; {n} becomes the number, as in 'web-{n}'")
       ->type_name("NAME");
-  app.add_option("-e,--env", environment_, "a variable of their environment; given once for each")
+  app.add_option("-e,--env", environment_, "set an environment variable; can be repeated")
       ->type_name("KEY[=VALUE]")
       ->allow_extra_args(false);
-  app.add_option("-l,--label", labels_, "a label; given once for each")
+  app.add_option("-l,--label", labels_, "set a label; can be repeated")
       ->type_name("KEY[=VALUE]")
       ->allow_extra_args(false);
   declare_run_options(app);
-  app.add_flag("--start", start_, "start them, too");
-  app.add_flag("--dry-run", dry_run_, "say where they would go, and create none");
-  app.add_option("--key", key_, "makes it safe to repeat: under one key they are created once")
+  app.add_flag("--start", start_, "also start the containers");
+  app.add_flag("--dry-run", dry_run_, "only show where the containers would run");
+  app.add_option("--key", key_, "idempotency key: repeating the command creates nothing twice")
       ->type_name("KEY");
   app.add_flag("-q,--quiet", quiet_, "only ids; no progress");
 }
 
 /// Declares the options that are also in `docker run`.
 void CreateCommand::declare_run_options(CLI::App& app) {
-  app.add_option("-p,--publish", ports_, "a port of the host for one of theirs, as docker's -p")
+  app.add_option("-p,--publish", ports_, "publish a port, as docker's -p does")
       ->type_name("[[IP:]PORT:]PORT[/udp]")
       ->allow_extra_args(false);
-  app.add_option("-v,--volume,--volumes", volumes_,
-                 "a volume or a directory of the host, as docker's -v")
+  app.add_option("-v,--volume,--volumes", volumes_, "mount a volume or a host directory")
       ->type_name("NAME:PATH[:ro]")
       ->allow_extra_args(false);
-  app.add_option("-m,--memory", memory_, "the most memory for each: 512m, 2g")->type_name("SIZE");
-  app.add_option("--cpus", cpus_, "the most CPUs for each: 1.5")->type_name("NUMBER");
+  app.add_option("-m,--memory", memory_, "memory limit per container, such as 512m or 2g")
+      ->type_name("SIZE");
+  app.add_option("--cpus", cpus_, "CPU limit per container, such as 1.5")->type_name("NUMBER");
   app.add_option("--restart", restart_, "no, always, unless-stopped or on-failure[:TIMES]")
       ->type_name("POLICY");
-  app.add_option("--network", network_, "the network that they are in")->type_name("NETWORK");
-  app.add_option("--host", host_, "where they are to run; * stands for any letters")
-      ->type_name("HOST");
+  app.add_option("--network", network_, "connect the containers to this network")
+      ->type_name("NETWORK");
+  app.add_option("--host", host_, "run on the matching hosts; * is a wildcard")->type_name("HOST");
 }
 
 json CreateCommand::request() const {

@@ -7,9 +7,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/health/diagnosis.hpp"
 #include "cli/health/host_metrics.hpp"
-#include "cli/health/own_files.hpp"
-#include "cli/health/own_machine.hpp"
-#include "cli/health/own_network.hpp"
+#include "cli/health/local_host.hpp"
 #include "cli/herd/herd_command.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
@@ -87,7 +85,7 @@ class DoctorCommand final : public HerdCommand {
 };
 
 void DoctorCommand::declare_own(CLI::App& app) {
-  app.add_option("--conf", conf_, "conf.json of this host's agent, whose files are looked at")
+  app.add_option("--conf", conf_, "conf.json of the local agent to check")
       ->type_name("FILE")
       ->capture_default_str();
   add_listing_options(app, flags_, "the checks' names");
@@ -170,8 +168,7 @@ Findings DoctorCommand::check_nodes(HerdClient& herd) const {
   }
   Findings found = read_problems(herd);
   for (const Findings& more :
-       {check_this_client(nodes, views), check_running_agent(conf_, views),
-        check_own_network(nodes, own_cluster_file(conf_), own_keys(conf_))}) {
+       {check_this_client(nodes, views), check_local_membership(conf_, nodes, views)}) {
     for (const Finding& finding : more) {
       if (finding.verdict != Verdict::ok)
         std::erase_if(found, [&finding](const Finding& each) {
@@ -207,8 +204,8 @@ int DoctorCommand::tell(const Findings& findings) const {
 
 int DoctorCommand::ask(HerdClient& herd) {
   Findings all;
-  for (const Findings& some : {check_own_daemon(), check_own_files(conf_),
-                               check_addresses(herd.target()), check_nodes(herd)}) {
+  for (const Findings& some :
+       {check_local_installation(conf_), check_addresses(herd.target()), check_nodes(herd)}) {
     all.insert(all.end(), some.begin(), some.end());
   }
   return tell(all);

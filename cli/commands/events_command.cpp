@@ -47,7 +47,8 @@ void EventsCommand::declare_own(CLI::App& app) {
                  "from then on: 10m (ago), 2026-11-21T09:30 (default: the latest 200, and what "
                  "comes)")
       ->type_name("TIME");
-  app.add_option("--until", until_text_, "until then, and ends")->type_name("TIME");
+  app.add_option("--until", until_text_, "show events up to this time, then exit")
+      ->type_name("TIME");
   add_filter_option(app, filter_texts_,
                     "type=container, event=die, container=web, image=busybox, label=app=web, "
                     "node=host1");

@@ -137,14 +137,14 @@ void ExecCommand::declare_own(CLI::App& app) {
   app.prefix_command();
   app.add_option("CONTAINER", first_, "name or id, of any host; none when containers are selected")
       ->type_name("");
-  app.add_flag("-i,--interactive", order_.input, "it reads what is typed, or piped in");
-  app.add_flag("-t,--tty", order_.terminal, "on a terminal");
-  app.add_option("-e,--env", environment_, "a variable of its environment; given once for each")
+  app.add_flag("-i,--interactive", order_.input, "keep standard input open");
+  app.add_flag("-t,--tty", order_.terminal, "allocate a terminal");
+  app.add_option("-e,--env", environment_, "set an environment variable; can be repeated")
       ->type_name("KEY[=VALUE]")
       ->allow_extra_args(false);
-  app.add_option("-u,--user", order_.user, "as this user of the container: NAME or UID[:GID]")
+  app.add_option("-u,--user", order_.user, "run as this user: NAME or UID[:GID]")
       ->type_name("USER");
-  app.add_option("-w,--workdir", order_.directory, "in this directory of the container")
+  app.add_option("-w,--workdir", order_.directory, "run in this directory of the container")
       ->type_name("DIRECTORY");
   add_selectors(app, selection_);
 }

@@ -44,7 +44,7 @@ class TimelineCommand final : public HerdCommand {
     app.add_option("--since", since_, "only since then: 1d (ago), 2026-11-21T09:30")
         ->type_name("TIME");
     app.add_option("--kind", kind_, "only release, failover, problem or change")->type_name("KIND");
-    app.add_option("-n,--tail", tail_, "only so many of the last events (default 100)")
+    app.add_option("-n,--tail", tail_, "number of recent events to show (default: 100)")
         ->type_name("NUMBER");
     add_listing_options(app, flags_, "events");
   }

@@ -46,9 +46,8 @@ class ImagesCommand final : public HerdCommand {
  protected:
   void declare_own(CLI::App& app) override {
     app.add_flag("--missing", missing_,
-                 "only those that some host lacks, or has in an outdated version");
-    app.add_flag("--copy", copies_,
-                 "copy those with names to the schedulable hosts that lack them");
+                 "show only images that are missing or outdated on some host");
+    app.add_flag("--copy", copies_, "copy tagged images to the schedulable hosts that lack them");
     add_filter_option(app, filters_, "reference=web*, dangling=true, label=…, before=IMAGE");
     add_listing_options(app, flags_, "ids");
   }

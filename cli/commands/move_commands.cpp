@@ -36,21 +36,22 @@ struct MoveFlags {
        together = false;
 
   void declare(CLI::App& app, const char* without_host) {
-    app.add_option("--to", to, std::string("the new host; without it ") + without_host)
+    app.add_option("--to", to, std::string("target host; by default, ") + without_host)
         ->type_name("HOST");
     app.add_option("--order", order,
-                   "start-first or stop-first; without it start-first where no data is at stake")
+                   "start-first or stop-first (default: start-first unless it has data)")
         ->type_name("ORDER");
-    app.add_flag("--no-interrupt", never_stops, "refuse those that would have downtime");
-    app.add_flag("--dry-run", dry_run,
-                 "only say what would be done, what stops for how long, and what is refused");
+    app.add_flag("--no-interrupt", never_stops,
+                 "refuse to move containers that would have downtime");
+    app.add_flag("--dry-run", dry_run, "only show the plan and the expected downtime");
   }
 
   void declare_for_leaving(CLI::App& app) {
     declare(app, "the herd chooses");
-    app.add_option("--parallel", parallel, "how many leave a host at a time (2)")->type_name("N");
+    app.add_option("--parallel", parallel, "number of simultaneous moves per host (default: 2)")
+        ->type_name("N");
     app.add_flag("--force", force,
-                 "also those that lose folders, devices or neighbours of their host");
+                 "move even if host folders, devices or linked containers stay behind");
     app.add_flag("--no-precopy", copies_stopped, "copy volumes only after the stop");
   }
 
@@ -74,8 +75,7 @@ class MoveCommand final : public HerdCommand {
   void declare_own(CLI::App& app) override {
     add_selection_options(app, selection_);
     flags_.declare_for_leaving(app);
-    app.add_flag("--together", flags_.together,
-                 "take the containers along that share a volume with it");
+    app.add_flag("--together", flags_.together, "also move the containers that share its volumes");
   }
 
   int ask(HerdClient& herd) override {
@@ -103,13 +103,14 @@ class UpdateCommand final : public HerdCommand {
  protected:
   void declare_own(CLI::App& app) override {
     add_selection_options(app, selection_);
-    app.add_option("--image", image_, "the new image; without it what each one's tag means now")
+    app.add_option("--image", image_,
+                   "new image (default: the current image of each container's tag)")
         ->type_name("IMAGE");
-    app.add_flag("-a,--all", all_, "all that run an image whose tag has moved; not with --image");
+    app.add_flag("-a,--all", all_,
+                 "update all containers with an outdated image; not with --image");
     flags_.declare(app, "each stays where it is");
     app.add_flag("-y,--yes", yes_, "do not ask first when containers are selected");
-    app.add_flag("--cancel", cancels_,
-                 "stop the rolling updates under way, after the container whose turn it is");
+    app.add_flag("--cancel", cancels_, "stop rolling updates after the current container");
   }
 
   int ask(HerdClient& herd) override {
@@ -207,7 +208,7 @@ class DrainCommand final : public HerdCommand {
  protected:
   void declare_own(CLI::App& app) override {
     app.add_option("HOST", host_, "the host to be emptied")->required();
-    app.add_flag("--wait", waits_, "end when all have moved; fail when any has to stay");
+    app.add_flag("--wait", waits_, "wait until all containers have moved, and fail if one cannot");
     flags_.declare_for_leaving(app);
   }
 
@@ -250,10 +251,11 @@ class DrainCommand final : public HerdCommand {
 class RebalanceCommand final : public HerdCommand {
  protected:
   void declare_own(CLI::App& app) override {
-    app.add_option("--moves", moves_, "at most so many (100)")->type_name("N");
-    app.add_option("--tolerance", tolerance_, "hosts may differ by so many containers (1)")
+    app.add_option("--moves", moves_, "maximum number of moves (default: 100)")->type_name("N");
+    app.add_option("--tolerance", tolerance_,
+                   "allowed difference in containers per host (default: 1)")
         ->type_name("N");
-    app.add_flag("--interrupt", interrupts_, "also containers that have downtime when they move");
+    app.add_flag("--interrupt", interrupts_, "also move containers that would have downtime");
     app.add_flag("--dry-run", dry_run_, "only show the plan");
     app.add_flag("-y,--yes", yes_, "do not ask first");
   }

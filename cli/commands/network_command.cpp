@@ -32,12 +32,13 @@ json network_row(const json& network, bool is_linked) {
 class NetworkCommand final : public HerdCommand {
  protected:
   void declare_own(CLI::App& app) override {
-    app.add_option("ACTION", action_, "ls, create, inspect or rm; ls without it")
+    app.add_option("ACTION", action_, "ls, create, inspect or rm (default: ls)")
         ->check(CLI::IsMember({"ls", "list", "create", "inspect", "rm", "remove"}).description(""));
     app.add_option("NAME", names_, "the networks");
-    app.add_option("--subnet", subnet_, "create: its addresses, as 10.5.0.0/16")->type_name("CIDR");
-    app.add_flag("--internal", internal_, "create: without a way outside");
-    app.add_flag("--ipv6", ipv6_, "create: with IPv6, too");
+    app.add_option("--subnet", subnet_, "for create: the subnet, such as 10.5.0.0/16")
+        ->type_name("CIDR");
+    app.add_flag("--internal", internal_, "for create: block traffic to the outside");
+    app.add_flag("--ipv6", ipv6_, "for create: enable IPv6");
     add_listing_options(app, flags_, "names");
     app.add_option("-f", flags_.format, "inspect: the same as --format")->type_name("FORMAT");
   }

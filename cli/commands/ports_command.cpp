@@ -42,7 +42,7 @@ RouteRows route_rows(HerdClient& herd) {
 class PortsCommand final : public HerdCommand {
  protected:
   void declare_own(CLI::App& app) override {
-    app.add_flag("--public", only_public_, "only what is on a public address");
+    app.add_flag("--public", only_public_, "show only the ports on public addresses");
     add_listing_options(app, flags_, "ports");
   }
 

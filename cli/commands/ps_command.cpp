@@ -60,14 +60,13 @@ Result<void> add_sizes(HerdClient& herd, Listing& listing) {
 class PsCommand final : public HerdCommand {
  protected:
   void declare_own(CLI::App& app) override {
-    app.add_flag("-a,--all", all_, "also those that do not run");
-    app.add_option("-n,--last", last_, "the last so many that were created, in any state")
+    app.add_flag("-a,--all", all_, "include stopped containers");
+    app.add_option("-n,--last", last_, "show this many of the newest containers, in any state")
         ->type_name("NUMBER")
         ->check(CLI::Range(std::size_t(1), limits::ids_per_request).description(""));
-    app.add_flag("-l,--latest", latest_, "the last one, as -n 1");
-    app.add_flag("-s,--size", sizes_,
-                 "how much each has written, and with its image; may take long");
-    app.add_option("--host", host_, "only those of this host")->type_name("HOST");
+    app.add_flag("-l,--latest", latest_, "show only the newest container");
+    app.add_flag("-s,--size", sizes_, "show disk usage; this can be slow");
+    app.add_option("--host", host_, "show only the containers on this host")->type_name("HOST");
     add_filter_option(app, filters_, "label=app=web, status=exited, name=web, ancestor=IMAGE…");
     add_listing_options(app, flags_, "ids");
   }

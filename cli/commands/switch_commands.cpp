@@ -20,7 +20,7 @@ class SwitchCommand final : public HerdCommand {
   void declare_own(CLI::App& app) override {
     app.add_option("HOST", host_, "the host to be switched")->required();
     if (position_ == "off")
-      app.add_option("--guests", guests_, "keep, stop or move its containers (keep)")
+      app.add_option("--guests", guests_, "keep, stop or move its containers (default: keep)")
           ->type_name("WHAT");
   }
 

@@ -62,10 +62,10 @@ void TokenCommand::declare(CLI::App& app) {
   adds->add_option("--role", role_, "monitor, viewer, operator or admin")->type_name("ROLE");
   declare_action(app, "list", "Lists users and the ids of their tokens.", Action::list)
       ->alias("ls");
-  CLI::App* removes = declare_action(app, "remove", "Takes tokens from a user.", Action::remove);
+  CLI::App* removes = declare_action(app, "remove", "Revokes a user's tokens.", Action::remove);
   removes->alias("rm");
   removes->add_option("NAME", name_, "the user")->required();
-  removes->add_option("ID", id_, "the token's id; without it, all");
+  removes->add_option("ID", id_, "the token's id (default: all tokens)");
 }
 
 int TokenCommand::add(trust::Users users) const {

@@ -54,14 +54,14 @@ class TopCommand final : public HerdCommand {
 };
 
 void TopCommand::declare_own(CLI::App& app) {
-  app.add_option("--sort", order_name_, "by cpu, mem, name or host")
+  app.add_option("--sort", order_name_, "sort by cpu, mem, name or host")
       ->type_name("ORDER")
       ->check(CLI::IsMember({"cpu", "mem", "name", "host"}).description(""))
       ->capture_default_str();
-  app.add_option("-n,--number", most_, "at most so many containers (default: all, or as fit)")
+  app.add_option("-n,--number", most_, "number of containers to show (default: as many as fit)")
       ->type_name("NUMBER")
       ->check(CLI::Range(std::size_t(1), most_shown).description(""));
-  app.add_flag("--once", once_, "one table, and no more; so it is in a pipe, too");
+  app.add_flag("--once", once_, "print one table and exit; the default in a pipe");
   add_listing_options(app, flags_, "ids");
 }
 

@@ -94,11 +94,11 @@ class WaitCommand final : public HerdCommand {
 };
 
 void WaitCommand::declare_own(CLI::App& app) {
-  app.add_option("--for", until_, "until they are running, healthy or exited")
+  app.add_option("--for", until_, "state to wait for: running, healthy or exited")
       ->type_name("GOAL")
       ->check(CLI::IsMember({"running", "healthy", "exited"}).description(""))
       ->capture_default_str();
-  app.add_option("--timeout", timeout_seconds_, "how long at most; then the exit code is 124")
+  app.add_option("--timeout", timeout_seconds_, "give up after this time, with exit code 124")
       ->type_name("SECONDS");
   add_selection_options(app, selection_);
 }

@@ -6,7 +6,7 @@ namespace dockherd::cli {
 
 void add_filter_option(CLI::App& app, std::vector<std::string>& filters,
                        const std::string& examples) {
-  app.add_option("-f,--filter", filters, "as docker's: " + examples)
+  app.add_option("-f,--filter", filters, "filter as docker does: " + examples)
       ->type_name("KEY=VALUE")
       ->allow_extra_args(false);
 }

@@ -13,7 +13,7 @@ void add_selection_options(CLI::App& app, SelectionFlags& flags) {
 
 void add_selectors(CLI::App& app, SelectionFlags& flags) {
   const std::string group = "Which containers";
-  app.add_option("-l,--label", flags.labels, "all with this label; given twice, with both")
+  app.add_option("-l,--label", flags.labels, "select by label; if repeated, all labels must match")
       ->type_name("KEY[=VALUE]")
       ->allow_extra_args(false)
       ->group(group);
@@ -21,10 +21,11 @@ void add_selectors(CLI::App& app, SelectionFlags& flags) {
                                   const char* help, const char* type) {
     app.add_option(name, value, help)->type_name(type)->group(group);
   };
-  add("--template", flags.template_name, "all created from this template", "TEMPLATE");
-  add("--host", flags.host, "all on this host", "HOST");
-  add("--name", flags.name, "all with such a name: 'web-*'", "PATTERN");
-  add("--state", flags.state, "all in this state: running, exited, created, paused", "STATE");
+  add("--template", flags.template_name, "select the containers created from this template",
+      "TEMPLATE");
+  add("--host", flags.host, "select the containers on this host", "HOST");
+  add("--name", flags.name, "select by name, such as 'web-*'", "PATTERN");
+  add("--state", flags.state, "select by state: running, exited, created or paused", "STATE");
 }
 
 Result<json> selection_of(const SelectionFlags& flags) {

@@ -75,15 +75,15 @@ void add_address_options(CLI::App& app, HerdFlags& flags) {
                   "ADDRESS");
   add_herd_option(app, "--token-file", flags.token_file,
                   "file with your token; - for standard input", "FILE");
-  add_herd_option(app, "--tls-ca", flags.tls_ca, "whose certificates are believed (PEM)", "FILE");
+  add_herd_option(app, "--tls-ca", flags.tls_ca, "CA certificate to trust (PEM)", "FILE");
   add_herd_option(app, "--tls-cert", flags.tls_cert, "your certificate (PEM)", "FILE");
   add_herd_option(app, "--tls-key", flags.tls_key, "the certificate's key (PEM)", "FILE");
 }
 
 void add_herd_options(CLI::App& app, HerdFlags& flags) {
   add_address_options(app, flags);
-  add_herd_option(app, "--context", flags.context,
-                  "the herd of that name: see \"dockherd context\"", "CONTEXT");
+  add_herd_option(app, "--context", flags.context, "use this saved herd; see \"dockherd context\"",
+                  "CONTEXT");
 }
 
 HerdEnvironment read_herd_environment() {

@@ -10,6 +10,7 @@
 #include <future>
 #include <list>
 
+#include "cli/herd/platform.hpp"
 #include "cli/herd/programs.hpp"
 #include "cli/output/complaint.hpp"
 
@@ -62,11 +63,10 @@ LocalRelay::LocalRelay(const HerdClient& herd, OwnedDescriptor listener, Rewrite
   rules_.host = url.substr(url.rfind('/') + 1);
   rules_.token = target_.token;
   ::fcntl(listener_.get(), F_SETFD, FD_CLOEXEC);
-  std::array<int, 2> ends{};
-  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) < 0)
-    throw std::system_error(errno, std::generic_category(), "socketpair");
-  stopped_ = OwnedDescriptor(ends[0]);
-  stopper_ = OwnedDescriptor(ends[1]);
+  auto ends = make_socket_pair();
+  if (!ends[0].is_open()) throw std::system_error(errno, std::generic_category(), "socketpair");
+  stopped_ = std::move(ends[0]);
+  stopper_ = std::move(ends[1]);
   acceptor_ = std::thread(&LocalRelay::accept_clients, this);
 }
 
@@ -77,12 +77,12 @@ LocalRelay::~LocalRelay() {
 
 void LocalRelay::accept_clients() {
   sigset_t blocked;
-  ::sigemptyset(&blocked);
-  ::sigaddset(&blocked, SIGPIPE);
+  sigemptyset(&blocked);
+  sigaddset(&blocked, SIGPIPE);
   ::pthread_sigmask(SIG_BLOCK, &blocked, nullptr);
   std::list<std::future<void>> connections;
   while (wait_until_readable(listener_.get(), stopped_.get(), -1)) {
-    OwnedDescriptor client(::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC));
+    OwnedDescriptor client = accept_client(listener_.get());
     connections.remove_if([](const std::future<void>& each) {
       return each.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
     });

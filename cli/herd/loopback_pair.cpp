@@ -8,6 +8,8 @@
 
 #include <cstring>
 
+#include "cli/herd/platform.hpp"
+
 namespace dockherd::cli {
 
 namespace {
@@ -25,8 +27,9 @@ Error loopback_error(std::string_view reason) {
 }  // namespace
 
 Result<LoopbackPair> make_loopback_pair() {
-  const OwnedDescriptor listener(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  OwnedDescriptor caller(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  const OwnedDescriptor listener = make_tcp_socket();
+  OwnedDescriptor caller = make_tcp_socket();
+  ::fcntl(caller.get(), F_SETFL, O_NONBLOCK);
   sockaddr_in listening{}, calling{}, accepted{};
   listening.sin_family = AF_INET;
   listening.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
@@ -40,8 +43,9 @@ Result<LoopbackPair> make_loopback_pair() {
 
   pollfd waiting{listener.get(), POLLIN, 0};
   if (::poll(&waiting, 1, loopback_limit_ms) != 1) return loopback_error("a firewall drops it");
-  OwnedDescriptor called(::accept4(listener.get(), as_generic(accepted), &size, SOCK_CLOEXEC));
-  if (!called.is_open()) return loopback_error(std::strerror(errno));
+  OwnedDescriptor called = accept_client(listener.get());
+  if (!called.is_open() || ::getpeername(called.get(), as_generic(accepted), &size) != 0)
+    return loopback_error(std::strerror(errno));
   // Any user of this machine can call the listener, and must not get the connection.
   if (accepted.sin_port != calling.sin_port || accepted.sin_addr.s_addr != calling.sin_addr.s_addr)
     return loopback_error("another program has called first");

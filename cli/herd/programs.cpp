@@ -1,7 +1,7 @@
 #include "cli/herd/programs.hpp"
 
+#include <fcntl.h>
 #include <spawn.h>
-#include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <cstdio>
@@ -9,6 +9,7 @@
 
 #include "base/owned_descriptor.hpp"
 #include "cli/herd/loopback_pair.hpp"
+#include "cli/herd/platform.hpp"
 #include "cli/output/terminal.hpp"
 
 namespace dockherd::cli {
@@ -20,13 +21,20 @@ Result<pid_t> spawn(std::vector<std::string> words, int input, int output = -1, 
   for (std::size_t i = 0; i < words.size(); ++i) arguments[i] = words[i].data();
   posix_spawn_file_actions_t actions;
   ::posix_spawn_file_actions_init(&actions);
-  if (input >= 0) ::posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO);
-  if (output >= 0) ::posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
-  if (errors >= 0) ::posix_spawn_file_actions_adddup2(&actions, errors, STDERR_FILENO);
+  for (const auto& [given, stream] :
+       {std::pair(input, STDIN_FILENO), {output, STDOUT_FILENO}, {errors, STDERR_FILENO}}) {
+    const int source = given >= 0 ? given : stream;
+    if (given >= 0 || ::fcntl(stream, F_GETFD) == 0)
+      ::posix_spawn_file_actions_adddup2(&actions, source, stream);
+  }
+  posix_spawnattr_t attributes;
+  ::posix_spawnattr_init(&attributes);
+  ::posix_spawnattr_setflags(&attributes, spawn_flags);
   std::fflush(stdout);  // The program may write there, too.
   pid_t child = 0;
-  const int failure =
-      ::posix_spawnp(&child, arguments[0], &actions, nullptr, arguments.data(), environ);
+  const int failure = ::posix_spawnp(&child, arguments[0], &actions, &attributes, arguments.data(),
+                                     own_environment());
+  ::posix_spawnattr_destroy(&attributes);
   ::posix_spawn_file_actions_destroy(&actions);
   if (failure != 0)
     return Error(errc::not_found,
@@ -51,11 +59,10 @@ std::string contents_of(const OwnedDescriptor& file) {
 }  // namespace
 
 Result<int> run_program(std::vector<std::string> words, const Feeder& feed) {
-  int ends[] = {-1, -1};
-  if (feed && ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0)
-    return Error(errc::internal, std::strerror(errno));
-  OwnedDescriptor ours(ends[0]);
-  auto child = spawn(std::move(words), OwnedDescriptor(ends[1]).get());
+  auto [ours, theirs] = make_socket_pair();
+  if (!ours.is_open()) return Error(errc::internal, std::strerror(errno));
+  auto child = spawn(std::move(words), feed ? theirs.get() : -1);
+  theirs = OwnedDescriptor();
   if (!child) return child.error();
   if (feed) feed(ours.get());
   ours = OwnedDescriptor();
@@ -63,8 +70,8 @@ Result<int> run_program(std::vector<std::string> words, const Feeder& feed) {
 }
 
 Result<ProgramOutput> ask_program(std::vector<std::string> words, std::string_view input) {
-  const OwnedDescriptor in(::memfd_create("input", MFD_CLOEXEC)),
-      out(::memfd_create("output", MFD_CLOEXEC)), errors(::memfd_create("errors", MFD_CLOEXEC));
+  const OwnedDescriptor in = make_anonymous_file(), out = make_anonymous_file(),
+                        errors = make_anonymous_file();
   if (!out.is_open() || !errors.is_open() ||
       ::pwrite(in.get(), input.data(), input.size(), 0) != std::ssize(input))
     return Error(errc::internal, std::strerror(errno));
@@ -86,9 +93,8 @@ Result<OwnedDescriptor> connect_to_program(std::vector<std::string> words) {
 }
 
 void open_in_browser(const std::string& url) {
-  if (somebody_watches() && url.starts_with("http") &&
-      (std::getenv("DISPLAY") != nullptr || std::getenv("WAYLAND_DISPLAY") != nullptr))
-    spawn({"xdg-open", url}, -1);
+  if (somebody_watches() && url.starts_with("http") && url_opener() != nullptr)
+    spawn({url_opener(), url}, -1);
 }
 
 bool write_all(int descriptor, std::string_view bytes) {

@@ -21,7 +21,7 @@ struct ProgramOutput {
   std::string out, errors;
 };
 
-/// Gives it `input`, and returns what it has written. Neither touches a disk.
+/// Gives it `input`, and returns what it has written. On Linux, neither touches a disk.
 Result<ProgramOutput> ask_program(std::vector<std::string> words, std::string_view input = "");
 
 /// Starts it with a socket for its input and output, and returns the other end.

@@ -5,8 +5,8 @@
 #include <limits>
 
 #include "base/words.hpp"
-#include "http/token_protocol.hpp"
 #include "trust/token.hpp"
+#include "trust/token_protocol.hpp"
 
 namespace dockherd::cli {
 
@@ -22,7 +22,7 @@ constexpr std::uint64_t until_closed = std::numeric_limits<std::uint64_t>::max()
 bool carries_key(const RequestHead& request, const std::string& key) {
   const std::string_view sent =
       trust::bearer_token(request[HeaderField::authorization])
-          .value_or(http::token_in_protocols(request[HeaderField::sec_websocket_protocol]));
+          .value_or(trust::token_in_protocols(request[HeaderField::sec_websocket_protocol]));
   // Comparing hashes keeps the timing from revealing the key.
   return trust::hash_of(sent) == trust::hash_of(key);
 }
@@ -85,7 +85,7 @@ std::string RequestRewriter::rewrite_head(std::string_view text) {
   request.set(HeaderField::host, rules_.host);
   request.erase(HeaderField::origin);
   request.erase(HeaderField::authorization);
-  if (!http::token_in_protocols(request[HeaderField::sec_websocket_protocol]).empty())
+  if (!trust::token_in_protocols(request[HeaderField::sec_websocket_protocol]).empty())
     request.set(HeaderField::sec_websocket_protocol, "dockherd");
   if (is_signed_in && !rules_.token.empty())
     request.set(HeaderField::authorization, "Bearer " + rules_.token);

@@ -11,7 +11,7 @@ struct HostOptions {
   std::vector<std::string> hosts;
   std::vector<std::string> packages;
   std::string context;
-  std::optional<std::string> name, address;
+  std::optional<std::string> name, address, release;
   bool has_private_ports = false;
   bool is_forced = false, is_dry_run = false, is_confirmed = false, allows_downgrade = false;
 };

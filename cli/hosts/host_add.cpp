@@ -141,7 +141,7 @@ Result<void> HostAdder::plan() {
     if (!steps) return steps.error();
     each.steps = std::move(*steps);
     if (!each.steps.installs_package) continue;
-    auto package = find_package(options_.packages, each.host.facts.architecture,
+    auto package = find_package(options_, each.host.facts.architecture,
                                 member_ == nullptr ? nullptr : member_->remote.get());
     if (!package) return package.error();
     each.package = std::move(*package);

@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/hosts/herd_hosts.hpp"
+#include "cli/output/complaint.hpp"
 
 namespace dockherd::cli {
 
@@ -19,25 +20,29 @@ class HostCommand final : public Command {
     adds.add_option("--name", options_.name, "its name in the herd (default: the machine's)")
         ->type_name("NAME");
     adds.add_option("--address", options_.address,
-                    "where other hosts call it (default: where ssh does)")
+                    "address at which other hosts reach it (default: the one ssh uses)")
         ->type_name("IP");
     adds.add_flag("--private-ports", options_.has_private_ports,
-                  "keep its ports off the others' public addresses");
+                  "do not publish its ports on the other hosts' public addresses");
     CLI::App& removes =
-        declare_action(app, "rm", "Drains hosts, and takes dockherd off them.", remove_hosts);
+        declare_action(app, "rm", "Drains hosts, and uninstalls dockherd from them.", remove_hosts);
     removes.add_option("HOST", options_.hosts, "its name, or [USER@]HOST[:PORT]")->required();
     removes.add_flag("-f,--force", options_.is_forced,
-                     "also when it does not answer, or something cannot move");
+                     "remove it even if it does not answer, or a container cannot move");
     CLI::App& upgrades =
         declare_action(app, "upgrade", "Installs a new package, host by host.", upgrade_hosts);
     upgrades.add_option("HOST", options_.hosts,
-                        "its name, or [USER@]HOST[:PORT]; without any, all");
+                        "its name, or [USER@]HOST[:PORT] (default: all hosts)");
     declare_packages(upgrades);
     upgrades.add_flag("--allow-downgrade", options_.allows_downgrade,
                       "also install a package that is older than a host's");
   }
 
-  int run() override { return action_(options_); }
+  int run() override {
+    if (options_.release && !options_.packages.empty())
+      return complain("use either --package or --release", exit_code::usage);
+    return action_(options_);
+  }
 
  private:
   using Action = int (*)(const HostOptions&);
@@ -62,6 +67,10 @@ class HostCommand final : public Command {
         ->type_name("FILE")
         ->allow_extra_args(false)
         ->check(CLI::ExistingFile.description(""));
+    command
+        .add_option("--release", options_.release,
+                    "download the packages from this published release")
+        ->type_name("URL");
   }
 
   HostOptions options_;

@@ -46,7 +46,7 @@ if ufw status | grep -q '^Status: active'; then echo "firewall ufw"
 elif firewall-cmd --state >/dev/null; then echo "firewall firewalld"
 elif systemctl --quiet is-active nftables && nft list chains | grep -q 'hook input' && grep -qwE 'drop|reject' /etc/nftables.conf
 then { unshare -n sh -c 'nft -f /etc/nftables.conf && nft list chains' || nft list chains; } | sed 's/^/chain /'
-elif iptables -S INPUT | grep -qwE 'DROP|REJECT'; then echo "firewall iptables"
+else for program in iptables ip6tables; do $program -S INPUT | grep -qwE 'DROP|REJECT' && echo "firewall $program"; done
 fi
 for port in $(seq 8080 8099); do
   ss -Hltnp "sport = :$port" | grep -qv '"dockherd"' || { echo "http_port $port"; break; }

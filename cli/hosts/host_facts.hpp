@@ -15,7 +15,7 @@ struct HostFacts {
   std::string key;           ///< The id of the herd's key; empty: none.
   std::string key_file;
   std::string fault;      ///< Why its agent's configuration cannot be read.
-  std::string firewall;   ///< As firewall_report names it; empty: none that drops anything.
+  std::string firewall;   ///< Each program that drops packets, one per line; see FirewallNeeds.
   std::string user;       ///< Who has logged in, if that is not root and not in the group docker.
   std::string http_port;  ///< The first free one from 8080.
   bool has_docker = false, has_docker_snap = false;

@@ -3,18 +3,28 @@
 #include "base/split.hpp"
 #include "base/text.hpp"
 #include "cli/herd/ssh_destination.hpp"
-#include "config/firewall_commands.hpp"
+#include "config/hosts/firewall_commands.hpp"
 
 namespace dockherd::cli {
 
 namespace {
 
 /// Package lists may be missing or old. Ubuntu's needrestart would restart services that have
-/// nothing to do with this.
+/// nothing to do with this. `apt-get update` ignores DPkg::Lock::Timeout, and fails at once while
+/// another apt holds the lists, as at a first boot. One broken source does not stop the
+/// installation.
 constexpr const char* apt_function = R"sh(
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
 apt() { apt-get -qq --yes -o DPkg::Lock::Timeout=600 -o Dpkg::Options::=--force-confold "$@" </dev/null; }
-get() { apt install --no-remove "$@" 2>/dev/null || { apt update || true; apt install --no-remove "$@"; }; }
+patiently() {
+  for _ in $(seq 300); do
+    said=$(export LC_ALL=C; apt "$@" 2>&1) && return
+    case $said in *'Could not get lock /var/lib/apt/'* | *'Could not get lock /var/cache/apt/'*) sleep 2 ;; *) break ;; esac
+  done
+  printf '%s\n' "$said" >&2
+  false
+}
+get() { apt install --no-remove "$@" 2>/dev/null || { patiently update || true; patiently install --no-remove "$@"; }; }
 )sh";
 
 std::string variable(const char* name, const std::string& value) {
@@ -130,15 +140,19 @@ std::string join_input(const std::string& conf, const std::string& files) {
 std::vector<std::string> opening_commands(const HostFacts& facts, bool in_tunnel,
                                           bool serves_clients, std::int64_t network_port,
                                           std::int64_t ingress_port) {
-  if (facts.firewall.empty()) return {};
   config::FirewallNeeds needs{
-      facts.firewall, {"tunnel", "inside", "names", "agents"}, network_port, ingress_port};
+      "", {"tunnel", "inside", "names", "agents"}, network_port, ingress_port};
   if (serves_clients) needs.agent_ports.push_back(digits_of(facts.http_port));
   if (ingress_port != 0) needs.kinds.insert("ports");
   needs.kinds.insert(in_tunnel ? "relay" : "beacons");
   if (!in_tunnel) needs.agent_ports.insert(needs.agent_ports.end(), {5671, 7400, 7401});
   if (!in_tunnel && ingress_port != 0) needs.agent_ports.push_back(ingress_port + 3);
-  return config::firewall_commands(needs);
+  std::vector<std::string> commands;
+  for (const std::string_view program : split_at(facts.firewall, "\n")) {
+    needs.program = program;
+    std::ranges::move(config::firewall_commands(needs), std::back_inserter(commands));
+  }
+  return commands;
 }
 
 /// Saving all rules that are in force would save Docker's, too. A file that nft cannot read would
@@ -152,14 +166,17 @@ keep_nft() {
   cat /etc/nftables.conf.dockherd >/etc/nftables.conf
   rm /etc/nftables.conf.dockherd
 }
-keep_iptables() {
-  [ -e /etc/iptables/rules.v4 ] && ! grep -qxF -- "$*" /etc/iptables/rules.v4 || return 0
-  sed -i "/^[*]filter/,/^COMMIT/s/^COMMIT/$*\\nCOMMIT/" /etc/iptables/rules.v4
+keep_rule() {
+  [ -e "$1" ] && ! grep -qxF -- "$2" "$1" || return 0
+  sed -i "/^[*]filter/,/^COMMIT/s/^COMMIT/$2\\nCOMMIT/" "$1"
 }
+keep_iptables() { keep_rule /etc/iptables/rules.v4 "$*"; }
+keep_ip6tables() { keep_rule /etc/iptables/rules.v6 "$*"; }
 )sh";
   for (const std::string& command : commands) {
     script += command + "\n";
-    if (command.starts_with("nft ") || command.starts_with("iptables "))
+    if (command.starts_with("nft ") || command.starts_with("iptables ") ||
+        command.starts_with("ip6tables "))
       script += "keep_" + command + "\n";
   }
   return script + "mkdir -p /var/cache/dockherd\ntouch /var/cache/dockherd/firewall-opened\n";

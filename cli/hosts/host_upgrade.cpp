@@ -88,8 +88,8 @@ int upgrade_hosts(const HostOptions& options) {
     if (server && server->facts.package.empty())
       server = Error(errc::declined,
                      destination + " has no dockherd: \"dockherd host add\" installs it");
-    auto package = server ? find_package(options.packages, server->facts.architecture, nullptr)
-                          : server.error();
+    auto package =
+        server ? find_package(options, server->facts.architecture, nullptr) : server.error();
     if (!package) {
       code = complain("left out: " + package.error().message, exit_code::failed);
       continue;

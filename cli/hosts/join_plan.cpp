@@ -7,8 +7,9 @@
 #include "cli/containers/container_rows.hpp"
 #include "cli/hosts/host_scripts.hpp"
 #include "cli/output/json_access.hpp"
-#include "config/conf_file.hpp"
-#include "config/tunnel_hosts.hpp"
+#include "config/hosts/default_ports.hpp"
+#include "config/hosts/group_word.hpp"
+#include "config/hosts/tunnel_hosts.hpp"
 #include "model/exposed_ports.hpp"
 
 namespace dockherd::cli {
@@ -90,15 +91,14 @@ Result<JoinSteps> plan_join(const HerdFacts& herd, const Newcomer& host) {
   const json& listed = member(herd.hosts, facts.hostname);
   steps.is_listed = listed.is_object() && (member(listed, "address") == host.address ||
                                            (!host.has_given_address && !steps.gets_files));
-  const config::NodeOptions usual;
   const auto port_or = [&herd](const char* key, std::int64_t otherwise) {
     const json& set = herd.settings.contains(key) ? herd.settings : herd.conf;
     return set.contains(key) ? static_cast<std::int64_t>(number_member(set, key)) : otherwise;
   };
   if (!facts.was_opened)
     steps.firewall = opening_commands(facts, herd.in_tunnel, herd.serves_clients(),
-                                      port_or("networkPort", usual.network_port),
-                                      port_or("entryPort", usual.ingress_port));
+                                      port_or("networkPort", config::default_network_port),
+                                      port_or("entryPort", config::default_ingress_port));
   steps.conf = conf_for(herd, host);
   return steps;
 }

@@ -7,6 +7,8 @@
 
 #include "base/split.hpp"
 #include "base/text.hpp"
+#include "cli/herd/platform.hpp"
+#include "cli/hosts/release_site.hpp"
 
 namespace dockherd::cli {
 
@@ -25,7 +27,7 @@ std::optional<Package> package_at(const std::filesystem::path& path,
 std::vector<std::string> packages_nearby() {
   namespace fs = std::filesystem;
   std::error_code failure;
-  const fs::path own = fs::read_symlink("/proc/self/exe", failure).parent_path();
+  const fs::path own = own_executable().parent_path();
   std::vector<std::string> paths;
   for (const fs::path& folder :
        {fs::path("."), own / "../package", own / "package", fs::path("/var/cache/dockherd")}) {
@@ -40,18 +42,36 @@ std::vector<std::string> packages_nearby() {
   return paths;
 }
 
+Result<Package> package_in(const ReleaseSite& release, const std::string& architecture) {
+  for (const auto& [file, checksum] : release.checksums) {
+    auto package = package_at(file, architecture);
+    if (!package) continue;
+    package->path = release.url + "/" + file;
+    package->checksum = checksum;
+    return *package;
+  }
+  return Error(errc::not_found,
+               "the release at " + release.url + " has no package for " + architecture);
+}
+
 }  // namespace
 
 Result<std::string> Package::bytes() const {
   if (host != nullptr) return host->run("cat " + shell_quoted(path));
+  if (!checksum.empty()) return download_checked(path, checksum);
   std::ostringstream all;
   if (!(all << std::ifstream(path, std::ios::binary).rdbuf()))
     return Error(errc::bad_config, path + " cannot be read");
   return std::move(all).str();
 }
 
-Result<Package> find_package(const std::vector<std::string>& given, const std::string& architecture,
+Result<Package> find_package(const HostOptions& options, const std::string& architecture,
                              const RemoteHost* member) {
+  const std::vector<std::string>& given = options.packages;
+  if (options.release) {
+    const auto release = fetch_release(*options.release);
+    return release ? package_in(*release, architecture) : release.error();
+  }
   const auto kept = given.empty() && member != nullptr ? member->run("ls /var/cache/dockherd/*.deb")
                                                        : Result<std::string>("");
   for (const std::string_view path : split_at(kept ? std::string_view(*kept) : "", "\n")) {
@@ -59,6 +79,8 @@ Result<Package> find_package(const std::vector<std::string>& given, const std::s
     if (package) package->host = member;
     if (package) return *package;
   }
+  if (const auto release = own_release(); release && given.empty())
+    return package_in(*release, architecture);
   for (const std::string& path : given.empty() ? packages_nearby() : given) {
     if (auto package = package_at(path, architecture)) return *package;
   }
@@ -67,7 +89,7 @@ Result<Package> find_package(const std::vector<std::string>& given, const std::s
                                         ".deb, got " + join(given));
   return Error(errc::bad_request,
                "there is no package dockherd_VERSION_" + architecture +
-                   ".deb: name it by --package, or make it by ./scripts/package");
+                   ".deb: name it with --package or --release, or build it with ./scripts/package");
 }
 
 }  // namespace dockherd::cli

@@ -2,8 +2,8 @@
 #pragma once
 
 #include <string>
-#include <vector>
 
+#include "cli/hosts/herd_hosts.hpp"
 #include "cli/hosts/remote_host.hpp"
 
 namespace dockherd::cli {
@@ -13,14 +13,15 @@ struct Package {
   std::string version;
   std::string path;
   const RemoteHost* host = nullptr;  ///< Where `path` is; null: on this machine.
+  std::string checksum = {};         ///< If it has one, `path` is a URL.
 
   Result<std::string> bytes() const;
 };
 
-/// One of `given`, if there are any. Else that of `member`, so that a new host gets the herd's
-/// version. Else the newest in the working directory or where the sources' scripts leave it.
+/// The first of: what the options name; the package of `member`, so that a new host gets the herd's
+/// version; that of this client's release; the newest in the working directory or in the build.
 /// `member` may be null, and outlives the result.
-Result<Package> find_package(const std::vector<std::string>& given, const std::string& architecture,
+Result<Package> find_package(const HostOptions& options, const std::string& architecture,
                              const RemoteHost* member);
 
 }  // namespace dockherd::cli

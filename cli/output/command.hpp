@@ -39,6 +39,8 @@ class Command {
   virtual void take_rest(std::vector<std::string> /*words*/) {}
   /// It gets the words after "--" instead, so that options may follow its arguments.
   virtual bool has_rest_after_dashes() const { return false; }
+  /// For a command that this program does not have, and that only says so.
+  virtual bool ignores_arguments() const { return false; }
 
   /// Runs the command, prints, and returns the exit code. It may block for as long as it takes.
   virtual int run() = 0;

@@ -80,7 +80,7 @@ std::string formatted_table(const Listing& listing, const RowFormat& format) {
 
 void add_listing_options(CLI::App& app, ListingFlags& flags, const std::string& key) {
   app.add_flag("-q,--quiet", flags.quiet, "only " + key);
-  app.add_flag("--no-trunc", flags.whole, "nothing shortened");
+  app.add_flag("--no-trunc", flags.whole, "do not truncate the output");
   app.add_option("--format", flags.format,
                  "json, or a template such as '{{.Name}}' or 'table {{.Name}}\\t{{.Host}}'")
       ->type_name("FORMAT");

@@ -12,6 +12,7 @@
 #include "base/text.hpp"
 #include "base/text_file.hpp"
 #include "cli/herd/api_calls.hpp"
+#include "cli/herd/platform.hpp"
 #include "cli/herd/programs.hpp"
 #include "compose/project_checks.hpp"
 #include "compose/project_defaults.hpp"
@@ -127,7 +128,8 @@ Result<std::string> read_compose_text(const Path& file) {
 
 Result<compose::ProjectFiles> find_local_project(const compose::ProjectOptions& options) {
   compose::Variables environment;
-  for (char** each = environ; *each != nullptr; ++each) environment.emplace(halves_of(*each, '='));
+  for (char** each = own_environment(); *each != nullptr; ++each)
+    environment.emplace(halves_of(*each, '='));
   std::error_code failure;
   const Path start = std::filesystem::current_path(failure);
   if (failure) return unreadable("the working directory", failure.message());

@@ -58,7 +58,7 @@ class RunCommand final : public HerdCommand {
     app.add_option("--entrypoint", entrypoint_, "use this program instead of the entrypoint")
         ->type_name("PROGRAM");
     app.add_flag("-T,--no-tty", has_no_terminal_, "do not allocate a terminal");
-    app.add_flag("-i,-t,--rm")->description("accepted for habit's sake; this is the default");
+    app.add_flag("-i,-t,--rm")->description("accepted for compatibility; this is the default");
   }
 
   int ask(HerdClient& herd) override {

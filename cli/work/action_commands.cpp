@@ -49,7 +49,7 @@ void ActionCommands::add_inspect(CLI::App& app, const char* action, const char* 
     inspections_.push_back(object_in(answer));
     return exit_code::done;
   };
-  add_action(app, "inspect", "Prints all that is known of them, as JSON.", action, subject, collect)
+  add_action(app, "inspect", "Prints detailed information as JSON.", action, subject, collect)
       .preparse_callback([this](std::size_t) { inspects_ = true; })
       ->add_option("-f,--format", format_, "json, or a template such as '{{.state}}'")
       ->type_name("FORMAT");
@@ -74,15 +74,17 @@ void ActionCommands::add_list(CLI::App& command, const char* option, const char*
 }
 
 void ActionCommands::add_container_fields(CLI::App& command) {
-  add_field(command, "--image", "image", "IMAGE", "what they are created from");
-  add_list(command, "-e,--env", "env", "KEY[=VALUE]", "a variable; given once for each");
-  add_list(command, "-l,--label", "labels", "KEY[=VALUE]", "a label; given once for each");
+  add_field(command, "--image", "image", "IMAGE", "image to use");
+  add_list(command, "-e,--env", "env", "KEY[=VALUE]",
+           "set an environment variable; can be repeated");
+  add_list(command, "-l,--label", "labels", "KEY[=VALUE]", "set a label; can be repeated");
   add_list(command, "-v,--volume", "volumes", "NAME:PATH[:ro]",
-           "a volume or a directory of the host");
-  add_field(command, "-m,--memory", "memory", "SIZE", "the most memory for each: 512m, 2g");
-  add_field(command, "--cpus", "cpus", "NUMBER", "the most CPUs for each: 1.5");
-  add_field(command, "--gpus", "gpus", "NUMBER", "whole GPUs for each");
-  add_field(command, "--host", "host", "HOST", "where they may run; * stands for any letters");
+           "mount a volume or a host directory");
+  add_field(command, "-m,--memory", "memory", "SIZE",
+            "memory limit per container, such as 512m or 2g");
+  add_field(command, "--cpus", "cpus", "NUMBER", "CPU limit per container, such as 1.5");
+  add_field(command, "--gpus", "gpus", "NUMBER", "number of GPUs per container");
+  add_field(command, "--host", "host", "HOST", "run on the matching hosts; * is a wildcard");
 }
 
 int ActionCommands::ask(HerdClient& herd) {

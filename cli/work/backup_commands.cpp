@@ -130,10 +130,10 @@ class RestoreCommand final : public HerdCommand {
   void declare_own(CLI::App& app) override {
     app.add_option("FILE", file_, "what \"dockherd backup\" has written; - is standard input")
         ->required();
-    app.add_option("--key", key_file_, "the old herd's key, if this one has another")
+    app.add_option("--key", key_file_, "key of the old herd, if it differs from this herd's key")
         ->type_name("FILE");
     app.add_flag("--empty-volumes", takes_empty_,
-                 "also start what has lost its volumes or shared files");
+                 "start services and clusters even if their data is missing");
   }
 
   int ask(HerdClient& herd) override {

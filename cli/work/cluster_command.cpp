@@ -52,32 +52,32 @@ class ClusterCommand final : public ActionCommands {
                     [this](HerdClient&, const json& answer) { return list(answer); })
              .alias("list"),
         flags_, "names");
-    add_action(app, "show", "Shows their members, and what is missing.", "list-clusters",
+    add_action(app, "show", "Shows the members of clusters, and what is missing.", "list-clusters",
                "CLUSTER...", show_cluster);
     add_inspect(app, "list-clusters", "CLUSTER...", cluster_in);
     add_log_options(
         add_action(app, "logs", "Prints the output of all members.", "list-clusters", "CLUSTER",
                    [this](HerdClient& herd, const json& answer) { return logs(herd, answer); }),
         log_flags_);
-    add_action(app, "open", "Opens its workspace in the browser.", "open-cluster", "CLUSTER",
-               open_workspace);
+    add_action(app, "open", "Opens a cluster's workspace in the browser.", "open-cluster",
+               "CLUSTER", open_workspace);
     CLI::App& scale = add_action(app, "scale", "Adds members, or removes the last ones.",
                                  "scale-cluster", "CLUSTER", changed);
     add_field(scale, "NODES", "nodes", "", "how many there are to be");
-    add_field(scale, "--service", "service", "SERVICE", "which service of its file");
+    add_field(scale, "--service", "service", "SERVICE", "the service to scale");
     wait_.declare(scale);
     wait_.declare(add_action(app, "stop", "Stops all members. Their files stay.", "stop-cluster",
                              "CLUSTER...", changed));
     wait_.declare(add_action(app, "start", "Starts all members, and recreates missing ones.",
                              "start-cluster", "CLUSTER...", changed));
-    add_field(add_action(app, "extend", "Sets when it is deleted.", "extend-cluster", "CLUSTER",
-                         show_cluster),
+    add_field(add_action(app, "extend", "Changes when a cluster expires.", "extend-cluster",
+                         "CLUSTER", show_cluster),
               "TIME", "expire", "", "from now: 8h, or never; else as the last time");
     add_field(add_action(app, "save", "Saves a member as an image, without its volumes.",
                          "save-node", "NODE", show_saved),
               "IMAGE", "image", "", "an operator's is USER/NAME");
     app.get_subcommand("save")->get_option("NODE")->description("as lab/node-2");
-    add_action(app, "rm", "Deletes them with their shared files, and ends their jobs.",
+    add_action(app, "rm", "Deletes clusters with their shared files, and ends their jobs.",
                "delete-cluster", "CLUSTER...",
                [this](HerdClient&, const json& answer) { return show_deleted(answer); })
         .alias("delete")
@@ -148,18 +148,19 @@ class ClusterCommand final : public ActionCommands {
   }
 
   void declare_create(CLI::App& create) {
-    add_field(create, "-n,--nodes", "nodes", "NUMBER", "how many (1)");
+    add_field(create, "-n,--nodes", "nodes", "NUMBER", "number of members (default: 1)");
     add_container_fields(create);
     add_field(create, "--share", "share", "PATH",
-              "a folder that all have; no locks, so no databases");
+              "folder that all members share; it has no locks, so not for databases");
     create.add_flag_callback(
-        "--workspace", [this] { request_.emplace("workspace", true); },
-        "with Jupyter in the browser");
+        "--workspace", [this] { request_.emplace("workspace", true); }, "add a Jupyter workspace");
     add_field(create, "--workspace-template", "workspace", "TEMPLATE", "with another workspace");
     add_field(create, "--workspace-image", "workspace_image", "IMAGE",
-              "for the workspace, instead of the members'");
-    add_field(create, "--idle", "idle", "TIME", "stop it when it has been idle so long: 2h");
-    add_field(create, "--expire", "expire", "TIME", "delete it after so long: 7d");
+              "image of the workspace (default: the members' image)");
+    add_field(create, "--idle", "idle", "TIME",
+              "stop the cluster after this idle time, such as 2h");
+    add_field(create, "--expire", "expire", "TIME",
+              "delete the cluster after this time, such as 7d");
     wait_.declare(create);
   }
 

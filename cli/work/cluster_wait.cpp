@@ -53,9 +53,8 @@ void remark_on_new(const json& cluster) {
 }
 
 void ClusterWait::declare(CLI::App& command) {
-  command.add_flag("--wait", waits, "until all is as asked, or name what is missing");
-  command.add_option("--timeout", seconds, "the longest that --wait waits (600)")
-      ->type_name("SECONDS");
+  command.add_flag("--wait", waits, "wait until everything is ready, or report what is missing");
+  command.add_option("--timeout", seconds, "how long to wait (default: 600)")->type_name("SECONDS");
 }
 
 int ClusterWait::tell(HerdClient& herd, const json& answer) const {

@@ -21,7 +21,8 @@ class DownCommand final : public HerdCommand {
     app.get_option("--file")->allow_extra_args(false);
     app.add_flag("-v,--volumes", with_volumes_, "also delete its volumes, with all their data");
     risks_.declare(app, "deleting volumes");
-    app.add_flag("--remove-orphans")->description("as without it");
+    app.add_flag("--remove-orphans")
+        ->description("accepted for compatibility; this is the default");
   }
 
   int ask(HerdClient& herd) override {

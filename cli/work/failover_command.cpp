@@ -60,11 +60,10 @@ class FailoverCommand final : public HerdCommand {
     app.add_option("NAME", name_,
                    "a volume, a container or a service that mounts it, or cluster/NAME")
         ->required();
-    app.add_option("--to", to_, "that host's copy, also when another may be newer")
+    app.add_option("--to", to_, "use this host's copy, even if another may be newer")
         ->type_name("HOST");
-    app.add_flag("--force", is_forced_,
-                 "take the copy as it is, although the volume's host is there");
-    app.add_flag("--dry-run", is_dry_run_, "only say what would be lost");
+    app.add_flag("--force", is_forced_, "skip the final sync, even though the volume's host is up");
+    app.add_flag("--dry-run", is_dry_run_, "only show what would be lost");
     app.add_flag("-y,--yes", yes_, "do not ask first; needed without a terminal");
   }
 

@@ -122,8 +122,8 @@ class JobCommand final : public ActionCommands {
       print(said(job, "name") + "\n");
       return exit_code::done;
     };
-    declare_run(add_action(app, "run", "Submits a job. Its command stands after --.", "run-job",
-                           "NAME", begun));
+    declare_run(
+        add_action(app, "run", "Submits a job. Its command follows --.", "run-job", "NAME", begun));
     add_listing_options(
         *add_action(app, "ls", "Lists jobs, and why they wait.", "list-jobs", nullptr,
                     [this](HerdClient&, const json& answer) { return list(answer); })
@@ -141,7 +141,7 @@ class JobCommand final : public ActionCommands {
                                 });
     add_field(logs, "TASK", "task", "", "its number; else the last that failed, or the first");
     add_field(logs, "-n,--tail", "tail", "LINES", "only the last lines");
-    add_action(app, "fetch", "Copies all results and logs here.", "job-files", "JOB",
+    add_action(app, "fetch", "Downloads all results and logs.", "job-files", "JOB",
                [this](HerdClient& herd, const json& offer) {
                  return fetch_job(herd, offer,
                                   folder_.empty() ? text_member(request_, "name") : folder_);
@@ -149,11 +149,11 @@ class JobCommand final : public ActionCommands {
         .add_option("DIRECTORY", folder_, "where to; else the job's name");
     add_action(app, "cancel", "Stops jobs, or pauses schedules.", "cancel-job", "JOB...", begun)
         .alias("stop");
-    CLI::App& retry = add_action(app, "retry", "Runs again what has failed or was cancelled.",
+    CLI::App& retry = add_action(app, "retry", "Runs failed and cancelled tasks again.",
                                  "retry-job", "JOB...", begun);
     retry.add_flag_callback(
-        "--all", [this] { request_["all"] = true; }, "also what is done");
-    retry.add_flag("--wait", waits_, "follow it to its end");
+        "--all", [this] { request_["all"] = true; }, "also run the completed tasks again");
+    retry.add_flag("--wait", waits_, "wait until the job ends");
     add_action(app, "rm", "Deletes jobs with their results and logs.", "delete-job", "JOB...",
                [this](HerdClient&, const json& answer) { return show_deleted(answer); })
         .alias("delete")
@@ -174,24 +174,28 @@ class JobCommand final : public ActionCommands {
 
  private:
   void declare_run(CLI::App& run) {
-    add_field(run, "--cluster", "cluster", "CLUSTER", "with its image, network and files");
-    add_field(run, "--array", "array", "NUMBERS", "a task for each, which is its {n}: 1-1000");
-    add_field(run, "--parallel", "parallel", "NUMBER", "no more at a time");
-    add_field(run, "--retries", "retries", "NUMBER", "so often a failed task runs again (0)");
-    add_field(run, "--time", "time", "TIME", "the longest for an attempt: 10m");
+    add_field(run, "--cluster", "cluster", "CLUSTER",
+              "use this cluster's image, network and files");
+    add_field(run, "--array", "array", "NUMBERS",
+              "run one task per number, such as 1-1000; {n} becomes the number");
+    add_field(run, "--parallel", "parallel", "NUMBER", "maximum number of simultaneous tasks");
+    add_field(run, "--retries", "retries", "NUMBER",
+              "how often to retry a failed task (default: 0)");
+    add_field(run, "--time", "time", "TIME", "time limit per attempt, such as 10m");
     add_field(run, "--priority", "priority", "NUMBER",
-              "among your jobs the highest goes first (0)");
-    add_list(run, "--after", "after", "JOB", "once that is done; given once for each");
-    add_field(run, "--results", "results", "PATH", "a folder of each task that is kept: /out");
+              "your job with the highest priority runs first (default: 0)");
+    add_list(run, "--after", "after", "JOB", "start when this job is done; can be repeated");
+    add_field(run, "--results", "results", "PATH", "folder to keep from each task, such as /out");
     add_field(run, "--log-size", "log_size", "SIZE",
-              "so much of each task's log is kept, or all (4 MB)");
-    add_field(run, "--lost", "lost", "WHAT", "tasks of a lost host: again or hold (again)");
+              "how much of each task's log to keep, or all (default: 4 MB)");
+    add_field(run, "--lost", "lost", "WHAT",
+              "what to do with a lost host's tasks: again or hold (default: again)");
     add_field(run, "--schedule", "schedule", "CRON",
               "at these times: '30 2 * * *' in UTC, or 'CRON_TZ=Europe/Berlin @daily'");
     add_container_fields(run);
-    add_field(run, "--network", "network", "NETWORK", "the network that they are in");
-    add_field(run, "-w,--workdir", "workdir", "PATH", "their working directory");
-    run.add_flag("--wait", waits_, "follow it to its end");
+    add_field(run, "--network", "network", "NETWORK", "connect the containers to this network");
+    add_field(run, "-w,--workdir", "workdir", "PATH", "working directory of the tasks");
+    run.add_flag("--wait", waits_, "wait until the job ends");
   }
 
   int list(const json& answer) const {

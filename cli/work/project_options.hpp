@@ -11,16 +11,16 @@ namespace dockherd::cli {
 inline void add_project_options(CLI::App& app, compose::ProjectOptions& options,
                                 const char* file_option) {
   app.add_option(file_option, options.files,
-                 "a Compose file, or several; else compose.yaml and its override file")
+                 "Compose file; can be repeated (default: compose.yaml and its override)")
       ->type_name("FILE");
   app.add_option("-p,--name,--project-name", options.name,
-                 "the project's; else that in the file, or the folder's")
+                 "project name (default: the name in the file, or the folder's name)")
       ->type_name("NAME");
-  app.add_option("--env-file", options.env_files, "variables for the files, in place of .env")
+  app.add_option("--env-file", options.env_files, "read variables from this file instead of .env")
       ->type_name("FILE")
       ->allow_extra_args(false);
   app.add_option("--project-directory", options.directory,
-                 "where relative paths begin; else at the first file")
+                 "base of relative paths (default: the folder of the first file)")
       ->type_name("FOLDER");
 }
 

@@ -1,9 +1,6 @@
 #include "cli/work/share_upload.hpp"
 
-#include <sys/mman.h>
-#include <unistd.h>
-
-#include "base/owned_descriptor.hpp"
+#include "base/text.hpp"
 #include "cli/herd/programs.hpp"
 #include "cli/output/json_access.hpp"
 
@@ -38,16 +35,14 @@ Result<std::string> names_to_pack(const std::filesystem::path& folder) {
 Result<std::string> pack_folder(const std::filesystem::path& folder) {
   auto names = names_to_pack(folder);
   if (!names || names->empty()) return names;
-  const OwnedDescriptor file(::memfd_create("archive", 0));
-  auto code = run_program({"tar", "-cf", "/dev/fd/" + std::to_string(file.get()), "--owner=0",
-                           "--group=0", "--numeric-owner", "-C", folder, "--null", "-T", "-"},
-                          [&names](int input) { write_all(input, *names); });
-  if (!code) return code.error();
-  const off_t size = *code == 0 ? ::lseek(file.get(), 0, SEEK_END) : -1;
-  std::string archive(static_cast<std::size_t>(std::max<off_t>(size, 0)), ' ');
-  if (size < 0 || ::pread(file.get(), archive.data(), archive.size(), 0) != size)
-    return Error(errc::internal, "tar could not pack " + folder.string());
-  return archive;
+  auto packed = ask_program({"tar", "-cf", "-", "--owner=0", "--group=0", "--numeric-owner", "-C",
+                             folder, "--null", "-T", "-"},
+                            *names);
+  if (!packed) return packed.error();
+  if (packed->code != 0)
+    return Error(errc::internal, "tar could not pack " + folder.string() + ": " +
+                                     std::string(trimmed(packed->errors)));
+  return std::move(packed->out);
 }
 
 Result<void> upload_to_share(HerdClient& herd, json up, std::string archive) {

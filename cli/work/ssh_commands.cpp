@@ -8,6 +8,7 @@
 #include "base/text.hpp"
 #include "base/text_file.hpp"
 #include "cli/containers/project_view.hpp"
+#include "cli/herd/platform.hpp"
 #include "cli/herd/programs.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
@@ -111,7 +112,7 @@ class OpenSshCommand : public HerdCommand {
   /// "dockherd ssh" for a shell, with the same herd.
   std::string own_ssh() {
     const HerdFlags& flags = herd_flags();
-    std::string proxy = shell_word(std::filesystem::read_symlink("/proc/self/exe")) + " ssh";
+    std::string proxy = shell_word(own_executable()) + " ssh";
     for (const auto& [flag, value] :
          {std::pair(" --herd ", flags.herd), {" --context ", flags.context}}) {
       if (value) proxy += flag + shell_word(*value);
@@ -159,7 +160,7 @@ class SshCommand final : public OpenSshCommand {
     app.prefix_command();
     app.add_option("NODE", node_, "as lab/node-2; ssh's own options may follow");
     app.add_flag("--config", prints_config_, "print the lines for ~/.ssh/config");
-    app.add_flag("--stdio", is_proxy_, "be ssh's ProxyCommand, for NODE.CLUSTER.dockherd");
+    app.add_flag("--stdio", is_proxy_, "act as ssh's ProxyCommand for NODE.CLUSTER.dockherd");
   }
 
   int ask(HerdClient& herd) override {
@@ -213,7 +214,7 @@ class ScpCommand final : public OpenSshCommand {
     app.add_option("FILE", files_, "the sources and the target; a member's as lab/node-2:/files")
         ->required()
         ->expected(2, -1);
-    app.add_flag("-r")->description("folders are copied without it, too");
+    app.add_flag("-r")->description("accepted for compatibility; folders are always copied");
   }
 
   int ask(HerdClient& herd) override { return code_of_run(copy(herd)); }

@@ -29,26 +29,27 @@ class UpCommand final : public HerdCommand {
   void declare_own(CLI::App& app) override {
     add_project_options(app, options_, "FILE,-f,--file");
     app.get_option("--file")->description(
-        "Compose files, or services to deploy; else all of compose.yaml");
-    app.add_option("--profile", options_.profiles, "also the services of that profile")
+        "Compose files, or services to deploy (default: all of compose.yaml)");
+    app.add_option("--profile", options_.profiles, "enable the services of this profile")
         ->type_name("NAME")
         ->allow_extra_args(false);
-    app.add_option("--scale", scales_, "so many replicas, whatever the file says")
+    app.add_option("--scale", scales_, "override the number of replicas")
         ->type_name("SERVICE=N")
         ->allow_extra_args(false);
-    app.add_flag("--dry-run", deploy_.images.is_dry_run, "only say what would change");
-    app.add_flag("--print", prints_, "only print the project as it is read, as JSON");
+    app.add_flag("--dry-run", deploy_.images.is_dry_run, "only show what would change");
+    app.add_flag("--print", prints_, "only print the resolved project as JSON");
     app.add_flag("--build,!--no-build", deploy_.images.builds,
-                 "build images, as it does anyway, or use the last builds");
-    app.add_option("--pull", deploy_.images.pull, "always, missing or never; else by pull_policy")
+                 "build images (the default), or reuse the last builds");
+    app.add_option("--pull", deploy_.images.pull,
+                   "always, missing or never (default: the file's pull_policy)")
         ->check(CLI::IsMember({"always", "missing", "never"}).description(""))
         ->type_name("WHEN");
     app.add_flag("--remove-orphans", deploy_.removes_orphans,
-                 "also remove services that other files of the project made");
+                 "also remove services that came from other files of the project");
     app.add_flag("--overwrite", deploy_.overwrites,
-                 "copy all local files into their volumes, over what containers wrote");
+                 "copy local files into volumes even if containers have changed them");
     deploy_.risks.declare(app, "another project's route");
-    app.add_flag("--cluster", as_cluster_, "make a cluster of it, as of a file with x-dockherd");
+    app.add_flag("--cluster", as_cluster_, "deploy it as a cluster, as x-dockherd does");
     app.add_flag("-d,--detach", detaches_, "do not wait for the services");
     wait_.declare(app);
   }

@@ -71,14 +71,14 @@ class VolumeCommand final : public HerdCommand {
     add_volume(restore)->required();
     add_text(restore, "SNAPSHOT", "snapshot", "", "its id; else the latest");
     add_text(restore, "--to", "to", "HOST",
-             "where; else the volume's host, or the one that is asked");
-    add_text(restore, "--as", "as", "NAME", "into a volume of that name, and only this one");
+             "target host (default: the volume's host, or the host you talk to)");
+    add_text(restore, "--as", "as", "NAME", "restore only this volume, under a new name");
     add_secret(restore);
-    restore.add_flag("--dry-run", is_dry_run_, "only say what would be restored");
+    restore.add_flag("--dry-run", is_dry_run_, "only show what would be restored");
     restore.add_flag("-y,--yes", yes_, "do not ask first; needed without a terminal");
 
     CLI::App& keep =
-        add(app, "keep", "Chooses which host's contents of a volume stay.", &VolumeCommand::keep);
+        add(app, "keep", "Chooses which host's copy of a volume to keep.", &VolumeCommand::keep);
     add_text(keep, "VOLUME", "name", "", "HOST/NAME: the contents that stay")->required();
     keep.add_flag("-y,--yes", yes_, "do not ask first; needed without a terminal");
   }
@@ -107,7 +107,7 @@ class VolumeCommand final : public HerdCommand {
   }
   void add_secret(CLI::App& command) {
     add_text(command, "--secret", "secret", "NAME",
-             "that of another repository than dockherd-backup");
+             "secret that names the repository (default: dockherd-backup)");
   }
 
   Result<json> send(HerdClient& herd, const char* action) {

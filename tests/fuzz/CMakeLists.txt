@@ -32,7 +32,7 @@ set(pure
          bus/beacon_codec.cpp bus/envelope.cpp bus/gossip_codec.cpp bus/zre_codec.cpp
          config/cluster_file.cpp config/conf_file.cpp config/conf_options.cpp
          config/herd_settings.cpp config/resolve_config.cpp config/settings_store.cpp
-         config/tls_conf.cpp config/tunnel_hosts.cpp base/yaml/yaml_reader.cpp
+         config/tls_conf.cpp config/hosts/tunnel_hosts.cpp base/yaml/yaml_reader.cpp
          docker_client/api_version.cpp docker_client/container_stats.cpp docker_client/create_body.cpp
          docker_client/docker.cpp docker_client/docker_codec.cpp docker_client/docker_requests.cpp docker_client/docker_status.cpp
          docker_client/container_health.cpp docker_client/output_frames.cpp
@@ -55,7 +55,7 @@ set(pure
          engine_api/volumes/merge_volumes.cpp
          herd_api/console_query.cpp herd_api/feed_query.cpp herd_api/metrics_text.cpp
          http/chunk_framing.cpp http/message_head.cpp http/tls_buffers.cpp http/tls_channel.cpp
-         http/token_protocol.cpp
+         trust/token_protocol.cpp
          http_api/browser_guard.cpp http_api/client_limits.cpp http_api/head_reader.cpp http_api/responses.cpp
          http_api/routes.cpp
          placement/container_places.cpp placement/create_rules.cpp placement/kept_together.cpp

@@ -8,8 +8,8 @@
 #include "engine_api/herd/event_query.hpp"
 #include "herd_api/console_query.hpp"
 #include "herd_api/feed_query.hpp"
-#include "http/token_protocol.hpp"
 #include "tests/fuzz/fuzz_target.hpp"
+#include "trust/token_protocol.hpp"
 
 namespace live_queries_fuzz {
 
@@ -84,7 +84,7 @@ void run_input(const std::uint8_t* data, std::size_t size) {
   check_console(query);
   const auto word = herd_api::read_console_word(std::string(parts[3]));
   if (word && word->resize) fuzz::require(word->resize->rows > 0 && word->resize->columns > 0);
-  const auto token = http::token_in_protocols(parts[2]);
+  const auto token = trust::token_in_protocols(parts[2]);
   fuzz::require(token.find_first_of(", ") == token.npos);
 }
 

@@ -29,7 +29,8 @@ TEST(CommandLine, every_command_has_help_with_examples_and_is_in_the_overview) {
   const std::string overview = printed({}).text;
   for (const CommandEntry& entry : command_table()) {
     const std::string name(entry.name);
-    EXPECT_THAT(overview, HasSubstr("\n  " + name + " "));
+    const bool is_synonym = name == "register" || name == "unregister";
+    EXPECT_EQ(overview.find("\n  " + name + " ") == std::string::npos, is_synonym) << name;
     const PrintAndExit help = printed({name, "--help"});
     EXPECT_EQ(help.exit_code, 0) << name;
     EXPECT_THAT(help.text, HasSubstr("Usage: dockherd " + name));

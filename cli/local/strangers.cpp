@@ -1,4 +1,4 @@
-#include "cli/health/strangers.hpp"
+#include "cli/local/strangers.hpp"
 
 #include <arpa/inet.h>
 

@@ -4,9 +4,9 @@
 
 #include <string>
 
-#include "cli/health/agents_user.hpp"
 #include "cli/health/diagnosis.hpp"
-#include "cli/health/strangers.hpp"
+#include "cli/local/agents_user.hpp"
+#include "cli/local/strangers.hpp"
 #include "config/cluster_file.hpp"
 
 namespace dockherd::cli {

@@ -1,4 +1,4 @@
-#include "cli/health/own_machine.hpp"
+#include "cli/local/own_machine.hpp"
 
 #include <grp.h>
 #include <sys/stat.h>
@@ -7,8 +7,8 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "cli/health/agents_user.hpp"
 #include "cli/herd/herd_client.hpp"
+#include "cli/local/agents_user.hpp"
 #include "cli/output/json_access.hpp"
 
 namespace dockherd::cli {

@@ -1,9 +1,9 @@
-#include "cli/health/own_network.hpp"
+#include "cli/local/own_network.hpp"
 
 #include <map>
 
 #include "base/text.hpp"
-#include "cli/health/network_probe.hpp"
+#include "cli/local/network_probe.hpp"
 #include "cli/output/json_access.hpp"
 #include "config/agent_config.hpp"
 

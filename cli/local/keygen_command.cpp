@@ -1,7 +1,7 @@
 // `dockherd keygen`: the key of a herd.
 #include <CLI/CLI.hpp>
 
-#include "cli/commands/commands.hpp"
+#include "cli/health/local_host.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/terminal.hpp"
 #include "trust/herd_key.hpp"

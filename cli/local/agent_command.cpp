@@ -1,17 +1,16 @@
-#include "cli/commands/agent_command.hpp"
+#include "cli/local/agent_command.hpp"
 
 #include <CLI/CLI.hpp>
 
-#include "cli/commands/commands.hpp"
-#include "cli/health/agent_port.hpp"
+#include "cli/health/local_host.hpp"
+#include "cli/local/agent_port.hpp"
 
 namespace dockherd::cli {
 
 namespace {
 
 void add_agent_tls_options(CLI::App& app, config::AgentFlags& flags) {
-  app.add_option("--tls-cert", flags.tls_cert,
-                 "serve by TLS, with this certificate and those below it (PEM)")
+  app.add_option("--tls-cert", flags.tls_cert, "serve HTTPS with this certificate chain (PEM)")
       ->type_name("FILE");
   app.add_option("--tls-key", flags.tls_key, "the certificate's key (PEM)")->type_name("FILE");
   app.add_option("--tls-client-ca", flags.tls_client_ca,

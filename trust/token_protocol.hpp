@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-namespace dockherd::http {
+namespace dockherd::trust {
 
 /// "dockherd.token.TOKEN" among the names in Sec-WebSocket-Protocol.
 inline constexpr std::string_view token_protocol = "dockherd.token.";
@@ -11,4 +11,4 @@ inline constexpr std::string_view token_protocol = "dockherd.token.";
 /// The token, or nothing.
 std::string_view token_in_protocols(std::string_view protocols);
 
-}  // namespace dockherd::http
+}  // namespace dockherd::trust

@@ -1,4 +1,4 @@
-#include "cli/health/own_files.hpp"
+#include "cli/local/own_files.hpp"
 
 #include <sys/stat.h>
 #include <unistd.h>
@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "cli/health/agent_port.hpp"
+#include "cli/local/agent_port.hpp"
 #include "config/conf_file.hpp"
 #include "config/resolve_config.hpp"
 #include "trust/certificate_tls.hpp"

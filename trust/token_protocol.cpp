@@ -1,6 +1,6 @@
-#include "http/token_protocol.hpp"
+#include "trust/token_protocol.hpp"
 
-namespace dockherd::http {
+namespace dockherd::trust {
 
 std::string_view token_in_protocols(std::string_view protocols) {
   const auto begin = protocols.find(token_protocol);
@@ -9,4 +9,4 @@ std::string_view token_in_protocols(std::string_view protocols) {
   return token.substr(0, token.find_first_of(", \t"));
 }
 
-}  // namespace dockherd::http
+}  // namespace dockherd::trust

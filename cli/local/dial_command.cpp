@@ -7,7 +7,7 @@
 #include <array>
 #include <cstring>
 
-#include "cli/commands/commands.hpp"
+#include "cli/health/local_host.hpp"
 #include "cli/herd/ssh_destination.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/terminal.hpp"
@@ -47,7 +47,7 @@ void pass_both_ways(int socket) {
 class DialCommand final : public Command {
  public:
   void declare(CLI::App& app) override {
-    app.add_option("SOCKET", path_, "the agent's")->capture_default_str();
+    app.add_option("SOCKET", path_, "the agent's socket")->capture_default_str();
   }
 
   int run() override {

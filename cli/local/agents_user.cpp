@@ -1,4 +1,4 @@
-#include "cli/health/agents_user.hpp"
+#include "cli/local/agents_user.hpp"
 
 #include <grp.h>
 #include <pwd.h>

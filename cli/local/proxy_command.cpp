@@ -1,8 +1,8 @@
 // `dockherd proxy`: serves names and ports for the agent, also while that is away.
 #include <CLI/CLI.hpp>
 
-#include "cli/commands/commands.hpp"
-#include "cli/health/agent_port.hpp"
+#include "cli/health/local_host.hpp"
+#include "cli/local/agent_port.hpp"
 #include "config/node_options.hpp"
 
 namespace dockherd::cli {
@@ -12,10 +12,10 @@ namespace {
 class ProxyCommand final : public Command {
  public:
   void declare(CLI::App& app) override {
-    app.add_option("--socket", socket_, "where the agent calls it (proxySocket)")
+    app.add_option("--socket", socket_, "socket that the agent connects to (proxySocket)")
         ->type_name("PATH")
         ->capture_default_str();
-    app.add_option("--folder", folder_, "for what it knows; must be empty after a boot")
+    app.add_option("--folder", folder_, "folder for its state; must be empty after a boot")
         ->type_name("PATH")
         ->capture_default_str();
   }

@@ -1,4 +1,4 @@
-#include "cli/health/network_probe.hpp"
+#include "cli/local/network_probe.hpp"
 
 #include <arpa/inet.h>
 #include <ifaddrs.h>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "cli/health/diagnosis.hpp"
-#include "cli/health/strangers.hpp"
+#include "cli/local/strangers.hpp"
 #include "config/cluster_file.hpp"
 
 namespace dockherd::cli {

@@ -1,4 +1,4 @@
-#include "cli/commands/agent_command.hpp"
+#include "cli/local/agent_command.hpp"
 
 #include <gmock/gmock.h>
 

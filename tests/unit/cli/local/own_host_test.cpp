@@ -10,8 +10,8 @@
 
 #include "bus/beacon_codec.hpp"
 #include "bus/bus_keys.hpp"
-#include "cli/health/own_files.hpp"
-#include "cli/health/strangers.hpp"
+#include "cli/local/own_files.hpp"
+#include "cli/local/strangers.hpp"
 #include "main/local_agent.hpp"
 #include "trust/users_file.hpp"
 
