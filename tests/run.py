@@ -23,7 +23,7 @@ Rows = Iterator[Row]
 OPTIMIZED, SANITIZED = built("bench"), built("sanitize")
 UNIT_FOLDERS = sorted({path.relative_to(ROOT / "tests/unit").parts[0] for path in ROOT.glob("tests/unit/*/**/*.cpp")})
 WIRE_PROGRAMS = ("wire_tests", "wire_namespace_tests", "wire_sample_tests")
-AGENT_PROGRAMS = ("dockherd", "fake_dockerd", "dockherd-carrier-checked", "dockherd-files-checked")
+AGENT_PROGRAMS = ("dockherd", "dockherd-client", "fake_dockerd", "dockherd-carrier-checked", "dockherd-files-checked")
 BENCH_PROGRAMS = ("bench_micro", "http_load", "bus_ping", "sim_scale")
 # Under sanitizers the simulation is more than ten times slower. So the usual run has only the tests there that begin with
 # random faults or with stored files; it has all of them optimized.
@@ -152,7 +152,6 @@ SLOW_WEB_TESTS = ("tests/web/test_routes.py", "tests/web/test_standbys.py", "tes
 # The steps of each list run in their order. Most tests on real daemons wait much, so three lists run at once:
 # IDLE from the start, and MAIN and BESIDE after FIRST.
 FIRST = [
-    step("web", web_unit),  # It rebuilds the page, which is in the agent.
     *(step(part, agent_in, "bench") for part in ("e2e", "web", "package")),
 ]
 MAIN = [
@@ -177,6 +176,7 @@ IDLE = [
     step("wire", build_wire),
     step("bench", build_bench),
     step("fuzz", build_fuzz),
+    step("web", web_unit),
     step("sim", simulation, "sim-sanitized", "sanitize", range(7, 11), SANITIZED_SIM_TESTS,  # A seed of each kind.
          **WITHOUT_USE_AFTER_RETURN),
     step("style", style_by_clang),

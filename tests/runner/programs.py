@@ -24,9 +24,9 @@ NONE: Environment = types.MappingProxyType({})
 
 
 def clean_environment() -> dict[str, str]:
-    """Ours without what would choose tests behind our back."""
+    """Ours without what would choose tests behind our back, or make each pytest compile all tests again."""
     return {name: value for name, value in os.environ.items()
-            if not name.startswith(("GTEST_", "PYTEST_", "DOCKHERD_SIM_"))}
+            if not name.startswith(("GTEST_", "PYTEST_", "DOCKHERD_SIM_", "PYTHONDONTWRITEBYTECODE"))}
 
 
 def end(process: subprocess.Popen[bytes], own_group: bool) -> None:
