@@ -9,7 +9,7 @@ import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 
 import tour  # noqa: E402
-from herdlab import Lab  # noqa: E402
+from herdlab import Lab, processes  # noqa: E402
 from herdlab.agent import ROOT  # noqa: E402
 from herdlab.daemon import kind_of  # noqa: E402
 from herdlab.lab import herd_is_whole  # noqa: E402
@@ -31,7 +31,9 @@ def start(count):
         for number in range(1, count + 1):
             lab.up(1, daemon=kind_of(None, default="installed"))  # The others take a minute to set up.
             say(f"host {number} of {count}: Docker runs, busybox is imported")
-        agents = lab.start_agents()
+        key = lab.directory / "herd.key"  # Secrets and notification channels need one.
+        processes.run([lab.program("dockherd"), "keygen", key])
+        agents = lab.start_agents(conf={"key": str(key)})
         say("waiting until the herd is whole")
         herd_is_whole(agents)
         return lab

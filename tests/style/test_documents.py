@@ -30,6 +30,14 @@ def test_the_readme_of_a_folder_names_its_headers() -> None:
                  if not re.search(rf"\b{path.stem}\b", read(path.parent / "README.md"))])
 
 
+def test_the_reference_has_every_label_of_the_code() -> None:
+    sources = [read(path) for path in project_files() if path.suffix in (".hpp", ".cpp") and path.parts[0] not in ("tests", "bench")]
+    labels = set(re.findall(r'"(dockherd\.[a-z][a-z.-]*)"', "".join(sources))) - {"dockherd.borrowed", "dockherd.internal", "dockherd.token."}
+    assert len(labels) > 30
+    reference = read(pathlib.Path("docs/reference/labels.md"))
+    assert_none(sorted(label for label in labels if f"`{label}" not in reference))
+
+
 def test_every_block_of_commands_says_who_runs_it():
     assert len(for_users()) > 5
     assert_none([finding for path in for_users()
