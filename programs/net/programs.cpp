@@ -4,13 +4,13 @@
 #include <poll.h>
 #include <spawn.h>
 #include <sys/syscall.h>
+#include <sys/timerfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <chrono>
 #include <csignal>
 #include <cstdio>
 #include <cstring>
@@ -23,7 +23,7 @@ namespace {
 
 constexpr std::size_t longest_output = 1u << 20;
 constexpr std::size_t longest_complaint = 300;
-constexpr std::chrono::seconds program_timeout{30};
+constexpr itimerspec program_timeout{.it_interval = {}, .it_value = {30, 0}};
 constexpr int exit_poll_ms = 20;
 
 /// Input and output are pipes. Ubuntu's AppArmor profile denies `wg` every file outside
@@ -88,7 +88,8 @@ int run_with(std::vector<std::string>& command, std::string_view input, std::str
   if (child < 0) return -1;
   // It ends the wait at once. On a kernel without it, the exit is found by polling.
   const OwnedDescriptor process(static_cast<int>(::syscall(SYS_pidfd_open, child, 0)));
-  const auto deadline = std::chrono::steady_clock::now() + program_timeout;
+  const OwnedDescriptor timer(::timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK));
+  ::timerfd_settime(timer.get(), 0, &program_timeout, nullptr);
   for (;;) {
     std::array<pollfd, 3> events{{{process.get(), POLLIN, 0},
                                   {given.writer.get(), POLLOUT, 0},
@@ -100,7 +101,8 @@ int run_with(std::vector<std::string>& command, std::string_view input, std::str
     read_available(written.reader, output);
     if (ended != 0) return ended == child && WIFEXITED(status) ? WEXITSTATUS(status) : -1;
     // A program that hangs would hold up all later requests.
-    if (std::chrono::steady_clock::now() > deadline) ::kill(child, SIGKILL);
+    if (std::uint64_t expiries = 0; ::read(timer.get(), &expiries, sizeof expiries) > 0)
+      ::kill(child, SIGKILL);
   }
 }
 
