@@ -294,3 +294,11 @@ class Terminal(_Started):
         # The mark is typed in two pieces, so that the echo of it is not taken for the answer.
         self.type(f"{command}; echo {mark[:2]}''{mark[2:]}\n")
         return self.expect(rf"\n((?:.*\n)*?){mark}\r?\n").group(1).strip()
+
+
+def asking(agent, directory):
+    """`dockherd` with that agent to ask, and a home of its own."""
+    cli = Cli(agent, directory, agent.program)
+    cli.environment.update(DOCKHERD_HOST=f"{agent.address}:{agent.port}",
+                           PATH=f"{agent.program.parent}:{cli.environment['PATH']}")
+    return cli

@@ -8,11 +8,10 @@ from typing import Any
 
 import pytest
 
-from docker_cli import Cli
+from docker_cli import Cli, asking
 from herd import Herd
 from herdlab import Lab, until
 from herdlab.host import Host
-from test_cli import asking
 
 
 class Moving:

@@ -5,8 +5,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from docker_cli import Cli
-from test_cli import asking
+from docker_cli import Cli, asking
 from working_herd import TOKENS, WorkingHerd, working_herd
 
 

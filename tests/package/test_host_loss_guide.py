@@ -13,7 +13,7 @@ from servers import NGINX
 from test_servers import ADDRESSES, Site, site  # noqa: F401
 from working_herd import Listener
 
-pytestmark = pytest.mark.long  # It installs Docker three times. e2e/test_lost_host_traffic.py has the same without the package.
+pytestmark = pytest.mark.long  # It installs Docker three times. e2e/ingress/test_lost_host_traffic.py has the same without the package.
 
 GATEWAY = "203.0.113.1"
 

@@ -11,7 +11,7 @@ from pebble import Pebble
 from servers import NGINX
 from test_servers import ADDRESSES, Site, site  # noqa: F401
 
-pytestmark = pytest.mark.long  # It installs Docker three times. e2e/test_https.py has the same without the package.
+pytestmark = pytest.mark.long  # It installs Docker three times. e2e/ingress/test_https.py has the same without the package.
 
 HEADING = "From three servers to HTTPS"
 

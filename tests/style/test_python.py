@@ -16,6 +16,8 @@ def import_root(path: pathlib.Path) -> pathlib.Path:
     """The folder from which the file's module is imported. Several have a conftest.py, so mypy takes one at a time."""
     if path.suffix != ".py":
         return path.parent / "programs"  # Programs apart, as bench/herd is not the module herd.
+    if path.is_relative_to("tests/e2e"):
+        return pathlib.Path("tests/e2e")  # Its folders share one conftest.py.
     return next(folder for folder in path.parents if not (ROOT / folder / "__init__.py").exists())
 
 

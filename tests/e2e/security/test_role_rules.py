@@ -13,7 +13,7 @@ from herdlab import until
 from swarming import Swarm
 from working_herd import working_herd
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+ROOT = pathlib.Path(__file__).resolve().parents[3]
 # From the fewest rights to the most. The objects named "target" belong to another operator.
 CALLERS = {"nobody": "", "monitor": "mona", "viewer": "vera", "operator": "bob", "admin": "root"}
 VARIABLE, DATA = "private-variable", "private-data"

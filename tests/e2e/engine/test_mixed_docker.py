@@ -15,7 +15,7 @@ from herdlab.daemon import ask
 from herdlab.image import busybox_tar, image_archive, random_layer
 from herdlab.recent import RecentClient
 from linked_herd import SERVE
-from test_cli import asking
+from docker_cli import asking
 
 KINDS = ("installed", "strict", "containerd")
 COMPOSE = """

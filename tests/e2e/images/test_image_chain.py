@@ -6,14 +6,13 @@ from collections.abc import Callable, Iterator
 
 import pytest
 
-from docker_cli import Cli, on
+from docker_cli import Cli, asking, on
 from herd import Herd
 from herdlab import Lab, until
 from herdlab.daemon import ask
 from herdlab.host import Host
 from herdlab.image import busybox_tar, image_archive, random_layer
 from registries import Registry, pulled
-from test_cli import asking
 
 SIZE = 6_000_000
 

@@ -24,7 +24,7 @@ from test_up import write
 from working import command_of
 from working_herd import TOKENS, working_herd
 
-RENEW = pathlib.Path(__file__).resolve().parents[2] / "packaging/renew-certificate"
+RENEW = pathlib.Path(__file__).resolve().parents[3] / "packaging/renew-certificate"
 WORKSPACE = {"Image": "busybox", "Labels": {"dockherd.http.port": "80"}, "Cmd": ["sh", "-c", f"httpd -h /etc; echo hush >/tmp/workspace-token; {IDLE}"]}
 TLS_HANDSHAKE = b"\x16\x03"
 

@@ -5,12 +5,11 @@ from collections.abc import Iterator
 
 import pytest
 
-from docker_cli import Cli, on
+from docker_cli import Cli, asking, on
 from herd import lists_as_lost
 from herdlab import Lab, until
 from herdlab.lab import herd_is_whole
 from linked_herd import LinkedHerd
-from test_cli import asking
 
 
 @pytest.fixture(scope="module")

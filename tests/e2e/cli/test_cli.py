@@ -7,19 +7,11 @@ import subprocess
 
 import pytest
 
-from docker_cli import Cli, Terminal
+from docker_cli import Terminal, asking
 from herdlab import LoopbackHerd, until
 from herdlab.agent import ROOT, find_binaries
 
 SLEEP = ["--image", "busybox", "-l", "app=x", "--start", "sleep", "3600"]
-
-
-def asking(agent, directory):
-    """`dockherd` with that agent to ask, and a home of its own."""
-    cli = Cli(agent, directory, agent.program)
-    cli.environment.update(DOCKHERD_HOST=f"{agent.address}:{agent.port}",
-                           PATH=f"{agent.program.parent}:{cli.environment['PATH']}")
-    return cli
 
 
 @pytest.fixture

@@ -7,10 +7,9 @@ import signal
 
 import pytest
 
-from docker_cli import Cli
+from docker_cli import Cli, asking
 from herd import SLEEP, Herd
 from herdlab import until
-from test_cli import asking
 
 COUNT = "n=0; while :; do n=$((n+1)); echo $n; sleep 0.05; done"
 

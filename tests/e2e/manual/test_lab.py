@@ -13,7 +13,7 @@ import pytest
 from herdlab import Lab, keeper, processes, until
 from herdlab.lab import herd_is_whole
 
-LAB = pathlib.Path(__file__).resolve().parent.parent / "lab"
+LAB = pathlib.Path(__file__).resolve().parents[2] / "lab"
 OWNER = f"""
 import sys, time
 sys.path.insert(0, {str(LAB)!r})
