@@ -13,7 +13,8 @@ std::optional<SocketFile> socket_file_at(const std::string& path) {
 #else
   const timespec modified = found.st_mtim;
 #endif
-  return SocketFile{found.st_dev, found.st_ino, modified.tv_sec, modified.tv_nsec};
+  return SocketFile{static_cast<std::uint64_t>(found.st_dev), found.st_ino, modified.tv_sec,
+                    modified.tv_nsec};
 }
 
 }  // namespace dockherd

@@ -17,8 +17,10 @@ std::optional<CertificateRow> certificate_in(const json& holder) {
 /// By the errors of RFC 8555, 6.7, and lego's for a DNS provider.
 std::string likely_cause_of_failure(const std::string& error) {
   const auto has = [&error](const char* words) { return error.find(words) != error.npos; };
-  // Hetzner has closed the API for which older versions ask for HETZNER_API_KEY.
-  if (has("unrecognized DNS provider") || has("HETZNER_API_KEY") || has("dns.hetzner.com"))
+  if (has("HETZNER_API_KEY") || has("dns.hetzner.com"))
+    return "Hetzner has closed that API. Run \"dockherd config set legoImage goacme/lego\", and "
+           "store a Cloud token as HETZNER_API_TOKEN. ";
+  if (has("unrecognized DNS provider"))
     return "Check the provider's name. If it is right, this lego is too old for it: run "
            "\"dockherd config set legoImage goacme/lego\". ";
   if (has("credentials information are missing"))

@@ -9,8 +9,8 @@
 namespace dockherd::cli {
 
 Result<void> keep_comments(const std::filesystem::path& file) {
-  constexpr std::size_t most_bytes = 4u << 20;
-  const auto text = read_text_file(file, most_bytes);
+  constexpr std::size_t max_file_bytes = 4u << 20;
+  const auto text = read_text_file(file, max_file_bytes);
   if (!text || !has_comments(*text)) return {};
   const std::string old = file.string() + ".old";
   std::error_code failure;

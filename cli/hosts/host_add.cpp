@@ -238,7 +238,7 @@ Result<void> HostAdder::check(const Joining& each) {
   auto pool = hosts_seen_by(*each.server.remote, "in the pool");
   if (!pool) return pool.error();
   if (std::erase(*pool, name) == 0) {
-    print(name + ": in the herd, but cordoned: it gets containers after \"dockherd register " +
+    print(name + ": in the herd, but cordoned: it gets containers after \"dockherd uncordon " +
           name + "\"\n");
     return {};
   }

@@ -7,6 +7,7 @@
 
 #include "base/split.hpp"
 #include "base/text.hpp"
+#include "base/version.hpp"
 #include "cli/herd/platform.hpp"
 #include "cli/hosts/release_site.hpp"
 
@@ -54,6 +55,13 @@ Result<Package> package_in(const ReleaseSite& release, const std::string& archit
                "the release at " + release.url + " has no package for " + architecture);
 }
 
+/// A client that was built from the sources may have replaced the one of a release.
+bool has_own_version(const Package& package) {
+  std::string packaged = package.version;
+  std::ranges::replace(packaged, '~', '+');
+  return packaged == version();
+}
+
 }  // namespace
 
 Result<std::string> Package::bytes() const {
@@ -79,8 +87,10 @@ Result<Package> find_package(const HostOptions& options, const std::string& arch
     if (package) package->host = member;
     if (package) return *package;
   }
-  if (const auto release = own_release(); release && given.empty())
-    return package_in(*release, architecture);
+  if (const auto release = own_release(); release && given.empty()) {
+    auto package = package_in(*release, architecture);
+    if (package && has_own_version(*package)) return package;
+  }
   for (const std::string& path : given.empty() ? packages_nearby() : given) {
     if (auto package = package_at(path, architecture)) return *package;
   }

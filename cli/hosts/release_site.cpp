@@ -36,7 +36,11 @@ Result<std::string> download(const std::string& url) {
   set(CURLOPT_URL, url.c_str());
   set(CURLOPT_FOLLOWLOCATION, 1L);
   set(CURLOPT_MAXREDIRS, 10L);
-  set(CURLOPT_REDIR_PROTOCOLS_STR, "https");
+  // Ubuntu 22.04's libcurl does not have the option that replaces this one.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+  set(CURLOPT_REDIR_PROTOCOLS, long{CURLPROTO_HTTPS});
+#pragma GCC diagnostic pop
   set(CURLOPT_FAILONERROR, 1L);
   set(CURLOPT_CONNECTTIMEOUT, 30L);
   set(CURLOPT_LOW_SPEED_LIMIT, 100L);

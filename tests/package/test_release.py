@@ -128,7 +128,7 @@ def test_the_image_of_the_client_builds_and_deploys(herd: Published) -> None:
     herd.server.put(next(herd.files.glob("dockherd-client_*.tar")), "/root")
     assert "dockherd 0." in herd.server.run(script("client.md", "As an image"), timeout=300).stdout
     job = "cd /usr/share/dockherd/shop; echo FROM busybox >Dockerfile; sed -i 's/image: busybox/build: ./' compose.yaml; dockherd up"
-    herd.server.run("docker run --rm -i -v /run/dockherd.sock:/run/dockherd.sock dockherd-client sh -e", stdin=job, timeout=300)
+    herd.server.run("docker run --rm -i -v /run/dockherd.sock:/run/dockherd.sock dockherd-client /usr/bin/env /bin/bash -e", stdin=job, timeout=300)
     assert "Welcome" in herd.as_user(f"curl -fsS {SERVER}:8092").stdout
 
 

@@ -50,9 +50,11 @@ CertificateController::CertificateController(Herd& herd, Store& store, ControlLo
 OrderFacts CertificateController::facts_for(const Certificate& certificate,
                                             Challenge challenge) const {
   const config::AcmeOptions& acme = herd_.settings.acme;
-  const json method{
+  json method{
       acme.email,        acme.directory,  acme.authority.string(),     acme.dns_provider,
       acme.dns_resolver, acme.checks_dns, challenge == Challenge::dns, book_.account().version};
+  // Without an image, the hash is the same as that of older agents.
+  if (!acme.lego_image.empty()) method.push_back(acme.lego_image);
   // This agent's own attempt is over by the time that its key in the loop is free again.
   const auto agent = NodeId::from_hex(certificate.agent);
   return {wall_seconds(herd_), acme.directory, hex_of(fnv1a(fnv1a_start, dump_json(method))),
