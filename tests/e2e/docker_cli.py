@@ -73,6 +73,7 @@ class Cli:
             "LANG": "C.UTF-8",
             "TERM": "xterm",
             "GOGC": "400",  # It starts sooner with fewer garbage collections.
+            "GOMAXPROCS": "1",
             "DOCKER_HOST": f"tcp://{agent.address}:{agent.port}",
             "DOCKER_CONFIG": str(directory),
             "DOCKER_BUILDKIT": "0",

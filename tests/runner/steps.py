@@ -13,8 +13,8 @@ SANITIZER_OPTIONS = {
     "ASAN_OPTIONS": "detect_stack_use_after_return=1:strict_string_checks=1",
     "UBSAN_OPTIONS": "print_stacktrace=1",
 }
-# Docker's programs then collect garbage less often, which saves a tenth of the processor time of a container's start.
-GO_OPTIONS = {"GOGC": "400"}
+# Docker's programs then collect garbage less often, and have no spinning threads. Each saves a tenth of the processor time of a container's start.
+GO_OPTIONS = {"GOGC": "400", "GOMAXPROCS": "1"}
 SECOND_TRY_LIMIT = 900
 THIS_CHECKOUT = pathlib.Path(".")  # Programs are started in it.
 SOME_TESTS_FAILED = 1  # An exit code of pytest.

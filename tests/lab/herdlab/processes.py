@@ -18,7 +18,7 @@ def clean_environment(directory, **more):
         "LANG": "C.UTF-8",
         MARK: str(directory),
     }
-    for name in ("ASAN_OPTIONS", "UBSAN_OPTIONS", "LSAN_OPTIONS", "GOGC"):
+    for name in ("ASAN_OPTIONS", "UBSAN_OPTIONS", "LSAN_OPTIONS", "GOGC", "GOMAXPROCS"):
         if name in os.environ:
             environment[name] = os.environ[name]
     environment.update(more)
