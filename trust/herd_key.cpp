@@ -1,6 +1,5 @@
 #include "trust/herd_key.hpp"
 
-#include <czmq.h>
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
@@ -9,28 +8,16 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <cstring>
 #include <fstream>
-#include <memory>
 #include <system_error>
 
 #include "base/hex.hpp"
 #include "base/text_encoding.hpp"
+#include "trust/key_file.hpp"
 
 namespace dockherd::trust {
 
 namespace {
-
-constexpr std::size_t z85_key_digits = 40;
-
-struct DestroyCertificate {
-  void operator()(zcert_t* certificate) const { zcert_destroy(&certificate); }
-};
-using Certificate = std::unique_ptr<zcert_t, DestroyCertificate>;
-
-Error unusable_key_file(const std::filesystem::path& file, const std::string& why) {
-  return Error(errc::bad_config, "the key file " + file.string() + " " + why).at_field("key");
-}
 
 /// Whoever can read the key controls the herd: like ssh, refuse a file that others may read.
 Result<void> check_private(const std::filesystem::path& file) {
@@ -51,8 +38,7 @@ Result<void> check_private(const std::filesystem::path& file) {
 }
 
 /// The secret key in a certificate file of ZeroMQ, also when an editor has saved it with a
-/// byte-order mark or in UTF-16. Zeros when the file has none. Does not use zcert_load(), which
-/// leaks a file that it cannot parse.
+/// byte-order mark or in UTF-16. Zeros when the file has none.
 Secret secret_in(const std::filesystem::path& file) {
   constexpr std::size_t longest = 64u << 10;
   std::string text(longest, '\0');
@@ -60,14 +46,7 @@ Secret secret_in(const std::filesystem::path& file) {
   in.read(text.data(), static_cast<std::streamsize>(text.size()));
   text.resize(static_cast<std::size_t>(std::max<std::streamsize>(in.gcount(), 0)));
   std::string plain = as_utf8(text);
-  Secret secret{};
-  if (zconfig_t* root = zconfig_str_load(plain.c_str()); root != nullptr) {
-    const char* key = zconfig_get(root, "/curve/secret-key", "");
-    if (std::strlen(key) != z85_key_digits || zmq_z85_decode(secret.data(), key) == nullptr) {
-      secret = {};
-    }
-    zconfig_destroy(&root);
-  }
+  const Secret secret = secret_key_in(plain).value_or(Secret());
   OPENSSL_cleanse(text.data(), text.size());
   OPENSSL_cleanse(plain.data(), plain.size());
   return secret;
@@ -78,13 +57,6 @@ bool is_empty(const Secret& secret) {
 }
 
 }  // namespace
-
-HerdKey HerdKey::generate() {
-  const Certificate certificate(zcert_new());
-  Secret secret{};
-  std::memcpy(secret.data(), zcert_secret_key(certificate.get()), secret.size());
-  return HerdKey(secret);
-}
 
 Result<HerdKey> HerdKey::load(const std::filesystem::path& file) {
   if (auto checked = check_private(file); !checked) return checked.error();
@@ -104,29 +76,6 @@ Result<HerdKey> HerdKey::load(const std::filesystem::path& file) {
         "makes one");
   }
   return HerdKey(secret);
-}
-
-Result<void> HerdKey::save(const std::filesystem::path& file) const {
-  std::error_code failure;
-  if (std::filesystem::exists(file, failure)) {
-    return unusable_key_file(file, "exists already, and is not overwritten");
-  }
-  std::string public_text(41, '\0');
-  std::string secret_text(41, '\0');
-  zmq_z85_encode(secret_text.data(), secret_.data(), secret_.size());
-  zmq_curve_public(public_text.data(), secret_text.data());
-  Secret public_key{};
-  zmq_z85_decode(public_key.data(), public_text.c_str());
-  const Certificate certificate(zcert_new_from(public_key.data(), secret_.data()));
-  zcert_set_meta(certificate.get(), "name", "%s", "dockherd herd key");
-  const mode_t before = ::umask(S_IRWXG | S_IRWXO);
-  const int saved = zcert_save_secret(certificate.get(), file.c_str());
-  ::umask(before);
-  OPENSSL_cleanse(secret_text.data(), secret_text.size());
-  if (saved != 0 || !std::filesystem::exists(file, failure)) {
-    return unusable_key_file(file, "cannot be written");
-  }
-  return {};
 }
 
 Secret HerdKey::derive(std::string_view purpose, std::string_view bound_to) const {

@@ -63,6 +63,7 @@ set(pure
          placement/placement_filter.cpp placement/reservation.cpp placement/rule_expression.cpp
          placement/limit_labels.cpp placement/cpu_set.cpp placement/rule_check.cpp placement/volume_home.cpp
          trust/atomic_file.cpp trust/call_policy.cpp trust/create_policy.cpp trust/herd_key.cpp trust/herd_tls.cpp
+         trust/herd_key_writer.cpp trust/key_file.cpp
          trust/host_paths.cpp trust/body_checks.cpp trust/log_options.cpp trust/members.cpp trust/ownership.cpp
          trust/principal.cpp trust/ssl_error.cpp trust/token.cpp trust/user_book.cpp trust/users.cpp
          trust/users_file.cpp)
