@@ -2,6 +2,8 @@
 
 import re
 
+import pytest
+
 from herdlab import client, until
 from pages import commands_of
 
@@ -26,6 +28,7 @@ def connected_networks(host):
     return host.run("ip", "-br", "link", "show", "type", "vxlan").stdout.splitlines()
 
 
+@pytest.mark.long  # The test above runs the image, and test_three_hosts.py has a key, TLS and users.
 def test_with_key_tls_and_users_it_is_the_packages_herd(host, made, tmp_path):
     """The page's way, with a folder of this test in place of the host's /etc."""
     load, run, copy, function, *again = commands_of("install-by-hand.md", "As a container")

@@ -169,6 +169,7 @@ def test_what_cannot_be_written_is_a_failure(two_nodes, tmp_path):
     assert refused.returncode == 2 and not refused.stdout
 
 
+@pytest.mark.long  # test_docker_faults.py has a host that does not answer.
 def test_a_node_that_hangs_holds_nobody_up(two_nodes, tmp_path):
     herd, token = two_nodes
     dockherd = asking(herd.agents[0], tmp_path)

@@ -98,6 +98,7 @@ def test_a_successor_that_somebody_stops_keeps_what_it_has_written(moving: Movin
     moving.comes_to(["second running"], ["db running"], [])
 
 
+@pytest.mark.long  # The second test loses the new host, too.
 def test_forgetting_the_new_host_ends_an_undecided_move(moving: Moving) -> None:
     database(moving, *GATED)
     begin(moving)
@@ -118,6 +119,7 @@ def test_a_full_disk_at_the_new_host_leaves_the_old_one_running(moving: Moving) 
         moving.new.off()
 
 
+@pytest.mark.long  # test_updates.py rolls back a failing successor.
 def test_a_successor_that_is_not_healthy_is_taken_back(moving: Moving) -> None:
     files = database(moving, *GATED[:4])
     assert "did not become healthy on host2" in moving.dockherd("move", "db", "--to", "host2", check=False).err

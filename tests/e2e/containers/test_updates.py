@@ -153,6 +153,7 @@ def test_a_host_that_has_missed_a_build_runs_what_the_tag_means(moving: Moving) 
     assert moving.inspect("app")["Image"] == moving.inspect("app:live")["Id"]
 
 
+@pytest.mark.long  # The test above has an image whose tag has moved.
 def test_a_container_whose_image_has_lost_its_tag_moves(moving: Moving) -> None:
     release(moving, "shop:1", 1)
     shop(moving, "old")

@@ -71,6 +71,7 @@ def test_the_owner_s_death_ends_exec_with_an_error(docker, breakable_herd):
     fails_naming(docker, "host1", "exec", "box", "true")
 
 
+@pytest.mark.long  # The same for logs, and for an upload.
 def test_the_owner_s_death_ends_cp_with_an_error(docker, breakable_herd, tmp_path):
     herd = breakable_herd
     docker("exec", "box", "truncate", "-s", "3G", "/tmp/large")
@@ -287,6 +288,7 @@ def test_two_hundred_followers_of_another_host_s_logs(docker, breakable_herd):
     assert herd[1].get("/_ping").status == 200
 
 
+@pytest.mark.long  # The tests above have each fault by itself.
 def test_calls_while_agents_come_and_go_are_answered_or_refused(docker, breakable_herd):
     herd = breakable_herd
     answers = []

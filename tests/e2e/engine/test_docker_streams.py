@@ -404,6 +404,7 @@ def test_a_body_of_a_gigabyte_comes_down_in_bounded_memory(herd, box):
     assert max(watch.most) < SANITIZER, watch.most
 
 
+@pytest.mark.long  # The test above bounds the memory of a download.
 def test_a_body_of_most_of_a_gigabyte_goes_up_in_bounded_memory(herd, box):
     size = 700 * MEGABYTE
     head = tar_of("large", b"")
@@ -435,6 +436,7 @@ def test_clients_that_stop_reading_slow_only_themselves(herd, box):
         herd.hosts[0].docker("exec", "box", "killall", "yes", check=False)
 
 
+@pytest.mark.long  # The test above has several clients, and test_overload.py has many.
 def test_two_hundred_clients_at_once(herd, box):
     clients = [RawClient(herd[1]) for _ in range(200)]
     try:

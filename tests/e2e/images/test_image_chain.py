@@ -53,6 +53,7 @@ def test_each_host_sends_an_image_once(chain: Herd, tmp_path: pathlib.Path) -> N
     assert dockherd("images", "--missing", "-q").out == ""
 
 
+@pytest.mark.long  # The test of a failing host below has a load, too.
 def test_a_load_goes_along_the_chain(chain: Herd, tmp_path: pathlib.Path) -> None:
     (tmp_path / "image").write_bytes(image_archive("shop:1", random_layer(SIZE)))
     assert sent_by(chain, lambda: Cli(chain[1], tmp_path)("load", "-i", tmp_path / "image")) == [1, 1, 1, 0]

@@ -8,6 +8,8 @@ from herdlab.agent import ROOT
 from herdlab.host import Host
 
 PAGES = [path for path in sorted((ROOT / "docs").rglob("*.md")) if tour.steps_of(path.read_text())]
+# They wait for deploys or copies. The README's tour and each feature's own tests have the same commands.
+SLOW_PAGES = ("deploy", "troubleshooting-apps", "services", "standby", "moving", "update-containers", "clusters")
 
 
 def assert_no_containers(hosts: list[Host]) -> bool:
@@ -16,7 +18,7 @@ def assert_no_containers(hosts: list[Host]) -> bool:
     return True
 
 
-@pytest.mark.parametrize("page", PAGES, ids=lambda page: page.stem)
+@pytest.mark.parametrize("page", [pytest.param(page, id=page.stem, marks=[pytest.mark.long] if page.stem in SLOW_PAGES else []) for page in PAGES])
 def test_the_commands_of_a_page_do_what_it_says(page, breakable_herd):
     breakable_herd.strip()
     hosts = breakable_herd.hosts

@@ -67,6 +67,7 @@ def others_answer(herd, containers):
                for agent in herd.agents for container in containers)
 
 
+@pytest.mark.long  # The test of missing lists below has a slow daemon, too.
 def test_a_daemon_that_takes_half_a_minute_is_waited_for_in_bounds_and_is_not_dead(faulty):
     herd = faulty
     slow = create_on(herd.agents[0], "node2")

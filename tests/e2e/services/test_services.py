@@ -29,6 +29,7 @@ configs:
 """
 
 
+@pytest.mark.long  # test_up.py has an update under load, and the simulation kills leaders.
 def test_an_update_loses_no_request_also_when_the_leader_dies(swarm: Swarm) -> None:
     swarm.create("web", "--replicas", 3, "-p", "8090:80", "-l", "dockherd.http=shop.example.org", "-e", "RELEASE=1", script=SERVER)
     before = swarm.runs_on("web", "host1", "host2", "host3")
