@@ -238,9 +238,9 @@ def test_removed_it_leaves_its_settings_and_purged_nothing_but_the_containers(ma
     assert not listening(machine) and not links(machine)
     assert "dockherd" not in machine.run("nft list tables; ps -eo user:20,args; ls /run").stdout
     left = files(machine) - there
-    assert "/etc/dockherd/conf.json" in left
+    assert {"/etc/dockherd/conf.json", "/etc/needrestart/conf.d/dockherd.conf"} <= left
     # Whether it starts at boot is a setting, too, and so is what was set for the whole herd.
-    assert {name for name in left if not name.startswith(("/etc/dockherd", "/etc/systemd/"))} | {"/var/lib/dockherd/history.db"} == {
+    assert {name for name in left if not name.startswith(("/etc/dockherd", "/etc/needrestart", "/etc/systemd/"))} | {"/var/lib/dockherd/history.db"} == {
         "/var/lib/dockherd", "/var/lib/dockherd/state.db", "/var/lib/dockherd/state.db-wal", "/var/lib/dockherd/history.db"}
     machine.run(script("install-by-hand.md", "Removal"))
     assert files(machine) == there
