@@ -3,6 +3,7 @@
 #include "agent/claims/user_rules.hpp"
 #include "agent/runtime/volume_mounts.hpp"
 #include "base/json_path.hpp"
+#include "base/network_names.hpp"
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/owned_view.hpp"
@@ -16,7 +17,8 @@ asio::awaitable<std::vector<trust::OwnedObject>> objects_used_by(const Herd& her
   std::vector<trust::OwnedObject> named, objects;
   objects.push_back(trust::image_object(users_of(herd), find_text(body, "Image")));
   for (const auto& mount : volume_mounts_in(body)) named.push_back({"volume", mount.first, ""});
-  if (const std::string network = text_at(body, {"HostConfig", "NetworkMode"}); !network.empty())
+  const std::string network = text_at(body, {"HostConfig", "NetworkMode"});
+  if (!network.empty() && !is_predefined_network(network))
     named.push_back({"network", network, ""});
   for (const trust::OwnedObject& object : named) {
     engine_api::NodeCall call("GET",

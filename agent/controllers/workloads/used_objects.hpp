@@ -8,7 +8,7 @@
 namespace dockherd::agent {
 
 /// The image, the volumes and the first network of a create body. An object is listed once for each
-/// host that has it.
+/// host that has it. Docker's predefined networks have no owner, and are left out.
 asio::awaitable<std::vector<trust::OwnedObject>> objects_used_by(const Herd& herd,
                                                                  const Daemons& daemons, json body);
 
