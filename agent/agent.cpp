@@ -247,8 +247,8 @@ Result<void> Agent::build_discoveries(const bus::NetworkInterface& interface) {
     if (config_.tunnel) beacon->hosts = [this] { return programs_->mesh()->addresses(); };
     if (!config_.tunnel && !config_.gossip && !beacon->interface.can_broadcast)
       log_->warn(
-          "no other host is found, as {} cannot broadcast: name seeds or a tunnel in the cluster "
-          "file",
+          "no other host can be found, because {} cannot broadcast: name seeds or a tunnel in the "
+          "cluster file",
           beacon->interface.name);
     discoveries_.push_back(std::make_unique<bus::BeaconDiscovery>(
         io_.get_executor(), std::move(*beacon), get_logger("bus")));
@@ -440,7 +440,7 @@ void raise_descriptor_limit() {
   try {
     if (const auto fault = std::current_exception()) std::rethrow_exception(fault);
   } catch (const std::exception& error) {
-    get_logger("agent")->critical("ended by a fault error={}", error.what());
+    get_logger("agent")->critical("stopped by an error error={}", error.what());
   } catch (...) {
     get_logger("agent")->critical("ended by a fault");
   }

@@ -105,7 +105,7 @@ Result<void> HttpServers::start_by_name(const http_api::Handlers& handlers) {
   if (name.host.empty()) return {};
   const std::filesystem::path authority = config_.tls ? config_.tls->authority : "";
   if (!config_.users_file && authority.empty())
-    return Error(errc::bad_config, "without users anybody could drive the herd there");
+    return Error(errc::bad_config, "it needs users, or anybody could control the herd there");
   auto holder = trust::TlsHolder::create(
       [this, authority] { return trust::listener_context(certificate_, authority); });
   if (!holder) return holder.error();

@@ -9,8 +9,7 @@ void Reloaders::add(std::string what, std::function<Result<void>()> reload) {
 }
 
 void Reloaders::run() {
-  if (reloaders_.empty())
-    log_->info("nothing is reloaded: no file that could have changed is used");
+  if (reloaders_.empty()) log_->info("nothing to reload: the agent uses no reloadable files");
   for (const auto& [what, reload] : reloaders_) {
     if (const auto done = reload(); done) {
       log_->info("reloaded {}", what);

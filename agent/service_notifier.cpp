@@ -116,7 +116,7 @@ bool ServiceNotifier::send(const std::string& lines) {
     }
   }
   if (failure && !std::exchange(failed_, true)) {
-    log_->warn("the service supervisor cannot be told socket={} error={}",
+    log_->warn("the service supervisor cannot be notified socket={} error={}",
                loggable(supervisor_.socket), failure.message());
   }
   return !failure;

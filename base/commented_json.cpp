@@ -112,7 +112,7 @@ std::string_view wrong_quote(std::string_view text) {
 
 Result<json> parse_commented_json(std::string_view text) {
   if (text.find_first_not_of(" \t\r\n") == text.npos) {
-    return Error(errc::bad_request, "there is nothing in it");
+    return Error(errc::bad_request, "it is empty");
   }
   std::string plain = blank_comments(text);
   respell(plain);
@@ -122,7 +122,7 @@ Result<json> parse_commented_json(std::string_view text) {
   const std::string_view quote = wrong_quote(plain);
   if (quote.empty()) return document;
   Error error = document.error();
-  error.message += "; JSON has its strings between \", not " + std::string(quote);
+  error.message += "; JSON strings are quoted with \", not " + std::string(quote);
   return error;
 }
 

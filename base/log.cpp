@@ -82,7 +82,7 @@ class ErrorOutputSink final : public spdlog::sinks::base_sink<spdlog::details::n
   }
   std::string missing_line(std::size_t missing) {
     const std::string text =
-        "lines dropped, for nobody read them in time lines=" + std::to_string(missing);
+        "lines dropped, because the log was not read in time lines=" + std::to_string(missing);
     return formatted({"log", spdlog::level::warn, text});
   }
 

@@ -293,8 +293,7 @@ std::uint64_t EventBus::Core::begin_request(const NodeId& to, std::string body,
     serve_own(id, std::move(body), terms, std::move(waiter));
   } else if (terms.lane == Lane::work &&
              (pending.size_of(to) >= limits::bus_requests_to_peer || is_crowded(to))) {
-    complete(std::move(waiter),
-             Error(errc::busy, "this node has as much before it as it is given at once"));
+    complete(std::move(waiter), Error(errc::busy, "this node has too many requests in progress"));
   } else {
     send_request(id, to, std::move(body), terms, std::move(waiter));
   }
@@ -338,7 +337,7 @@ void EventBus::Core::cancel_request(std::uint64_t id) {
   auto waiter = pending.take(id);
   if (!waiter) return;
   (*waiter)->canceled = true;
-  complete(std::move(*waiter), Error(errc::canceled, "the request was given up"));
+  complete(std::move(*waiter), Error(errc::canceled, "the request was canceled"));
 }
 
 /// Posts the result, so that no waiter is resumed inside a call into the bus.

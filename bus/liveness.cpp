@@ -332,7 +332,7 @@ void Liveness::declare_lost(Records::iterator it) {
   const std::uint64_t incarnation = it->second.incarnation;
   const bool ours = it->second.accused_by_us;
   std::string reason = "it was silent";
-  if (it->second.condemned) reason = "it was silent, others gave it up";
+  if (it->second.condemned) reason = "it was silent, and other agents declared it lost";
   remove(node);
   actions_.emplace_back(DeclareLost{node, std::move(reason)});
   if (ours) tell_all_agents(Kind::lost, node, incarnation);

@@ -168,7 +168,7 @@ void Membership::on_due(Peers::iterator it, TimePoint now) {
       return wait_to_dial(it, now);
     case State::ready:
       if (peer.checks > most_checks) {
-        return lose(it, "it does not take our HELLO", After::dial, now);
+        return lose(it, "it does not accept our HELLO", After::dial, now);
       }
       introduce_again(it, now);
       return check(it, now);
@@ -345,7 +345,7 @@ std::optional<Membership::Refusal> Membership::refusal_of(const ZreMessage& hell
   if (!hello.headers.contains(std::string(header_version))) return std::nullopt;
   const auto herd = hello.headers.find(std::string(header_herd));
   if ((herd == hello.headers.end() ? std::string() : herd->second) != settings_.herd) {
-    return Refusal{"it is of another herd"};
+    return Refusal{"it belongs to another herd"};
   }
   const auto protocol = hello.headers.find(std::string(header_protocol));
   if (protocol == hello.headers.end()) return std::nullopt;

@@ -119,7 +119,7 @@ void Membership::turn_away_from(const NodeId& incumbent) {
     claim.name = it->second.info.name;
     claim.endpoint = it->second.info.endpoint;
     erase(it);
-    remark(id, claim, "it claims the endpoint of a peer that is there");
+    remark(id, claim, "it claims the endpoint of a connected peer");
   }
 }
 

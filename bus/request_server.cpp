@@ -41,7 +41,7 @@ void RequestServer::serve(IncomingRequest request, Respond respond) {
   const auto own = by_peer_.find(request.from);
   const bool over_share = own != by_peer_.end() && own->second >= limits::bus_requests_per_peer;
   if (!handler_ || over_share || tasks_.size() >= limits::bus_pending_requests) {
-    return respond(failure_reply(503, errc::busy, "this node takes no more requests now"));
+    return respond(failure_reply(503, errc::busy, "this node is not accepting requests now"));
   }
   const std::uint64_t ticket = next_ticket_++;
   Task& task = tasks_[ticket];

@@ -176,7 +176,7 @@ PrintAndExit unknown_command(const std::string& name) {
   if (dockers != std::end(docker_commands)) {
     const std::string ours =
         dockers->ours.empty() ? "" : "; or dockherd " + std::string(dockers->ours);
-    return {"dockherd: " + name + " is the docker command's: DOCKER_HOST=tcp://NODE:8080 docker " +
+    return {"dockherd: " + name + " is a docker command: DOCKER_HOST=tcp://NODE:8080 docker " +
                 name + " …" + ours + "\n",
             exit_code::usage};
   }
@@ -210,7 +210,7 @@ PrintAndExit no_subcommand(const CLI::App& app, const std::string& name) {
   }
   const auto left = left_by(app);
   const std::string word = left.empty() ? "" : left.front();
-  return usage_error(word.empty() ? name + " needs more words, expected one of " + join(names)
+  return usage_error(word.empty() ? name + " needs a subcommand, expected one of " + join(names)
                                   : "unknown command \"" + name + " " + word + "\", expected " +
                                         suggest(word, {names.begin(), names.end()}),
                      name);

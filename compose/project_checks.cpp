@@ -44,7 +44,7 @@ std::string contradiction_in(const json& service) {
   const json &scale = member_at(service, {"scale"}),
              &replicas = member_at(service, {"deploy", "replicas"});
   if (!scale.is_null() && !replicas.is_null() && scale != replicas)
-    return " must not have a scale and other deploy.replicas";
+    return " must not have different values for scale and deploy.replicas";
   const json& count = scale.is_null() ? replicas : scale;
   if (count.is_number() && count < 0) return " must have 0 or more replicas";
   if (count.is_number() && count > 1 && service.contains("container_name"))

@@ -123,7 +123,7 @@ class ProjectLoader {
     const bool is_circle = contains(under_way_, reference);
     under_way_.push_back(reference);
     if (!is_circle && under_way_.size() <= deepest_reference) return {};
-    return Error(errc::bad_request, "include and extends must not lead into a circle: " +
+    return Error(errc::bad_request, "include and extends must not form a cycle: " +
                                         shortened(join(under_way_, " > "), 1'000));
   }
 

@@ -270,7 +270,7 @@ class LongForm {
     std::vector<std::string_view> known;
     for (const auto& [name, member] : type.get_ref<const json::object_t&>()) known.push_back(name);
     const auto meant = nearest_word(key, known);
-    return bad_field(place, shortened(place, 200) + " is no key of a Compose file" +
+    return bad_field(place, shortened(place, 200) + " is not a valid key in a Compose file" +
                                 (meant ? " (did you mean " + quote_json(*meant) + "?)" : ""));
   }
 
@@ -287,7 +287,7 @@ class LongForm {
       if (!command) return wrong(place, command.error().message, value);
       if (!command->dropped.empty())
         warnings_.insert(place + " ends before " + quote_json(shortened(command->dropped, 40)) +
-                         ", as no shell runs it: write sh -c '…'");
+                         ", because no shell runs it: write sh -c '…'");
       return json(command->words);
     }
     auto scalar = scalar_of(type, value);

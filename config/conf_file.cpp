@@ -50,7 +50,9 @@ std::optional<std::string> read_docker(const JsonReader& reader) {
   const auto host = reader.string("dockerHost");
   const auto port = reader.integer("dockerPort", 1, 65'535);
   if (docker && (host || port))
-    reader.refuse("docker", "says where the daemon is; remove it, or dockerHost and dockerPort");
+    reader.refuse(
+        "docker",
+        "already sets the daemon's address; remove either it, or dockerHost and dockerPort");
   reader.check(docker && parse_docker_address(*docker), "docker",
                R"("unix:///PATH" or "tcp://HOST:PORT")");
   if (!host && !port) return docker;
@@ -170,7 +172,7 @@ void note_ignored(const JsonReader& reader, ConfFile& conf) {
   }
   if (ignored.empty()) return;
   conf.notes.push_back(conf.file + ": " + join(ignored, " and ") +
-                       " chose DockerMod's modules: without effect here");
+                       " selected DockerMod's modules, and has no effect here");
 }
 
 Result<ConfFile> read_document(const json& document, const std::string& file) {

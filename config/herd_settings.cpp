@@ -26,7 +26,7 @@ Error unusable_entry(const std::string& why) {
 Result<void> apply_setting(const std::string& key, const json& value, NodeOptions& options) {
   const std::vector<std::string_view> known = herd_wide_keys();
   if (std::ranges::count(known, key) == 0)
-    return unusable_entry(quote_json(key) + " is no setting of the whole herd, expected " +
+    return unusable_entry(quote_json(key) + " is not a herd-wide setting, expected " +
                           suggest(key, known));
   if (value.is_null()) return {};
   if (key == "strategy") {
@@ -74,7 +74,7 @@ Result<void> check_entry(const std::string& key, const json& value) {
     if (value.is_null() || (value.is_object() && (address.empty() || is_outside_address(address))))
       return {};
     return unusable_entry("the address of " + name +
-                          " must be an IP address that other hosts can call");
+                          " must be an IP address that other hosts can reach");
   }
   if (kind == "user") {
     if (value.contains("tokens"))

@@ -33,7 +33,7 @@ Error beyond_loopback(const std::string& file, const std::string& key, const std
                (file.empty() ? "" : file + ": ") + key + " must be loopback, got " + address +
                    ": whoever reaches an agent may use Docker. Give the herd a key (dockherd "
                    "keygen, and \"key\" in conf.json), or, on a network where you trust everybody, "
-                   "allow it by \"insecure\": true in conf.json or by --insecure")
+                   "allow it with \"insecure\": true in conf.json or with --insecure")
       .at_field(key);
 }
 
@@ -42,11 +42,10 @@ Error clients_beyond_loopback(const std::string& file, const std::string& key,
                               const std::string& address) {
   return Error(errc::bad_config,
                (file.empty() ? "" : file + ": ") + key + " must be loopback, got " + address +
-                   ": whoever reaches it may use Docker. Ask clients who they are (\"tls\", and "
-                   "\"client_ca\" in it or \"users\", in conf.json), or, on a network where you "
-                   "trust "
-                   "everybody, allow "
-                   "it by \"insecure\": true in conf.json or by --insecure")
+                   ": whoever reaches it may use Docker. Require authentication in conf.json "
+                   "(\"tls\", together with \"users\" or tls.client_ca), or, on a network where "
+                   "you trust everybody, allow it with \"insecure\": true in conf.json or with "
+                   "--insecure")
       .at_field(key);
 }
 
@@ -113,10 +112,10 @@ Result<void> resolve_names(const AgentFlags& flags, const ConfFile& conf,
   } else if (is_group_word(environment.hostname)) {
     config.hostname = environment.hostname;
   } else {
-    return Error(errc::bad_config, "the machine's name must be " + std::string(group_word_rule) +
-                                       ", got " + quote_json(environment.hostname) +
-                                       "; name this host by --hostname or \"hostname\" in "
-                                       "conf.json")
+    return Error(errc::bad_config,
+                 "the machine's name must be " + std::string(group_word_rule) + ", got " +
+                     quote_json(environment.hostname) +
+                     "; name this host with --hostname or \"hostname\" in conf.json")
         .at_field("hostname");
   }
   if (conf.cluster_address) config.cluster_address = *conf.cluster_address;
@@ -184,8 +183,8 @@ Result<void> resolve_users(const ConfFile& conf, AgentConfig& config) {
   if (!config.key_files.empty()) return {};
   return Error(errc::bad_config,
                conf.file +
-                   ": users needs a key: without one, who reaches the bus of this herd "
-                   "needs no token. Make one by \"dockherd keygen\" and name it by \"key\"")
+                   ": users needs a key: without one, anybody who reaches the bus needs no token. "
+                   "Create one with \"dockherd keygen\", and set \"key\" to its path")
       .at_field("users");
 }
 
@@ -245,8 +244,9 @@ Result<void> resolve_tunnel(const ConfFile& conf, const ClusterFile& cluster, Ag
   config.tunnel = cluster.tunnel;
   if (!config.tunnel) return {};
   if (config.key_files.empty())
-    return Error(errc::bad_config,
-                 cluster.file + ": tunnel needs the herd's key: \"dockherd keygen\" makes one")
+    return Error(
+               errc::bad_config,
+               cluster.file + ": tunnel needs the herd's key: create one with \"dockherd keygen\"")
         .at_field("tunnel");
   if (config.gossip) config.notes.push_back(cluster.file + ": gossip is not used in a tunnel");
   config.gossip.reset();

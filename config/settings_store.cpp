@@ -31,7 +31,7 @@ Result<SettingsStore> SettingsStore::open(const std::filesystem::path& directory
       !member_at(*document, {"keys"}).is_array())
     return Error(errc::bad_config,
                  store.file_.string() +
-                     " is damaged: remove it, and the other hosts send what it had")
+                     " is damaged: remove it, and the other hosts send its contents again")
         .at_field("stateDirectory");
   const json& keys = document->at("keys");
   const auto is_own = [&store](const json& id) {

@@ -43,8 +43,8 @@ Result<void> resolve_tls(const AgentFlags& flags, const ConfFile& conf, AgentCon
   config.agents_port = conf.agents_port.value_or(0);
   if (config.tls && config.key_files.empty()) {
     return Error(errc::bad_config,
-                 "tls needs a key for the herd, too, by which agents call each other: dockherd "
-                 "keygen makes one, \"key\" in conf.json names it")
+                 "tls needs a key for the herd, too, which secures connections between agents: "
+                 "create one with dockherd keygen, and set \"key\" in conf.json")
         .at_field("tls");
   }
   return {};

@@ -47,7 +47,7 @@ constexpr Type seconds{Shape::whole, "a whole number of seconds"};
 constexpr Type nanoseconds{Shape::whole, "a whole number of nanoseconds"};
 constexpr Type nano_cpus{Shape::whole, "a whole number of billionths of a CPU"};
 constexpr Type anything{Shape::anything, ""};
-constexpr Type words{Shape::text_or_list, "a text or a list of texts", 0, 0, &text};
+constexpr Type words{Shape::text_or_list, "a string or a list of strings", 0, 0, &text};
 
 constexpr Type list_of(const Type& item, std::string_view expected) {
   return {Shape::list, expected, 0, 0, &item};
@@ -60,9 +60,9 @@ constexpr Type record_of(std::span<const Field> fields, std::string_view expecte
 }
 
 constexpr Type texts = list_of(text, "a list of texts");
-constexpr Type lists = list_of(texts, "a list of lists of texts");
+constexpr Type lists = list_of(texts, "a list of lists of strings");
 constexpr Type counts = list_of(count, "a list of whole numbers");
-constexpr Type pairs = map_of(text, "an object of texts");
+constexpr Type pairs = map_of(text, "an object of strings");
 constexpr Type nothing = record_of({}, "an object, {}");
 constexpr Type names = map_of(nothing, "an object whose values are {}");
 

@@ -171,7 +171,7 @@ asio::awaitable<Result<DockerResponse>> EngineClient::exchange(const DockerReque
 bool EngineClient::follow_socket(std::uint64_t known) {
   if (socket_.has_changed()) {
     ++sockets_seen_;
-    log_->info("the docker daemon's socket was made anew address={}", settings_.address);
+    log_->info("the docker daemon's socket was recreated address={}", settings_.address);
     address_.base_url = "http://docker" + std::to_string(sockets_seen_);
     idle_.clear();
     negotiated_ = false;
@@ -272,7 +272,7 @@ asio::awaitable<Result<void>> EngineClient::read_lines(
     if (ended) co_return Result<void>();
     co_await transfer.wait(std::chrono::steady_clock::now() + socket_look);
     if (follow_socket(socket)) {
-      co_return Error(errc::daemon_lost, "another socket has taken the place of the daemon's");
+      co_return Error(errc::daemon_lost, "the daemon's socket was replaced");
     }
   }
 }

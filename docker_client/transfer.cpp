@@ -265,7 +265,7 @@ std::optional<Error> Transfer::failure() const {
   if (too_large_) {
     // The daemon has acted on the request before it answers.
     return Error(was_plain_ ? errc::too_large : errc::daemon_lost,
-                 "the Docker daemon's answer is larger than this agent takes");
+                 "the Docker daemon's answer is larger than this agent accepts");
   }
   const std::string reason = curl_easy_strerror(*result_);
   if (!request_was_sent()) {

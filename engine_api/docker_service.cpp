@@ -128,7 +128,7 @@ asio::awaitable<void> DockerService::serve_unless_cancelled(http_api::Exchange& 
     co_return;
   }
   // An agent gets a new id when it restarts. The sender still used the old one.
-  co_await answer_error(context_, exchange, 503, "this agent has restarted meanwhile; ask again");
+  co_await answer_error(context_, exchange, 503, "this agent has restarted meanwhile; try again");
 }
 
 /// Why the client's API version is refused, in dockerd's words.

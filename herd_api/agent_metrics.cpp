@@ -91,21 +91,20 @@ void add_bus(MetricsText& text, const NodeFigures& node) {
 void add_work(MetricsText& text, const HerdFigures& figures) {
   const NodeFigures& node = figures.node;
   const docker_client::CallCounters& docker = figures.docker;
-  text.add_only("dockherd_tasks", gauge, "Tasks that this agent works on; some never end.",
+  text.add_only("dockherd_tasks", gauge, "Internal tasks of this agent, including permanent ones.",
                 number(node.tasks));
   add_each(text, "dockherd_docker_calls_total", counter,
            "Calls that this agent has made of its Docker daemon for itself and for actions.",
            "result",
            {{"answered", docker.answered}, {"refused", docker.refused}, {"failed", docker.failed}});
   add_each(text, "dockherd_creates_total", counter,
-           "Containers that this agent was asked to create anywhere in the herd, by what became of "
-           "them.",
+           "Containers that this agent was asked to create anywhere in the herd, by result.",
            "result",
            {{"created", node.created},
             {"failed", node.create_failed},
             {"unknown", node.create_unknown}});
   text.add_only("dockherd_rescheduled_containers_total", counter,
-                "Containers of lost hosts that this agent has had run elsewhere.",
+                "Containers of lost hosts that this agent has rescheduled.",
                 number(node.rescheduled));
   text.add_only(
       "dockherd_data_warnings", gauge,
@@ -136,7 +135,7 @@ void add_herd_metrics(MetricsText& text, const HerdFigures& figures) {
   text.begin("dockherd_trust_info", gauge,
              "Always 1; the labels are ids of the herd's key, all users, and the users file.");
   text.add({{"key", figures.key}, {"users", figures.users}, {"users_file", figures.users_file}}, 1);
-  text.add_only("dockherd_uptime_seconds", gauge, "Since this agent was started.",
+  text.add_only("dockherd_uptime_seconds", gauge, "Seconds since this agent was started.",
                 std::chrono::duration<double>(figures.node.uptime).count());
   text.add_only("dockherd_time_seconds", gauge, "This host's clock, in seconds since 1970.",
                 std::chrono::duration<double>(figures.now.time_since_epoch()).count());
@@ -191,7 +190,7 @@ void add_process_metrics(MetricsText& text, const ProcessFigures& figures) {
                 number(figures.virtual_bytes));
   text.add_only("process_open_fds", gauge, "Open descriptors of this agent.",
                 number(figures.open_descriptors));
-  text.add_only("process_max_fds", gauge, "Descriptors that it may have.",
+  text.add_only("process_max_fds", gauge, "Maximum number of open descriptors.",
                 number(figures.most_descriptors));
 }
 

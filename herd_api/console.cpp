@@ -168,7 +168,7 @@ asio::awaitable<void> Console::say_end() {
   if (code) {
     last["exitCode"] = *code;
   } else if (fault_.empty()) {
-    last["error"] = "the connection to the container's host broke off; the program may still run";
+    last["error"] = "the connection to the container's host was lost; the program may still run";
   } else {
     last["error"] = fault_;
   }

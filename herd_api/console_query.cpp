@@ -70,10 +70,12 @@ Result<ConsoleQuery> read_console_query(const engine_api::Query& query) {
   }
   if (console.container.empty()) return bad_field("container", "container is missing");
   if (console.command.empty()) {
-    return bad_field("cmd", "cmd is missing: the program, and again for each of its arguments");
+    return bad_field("cmd",
+                     "cmd is missing: give it once for the program, and once for each argument");
   }
   if ((size.rows == 0) != (size.columns == 0)) {
-    return bad_field(size.rows == 0 ? "rows" : "columns", "rows and columns go together");
+    return bad_field(size.rows == 0 ? "rows" : "columns",
+                     "rows and columns must be given together");
   }
   if (size.rows > 0) console.size = size;
   return console;

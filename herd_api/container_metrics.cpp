@@ -86,13 +86,12 @@ double counted(std::uint64_t count) {
 constexpr std::array<ContainerMetric, 8> metrics{{
     {"container_cpu_usage_seconds_total", counter, "CPU time that the container has taken.",
      [](const ContainerReading& of) { return counted(of.stats.cpu_nanoseconds) / 1e9; }},
-    {"container_memory_usage_bytes", gauge,
-     "Memory in use, with what is kept of files that were read.",
+    {"container_memory_usage_bytes", gauge, "Memory in use, including the page cache.",
      [](const ContainerReading& of) { return counted(of.stats.memory_bytes); }},
     {"container_memory_working_set_bytes", gauge,
-     "Memory in use that cannot be had back at once: what counts against the limit.",
+     "Memory in use that cannot be reclaimed at once, which counts against the limit.",
      [](const ContainerReading& of) { return counted(of.stats.working_set_bytes); }},
-    {"container_spec_memory_limit_bytes", gauge, "Memory that it may have; 0: no limit.",
+    {"container_spec_memory_limit_bytes", gauge, "Memory limit; 0 means no limit.",
      [](const ContainerReading& of) { return counted(of.bounds.memory_bytes); }},
     {"container_fs_reads_bytes_total", counter, "Bytes read from block devices.",
      [](const ContainerReading& of) { return counted(of.stats.read_bytes); }},
@@ -129,18 +128,18 @@ void add_container_metrics(MetricsText& text, const ContainerReadings& readings,
     }
   }
   add_network(text, containers, "container_network_receive_bytes_total",
-              "Bytes that came by the network.", &ContainerStats::Network::received_bytes);
+              "Bytes received from the network.", &ContainerStats::Network::received_bytes);
   add_network(text, containers, "container_network_transmit_bytes_total",
-              "Bytes that went by the network.", &ContainerStats::Network::transmitted_bytes);
+              "Bytes sent to the network.", &ContainerStats::Network::transmitted_bytes);
   text.add_only("dockherd_container_statistics_missing", gauge,
-                "Running containers of this host whose figures Docker did not give in time: they "
-                "have those that it gave last.",
+                "Running containers of this host whose statistics are stale, because Docker did "
+                "not answer in time.",
                 counted(readings.missing));
   text.add_only("dockherd_container_statistics_age_seconds", gauge,
-                "Since Docker gave the oldest of these figures.",
+                "Age of the oldest container statistics.",
                 std::chrono::duration<double>(readings.oldest).count());
   text.add_only("dockherd_container_statistics_duration_seconds", gauge,
-                "What it took Docker to give these figures.",
+                "Time that Docker took to return the statistics.",
                 std::chrono::duration<double>(readings.took).count());
 }
 

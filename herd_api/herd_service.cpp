@@ -20,7 +20,7 @@ http::HeaderList with_type(std::string_view content_type) {
 
 asio::awaitable<void> say_wrong_method(http_api::Exchange& exchange) {
   const http_api::ActionReply reply = http_api::http_error_reply(
-      405, std::string(exchange.method()) + " is not for this path, which takes " +
+      405, std::string(exchange.method()) + " is not allowed for this path, which accepts " +
                allowed_methods(exchange.target()));
   http::HeaderList headers = with_type(http_api::json_type);
   headers.emplace_back("Allow", allowed_methods(exchange.target()));

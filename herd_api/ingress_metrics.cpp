@@ -24,12 +24,13 @@ void add_ingress_metrics(MetricsText& text, IngressFigures figures, const std::s
   for_routes("dockherd_route_open_requests",
              "Requests and streams that are under way at this host.",
              [](const auto& each) { return each.open; });
-  for_routes("dockherd_route_response_seconds",
-             "Until a container's answer begins: the average of the last thousand requests or so.",
-             [](const auto& each) { return static_cast<double>(each.response_ms) / 1'000; });
+  for_routes(
+      "dockherd_route_response_seconds",
+      "Time until a container begins to answer, averaged over about the last thousand requests.",
+      [](const auto& each) { return static_cast<double>(each.response_ms) / 1'000; });
   for_routes("dockherd_route_containers", "The containers of a route, on all hosts.",
              [](const auto& each) { return each.containers; });
-  for_routes("dockherd_route_ready_containers", "Those of them that are healthy.",
+  for_routes("dockherd_route_ready_containers", "The healthy containers of a route.",
              [](const auto& each) { return each.ready; });
   text.begin("dockherd_certificate_expiry_seconds", MetricType::gauge,
              "When a certificate ends, since 1970.");

@@ -56,7 +56,7 @@ asio::awaitable<Result<void>> RemoteExec::start(engine_api::FoundContainer conta
   }
   if (!made) co_return made.error();
   const auto id = docker_client::created_id(*made);
-  if (!id) co_return Error(errc::daemon_lost, "the daemon did not say which exec it has created");
+  if (!id) co_return Error(errc::daemon_lost, "the daemon did not return the id of the exec");
   id_ = docker_client::url_encode(*id);
   co_return co_await take_stream(wanted.terminal);
 }

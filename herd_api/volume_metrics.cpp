@@ -24,10 +24,10 @@ void add_volume_metrics(MetricsText& text, std::vector<VolumeFigures> volumes,
   for_standbys("dockherd_standby_freeze_seconds", MetricType::gauge,
                "For how long the containers were frozen in the last round with changes.",
                [](const auto& each) { return each.frozen; });
-  for_standbys("dockherd_standby_sent_bytes_total", MetricType::counter,
-               "What has been sent to a standby.", [](const auto& each) { return each.sent; });
+  for_standbys("dockherd_standby_sent_bytes_total", MetricType::counter, "Bytes sent to a standby.",
+               [](const auto& each) { return each.sent; });
   text.begin("dockherd_standbys_missing", MetricType::gauge,
-             "How many of the copies that a volume asks for are not whole, or have fallen behind.");
+             "Standby copies of a volume that are missing, incomplete or behind.");
   for (const VolumeFigures& each : volumes) {
     const auto current = std::ranges::count_if(each.standbys, &VolumeFigures::Standby::is_current);
     if (each.wanted_standbys > 0)
@@ -41,7 +41,7 @@ void add_volume_metrics(MetricsText& text, std::vector<VolumeFigures> volumes,
     }
   };
   for_backups("dockherd_backup_last_success_seconds",
-              "When the last scheduled backup began that has succeeded, since 1970.",
+              "Start of the last successful scheduled backup, in seconds since 1970.",
               &VolumeFigures::last_backup);
   for_backups("dockherd_backup_failing", "1 when the last scheduled backup has failed.",
               &VolumeFigures::has_backup_failed);

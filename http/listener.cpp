@@ -15,7 +15,8 @@ namespace {
 
 std::string explain(const boost::system::error_code& failure) {
   if (failure == asio::error::address_in_use) return "another program listens there already";
-  if (failure == asio::error::access_denied) return "ports below 1024 need more rights";
+  if (failure == asio::error::access_denied)
+    return "ports below 1024 need root or CAP_NET_BIND_SERVICE";
   if (failure == boost::system::errc::address_not_available) {
     return "this host does not have that address";
   }

@@ -49,7 +49,7 @@ asio::awaitable<Result<void>> UpstreamCall::send(RequestHead head, std::string_v
 
 Error UpstreamCall::broke_off() const {
   if (lease_ && lease_->shared()->stalled()) {
-    return {errc::timeout, address_ + " did not take in time what it was sent"};
+    return {errc::timeout, address_ + " did not read the request in time"};
   }
   const std::string why = lease_ ? lease_->shared()->tls_failure() : std::string();
   return {errc::peer_lost,

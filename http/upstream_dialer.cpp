@@ -118,7 +118,7 @@ asio::awaitable<Result<std::shared_ptr<Connection>>> UpstreamDialer::dial_agent(
     }
     why = secured.error().message;
   }
-  co_return cannot_connect(address, "it does not take this herd's key (" + why + ")");
+  co_return cannot_connect(address, "it does not accept this herd's key (" + why + ")");
 }
 
 asio::awaitable<Result<Connection::Socket>> UpstreamDialer::open_local(std::string address) {

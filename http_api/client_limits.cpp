@@ -35,14 +35,14 @@ std::size_t ClientLimits::connections_of(const std::string& address) const {
 
 std::optional<OverLimit> ClientLimits::begin(const std::string& caller, bool paced, TimePoint now) {
   if (settings_.requests > 0 && all_requests_ >= settings_.requests) {
-    return OverLimit{503, 1, "this agent answers as many requests as it can; try again soon"};
+    return OverLimit{503, 1, "this agent has too many requests in progress; try again soon"};
   }
   if (paced && settings_.requests_per_caller > 0 &&
       count_of(requests_, caller) >= settings_.requests_per_caller) {
-    return OverLimit{429, 1, "too many of your requests are being answered; try again soon"};
+    return OverLimit{429, 1, "too many of your requests are in progress; try again soon"};
   }
   if (paced && !take(caller, now)) {
-    return OverLimit{429, 1, "too many requests a second; try again soon"};
+    return OverLimit{429, 1, "too many requests per second; try again soon"};
   }
   ++requests_[caller];
   ++all_requests_;

@@ -65,7 +65,7 @@ asio::awaitable<Result<std::string>> Exchange::read_body(std::size_t limit) {
                     "the request body is over the limit of " + std::to_string(limit) + " bytes");
   }
   if (fault == asio::error::no_buffer_space) co_return no_room_for_body();
-  co_return Error(errc::bad_request, "the request body did not arrive whole: " + fault.message());
+  co_return Error(errc::bad_request, "the request body is incomplete: " + fault.message());
 }
 
 /// Drops what has arrived of the body and nobody wanted; false when more is to come.

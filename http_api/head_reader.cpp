@@ -72,8 +72,8 @@ std::optional<ActionReply> why_refused(const beast_http::header<true, beast_http
       return http_error_reply(403, "a web page of another origin may not use this agent");
     case Origin::by_any_name:
       return http_error_reply(403,
-                              "a web page may use this agent only when it was opened by an address "
-                              "or localhost, not by a name, for this herd has no users");
+                              "this herd has no users, so a web page may use this agent only by an "
+                              "IP address or localhost, not by a name");
   }
   return std::nullopt;
 }

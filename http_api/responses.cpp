@@ -88,8 +88,8 @@ Response in_form(int status, std::string_view sentence, bool for_docker) {
 
 Response unauthorized_response(bool for_docker) {
   std::string why =
-      "this herd must know who calls: send the header \"Authorization: Bearer TOKEN\" "
-      "with a token that it knows, or a client certificate";
+      "authentication required: send the header \"Authorization: Bearer TOKEN\" with a valid "
+      "token, or use a client certificate";
   if (for_docker)
     why +=
         ". Newer versions of buildx do not send HttpHeaders: use a client certificate for builds, "
@@ -108,8 +108,7 @@ Response too_many_connections_response() {
 }
 
 Error no_room_for_body() {
-  return {errc::busy,
-          "the agent holds as much of other requests' bodies as it can; try again soon"};
+  return {errc::busy, "the agent has no memory left for request bodies; try again soon"};
 }
 
 void render_head(std::string& out, const Response& response, std::string_view server,

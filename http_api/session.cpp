@@ -22,7 +22,7 @@ Persistence persistence_of(const beast_http::request<http::PassingBody>& request
 
 /// In Docker's form.
 ActionReply stopping_reply() {
-  return {503, "{\"message\":\"the agent stops; what the request began may have been done\"}\n"};
+  return {503, "{\"message\":\"the agent is stopping; the request may still have succeeded\"}\n"};
 }
 
 /// A caller who was not asked for a name may speak as an agent does.
@@ -250,7 +250,7 @@ asio::awaitable<Response> Session::answer(const Head& head, std::string body, Ca
         co_return co_await run_audited(context_, std::move(body), std::move(caller));
       } catch (const boost::system::system_error&) {  // Cancelled: stopping, out of time.
         co_return Response(error_reply(
-            Error(errc::canceled, "the agent stops; what the request began may have been done")));
+            Error(errc::canceled, "the agent is stopping; the request may still have succeeded")));
       }
     case Route::greeting:
       co_return Response(200, text_type, context_.cluster.greeting());

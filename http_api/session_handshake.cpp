@@ -52,7 +52,7 @@ void Session::note_tls() {
   if (context_.settings.tls) return;
   const auto bytes = connection_->buffer().data();
   const std::string_view begin(static_cast<const char*>(bytes.data()), bytes.size());
-  if (begin.starts_with(tls_beginning)) note("a client speaks TLS to a port without", "");
+  if (begin.starts_with(tls_beginning)) note("a client speaks TLS to a plain HTTP port", "");
 }
 
 void Session::note(std::string_view what, std::string_view why) {

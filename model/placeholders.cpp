@@ -57,7 +57,7 @@ Result<void> check_placeholders(std::string_view text, const std::string& place)
   const auto checked = expanded(text, {no_labels});
   if (checked) return {};
   return bad_field(place, place + " has " + quote_json(checked.error().message) +
-                              ", and may have only placeholders as {{.Service.Name}}, "
+                              ", and may have only placeholders such as {{.Service.Name}}, "
                               "{{.Node.Hostname}} and {{.Task.Slot}}");
 }
 

@@ -39,7 +39,7 @@ std::string take_subnets(const std::string& value, std::vector<std::string>& int
     }
     into.push_back(*subnet);
   }
-  return into.empty() ? "up to 1,000 addresses or subnets, as 203.0.113.7,10.0.0.0/8" : "";
+  return into.empty() ? "up to 1,000 addresses or subnets, such as 203.0.113.7,10.0.0.0/8" : "";
 }
 
 /// "9000,console.example.org=9001". A number alone is not an option, but the container's web_port.
@@ -51,7 +51,8 @@ std::string take_ports(std::string_view value, std::map<std::string, std::uint16
     const auto route = web_name(entry.substr(0, equals));
     const bool is_first = entry.data() == value.data();
     if (!port || !route || (equals == entry.npos && !is_first))
-      return "a port, and then routes with theirs, as in 9000,console.example.org=9001";
+      return "a default port, followed by ROUTE=PORT entries, such as "
+             "9000,console.example.org=9001";
     if (equals != entry.npos && !into.emplace(*route, *port).second)
       return "a list with each route once";
   }

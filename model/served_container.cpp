@@ -125,10 +125,11 @@ Result<void> check_ingress_labels(const json& body) {
   for (std::string word; std::getline(words, word, ',');) {
     const auto name = web_name(word);
     if (name && name->ends_with("*/"))
-      return wrong_label(web_label, "without that *, as a path stands for all below it", word);
+      return wrong_label(web_label, "without that *, because a path includes everything below it",
+                         word);
     // Other proxies have a label that is switched on so.
     if (word.find_first_not_of(blanks) == word.npos || (name && name != "true/")) continue;
-    return wrong_label(web_label, "names as in shop.example.org,example.org/shop", word);
+    return wrong_label(web_label, "names such as shop.example.org,example.org/shop", word);
   }
   const auto options = read_route_options(labels_in(*labels));
   if (!options) return options.error();

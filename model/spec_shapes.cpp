@@ -180,7 +180,7 @@ Result<void> check_extension_shape(std::string_view kind, const json& value) {
   if (*shaped == value) return {};
   return Error(errc::bad_request,
                shortened(find_text(json::diff(value, *shaped).front(), "path"), 120) +
-                   " is not among its members");
+                   " is not a known field");
 }
 
 json without_defaults(const json& value) {

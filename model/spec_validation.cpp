@@ -65,7 +65,8 @@ void check_mode(SpecCheck& check, json& spec) {
   check.expect(amount_at(mode, {"Replicated", "Replicas"}) <= most_replicas,
                "Mode.Replicated.Replicas", most);
   check.expect(amount_at(mode, {"ReplicatedJob", "TotalCompletions"}) <= most_replicas,
-               "Mode.ReplicatedJob.TotalCompletions", most + ": \"dockherd job run\" takes more");
+               "Mode.ReplicatedJob.TotalCompletions",
+               most + ": \"dockherd job run\" supports more");
   const bool is_job = mode.contains("ReplicatedJob") || mode.contains("GlobalJob");
   for (const char* name : {"UpdateConfig", "RollbackConfig"}) {
     if (!spec.contains(name)) continue;
@@ -237,7 +238,7 @@ void check_volume_policies(SpecCheck& check, const json& spec) {
                       where = "a volume with a standby or a backup";
     check.expect(!source.empty() && (driver.empty() || driver == "local") &&
                      member_at(options, {"DriverConfig", "Options"}).empty(),
-                 where, "one with a name, and without a driver or options of its own");
+                 where, "a named volume without a custom driver or driver options");
     check.expect(!has_one_on_each_host || source.find("{{") != source.npos, where,
                  "on one host, and this service has its own " + source + " on each");
   }

@@ -129,7 +129,7 @@ std::string DataPlaces::sentence(std::span<const HostFacts> hosts) const {
   for (const std::size_t place : places) names.push_back(hosts[place].name);
   return (is_folder ? "" : "volume ") + name +
          (is_unsure && !is_empty ? " may be on " : " is on ") +
-         (names.empty() ? home + ", which is not here" : join(names));
+         (names.empty() ? home + ", which is down" : join(names));
 }
 
 std::vector<DataPlaces> places_of_data(const CreateRules& rules, std::span<const HostFacts> hosts) {
@@ -181,7 +181,7 @@ std::vector<std::string> data_warnings(const CreateRules& rules, std::span<const
     if (has_superseded_user(data.name, hosts, host))
       sentences.push_back("volume " + data.name + " on " + host +
                           " has the data from before a rescheduling, and nothing that was written "
-                          "since. Choose by: dockherd volume keep HOST/" +
+                          "since. Choose one with: dockherd volume keep HOST/" +
                           data.name);
     if (is_here || data.is_empty) continue;
     sentences.push_back(data.sentence(hosts) + ": on " + host +

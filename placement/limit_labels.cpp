@@ -55,7 +55,7 @@ LimitLabels read_limit_labels(const json& labels) {
   expect(unhealthy_label, policy.remedy.has_value(), remedy_words);
   policy.disk_bytes = bytes_of(text(disk_label)).value_or(0);
   if (policy.disk_bytes < 1 << 20) policy.disk_bytes = 0;  // The unit was forgotten.
-  expect(disk_label, policy.disk_bytes > 0, "a size of at least 1m, as 10g");
+  expect(disk_label, policy.disk_bytes > 0, "a size of at least 1m, such as 10g");
   policy.only_warns = text(disk_action_label) == "warn";
   expect(disk_action_label, policy.only_warns || text(disk_action_label) == "stop", "stop or warn");
   policy.kilobits = kilobits_of(text(bandwidth_label));

@@ -42,7 +42,8 @@ Result<CertificateBundle> CertificateBundle::read(std::string_view pem) {
   const bool fits = !bundle.chain_.empty() && bundle.key_ &&
                     X509_check_private_key(bundle.chain_.front().get(), bundle.key_.get()) == 1;
   ERR_clear_error();
-  if (!fits) return Error(errc::bad_config, "it is no certificate with its key, in PEM form");
+  if (!fits)
+    return Error(errc::bad_config, "it contains no certificate with its key in PEM format");
   return bundle;
 }
 

@@ -97,7 +97,7 @@ void note_weaknesses(SSL_CTX* context, const CertificateFiles& files, const KeyN
   struct stat found {};
   if (::stat(files.key.c_str(), &found) == 0 && (found.st_mode & (S_IRWXG | S_IRWXO)) != 0) {
     notes.push_back(std::string(names.key) + ": " + files.key.string() +
-                    " may be read by others than its owner: chmod 600 is advised");
+                    " is readable by other users: chmod 600 is advised");
   }
   const X509* certificate = SSL_CTX_get0_certificate(context);
   if (certificate != nullptr && X509_cmp_current_time(X509_get0_notAfter(certificate)) < 0) {

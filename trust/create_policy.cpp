@@ -104,7 +104,7 @@ Result<void> check_ulimit(const std::string& place, const json& value) {
 
 Result<void> check_oom_score(const std::string& place, const json& value) {
   if (value.is_number_unsigned()) return {};
-  return refused(place, "the kernel would rather end other programs of the host");
+  return refused(place, "it would make the kernel kill the host's other programs first");
 }
 
 std::vector<Member> Policy::host_config() {
@@ -162,10 +162,10 @@ Result<void> Policy::check_body(const json& body) {
 
 Result<void> Policy::check_host_path(Text place, std::string_view path) {
   const auto normal = normal_path(path);
-  if (!normal) return refused(place, quote_json(path) + " is no absolute path within the root");
+  if (!normal) return refused(place, quote_json(path) + " is not an absolute path within the root");
   if (gives_docker(*normal) && !allow_.docker_socket) {
     return refused(place, *normal +
-                              " gives Docker itself, and with it the host; it needs "
+                              " gives control of Docker, and thus of the host; it needs "
                               "\"dockerSocket\": true in the user's \"allow\"");
   }
   if (is_within_any(*normal, allow_.mounts)) return {};
@@ -177,7 +177,7 @@ Result<void> Policy::check_bind(Text place, const json& value) {
   static constexpr std::string_view harmless_options[] = {
       "ro", "rw", "z", "Z", "nocopy", "private", "rprivate", "consistent", "cached", "delegated"};
   const std::string bind = text_in(value);
-  if (bind.empty()) return refused(place, "it must be a list of texts");
+  if (bind.empty()) return refused(place, "it must be a list of strings");
   const auto colon = bind.find(':');
   if (colon == bind.npos) return {};
   const std::string source = bind.substr(0, colon);
@@ -200,8 +200,8 @@ Result<void> Policy::check_bind(Text place, const json& value) {
 Result<void> Policy::check_mount(Text place, const json& mount) {
   const std::string kind = find_text(mount, "Type"), source = find_text(mount, "Source");
   if (kind != "bind" && kind != "volume" && kind != "tmpfs") {
-    return refused(place, "operators may mount what is of type bind, volume and tmpfs, not " +
-                              quote_json(kind));
+    return refused(
+        place, "operators may use mounts of type bind, volume and tmpfs, not " + quote_json(kind));
   }
   std::vector<Member> members = harmless({"Type", "Source", "Target", "ReadOnly", "Consistency"});
   members.push_back({"BindOptions", [](Text inner, const json& value) {
@@ -331,7 +331,7 @@ Result<void> Policy::check_namespace(Text place, const json& value, std::string_
 Result<void> Policy::check_network_mode(Text place, const json& value) {
   const std::string mode = text_in(value);
   if (mode == "host") return check_namespace(place, value, "network");
-  if (!value.is_string()) return refused(place, "it must be a text");
+  if (!value.is_string()) return refused(place, "it must be a string");
   if (mode.empty() || mode == "default" || mode == "bridge" || mode == "none") return {};
   if (!mode.starts_with(container_prefix)) {
     references_.networks.insert(mode);

@@ -72,8 +72,7 @@ Result<HerdKey> HerdKey::load(const std::filesystem::path& file) {
   if (is_empty(secret)) {
     return unusable_key_file(
         file,
-        "is not a certificate of ZeroMQ with a secret key; \"dockherd keygen FILE\" "
-        "makes one");
+        "is not a ZeroMQ certificate with a secret key; create one with \"dockherd keygen FILE\"");
   }
   return HerdKey(secret);
 }

@@ -22,8 +22,8 @@ constexpr std::string_view plain_tag_names[] = {"{{.ID}}", "{{.FullID}}", "{{.Na
 Result<void> check_log_tag(const std::string& place, const json& value) {
   if (value.is_string() && is_plain_log_tag(value.get_ref<const std::string&>())) return {};
   return refused(place,
-                 "it must be a text in which \"{{\" begins no other template than {{.ID}}, "
-                 "{{.FullID}}, {{.Name}}, {{.ImageName}} and {{.DaemonName}}");
+                 "it must be a string that uses only the templates {{.ID}}, {{.FullID}}, "
+                 "{{.Name}}, {{.ImageName}} and {{.DaemonName}}");
 }
 
 /// "4m" in bytes; nothing when it is no size, or larger than any that we care for.
@@ -43,20 +43,22 @@ std::optional<std::uint64_t> bytes_in(std::string_view size) {
 Result<void> check_log_size(const std::string& place, const json& value) {
   const std::string text = text_in(value);
   if (text == "-1" || bytes_in(text).value_or(0) >= smallest_log_file) return {};
-  return refused(place,
-                 "it must be a text as \"4m\" (units b, k, m and g), of at least 64k, or \"-1\"");
+  return refused(
+      place,
+      "it must be a string such as \"4m\" (units b, k, m and g), of at least 64k, or \"-1\"");
 }
 
 Result<void> check_log_files(const std::string& place, const json& value) {
   const auto files = bytes_in(text_in(value));
   if (files && *files > 0 && *files <= most_log_files) return {};
-  return refused(place, "it must be a text with a number from 1 to 100");
+  return refused(place, "it must be a string with a number from 1 to 100");
 }
 
 /// Each container has a buffer of its own in the daemon's memory.
 Result<void> check_log_buffer(const std::string& place, const json& value) {
   if (value.is_string() && is_modest_buffer(value.get_ref<const std::string&>())) return {};
-  return refused(place, "it must be a text as \"4m\" (units b, k, m and g), of at most 64 MiB");
+  return refused(place,
+                 "it must be a string such as \"4m\" (units b, k, m and g), of at most 64 MiB");
 }
 
 }  // namespace

@@ -30,7 +30,7 @@ Result<void> check_members(const json& object, const std::string& where,
         known, [name](const Member& candidate) { return same_word(name, candidate.name); });
     if (member == known.end()) {
       return refused(where + shortened(key, longest_shown),
-                     "it is not among the members that this herd's policy knows");
+                     "this herd's policy does not know this field");
     }
     const std::string place = where + std::string(member->name);
     if (!seen.insert(member->name).second) return refused(place, "it is given twice");

@@ -12,7 +12,7 @@ Result<std::optional<std::string>> owner_in(const json& body) {
   const auto label = labels->find(std::string(owner_label));
   if (label == labels->end()) return std::optional<std::string>();
   if (!label->is_string())
-    return refused("Labels." + std::string(owner_label), "it must be a text");
+    return refused("Labels." + std::string(owner_label), "it must be a string");
   return std::optional<std::string>(label->get<std::string>());
 }
 

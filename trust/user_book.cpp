@@ -71,17 +71,17 @@ Result<void> may_take_name(const UserBook& users, const std::string& caller,
   name.remove_prefix(name.rfind('/') + 1);  // HOST/NAME.
   if (name.starts_with(home_record_prefix))
     return forbidden("names that begin with " + std::string(home_record_prefix) +
-                     " are the herd's own");
+                     " are reserved for the herd");
   for (const std::string own : {"dockherd-ingress", "dockherd-storage-"}) {
     if (name.starts_with(own))
-      return forbidden("names that begin with " + own + " are the herd's own");
+      return forbidden("names that begin with " + own + " are reserved for the herd");
   }
   const std::string_view after_one = halves_of(name, '.').second;
   for (const std::string_view owner :
        {halves_of(after_one, '.').second, name.starts_with("cluster-") ? after_one : ""}) {
     if (owner != caller && users.find(std::string(owner)) != nullptr)
-      return forbidden("the name " + std::string(name) + " is kept for the clusters of " +
-                       std::string(owner) + ": take one with another ending");
+      return forbidden("the name " + std::string(name) + " is reserved for the clusters of " +
+                       std::string(owner) + ": choose a name with another ending");
   }
   return {};
 }

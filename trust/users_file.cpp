@@ -192,7 +192,7 @@ Result<Users> read_users_file(const std::filesystem::path& file) {
     const bool missing = errno == ENOENT;
     return unusable_users(
         file, "cannot be read: " + system_reason() +
-                  (missing ? "; \"dockherd token add NAME --role ROLE --users FILE\" makes one"
+                  (missing ? "; \"dockherd token add NAME --role ROLE --users FILE\" creates one"
                            : "; it must belong to the user that runs the agent"));
   }
   if (!S_ISREG(found.st_mode)) return unusable_users(file, "is not a file");

@@ -33,7 +33,7 @@ Action decode_create(const JsonReader& request, std::string_view operation) {
   request.read("key", action.key);
   action.overrides = read_overrides(request);
   if (request.has("template") && action.body)
-    request.fail(bad_field("body", "template and body exclude each other"));
+    request.fail(bad_field("body", "template and body cannot be used together"));
   request.require(!action.raw || action.body, "body", "Docker's create body as an object");
   request.require(request.has("template") || action.body || action.overrides.image, "template",
                   "a template, an image or a body to create from");
@@ -68,7 +68,7 @@ Action decode_list(const JsonReader& request, std::string_view operation) {
   request.check(shape == "flat" || shape == "nodes" || shape == "both", "shape",
                 R"("flat", "nodes" or "both")");
   if (action.all && action.hostname)
-    request.fail(bad_field("hostname", "all and hostname exclude each other"));
+    request.fail(bad_field("hostname", "all and hostname cannot be used together"));
   if (shape != "both") action.shape = shape == "flat" ? ListShape::flat : ListShape::nodes;
   return action;
 }
@@ -240,7 +240,7 @@ Result<Action> decode_action(std::string_view text, ActionOrigin origin, Unknown
                                    suggest(*operation, client_actions()));
   }
   Action action = entry->decode(request, *operation);
-  if (user && !set_user(action, *user)) request.refuse("user", "has no place in this action");
+  if (user && !set_user(action, *user)) request.refuse("user", "is not allowed in this action");
   return request.result(std::move(action));
 }
 

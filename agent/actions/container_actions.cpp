@@ -79,7 +79,7 @@ ContainerSelection read_selection(const JsonReader& request) {
   }
   select.check(
       is_alphanumeric(selection.name, "_.-*?") && selection.name.size() <= longest_reference,
-      "name", "a container's name, in which * and ? stand for other letters");
+      "name", "a container's name, in which * and ? are wildcards");
   if (!selection.state.empty() && !contains(states, selection.state))
     select.expect(false, "state", suggest(selection.state, {states.begin(), states.end()}));
   if (selection == ContainerSelection())
@@ -93,9 +93,9 @@ void read_containers(const JsonReader& request, ContainerAction& action) {
   auto id = request.string("id");
   action.ids = request.strings("ids", limits::ids_per_request);
   const bool has_ids = request.has("ids");
-  if (id && has_ids) request.fail(bad_field("ids", "id and ids exclude each other"));
+  if (id && has_ids) request.fail(bad_field("ids", "id and ids cannot be used together"));
   if (request.has("select")) {
-    if (id || has_ids) request.refuse("select", "excludes id and ids");
+    if (id || has_ids) request.refuse("select", "cannot be used with id or ids");
     action.select = read_selection(request);
   }
   request.require(id || has_ids || action.select, "id",

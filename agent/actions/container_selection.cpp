@@ -58,7 +58,7 @@ std::string words_for(const ContainerSelection& selection) {
 ActionReply refuse_selection(errc code, std::string text, const FoundContainers& found) {
   if (!found.missing.empty()) {
     text += "; " + std::to_string(found.missing.size()) +
-            (found.missing.size() == 1 ? " host" : " hosts") + " did not say what is there";
+            (found.missing.size() == 1 ? " host" : " hosts") + " did not list its containers";
   }
   ActionReply reply = http_api::error_reply(Error(code, std::move(text)).at_field("select"));
   reply.body = with_members(reply.body, "\"missing\":" + array_text(found.missing));

@@ -64,8 +64,8 @@ void append_envelope(std::string& out, const NodeAnswer& answer) {
 /// `error` and `code` for when no host has a list, as the first host gives them.
 std::string failure_members(const NodeAnswer& first) {
   const auto code = reply_of(first).code;
-  std::string members =
-      "\"error\":" + quote_json("no host has a list; " + first.hostname + ": " + failure_of(first));
+  std::string members = "\"error\":" + quote_json("no host returned a list; " + first.hostname +
+                                                  ": " + failure_of(first));
   if (code) members += ",\"code\":" + quote_json(to_string(*code));
   return members;
 }

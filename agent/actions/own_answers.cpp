@@ -35,7 +35,7 @@ std::string encode_templates(const TemplateStore& store) {
   std::size_t size = 0;
   for (const std::string& name : store.names()) {
     std::string entry = "{\"name\":" + quote_json(name);
-    Result<json> body = Error(errc::too_large, "not read: those before it make the list too long");
+    Result<json> body = Error(errc::too_large, "omitted, because the list is too long");
     if (size < limits::json_bytes) body = store.load(name);
     if (body) {
       entry += ",\"image\":" + dump_json(member_at(*body, {"Image"}));

@@ -232,7 +232,7 @@ Error DockerHerd::not_found(const std::string& reference) const {
   std::string message = "No such container: " + reference;
   std::vector<std::string> lost;
   for (const engine_api::LostHost& host : lost_hosts()) lost.push_back(host.text());
-  if (!lost.empty()) message += " (it may be on a host that is not here: " + join(lost) + ")";
+  if (!lost.empty()) message += " (it may be on a host that is down: " + join(lost) + ")";
   return docker_error(404, std::move(message));
 }
 

@@ -47,7 +47,7 @@ Result<Principal> Gatekeeper::user(const Credentials& credentials) const {
   if (!credentials.authorization.empty()) {
     const auto token = trust::bearer_token(credentials.authorization);
     const auto found = trust::user_of_token(users_.users(), token.value_or(""), credentials.now);
-    if (!found) return unknown_caller("the token is nobody's, or has expired");
+    if (!found) return unknown_caller("the token is unknown or has expired");
     return *found;
   }
   if (!asks_certificates_) return unknown_caller("no token");
@@ -58,7 +58,7 @@ Result<Principal> Gatekeeper::user(const Credentials& credentials) const {
     return Principal{trust::is_user_name(name) ? name : std::string(), trust::Role::admin};
   }
   const trust::User* known = users_.find(name);
-  if (known == nullptr) return unknown_caller("the certificate's name is no user");
+  if (known == nullptr) return unknown_caller("the certificate's name is not a known user");
   return Principal{name, known->role};
 }
 

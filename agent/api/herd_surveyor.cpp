@@ -46,7 +46,7 @@ void HerdSurveyor::check_names(Survey& survey) const {
         make_problem(problem_kinds::duplicate_names, "herd", Severity::hint,
                      "containers on several hosts have the same name: " + abridged_list(names),
                      "Refer to such a container as HOST/NAME."));
-  survey.pass("names", "each container has a name of its own");
+  survey.pass("names", "all container names are unique");
 }
 
 void HerdSurveyor::check_known_state(const json& volumes, Survey& survey) {
@@ -147,10 +147,10 @@ asio::awaitable<Survey> HerdSurveyor::survey(SurveyDepth depth) {
   }
   check_volume_conflicts(volume_conflicts_in(conflicts), survey);
   if (!unmeasured.empty())
-    survey.add(make_problem(
-        problem_kinds::volume_conflict, "unmeasured hosts", Severity::hint,
-        "the volumes of " + abridged_list(unmeasured) + " were not compared: no sizes came in time",
-        ""));
+    survey.add(make_problem(problem_kinds::volume_conflict, "unmeasured hosts", Severity::hint,
+                            "the volumes of " + abridged_list(unmeasured) +
+                                " were not compared, because measuring their sizes timed out",
+                            ""));
   // Without the sizes of all hosts, no conflict counts as resolved.
   if (!unmeasured.empty() || !survey.any_outage().empty())
     survey.depth = std::min(depth, SurveyDepth::daemons);

@@ -145,7 +145,7 @@ asio::awaitable<ActionReply> HostService::set_schedulable(CordonAction action) {
 ActionReply HostService::forget(const ForgetAction& action) {
   if (!herd_.nodes.named(action.hostname).empty()) {
     return http_api::error_reply(
-        Error(errc::not_found, action.hostname + " is here, and not lost").at_field("hostname"));
+        Error(errc::not_found, action.hostname + " is not lost").at_field("hostname"));
   }
   bool is_awaited = false;
   herd_.events.host_forgotten.emit(action.hostname, is_awaited);

@@ -19,8 +19,8 @@ namespace {
 constexpr std::chrono::milliseconds drained_look{100};
 
 ActionReply cannot_move(const std::string& hostname) {
-  return http_api::error_reply(
-      Error(errc::declined, "the agent of " + hostname + " moves no containers: upgrade it"));
+  return http_api::error_reply(Error(
+      errc::declined, "the agent of " + hostname + " is too old to move containers: upgrade it"));
 }
 
 Error unknown_container(const std::string& reference) {

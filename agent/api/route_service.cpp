@@ -85,7 +85,7 @@ json RouteService::list(const trust::Principal& caller) const {
   answer["api"] = {{"url", "https://" + api.text()},
                    {"certificate", certificate_row(api.host, true)}};
   if (caller.name.empty() && (herd_.users == nullptr || !herd_.users->in_use()))
-    answer["api"]["error"] = "it is not served, as the herd has no users";
+    answer["api"]["error"] = "it is not served, because the herd has no users";
   return answer;
 }
 

@@ -50,7 +50,7 @@ json standby_row(const StandbyHost& standby, const GroupSight& sight, json& prob
   const std::string subject = "its standby on " + standby.host;
   if (standby.is_late && sight.status) {
     const std::string age = report.age < 0 ? "" : " by " + duration_text(std::llround(report.age));
-    problems.push_back(subject + (has_copy ? " is behind" + age : " has no whole copy") +
+    problems.push_back(subject + (has_copy ? " is behind" + age : " has no complete copy") +
                        (report.error.empty() ? "" : ": " + report.error));
   }
   if (!report.warning.empty()) problems.push_back(subject + ": " + report.warning);
@@ -86,13 +86,13 @@ json backup_row(const GroupSight& sight, json& problems) {
 std::string failover_advice(const std::string& name, const GroupSight& sight) {
   const KnownGroup& group = sight.group;
   if (group.standbys.empty()) return "";
-  std::string by_hand = ". Start on its copy by: dockherd failover " + name;
+  std::string by_hand = ". To start from its standby copy, run: dockherd failover " + name;
   if (group.failover_after == 0 || !sight.is_primary_away) return by_hand;
   const auto choice = choose_copy(group, {sight.copies, sight.forgotten, "", true});
   if (!choice)
-    return ". The herd does not act by itself, as " + choice.error().message +
+    return ". There is no automatic failover, because " + choice.error().message +
            (choose_copy(group, {sight.copies, sight.forgotten}) ? by_hand : "");
-  return ". It fails over by itself when most hosts have not heard of that one for " +
+  return ". It fails over automatically once most hosts have not heard from that host for " +
          duration_text(group.failover_after) + ". To do so now: dockherd failover " + name;
 }
 
@@ -105,14 +105,14 @@ void add_group_problems(const std::string& name, const GroupSight& sight, json& 
        sight.status ? sight.status->problems : std::vector<std::string>())
     problems.push_back(problem);
   if (group.wanted.fails_over_itself && group.record->hosts.size() < replicas_of_a_record)
-    problems.push_back("it does not fail over by itself, as that needs three hosts");
+    problems.push_back("it cannot fail over automatically, because that needs three hosts");
   for (const auto& [volume, known] : group.volumes) {
     const auto own = placement::read_volume_policy(known.policy);
     if (own && !own->backup.empty() &&
         (own->backup != group.wanted.backup || own->secret != group.wanted.secret))
       problems.push_back("the backup labels of " + volume +
-                         " do not hold, as it is backed up with " + group.names() +
-                         ": give all the same schedule and secret");
+                         " are ignored, because it is backed up with " + group.names() +
+                         ": give all of them the same schedule and secret");
   }
   for (const std::string& missing : missing_partners(group)) {
     if (group.wanted.standbys > 0) problems.push_back(missing);

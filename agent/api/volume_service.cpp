@@ -189,7 +189,7 @@ asio::awaitable<Result<json>> VolumeService::fail_over(json fields, trust::Princ
   const auto choice = co_await failover_.choose(group, to, false);
   if (!choice) co_return choice.error();
   if (must_be_lossless && !choice->has_moved)
-    co_return conflict(group->primary + " cannot send its last changes, so some would be lost");
+    co_return conflict(group->primary + " cannot send its last changes, so data would be lost");
   json answer = failover_answer(store_, *group, *choice);
   answer.update({{"loses", !choice->has_moved}, {"age", choice->copy.age}});
   if (const auto absence = failover_.absence_of(*group))

@@ -147,7 +147,7 @@ asio::awaitable<Result<json>> VolumeService::restore(json fields, trust::Princip
     const json row = co_await row_of_volume(order.names.at(volume), caller);
     if (row["in_use"] == true || row["size"] != 0)
       co_return Error(errc::declined, "the volume " + order.names.at(volume) + " is on " + *home +
-                                          ": restore it there, or under another name by --as");
+                                          ": restore it there, or under another name with --as");
   }
   json answer{{"snapshot", *snapshot}, {"volumes", order.names}, {"to", host}, {"from", *home}};
   answer["notes"] = restore_notes(order.names.at(volume), *home, is_home_there,

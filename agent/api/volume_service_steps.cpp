@@ -54,7 +54,7 @@ asio::awaitable<Result<json>> VolumeService::take_step_on_copy(std::string opera
     co_return json::object();
   }
   if (operation != "save-copy")
-    co_return bad_field("operation", "it does not take the step " + quote_json(operation));
+    co_return bad_field("operation", "it does not support the step " + quote_json(operation));
   VolumeOperations::Work save = [this, group, body](MoveProgress&) {
     return backups_.save_copy(group, find_text(body, "secret"),
                               member_at(body, {"scheduled"}) == true);

@@ -119,7 +119,7 @@ std::vector<WorkloadData> WorkloadService::data_here() {
     const Job& job = *entry.job;
     if (job.deleted != 0 || job.results.empty() || !job.used.contains(own)) continue;
     data.push_back({files_volume_of(job), "the results of the job " + name,
-                    "copy them by dockherd job fetch, and delete the job"});
+                    "copy them with dockherd job fetch, and delete the job"});
   }
   return data;
 }

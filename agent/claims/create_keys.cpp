@@ -37,8 +37,8 @@ Error refused(int status, std::string message) {
 
 Error unknown_use() {
   return refused(503,
-                 "it cannot be known whether this Idempotency-Key was used before, while agents of "
-                 "the herd come and go or do not answer; ask again soon");
+                 "cannot check whether this Idempotency-Key was used before, because agents are "
+                 "joining, leaving or not answering; try again soon");
 }
 
 bool is_under_way(const Error& error) {
@@ -171,9 +171,8 @@ asio::awaitable<Result<bool>> CreateKeys::claim_of(NodeId arbiter, std::shared_p
   if (!answer) co_return unknown_use();
   if (answer->status == 409) {
     // The field tells this conflict from others, which do not go away by waiting.
-    co_return refused(409,
-                      "a create with this Idempotency-Key is under way; ask again when it has "
-                      "ended")
+    co_return refused(
+        409, "a create with this Idempotency-Key is in progress; try again when it has finished")
         .at_field("key");
   }
   if (answer->status == 400) co_return false;
@@ -307,10 +306,10 @@ Result<void> CreateKeys::arbiter_silence(const Use& use,
     const bool is_here = !herd_.nodes.named(host).empty();
     const bool answers = !contains(silent, host);
     if (is_here && answers) continue;
-    return refused(503, "it cannot be known whether item " + std::to_string(item) +
+    return refused(503, "cannot check whether item " + std::to_string(item) +
                             " of this Idempotency-Key was created: it was given to " + host +
                             (is_here ? ", whose daemon does not answer" : ", which is lost") +
-                            "; ask again when it is back");
+                            "; try again when that host is back");
   }
   return {};
 }
@@ -328,7 +327,7 @@ void CreateKeys::tell_now(const std::vector<NodeId>& arbiters, const std::string
     if (arbiter != herd_.self()) {
       herd_.bus.notify(arbiter, std::string(topic_key), text);
     } else if (const auto taken = noted(arbiter, text); !taken) {
-      herd_.log->debug("news of a key not understood error={}", taken.error().message);
+      herd_.log->debug("invalid notice about an idempotency key error={}", taken.error().message);
     }
   }
 }

@@ -49,13 +49,14 @@ bool KeyArbiter::make_room() {
 
 ActionReply KeyArbiter::decide(const NodeId& from, const ClaimKeyAction& action) {
   if (!entries_.contains(action.key) && !make_room()) {
-    return http_api::error_reply(Error(errc::busy, "too many creates with keys are under way"));
+    return http_api::error_reply(
+        Error(errc::busy, "too many creates with idempotency keys are in progress"));
   }
   Entry& entry = entries_[action.key];
   const TimePoint now = herd_.clock.now();
   // A claim whose lease is over does not count: the notice of its end may have been lost.
   if (!entry.token.empty() && now < entry.lease && entry.token != action.token) {
-    Error under_way(errc::docker_refused, "a create with this key is under way");
+    Error under_way(errc::docker_refused, "a create with this key is in progress");
     under_way.docker_status = 409;
     return http_api::error_reply(under_way);
   }

@@ -72,7 +72,7 @@ std::optional<Error> NameClaims::taken_by_lost_host(const std::string& name) con
   if (!host) return std::nullopt;
   return conflict(
       name, "a container of " + host->hostname + ", which is lost",
-      "If that host does not come back soon, free its containers' names by: dockherd forget " +
+      "If that host does not come back soon, free its containers' names with: dockherd forget " +
           host->hostname);
 }
 

@@ -165,7 +165,7 @@ asio::awaitable<Result<QuotaArbiter::InHerd>> QuotaArbiter::usage_in_herd(std::s
     const JsonReader reader(
         parse_json(answer.reply && answer.reply->status == 200 ? answer.reply->body : ""));
     if (!reader.ok()) {
-      co_return unavailable(answer.hostname + " does not say what " + user +
+      co_return unavailable(answer.hostname + " did not report what " + user +
                             " has there; nothing was created, try again");
     }
     found.used = sum(found.used, usage_in(reader));

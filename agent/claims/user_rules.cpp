@@ -111,17 +111,16 @@ Result<void> states_what_is_counted(const json& body, const trust::Quota& quota)
   const bool bounds_cpus = asked.nano_cpus >= least_nano_cpus && nano_cpus != nullptr &&
                            nano_cpus->is_number() && nano_cpus->get<double>() > 0;
   if (quota.memory_bytes && asked.memory_bytes == 0) {
-    return trust::refused("HostConfig.Memory",
-                          "your quota of memory needs a bound here (--memory)");
+    return trust::refused("HostConfig.Memory", "your memory quota requires a limit (--memory)");
   }
   if (quota.memory_bytes && !bounds_swap(host_config, asked.memory_bytes)) {
     return trust::refused("HostConfig.MemorySwap",
-                          "with your quota of memory it must be left out, 0, or from Memory to "
-                          "twice as much (--memory-swap)");
+                          "with your memory quota, it must be omitted, 0, or between Memory and "
+                          "twice that value (--memory-swap)");
   }
   if (quota.nano_cpus && !bounds_cpus) {
     return trust::refused("HostConfig.NanoCpus",
-                          "your quota of CPUs needs a bound of at least 0.01 CPUs here (--cpus)");
+                          "your CPU quota requires a limit of at least 0.01 CPUs (--cpus)");
   }
   return {};
 }

@@ -31,7 +31,7 @@ std::string why_not_served(const RouteViews& served, const model::ServedContaine
     std::string why = "another user has that name";
     if (found == served.end() && served.size() >= most_routes) why = route_limit_text;
     if (model::host_of_route(route).empty() && !container.owner.empty())
-      why = "a path alone is for admins";
+      why = "a path without a host name is for admins";
     return "its route " + route.substr(0, route.size() - 1) + " is not served: " + why;
   }
   return "";

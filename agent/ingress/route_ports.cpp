@@ -34,7 +34,7 @@ PortWatches with_present_containers(PortWatches before, Herd& herd, const Ingres
 std::string closed_port_warning(const PortWatch& watch) {
   if (watch.refusals < refusals_before_a_warning) return "";
   return "nothing listens at its port " + std::to_string(watch.target.port) +
-         ", so its routes answer 503: name the right one by the label dockherd.http.port, and "
+         ", so its routes answer 503: set the right port with the label dockherd.http.port, and "
          "have the program listen on 0.0.0.0";
 }
 

@@ -116,11 +116,11 @@ asio::awaitable<void> EndpointWatcher::look_up(std::string container) {
   if (!signatures_.contains(container)) co_return;
   const NameAsker& asker = askers_[container] =
       name_asker_in(inspection, networks_, outside_.servers());
-  herd_.warn_of(
-      container, text_at(inspection, {"Config", "Labels", trust::owner_label}), fault_kinds::names,
-      asker.misses_other_hosts
-          ? "it finds no names of other hosts: create it through the herd, in a herd-wide network"
-          : "");
+  herd_.warn_of(container, text_at(inspection, {"Config", "Labels", trust::owner_label}),
+                fault_kinds::names,
+                asker.misses_other_hosts ? "it cannot resolve containers on other hosts: create it "
+                                           "through the herd, in a herd-wide network"
+                                         : "");
   tell_(container, endpoints_in(inspection, networks_));
 }
 

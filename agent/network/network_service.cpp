@@ -135,7 +135,8 @@ asio::awaitable<void> NetworkService::redirect_names() {
     if (!done) {
       if (!wanted.questions.empty())
         herd_.log->warn(
-            "containers that joined a network later find no names of other hosts error={}",
+            "containers that joined a network later cannot resolve containers on other hosts "
+            "error={}",
             loggable(done.error().message, 256));
       break;
     }

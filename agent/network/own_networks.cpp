@@ -47,7 +47,7 @@ void read_options(const ObjectText& options, OwnNetwork& network) {
 
 Result<std::vector<OwnNetwork>> read_own_networks(std::string_view list) {
   const auto elements = elements_of(list);
-  if (!elements) return Error(errc::daemon_lost, "the daemon's list of networks is no list");
+  if (!elements) return Error(errc::daemon_lost, "the daemon returned an invalid list of networks");
   std::vector<OwnNetwork> networks;
   for (const std::string_view element : *elements) {
     const auto object = ObjectText::sliced(element);

@@ -82,7 +82,7 @@ void check_credentials(const HealthByHost& reports, Survey& survey) {
                             abridged_list(hosts) + ": " + warning,
                             "Unless you trust everybody in that network, remove \"insecure\" from "
                             "conf.json, and give the herd a key, and users or a client CA."));
-  survey.pass("access", "no host lets strangers in");
+  survey.pass("access", "all hosts require authentication");
 }
 
 void check_versions(const HealthByHost& reports, Survey& survey) {

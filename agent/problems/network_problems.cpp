@@ -16,10 +16,10 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::pair<const char*, const char*> traffic_in_words[] = {
-    {"tunnel", "the packets of other hosts' networks"},
-    {"agents", "the calls of other agents"},
-    {"inside", "what comes out of the tunnel"},
-    {"relay", "what hosts send each other by way of it"},
+    {"tunnel", "container traffic from other hosts"},
+    {"agents", "connections from other agents"},
+    {"inside", "traffic from the tunnel"},
+    {"relay", "traffic that it relays between other hosts"},
     {"names", "its containers' DNS queries"},
     {"ports", "clients of other hosts' published ports"}};
 
@@ -42,7 +42,7 @@ void check_host_networks(const HealthByHost& reports, const HostHealth& report, 
     add(name,
         fmt::format("the network {} on {} is not connected to the one of that name on other hosts",
                     name, host),
-        "It was created twice. To give up this one, remove its containers on " + host +
+        "It was created twice. To discard this copy, remove its containers on " + host +
             ", and run:",
         fmt::format("docker network rm {}/{}", host, name));
   for (const std::string& other : report.networks_do_not_reach) {
@@ -139,7 +139,7 @@ void check_networks(const HealthByHost& reports, Survey& survey) {
         problem_kinds::network_failing, "dockherd-net", Severity::warning,
         "networks are host-local on " + abridged_list(unlinked) + ", which has no dockherd-net",
         "Start it there:", {"systemctl start dockherd-net.socket"}));
-  survey.pass("networks", "they lead to each host");
+  survey.pass("networks", "they reach all hosts");
 }
 
 void check_firewalls(const HealthByHost& reports, Survey& survey) {

@@ -26,7 +26,7 @@ std::string likely_cause_of_failure(const std::string& error) {
   if (has("credentials information are missing"))
     return "Store those variables with \"dockherd certificate credentials\". ";
   if (has("error:connection") || has("error:dns") || has("error:unauthorized"))
-    return "Mostly the name does not lead to the herd yet, or port 80 is closed. ";
+    return "Usually the name does not resolve to the herd yet, or port 80 is closed. ";
   return "";
 }
 

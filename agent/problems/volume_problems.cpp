@@ -50,11 +50,11 @@ void check_volumes(const std::vector<VolumeRow>& rows, Survey& survey) {
   std::set<std::vector<std::string>> groups;
   for (const VolumeRow& row : rows) {
     if (!row.kept.empty()) {
-      Problem& kept = survey.add(
-          make_problem(problem_kinds::volume_kept, row.name, Severity::warning,
-                       fmt::format("{} on {} has what {} had before a failover or a restore",
-                                   row.name, row.host, row.kept),
-                       "When you need none of it any more:", {"docker volume rm " + row.name}));
+      Problem& kept = survey.add(make_problem(
+          problem_kinds::volume_kept, row.name, Severity::warning,
+          fmt::format("{} on {} holds the data that {} had before a failover or a restore",
+                      row.name, row.host, row.kept),
+          "When you no longer need it, run:", {"docker volume rm " + row.name}));
       kept.host = row.host;
       kept.owner = row.owner;
     }
@@ -75,7 +75,7 @@ void check_volumes(const std::vector<VolumeRow>& rows, Survey& survey) {
     problem.caused_by = outage_behind(row, survey);
     if (row.group.empty()) problem.host = row.host;
   }
-  if (!groups.empty()) survey.pass("standbys", "no standby and no backup has fallen behind");
+  if (!groups.empty()) survey.pass("standbys", "all standbys and backups are up to date");
 }
 
 std::vector<VolumeConflict> volume_conflicts_in(const json& items) {

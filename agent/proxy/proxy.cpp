@@ -192,7 +192,7 @@ void Proxy::save() {
   ProxyState state{told_, services_->relay ? services_->relay->state() : RelayState()};
   state.told.names = services_->names.table().everything();
   if (!trust::replace_file(paths_.folder / "state.json", encode_proxy_state(state)))
-    log_->warn("what it knows cannot be saved folder={} error={}", paths_.folder.string(),
+    log_->warn("the proxy cannot save its state folder={} error={}", paths_.folder.string(),
                std::strerror(errno));
   is_saved_ = true;
 }
@@ -226,7 +226,7 @@ asio::awaitable<void> Proxy::replace_program() {
   ::sigaction(SIGHUP, &ignore, &before);
   ::execl(program_.c_str(), program_.c_str(), "proxy", "--socket", paths_.socket.c_str(),
           "--folder", paths_.folder.c_str(), nullptr);
-  log_->error("it goes on as it is program={} error={}", program_, std::strerror(errno));
+  log_->error("keeping the running program program={} error={}", program_, std::strerror(errno));
   ::sigaction(SIGHUP, &before, nullptr);
 }
 

@@ -21,7 +21,7 @@ constexpr docker_client::ApiVersion first_api_with_stop_signal{1, 42};
 /// Adds what callers can do when the outcome is unknown.
 Error with_advice(Error error, const std::string& hostname) {
   if (error.code != errc::timeout && error.code != errc::daemon_lost) return error;
-  error.message += "; it may have been done all the same: see `dockherd ps -a --host " + hostname +
+  error.message += "; it may still have succeeded: see `dockherd ps -a --host " + hostname +
                    "`, and the daemon's log there";
   return error;
 }

@@ -145,7 +145,8 @@ std::vector<BulkItem*> BulkCreate::give_again() {
     const std::vector<NodeId> nodes = herd_.nodes.named(host);
     if (nodes.empty()) {  // The host was lost after it was asked what it has.
       const Error error =
-          Error(errc::peer_lost, "it was given this one before, and is lost").at_node(host);
+          Error(errc::peer_lost, "it received this container earlier, and is now lost")
+              .at_node(host);
       end(item, BulkItem::State::unknown, failed_create(error));
       continue;
     }
@@ -250,7 +251,7 @@ asio::awaitable<void> BulkCreate::attempt(BulkItem& item, NodeId node) {
     ready = co_await claim_name(item, action->name);
   }
   if (ready && herd_.clock.now() >= deadline_) {
-    ready = Error(errc::not_begun, "the deadline passed before this one was begun")
+    ready = Error(errc::not_begun, "the deadline passed before work on this container began")
                 .at_node(variables.hostname);
   }
   if (!ready) {

@@ -28,7 +28,7 @@ constexpr std::chrono::milliseconds outcome_look{500};
 
 ActionReply not_begun_reply() {
   return http_api::error_reply(
-      Error(errc::not_begun, "its host has stopped answering; this one was not begun"));
+      Error(errc::not_begun, "its host has stopped answering, so this container was skipped"));
 }
 
 /// Docker's answer to an action that it has carried out.

@@ -72,7 +72,7 @@ asio::awaitable<Result<void>> HelperContainers::run(std::string name, json body)
     if (said->ends_with("ready\n")) co_return outcome;
     if (said->ends_with('\n')) outcome = Error(errc::declined, said->substr(0, said->size() - 1));
     if (herd_.clock.now() - began > longest_tool_start)
-      outcome = Error(errc::timeout, name + " does not get ready");
+      outcome = Error(errc::timeout, name + " did not become ready");
   }
   co_await own.discard(name);
   co_return outcome;

@@ -56,7 +56,7 @@ asio::awaitable<ActionReply> ActionExecutor::list(ListAction wanted, TimePoint d
   if (!response) co_return failure(response.error());
   if (!response->ok()) co_return docker_reply(herd_.settings.hostname, *response);
   if (!is_list(response->body)) {
-    co_return failure(Error(errc::daemon_lost, "the daemon's answer is no list in JSON"));
+    co_return failure(Error(errc::daemon_lost, "the daemon's answer is not a JSON list"));
   }
   response->body = with_instance(response->body, herd_.settings.hostname);
   co_return docker_reply(herd_.settings.hostname, *response);

@@ -36,7 +36,7 @@ asio::awaitable<Result<std::string>> ImageCheck::bring_up_to_date(std::string im
     co_await with_deadline(herd_.clock, SharedEnd::wait(comparison->end), until);
   if (!comparison->source)
     co_return Error(errc::image_pulling,
-                    "the herd's " + image + " is being copied, which did not end in time");
+                    "the herd's " + image + " is still being copied after the timeout");
   const Result<std::string>& source = *comparison->source;
   if (!source || source->empty()) co_return source;
   co_return herd_.settings.hostname + " had another image under " + image +

@@ -40,7 +40,7 @@ asio::awaitable<Result<void>> ImagePuller::pull(std::string image, docker_client
     }
     if (!pull->result) co_await with_deadline(herd_.clock, SharedEnd::wait(pull->end), until);
     if (!pull->result) {
-      co_return Error(errc::image_pulling, "it is being pulled, which did not end in time");
+      co_return Error(errc::image_pulling, "it is still being pulled after the timeout");
     }
     if (*pull->result || pull->headers == headers) co_return *pull->result;
   }
@@ -75,7 +75,7 @@ asio::awaitable<void> ImagePuller::run(std::string key, std::shared_ptr<Pull> pu
 }
 
 ImagePuller::Ending::~Ending() {
-  if (!pull_->result) pull_->result = Error(errc::canceled, "the pull was given up");
+  if (!pull_->result) pull_->result = Error(errc::canceled, "the pull was canceled");
   pull_->at = puller_.herd_.clock.now();
   pull_->end->come();
   if (*pull_->result) puller_.pulls_.erase(key_);
@@ -109,8 +109,7 @@ asio::awaitable<Result<void>> ImagePuller::ask_daemon(std::string image,
       docker_client::pull_request(image, deadline).with_headers(std::move(headers)));
   if (!response && response.error().code == errc::timeout) {
     const std::string allowed = std::to_string(herd_.settings.pull_timeout.count());
-    co_return Error(errc::timeout,
-                    "the pull did not end in time, which is " + allowed + " ms (pullTimeout)");
+    co_return Error(errc::timeout, "the pull timed out after " + allowed + " ms (pullTimeout)");
   }
   if (!response) co_return response.error();
   // A pull that fails half way still answers 200; the error is the last line of its progress.

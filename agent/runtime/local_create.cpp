@@ -99,7 +99,8 @@ asio::awaitable<Result<DockerResponse>> ActionExecutor::made_before(const Create
     co_await herd_.clock.sleep_for(unfinished_look);
   }
   if (!wanted) co_return conflict;
-  co_return Error(errc::timeout, "an earlier try to create this container has not ended yet");
+  co_return Error(errc::timeout,
+                  "an earlier attempt to create this container is still in progress");
 }
 
 ActionReply ActionExecutor::with_image(ActionReply reply, const std::string& missing_image) {
@@ -131,7 +132,8 @@ asio::awaitable<ActionReply> ActionExecutor::create_one(CreateOneAction action,
     co_return failure(Error(errc::declined, status.hostname + " is cordoned"));
   }
   if (herd_.clock.now() >= deadline) {
-    co_return failure(Error(errc::not_begun, "the deadline passed before this one was begun"));
+    co_return failure(
+        Error(errc::not_begun, "the deadline passed before work on this container began"));
   }
   if (auto declined = decline_for_load(action)) co_return *std::move(declined);
   const std::string owner = action.user ? action.user->name : "";
@@ -179,7 +181,7 @@ asio::awaitable<std::string> ActionExecutor::rescheduling_warning(const json& bo
   if (!inspection) co_return std::string();
   const auto data = co_await local_data_of(docker_, *inspection, deadline);
   if (data.empty()) co_return std::string();
-  co_return "reschedule:on-node-failure starts it on another host without what is in " +
+  co_return "reschedule:on-node-failure starts it on another host without the data in " +
       join(data.things) + "; reschedule:if-stateless waits for its host instead";
 }
 

@@ -41,7 +41,7 @@ asio::awaitable<Result<void>> pipe_archive(engine_api::ApiContext& api,
   }
   download.connection()->disarm();
   const Error incomplete =
-      of_host(source, Error(errc::daemon_lost, "its files were not read to their end"));
+      of_host(source, Error(errc::daemon_lost, "its files were not read completely"));
   if (is_taken && !filter.is_whole()) co_return incomplete;
   if (is_taken) co_await engine_api::write_chunk(upload.connection(), "");
   done = co_await upload.read_final_head(api.clock.now() + engine_api::longest_walk);

@@ -37,7 +37,7 @@ void CollisionWatcher::log(const std::vector<CollisionChange>& changes) const {
   std::size_t told = 0;
   for (const CollisionChange& change : changes) {
     if (++told > limits::name_collisions_shown) {
-      herd_.log->warn("more names have become, or are no longer, those of several hosts count={}",
+      herd_.log->warn("more name conflicts between hosts have begun or ended count={}",
                       changes.size() - limits::name_collisions_shown);
       return;
     }

@@ -167,7 +167,7 @@ void PeerWatcher::compare(const NodeId& from, const std::string& sum) {
   if (sum == view_sum(herd_.directory.sum(from), told.status)) return;
   if (told.asked && herd_.clock.now() - *told.asked < ask_again_after) return;
   told.asked = herd_.clock.now();
-  herd_.log->warn("what is known of a host is wrong, asking it again host={}",
+  herd_.log->warn("the view of a host is out of sync, requesting it again host={}",
                   loggable(herd_.hostname_of(from)));
   herd_.bus.notify(from, std::string(topic_resend), "{}");
 }

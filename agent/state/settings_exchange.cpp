@@ -64,7 +64,7 @@ Result<void> SettingsExchange::merge(const config::HerdSettings& other) {
   const auto merged = store_->merge(other);
   const std::string failure = merged ? "" : merged.error().message;
   if (std::exchange(write_failure_, failure) != failure && !merged)
-    herd_.log->error("the herd's settings are not taken over error={}", failure);
+    herd_.log->error("the herd's settings cannot be applied error={}", failure);
   if (!merged) return merged.error();
   if (*merged) show_to_herd();
   return {};

@@ -129,7 +129,8 @@ Error RecordWriter::not_agreed(const Record& record, const StepAnswers& answers,
   }
   if (why.empty() && !is_refused_by_any(answers)) why = absence_text(absent_hosts(record, present));
   return {errc::peer_lost,
-          record.key + ": " + (why.empty() ? "others change it, too; try again" : why)};
+          record.key + ": " +
+              (why.empty() ? "it is being changed by another request; try again" : why)};
 }
 
 void RecordWriter::note_answers(const std::string& key, const StepAnswers& answers) {
@@ -177,7 +178,8 @@ asio::awaitable<Result<RecordReading>> RecordWriter::ask_for_promises(Record exp
                            (heard.stamp != record.stamp || heard.is_void != record.is_void);
     const bool needs_all = record.hosts.size() < replicas_of_a_record || !expected.is_sure;
     if (is_behind || (needs_all && is_refused_by_any(answers)))
-      co_return Error(errc::peer_lost, record.key + ": others change it, too; try again");
+      co_return Error(errc::peer_lost,
+                      record.key + ": it is being changed by another request; try again");
     if (outgrows_one_host(record) && !reading.overrides_forgotten) {
       const auto votes = votes_in(answers, true);
       for (const std::string& host : next_hosts(record, disk_.storing_hosts()))

@@ -7,7 +7,7 @@ namespace dockherd::agent {
 std::vector<StoreFinding> findings_of(const StoreHealth& health) {
   std::vector<StoreFinding> findings;
   if (!health.former_name.empty()) {
-    findings.push_back({"has the disk of " + health.former_name + ", which the herd takes for lost",
+    findings.push_back({"has the disk of " + health.former_name + ", which the herd considers lost",
                         "If the host was renamed, do not forget it or fail it over. Set "
                         "\"hostname\" in its conf.json to " +
                             health.former_name + ", and restart its agent."});

@@ -28,16 +28,16 @@ Result<SwarmAnswer> BackupCalls::read(const SwarmCall& call) const {
 asio::awaitable<Result<SwarmAnswer>> BackupCalls::restore(json item) {
   const std::string key = find_text(item, "key"), owner = text_at(item, {"body", "owner"});
   if (principal_of(herd_, owner).only_reads())
-    co_return swarm_refusal(
-        403,
-        "its owner " + shortened(owner, 80) +
-            " is no admin or operator here: add that user first, or run dockherd user transfer");
+    co_return swarm_refusal(403, "its owner " + shortened(owner, 80) +
+                                     " is not an admin or operator here: add that user first, or "
+                                     "run dockherd user transfer");
   Result<std::string> data = std::string();
   const bool is_secret = key.starts_with(secrets_prefix) || key.starts_with(certificates_prefix) ||
                          key.starts_with(model::channels_prefix),
              is_file = is_secret || key.starts_with(configs_prefix);
   if (is_file || item.contains("sealed")) data = trust::unseal(member_at(item, {"sealed"}), keys_);
-  if (!data) co_return bad_field("sealed", "it is encrypted with another key: give that by --key");
+  if (!data)
+    co_return bad_field("sealed", "it is encrypted with another key: pass that key with --key");
   if (is_secret && keys_.empty())
     co_return swarm_refusal(501,
                             "secrets are encrypted with the herd's key, and this herd has none");

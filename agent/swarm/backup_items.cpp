@@ -144,7 +144,7 @@ Result<json> restored_body(const std::string& key, const json& body, const json&
   }
   if (!key.starts_with(clusters_prefix))
     return Error(errc::bad_request,
-                 quote_json(shortened(key, 120)) + " is nothing that a backup has");
+                 quote_json(shortened(key, 120)) + " is not a known kind of backup item");
   return changed_body<Cluster>(key, body, [&](Cluster& cluster) {
     static_cast<ClusterStatus&>(cluster) = {};
     cluster.used.clear();

@@ -332,7 +332,7 @@ asio::awaitable<Result<model::ReleasePlan>> ReleaseStarter::roll_back(
   if (auto present = co_await check_images(draft.contents); !present) {
     // `docker service update --image` leaves a fingerprint that says nothing about the new image.
     if (!target->status.was_adopted) co_return present.error();
-    draft.plan.warnings.push_back(present.error().message + ", so the present one is used");
+    draft.plan.warnings.push_back(present.error().message + ", so the current image is used");
   }
   PlannedObjects planned;
   const auto pruned = co_await removed_networks(daemons_, draft.contents.networks);

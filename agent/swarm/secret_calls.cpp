@@ -59,7 +59,8 @@ Result<FileSpec> read_file_spec(const SwarmCall& call, const RouteRecords& route
   if (!spec) return spec.error();
   for (const char* member : {"Driver", "Templating"}) {
     if (!text_at(*spec, {member, "Name"}).empty())
-      return bad_field(member, std::string(member) + " must be left out: the herd has none");
+      return bad_field(member,
+                       std::string(member) + " must be omitted: the herd does not support it");
   }
   auto data = trust::from_base64(find_text(*spec, "Data"));
   if (!data) return bad_field("Data", "Data must be base64");

@@ -78,8 +78,8 @@ json ServiceWriter::sealed_credentials(const SwarmCall& call,
   if (call.registry_auth.empty() || call.registry_auth == no_credentials) return {};
   if (!keys_.empty()) return trust::seal(call.registry_auth, keys_);
   warnings.emplace_back(
-      "the registry's credentials are not kept, as a herd without a key cannot encrypt them: pull "
-      "the image through the herd first");
+      "the registry's credentials are not kept, because a herd without a key cannot encrypt them: "
+      "pull the image through the herd first");
   return {};
 }
 

@@ -122,12 +122,12 @@ Result<YamlDocument> parse_yaml(std::string_view given, const std::string& file)
     // Two calls at most: with a closing bracket that was never opened, the parser would find
     // documents without end.
     if (parser.HandleNextDocument(first) && parser.HandleNextDocument(second)) {
-      return at_line(file, second.line, "something follows the document; one is expected");
+      return at_line(file, second.line, "expected a single document, but more text follows it");
     }
     return YamlDocument(YAML::Load(text));
   } catch (const YAML::Exception& error) {
     if (const auto tab = line_indented_by_tab(text)) {
-      return at_line(file, *tab, "a tab begins the line; YAML takes spaces only");
+      return at_line(file, *tab, "the line begins with a tab; YAML is indented with spaces");
     }
     return at_line(file, error.mark.line, "invalid YAML: " + error.msg);
   } catch (const std::exception& error) {

@@ -23,7 +23,7 @@ class CertificateCommand final : public HerdCommand {
         ->required()
         ->check(CLI::IsMember({"ls", "list", "renew", "credentials"}).description(""));
     app.add_option("NAME", name_,
-                   "for renew a host name; for credentials a file with lines KEY=VALUE");
+                   "a host name for renew; a file of KEY=VALUE lines for credentials");
     add_listing_options(app, flags_, "names");
   }
 

@@ -18,7 +18,7 @@ class ConfigCommand final : public HerdCommand {
     app.add_option("ACTION", action_, "ls, set or unset")
         ->required()
         ->check(CLI::IsMember({"ls", "list", "set", "unset"}).description(""));
-    app.add_option("KEY", key_, "of conf.json, or strategy");
+    app.add_option("KEY", key_, "a setting of conf.json, or strategy");
     app.add_option("VALUE", value_, "JSON, or a text");
     add_listing_options(app, flags_, "keys");
   }
@@ -38,7 +38,7 @@ class ConfigCommand final : public HerdCommand {
       return complain(code.error().message + "; times are in milliseconds, without a unit",
                       exit_code::usage);
     if (!code) return complain(code.error());
-    remark("agents restart when a value has changed; containers, names and ports go on");
+    remark("agents restart when a value has changed; containers, names and ports keep working");
     return *code;
   }
 

@@ -117,7 +117,7 @@ int ContainerCommand::ask(HerdClient& herd) {
 int ContainerCommand::tell_failure(const Error& error) const {
   const int code = complain(error);
   if (may_be_done(error) && code != exit_code::interrupted) {
-    remark("what was asked for may have been done; \"dockherd ps -a\" shows what there is now");
+    remark("the request may still have succeeded; check with \"dockherd ps -a\"");
   }
   return code;
 }

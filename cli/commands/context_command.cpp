@@ -68,7 +68,7 @@ void ContextCommand::declare(CLI::App& app) {
   CLI::App* creates =
       declare_action(app, "create", "Saves a herd's addresses and credentials under a name.",
                      &ContextCommand::create);
-  creates->add_option("NAME", name_, "what it is to be called")->required();
+  creates->add_option("NAME", name_, "name of the context")->required();
   add_address_options(*creates, herd_);
   creates->get_option("--herd")->required()->description(
       "address of a host, or of several with commas between them");
@@ -88,7 +88,7 @@ bool ContextCommand::knows(const Contexts& contexts, const std::string& name) co
   if (contexts.known.contains(name)) return true;
   std::vector<std::string_view> names;
   for (const auto& [known, context] : contexts.known) names.emplace_back(known);
-  complain(names.empty() ? "there are no contexts; \"dockherd context create\" makes one"
+  complain(names.empty() ? "there are no contexts; create one with \"dockherd context create\""
                          : "there is no context \"" + name + "\", expected " + suggest(name, names),
            exit_code::failed);
   return false;

@@ -19,7 +19,7 @@ class CordonCommand final : public HerdCommand {
 
  protected:
   void declare_own(CLI::App& app) override {
-    app.add_option("HOST", hosts_, "names of hosts, as \"dockherd nodes\" has them")->required();
+    app.add_option("HOST", hosts_, "host names, as shown by \"dockherd nodes\"")->required();
   }
 
   int ask(HerdClient& herd) override {

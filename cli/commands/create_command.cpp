@@ -217,7 +217,7 @@ void CreateCommand::show_unanswered(HerdClient& herd, const std::string& label,
 int CreateCommand::ask(HerdClient& herd) {
   if (!template_ && !image_) {
     const std::string image = command_.empty() ? "IMAGE" : command_.front();
-    return complain("what is to be created? Give --template TEMPLATE or --image " + image,
+    return complain("nothing to create: use --template TEMPLATE or --image " + image,
                     exit_code::usage);
   }
   json request = this->request();
@@ -246,8 +246,8 @@ int CreateCommand::ask(HerdClient& herd) {
                               : may_be_done(answer.error());
   if (unknown && code != exit_code::interrupted) show_unanswered(herd, watch.label, shown);
   if (unknown || (code != exit_code::done && !shown.empty())) {
-    remark("what there is: dockherd ps -a --filter label=" + watch.label);
-    remark("the same command with --key " + key + " goes on with it, and creates none twice");
+    remark("to see what was created: dockherd ps -a --filter label=" + watch.label);
+    remark("the same command with --key " + key + " continues, without creating duplicates");
   }
   return code;
 }

@@ -18,7 +18,7 @@ class RunDockerCommand final : public HerdCommand {
  protected:
   void declare_own(CLI::App& app) override {
     app.prefix_command();
-    app.add_option("SUBCOMMAND", subcommand_, "one of Docker's, such as build")
+    app.add_option("SUBCOMMAND", subcommand_, "a docker command, such as build")
         ->required()
         ->type_name("");
   }

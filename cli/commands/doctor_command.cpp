@@ -102,12 +102,12 @@ Finding DoctorCommand::check_answer(const std::string& address, const HerdReply&
   if (reply.status < 400) return {"agent", Verdict::ok, address + " is ready", ""};
   const std::string text = address + " answers: " + sentence_of(refusal_of(reply));
   if (reply.status != 400 || !address.starts_with("http://")) {
-    return {"agent", Verdict::problem, text, "Name a host of the herd by --herd."};
+    return {"agent", Verdict::problem, text, "Specify a host of the herd with --herd."};
   }
   return {"agent",
           Verdict::problem,
           text,
-          "Give the herd a name, with its address by TLS and your token:",
+          "Create a context with the herd's HTTPS address and your token:",
           {"dockherd context create herd --herd https://HOST:8080 --token-file FILE"}};
 }
 
@@ -131,11 +131,12 @@ Findings DoctorCommand::check_addresses(const HerdTarget& target) {
       advice.front() = static_cast<char>(std::toupper(advice.front()));
       found.push_back({"agent", Verdict::problem, question->failures(), advice});
     } else {
-      found.push_back({"agent",
-                       Verdict::problem,
-                       question->failures(),
-                       "Start it there, or name another host by --herd. Why it does not run:",
-                       {"systemctl start dockherd", "journalctl -u dockherd -n 20"}});
+      found.push_back(
+          {"agent",
+           Verdict::problem,
+           question->failures(),
+           "Start it there, or specify another host with --herd. To see why it is not running:",
+           {"systemctl start dockherd", "journalctl -u dockherd -n 20"}});
     }
   }
   return found;
@@ -148,8 +149,8 @@ Findings DoctorCommand::check_nodes(HerdClient& herd) const {
     if (status == 0 || status == 400) return {};  // check_addresses() reports it.
     return {{"access", Verdict::problem, sentence_of(answer.error()),
              herd.target().token.empty()
-                 ? "An admin of the herd makes you one. On a host:"
-                 : "Bring the users file that has your token to that host, and there:",
+                 ? "Ask an admin for a token. They create it on a host with:"
+                 : "Copy the users file with your token to that host, and run there:",
              herd.target().token.empty()
                  ? std::vector<std::string>{"dockherd token add NAME --role ROLE --users "
                                             "/etc/dockherd/users.json"}

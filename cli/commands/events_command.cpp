@@ -43,9 +43,9 @@ class EventsCommand final : public HerdCommand {
 };
 
 void EventsCommand::declare_own(CLI::App& app) {
-  app.add_option("--since", since_text_,
-                 "from then on: 10m (ago), 2026-11-21T09:30 (default: the latest 200, and what "
-                 "comes)")
+  app.add_option(
+         "--since", since_text_,
+         "show events since this time, such as 10m or 2026-11-21T09:30 (default: the last 200)")
       ->type_name("TIME");
   app.add_option("--until", until_text_, "show events up to this time, then exit")
       ->type_name("TIME");

@@ -135,7 +135,7 @@ class ExecCommand final : public HerdCommand {
 
 void ExecCommand::declare_own(CLI::App& app) {
   app.prefix_command();
-  app.add_option("CONTAINER", first_, "name or id, of any host; none when containers are selected")
+  app.add_option("CONTAINER", first_, "name or id; omit it when you select containers")
       ->type_name("");
   app.add_flag("-i,--interactive", order_.input, "keep standard input open");
   app.add_flag("-t,--tty", order_.terminal, "allocate a terminal");
@@ -155,18 +155,18 @@ int ExecCommand::ask(HerdClient& herd) {
   const bool selects = selection_.selects();
   if (selects && !first_.empty()) order_.command.insert(order_.command.begin(), first_);
   if (!selects && first_.empty()) {
-    return complain("which container? Name it, or select some by --label and the like",
+    return complain("no container given: name one, or select some with options such as --label",
                     exit_code::usage);
   }
   if (order_.command.empty()) {
-    return complain("what is to be run? Give a command behind the container", exit_code::usage);
+    return complain("no command given: put it after the container's name", exit_code::usage);
   }
   if (selects) return run_in_selected(herd);
   if (order_.command.front().starts_with('-')) {
-    return complain(order_.command.front() + " must stand before the container", exit_code::usage);
+    return complain(order_.command.front() + " must come before the container", exit_code::usage);
   }
   if (order_.terminal && order_.input && !input_is_terminal()) {
-    return complain("-t wants a terminal to read from; in a pipe use -i alone", exit_code::usage);
+    return complain("-t needs a terminal as its input; in a pipe use -i alone", exit_code::usage);
   }
   first_ = with_services_resolved(herd, {first_}).front();
   return run_in_one(herd);
@@ -188,7 +188,7 @@ int ExecCommand::run_in_one(HerdClient& herd) const {
 
 int ExecCommand::run_in_selected(HerdClient& herd) {
   if (order_.input || order_.terminal) {
-    return complain("-i and -t are for one container", exit_code::usage);
+    return complain("-i and -t work only with a single container", exit_code::usage);
   }
   // Nothing can be run in other containers.
   if (!selection_.state) selection_.state = "running";

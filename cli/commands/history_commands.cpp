@@ -91,7 +91,7 @@ class UsageCommand final : public HerdCommand {
         ->type_name("PROJECT[/SERVICE]");
     app.add_option("--service", service_, "a service that is not in a project")->type_name("NAME");
     app.add_option("--host", host_, "only on this host")->type_name("HOST");
-    app.add_option("--since", since_, "since then, up to a week: 1d (ago); default 1h")
+    app.add_option("--since", since_, "period to show, up to a week, such as 1d (default: 1h)")
         ->type_name("TIME");
     add_listing_options(app, flags_, "times");
   }

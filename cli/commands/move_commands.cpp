@@ -82,7 +82,7 @@ class MoveCommand final : public HerdCommand {
     const auto chosen = find_chosen(herd, selection_);
     if (!chosen) return complain(chosen.error());
     if (!chosen->all && !selection_.selects())
-      return complain("nothing was moved; a host is named by --to", exit_code::failed);
+      return complain("nothing was moved; use --to to specify a host", exit_code::failed);
     json moves = json::array();
     int code = exit_code::done;
     for (const ChosenContainer& container : chosen->found) {
@@ -116,12 +116,13 @@ class UpdateCommand final : public HerdCommand {
   int ask(HerdClient& herd) override {
     if (cancels_) return cancel(herd);
     if (all_ && !image_.empty())
-      return complain("--image excludes --all: name or select the containers", exit_code::usage);
+      return complain("--image cannot be used with --all: name or select the containers",
+                      exit_code::usage);
     if (all_ && !selection_.state) selection_.state = "running";
     const auto chosen = find_chosen(herd, selection_);
     if (!chosen) return complain(chosen.error());
     if (!chosen->all && !selection_.selects())
-      return complain("nothing was updated; an image is named by --image", exit_code::failed);
+      return complain("nothing was updated; use --image to specify an image", exit_code::failed);
     json plan = json::array();
     for (const ChosenContainer& container : chosen->found) {
       json request = request_for(container.id);
@@ -151,7 +152,8 @@ class UpdateCommand final : public HerdCommand {
 
   int cancel(HerdClient& herd) const {
     if (all_ || selection_.selects() || !selection_.references.empty() || flags_.dry_run)
-      return complain("--cancel stops all rolling updates, and stands alone", exit_code::usage);
+      return complain("--cancel stops all rolling updates, and takes no other arguments",
+                      exit_code::usage);
     const auto answer = herd.action(json{{"action", "cancel-updates"}});
     if (!answer) return complain(answer.error());
     const json& rows = list_member(*answer, "moves");
@@ -175,7 +177,8 @@ class UpdateCommand final : public HerdCommand {
 
   /// For agents of release 0.2, which have no rolling updates.
   int update_in_turn(HerdClient& herd, const json& plan) const {
-    if (plan.size() > 1) remark("this agent is older, so the update ends with this command");
+    if (plan.size() > 1)
+      remark("this agent is an older version, so the update stops if this command is interrupted");
     std::set<std::string> failed;
     int worst = exit_code::done;
     for (const json& row : plan) {
@@ -222,7 +225,7 @@ class DrainCommand final : public HerdCommand {
       return code == exit_code::done ? move_latecomers(herd, moves) : code;
     }
     code = show_plan(moves);
-    if (!flags_.dry_run) remark("dockherd moves shows how far they are");
+    if (!flags_.dry_run) remark("dockherd moves shows their progress");
     return code;
   }
 

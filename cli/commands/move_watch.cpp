@@ -92,12 +92,12 @@ class MoveWatch {
   /// Ctrl-C cancels the rest of a rolling update. Moves go on.
   int give_up(HerdClient& herd, json question) const {
     if (update_.empty())
-      return complain("the moves go on: see dockherd moves", exit_code::interrupted);
+      return complain("the moves continue: see dockherd moves", exit_code::interrupted);
     const InterruptWatch next;  // Forgets the signal, which would end the call.
     question["action"] = "cancel-updates";
     const auto cancelled = herd.action(question);
     return complain(cancelled ? "no further container is updated: see dockherd moves"
-                              : "the update goes on: " + cancelled.error().message,
+                              : "the update continues: " + cancelled.error().message,
                     exit_code::interrupted);
   }
 
@@ -135,7 +135,7 @@ class MoveWatch {
       open.emplace(before.key(), now);
     }
     if (!told.empty())
-      code_ = complain("the agent of " + host + " has restarted: ask again", exit_code::failed);
+      code_ = complain("the agent of " + host + " has restarted: try again", exit_code::failed);
     told = std::move(open);
   }
 

@@ -61,9 +61,10 @@ Result<int> change_settings(HerdClient& herd, const json& changes) {
   if (!reach.have.empty())
     remark(std::to_string(reach.have.size()) +
            (reach.have.size() == 1 ? " host has it" : " hosts have it"));
-  if (!reach.away.empty()) remark("away, and will have it on returning: " + join(reach.away));
+  if (!reach.away.empty())
+    remark("these hosts are down, and get the change when they return: " + join(reach.away));
   if (!reach.behind.empty())
-    remark("not there yet: " + join(reach.behind) + "; dockherd doctor tells when that stays so");
+    remark("not there yet: " + join(reach.behind) + "; dockherd doctor reports it if that lasts");
   if (reach.take_none.empty()) return exit_code::done;
   return complain("not on " + join(reach.take_none) +
                       ", whose agent is too old or has no stateDirectory: change the files there",

@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::string_view take_it_there =
     "Copy the file to every host, where it must belong to the agent's user (chown dockherd FILE), "
-    "and there: systemctl reload dockherd. What \"dockherd user\" has set for the whole herd "
+    "and run there: systemctl reload dockherd. What \"dockherd user\" has set for the whole herd "
     "overrules the file.";
 
 int token_error(const std::string& text) {
@@ -93,7 +93,7 @@ int TokenCommand::add(trust::Users users) const {
   print(token + "\n");
   if (!output_is_written()) {
     return token_error("it could not be shown; \"dockherd token remove " + name_ + " " + stored.id +
-                       "\" takes it away again");
+                       "\" revokes it");
   }
   remark(take_it_there);
   return exit_code::done;

@@ -22,7 +22,7 @@ class UserCommand final : public HerdCommand {
  protected:
   void declare_own(CLI::App& app) override {
     app.add_option("ACTION", action_,
-                   "add, set, token (a further one), rm, transfer (objects to the admins) or ls")
+                   "add, set, token (create another), rm, transfer (objects to the admins) or ls")
         ->required()
         ->check(
             CLI::IsMember({"add", "set", "token", "rm", "transfer", "ls", "list"}).description(""));
@@ -81,7 +81,7 @@ class UserCommand final : public HerdCommand {
       return "there is a user " + name_ + "; \"dockherd user token " + name_ +
              "\" creates a further token";
     if (new_name_ && (action_ != "set" || keeps_objects_))
-      return "--rename needs set, and excludes --keep-objects";
+      return "--rename needs set, and cannot be used with --keep-objects";
     if (new_name_ && users.contains(*new_name_)) return "there is a user " + *new_name_;
     if (keeps_objects_ && role_ != "operator") return "--keep-objects needs --role operator";
     if (action_ != "add" && action_ != "transfer" && !users.contains(name_))
@@ -95,7 +95,7 @@ class UserCommand final : public HerdCommand {
     if (project_ && (role_ ? *role_ != "admin" : users.at(name_).role != trust::Role::admin))
       return "--project needs a user who is an admin";
     if (action_ == "set" && !gives_rights) return "give --role, --quota or --allow";
-    if (action_ == "rm" && gives_rights) return "rm takes no --role, --quota and --allow";
+    if (action_ == "rm" && gives_rights) return "rm does not accept --role, --quota or --allow";
     return token_id_ && action_ != "rm" ? "only rm takes the id of a token" : "";
   }
 

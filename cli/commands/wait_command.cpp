@@ -185,7 +185,7 @@ void WaitCommand::tell_end(const Awaited& container) {
     print((several_ ? container.shown + " " : "") + code + "\n");
   } else {
     code_ =
-        complain(container.shown + " is gone, and how it ended is not known", exit_code::failed);
+        complain(container.shown + " was removed, and its exit code is unknown", exit_code::failed);
   }
 }
 

@@ -30,8 +30,9 @@ void add_selectors(CLI::App& app, SelectionFlags& flags) {
 
 Result<json> selection_of(const SelectionFlags& flags) {
   if (flags.selects() && !flags.references.empty()) {
-    return Error(errc::bad_request,
-                 "containers are given by name, or selected by --label and the like, not both");
+    return Error(
+        errc::bad_request,
+        "either name containers, or select them with options such as --label, but not both");
   }
   if (!flags.references.empty()) return json{{"ids", flags.references}};
   if (!flags.selects()) {

@@ -32,7 +32,7 @@ bool note_trouble(const json& service, const std::vector<json>& tasks, ServicePr
     std::string error = text_at(*task, {"Status", "Err"});
     if (state == "complete" && find_text(*task, "DesiredState") == "running" &&
         amount_at(*task, {"Status", "Restarts"}) > 0)
-      error = "it has ended, and is restarted: a program that is to end needs restart: \"no\"";
+      error = "it exited and is restarted: a program that should exit needs restart: \"no\"";
     if (error.empty() && member_at(*task, {"Status", "Unstable"}) == true) {
       error = "it keeps crashing";
       progress.is_unstable = true;
@@ -49,7 +49,7 @@ ServiceProgress with_schedule(ServiceProgress progress, const json& schedule) {
   progress.next_run = find_text(schedule, "NextRun");
   progress.complete = 0;
   if (progress.trouble.empty() && member_at(schedule, {"WasSkipped"}) == true)
-    progress.trouble = "a run was skipped, because the one before had not ended";
+    progress.trouble = "a run was skipped, because the previous run had not finished";
   if (progress.trouble.empty()) progress.state = ServiceProgress::State::settled;
   return progress;
 }
@@ -97,7 +97,7 @@ ServiceProgress progress_of(const json& service, const std::vector<json>& tasks)
     progress.state = State::failed;
     progress.trouble = "it exited with 0, so nothing answers on its ports";
   } else if (is_global && tasks.empty()) {
-    progress.trouble = "no host has taken it";
+    progress.trouble = "no host has accepted it";
   } else if (has_failed && (!has_all || (is_global && !progress.is_rolled_back))) {
     progress.state = State::failed;
   } else if (has_all && !progress.is_unstable) {

@@ -23,7 +23,7 @@ void check_user(const HostViews& views, Findings& found) {
     found.push_back({"users",
                      Verdict::problem,
                      host + " refuses you: " + view.error().message,
-                     "Copy the users file of a host that knows you there, and then:",
+                     "Copy the users file from a host that knows you, and then run:",
                      {"chown dockherd /etc/dockherd/users.json", "systemctl reload dockherd"}});
   }
 }
@@ -33,11 +33,10 @@ void check_lone_host(const json& nodes, const HostViews& views, Findings& found)
   if (nodes.size() != 1 || views.empty() || !text_member(nodes.front(), "warning").empty()) return;
   const auto& [host, view] = *views.begin();
   if (!view || view->key != "") return;
-  found.push_back(
-      {"key", Verdict::warning, host + " has none, and speaks to itself alone",
-       "Hosts with the same key are a herd. Copy that of another host here; the first one is "
-       "made by \"dockherd keygen herd.key\". Then:",
-       put_key_in_place()});
+  found.push_back({"key", Verdict::warning, host + " has none, and so cannot join other hosts",
+                   "Hosts with the same key form a herd. Copy the key from another host, or create "
+                   "the first one with \"dockherd keygen herd.key\". Then run:",
+                   put_key_in_place()});
 }
 
 void check_own_version(const json& nodes, Findings& found) {

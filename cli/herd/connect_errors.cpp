@@ -11,16 +11,17 @@ bool is_unreached(CURLcode result) {
 std::optional<std::string> tls_advice(CURLcode result, std::string_view reason) {
   const auto has = [reason](std::string_view words) { return reason.find(words) != reason.npos; };
   if (has("wrong version number")) {
-    return "call a host without TLS by http://, or give it a certificate";
+    return "use http:// for a host without TLS, or give the host a certificate";
   }
-  if (has("subject name")) return "call the host by a name that its certificate has";
-  if (has("certificate required")) return "show your certificate by --tls-cert and --tls-key";
+  if (has("subject name")) return "use a host name that is in its certificate";
+  if (has("certificate required"))
+    return "provide your client certificate with --tls-cert and --tls-key";
   if (result == CURLE_PEER_FAILED_VERIFICATION) {
-    return "name by --tls-ca the authority that its certificate is from";
+    return "use --tls-ca to trust the CA that issued its certificate";
   }
-  if (result == CURLE_SSL_CACERT_BADFILE) return "name by --tls-ca a PEM file that you may read";
+  if (result == CURLE_SSL_CACERT_BADFILE) return "--tls-ca must be a readable PEM file";
   if (result == CURLE_SSL_CERTPROBLEM) {
-    return "name by --tls-cert and --tls-key PEM files that you may read";
+    return "--tls-cert and --tls-key must be readable PEM files";
   }
   return std::nullopt;
 }

@@ -28,7 +28,7 @@ bool only_asks(const std::string& action) {
 Result<json> parsed(const HerdReply& reply) {
   auto document = parse_large_json(reply.body, most_json_bytes);
   if (document) return document;
-  return Error(errc::peer_lost, "what answers is no agent of a herd: " + document.error().message);
+  return Error(errc::peer_lost, "the server is not a dockherd agent: " + document.error().message);
 }
 
 }  // namespace
@@ -56,13 +56,13 @@ Error refusal_of(const HerdReply& reply) {
     error.node = text_member(*document, "dockerInstance");
   }
   if (reply.status == 404 && message == "page not found") {
-    return {errc::not_sent, "what answers is a Docker daemon, and no agent of a herd"};
+    return {errc::not_sent, "the server is a Docker daemon, not a dockherd agent"};
   }
   if (message.empty()) message = "the herd answers with status " + std::to_string(reply.status);
   if (reply.status == 401)
     message =
-        "the herd does not know your token, or you have sent none. It comes by a context, "
-        "$DOCKHERD_TOKEN or --token-file; an admin makes one by \"dockherd user add\"";
+        "the herd does not know your token, or you have sent none. Provide it with a context, "
+        "$DOCKHERD_TOKEN or --token-file. An admin creates tokens with \"dockherd user add\"";
   error.message = std::move(message);
   error.docker_status = reply.status;
   return error;

@@ -101,7 +101,7 @@ Result<std::string> read_token_file(const std::string& file) {
   }
   const std::string token = text->substr(first, text->find_last_not_of(blanks) - first + 1);
   if (token.find_first_of(blanks) != std::string::npos) {
-    return Error(errc::bad_config, "--token-file: " + file + " has more than a token");
+    return Error(errc::bad_config, "--token-file: " + file + " contains more than a token");
   }
   return token;
 }
@@ -113,7 +113,7 @@ bool needs_context(const HerdFlags& flags, const HerdEnvironment& environment) {
 Result<HerdTarget> resolve_target(const HerdFlags& flags, const HerdEnvironment& environment,
                                   const Contexts& contexts) {
   if (flags.herd && flags.context) {
-    return Error(errc::bad_request, "--herd and --context each name a herd: give one of them");
+    return Error(errc::bad_request, "--herd and --context cannot be used together");
   }
   HerdTarget target;
   target.context = chosen_context_name(flags, environment, contexts);

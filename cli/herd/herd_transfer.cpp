@@ -185,7 +185,7 @@ bool HerdTransfer::may_go_on_elsewhere(CURLcode result) const {
 }
 
 std::string HerdTransfer::reason(CURLcode result) const {
-  if (result == CURLE_ABORTED_BY_CALLBACK) return "it takes connections and answers nothing";
+  if (result == CURLE_ABORTED_BY_CALLBACK) return "it accepts connections, but does not answer";
   if (result == CURLE_COULDNT_CONNECT && client_.target_.addresses[address_].ssh)
     return "ssh has not reached the agent";
   long system_error = 0;
@@ -232,7 +232,7 @@ void HerdTransfer::finish(CURLcode result) {
   } else if (is_unreached(result) && !may_be_done_) {
     error_.emplace(errc::not_sent,
                    "no host of the herd answers (" + failures_ + "); " +
-                       advice_.value_or("name one by --herd, $DOCKHERD_HOST or a context"));
+                       advice_.value_or("specify a host with --herd, $DOCKHERD_HOST or a context"));
   } else {
     error_.emplace(errc::peer_lost, "the connection to the herd broke (" + failures_ + ")" +
                                         (advice_ ? "; " + *advice_ : ""));

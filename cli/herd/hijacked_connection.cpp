@@ -106,7 +106,7 @@ Result<HerdReply> HijackedConnection::read_head() {
     if (ended_) return broken("it was closed without an answer");
     if (piece.empty() && !wait_for(descriptor_, POLLIN)) return broken("no answer in time");
   }
-  return broken("what answers is no agent of a herd");
+  return broken("the server is not a dockherd agent");
 }
 
 std::string_view HijackedConnection::receive() {

@@ -48,7 +48,7 @@ Result<LoopbackPair> make_loopback_pair() {
     return loopback_error(std::strerror(errno));
   // Any user of this machine can call the listener, and must not get the connection.
   if (accepted.sin_port != calling.sin_port || accepted.sin_addr.s_addr != calling.sin_addr.s_addr)
-    return loopback_error("another program has called first");
+    return loopback_error("another program has connected first");
 
   ::fcntl(caller.get(), F_SETFL, 0);
   const int on = 1;

@@ -121,7 +121,7 @@ Result<json> run_watched(HerdClient& herd, const json& request, const BulkWatch&
   const auto reply = reply_to(herd, request);
   if (!reply) {
     say(progress.end());
-    return Error(errc::canceled, "no longer waiting, but the herd goes on" +
+    return Error(errc::canceled, "no longer waiting, but the herd continues" +
                                      (shown ? " (" + progress.total_text() + " so far)" : ""));
   }
   auto answer = *reply ? answer_of(**reply) : Result<json>(reply->error());

@@ -53,8 +53,7 @@ Result<Server> first_member_of(const std::vector<std::string>& addresses,
     failures.push_back(server ? address + " has no key" : server.error().message);
   }
   if (failures.empty())
-    return Error(errc::not_found,
-                 "no host of a herd is known: \"dockherd host add\" makes a context that has them");
+    return Error(errc::not_found, "no herd is configured: create one with \"dockherd host add\"");
   return Error(errc::not_sent, "no host of the herd answers: " + join(failures, "; "));
 }
 
@@ -86,7 +85,7 @@ Result<void> wait_until_it_sees(const Server& server, const std::vector<std::str
                        " does not reach its Docker daemon: see \"dockherd doctor\" there");
     return Error(errc::declined, own + " does not reach " + join(missing) +
                                      ". At least one host needs an address that the others can "
-                                     "call, with UDP 7401 open in its provider's firewall");
+                                     "reach, with UDP 7401 open in its provider's firewall");
   }
 }
 

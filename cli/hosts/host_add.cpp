@@ -159,13 +159,13 @@ bool HostAdder::show_plan() const {
     if (package) step("install " + package->file + ", HAProxy, lego, nsupdate and restic");
     if (steps.gets_files)
       step(member_ == nullptr && all.empty()
-               ? "make the key of a new herd, a certificate and your token"
-               : "bring the herd's key, users and settings");
+               ? "create the key of a new herd, a certificate and your token"
+               : "copy the herd's key, users and settings");
     if (steps.gets_files && herd_.serves_clients())
       step("serve the web UI and the APIs on TCP " + host.facts.http_port +
-           ", by TLS and for users only");
+           ", with TLS and for signed-in users only");
     if (!steps.is_listed)
-      step(host.address.empty() ? "join, calling the others"
+      step(host.address.empty() ? "join by connecting to the other hosts"
                                 : "join, with the address " + host.address);
     if (!host.facts.user.empty())
       step("add " + host.facts.user + " to the group docker, which may drive the herd");
@@ -246,7 +246,7 @@ Result<void> HostAdder::check(const Joining& each) {
   const auto silent =
       others.empty() ? Result<std::string>("") : each.server.remote->run(reach_script(others));
   if (!silent)
-    return Error(errc::declined, name + " is in the herd, but its network cannot be tried: " +
+    return Error(errc::declined, name + " is in the herd, but its network could not be tested: " +
                                      silent.error().message);
   if (const auto names = split_at(*silent, "\n"); !names.empty())
     return Error(errc::declined, name + " is in the herd, but containers there do not reach " +
@@ -277,7 +277,7 @@ Result<void> HostAdder::carry_out() {
 
 int add_hosts(const HostOptions& options) {
   if ((options.name || options.address) && options.hosts.size() > 1)
-    return complain("--name and --address are for one host", exit_code::usage);
+    return complain("--name and --address work only with a single host", exit_code::usage);
   const auto contexts = read_contexts(contexts_path());
   if (!contexts) return complain(contexts.error());
   HostAdder adder(options, *contexts);
@@ -289,7 +289,7 @@ int add_hosts(const HostOptions& options) {
   const auto done = adder.carry_out();
   if (done) return exit_code::done;
   complain(done.error().message, exit_code::failed);
-  remark("the same command goes on where this one has ended");
+  remark("run the same command again to continue");
   return exit_code::failed;
 }
 

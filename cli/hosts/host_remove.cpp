@@ -45,7 +45,7 @@ Result<Leaving> find_leaving(const Server& member, const json& listed, const std
   if (!server) return leaving;
   // A listed host without a key is one whose removal was cut off.
   if (server->facts.key != member.facts.key && (leaving.name.empty() || !server->facts.key.empty()))
-    return Error(errc::declined, leaving.address + " is no host of this herd");
+    return Error(errc::declined, leaving.address + " is not a host of this herd");
 
   leaving.server = std::move(*server);
   return leaving;
@@ -58,9 +58,9 @@ Result<void> take_out(const Leaving& leaving, const Server* other, bool is_force
         other->remote->run_aloud(local_dockherd + ("drain --wait " + shell_quoted(leaving.name)));
     if (!code) return code.error();
     if (*code != 0 && !is_forced)
-      return Error(
-          errc::declined,
-          leaving.name + " stays, cordoned: not everything has moved. --force leaves that behind");
+      return Error(errc::declined, leaving.name +
+                                       " stays in the herd, cordoned, because not everything has "
+                                       "moved. Use --force to remove it anyway");
   }
   if (leaving.server) {
     if (auto done = leaving.server->remote->run(purge_script()); !done) return done.error();

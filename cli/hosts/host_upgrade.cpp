@@ -40,7 +40,7 @@ Result<std::vector<std::string>> destinations_of(const HostOptions& options) {
   if (others)
     std::erase_if(*others, [&listed](const std::string& name) { return listed.contains(name); });
   if (others && !others->empty())
-    remark("not added by this command, so name them to have them upgraded: " + join(*others));
+    remark("these hosts were not added with host add; name them to upgrade them: " + join(*others));
   return destinations;
 }
 
@@ -104,7 +104,7 @@ int upgrade_hosts(const HostOptions& options) {
     if (*is_refused)
       return complain(package->path + " is older than " + server->facts.package + ", which " +
                           server->facts.hostname +
-                          " has: name a newer one by --package, or add --allow-downgrade",
+                          " has: specify a newer one with --package, or add --allow-downgrade",
                       exit_code::failed);
     print(printable(server->facts.hostname + ": " +
                     (is_due ? server->facts.package + " to " : "has ") + package->version) +
@@ -113,7 +113,7 @@ int upgrade_hosts(const HostOptions& options) {
       upgrades.push_back({std::move(*server), std::move(*package)});
     } else if (auto works = wait_until_it_sees(*server, {server->facts.hostname}); !works) {
       return complain(
-          works.error().message + ". No host is upgraded while one with this version does not work",
+          works.error().message + ". No other host is upgraded until this version works there",
           exit_code::failed);
     }
   }
@@ -121,7 +121,7 @@ int upgrade_hosts(const HostOptions& options) {
   if (const auto stop = ask_to_go_on(options)) return std::max(*stop, code);
   for (const Upgrade& each : upgrades) {
     if (auto done = upgrade_one(each); !done)
-      return complain(done.error().message + ". The hosts after it are as they were",
+      return complain(done.error().message + ". The remaining hosts were not changed",
                       exit_code::failed);
   }
   return code;

@@ -40,11 +40,12 @@ std::string why_not(const HerdFacts& herd, const Newcomer& host) {
   if (facts.key.empty() && herd.key_file.find('/') != std::string::npos)
     return "the herd's key is not in /etc/dockherd, from where it would be copied";
   if (!facts.key.empty() && facts.key != herd.key)
-    return "it has the key of another herd; \"apt-get purge dockherd\" there takes it out of that";
+    return "it has the key of another herd; run \"apt-get purge dockherd\" there to leave that "
+           "herd";
   if (!config::is_group_word(facts.hostname))
-    return "its name must be " + std::string(config::group_word_rule) + ": give it one by --name";
+    return "its name must be " + std::string(config::group_word_rule) + ": set a name with --name";
   if (!host.address.empty() && !config::is_outside_address(host.address))
-    return "--address must be an IP address that other hosts can call";
+    return "--address must be an IP address that other hosts can reach";
   if (facts.http_port.empty()) return "its ports 8080 to 8099 are all in use";
   if (!facts.key.empty() && host.has_private_ports)
     return R"(it is in the herd already: put "expose": "private" into its conf.json)";
@@ -55,7 +56,7 @@ std::string why_not(const HerdFacts& herd, const Newcomer& host) {
   const bool is_anothers =
       herd.hosts.contains(facts.hostname) && member(herd.hosts[facts.hostname], "ssh") != host.ssh;
   if (facts.key.empty() && (is_in_use || is_anothers))
-    return "the herd has another host " + facts.hostname + ": give this one a name by --name";
+    return "the herd has another host " + facts.hostname + ": choose another name with --name";
   if (facts.has_records && facts.package.empty() && !herd.key.empty() &&
       !herd.hosts.contains(facts.hostname))
     return "it still has the records of an earlier herd, whose services would start in this one. "

@@ -88,12 +88,12 @@ void follow_with_docker_context(const std::string& name, const std::string& gone
   const auto made = ask_program({"docker", "context", exists ? "update" : "create", name,
                                  "--docker", "host=" + addresses.front() + packages_socket});
   if (made && made->code == 0)
-    return print("\"docker --context " + name + "\" drives the herd, by way of " +
-                 addresses.front() + ".\n");
+    return print("\"docker --context " + name + "\" drives the herd, through " + addresses.front() +
+                 ".\n");
   remark(
-      "the docker command has no context for the herd, as that needs version 24 or later. Any "
-      "version takes -H unix://$HOME/herd.sock after: "
-      "ssh -o StreamLocalBindUnlink=yes -fNL ~/herd.sock:" +
+      "the docker command has no context for the herd, because that needs version 24 or later. Any "
+      "version takes -H unix://$HOME/herd.sock after: ssh -o StreamLocalBindUnlink=yes -fNL "
+      "~/herd.sock:" +
       std::string(packages_socket) + " " + addresses.front());
 }
 

@@ -64,7 +64,7 @@ Result<std::unique_ptr<RemoteHost>> RemoteHost::log_in(SshDestination destinatio
   if (rights->code != 0 && rights->errors.find("Host key verification failed") != std::string::npos)
     return Error(
         errc::declined,
-        url + ": ssh does not know that host's key, or knows another. Log in there by ssh once");
+        url + ": that host's ssh key is unknown or has changed. Log in there with ssh once");
   if (rights->code != 0) return Error(errc::declined, url + ": " + last_words_of(*rights));
   if (rights->out.ends_with("none\n"))
     return Error(errc::declined, url + " has no sudo: log in as root");
@@ -73,8 +73,7 @@ Result<std::unique_ptr<RemoteHost>> RemoteHost::log_in(SshDestination destinatio
   const char* typed =
       somebody_watches() ? ::getpass(("Password for sudo on " + url + ": ").c_str()) : nullptr;
   if (typed == nullptr)
-    return Error(errc::declined,
-                 "sudo on " + url + " asks for a password, and this is no terminal");
+    return Error(errc::declined, "sudo on " + url + " asks for a password, which needs a terminal");
   // With -k it reads the password each time, so that no script gets it as its input.
   host->sudo_ = "sudo -k -S -p '' ";
   host->password_ = std::string(typed) + "\n";

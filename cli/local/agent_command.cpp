@@ -14,7 +14,7 @@ void add_agent_tls_options(CLI::App& app, config::AgentFlags& flags) {
       ->type_name("FILE");
   app.add_option("--tls-key", flags.tls_key, "the certificate's key (PEM)")->type_name("FILE");
   app.add_option("--tls-client-ca", flags.tls_client_ca,
-                 "let in only clients with a certificate by one of these authorities\n(PEM)")
+                 "require a client certificate from one of these CAs (PEM)")
       ->type_name("FILE");
 }
 
@@ -40,13 +40,13 @@ void AgentCommand::declare(CLI::App& app) {
   app.add_option("--log-level", flags_.log_level, "trace, debug, info, warn, error or off")
       ->type_name("LEVEL");
   app.add_option("--key", flags_.keys,
-                 "the herd's key file (see keygen); twice or more while keys are changed")
+                 "the herd's key file (see keygen); repeat it while you rotate keys")
       ->type_name("FILE")
       ->allow_extra_args(false);
   add_agent_tls_options(app, flags_);
   app.add_flag("--insecure", flags_.insecure,
                "listen beyond loopback without a key, on a network where everybody\nis trusted");
-  app.add_flag("--check", flags_.check, "check the configuration, say what it does, and exit");
+  app.add_flag("--check", flags_.check, "check the configuration, print a summary, and exit");
 }
 
 int AgentCommand::run() {

@@ -17,7 +17,7 @@ constexpr uid_t root = 0;
 /// after that would be wrong.
 void must(int result) {
   if (result == 0) return;
-  std::perror("dockherd: rights cannot be changed");
+  std::perror("dockherd: cannot switch to the agent's user");
   std::abort();
 }
 

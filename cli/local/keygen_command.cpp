@@ -14,7 +14,7 @@ class KeygenCommand final : public Command {
  public:
   void declare(CLI::App& app) override {
     app.set_version_flag("--version", version_text());
-    app.add_option("FILE", file_, "is created with mode 0600; copy it to every host")
+    app.add_option("FILE", file_, "file to create, with mode 0600; copy it to every host")
         ->capture_default_str();
   }
 

@@ -61,7 +61,7 @@ Finding problem(const std::string& text, const std::string& advice,
 Finding missing(const NamedFile& file) {
   const std::string path = file.path.string();
   const std::string text = file.name + " is missing: " + path;
-  const std::string copy = "Copy that of the other hosts there. The first one is made by:";
+  const std::string copy = "Copy the file from another host, or create the first one with:";
   switch (file.kind) {
     case FileKind::key:
       return problem(text, copy, {"dockherd keygen " + path});
@@ -97,9 +97,10 @@ Findings check_file(const NamedFile& file, const std::string& user) {
     is_of_another = agent.succeeded() && found.st_uid != ::geteuid();
   }
   if (is_out_of_reach) {
-    return {problem("the agent cannot reach " + file.name + ", " + path + ": its folder is closed",
-                    "Put a copy beside conf.json, and name that there:",
-                    {"install -o " + user + " -m 0400 " + path + " /etc/dockherd/", restart})};
+    return {problem(
+        "the agent cannot reach " + file.name + ", " + path + ": it has no access to the folder",
+        "Put a copy beside conf.json, and use that path in the setting:",
+        {"install -o " + user + " -m 0400 " + path + " /etc/dockherd/", restart})};
   }
   const std::string others_may = open_to_others(file, found.st_mode);
   if (!is_closed && others_may.empty()) return {};
@@ -113,8 +114,9 @@ Findings check_file(const NamedFile& file, const std::string& user) {
                     "Give it the file:", commands)};
   }
   return {problem("others may " + others_may + " " + file.name + ", " + path,
-                  others_may == "read" ? "Who had it may be in the herd. Close it:"
-                                       : "Look at who is in it, and close it:",
+                  others_may == "read"
+                      ? "Anybody who has read it can join the herd. Restrict its permissions:"
+                      : "Check the users in it, and restrict its permissions:",
                   commands)};
 }
 
@@ -155,7 +157,7 @@ Findings check_other_key(const OwnKeys& keys, const HostViews& views) {
     std::string text = "this host is not in the herd that answers: its herd.key is ";
     text.append(keys->front().id()).append(", theirs ").append(theirs);
     return {{"key", Verdict::warning, std::move(text),
-             "If it is to be, copy theirs, and here:", put_key_in_place()}};
+             "To join that herd, copy its key to this host, and run:", put_key_in_place()}};
   }
   return {};
 }
@@ -171,7 +173,8 @@ Findings check_own_files(const std::string& conf, const std::string& user) {
     for (Finding& each : check_file(file, user)) all.push_back(std::move(each));
   }
   if (all.empty()) all = check_start(conf, user);
-  if (all.empty()) all.push_back({check, Verdict::ok, conf + " and what it names", "", {}});
+  if (all.empty())
+    all.push_back({check, Verdict::ok, conf + " and the files that it refers to", "", {}});
   return all;
 }
 
@@ -187,8 +190,8 @@ Findings check_running_agent(const std::string& conf, const HostViews& views) {
   if (view.key && keys && !keys->empty() && *view.key != keys->front().id()) {
     found.push_back({check,
                      Verdict::problem,
-                     "the agent here has not read the herd's key that is there now",
-                     "Have it read the key:",
+                     "this host's agent has not loaded the current key file",
+                     "To load the key:",
                      {restart}});
   }
   if (!view.users || !settings->users) return found;
@@ -197,8 +200,8 @@ Findings check_running_agent(const std::string& conf, const HostViews& views) {
   if (users && read != trust::id_of(*users)) {
     found.push_back({check,
                      Verdict::problem,
-                     "the agent here has not read the users file that is there now",
-                     "Have it read the file:",
+                     "this host's agent has not loaded the current users file",
+                     "To load the file:",
                      {view.users->empty() ? restart : reload}});
   }
   return found;

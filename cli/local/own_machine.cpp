@@ -38,8 +38,8 @@ Findings check_agents_access(const std::string& socket) {
   if (!agent.succeeded() || ::access(socket.c_str(), R_OK | W_OK) == 0) return {};
   return {{"Docker here",
            Verdict::problem,
-           "the agent runs as " + user + " and may not speak to the one at " + socket,
-           "Let it into the socket's group:",
+           "the agent runs as " + user + " and has no permission to use the daemon at " + socket,
+           "Add that user to the socket's group:",
            {"usermod -aG " + name + " " + user, "systemctl restart dockherd"}}};
 }
 
@@ -62,8 +62,9 @@ Findings check_own_daemon() {
         {"Docker here", Verdict::ok, here + " answers, " + text_member(*version, "Version"), ""}};
   }
   if (version.error().message.find("denied") != std::string::npos) {
-    return {{"Docker here", Verdict::warning, "you may not speak to " + here,
-             "The herd does without; else join the group of that socket (usually docker)."}};
+    return {{"Docker here", Verdict::warning, "you have no permission to use " + here,
+             "The herd does not need that. To use docker here, join the socket's group (usually "
+             "docker)."}};
   }
   return {{"Docker here",
            Verdict::warning,

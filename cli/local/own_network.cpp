@@ -54,13 +54,14 @@ Findings check_ports_of_others(Others& others) {
   for (const auto& [port, reason] : unreachable) {
     std::string text = "the bus of ";
     text.append(others.names[parse_host_port(port, 0)->host]).append(" (TCP ").append(port);
-    text.append(") is not reached from here: ").append(reason);
+    text.append(") is not reachable from here: ").append(reason);
     found.push_back({"ports", Verdict::problem, std::move(text),
                      "Open bus.ports of each host (7401-7409 with the package) for all others."});
   }
   std::erase_if(others.buses,
                 [&unreachable](const HostPort& bus) { return unreachable.contains(bus.text()); });
-  if (found.empty()) found.push_back({"ports", Verdict::ok, "the bus of each host is reached", ""});
+  if (found.empty())
+    found.push_back({"ports", Verdict::ok, "the bus of each host is reachable", ""});
   return found;
 }
 
@@ -84,7 +85,7 @@ Findings check_beacons(const Others& others, const Beacons& heard, std::uint16_t
   for (const auto& [address, host] : others.names) {
     if (!senders.contains(address)) silent.push_back(host);
   }
-  if (silent.empty()) return {{"broadcast", Verdict::ok, "beacons of all hosts come here", ""}};
+  if (silent.empty()) return {{"broadcast", Verdict::ok, "beacons arrive from all hosts", ""}};
   return {{"broadcast", Verdict::warning, "no beacon comes from " + join(silent),
            "Open UDP " + std::to_string(port) + ", or name seeds for gossip in the cluster file."}};
 }
@@ -93,11 +94,11 @@ Findings check_seeds(const std::vector<HostPort>& seeds) {
   Findings found;
   for (const auto& [seed, reason] : unreachable_ports(seeds, arrives_within)) {
     std::string text = "the seed ";
-    text.append(seed).append(" is not reached from here: ").append(reason);
+    text.append(seed).append(" is not reachable from here: ").append(reason);
     found.push_back({"gossip", Verdict::warning, std::move(text),
                      "Start the agent there, open that port, or name another seed."});
   }
-  if (found.empty()) found.push_back({"gossip", Verdict::ok, "each seed is reached", ""});
+  if (found.empty()) found.push_back({"gossip", Verdict::ok, "each seed is reachable", ""});
   return found;
 }
 

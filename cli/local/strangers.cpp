@@ -49,15 +49,15 @@ Findings check_strangers(const Strangers& strangers, const OwnKeys& keys, const 
     found.push_back({"other agents",
                      verdict,
                      "not in this herd: " + others,
-                     "Ask as root, who may read this host's key, whether theirs is another:",
+                     "To compare their key with this host's, run as root:",
                      {"dockherd doctor"}});
   } else if (!others.empty() && keys->empty()) {
     found.push_back(
         {"other agents", verdict, "this host has no herd.key; there is one at " + others,
-         "If that is to be one herd copy it from there, and here:", put_key_in_place()});
+         "To form one herd, copy the key from there, and run here:", put_key_in_place()});
   } else if (!others.empty()) {
-    found.push_back({"other agents", verdict, "another herd.key than here is at " + others,
-                     "If that is to be one herd copy the key of one side to the other, and there:",
+    found.push_back({"other agents", verdict, "a different herd.key is used at " + others,
+                     "To form one herd, copy one side's key to the other side, and run there:",
                      put_key_in_place()});
   }
   if (!strangers.with_our_key.empty()) {
@@ -65,7 +65,7 @@ Findings check_strangers(const Strangers& strangers, const OwnKeys& keys, const 
                      "this herd's key is also at " + address_list(strangers.with_our_key) +
                          ", which is not in the herd",
                      "Open bus.ports (7401-7409 with the package) between the hosts, in both "
-                     "directions, and have \"herd\" in all cluster files the same."});
+                     "directions, and use the same \"herd\" in all cluster files."});
   }
   return found;
 }

@@ -111,7 +111,7 @@ Result<RowFormat> RowFormat::parse(std::string_view text,
   RowFormat format;
   if (text.find("{{") == text.npos) {
     return wrong_format("\"" + std::string(text) +
-                        "\" has no field, expected json, table, or a template as '{{." +
+                        "\" has no field, expected json, table, or a template such as '{{." +
                         std::string(fields.empty() ? "" : fields.front()) + "}}'");
   }
   for (;;) {

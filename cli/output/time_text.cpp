@@ -41,8 +41,8 @@ Result<std::int64_t> read_moment(std::string_view flag, const std::string& text,
   if (const auto ago = duration_of(text)) return now_nano - std::chrono::nanoseconds(*ago).count();
   if (const auto moment = read_timestamp(text)) return *moment;
   return Error(errc::bad_request, std::string(flag) +
-                                      " must be a time as 10m (ago), 1h30m, "
-                                      "2026-11-21T09:30 or 2026-11-21T09:30:00Z, not \"" +
+                                      " must be a time such as 10m (ago), 1h30m, 2026-11-21T09:30 "
+                                      "or 2026-11-21T09:30:00Z, not \"" +
                                       text + "\"");
 }
 

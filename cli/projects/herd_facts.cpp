@@ -28,7 +28,7 @@ Result<std::vector<std::string>> read_herd_facts(HerdClient& herd, const json& m
   if (const std::string project = text_member(*caller, "project"); !project.empty()) {
     if (project != find_text(model, "name"))
       return Error(errc::declined, "your token only deploys the project " + project + ": add -p " +
-                                       project + " if that is meant");
+                                       project + " if that is intended");
     facts.image_prefix = project_images_prefix + project + "/";
   }
   const json& given = member(*caller, "quota");
@@ -105,7 +105,7 @@ Result<void> check_surroundings(HerdClient& herd, const std::string& project,
   return Error(
       errc::declined,
       "docker compose runs containers of " + project +
-          ". End them by \"docker compose down\": their named volumes stay, and are used on");
+          ". Remove them with \"docker compose down\": their named volumes are kept and reused");
 }
 
 }  // namespace dockherd::cli

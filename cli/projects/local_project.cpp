@@ -68,7 +68,7 @@ Result<void> read_tree(const Path& path, const std::string& name, model::Bundled
     if (!bytes) return bytes.error();
     entry.contents = *std::move(bytes);
   } else {
-    return name.empty() ? unreadable(path, "a socket or a device cannot be taken to another host")
+    return name.empty() ? unreadable(path, "a socket or a device cannot be copied to another host")
                         : Result<void>();
   }
   if (failure) return unreadable(path, failure.message());
@@ -90,7 +90,7 @@ Result<std::string> contents_of_file(const json& resource, const compose::Variab
   std::size_t room = compose::most_file_bytes;
   auto bytes = read_bytes(find_text(resource, "file"), room);
   if (bytes || bytes.error().code != errc::too_large) return bytes;
-  return unreadable(find_text(resource, "file"), "it must have less than 1 MiB");
+  return unreadable(find_text(resource, "file"), "it must be smaller than 1 MiB");
 }
 
 bool is_granted(const json& model, const std::string& kind, const std::string& key) {
@@ -151,8 +151,8 @@ Result<void> read_local_facts(const compose::ProjectFiles& files, json& model,
     auto done = read_tree(source, "", facts.local_files[source], room);
     if (!done && done.error().code == errc::too_large)
       return unreadable(source,
-                        "what is mounted must have up to 10,000 files and 256 MiB: put it "
-                        "into the image, or use a named volume");
+                        "a mounted folder can have up to 10,000 files and 256 MiB: put it into the "
+                        "image, or use a named volume");
     if (!done) return done;
   }
   for (const std::string kind : {"secrets", "configs"}) {

@@ -105,7 +105,7 @@ Result<void> wait_for_no_containers(HerdClient& herd, const std::string& filter,
     if (left->empty()) return {};
     if (std::chrono::steady_clock::now() - began > longest)
       return Error(errc::declined,
-                   "its containers have not all ended yet: repeat this for the rest");
+                   "some of its containers are still stopping: repeat this command to finish");
   }
 }
 
@@ -162,7 +162,7 @@ Result<std::set<std::string>> act_on_services(HerdClient& herd, ServiceAction ac
   std::set<std::string> changed;
   for (const ProjectService& each : in_start_order(services)) {
     if (action != ServiceAction::restart && !each.spec.is_replicated()) {
-      remark(each.key() + " stays as it is, as it is global or a job");
+      remark(each.key() + " is not changed, because it is global or a job");
       continue;
     }
     if (auto done = update_service(herd, each.name(), std::bind_front(apply_action, action), true);

@@ -67,7 +67,7 @@ Result<void> ProjectDeploy::read_herd() {
     if (is_called_like_file && !folder.empty() && folder != files_.directory.filename())
       return Error(errc::declined, "the project " + files_.name + " is from the folder " + folder +
                                        ": say -p " + files_.name +
-                                       " if this is the same, or else another name");
+                                       " if it is the same project, or choose another name");
   }
   for (const std::string& volume : known)
     if (!away_.empty() && facts_.volumes.insert(volume).second) unseen_volumes_.insert(volume);

@@ -70,8 +70,7 @@ class RunCommand final : public HerdCommand {
               R"(: see "dockherd ls". To run an image, use "dockherd docker run" or "dockherd create --start")",
           exit_code::usage);
     if (!request_.command.empty() && request_.command.front().starts_with('-') && !entrypoint_)
-      return complain(request_.command.front() + " must stand before the service",
-                      exit_code::usage);
+      return complain(request_.command.front() + " must come before the service", exit_code::usage);
     if (const auto status = read_project_status(herd, target->project);
         status && !status->releases.empty() && status->releases.back().is_in_progress())
       remark("warning: release " + std::to_string(status->releases.back().number) +

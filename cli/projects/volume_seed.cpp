@@ -56,10 +56,9 @@ Result<void> check_for_conflicts(HerdClient& herd, const std::string& container,
       changed.push_back(path);
   }
   if (changed.empty()) return {};
-  return Error(
-      errc::declined,
-      "containers have changed " + shortened(join(changed), 300) +
-          ", and so have you. Get theirs by \"docker cp\", or replace them by --overwrite");
+  return Error(errc::declined, "containers have changed " + shortened(join(changed), 300) +
+                                   ", and so have you. Fetch their version with \"docker cp\", or "
+                                   "replace it with --overwrite");
 }
 
 Result<void> fill_seed(HerdClient& herd, const std::string& container, const SeedOrder& order) {
@@ -78,7 +77,8 @@ Result<void> fill_seed(HerdClient& herd, const std::string& container, const See
   auto ended = call_api(herd, "POST", container + "/start");
   if (ended) ended = call_api(herd, "POST", container + "/wait");
   if (!ended || member_at(*ended, {"StatusCode"}) != 0)
-    remark(order.shown + ": these stay in the volume, as the image's rm has not removed them: " +
+    remark(order.shown +
+           ": these stay in the volume, because the image's rm could not remove them: " +
            shortened(join(order.changes.removed), 300));
   return {};
 }

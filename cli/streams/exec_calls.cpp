@@ -70,8 +70,7 @@ Result<std::string> id_of_exec(const Result<HerdReply>& reply) {
   if (reply->status >= 400) return refusal_of(*reply);
   const auto document = parse_json(reply->body);
   std::string id = document ? text_member(*document, "Id") : "";
-  if (id.empty())
-    return Error(errc::daemon_lost, "the herd does not say which exec it has created");
+  if (id.empty()) return Error(errc::daemon_lost, "the herd did not return the id of the exec");
   return id;
 }
 
@@ -92,7 +91,7 @@ std::optional<Result<int>> ExecEnd::check(const Result<HerdReply>& reply, Clock:
   if (code && !was_cut) return *code;
   if (!was_cut && reply && now - output_ended_ <= knows_code_within) return std::nullopt;
   return Error(errc::peer_lost,
-               "the connection to the program was lost, and how it ended is not known");
+               "the connection to the program was lost, and its exit code is unknown");
 }
 
 }  // namespace dockherd::cli

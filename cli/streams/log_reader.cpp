@@ -196,8 +196,9 @@ void add_log_options(CLI::App& app, LogFlags& flags) {
   app.add_flag("-f,--follow", flags.follow, "follow the output until the containers exit");
   app.add_option("-n,--tail", flags.tail, "number of lines to show from the end of each log")
       ->type_name("NUMBER");
-  app.add_option("--since", flags.since,
-                 "only since then: 10m (ago), 2026-11-21T09:30; includes a service's earlier tasks")
+  app.add_option(
+         "--since", flags.since,
+         "since this time, such as 10m or 2026-11-21T09:30; includes a service's earlier tasks")
       ->type_name("TIME");
   app.add_flag("-t,--timestamps", flags.timestamps, "show timestamps");
 }

@@ -57,7 +57,8 @@ Result<json> network_item(HerdClient& herd, const std::string& name) {
 class BackupCommand final : public HerdCommand {
  protected:
   void declare_own(CLI::App& app) override {
-    app.add_option("FILE", file_, "is written with mode 0600; - is standard output")->required();
+    app.add_option("FILE", file_, "file to write, with mode 0600; - is standard output")
+        ->required();
   }
 
   int ask(HerdClient& herd) override {
@@ -92,7 +93,8 @@ class BackupCommand final : public HerdCommand {
         parts.push_back(std::to_string(count) + " " + (kind == "job" ? "schedule" : kind) +
                         (count == 1 ? "" : "s"));
     remark("it has " + (parts.empty() ? "nothing" : join(parts)) +
-           ", and no volumes or images. Keep the herd's key apart from it: its secrets need that");
+           ", but no volumes or images. Keep a separate copy of the herd's key, which is needed to "
+           "restore secrets");
     return exit_code::done;
   }
 
@@ -121,14 +123,14 @@ Result<std::vector<json>> read_backup(const std::string& file) {
   while (std::getline(input, line))
     if (json item = json_or_null(line); item.contains("key")) items.push_back(std::move(item));
   if (items.size() != amount_at(head, {"items"}))
-    return Error(errc::bad_request, file + " is cut off or damaged");
+    return Error(errc::bad_request, file + " is truncated or damaged");
   return items;
 }
 
 class RestoreCommand final : public HerdCommand {
  protected:
   void declare_own(CLI::App& app) override {
-    app.add_option("FILE", file_, "what \"dockherd backup\" has written; - is standard input")
+    app.add_option("FILE", file_, "file written by \"dockherd backup\"; - is standard input")
         ->required();
     app.add_option("--key", key_file_, "key of the old herd, if it differs from this herd's key")
         ->type_name("FILE");
@@ -179,9 +181,9 @@ class RestoreCommand final : public HerdCommand {
     if (item.contains("host") && !hosts_.contains(text_member(item, "host")))
       missing.push_back("the files on " + text_member(item, "host"));
     if (!missing.empty() && !takes_empty_)
-      return Error(errc::declined,
-                   "it had " + shortened(join(missing), 300) +
-                       ". Bring that back and repeat this, or start it empty by --empty-volumes");
+      return Error(errc::declined, "it had " + shortened(join(missing), 300) +
+                                       ". Restore that data and repeat this command, or start "
+                                       "without it with --empty-volumes");
     if (const auto data =
             item.contains("sealed") ? trust::unseal(item["sealed"], old_keys_) : Error())
       item["sealed"] = trust::seal(*data, {});

@@ -33,7 +33,8 @@ int show_cluster(HerdClient&, const json& answer) {
 int show_saved(HerdClient&, const json& answer) {
   print(text_member(answer, "image") + "\n");
   const json& left_out = list_member(answer, "left_out");
-  if (!left_out.empty()) remark("volumes and shared files are not in it: " + value_text(left_out));
+  if (!left_out.empty())
+    remark("the image does not contain volumes and shared files: " + value_text(left_out));
   return exit_code::done;
 }
 
@@ -63,7 +64,7 @@ class ClusterCommand final : public ActionCommands {
                "CLUSTER", open_workspace);
     CLI::App& scale = add_action(app, "scale", "Adds members, or removes the last ones.",
                                  "scale-cluster", "CLUSTER", changed);
-    add_field(scale, "NODES", "nodes", "", "how many there are to be");
+    add_field(scale, "NODES", "nodes", "", "the new number of members");
     add_field(scale, "--service", "service", "SERVICE", "the service to scale");
     wait_.declare(scale);
     wait_.declare(add_action(app, "stop", "Stops all members. Their files stay.", "stop-cluster",
@@ -72,7 +73,8 @@ class ClusterCommand final : public ActionCommands {
                              "start-cluster", "CLUSTER...", changed));
     add_field(add_action(app, "extend", "Changes when a cluster expires.", "extend-cluster",
                          "CLUSTER", show_cluster),
-              "TIME", "expire", "", "from now: 8h, or never; else as the last time");
+              "TIME", "expire", "",
+              "new lifetime from now, such as 8h, or never (default: the previous lifetime)");
     add_field(add_action(app, "save", "Saves a member as an image, without its volumes.",
                          "save-node", "NODE", show_saved),
               "IMAGE", "image", "", "an operator's is USER/NAME");
@@ -107,7 +109,7 @@ class ClusterCommand final : public ActionCommands {
     const std::int64_t replicas = digits_of(text_member(request_, "nodes"));
     Result<void> done = Error(
         errc::bad_request,
-        name + " is a project, and this needs a cluster: \"dockherd up --cluster\" makes one");
+        name + " is a project, and this needs a cluster: \"dockherd up --cluster\" creates one");
     if (action == "delete-cluster") done = remove_project(herd, full_name, false);
     if (action == "stop-cluster") done = act_on_project(herd, ServiceAction::stop, full_name);
     if (action == "start-cluster") done = act_on_project(herd, ServiceAction::start, full_name);

@@ -42,7 +42,7 @@ std::string cluster_lines(const json& cluster) {
 void remark_on_new(const json& cluster) {
   if (!text_member(cluster, "home").empty())
     remark(text_member(cluster, "share") + " is kept on " + text_member(cluster, "home") +
-           ", and has no locks: put no database there, not even SQLite");
+           ", and has no locks: do not put a database there, not even SQLite");
   const json& limits = member(cluster, "limits");
   if (limits.contains("NanoCpus"))
     remark(fmt::format("for your quota, members without a limit of their own have {} CPUs",

@@ -16,7 +16,8 @@ namespace {
 class DownCommand final : public HerdCommand {
  protected:
   void declare_own(CLI::App& app) override {
-    app.add_option("PROJECT", named_, "its name, or its Compose file; else the one in this folder");
+    app.add_option("PROJECT", named_,
+                   "its name or Compose file (default: the project in this folder)");
     add_project_options(app, options_, "-f,--file");
     app.get_option("--file")->allow_extra_args(false);
     app.add_flag("-v,--volumes", with_volumes_, "also delete its volumes, with all their data");

@@ -30,17 +30,18 @@ void tell_failover(const json& plan) {
                    (containers.empty() ? "" : ", with " + names_text(containers))));
   if (member(plan, "loses") != true) {
     remark("nothing is lost: " +
-           (plan.contains("age") ? "a move has brought it all there"
+           (plan.contains("age") ? "a move has already copied all data there"
                                  : from + " stops the containers, and sends the last changes"));
   } else {
     const double age = number_member(plan, "age");
-    remark("the copy is " + seconds_in_words(age) + " old, and all that was written since is lost" +
+    remark("the copy is " + seconds_in_words(age) +
+           " old, and everything written since then is lost" +
            (plan.contains("away")
                 ? ": about " + seconds_in_words(age - number_member(plan, "away")) +
                       " of writes, if " + from + " has been off since it was last heard of"
                 : ""));
     if (plan.contains("away"))
-      remark("if " + from + " is only cut off, its containers may still take writes there");
+      remark("if " + from + " is only cut off, its containers may still accept writes there");
     remark(from + " will keep its data under another name");
   }
   for (const json& note : list_member(plan, "notes")) remark(printable(value_text(note)));
@@ -113,7 +114,7 @@ class FailoverCommand final : public HerdCommand {
             printable(to + " has taken over, but no task runs there yet: see docker service ps " +
                       service),
             exit_code::failed);
-      return complain(printable(to + " has not taken over yet, and goes on trying: " +
+      return complain(printable(to + " has not taken over yet, and keeps trying: " +
                                 names_text(member(row, "problems"))),
                       exit_code::failed);
     });

@@ -105,7 +105,7 @@ int show_log(const json& answer, bool was_named) {
   if (text_member(answer, "host").empty()) {
     remark("task " + said(answer, "task") + " has written nothing, or has not run yet");
   } else if (!was_named && number_member(answer, "tasks") > 1) {
-    remark("task " + said(answer, "task") + "; name another by its number");
+    remark("task " + said(answer, "task") + "; specify another task by its number");
   }
   print(text_member(answer, "log"));
   if (member(answer, "is_shortened") == true)
@@ -132,21 +132,22 @@ class JobCommand final : public ActionCommands {
     add_action(app, "show", "Shows what runs, and what has failed.", "inspect-job", "JOB...",
                show_job);
     add_inspect(app, "inspect-job", "JOB...", [](const json& job) { return job; });
-    add_action(app, "watch", "Follows jobs to their end; fails if one does.", "inspect-job",
-               "JOB...", watch_job)
+    add_action(app, "watch", "Follows jobs until they finish, and fails if a job fails.",
+               "inspect-job", "JOB...", watch_job)
         .alias("wait");
     CLI::App& logs = add_action(app, "logs", "Prints a task's output.", "job-logs", "JOB",
                                 [this](HerdClient&, const json& answer) {
                                   return show_log(answer, request_.contains("task"));
                                 });
-    add_field(logs, "TASK", "task", "", "its number; else the last that failed, or the first");
+    add_field(logs, "TASK", "task", "",
+              "task number (default: the last failed task, or the first task)");
     add_field(logs, "-n,--tail", "tail", "LINES", "only the last lines");
     add_action(app, "fetch", "Downloads all results and logs.", "job-files", "JOB",
                [this](HerdClient& herd, const json& offer) {
                  return fetch_job(herd, offer,
                                   folder_.empty() ? text_member(request_, "name") : folder_);
                })
-        .add_option("DIRECTORY", folder_, "where to; else the job's name");
+        .add_option("DIRECTORY", folder_, "target folder (default: the job's name)");
     add_action(app, "cancel", "Stops jobs, or pauses schedules.", "cancel-job", "JOB...", begun)
         .alias("stop");
     CLI::App& retry = add_action(app, "retry", "Runs failed and cancelled tasks again.",

@@ -124,7 +124,7 @@ int fetch_by(const fs::path& scratch, HerdClient& herd, const json& offer, const
         (results == 1 ? " task, logs of " : " tasks, logs of ") + std::to_string(logs) + "\n");
   if (!cut.empty())
     remark(shortened(join(cut), 200) + (cut.size() > 1 ? ": each " : " ") + cut_log_remark);
-  if (kept > 0) remark(std::to_string(kept) + " were there already, and stay as they are");
+  if (kept > 0) remark(std::to_string(kept) + " already existed, and were not overwritten");
   return code;
 }
 

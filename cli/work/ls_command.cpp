@@ -48,7 +48,7 @@ json project_row(const json& cluster, const char* kind) {
 class LsCommand final : public HerdCommand {
  protected:
   void declare_own(CLI::App& app) override {
-    app.add_option("PROJECT", project_, "list the services of this one");
+    app.add_option("PROJECT", project_, "list the services of this project");
     add_listing_options(app, flags_, "names");
   }
 

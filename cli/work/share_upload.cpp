@@ -23,7 +23,7 @@ Result<std::string> names_to_pack(const std::filesystem::path& folder) {
       bytes += each->file_size(ignored);
     if (bytes > most_packed_bytes)
       return Error(errc::too_large,
-                   folder.string() + " has more than 256 MiB: copy large files by dockherd scp");
+                   folder.string() + " has more than 256 MiB: copy large files with dockherd scp");
     if (each.depth() == 0) names.append("./").append(each->path().filename()).push_back('\0');
   }
   if (failure) return Error(errc::bad_request, folder.string() + ": " + failure.message());

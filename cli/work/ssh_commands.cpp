@@ -83,7 +83,7 @@ Result<std::string> container_at(HerdClient& herd, std::string_view host) {
     const std::string& name = names.emplace_back(text_member(node, "name"));
     if (wanted != "first" && name != wanted && name != std::string(wanted) + "-1") continue;
     if (member(node, "state") == "running") return text_member(node, "id");
-    return Error(errc::declined, name + " does not run: see \"dockherd cluster show " +
+    return Error(errc::declined, name + " is not running: see \"dockherd cluster show " +
                                      std::string(cluster) + "\"");
   }
   return Error(errc::not_found, "there is no member " + std::string(wanted) + ", expected " +
@@ -158,7 +158,7 @@ class SshCommand final : public OpenSshCommand {
  protected:
   void declare_own(CLI::App& app) override {
     app.prefix_command();
-    app.add_option("NODE", node_, "as lab/node-2; ssh's own options may follow");
+    app.add_option("NODE", node_, "a member, such as lab/node-2; ssh options may follow");
     app.add_flag("--config", prints_config_, "print the lines for ~/.ssh/config");
     app.add_flag("--stdio", is_proxy_, "act as ssh's ProxyCommand for NODE.CLUSTER.dockherd");
   }
@@ -175,7 +175,8 @@ class SshCommand final : public OpenSshCommand {
   }
 
   Result<int> log_in(HerdClient& herd) {
-    if (node_.empty()) return Error(errc::bad_request, "which member? Name it as lab/node-2");
+    if (node_.empty())
+      return Error(errc::bad_request, "no member given: name one, such as lab/node-2");
     auto container = container_at(herd, is_proxy_ ? node_ : ssh_host(node_));
     if (!container) return container.error();
     ExecOrder order;
@@ -211,7 +212,7 @@ class SshCommand final : public OpenSshCommand {
 class ScpCommand final : public OpenSshCommand {
  protected:
   void declare_own(CLI::App& app) override {
-    app.add_option("FILE", files_, "the sources and the target; a member's as lab/node-2:/files")
+    app.add_option("FILE", files_, "sources and target; write a member's path as lab/node-2:/files")
         ->required()
         ->expected(2, -1);
     app.add_flag("-r")->description("accepted for compatibility; folders are always copied");
@@ -227,7 +228,8 @@ class ScpCommand final : public OpenSshCommand {
   Result<int> copy(HerdClient& herd) {
     const auto remote = std::ranges::find_if(files_, is_remote);
     if (remote == files_.end())
-      return Error(errc::bad_request, "one end must be a member's, as lab/node-2:/files");
+      return Error(errc::bad_request,
+                   "the source or the target must be in a member, such as lab/node-2:/files");
     for (std::size_t i = 0; i + 1 < files_.size(); ++i) {
       if (std::error_code failure;
           !is_remote(files_[i]) && !std::filesystem::exists(files_[i], failure))

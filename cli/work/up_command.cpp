@@ -113,12 +113,13 @@ class UpCommand final : public HerdCommand {
 
   /// Empty when it is none.
   std::string why_a_cluster(HerdClient& herd, const ClusterFile& file) const {
-    if (as_cluster_) return "it is to be a cluster";
+    if (as_cluster_) return "it is deployed as a cluster";
     if (file.has_keys_of_a_cluster()) return "x-dockherd makes it a cluster";
     const auto known = herd.action({{"action", "list-clusters"}, {"name", file.name}});
     if (known)
       return file.name +
-             " is a cluster, until \"dockherd down\" has removed it with all but its named volumes";
+             " is a cluster until you remove it with \"dockherd down\", which keeps only its named "
+             "volumes";
     if (known.error().docker_status == 0) return "";
     const auto services = read_project_specs(herd, file.name);
     const int status = services ? 0 : services.error().docker_status;
@@ -147,7 +148,7 @@ class UpCommand final : public HerdCommand {
       const auto [key, number] = halves_of(given, '=');
       if (!model["services"].contains(key) || digits_of(number) < 0)
         return Error(errc::bad_request,
-                     "--scale must be a service of the file and a number, as web=3, got " +
+                     "--scale must be a service of the file and a number, such as web=3, got " +
                          quote_json(given));
       model["services"][std::string(key)]["scale"] = digits_of(number);
     }

@@ -50,8 +50,7 @@ class VolumeCommand final : public HerdCommand {
         add(app, "label", "Changes the labels of a volume's standby, failover and backup.",
             &VolumeCommand::label);
     add_volume(label)->required();
-    label.add_option("LABEL", labels_, "KEY=VALUE; KEY- takes back what this command has set")
-        ->required();
+    label.add_option("LABEL", labels_, "KEY=VALUE to set a label; KEY- to undo that")->required();
 
     CLI::App& backup =
         add(app, "backup", "Backs a volume up now, with all volumes of its containers.",
@@ -66,10 +65,10 @@ class VolumeCommand final : public HerdCommand {
     add_listing_options(snapshots, flags_, "ids");
 
     CLI::App& restore =
-        add(app, "restore", "Restores a backup. What the volume had is kept under another name.",
+        add(app, "restore", "Restores a backup, and keeps the current data under another name.",
             &VolumeCommand::restore);
     add_volume(restore)->required();
-    add_text(restore, "SNAPSHOT", "snapshot", "", "its id; else the latest");
+    add_text(restore, "SNAPSHOT", "snapshot", "", "snapshot id (default: the latest)");
     add_text(restore, "--to", "to", "HOST",
              "target host (default: the volume's host, or the host you talk to)");
     add_text(restore, "--as", "as", "NAME", "restore only this volume, under a new name");
@@ -79,7 +78,7 @@ class VolumeCommand final : public HerdCommand {
 
     CLI::App& keep =
         add(app, "keep", "Chooses which host's copy of a volume to keep.", &VolumeCommand::keep);
-    add_text(keep, "VOLUME", "name", "", "HOST/NAME: the contents that stay")->required();
+    add_text(keep, "VOLUME", "name", "", "HOST/NAME of the copy to keep")->required();
     keep.add_flag("-y,--yes", yes_, "do not ask first; needed without a terminal");
   }
 
@@ -161,7 +160,7 @@ class VolumeCommand final : public HerdCommand {
     for (const auto& [key, value] : member(*answer, "labels").items())
       print(printable(key + "=" + value_text(value)) + "\n");
     if (member(*answer, "in_use") != true)
-      remark("they count from when a container mounts the volume");
+      remark("the labels take effect once a container mounts the volume");
     return exit_code::done;
   }
 
@@ -219,7 +218,7 @@ class VolumeCommand final : public HerdCommand {
     if (answer) answer = follow_operation(herd, *answer);
     if (!answer) return complain_of_work(answer.error());
     if (const json& kept = list_member(*answer, "kept"); !kept.empty())
-      remark("what was there is kept as " + printable(names_text(kept)));
+      remark("the previous data is kept as " + printable(names_text(kept)));
     for (const json& note : list_member(*answer, "notes")) remark(printable(value_text(note)));
     for (const json& target : targets) print(printable(value_text(target)) + "\n");
     return exit_code::done;
@@ -229,8 +228,9 @@ class VolumeCommand final : public HerdCommand {
     const std::string volume = text_member(request_, "name");
     const std::size_t slash = volume.find('/');
     if (slash == volume.npos)
-      return complain("whose contents of " + volume + " are to stay? Name them as HOST/" + volume,
-                      exit_code::usage);
+      return complain(
+          "whose contents of " + volume + " do you want to keep? Specify HOST/" + volume,
+          exit_code::usage);
     if (!yes_ && !somebody_watches())
       return complain("this deletes the volume's contents on all other hosts: add --yes",
                       exit_code::usage);

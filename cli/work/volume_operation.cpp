@@ -12,8 +12,7 @@ namespace dockherd::cli {
 std::optional<int> ask_first(const std::string& question, bool is_agreed) {
   if (is_agreed) return std::nullopt;
   if (!somebody_watches())
-    return complain("nothing was changed, as there is no terminal to ask: add --yes",
-                    exit_code::usage);
+    return complain("nothing was changed: without a terminal, add --yes", exit_code::usage);
   if (confirm(printable(question))) return std::nullopt;
   return exit_code::failed;
 }

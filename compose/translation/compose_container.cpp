@@ -168,7 +168,8 @@ Result<void> draft_container(ServiceDraft& draft) {
       return draft.refusal(key, " must be left out: it needs docker compose on the same machine");
   }
   for (const char* key : {"credential_spec", "cpu_count", "cpu_percent"})
-    if (service.contains(key)) draft.remark(std::string(key) + " is for Windows, and is left out");
+    if (service.contains(key))
+      draft.remark(std::string(key) + " is only for Windows, and is ignored");
   const auto image = draft.facts.images.find(draft.key);
   json& container = draft.container();
   json& labels = container["Labels"] = draft.names.labels(member_at(service, {"labels"}));

@@ -63,7 +63,7 @@ class MountDrafter {
     if (bytes > model::most_file_bytes_of_a_task)
       return draft_.refusal(
           "volumes",
-          " must have less than 8 MiB of local files that are only read: put some into the image");
+          " must have less than 8 MiB of read-only local files: put some into the image");
     if (!by_target.is_null()) draft_.spec["Labels"][model::files_extension] = dump_json(by_target);
     return {};
   }

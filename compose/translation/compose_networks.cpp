@@ -122,8 +122,8 @@ Result<void> draft_exposed(ServiceDraft& draft) {
     const std::string_view range = ports.substr(ports.rfind(':') + 1);
     const auto [first, last] = halves_of(range, '-', range);
     if (digits_of(first) < 1 || digits_of(last) < digits_of(first) || digits_of(last) > last_port)
-      return draft.refusal("expose",
-                           " must have ports as 80, 53/udp or 9000-9002, got " + quote_json(text));
+      return draft.refusal(
+          "expose", " must have ports such as 80, 53/udp or 9000-9002, got " + quote_json(text));
     // They are only a note for those who inspect it, so a long range need not be whole.
     for (std::int64_t port = digits_of(first); port <= digits_of(last) && ++count <= most_ports;
          ++port)
@@ -209,7 +209,7 @@ Result<void> draft_networks(ServiceDraft& draft) {
     return draft.refusal("ports", " must be those of the service whose network it shares");
   if (is_shared) return {};
   if (mode == "host" || mode == "none") {
-    if (service.contains("ports")) draft.remark("ports mean nothing with network_mode: " + mode);
+    if (service.contains("ports")) draft.remark("ports have no effect with network_mode: " + mode);
     return {};
   }
   if (std::ssize(member_at(service, {"ports"})) > most_ports)

@@ -75,17 +75,18 @@ void leave_out(model::BundledFiles& files, const std::string& inner) {
 std::string_view remark_on(const LocalMount& mount, const LocalUse& use, bool has_volume) {
   if (use.is_called_data || use.is_called_files) return "";
   if (mount.volume.empty() && has_volume)
-    return "containers get these from here, and no longer what was written to their volumes: ";
+    return "containers now get these from your files, and no longer see what was written to their "
+           "volumes: ";
   if (mount.volume.empty() && mount.files.empty())
     return "these do not exist, so containers get empty folders: ";
   if (mount.volume.empty() && use.is_writable)
-    return "these are read-only in the containers; say so by :ro, or else by x-dockherd: {data: "
-           "true}: ";
+    return "these are read-only in the containers; add :ro to confirm that, or x-dockherd: {data: "
+           "true} to make them writable: ";
   if (mount.volume.empty() || is_blank(mount.files)) return "";
-  return use.is_writable
-             ? "these are copied into volumes, which tie their containers to a host; with :ro "
-               "those would run anywhere: "
-             : "these are too large to travel, and are copied into volumes on one host: ";
+  return use.is_writable ? "these are copied into volumes, which tie their containers to a host; "
+                           "with :ro, the containers could run on any host: "
+                         : "these are too large to send to every host, so they are copied into "
+                           "volumes on one host: ";
 }
 
 }  // namespace

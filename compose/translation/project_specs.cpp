@@ -107,7 +107,8 @@ Result<void> add_resources(const json& model, const ProjectFacts& facts, const P
       } else if (kind == "networks") {
         specs.networks.push_back(network_body(names, key, resource));
       } else if (resource.contains("driver") || resource.contains("template_driver")) {
-        return Error(errc::bad_request, place + " must have no driver: the herd has none");
+        return Error(errc::bad_request,
+                     place + " must not have a driver: the herd does not support drivers");
       } else if (const auto data = facts.contents.find(place); data == facts.contents.end()) {
         continue;  // Only a build has it.
       } else if (data->second.empty()) {

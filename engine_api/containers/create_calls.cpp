@@ -86,7 +86,8 @@ asio::awaitable<void> CreateCalls::serve(ApiRequest& request) {
       co_await let_daemon_refuse(request, std::move(*text));
       co_return;
     }
-    body = Error(errc::bad_request, "a create needs a body that is an object of application/json");
+    body = Error(errc::bad_request,
+                 "a create needs a JSON object as its body, with the type application/json");
   }
   if (!body) co_return co_await answer_error(context_, request.exchange, body.error());
   request.exchange.set_subject(query_value(request.query, "name").value_or(""), "");

@@ -160,10 +160,9 @@ asio::awaitable<std::vector<std::string>> HostFinder::settle(const HostChoice& c
       warnings.push_back("the folder " + folder + " is new and empty; " + join(away) +
                          " did not answer, and may have it");
     } else if (!rules.project.empty()) {
-      warnings.push_back(
-          "no host has " + folder +
-          ", so the container gets an empty folder. "
-          "\"dockherd up\" takes the files beside a Compose file along; docker compose does not");
+      warnings.push_back("no host has " + folder +
+                         ", so the container gets an empty folder. \"dockherd up\" copies the "
+                         "files beside a Compose file to the hosts; docker compose does not");
     }
   }
   for (const std::string& volume : fresh)

@@ -91,7 +91,7 @@ asio::awaitable<void> EventCalls::tell(ApiRequest& request, EventListener& liste
 asio::awaitable<void> EventCalls::serve_kept(ApiRequest& request) {
   if (!recorder_.ready())
     co_return co_await answer_error(context_, request.exchange, 503,
-                                    "the daemon has not told its events");
+                                    "the daemon did not send its events");
   KeptReader reader(recorder_.daemon(), KeptQuery::read(request.query));
   http_api::Exchange& exchange = request.exchange;
   exchange.on_client_gone([this] { recorder_.wake(); });

@@ -117,7 +117,7 @@ bool is_plain_pull(const Query& query) {
 
 std::optional<std::string> why_not_plain(const DockerRoute& route, std::string_view content_type) {
   if (!route.version.empty() && !docker_client::ApiVersion::parse(route.version)) {
-    return "the API version in the path must be as v1.41";
+    return "the API version in the path must look like v1.41";
   }
   // For Docker "/networks/" is the list of networks.
   if (route.path != "/networks/" && has_odd_segments(percent_decode(route.path))) {

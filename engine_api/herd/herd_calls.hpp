@@ -80,7 +80,7 @@ std::vector<std::string> names_of(const std::vector<HerdNode>& nodes);
 
 /// The error when there are none.
 inline constexpr std::string_view no_schedulable_host =
-    "no host of the herd takes new things: none is schedulable and has a daemon that is up";
+    "no host is available: none is schedulable and has a daemon that is up";
 
 /// The hosts that a merged answer must name as missing: those left out and those lost.
 std::vector<std::string> missing_hosts(const ApiContext& context,

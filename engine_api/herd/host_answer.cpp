@@ -44,8 +44,7 @@ Merged nothing_merged(std::span<const HostAnswer> answers) {
     merged.body = docker_message("no host of the herd answered");
   } else {
     merged.status = 502;
-    merged.body =
-        docker_message("not understood: what the daemon answered on " + join(merged.left_out));
+    merged.body = docker_message("invalid answer from the daemon on " + join(merged.left_out));
   }
   return merged;
 }

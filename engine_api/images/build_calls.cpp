@@ -60,8 +60,8 @@ asio::awaitable<void> BuildCalls::serve(ApiRequest& request) {
     if (!fits)
       co_return co_await answer_error(context_, request.exchange, 400,
                                       "BuildKit builds on " + builder.view.name +
-                                          ", which does not meet the build's constraints: "
-                                          "DOCKER_BUILDKIT=0 builds where they say");
+                                          ", which does not meet the build's constraints: use "
+                                          "DOCKER_BUILDKIT=0 to build on a host that does");
   }
   std::erase_if(pool, [&](const HerdNode& node) { return node.view.id == builder.view.id; });
   if (pool.empty()) {

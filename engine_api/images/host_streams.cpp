@@ -119,7 +119,7 @@ asio::awaitable<Result<void>> HostStreams::pass_lines(Host& host) {
   }
   host.call.decode_into(nullptr, 0);
   if (host.call.complete()) co_return Result<void>();
-  co_return Error(errc::peer_lost, "the connection broke off before it had done all");
+  co_return Error(errc::peer_lost, "the connection was lost before it had finished");
 }
 
 /// Fails after abandon(); that is ignored, as nobody takes the piece then.

@@ -51,7 +51,7 @@ asio::awaitable<void> ImageCopy::run(std::shared_ptr<ImageCopy> copy) {
     co_return co_await copy->leave_to_source();
   if (!copy->id_.empty()) co_await copy->tag_where_it_is();
   co_await copy->send_in_chains();
-  if (copy->is_closed_) copy->fail_all(Error(errc::canceled, "the copy was given up"));
+  if (copy->is_closed_) copy->fail_all(Error(errc::canceled, "the copy was canceled"));
   copy->give_up_absent();
   if (!copy->nodes_.empty()) co_await copy->send_directly();
 }

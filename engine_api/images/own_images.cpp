@@ -115,8 +115,7 @@ asio::awaitable<Result<void>> check_own_image(ApiContext& context, std::string u
   for (const HostAnswer& answer : answers) {
     const auto images = parse_json(answer.body);
     if (answer.status != 200 || !images)
-      co_return Error(errc::declined,
-                      answer.hostname + " does not say which images it has; try again");
+      co_return Error(errc::declined, answer.hostname + " did not list its images; try again");
     for (const json& image : *images) {
       std::int64_t& size = sizes[dump_json(member_at(image, {"RepoTags"}))];
       size = std::max(size, static_cast<std::int64_t>(amount_at(image, {"Size"})));

@@ -137,17 +137,17 @@ std::uint32_t vni_in(std::string_view network) {
 
 std::string why_no_span(const json& body) {
   const std::string driver = find_text(body, "Driver");
-  if (!driver.empty() && driver != "bridge" && driver != "default") return "it is no bridge";
+  if (!driver.empty() && driver != "bridge" && driver != "default")
+    return "it is not a bridge network";
   if (text_at(body, {"Labels", scope_label}) == "host") return "its label says so";
   if (find_member(member_at(body, {"Options"}), bridge_name_option) != nullptr)
-    return "its bridge has a name of its own";
+    return "its bridge has a custom name";
   if (member_at(body, {"EnableIPv4"}) == false) return "it has no IPv4 addresses";
   if (is_set(body, "ConfigOnly") || is_set(body, "Ingress") ||
       !text_at(body, {"ConfigFrom", "Network"}).empty())
     return "it is made from another network's settings";
   const std::string addresses_by = text_at(body, {"IPAM", "Driver"});
-  if (!addresses_by.empty() && addresses_by != "default")
-    return "its addresses have their own driver";
+  if (!addresses_by.empty() && addresses_by != "default") return "it has a custom IPAM driver";
   const json* pools = asked_pools(body);
   if (pools == nullptr) return "";
   const auto ipv4_pools = std::ranges::count_if(*pools, std::not_fn(is_ipv6));

@@ -60,7 +60,7 @@ Plan plan_network(const json& body, const std::vector<HerdNode>& hosts, KnownNet
       std::ranges::any_of(hosts, [](const HerdNode& host) { return host.links_networks; });
   if (!why_no_span(body).empty()) return plan;
   if (!may_link) {
-    if (hosts.size() > 1) plan.warning = "the network is host-local: none has dockherd-net";
+    if (hosts.size() > 1) plan.warning = "the network is host-local: no host has dockherd-net";
     return plan;
   }
   auto span = plan_span(body, names, known.subnets);
@@ -128,7 +128,7 @@ asio::awaitable<Result<NetworkClaim>> claim_network(ApiContext& context, std::st
     if (context.clock.now() >= deadline) break;
     co_await context.clock.sleep_for(look_again);
   }
-  Error busy(errc::docker_refused, "another request is making the network " + name);
+  Error busy(errc::docker_refused, "another request is creating the network " + name);
   busy.docker_status = 409;
   co_return busy;
 }

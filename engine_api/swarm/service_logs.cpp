@@ -91,7 +91,7 @@ asio::awaitable<void> read_task_log(std::shared_ptr<MergedLog> log, HerdNode hos
     while (log->unsent.size() > most_unsent_log_bytes && !log->is_over)
       co_await context.clock.sleep_for(slow_client_look);
   }
-  if (done && !call->complete()) done = Error(errc::peer_lost, "the log broke off");
+  if (done && !call->complete()) done = Error(errc::peer_lost, "the log stream was interrupted");
   if (!done) log->failures[task.host] = done.error().message;
   if (task.has_terminal) source.read_until = context.wall_nano();
   if (!lines.last_time().empty())

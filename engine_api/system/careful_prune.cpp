@@ -172,10 +172,8 @@ asio::awaitable<Merged> prune_carefully(ApiContext& context, ApiRequest& request
       continue;
     }
     if (!filters.known) {
-      left_alone.push_back(
-          host.node.view.name +
-          " (other hosts use what it does not, or the herd needs it, and it cannot "
-          "leave that out with this filter)");
+      left_alone.push_back(host.node.view.name +
+                           " (this filter cannot exclude what other hosts or the herd still need)");
     }
     std::vector<PruneCandidate> things = *host.candidates;
     std::erase_if(things, [&](const PruneCandidate& each) {

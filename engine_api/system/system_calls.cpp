@@ -56,7 +56,7 @@ std::vector<std::string> collision_warnings(const HerdPort& herd, bool with_name
   }
   if (const auto more = herd.name_collision_count() - collisions.size(); more > 0) {
     warnings.push_back("WARNING: " + std::to_string(more) + (collisions.empty() ? "" : " more") +
-                       " names are those of several containers");
+                       " names are each used by several containers");
   }
   return warnings;
 }

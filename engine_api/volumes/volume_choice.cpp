@@ -39,7 +39,7 @@ class VolumeChoice {
     const bool is_recorded =
         co_await record_home(context_, std::move(holders), kept_.name, kept_.node.view.name, home_);
     if (!is_recorded)
-      co_return choice_refused(503, "not all hosts have taken the choice: ask again");
+      co_return choice_refused(503, "not all hosts have stored the choice: try again");
     for (const Copy& copy : copies_)
       if (outcome && !is_kept(copy)) outcome = co_await clear(copy);
     // Its successor was removed before, so a superseded container has no place to take.
@@ -158,13 +158,15 @@ class VolumeChoice {
       if (find_text(copy.volume, "Driver") != "local" ||
           !member_at(copy.volume, {"Options"}).empty())
         return choice_refused(
-            400, kept_.name + " on " + copy.host.view.name +
-                     " has a driver or options of its own, and its contents are not Docker's");
+            400,
+            kept_.name + " on " + copy.host.view.name +
+                " has a custom driver or driver options, so Docker does not manage its contents");
       if (!is_kept(copy) && copy.bytes != 0) with_data.push_back(copy.host.view.name);
     }
     if (kept->bytes > 0 || !kept->users.empty() || with_data.empty()) return {};
     if (kept->bytes < 0)
-      return choice_refused(503, host + " has not told the size of " + kept_.name + ": ask again");
+      return choice_refused(503,
+                            host + " has not reported the size of " + kept_.name + ": ask again");
     return choice_refused(409, kept_.name + " is empty on " + host + ", and has data on " +
                                    join(with_data) + "; to delete that: docker volume rm " +
                                    kept_.name);

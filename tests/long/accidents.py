@@ -87,7 +87,7 @@ class Accidents:
             return self.shop.serves(1)
         except NOT_YET as error:
             said = self.shop.doctor()
-            if remedy := re.search(r"Start on its copy by: dockherd failover (\w+); or", said):
+            if remedy := re.search(r"To start from its standby copy, run: dockherd failover (\w+); or", said):
                 self.shop.dockherd("failover", "-y", remedy[1])
             raise AssertionError(f"{error!r}, and doctor says: {said}") from error
 

@@ -69,9 +69,9 @@ MISTAKES = {
                             "cannot read the certificate's key", ""),
     "users of root": (f"chown root: users.json; chmod 600 users.json; {RESTART}", "files here",
                       "cannot read the users file", ""),
-    "no socket": (f"gpasswd -d dockherd docker; {RESTART}", "Docker here", "may not speak to the one at", ""),
+    "no socket": (f"gpasswd -d dockherd docker; {RESTART}", "Docker here", "has no permission to use the daemon at", ""),
     "not restarted": ("rm herd.key; dockherd keygen; chown dockherd herd.key", "files here",
-                      "has not read the herd's key", "/etc/dockherd/herd.key"),
+                      "has not loaded the current key file", "/etc/dockherd/herd.key"),
     "another key": (f"rm herd.key; dockherd keygen; chown dockherd herd.key; {RESTART}", "key",
                     "not in the herd that answers", "herd.key"),
     "other users": ("rm users.json; dockherd token add bob --role admin; chown dockherd users.json; "

@@ -153,7 +153,7 @@ asio::awaitable<Result<std::string>> CertificateController::claim(std::string na
   if (auto may = may_create_record(herd_, store_, key); !may) co_return may.error();
   const RecordEdit count = edit_as<AcmeAccount>([this](AcmeAccount& account) -> Result<void> {
     if (take_order(account, wall_seconds(herd_))) return {};
-    return Error(errc::busy, "the account has made many orders");
+    return Error(errc::busy, "the account has ordered too many certificates recently");
   });
   if (auto counted = co_await store_.change(account_key, count); !counted)
     co_return counted.error();

@@ -49,7 +49,7 @@ std::string why_no_name_of_dns(const std::string& name, const config::AcmeOption
   const bool is_public_authority = acme.directory.find("letsencrypt.org/") != std::string::npos;
   if (!is_host_pattern(name) || last == name || last == "localhost" || digits_of(last) >= 0 ||
       (is_public_authority && contains(reserved, last)))
-    return "it is no name of the public DNS";
+    return "it is not a public DNS name";
   return "";
 }
 
@@ -111,11 +111,11 @@ CertificatePlan plan_certificates(const IngressPlan& ingress, const config::Node
         !settings.acme.dns_provider.empty())
       asked = "dns";
     if (asked == "none") {
-      planner.refuse(host, "its label dockherd.http.certificate says so");
+      planner.refuse(host, "its label dockherd.http.certificate turns that off");
     } else if (wildcard_of(host) == workspaces && settings.workspace_domain != "localhost") {
       planner.add(workspaces, asked);  // One for each workspace would soon reach a rate limit.
     } else if (ingress.uncertified.contains(route)) {
-      planner.refuse(host, "no admin has allowed its owner that domain");
+      planner.refuse(host, "no admin has allowed its owner to use that domain");
     } else {
       planner.add(host, asked);
     }
@@ -180,7 +180,8 @@ void complete_order(Certificate& certificate, json sealed, std::int64_t not_befo
   certificate.is_asked_for = false;
   if (needs_renewal(certificate, facts.directory, facts.now)) {
     certificate.attempts = attempt_delays.size();
-    return fail_order(certificate, "the new certificate is old already: is the clock right?", true,
+    return fail_order(certificate,
+                      "the new certificate is already due for renewal: check the clock", true,
                       facts.now);
   }
   certificate.order.clear();

@@ -31,8 +31,7 @@ struct LegoAttempt {
     if (outcome.has_succeeded) co_return outcome.output;
     const Error error = lego_error(outcome.output);
     if (!outcome.has_timed_out) co_return error;
-    co_return Error(errc::timeout,
-                    "lego has not ended in time. Its last message: " + error.message);
+    co_return Error(errc::timeout, "lego timed out. Its last message: " + error.message);
   }
 
   asio::awaitable<Result<void>> prepare() {

@@ -173,7 +173,7 @@ asio::awaitable<Result<json>> save_node(Herd& herd, const Store& store, const Da
                     name = fields.has("node") ? fields.text("node") : "node-1";
   fields.expect(!image.empty(), "image", "a name for the image");
   fields.expect(cluster.domain.empty() || name != std::string(workspace_service) + "-1", "node",
-                "another than the workspace, whose token would be in the image");
+                "a member other than the workspace, whose token would end up in the image");
   if (auto done = fields.verdict(); !done) co_return done.error();
   auto node = co_await find_node(herd, store, daemons, cluster, name);
   if (!node) co_return node.error();

@@ -69,7 +69,7 @@ asio::awaitable<Result<void>> ClusterHost::provide_for(const json& body, TimePoi
   if (!cluster) co_return cluster.error();
   if (cluster->id.empty() || cluster->deleted != 0 ||
       !is_same_owner(herd_, text_at(body, {"Labels", trust::owner_label}), cluster->owner))
-    co_return Error(errc::not_found, "it knows no cluster " + name);
+    co_return Error(errc::not_found, "it does not know the cluster " + name);
   co_return co_await provide(std::move(*cluster), deadline);
 }
 
@@ -77,7 +77,7 @@ asio::awaitable<Result<void>> ClusterHost::provide(Cluster cluster, TimePoint de
   const auto provision = begin(cluster);
   while (provision->is_under_way) {
     if (herd_.clock.now() > deadline)
-      co_return Error(errc::not_begun, "the cluster's network and files are not there yet");
+      co_return Error(errc::not_begun, "the cluster's network and files do not exist yet");
     co_await herd_.clock.sleep_for(provision_look);
   }
   co_return provision->outcome;

@@ -91,7 +91,7 @@ class ClusterPlanner {
       const bool is_stopped = !cluster_.stopped.empty();
       if ((node.state != "running" && !is_stopped) ||
           !plan_.outdated.emplace(node.name, node).second)
-        return change("shutdown-container", node, "it has the settings of before");
+        return change("shutdown-container", node, "it has outdated settings");
       if (is_stopped && is_active(node)) change("stop-container", node, "it runs");
       return;
     }
@@ -124,16 +124,16 @@ class ClusterPlanner {
 
   void replace(const SeenNode& old, const std::string& service) {
     if (plan_.nodes.contains(old.name))
-      return change("shutdown-container", old, "it has the settings of before");
+      return change("shutdown-container", old, "it has outdated settings");
     const std::string other = awaited_by(service);
     if (!other.empty()) return miss(old.name, "it waits for " + other);
-    change("replace", old, "it has the settings of before");
+    change("replace", old, "it has outdated settings");
   }
 
   void bring_up(const std::string& name, const std::string& service) {
     if (!plan_.placed.contains(name)) {
       plan_.changes.push_back({"create-container", name});
-      miss(name, "it is not there");
+      miss(name, "it is missing");
     }
     if (plan_.outdated.contains(name)) replace(plan_.outdated.at(name), service);
     if (!plan_.nodes.contains(name)) return;

@@ -53,8 +53,9 @@ Result<void> check_needs(const std::map<std::string, ClusterService>& services,
       if (!services.contains(other))
         return wrong_service(name, ".depends_on: there is no service " + quote_json(other));
       if (jobs.contains(other) && (!jobs.contains(name) || !jobs.at(other).schedule.empty()))
-        return wrong_service(name,
-                             ".depends_on: only a job can wait for a job, and none for a schedule");
+        return wrong_service(
+            name,
+            ".depends_on: only a job can wait for a job, and nothing can wait for a schedule");
     }
   }
   for (auto left = services; !left.empty();) {
@@ -84,7 +85,7 @@ Result<void> add_service(const std::string& name, const json& given, const json&
   if (extension.empty()) return {};
   if (!extension.is_object() || (!job.is_object() && !job.is_null()) || service->replicas != 1)
     return wrong_service(
-        name, ".x-dockherd must be as {job: {array: 1-10}}, in a service without replicas");
+        name, ".x-dockherd must look like {job: {array: 1-10}}, in a service without replicas");
   Fields fields(job, where + "x-dockherd.job.");
   request.jobs[name] = read_job(fields, service->container);
   return fields.verdict();
@@ -118,7 +119,7 @@ Result<ClusterRequest> read_compose(const json& written, const Workload& cluster
   if (const auto unsupported = compose::keys_beyond_a_cluster(written); !unsupported.empty())
     return Error(errc::bad_request,
                  "these keys are not supported: " + shortened(join(unsupported), 2'000) +
-                     ". Take them out, or use docker compose. Members share one network, and find "
+                     ". Remove them, or use docker compose. Members share one network, and find "
                      "each other by their services' names");
   const auto file = compose::cluster_in_long_form(written);
   if (!file) return file.error();

@@ -37,7 +37,8 @@ Result<void> add_workspace(const NodeSettings& settings, const ClusterRequest& r
   cluster.domain.clear();
   if (request.workspace.empty()) return {};
   if (cluster.services.contains(workspace_service))
-    return Error(errc::bad_request, "a cluster with a workspace has no other service of that name");
+    return Error(errc::bad_request,
+                 "a cluster with a workspace cannot have another service of that name");
   auto body = TemplateStore(settings.templates).load(request.workspace);
   if (!body) return Error(body.error()).at_field("workspace");
   json inherited = cluster.inheritance();
@@ -107,7 +108,7 @@ asio::awaitable<Result<void>> check_cluster(Herd& herd, QuotaArbiter& quotas, co
   const Resources old = taken_by(before), all = taken_by(after);
   if (all.containers > most_nodes)
     co_return Error(errc::bad_request,
-                    "a cluster has up to " + std::to_string(most_nodes) + " nodes");
+                    "a cluster can have up to " + std::to_string(most_nodes) + " nodes");
   for (const auto& [name, service] : after.services) {
     if (auto done = check_container(herd, after.owner, after.body_of(name + "-1", name)); !done)
       co_return done.error();
@@ -184,7 +185,7 @@ asio::awaitable<Result<void>> ClusterSetup::set_up(WorkloadAction action, trust:
   cluster.is_of_a_file = is_file;
   const Error exists =
       conflict("there is another cluster " + name +
-               ": take another name, or delete it with \"dockherd cluster rm " + name + "\"");
+               ": choose another name, or delete it with \"dockherd cluster rm " + name + "\"");
   const bool is_same =
       json(before.services) == json(cluster.services) && before.share == cluster.share;
   if (!before.id.empty() && !(is_file ? before.is_of_a_file : is_same)) co_return exists;

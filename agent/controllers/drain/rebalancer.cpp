@@ -64,7 +64,8 @@ asio::awaitable<Result<json>> rebalance(Herd& herd, config::Rebalancing bounds, 
   for (const json& move : known.at("moves")) {
     const std::string state = find_text(move, "state");
     if (state == "waiting" || state == "moving")
-      co_return Error(errc::declined, "containers are moving: rebalance when they have arrived");
+      co_return Error(errc::declined,
+                      "containers are still moving: rebalance when the moves have finished");
     if (state == "failed" && !retries) failed.insert(find_text(move, "id"));
   }
   std::map<std::string, std::int64_t> counts;

@@ -31,7 +31,7 @@ asio::awaitable<Result<void>> BandwidthController::apply(net::LimitRates wanted)
   asked_ = wanted;
   Result<LinkAnswer> done = Error(errc::not_sent, "this host has no dockherd-net");
   if (port_ != nullptr) done = co_await port_->ask(wanted);
-  failure_ = done ? "" : "its limit does not hold: " + done.error().message;
+  failure_ = done ? "" : "its limit is not enforced: " + done.error().message;
   again_ = done && wanted.limits.empty() ? TimePoint::max() : herd_.clock.now() + rates_again_after;
   co_return Result<void>();
 }

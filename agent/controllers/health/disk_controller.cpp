@@ -44,7 +44,7 @@ asio::awaitable<Result<void>> DiskController::measure() {
       loop_.begin("disk/" + id, stop(id, text));
     } else if (step == DiskStep::last_warning) {
       beyond_.insert(id);
-      monitored_.warn(id, fault_kinds::disk, text + ": it is stopped at the next look");
+      monitored_.warn(id, fault_kinds::disk, text + ": it will be stopped at the next check");
     } else {
       monitored_.warn(id, fault_kinds::disk, step == DiskStep::warn ? text : "");
     }
@@ -77,7 +77,7 @@ asio::awaitable<Result<void>> DiskController::stop(std::string id, std::string u
   const auto done = co_await own_containers_.act_on(id, ContainerOperation::stop);
   monitored_.warn(
       id, fault_kinds::disk,
-      usage + (done ? ": it was stopped" : ", and its stop has failed: " + done.error().message));
+      usage + (done ? ": it was stopped" : ", and stopping it failed: " + done.error().message));
   co_return done;
 }
 

@@ -98,7 +98,7 @@ asio::awaitable<Result<void>> HealthController::apply_remedy(std::string id, Rem
     restarted_[id] = herd_.clock.now();
     if (!done)
       monitored_.warn(id, fault_kinds::health,
-                      "unhealthy, and its restart has failed: " + done.error().message);
+                      "unhealthy, and restarting it failed: " + done.error().message);
   }
   --under_way_;
   co_return Result<void>();  // No backoff by the loop: RemedyHistory has the pauses.

@@ -133,7 +133,7 @@ asio::awaitable<Result<void>> JobActions::retry(const Job& job, bool all) {
   if (!all && job.progress.failed.empty() && job.state() != "cancelled" &&
       !job.progress.is_cancelled)
     co_return conflict("no task of " + job.short_name() +
-                       " has failed or was cancelled (--all runs every one again)");
+                       " has failed or was cancelled (--all runs all tasks again)");
   const RecordEdit edit = editing(job, [&](Job& now) {
     if (has_ended && now.progress.ended != job.progress.ended) return Result<void>();
     now.progress.resume(all ? now.all_tasks() : TaskSet(), wall_seconds(herd_));
@@ -239,7 +239,7 @@ asio::awaitable<Result<json>> JobActions::serve(WorkloadAction action, trust::Pr
   if (!read) co_return read.error();
   const Job& job = *read;
   if (!job.schedule.empty() && operation.starts_with("job-"))
-    co_return conflict(job.short_name() + " is a schedule: \"dockherd job ls\" has its jobs");
+    co_return conflict(job.short_name() + " is a schedule: \"dockherd job ls\" lists its jobs");
   if (operation == "job-logs") co_return co_await logs(job, fields);
   if (operation == "job-files") co_return co_await gather(job, "files", json());
   const bool all = fields.flag("all");

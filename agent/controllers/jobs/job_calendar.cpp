@@ -31,7 +31,7 @@ asio::awaitable<Result<void>> note_time(Herd& herd, Store& store, const Job& job
         now.fired = due;
         now.firing = skips ? "" : id;
         now.progress.why =
-            skips ? "its last time was skipped, as the job before had not ended" : "";
+            skips ? "its last run was skipped, because the previous job was still running" : "";
         return Result<void>();
       });
   return store.try_change(jobs_prefix + job.name, edit, true);
@@ -84,7 +84,7 @@ asio::awaitable<Result<void>> delete_old(Herd& herd, Store& store, std::shared_p
   if (by_its_age) {
     const SharedTime time = co_await ask_time(herd, store, jobs_prefix + job->name);
     if (std::chrono::seconds(time.earliest - job->progress.ended) <= jobs_stay)
-      co_return Error(errc::declined, "the other hosts' clocks do not say that it is old");
+      co_return Error(errc::declined, "it has not expired according to the other hosts' clocks");
   }
   const RecordEdit edit =
       editing(*job, [ended = job->progress.ended, time = wall_seconds(herd)](Job& now) {

@@ -20,7 +20,7 @@ Job read_job(Fields& fields, json container) {
   job.progress.waiting = job.all_tasks();
   job.tasks = job.progress.waiting.size();
   fields.expect(job.tasks > 0, "array",
-                "up to 100000 numbers below 10000000, as 1-1000 or 3,7,20-30 or 0-100:5");
+                "up to 100000 numbers below 10000000, such as 1-1000 or 3,7,20-30 or 0-100:5");
   fields.expect(job.progress.waiting.ranges() <= most_ranges, "array",
                 "up to 5000 ranges or single numbers; let the program multiply {n} instead");
   job.parallel = fields.number("parallel", 1, most_parallel, most_parallel);
@@ -34,7 +34,7 @@ Job read_job(Fields& fields, json container) {
   if (fields.has("log_size")) {
     const std::string size = fields.text("log_size");
     fields.expect(size == "all" || bytes_of(size) >= 64 << 10, "log_size",
-                  "a size from 64k on, as 100m, or all");
+                  "a size of at least 64k, such as 100m, or all");
     job.container["Labels"][log_size_label] = size;
   }
   job.schedule = fields.text("schedule");

@@ -61,7 +61,7 @@ Result<Job> prepare_job(Herd& herd, const Store& store, const trust::Principal& 
   if (!job.schedule.empty()) job.fired = job.created;
   if (cluster != nullptr) {
     if (!job.results.empty() && job.results == cluster->share)
-      return bad_field("results", "results must be another folder than the shared one");
+      return bad_field("results", "results must not be the shared folder");
     job.container = cluster->joined(std::move(job.container));
   }
   const json limits =
@@ -84,9 +84,10 @@ Result<void> may_submit(const Job& job, const json& body, bool ever) {
   if (other.id == job.id ||
       (other.request == job.request && other.deleted == 0 && (ever || other.progress.ended == 0)))
     return {};
-  return conflict(fmt::format(
-      "there is a job {0} ({1}): take another name, or delete it with \"dockherd job rm {0}\"",
-      job.short_name(), other.state()));
+  return conflict(
+      fmt::format("the job {0} already exists ({1}): choose another name, or delete it with "
+                  "\"dockherd job rm {0}\"",
+                  job.short_name(), other.state()));
 }
 
 asio::awaitable<Result<void>> submit(Store& store, Job job, bool ever) {

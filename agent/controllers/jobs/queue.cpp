@@ -131,7 +131,7 @@ class Queue {
     }
     if (would_fit) return "the hosts are full";
     if (hosts_.empty() || is_asked) return "the hosts are being asked";
-    return "no host takes it: " + refusals_text(refusals);
+    return "no host accepts it: " + refusals_text(refusals);
   }
 
   std::map<std::string, HostInQueue> hosts_;

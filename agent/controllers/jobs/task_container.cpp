@@ -67,7 +67,7 @@ Outcome outcome_of(const TaskExit& exit, const Job& job) {
   if (exit.was_cancelled) return {TaskEnd::returned};
   if (exit.lacked_memory) return {TaskEnd::failed, "out of memory", code};
   if (exit.ran_out_of_time && (exit.was_seen || code != daemon_died))
-    return {TaskEnd::failed, "over its time of " + duration_text(job.time), code};
+    return {TaskEnd::failed, "exceeded its time limit of " + duration_text(job.time), code};
   if (code < 0 || exit.was_signalled ||
       (!exit.was_seen && (code == killed || code == terminated || code == daemon_died)))
     return {TaskEnd::lost, "interrupted", code};

@@ -135,7 +135,7 @@ std::string TaskHost::refusal_of(const KnownJob& known) const {
   if (auto closed = reservations_.why_closed()) return *closed;
   if (const std::int64_t left = herd_.settings.hours.seconds_left(herd_.clock.wall_now());
       left > 0 && left < job.time)
-    return "its hours end before a task's time";
+    return "its offered hours end before the task's time limit";
   json body = job.container;
   if (const auto rules = placement::read_create_rules(body); rules && rules->has_own_rules()) {
     const std::vector own(1, engine_api::facts_of(helpers_.daemon().node()));

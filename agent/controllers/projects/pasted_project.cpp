@@ -103,7 +103,7 @@ Result<PastedProject> read_pasted_project(const json& request, const trust::Quot
   options.name = find_text(request, "name");
   const auto files = compose::find_project_files(options, "/", {}, read);
   if (files && !files->is_named)
-    return bad_field("name", "name must be the project's, as the file has none");
+    return bad_field("name", "name is required, because the file does not name the project");
   may_be_read = true;
   auto project = files ? compose::load_project(*files, read) : files.error();
   if (!project) {

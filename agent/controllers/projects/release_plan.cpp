@@ -103,7 +103,7 @@ ReleaseContents contents_for_request(const model::ReleaseRequest& request,
         continue;
       }
       warnings.push_back(service.status.key +
-                         " is from other files, and stays: --remove-orphans removes it");
+                         " comes from other files, and is kept: use --remove-orphans to remove it");
     }
     contents.services.push_back(as_requested(service));
     for (const auto& [key, version] : service.record->current().files) {

@@ -125,7 +125,7 @@ model::ServiceStatus status_of_service(const Service& service, const ServiceHost
   if (slots.size() != status.wanted || (must_complete && status.completed < status.wanted))
     worsen(status, {ServiceState::starting});
   if (settings.is_global && slots.empty())
-    worsen(status, {ServiceState::failing, "no host has taken it"});
+    worsen(status, {ServiceState::failing, "no host has accepted it"});
   add_update_status(service, status);
   return status;
 }

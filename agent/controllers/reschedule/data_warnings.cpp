@@ -60,13 +60,13 @@ asio::awaitable<std::string> DataWarnings::warning_for(std::string id, Party par
   const bool is_old = party.old_id.empty();
   const std::string advice =
       party.data->named_volumes.empty()
-          ? ". Take what you need from " + join(party.data->things) +
+          ? ". Copy what you need from " + join(party.data->things) +
                 " there, and then: docker rm " + (is_old ? id : party.old_id).substr(0, 12)
-          : ". Choose by: dockherd volume keep HOST/" + party.data->named_volumes.front();
+          : ". Choose one with: dockherd volume keep HOST/" + party.data->named_volumes.front();
   if (is_old) co_return "it has the data from before it was rescheduled" + advice;
   const bool is_unchosen = co_await is_open(party);
   if (!is_unchosen) co_return std::string();
-  co_return "it was rescheduled and began empty; its data is on " + party.old_host + advice;
+  co_return "it was rescheduled with empty volumes; its data is on " + party.old_host + advice;
 }
 
 /// Whoever removes the old container has chosen, too. While its host is away, only a record of the

@@ -24,11 +24,11 @@ asio::awaitable<Result<json>> run_hook(Clock& clock, HostDaemon daemon, json hoo
     co_await clock.sleep_for(hook_poll_interval);
     const auto state = co_await daemon.find(path + "/json");
     if (!state) co_return state.error();
-    if (state->is_null()) co_return Error(errc::declined, "its container has ended");
+    if (state->is_null()) co_return Error(errc::declined, "its container has exited");
     const json& code = member_at(*state, {"ExitCode"});
     if (member_at(*state, {"Running"}) != true && code.is_number()) co_return code;
   }
-  co_return Error(errc::declined, "it has not ended in time");
+  co_return Error(errc::declined, "it timed out");
 }
 
 }  // namespace

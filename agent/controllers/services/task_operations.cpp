@@ -233,7 +233,7 @@ asio::awaitable<Result<void>> TaskOperations::create(const TaskOrder& order,
   if (revision.has_ingress_ports() && !ingress_.is_open()) {
     const std::string why = ingress_.failure();
     co_return Error(errc::declined, "this host has no ingress for published ports (" +
-                                        (why.empty() ? "dockherd-net does not run" : why) +
+                                        (why.empty() ? "dockherd-net is not running" : why) +
                                         "); mode=host needs none");
   }
   if (auto brought =
@@ -323,7 +323,7 @@ asio::awaitable<Result<void>> TaskOperations::stop(const TaskOrder& order) {
   if (auto done = co_await run_hooks(herd_.clock, own, hooks_of(order), "PreStop",
                                      order.container.id, order.settings.stop_grace);
       !done)
-    herd_.log->warn("a task is stopped all the same name={} error={}", order.container.name,
+    herd_.log->warn("stopping a task anyway name={} error={}", order.container.name,
                     loggable(done.error().message, 256));
   const auto stopped =
       co_await own.tell(order.container.id, "stop?t=" + std::to_string(grace.count()));
@@ -374,7 +374,7 @@ void TaskOperations::warn_if_other_image(const TaskOrder& order, const std::stri
   if (!deployed.pin.empty() && service.release.revision == order.task.revision &&
       !deployed.matches(image) && !engine_api::has_several_architectures(daemons_.hosts().nodes()))
     herd_.warn_of(container, revision.owner, fault_kinds::image,
-                  "no host has the image of its release, so it runs the present " + deployed.name);
+                  "no host has the image of its release, so it runs the current " + deployed.name);
 }
 
 }  // namespace dockherd::agent

@@ -75,7 +75,7 @@ std::string why_excluded(const model::ServiceSettings& settings, const ServiceHo
   if (settings.platforms.empty() || host.system.empty() ||
       std::ranges::any_of(settings.platforms, runs_there))
     return "";
-  return "the image is not for its platform";
+  return "the image does not support its platform";
 }
 
 TaskScheduler::TaskScheduler(const Service& service, const model::ServiceSettings& settings,

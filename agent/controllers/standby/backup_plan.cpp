@@ -87,7 +87,7 @@ Result<Repository> read_repository(const std::string& text, const std::string& n
   std::set<std::string> unset;
   // The reader's error may show a part of the password.
   if (!compose::read_env_file(as_utf8(text), {}, repository.variables, unset))
-    return wrong("must have lines as RESTIC_PASSWORD='TEXT'");
+    return wrong("must have lines such as RESTIC_PASSWORD='TEXT'");
   if (!unset.empty()) return wrong("has a value with a $, which needs single quotes around it");
   for (const auto& [variable, value] : repository.variables) {
     if (value.find_first_of(std::string_view("\n\0", 2)) != value.npos)
@@ -143,7 +143,7 @@ Result<Snapshot> snapshot_called(const std::vector<Snapshot>& snapshots, const s
   if ((wanted.empty() || wanted == "latest") && std::ranges::any_of(snapshots, is_another_s))
     return Error(errc::ambiguous, "several herds or users have snapshots of " +
                                       shortened(volume, 120) +
-                                      ": name one of dockherd volume snapshots");
+                                      ": choose one from dockherd volume snapshots");
   if (found.size() == 1) return found.front();
   if (found.empty())
     return Error(errc::not_found, "the repository has no snapshot " +
@@ -164,10 +164,10 @@ std::vector<std::string> restore_notes(const std::string& volume, const std::str
   if (host.empty())
     return {"the volume " + volume +
             " is new, and docker compose adds no labels to it. For a standby or scheduled backups, "
-            "deploy by dockherd up, or use dockherd volume label"};
+            "deploy with dockherd up, or use dockherd volume label"};
   if (is_host_there)
     return {"the volume " + volume +
-            " exists: its containers are stopped for a moment, and what it has is kept under "
+            " exists: its containers are stopped briefly, and its current data is kept under "
             "another name"};
   std::vector<std::string> notes{"the volume " + volume + " is on " + host +
                                  ", which does not answer"};
@@ -183,7 +183,7 @@ Result<void> check_owner(const VolumeGroup& group, const std::string& user) {
   if (user.empty() || group.owner == user) return {};
   return Error(
       errc::declined,
-      "the volume goes together with containers or volumes that are not yours: ask an admin");
+      "the volume is used together with containers or volumes that are not yours: ask an admin");
 }
 
 std::string restic_complaint(std::string_view output) {

@@ -111,7 +111,7 @@ asio::awaitable<Result<json>> Backups::run(GroupVersion group, std::string secre
   const auto standby = std::ranges::find_if(group->standbys, [this](const StandbyHost& each) {
     return each.is_whole && !each.is_late && working_host(daemons_, each.host);
   });
-  progress.step = "copying it at one moment";
+  progress.step = "taking a consistent copy";
   Result<void> is_current = Error();
   if (standby != group->standbys.end())
     is_current = co_await replicator_.round(group->key(), standby->host, progress.bytes);
@@ -158,7 +158,7 @@ asio::awaitable<Result<json>> Backups::save_copy(GroupVersion group, std::string
   const auto state = co_await restic->tool().ask("copy-hold");
   if (!state) co_return state.error();
   if (state->number("moment") == 0 || state->number("is_closed") != 0)
-    co_return Error(errc::declined, "it has no whole copy");
+    co_return Error(errc::declined, "it has no complete copy");
   const auto output =
       co_await restic->run(backup_command(*group, herd_.settings.herd, is_scheduled));
   if (!output) co_return output.error();

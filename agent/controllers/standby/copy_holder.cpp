@@ -164,13 +164,14 @@ asio::awaitable<Result<std::string>> CopyHolder::receive(GroupVersion group, std
   const std::string& self = herd_.settings.hostname;
   if (group == nullptr || group->epoch != epoch || group->is_promoting ||
       (!group->standby_on(self) && group->primary != self))
-    co_return Error(errc::declined, "it is no standby of that volume");
+    co_return Error(errc::declined, "it is not a standby of that volume");
   if (group->former_on(self))
-    co_return Error(errc::declined, "it has yet to put its data from before the failover aside");
+    co_return Error(errc::declined, "it has not yet set aside its data from before the failover");
   const auto own_users = co_await tools_.user_range();
   if (!own_users) co_return own_users;
   if (*own_users != users)
-    co_return Error(errc::declined, "its daemon has another userns-remap than the volume's host");
+    co_return Error(errc::declined,
+                    "its daemon's userns-remap differs from that of the volume's host");
   Result<void> done;
   for (const auto& [name, volume] : group->volumes) {
     if (done && group->primary != self)
@@ -269,7 +270,7 @@ asio::awaitable<Result<void>> CopyHolder::promote(GroupVersion group, std::int64
   const auto state =
       co_await (*tool)->ask("copy-open " + volumes_mount + "/" + data_path(group->copy_volume()));
   if (!state) co_return state.error();
-  if (state->number("moment") == 0) co_return Error(errc::declined, "it has no whole copy");
+  if (state->number("moment") == 0) co_return Error(errc::declined, "it has no complete copy");
   auto done = co_await mark_volumes(**tool, group, group->mark(epoch), when,
                                     state->number("is_closed") != 0);
   if (done) done = co_await (*tool)->tell("copy-close");

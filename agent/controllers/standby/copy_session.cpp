@@ -20,15 +20,14 @@ std::string volumes_text(const VolumeGroup& group, std::string_view separator) {
 
 Error flaw_of_round(const std::string& flaw, const KnownGroup& group) {
   if (flaw == "too-long")
-    return {
-        errc::declined,
-        fmt::format("its containers were frozen for {} ms, and the last changes were not found by "
-                    "then: raise the label dockherd.standby.freeze",
-                    group.wanted.longest_freeze.count())};
+    return {errc::declined,
+            fmt::format("its containers were frozen for {} ms, which was too short to find the "
+                        "last changes: raise the label dockherd.standby.freeze",
+                        group.wanted.longest_freeze.count())};
   if (flaw == "no-cgroup")
-    return {errc::declined, "its containers cannot be frozen, as their cgroups are not found"};
-  return {errc::declined,
-          "it is written to while its containers are frozen, by a program of the host"};
+    return {errc::declined,
+            "its containers cannot be frozen, because their cgroups were not found"};
+  return {errc::declined, "a program on the host writes to it while its containers are frozen"};
 }
 
 }  // namespace

@@ -80,7 +80,8 @@ void Failover::lead(const GroupVersion& group, Watch& watch) {
   std::vector<std::string> lost;
   if (after.count() == 0) {
     if (now - *watch.away_since > absence_told_after)
-      tell_once(*group, "Start on its copy by: dockherd failover " + group->volumes.begin()->first);
+      tell_once(*group, "To start from its standby copy, run: dockherd failover " +
+                            group->volumes.begin()->first);
   } else if (now - std::max(*watch.away_since, watch.renewed) >= after &&
              is_on_larger_side(herd_, store_, lost)) {
     loop_.begin("failover/" + group->id, fail_over_by_itself(group), std::chrono::seconds(2));
@@ -99,7 +100,7 @@ void Failover::tell_once(const KnownGroup& group, const std::string& text) {
 asio::awaitable<Result<void>> Failover::fail_over_by_itself(GroupVersion group) {
   const auto choice = co_await choose(group, "", true);
   if (choice) co_return co_await carry_out(group, *choice, true);
-  tell_once(*group, "It does not fail over by itself: " + choice.error().message);
+  tell_once(*group, "It does not fail over automatically: " + choice.error().message);
   co_return choice.error();
 }
 

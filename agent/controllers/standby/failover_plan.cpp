@@ -85,10 +85,10 @@ Result<FailoverChoice> choose_copy(const VolumeGroup& group, const FailoverFacts
   }
   if (choice.host.empty() && !facts.wanted.empty())
     return no_failover(
-        group, with_errors({facts.wanted}, facts) + " has no whole copy, or does not answer");
+        group, with_errors({facts.wanted}, facts) + " has no complete copy, or does not answer");
   if (choice.host.empty())
     return no_failover(
-        group, silent.empty() ? "it has no whole copy"
+        group, silent.empty() ? "it has no complete copy"
                               : "its standby " + with_errors(silent, facts) + " does not answer");
   if (!group.moving_to.empty() && !facts.reports.contains(group.moving_to))
     silent.push_back(group.moving_to);
@@ -200,7 +200,7 @@ std::vector<std::string> failover_notes(const VolumeGroup& group, const Failover
     for (const placement::RuleExpression& rule : rules->constraints) {
       if (!rule.is_soft())
         notes.push_back(container.name + " starts on " + choice.host +
-                        " whatever its constraints say: " + rule.text());
+                        " despite its constraints: " + rule.text());
     }
   }
   for (const std::string& image : choice.copy.missing_images)

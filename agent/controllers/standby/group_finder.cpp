@@ -110,7 +110,8 @@ asio::awaitable<Result<void>> GroupFinder::look_at_volume(std::string name,
                          placement::read_volume_policy(volume.policy)->asks_for_anything();
   std::string why_not;
   if (group != nullptr && !is_own) why_not = "the herd keeps the one on " + group->primary;
-  if (!is_own && !is_plain_volume(*inspection)) why_not = "it has a driver or options of its own";
+  if (!is_own && !is_plain_volume(*inspection))
+    why_not = "it has a custom driver or driver options";
   if (group == nullptr && guard_.awaits_record_of(name)) why_not = "its record is not known here";
   if (why_not.empty()) {
     if (is_wanted) seen.wanted.insert(name);
@@ -228,7 +229,7 @@ asio::awaitable<Result<void>> GroupFinder::create(VolumeNames volumes, const See
   group.primary = herd_.settings.hostname;
   describe(group, volumes, seen);
   if (group.policy().standbys > 0 && may_have_lost_its_records())
-    co_return Error(errc::declined, herd_.settings.hostname + " has met no other host");
+    co_return Error(errc::declined, herd_.settings.hostname + " has not reached any other host");
   group.note_used_hosts();
   const RecordEdit edit = [&group](json& body) {
     if (body.is_null()) body = group;

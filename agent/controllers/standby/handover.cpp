@@ -91,14 +91,15 @@ asio::awaitable<Result<bool>> Handover::begin_move(const MoveRecord& record) {
   const std::vector<GroupVersion> groups = groups_with(record.volumes);
   if (groups.empty()) co_return false;
   if (!working_host(daemons_, record.to))
-    co_return Error(errc::declined, record.to + " has an agent that knows no standbys and backups");
+    co_return Error(errc::declined,
+                    record.to + " has an agent that is too old for standbys and backups");
   for (const GroupVersion& group : groups) {
     const auto pinned = co_await finder_.pin(group->volumes.begin()->first);
     if (!pinned) co_return pinned.error();
     const VolumeBook::Edit edit = [&record](VolumeGroup& next) -> Result<void> {
       if (next.former_on(record.to))
         return Error(errc::declined,
-                     record.to + " has yet to put its data from before a failover aside");
+                     record.to + " has not yet set aside its data from before a failover");
       // Those that stay get a record of their own.
       std::erase_if(next.volumes,
                     [&](const auto& each) { return !contains(record.volumes, each.first); });

@@ -18,8 +18,8 @@ std::string ways_to_recover(const VolumeGroup& group) {
   const auto labelled = std::ranges::find_if(
       group.volumes, [](const auto& each) { return !each.second.policy.empty(); });
   const std::string name = labelled == group.volumes.end() ? group.names() : labelled->first;
-  return "Start on its copy by: dockherd failover " + name +
-         "; or delete the copy by: dockherd volume label " + name +
+  return "To start from its standby copy, run: dockherd failover " + name +
+         "; or delete the copy with: dockherd volume label " + name +
          " dockherd.standby=0 (and set it to 1 for a new standby)";
 }
 
@@ -328,13 +328,14 @@ std::optional<VolumeObstacle> PrimaryGuard::obstacle_of(const Guarded& guarded,
   if (group.is_promoting) return VolumeObstacle{subject + " is failing over to " + self, true};
   if (group.is_restoring)
     return VolumeObstacle{
-        subject + " is not whole, as a restore has broken off: restore it again, or remove it"};
+        subject +
+        " is incomplete, because a restore was interrupted: restore it again, or remove it"};
   if (!guarded.lost.empty())
     return VolumeObstacle{"the volume " + *guarded.lost.begin() + " is gone from " + self +
-                          ", or is another one now. " + ways_to_recover(group)};
+                          ", or was recreated. " + ways_to_recover(group)};
   if (!guarded.newer_on.empty())
     return VolumeObstacle{subject + " on " + self + " is older than its standby on " +
-                          guarded.newer_on + ", as after a snapshot is restored. " +
+                          guarded.newer_on + ", which happens when a disk snapshot is restored. " +
                           ways_to_recover(group)};
   if (guarded.checked != group.epoch) return VolumeObstacle{subject + " is being checked", true};
   return std::nullopt;

@@ -239,7 +239,7 @@ asio::awaitable<Result<void>> PrimaryGuard::start_again(Entry entry) {
   const auto started = co_await containers_.act_on(id, ContainerOperation::start);
   if (!started && !herd_.own_status().daemon_up) co_return started;
   if (!started)
-    herd_.log->warn("a container is not started again name={} error={}", herd_.name_of(id),
+    herd_.log->warn("a container could not be restarted name={} error={}", herd_.name_of(id),
                     loggable(started.error().message, 256));
   std::erase(entry->note.stopped, id);
   co_return co_await store_note(entry);

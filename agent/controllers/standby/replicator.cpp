@@ -209,8 +209,8 @@ asio::awaitable<Result<void>> Replicator::change_standbys(GroupVersion group,
   }
   if (added.size() == plan.missing || !guard_.is_ready(*group)) co_return Result<void>();
   const std::string why = fmt::format(
-      "the volume {} lacks {} of its {} standbys: no further host is up, takes containers, and has "
-      "the same architecture and an agent that knows standbys",
+      "the volume {} lacks {} of its {} standbys: each needs another host that is up, is not "
+      "cordoned, and has the same architecture and a recent agent",
       group->names(), plan.missing - added.size(), group->wanted.standbys);
   if (std::exchange(replication->shortage, why).empty()) {
     herd_.log->warn("{}", why);

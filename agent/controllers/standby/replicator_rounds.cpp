@@ -158,7 +158,7 @@ asio::awaitable<void> Replicator::send_last_rounds(TimePoint deadline) {
   };
   auto sending = for_each_index(herd_.tasks, "last rounds", due.size(), last_rounds_at_once, send);
   if (const auto ended = co_await with_deadline(herd_.clock, std::move(sending), deadline); !ended)
-    herd_.log->warn("stopping before all standbys have got their last round");
+    herd_.log->warn("stopping before all standbys have received the last changes");
 }
 
 void Replicator::end_session(const KnownGroup& group, const std::string& host) {

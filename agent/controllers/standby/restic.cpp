@@ -26,7 +26,7 @@ Result<Repository> Restic::repository_of(const std::string& secret) const {
     return Error(errc::declined, "there is no secret " + secret +
                                      " with the lines RESTIC_REPOSITORY=… and RESTIC_PASSWORD=…");
   if (!herd_.is_admins(stored->owner))
-    return Error(errc::declined, "the secret " + secret + " must be an admin's");
+    return Error(errc::declined, "the secret " + secret + " must belong to an admin");
   const auto text = trust::unseal(stored->sealed, keys_);
   if (!text) return Error(errc::declined, "the secret " + secret + ": " + text.error().message);
   return read_repository(*text, secret);
@@ -60,7 +60,8 @@ asio::awaitable<Result<ToolAnswer>> Restic::run_once(std::string command) {
   const TimePoint deadline =
       herd_.clock.now() + (only_looks ? Duration(longest_restic_look) : longest_restic_run);
   auto answer = co_await with_deadline(herd_.clock, tool_->ask("run " + command), deadline);
-  if (!answer) co_return Error(errc::timeout, "restic does not end: does the repository answer?");
+  if (!answer)
+    co_return Error(errc::timeout, "restic timed out: check that the repository answers");
   co_return *std::move(answer);
 }
 

@@ -69,9 +69,9 @@ Result<GroupVersion> Restorer::check(const RestoreOrder& order) const {
   for (const std::string& name : targets) {
     const GroupVersion its = book_.with_volume(name);
     if (its != nullptr && group != nullptr && its != group)
-      return Error(errc::declined,
-                   "the snapshot's volumes belong to different containers now: "
-                   "restore each by --as");
+      return Error(
+          errc::declined,
+          "the snapshot's volumes belong to different containers now: restore each with --as");
     if (its != nullptr) group = its;
   }
   const std::string& self = herd_.settings.hostname;
@@ -84,13 +84,13 @@ Result<GroupVersion> Restorer::check(const RestoreOrder& order) const {
       return Error(
           errc::declined,
           mounter.name +
-              " runs on the volume: stop it first, or restore it beside that by --as NAME");
+              " is using the volume: stop it first, or restore under another name with --as NAME");
   }
   if (group == nullptr) return group;
   if (auto may = check_owner(*group, order.user); !may) return may.error();
   if (group->primary != self && working_host(daemons_, group->primary))
     return Error(errc::declined, "the volume " + group->names() + " is on " + group->primary +
-                                     ": restore it there, or by --as NAME");
+                                     ": restore it there, or use --as NAME");
   if (group->former_on(self) || !group->moving_to.empty() ||
       (group->primary == self && group->is_promoting))
     return Error(errc::declined, "the volume " + group->names() + " is moving or failing over");
@@ -121,8 +121,8 @@ asio::awaitable<Result<Restorer::Hold>> Restorer::pin_if_in_use(const RestoreOrd
     // A herd that cannot write records can still restore what is not running.
     if (runs) co_return pinned.error();
     hold.warning =
-        "do not start its containers before a restore has ended well, as the herd cannot hold them "
-        "back: " +
+        "do not start its containers until the restore has succeeded, because the herd cannot "
+        "prevent that: " +
         pinned.error().message;
   }
   co_return hold;
@@ -213,9 +213,9 @@ asio::awaitable<Result<json>> Restorer::exchange(VolumeTool& tool, const Restore
     const auto kept_as =
         co_await install_volume(tool, from, target, labels_for(order, target), when);
     if (!kept_as)
-      co_return Error(errc::declined, "the restore broke off at " + target + ": " +
+      co_return Error(errc::declined, "the restore was interrupted at " + target + ": " +
                                           kept_as.error().message +
-                                          ". What it has replaced is kept: see dockherd volume ls");
+                                          ". The replaced data is kept: see dockherd volume ls");
     if (!kept_as->empty()) result["kept"].push_back(*kept_as);
   }
   co_return result;

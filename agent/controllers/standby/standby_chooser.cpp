@@ -69,7 +69,7 @@ asio::awaitable<Result<void>> StandbyChooser::bring_images(GroupVersion group, s
       if (!there) co_return there.error();
       if (!there->is_null()) continue;
       co_return Error(errc::declined, "it lacks the image " + container.image + ", which " +
-                                          own.name() + " has no more: docker pull it");
+                                          own.name() + " no longer has: pull it with docker pull");
     }
     const auto brought =
         co_await bring_image_to(standby, own, images_, container.image, *used, false);

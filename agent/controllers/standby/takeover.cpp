@@ -73,7 +73,7 @@ asio::awaitable<Result<void>> Takeover::noting(std::string group_id,
   const Result<void> done = co_await std::move(step);
   const std::string problem = done ? "" : done.error().message;
   if (std::exchange(problems_[group_id], problem) != problem && !done)
-    herd_.log->warn("a failover does not go on error={}", loggable(problem, 512));
+    herd_.log->warn("a failover is stuck error={}", loggable(problem, 512));
   co_return done;
 }
 

@@ -32,7 +32,8 @@ asio::awaitable<void> VolumeOperations::run(std::string id, std::shared_ptr<Oper
 
 asio::awaitable<Result<json>> VolumeOperations::look_at(std::string id) {
   if (!operations_.contains(id))
-    co_return Error(errc::not_found, "it knows no such operation: its agent may have restarted");
+    co_return Error(errc::not_found,
+                    "it does not know this operation: its agent may have restarted");
   const std::shared_ptr<Operation> operation = operations_[id];
   co_await with_deadline(herd_.clock, SharedEnd::wait(operation->end),
                          herd_.clock.now() + longest_look);

@@ -111,7 +111,7 @@ asio::awaitable<Result<void>> check_place(HostDaemon own, std::string volume,
   if (!there) co_return there.error();
   if (there->is_null()) co_return Result<void>();
   if (!is_plain_volume(*there))
-    co_return Error(errc::declined, "it has another kind of volume by the name " + volume);
+    co_return Error(errc::declined, "it has a different kind of volume named " + volume);
   if (text_at(*there, {"Labels", trust::owner_label}) != owner_in_labels(labels))
     co_return Error(errc::declined, "it has another user's volume " + volume);
   co_return Result<void>();

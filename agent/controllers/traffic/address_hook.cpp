@@ -118,7 +118,8 @@ Result<std::map<std::string, std::string>> AddressHook::variables() const {
   const auto secret = store_.read<StoredFile>(secrets_prefix + address_hook_secret);
   if (!secret) return secret.error();
   if (secret->id.empty()) return std::map<std::string, std::string>();
-  if (!herd_.is_admins(secret->owner)) return Error(errc::declined, name + " is not an admin's");
+  if (!herd_.is_admins(secret->owner))
+    return Error(errc::declined, name + " does not belong to an admin");
   const auto text = trust::unseal(secret->sealed, keys_);
   if (!text) return text.error();
   compose::Variables variables;

@@ -34,7 +34,7 @@ Result<std::string> UpdateController::add(const MoveAction& action, const trust:
     });
     if (ended == updates_.end())
       return Error(errc::busy, std::to_string(most_rolling_updates) +
-                                   " rolling updates of yours are under way already");
+                                   " of your rolling updates are already in progress");
     updates_.erase(ended);
   }
   RollingUpdate& update = *updates_.emplace_back(std::make_shared<RollingUpdate>());

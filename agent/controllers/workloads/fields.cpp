@@ -64,7 +64,7 @@ std::int64_t Fields::seconds(std::string_view key, std::int64_t otherwise) {
   const std::string given = text(key);
   if (given == "never" || given == "0") return 0;
   const auto time = duration_of(given);
-  expect(time || !has(key), key, "a time as 90s, 10m, 8h or 7d, or never");
+  expect(time || !has(key), key, "a duration such as 90s, 10m, 8h or 7d, or never");
   return time ? std::chrono::ceil<std::chrono::seconds>(*time).count() : otherwise;
 }
 
@@ -72,7 +72,7 @@ std::string Fields::folder(std::string_view key) {
   std::string path = text(key);
   while (path.ends_with('/')) path.pop_back();
   expect(!has(key) || (path.starts_with('/') && path.size() < 1'024), key,
-         "a folder in the container, as /files");
+         "a folder in the container, such as /files");
   return path;
 }
 

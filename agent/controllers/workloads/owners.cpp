@@ -106,8 +106,8 @@ Result<void> check_container(const Herd& herd, const std::string& owner, json bo
   auto rules = placement::read_create_rules(body);
   if (!rules) return rules.error();
   if (!rules->reschedule_policy.empty() && rules->reschedule_policy != "off")
-    return Error(errc::bad_request,
-                 "tasks and members take no rule reschedule:" + rules->reschedule_policy);
+    return Error(errc::bad_request, "tasks and members do not support the rule reschedule:" +
+                                        rules->reschedule_policy);
   const trust::User* user = users_of(herd).find(owner);
   if (user == nullptr) return {};
   if (auto done = states_what_is_counted(body, user->quota); !done) return done.error();

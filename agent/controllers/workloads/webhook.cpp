@@ -34,14 +34,14 @@ asio::awaitable<Result<void>> Webhook::send(std::string event, std::string text,
   post.body = dump_json(details);
   const DeliveryOutcome sent = co_await deliver(herd_.clock, std::move(post));
   if (sent.error.empty()) co_return Result<void>();
-  herd_.log->warn("the webhook was not told event={} error={}", event, loggable(sent.error));
+  herd_.log->warn("the webhook could not be called event={} error={}", event, loggable(sent.error));
   co_return Error(errc::not_sent, sent.error);
 }
 
 void Webhook::tell(std::string event, std::string text, json details) {
   if (!is_set()) return;
   if (under_way_ == most_posts)
-    return herd_.log->warn("too much waits for the webhook event={}", event);
+    return herd_.log->warn("the webhook's queue is full event={}", event);
   ++under_way_;
   herd_.tasks.spawn("webhook", insist(std::move(event), std::move(text), std::move(details)));
 }

@@ -287,7 +287,7 @@ asio::awaitable<Result<void>> ContainerMove::wait_until_ready() {
     if (!inspection) co_return inspection.error();
     const auto old = co_await from_.inspect(plan_.id);
     if (old && seen_in(*old).runs && !plan_.starts_first())
-      co_return Error(errc::canceled, "somebody has started the old one");
+      co_return Error(errc::canceled, "somebody has started the old container");
     const SeenContainer seen = seen_in(*inspection);
     if (record_.may_complete && seen.has_completed) co_return Result<void>();
     const Duration waited = herd_.clock.now() - started_;

@@ -14,7 +14,7 @@ asio::awaitable<LostReplacement> replace_lost(Herd& herd, NameClaims& claims, Ho
   BulkPlan plan;
   plan.reasons.push_back(lost_host + ": lost while the container ran there");
   json body = plan.exact_body.emplace(json_or_null(old.body));
-  if (!body.is_object()) co_return declined("what is kept of it is no create body");
+  if (!body.is_object()) co_return declined("its saved specification is invalid");
   // It is created in its owner's name, so the new host checks it by its own users file.
   if (const auto owner = trust::owner_in(body)) plan.caller.name = owner->value_or("");
   auto rules = placement::read_create_rules(body);

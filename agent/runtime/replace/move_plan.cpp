@@ -110,7 +110,7 @@ std::string why_it_stays(MovePlan& plan, const MoveFacts& facts, const MoveOptio
   if (is_leaving(plan.name, plan.id) || serves_a_move(plan.name, find_text(labels, move_label)))
     return "it is part of another move";
   if (is_task(plan.name, find_text(labels, task_label)))
-    return "it is a task of a job, and ends where it runs";
+    return "it is a task of a job, and finishes on its host";
   if (const std::string task = find_text(labels, swarm_task_label);
       is_service_task(plan.name, task)) {
     if (plan.updates || plan.stays) return "it is a task of a service: update the service";
@@ -143,7 +143,7 @@ std::string why_it_stays(MovePlan& plan, const MoveFacts& facts, const MoveOptio
     if (!is_forced && !facts.linked_networks.contains(network)) own_networks.insert(network);
   }
   const auto others = slice_json_array(facts.containers);
-  if (!others) return "its host's list of containers is not understood";
+  if (!others) return "its host returned an invalid list of containers";
   std::vector<std::string> marks{plan.id, "container:"};
   marks.insert(marks.end(), own_networks.begin(), own_networks.end());
   for (const json& volume : plan.copied_volumes) marks.push_back(find_text(volume, "Name"));
@@ -289,7 +289,7 @@ Result<FileChanges> read_changes(std::string_view list, const json& inspection) 
     const auto entry = ObjectText::sliced(text);
     const std::string path = entry ? string_of(entry->find("Path")).value_or("") : "";
     if (!path.starts_with('/'))
-      return Error(errc::daemon_lost, "the daemon's list of changes is not understood");
+      return Error(errc::daemon_lost, "the daemon returned an invalid list of changes");
     folders.insert(path.substr(0, path.rfind('/')));
     if (is_in_any(path, mounted)) continue;
     // Docker lists bytes that are not UTF-8 as U+FFFD, so such a file is not found by its name.

@@ -90,8 +90,7 @@ asio::awaitable<json> preview_moves(const Daemons& daemons, const PlanReader& pl
       planned = co_await with_deadline(clock, preview.plan(move, fits), deadline);
     if (!planned || !*planned) {
       move.state = MoveState::failed;
-      move.error =
-          planned ? planned->error().message : "the dry run had no time left to look at it";
+      move.error = planned ? planned->error().message : "the dry run timed out before checking it";
     }
     rows.push_back(move.row(clock.now()));
     rows.back()["fits"] = fits;

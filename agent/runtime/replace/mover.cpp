@@ -45,7 +45,7 @@ asio::awaitable<void> Mover::recover() {
     if (record->stays) move->options.image.emplace();
     if (!is_volume) move->name = record->name;
     move->to = record->to;
-    move->error = "its agent ended during the move";
+    move->error = "its agent stopped during the move";
     move->state = record->is_rolled_back ? MoveState::failed : MoveState::undecided;
     if (!record->is_rolled_back) {
       std::erase_if(moves_, [&move](const auto& asked) { return asked->id == move->id; });

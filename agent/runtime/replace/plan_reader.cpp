@@ -88,10 +88,9 @@ asio::awaitable<Result<MovePlan>> PlanReader::read_plan(const MoveStatus& move,
   const bool is_specified = !move.options.specification.is_null();
   if (move.options.image && !is_specified) {
     if (find_text(facts.origin, "Id").empty()) {
-      co_return Error(
-          errc::declined,
-          "no host has its image any more, so it is not known which of its settings are its own: "
-          "recreate it, as \"docker compose up\" does");
+      co_return Error(errc::declined,
+                      "no host has its image any more, so its own settings cannot be told from the "
+                      "image's: recreate it, for example with \"docker compose up\"");
     }
     const std::string wanted = image_wanted(facts.origin, move.options);
     image = json();

@@ -23,10 +23,10 @@ asio::awaitable<Result<json>> follow_move(Herd& herd, NodeId agent, std::string 
     for (const json& each : member_at(*answer, {"moves"})) {
       if (find_text(each, "id") == container) row = each;
     }
-    if (row.is_null()) co_return Error(errc::peer_lost, host + " does not know how it has ended");
+    if (row.is_null()) co_return Error(errc::peer_lost, host + " does not know the result");
     const std::string state = find_text(row, "state");
     if (state != "waiting" && state != "moving") co_return row;
-    if (!on_row(row)) co_return Error(errc::canceled, "it is no longer waited for");
+    if (!on_row(row)) co_return Error(errc::canceled, "stopped waiting for it");
   }
 }
 

@@ -121,12 +121,12 @@ asio::awaitable<Result<MovePlan>> plan_unused_volume(Herd& herd, const Daemons& 
   plan.is_current = move.sizing->is_empty(name) && (!other.empty() || home.host.empty());
   if (plan.is_current) co_return plan;
   if (!other.empty() && !move.sizing->sizes)
-    co_return Error(errc::declined, "it is not known whether it has other contents here than on " +
+    co_return Error(errc::declined, "cannot tell whether its contents here differ from those on " +
                                         other + ": " + move.sizing->sizes.error().message);
   if (!other.empty())
     co_return Error(
         errc::declined,
-        other + " has contents of its own in it. Choose by: dockherd volume keep HOST/" + name);
+        other + " has different data in it. Choose one with: dockherd volume keep HOST/" + name);
   if (home.host.empty()) {
     home = {own.name(),
             event_time_text(

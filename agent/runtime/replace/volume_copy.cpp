@@ -19,7 +19,7 @@ asio::awaitable<Result<void>> make_volume(const HostDaemon& host, json wanted) {
   if (there.at("Driver") == wanted.at("Driver") &&
       there.at("DriverOpts") == wanted.at("DriverOpts"))
     co_return done;
-  co_return Error(errc::declined, host.name() + " has another kind of volume by the name " + name);
+  co_return Error(errc::declined, host.name() + " has a different kind of volume named " + name);
 }
 
 }  // namespace

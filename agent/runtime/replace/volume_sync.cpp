@@ -88,7 +88,7 @@ asio::awaitable<Result<void>> VolumeSync::attach_and_start(std::string container
 }
 
 Error VolumeSync::broken() const {
-  return of_host(host_.name(), Error(errc::daemon_lost, "the copy of its volumes broke off"));
+  return of_host(host_.name(), Error(errc::daemon_lost, "copying its volumes was interrupted"));
 }
 
 void VolumeSync::expect_answer(bool expects) {

@@ -83,7 +83,7 @@ def test_ctrl_c_ends_the_waiting_and_not_the_work(dockherd, herd):
     with dockherd.terminal("stop", "-y", "-l", "app=x", "--time", 4) as screen:
         screen.expect("host3 .* 0 of 1 stopped")
         screen.type("\x03")
-        screen.expect(re.escape("the herd goes on (0 of 3 stopped so far)"))
+        screen.expect(re.escape("the herd continues (0 of 3 stopped so far)"))
         assert screen.wait() == 130
     until(lambda: dockherd("ps", "-q").lines == [], 60)
 
@@ -186,7 +186,7 @@ def test_a_node_that_hangs_holds_nobody_up(two_nodes, tmp_path):
         dockherd("-H", both, "nodes", timeout=30)
         dockherd("-H", both, "create", "--image", "busybox", "--name", "held-up", timeout=90)
         alone = dockherd("create", "--image", "busybox", check=False, timeout=90)
-        assert alone.code == 125 and "answers nothing" in alone.err and "with --key" in alone.err, alone
+        assert alone.code == 125 and "does not answer" in alone.err and "with --key" in alone.err, alone
     finally:
         herd.agents[0].resume()
 
@@ -258,7 +258,7 @@ def test_a_create_is_waited_for_again_after_ctrl_c(slow_nodes, tmp_path):
         until(lambda: len(dockherd("ps", "-aq").lines) > 4, 30)
         creating.signal(signal.SIGINT)
         left = creating.outcome()
-    assert left.code == 130 and "the herd goes on" in left.err
+    assert left.code == 130 and "the herd continues" in left.err
     with many(dockherd, "--key", key_in(left)) as creating:
         again = creating.outcome()
     assert again.code == 0 and len(again.lines) == len(dockherd("ps", "-aq").lines) == 60

@@ -44,7 +44,7 @@ def test_a_container_beyond_its_disk_is_warned_and_then_stopped(moving: Moving) 
     moving.run("warned", "-v", "/data", "-l", "dockherd.disk=1m", "-l", "dockherd.disk.action=warn", script=writes)
     moving.run("full", "-v", "/data", "-l", "dockherd.disk=1m", "--restart", "always", script=writes)
     until(lambda: "of 1 MiB are used: it was stopped" in moving.warnings().get("full", ""), 30)
-    assert set(moving.warnings()) == {"full", "warned"} and "stopped at the next look" in moving.herd[0].log_text()
+    assert set(moving.warnings()) == {"full", "warned"} and "stopped at the next check" in moving.herd[0].log_text()
     assert containers(moving.old) == ["full exited", "small running", "warned running"]
 
 

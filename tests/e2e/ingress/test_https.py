@@ -111,7 +111,7 @@ def test_a_failure_is_shown_everywhere_and_tried_again(routed: RoutedHerd) -> No
     routed.certificate("typo.example.org", state="failed", error="typo.example.org")
     assert routed.herd.told("certificate-failed")["name"] == "typo.example.org"
     doctor = routed.dockherd()("doctor", check=False)
-    assert doctor.code == 1 and "dockherd certificate renew 'typo.example.org'" in doctor.out and "Mostly the name" in doctor.out
+    assert doctor.code == 1 and "dockherd certificate renew 'typo.example.org'" in doctor.out and "Usually the name" in doctor.out
     assert Metrics(routed.herd.ask("vera")("GET", "/metrics").text).one("dockherd_certificate_failing", name="typo.example.org") == 1
     assert routed.fetch(routed.hosts[0], "http://typo.example.org/passwd").status == 200, "not redirected without a certificate"
     assert routed.pebble.orders() <= orders + 2, "the third attempt is minutes away"

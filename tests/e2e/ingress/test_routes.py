@@ -237,7 +237,7 @@ def test_a_container_that_listens_at_another_port_is_warned_of(routed: RoutedHer
 def test_mistyped_labels_are_refused_and_expose_nothing(routed: RoutedHerd) -> None:
     assert "did you mean dockherd.http.allow" in routed.name("web", "a.example.org", "alow=10.0.0.1", check=False).err
     assert "dockherd.http.sticky must be true or false" in routed.name("web", "a.example.org", "sticky=1", check=False).err
-    assert "a path stands for all below it" in routed.name("web", "a.example.org/a/*", check=False).err
+    assert "a path includes everything below it" in routed.name("web", "a.example.org/a/*", check=False).err
     assert 'got "true"' in routed.name("web", "true", check=False).err
     assert "up to 8 parts" in routed.name("web", "a.example.org" + "/a" * 9, "strip-prefix=true", check=False).err
     routed.hosts[0].docker("run", "-d", "-l=dockherd.http=a.example.org", "-l=dockherd.http.allow=office", "busybox", "httpd", "-f")

@@ -236,7 +236,7 @@ def test_an_operator_cannot_take_the_names_of_anothers_clusters(work: WorkingHer
     ask = work.ask()
     for reply in (ask.create("node-1.lab.ann"), ask("POST", "/networks/create", {"Name": "cluster-lab.ann"}),
                   ask("POST", "/volumes/create", {"Name": "rows.lab.ann"})):
-        assert reply.status == 403 and "kept for the clusters of ann" in reply.json["message"]
+        assert reply.status == 403 and "reserved for the clusters of ann" in reply.json["message"]
     assert ask.create("web.ann").status == 201
     assert ask("POST", "/containers/web.ann/rename?name=node-1.lab.ann").status == 403
     assert ask("DELETE", "/containers/web.ann").status == 204

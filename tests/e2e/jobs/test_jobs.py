@@ -40,7 +40,7 @@ def test_failures_are_retried_and_told_with_code_and_last_lines(work: WorkingHer
     assert watched.code == 1 and "2 of 3 done, 1 failed" in watched.out and "task 3, attempt 2" in watched.out
     assert "exit code 255" in watched.out and "| try 2" in watched.out
     assert bob("job", "logs", "flaky", "-n", 2).lines == ["30", "try 2"]
-    assert work.job("slow", state="failed")["failures"][0]["reason"] == "over its time of 1s"
+    assert work.job("slow", state="failed")["failures"][0]["reason"] == "exceeded its time limit of 1s"
     assert work.job("typo", state="failed", repeats=0)["failures"][0]["code"] == 127
     work.job("next", why="it comes after flaky (failed)")
     assert work.told("job-failed")["failed"] == 1

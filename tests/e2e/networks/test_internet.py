@@ -89,7 +89,7 @@ def test_users_and_tokens_reach_all_hosts_also_one_that_was_away(herd: InternetH
     assert [status_for(host, first) for host in herd.hosts] == ["200"] * 4
     herd.agents[3].kill()
     second = herd.dockherd("user", "token", "ann").text
-    assert "will have it on returning: host4" in herd.dockherd("user", "rm", "ann", "t1").err
+    assert "get the change when they return: host4" in herd.dockherd("user", "rm", "ann", "t1").err
     herd.agents[3].begin()
     until(lambda: [status_for(herd.hosts[3], each) for each in (first, second)] == ["401", "200"], 30)
     herd.wait_until_whole()

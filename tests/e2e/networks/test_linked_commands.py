@@ -44,7 +44,7 @@ def test_a_herd_without_dockherd_net_says_what_is_missing(tmp_path: pathlib.Path
         lab.up(2)
         agents = lab.start_agents()
         herd_is_whole(agents)
-        assert "none has dockherd-net" in asking(agents[0], tmp_path)("network", "create", "shop").err
+        assert "no host has dockherd-net" in asking(agents[0], tmp_path)("network", "create", "shop").err
 
 
 def test_the_doctor_finds_a_firewall_between_hosts(linked: LinkedHerd, dockherd: Cli) -> None:

@@ -98,7 +98,7 @@ def test_containers_made_at_a_daemon_and_paused_ones_are_found(linked: LinkedHer
 
 def test_a_container_whose_daemon_keeps_short_names_to_itself_is_warned_of(linked: LinkedHerd) -> None:
     linked.hosts[0].docker("run", "-d", "--network", "shop", "--name", "dots", "--dns-option", "ndots:1", "--dns", "192.0.2.53", "busybox")
-    until(lambda: "finds no names of other hosts" in str(linked.agents[1].action("list-warnings").json), 30)
+    until(lambda: "cannot resolve containers on other hosts" in str(linked.agents[1].action("list-warnings").json), 30)
 
 
 def test_a_name_server_on_the_hosts_loopback_is_asked(linked: LinkedHerd) -> None:

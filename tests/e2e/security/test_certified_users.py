@@ -96,7 +96,7 @@ def test_the_certificates_name_is_the_user(certified, tmp_path):
 def test_a_certificate_whose_name_is_no_user_is_let_in_to_nothing(certified, tmp_path):
     nobody = certified.docker("nobody", tmp_path / "nobody")
     refused = nobody("ps", check=False)
-    assert refused.code != 0 and "must know who calls" in refused.err, refused.err
+    assert refused.code != 0 and "authentication required" in refused.err, refused.err
 
 
 def test_a_token_counts_before_the_certificate(certified, tmp_path):

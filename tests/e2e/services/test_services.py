@@ -164,7 +164,7 @@ def test_operators_have_their_own_services_within_their_rights(swarm: Swarm) -> 
     assert stolen.status == 400 and "secret/key not found" in stolen.json["message"]
     for docker, arguments, why in (
             (bob, (*create, "--mount", "type=bind,src=/etc,dst=/host", "busybox"), "Mounts"),
-            (bob, ("network", "create", "dockherd-ingress-ann"), "the herd's own"),
+            (bob, ("network", "create", "dockherd-ingress-ann"), "reserved for the herd"),
             (swarm.docker_of("ann"), (*create, "--limit-cpu", "0.1", "--limit-memory", "8m", "--reserve-memory", "1g", "busybox"),
              "reservations must not be above"),
             (bob, ("node", "update", "--label-add", "a=b", "host1"), "does not permit"),

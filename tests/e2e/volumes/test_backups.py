@@ -42,7 +42,7 @@ def break_a_restore(herd: Standbys, volume: str, second: str) -> None:
     inside, folder = ["nsenter", "-t", host.run("pidof", "dockerd").stdout.strip(), "-m"], host.directory / f"data/volumes/{second}/_data"
     host.run(*inside, "mount", "--bind", folder, folder)
     try:
-        assert f"the restore broke off at {second}" in herd.dockherd("volume", "restore", "-y", volume, check=False).err
+        assert f"the restore was interrupted at {second}" in herd.dockherd("volume", "restore", "-y", volume, check=False).err
     finally:
         host.run(*inside, "umount", "--lazy", folder)
     until(lambda: herd.volume(volume)["state"] == "unavailable", 30, interval=0.3)
@@ -80,7 +80,7 @@ def test_a_restore_stops_and_starts_the_containers(standbys: Standbys, tmp_path:
     snapshot = standbys.dockherd("volume", "backup", "db").text
     rows = restic(tmp_path / "repository", "dump", snapshot, "/dockherd/volumes/db/rows").count("row")
     standbys.docker("run", "-d", "--rm", "--name", "passing", "-v", "db:/a", "busybox", "sleep", "600")
-    assert "passing runs on the volume: stop it first" in standbys.dockherd("volume", "restore", "-y", "db", check=False).err
+    assert "passing is using the volume: stop it first" in standbys.dockherd("volume", "restore", "-y", "db", check=False).err
     standbys.docker("rm", "-f", "passing")
 
     assert "stopping its containers" in standbys.dockherd("volume", "restore", "-y", "db").err
@@ -155,7 +155,7 @@ def test_a_service_s_task_starts_again_only_after_a_whole_restore(standbys: Stan
     agent = next(each for each in standbys.herd.agents if each.name == standbys.volume("db")["host"])
     agent.kill()
     agent.start()
-    until(lambda: "a restore has broken off" in standbys.dockherd("volume", "ls").err, 30, interval=0.3)
+    until(lambda: "a restore was interrupted" in standbys.dockherd("volume", "ls").err, 30, interval=0.3)
     throughout(lambda: not any(map(running, standbys.herd.hosts)), 15, what="no task runs", interval=0.3)
     standbys.dockherd("volume", "restore", "-y", "db")
     assert until(lambda: standbys.starts(standbys.docker("ps", "-q", "--filter", "name=db.1").text)[1:], 60, interval=0.3)[0][0] == rows
@@ -168,7 +168,7 @@ def test_a_stopped_container_does_not_run_on_half_a_restore(standbys: Standbys, 
     back_up_and_stop(standbys, tmp_path / "repository")
     first = standbys.hosts["host1"]
     break_a_restore(standbys, "db", "db-log")
-    assert "a restore has broken off" in standbys.docker("start", "db", check=False).err
+    assert "a restore was interrupted" in standbys.docker("start", "db", check=False).err
     first.docker("start", "db")
     until(lambda: running(first) == [], 30, what="the agent stops what its daemon has started", interval=0.3)
     standbys.dockherd("volume", "restore", "-y", "db")

@@ -49,7 +49,7 @@ def test_a_container_starts_on_a_copy_of_one_moment_and_its_old_host_keeps_its_d
 
     standbys.off("host1")
     assert "its host host1 does not answer" in standbys.dockherd("doctor", check=False).out
-    assert "all that was written since is lost" in standbys.dockherd("failover", "db", "--dry-run", user="bob").err
+    assert "everything written since then is lost" in standbys.dockherd("failover", "db", "--dry-run", user="bob").err
     assert "add --yes" in standbys.dockherd("failover", "db", user="bob", check=False).err and running(standbys.hosts[host]) == []
     assert standbys.dockherd("failover", "-y", "db", user="bob").out == f"db is on {host}\n"
     assert until(lambda: standbys.starts("db")[1:])[0][0] >= rows

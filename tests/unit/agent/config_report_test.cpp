@@ -68,7 +68,7 @@ TEST_F(ConfigReportTest, says_what_docker_would_make_of_a_template) {
   write("templates/wrong.json", R"({"HostConfig": {"VolumesFrom": ""}})");
   const ConfigReport bad = report_config(config::resolve_config(flags, machine).value());
   EXPECT_FALSE(bad.faults.empty());
-  EXPECT_THAT(bad.text, HasSubstr("HostConfig.VolumesFrom must be a list of texts, got \"\""));
+  EXPECT_THAT(bad.text, HasSubstr("HostConfig.VolumesFrom must be a list of strings, got \"\""));
 }
 
 /// The nearest directory above the working one that holds `file`; tests run in the build tree.

@@ -17,7 +17,7 @@ TEST(ReloadersTest, each_is_tried_and_told_of) {
   Reloaders reloaders(std::make_shared<spdlog::logger>(
       "reload", std::make_shared<spdlog::sinks::ostream_sink_mt>(lines)));
   reloaders.run();
-  EXPECT_THAT(lines.str(), HasSubstr("nothing is reloaded"));
+  EXPECT_THAT(lines.str(), HasSubstr("nothing to reload"));
   reloaders.add("this", [] { return Result<void>(Error(errc::bad_config, "x.pem is broken")); });
   reloaders.add("that", [] { return Result<void>(); });
   reloaders.run();

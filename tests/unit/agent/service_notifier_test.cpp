@@ -163,7 +163,7 @@ TEST_F(ServiceNotifierTest, a_path_that_leads_nowhere_is_said_once) {
   start("/" + std::string(200, 'x'));  // Longer than the address of a socket may be.
   loop.run_for(10s);
   EXPECT_THAT(said.str(), HasSubstr("too long"));
-  EXPECT_EQ(said.str().find("cannot be told"), said.str().rfind("cannot be told"));
+  EXPECT_EQ(said.str().find("cannot be notified"), said.str().rfind("cannot be notified"));
 }
 
 TEST(ServiceSupervisorTest, the_environment_says_who_wants_to_know_and_whose_the_watchdog_is) {

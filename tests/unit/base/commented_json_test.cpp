@@ -41,7 +41,7 @@ TEST(CommentedJson, a_no_break_space_is_a_space) {
 
 TEST(CommentedJson, an_empty_text_is_said_to_be_so) {
   for (const char* text : {"", " \r\n"}) {
-    EXPECT_THAT(parse_commented_json(text).error().message, HasSubstr("nothing in it"));
+    EXPECT_THAT(parse_commented_json(text).error().message, HasSubstr("it is empty"));
   }
 }
 

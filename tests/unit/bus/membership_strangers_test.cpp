@@ -30,7 +30,7 @@ TEST_F(MembershipTest, a_hello_alone_takes_nobodys_place) {
   taken();
   EXPECT_THAT(receive(node(3), hello(2)), ElementsAre("PING 2"));
   EXPECT_THAT(receive(node(2), ZreKind::ping_ok, 2),
-              ElementsAre("refused: it claims the endpoint of a peer that is there"));
+              ElementsAre("refused: it claims the endpoint of a connected peer"));
   EXPECT_THAT(receive(node(3), hello(2)), ElementsAre("PING 3"));
   EXPECT_THAT(receive(node(2), ZreKind::ping_ok, 3), IsEmpty());
   EXPECT_THAT(run_for(4s), IsEmpty());
@@ -91,7 +91,7 @@ TEST_F(MembershipTest, sightings_of_ourselves_or_at_our_endpoint_are_ignored) {
 TEST_F(MembershipTest, agents_of_another_herd_are_no_peers_and_are_remembered) {
   sight(2);
   EXPECT_THAT(receive(node(2), agent_hello(2, "other")),
-              ElementsAre("refused: it is of another herd"));
+              ElementsAre("refused: it belongs to another herd"));
   EXPECT_THAT(sight(2), IsEmpty());
   EXPECT_THAT(receive(node(2), agent_hello(2, "other")), IsEmpty());
   EXPECT_THAT(run_for(1min), ElementsAre("disconnect"));

@@ -213,7 +213,7 @@ TEST_F(MembershipTest, a_peer_that_closed_its_own_link_is_asked_before_it_is_giv
   taken();
   const auto actions = run_for(3s);
   EXPECT_EQ(std::count(actions.begin(), actions.end(), "renewed"), 2);
-  EXPECT_EQ(std::count(actions.begin(), actions.end(), "lost: it does not take our HELLO"), 1);
+  EXPECT_EQ(std::count(actions.begin(), actions.end(), "lost: it does not accept our HELLO"), 1);
 }
 
 TEST_F(MembershipTest, where_the_configuration_is_patient_a_dial_is_too) {

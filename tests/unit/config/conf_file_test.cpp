@@ -186,7 +186,7 @@ TEST(ConfFile, broken_json_is_reported_with_its_place) {
     std::string expected;
   } cases[] = {
       {"{\n  // comment\n  \"main\": oops }", "line 3, column"},
-      {"", "there is nothing in it"},
+      {"", "it is empty"},
       {"[]", "must be an object, got a list"},
       {"{\"main\": \"\xff\"}", "invalid JSON"},
       {std::string(200'000, '['), "nested deeper"},

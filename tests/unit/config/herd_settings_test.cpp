@@ -46,10 +46,10 @@ TEST(HerdSettings, refuse_what_an_agent_could_not_use) {
   const std::vector<std::tuple<std::string, json, std::string>> refusals{
       {"setting/strategi", "spread", "strategy"},
       {"setting/strategy", "best", "binpack"},
-      {"setting/networkPort", 7411, "no setting of the whole herd"},
+      {"setting/networkPort", 7411, "not a herd-wide setting"},
       {"setting/entryPort", "many", "entryPort"},
       {"host/a b", json::object(), "name"},
-      {"host/a", {{"address", "127.0.0.1"}}, "other hosts can call"},
+      {"host/a", {{"address", "127.0.0.1"}}, "other hosts can reach"},
       {"user/ann", {{"role", "boss"}}, "role"},
       {"token/ann/123", {{"id", "t1"}}, "sha256"},
       {"other", 1, "must begin with"}};

@@ -38,13 +38,13 @@ TEST(CreateBody, a_type_that_no_daemon_takes_is_refused_by_its_place) {
     const char* said;
   } cases[] = {
       {R"({"Image": 5})", "Image", "a text, got the number 5"},
-      {R"({"Env": {"A": "b"}})", "Env", "a list of texts, got an object"},
+      {R"({"Env": {"A": "b"}})", "Env", "a list of strings, got an object"},
       {R"({"Env": ["A=b", 5]})", "Env[1]", "a text"},
       {R"({"Labels": {"a": 1}})", "Labels.a", "a text"},
       {R"({"Tty": "true"})", "Tty", "true or false, got \"true\""},
       {R"({"HostConfig": {"Memory": "64m"}})", "HostConfig.Memory", "of bytes, got \"64m\""},
       {R"({"HostConfig": {"Memory": 64.0}})", "HostConfig.Memory", "the fraction"},
-      {R"({"HostConfig": {"VolumesFrom": ""}})", "HostConfig.VolumesFrom", "a list of texts"},
+      {R"({"HostConfig": {"VolumesFrom": ""}})", "HostConfig.VolumesFrom", "a list of strings"},
       {R"({"HostConfig": {"BlkioWeight": 70000}})", "HostConfig.BlkioWeight", "65535"},
       {R"({"HostConfig": {"Mounts": {"Type": "bind"}}})", "HostConfig.Mounts", "a list of objects"},
       {R"({"HostConfig": {"PortBindings": {"80/tcp": [{"HostPort": 80}]}}})",

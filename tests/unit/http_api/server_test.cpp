@@ -187,7 +187,7 @@ TEST_F(ServerTest, stopping_tells_clients_of_docker_calls_that_are_not_answered)
   const auto answer = waiting.rest();
   EXPECT_THAT(answer, StartsWith("HTTP/1.1 503 Service Unavailable\r\n"));
   EXPECT_THAT(answer, HasSubstr("\r\nConnection: close\r\n"));
-  EXPECT_THAT(answer, HasSubstr("{\"message\":\"the agent stops"));
+  EXPECT_THAT(answer, HasSubstr("{\"message\":\"the agent is stopping"));
   EXPECT_THAT(answered.rest(), EndsWith("\r\n\r\n"));  // Its head, and nothing after it.
 }
 

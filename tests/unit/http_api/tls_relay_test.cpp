@@ -83,7 +83,7 @@ TEST_F(TlsRelay, an_agent_without_our_keys_is_told_nothing) {
     EXPECT_FALSE(tls.shake_hands());
   }
   EXPECT_THAT(client.response(),
-              AllOf(StartsWith("HTTP/1.1 502 "), HasSubstr("does not take this herd's key")));
+              AllOf(StartsWith("HTTP/1.1 502 "), HasSubstr("does not accept this herd's key")));
 }
 
 TEST_F(TlsRelay, an_agent_that_speaks_plainly_is_told_nothing) {

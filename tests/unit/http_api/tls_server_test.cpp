@@ -279,7 +279,7 @@ TEST_F(SaidOfClients, tls_to_a_plain_port_is_said_once_and_answered_plainly) {
     EXPECT_THAT(connect().ask(tls.output()), StartsWith("HTTP/1.1 400 "));
   }
   const std::string lines = said();
-  EXPECT_THAT(lines, HasSubstr("a client speaks TLS to a port without client=127.0.0.1:"));
+  EXPECT_THAT(lines, HasSubstr("a client speaks TLS to a plain HTTP port client=127.0.0.1:"));
   EXPECT_EQ(lines.find("client="), lines.rfind("client=")) << lines;
 }
 

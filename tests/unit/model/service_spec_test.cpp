@@ -25,7 +25,7 @@ TEST(ServiceSpec, is_refused_with_the_member_and_what_is_expected) {
       {R"({"Mode": {"Replicated": {"Replicas": 2001}}})", "at most 2000"},
       {R"({"Mode": {"ReplicatedJob": {"TotalCompletions": 2001}}})", "dockherd job run"},
       {R"({"Labels": {"dockherd.service.container": "{\"HostConfig\": {\"Privilegd\": true}}"}})",
-       "is not among its members"},
+       "is not a known field"},
       {R"({"Labels": {"dockherd.service.depend-on": "db"}})", "did you mean"},
       {R"({"Labels": {"a": 1}})", "Labels.a must be a string"},
       {R"({"UpdateConfig": {"Order": "start-frist"}})", "did you mean \"start-first\""},

@@ -346,8 +346,8 @@ TEST(PlacementFilter, of_several_hosts_with_a_volume_one_has_its_contents) {
       << "nobody has chosen: the same one each time";
   EXPECT_THAT(fitting(data, R"(,"Env":["constraint:node!=h1"])"), ElementsAre("h2"));
   EXPECT_EQ(no_host_text(outcome(R"("Binds":["gone:/d"])")),
-            "no host fits: h1: volume gone is on h9, which is not here; h2: volume gone is on h9, "
-            "which is not here; h3: volume gone is on h9, which is not here");
+            "no host fits: h1: volume gone is on h9, which is down; h2: volume gone is on h9, "
+            "which is down; h3: volume gone is on h9, which is down");
   EXPECT_THAT(fitting(data + R"(,"VolumesFrom":["web"])"), ElementsAre("h1"));
 
   hosts[0].volumes["data"].home = {"h1", "1"};

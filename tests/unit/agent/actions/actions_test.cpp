@@ -150,7 +150,7 @@ INSTANTIATE_TEST_SUITE_P(
         Refusal{R"({"action":"stop-container","id":"a","tiemout":1})", "tiemout",
                 "did you mean \"timeout\""},
         Refusal{R"({"action":"stop-container","id":"a","select":{"name":"b"}})", "select",
-                "excludes id and ids"},
+                "cannot be used with id or ids"},
         Refusal{R"({"action":"stop-container","select":"app=web"})", "select", "an object"},
         Refusal{R"({"action":"stop-container","select":{}})", "select", "at least one of label"},
         Refusal{R"({"action":"stop-container","select":{"lable":"a"}})", "select.lable",

@@ -163,7 +163,7 @@ TEST_F(SelectingHerd, acts_on_what_is_known_and_names_the_hosts_that_are_not_the
   EXPECT_EQ(stopped.body["missing"][0]["dockerInstance"], herd.host(2).hostname());
   const ActionAnswer none = herd.ask(1, stop({{"name", "web-2"}}));
   EXPECT_EQ(none.status, 404);
-  EXPECT_THAT(none.body["error"].get<std::string>(), HasSubstr("1 host did not say"));
+  EXPECT_THAT(none.body["error"].get<std::string>(), HasSubstr("1 host did not list"));
   EXPECT_EQ(none.body["missing"].size(), 1u);
 }
 

@@ -41,7 +41,7 @@ TEST_F(VolumeRows, backup_labels_that_do_not_hold_are_a_problem) {
   group.volumes["log"].policy = {{"dockherd.backup", "@daily"}};
   EXPECT_EQ(row()["problems"], json::array());
   group.volumes["log"].policy = {{"dockherd.backup", "@hourly"}};
-  EXPECT_THAT(row()["problems"].dump(), testing::HasSubstr("do not hold"));
+  EXPECT_THAT(row()["problems"].dump(), testing::HasSubstr("are ignored"));
 }
 
 TEST_F(VolumeRows, a_lost_host_s_problem_says_whether_the_herd_will_fail_over) {
@@ -52,14 +52,16 @@ TEST_F(VolumeRows, a_lost_host_s_problem_says_whether_the_herd_will_fail_over) {
     add_group_to_row(made, "db", {known, std::nullopt, copies, {}, 0, false, is_away});
     return made["problems"][0].get<std::string>();
   };
-  EXPECT_THAT(problem(), testing::HasSubstr("does not answer. Start on its copy"));
+  EXPECT_THAT(problem(), testing::HasSubstr("does not answer. To start from its standby copy"));
   group.failover_after = 20;
-  EXPECT_THAT(problem(), testing::ContainsRegex("fails over by itself when .* for 20s"));
-  EXPECT_THAT(problem(false), testing::HasSubstr("does not answer. Start on its copy"));
+  EXPECT_THAT(problem(), testing::ContainsRegex("fails over automatically once .* for 20s"));
+  EXPECT_THAT(problem(false),
+              testing::HasSubstr("does not answer. To start from its standby copy"));
   group.standbys[0].is_late = true;
-  EXPECT_THAT(problem(), testing::ContainsRegex("not act by itself.*fallen behind. Start on"));
+  EXPECT_THAT(problem(),
+              testing::ContainsRegex("no automatic failover.*fallen behind. To start from"));
   copies["b"].moment = {};
-  EXPECT_THAT(problem(), testing::EndsWith("it has no whole copy"));
+  EXPECT_THAT(problem(), testing::EndsWith("it has no complete copy"));
 }
 
 TEST_F(VolumeRows, a_size_that_was_just_measured_comes_before_a_standby_s) {

@@ -191,7 +191,7 @@ TEST(QuotaArbiter, as_long_as_a_node_does_not_say_what_it_has_nothing_is_made) {
   herd.time().run_for(3s);
   const ActionAnswer refused = herd.ask(1, busybox(1), by_user("ann"));
   EXPECT_EQ(refused.status, 503) << refused.body;
-  EXPECT_THAT(error_of(refused), HasSubstr("host3 does not say what ann has there"));
+  EXPECT_THAT(error_of(refused), HasSubstr("host3 did not report what ann has there"));
   unknown = "none any more";
   herd.time().run_for(3s);
   EXPECT_EQ(herd.ask(1, busybox(4), by_user("ann")).status, 200);

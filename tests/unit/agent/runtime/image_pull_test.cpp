@@ -113,7 +113,7 @@ TEST(ImagePull, a_pull_that_does_not_end_in_time_is_a_failure_that_says_so) {
   EXPECT_LT(herd.time().now() - asked, 60s);
   EXPECT_EQ(answer.body["summary"]["failed"], 4) << answer.body;
   for (const json& envelope : answer.body["containers"]) {
-    EXPECT_THAT(envelope["error"].get<std::string>(), HasSubstr("did not end in time")) << envelope;
+    EXPECT_THAT(envelope["error"].get<std::string>(), HasSubstr("still being pulled")) << envelope;
     EXPECT_TRUE(envelope.contains("dockerInstance")) << envelope;
   }
   EXPECT_EQ(herd.total(), 0u);
@@ -131,7 +131,7 @@ TEST(ImagePull, who_asked_waits_no_longer_than_its_own_time_for_a_pull_and_nothi
   EXPECT_EQ(answer.status, 504) << answer.body;
   EXPECT_EQ(answer.body["code"], "image_pulling");
   EXPECT_EQ(answer.body["dockerInstance"], "host1");
-  EXPECT_THAT(answer.body["error"].get<std::string>(), HasSubstr("did not end in time"));
+  EXPECT_THAT(answer.body["error"].get<std::string>(), HasSubstr("still being pulled"));
   EXPECT_EQ(herd.total(), 0u);
 }
 

@@ -71,7 +71,7 @@ TEST_F(JoinPlanTest, a_refusal_says_what_to_do) {
               HasSubstr("another herd"));
   EXPECT_THAT(refusal_of(server("snap yes\n")), HasSubstr("snap"));
   EXPECT_THAT(refusal_of(server("conf {\"hostname\": \"web1\"}\n")),
-              HasSubstr("another host web1: give this one a name"));
+              HasSubstr("another host web1: choose another name"));
   EXPECT_THAT(refusal_of({read_facts("system Fedora\n"), "ssh://f", ""}),
               HasSubstr("has Fedora; the tarball"));
   herd.hosts["web2"] = {{"ssh", "ssh://root@web2"}};

@@ -167,7 +167,7 @@ TEST(RowFormat, without_a_field_says_what_there_is) {
   const std::string_view fields[] = {"Name"};
   const auto slip = RowFormat::parse("jsn", fields);
   ASSERT_FALSE(slip);
-  EXPECT_THAT(slip.error().message, HasSubstr("json, table, or a template as '{{.Name}}'"));
+  EXPECT_THAT(slip.error().message, HasSubstr("json, table, or a template such as '{{.Name}}'"));
 }
 
 }  // namespace

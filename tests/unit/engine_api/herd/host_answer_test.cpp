@@ -43,7 +43,7 @@ TEST(HostAnswer, nothing_merged_of_hosts_that_all_lack_it_is_their_404) {
 TEST(HostAnswer, nothing_merged_of_garbage_names_the_hosts) {
   const auto merged = nothing_merged(answers({{"h1", 200, "?"}, {"h2", 200, "?"}}));
   EXPECT_EQ(merged.status, 502);
-  EXPECT_EQ(merged.body, "{\"message\":\"not understood: what the daemon answered on h1, h2\"}\n");
+  EXPECT_EQ(merged.body, "{\"message\":\"invalid answer from the daemon on h1, h2\"}\n");
   EXPECT_THAT(merged.left_out, ElementsAre("h1", "h2"));
 }
 

@@ -112,7 +112,7 @@ TEST_F(Spreading, names_a_host_whose_connection_broke_off) {
   const Answer answer = ask("POST", "/images/create?fromImage=a");
   EXPECT_TRUE(answer.whole);
   EXPECT_THAT(answer.body, HasSubstr("{\"status\":\"h2: half\"}"));
-  EXPECT_THAT(answer.body, HasSubstr("\"error\":\"h2: the connection broke off"));
+  EXPECT_THAT(answer.body, HasSubstr("\"error\":\"h2: the connection was lost"));
 }
 
 TEST_F(Spreading, that_every_host_refuses_alike_has_their_status_and_words) {
@@ -269,7 +269,7 @@ TEST_F(Spreading, goes_on_to_other_hosts_when_one_hangs_and_names_it) {
   EXPECT_EQ(good.got, plenty);
   EXPECT_THAT(answer.body, HasSubstr("h1: fine"));
   EXPECT_THAT(answer.body, HasSubstr("\"error\":\"h2: "));
-  EXPECT_THAT(answer.body, HasSubstr("did not take in time"));
+  EXPECT_THAT(answer.body, HasSubstr("did not read the request in time"));
 }
 
 TEST_F(Spreading, of_a_client_that_leaves_while_hosts_are_at_work_is_ended_there) {

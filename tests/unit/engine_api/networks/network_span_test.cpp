@@ -87,15 +87,14 @@ TEST(WhyNoSpan, names_what_keeps_a_network_on_each_host) {
     const char* body;
     const char* reason;
   } cases[] = {
-      {R"({"Driver":"macvlan"})", "it is no bridge"},
+      {R"({"Driver":"macvlan"})", "it is not a bridge network"},
       {R"({"Labels":{"dockherd.scope":"host"}})", "its label says so"},
-      {R"({"Options":{"com.docker.network.bridge.name":"shop0"}})",
-       "its bridge has a name of its own"},
+      {R"({"Options":{"com.docker.network.bridge.name":"shop0"}})", "its bridge has a custom name"},
       {R"({"EnableIPv4":false,"EnableIPv6":true})", "it has no IPv4 addresses"},
       {R"({"ConfigOnly":true})", "it is made from another network's settings"},
       {R"({"Ingress":true})", "it is made from another network's settings"},
       {R"({"ConfigFrom":{"Network":"base"}})", "it is made from another network's settings"},
-      {R"({"IPAM":{"Driver":"dhcp"}})", "its addresses have their own driver"},
+      {R"({"IPAM":{"Driver":"dhcp"}})", "it has a custom IPAM driver"},
       {R"({"IPAM":{"Config":[{"Subnet":"10.1.0.0/16"},{"Subnet":"10.2.0.0/16"}]}})",
        "it has several IPv4 subnets"},
       {R"({"IPAM":{"Config":[{"Subnet":"fd00::/80"}]}})", "its IPv6 subnet is smaller than /64"},

@@ -84,7 +84,7 @@ TEST_F(CarefulPrune, of_volumes_knows_the_filter_all_when_daemons_do) {
     for (const std::string& refused : {"/v1.43" + all + "perhaps", "/v1.41" + all + "true"}) {
       const auto answer = co_await ask("POST", refused + "%22%5D%7D");
       EXPECT_EQ(answer.status, 200) << refused;
-      EXPECT_THAT(warning_of(answer), HasSubstr("h2 (other hosts use")) << refused;
+      EXPECT_THAT(warning_of(answer), HasSubstr("h2 (this filter cannot exclude")) << refused;
       EXPECT_FALSE(host("h2").has_seen("DELETE ")) << refused;
     }
   });
@@ -142,7 +142,7 @@ TEST_F(CarefulPrune, of_networks_says_which_host_cannot_be_pruned_with_a_filter)
     const auto left =
         co_await ask("POST", "/networks/prune?filters=%7B%22newer%22%3A%5B%221h%22%5D%7D");
     EXPECT_EQ(left.status, 200);
-    EXPECT_THAT(warning_of(left), HasSubstr("h2 (other hosts use"));
+    EXPECT_THAT(warning_of(left), HasSubstr("h2 (this filter cannot exclude"));
     EXPECT_TRUE(host("h2").networks.contains("old"));
     const auto answer = co_await ask("POST", "/networks/prune");
     EXPECT_EQ(parsed(answer.body)["NetworksDeleted"], json({"old"}));

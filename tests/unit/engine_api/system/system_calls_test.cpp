@@ -48,7 +48,7 @@ TEST_F(InformationOfTheHerd, warns_of_sixteen_names_and_counts_the_rest) {
     for (int i = 1; i <= 20; ++i) collide("web-" + std::to_string(i));
     const json found = co_await warnings();
     EXPECT_EQ(found.size(), 17u);
-    EXPECT_EQ(found.back(), "WARNING: 4 more names are those of several containers");
+    EXPECT_EQ(found.back(), "WARNING: 4 more names are each used by several containers");
   });
 }
 

@@ -29,7 +29,7 @@ std::string chosen(const VolumeGroup& group, const FailoverFacts& facts) {
 TEST(FailoverPlan, takes_the_newest_copy_whatever_the_clocks_of_earlier_primaries_said) {
   EXPECT_EQ(chosen(group_on_a(), {{{"b", copy_at(1, 5)}, {"c", copy_at(1, 6)}}}), "c");
   EXPECT_EQ(chosen(group_on_a(), {{{"b", copy_at(2, 5)}, {"c", copy_at(1, 6)}}}), "b");
-  EXPECT_THAT(chosen(group_on_a(), {{{"b", {}}, {"c", {}}}}), HasSubstr("no whole copy"));
+  EXPECT_THAT(chosen(group_on_a(), {{{"b", {}}, {"c", {}}}}), HasSubstr("no complete copy"));
 }
 
 TEST(FailoverPlan, waits_for_a_silent_standby_unless_it_is_known_to_be_older) {
@@ -52,7 +52,7 @@ TEST(FailoverPlan, tells_that_hard_constraints_are_not_checked) {
   VolumeGroup group = group_on_a();
   group.containers[0].body["Env"] = {"constraint:node==a", "constraint:disk==~ssd"};
   EXPECT_THAT(failover_notes(group, {"b", copy_at(1, 5)}),
-              testing::ElementsAre("db starts on b whatever its constraints say: node==a"));
+              testing::ElementsAre("db starts on b despite its constraints: node==a"));
 }
 
 TEST(FailoverPlan, a_copy_that_the_user_passes_over_is_kept) {
