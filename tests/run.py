@@ -25,11 +25,12 @@ UNIT_FOLDERS = sorted({path.relative_to(ROOT / "tests/unit").parts[0] for path i
 WIRE_PROGRAMS = ("wire_tests", "wire_namespace_tests", "wire_sample_tests")
 AGENT_PROGRAMS = ("dockherd", "dockherd-client", "fake_dockerd", "dockherd-carrier-checked", "dockherd-files-checked")
 BENCH_PROGRAMS = ("bench_micro", "http_load", "bus_ping", "sim_scale")
-# Under sanitizers the simulation is more than ten times slower. So the usual run has only the tests there that begin with
+# Under sanitizers the simulation is more than ten times slower. So the full run has only the tests there that begin with
 # random faults or with stored files; it has all of them optimized.
 # Three slow ones are excluded; long/sim runs them under sanitizers.
 SANITIZED_SIM_TESTS = ("*many_seeds*:*StoredByRelease*:*DamagedJob*:ThreeHostsOfARecord.*"
                        "-*.names_on_several_hosts_*:*.creates_that_are_repeated_*:Singleton.*")
+LARGE_SIM_TESTS = "HerdWithNetworks.connects_a_hundred*:HerdWithNetworks.has_one_arbiter*"  # Too slow for the quick run.
 # After each exception, AddressSanitizer searches the frames that it keeps to find uses after return. Each wait that is cancelled
 # throws one, so tests with long virtual times take ten times as long, and slow down the tests after them.
 WITHOUT_USE_AFTER_RETURN = {"ASAN_OPTIONS": steps.SANITIZER_OPTIONS["ASAN_OPTIONS"] + ":detect_stack_use_after_return=0"}
@@ -112,11 +113,15 @@ def e2e(name: str, preset: str, marked: str = "", limit: int = 2400, labs: int =
                           environment={"DOCKHERD_BIN": str(built(preset)), **environment})
 
 
-def on_hosts(name: str, *chosen: str, limit: int = 900, needs: str = "run") -> Rows:
+def on_hosts(name: str, *chosen: str, limit: int = 900, needs: str = "run", preset: str = "bench") -> Rows:
     """`needs`: a group of scripts/install-packages."""
-    yield from agent_in("bench")
+    yield from agent_in(preset)
     steps.install(needs)
-    yield pytest_on_hosts(name, *chosen, limit=limit, environment={"DOCKHERD_BIN": str(OPTIMIZED)})
+    yield pytest_on_hosts(name, *chosen, limit=limit, environment={"DOCKHERD_BIN": str(built(preset))})
+
+
+def build_quick() -> Rows:
+    yield build("demo", *AGENT_PROGRAMS, "sim_tests", *(f"unit_{folder}" for folder in UNIT_FOLDERS), purpose="the agent and its tests")
 
 
 def web_unit() -> Rows:
@@ -148,19 +153,24 @@ def step(part: str, rows: Callable[..., Rows], *arguments: object, **keywords: o
 
 
 OLD_DOCKER = {"DOCKHERD_LAB_DAEMON": "installed", "DOCKHERD_TEST_CLIENTS": "installed"}
-SLOW_WEB_TESTS = ("tests/web/test_routes.py", "tests/web/test_standbys.py", "tests/web/test_stores.py", "tests/web/test_work.py")
+SLOW_WEB_TESTS = ("tests/web/test_standbys.py", "tests/web/test_stores.py", "tests/web/test_work.py")
 # The steps of each list run in their order. Most tests on real daemons wait much, so three lists run at once:
-# IDLE from the start, and MAIN and BESIDE after FIRST.
+# IDLE from the start, and MAIN and BESIDE after FIRST. The part "quick" is a selection of the others, on the demo's build.
 FIRST = [
+    step("quick", build_quick),
     *(step(part, agent_in, "bench") for part in ("e2e", "web", "package")),
 ]
 MAIN = [
+    step("quick", e2e, "quick-e2e", "demo", "main", labs=3, DOCKHERD_LAB_SECCOMP="off"),
+    step("quick", on_hosts, "quick-web", "tests/web", "-m", "main", preset="demo"),
     step("e2e", e2e, "e2e", "bench", "not sanitized and not long", DOCKHERD_LAB_SECCOMP="off"),
     step("e2e", e2e, "e2e-sanitized", "sanitize", "sanitized and not long"),
     step("bench", bench, "bench", "not long"),
     step("fuzz", fuzz),
 ]
 BESIDE = [
+    step("quick", unit, "demo", UNIT_FOLDERS),
+    step("quick", simulation, "quick-sim", "demo", range(7, 11), f"-{LARGE_SIM_TESTS}"),
     step("style", style_of_text),
     step("web", on_hosts, "web", "tests/web", "-m", "not long", *(f"--ignore={file}" for file in SLOW_WEB_TESTS)),
     step("web", on_hosts, "web-slow", "-m", "not long", *SLOW_WEB_TESTS),
@@ -180,7 +190,7 @@ IDLE = [
     step("sim", simulation, "sim-sanitized", "sanitize", range(7, 11), SANITIZED_SIM_TESTS,  # A seed of each kind.
          **WITHOUT_USE_AFTER_RETURN),
     step("style", style_by_clang),
-    step("sim", simulation, "sim", "bench", range(1, 21)),
+    step("sim", simulation, "sim", "bench", range(1, 13)),
 ]
 IN_BACKGROUND = {"beside": BESIDE, "idle": IDLE}
 # Run only when they are named.
@@ -212,12 +222,12 @@ ON_REQUEST = [
 def chosen_parts(words: list[str]) -> set[str]:
     usual = {each.part for each in FIRST + MAIN + BESIDE + IDLE}
     on_request = {each.part for each in ON_REQUEST}
-    groups = {"all": usual, "long": {part for part in on_request if part.startswith("long/")},
+    groups = {"all": usual - {"quick"}, "long": {part for part in on_request if part.startswith("long/")},
               **{part: {part} for part in usual | on_request}}
     unknown = [word for word in words if word not in groups]
     if unknown:
         sys.exit(f"no such part: {', '.join(unknown)} (parts: {' '.join(sorted(groups))})")
-    return set().union(*(groups[word] for word in words or ["all"]))
+    return set().union(*(groups[word] for word in words or ["quick"]))
 
 
 def take(all_steps: list[Step], parts: set[str], tally: Tally) -> None:

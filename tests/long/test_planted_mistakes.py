@@ -8,7 +8,7 @@ import pytest
 from herdlab import processes
 from planting import Mistake, program_with
 
-SEEDS = "60"  # As in the usual run.
+SEEDS = "60"  # As in the full run.
 # Each with what the simulation must complain of.
 MISTAKES = {
     "a forgotten promise": (

@@ -79,7 +79,7 @@ MISTAKES = {
 }
 
 
-# The usual run has one mistake of this host's own, and one between hosts.
+# The full run has one mistake of this host's own, and one between hosts.
 @pytest.mark.parametrize("mistake", [each if each in ("key of root", "another key") else pytest.param(each, marks=pytest.mark.long) for each in MISTAKES])
 def test_doctor_names_the_mistake_and_the_commands_that_mend_it(herd, asked, mistake):
     make, check, words, copied = MISTAKES[mistake]

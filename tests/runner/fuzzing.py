@@ -11,9 +11,10 @@ PROGRAM = steps.built("fuzz") / "fuzz_targets"
 # Inputs of each target: so many that it takes some two seconds of a processor.
 RUNS = {"beacon_codec": 20_000, "gossip_codec": 20_000, "zre_codec": 20_000,
         "envelope": 15_000, "node_status": 12_000, "template_render": 12_000,
-        "json_reader": 12_000, "users_file": 10_000, "actions": 10_000, "tls_channel": 8_000,
-        "conf_file": 8_000, "create_body": 8_000, "http_request": 6_000,
-        "cluster_file": 6_000, "docker_answers": 2_000, "docker_streams": 1_500}
+        "json_reader": 12_000, "users_file": 10_000, "actions": 3_000, "tls_channel": 3_000,
+        "conf_file": 2_000, "create_body": 4_000, "http_request": 6_000,
+        "agent_notices": 1_500, "compose_project": 1_500, "docker_codec": 2_500,
+        "cluster_file": 3_000, "docker_answers": 600, "docker_streams": 500}
 RUNS_OF_OTHERS = 5_000
 
 

@@ -89,7 +89,12 @@ def test_every_test_program_and_folder_of_tests_is_in_a_step() -> None:
     assert set(run.UNIT_FOLDERS) == {path.name for path in (TESTS / "unit").iterdir() if path.is_dir()}
     with_tests = {path.relative_to(TESTS).parts[0] for pattern in ("*/**/test_*.py", "*/**/*_test.cpp", "*/*_fuzz.cpp")
                   for path in TESTS.glob(pattern)}
-    assert with_tests == run.chosen_parts([]) | {"long"}
+    assert with_tests == run.chosen_parts(["all"]) | {"long"}
+
+
+def test_the_quick_run_has_a_case_of_every_capability() -> None:
+    files = list(TESTS.glob("e2e/*/test_*.py"))
+    assert {file.parent for file in files if "@pytest.mark.main" in file.read_text()} == {file.parent for file in files}
 
 
 def test_a_filter_of_the_callers_chooses_no_tests(monkeypatch):

@@ -19,6 +19,7 @@ def choose(page, container, action):
     page.get_by_role("dialog", name=container).get_by_role("button", name=action, exact=True).click()
 
 
+@pytest.mark.main
 def test_a_container_of_another_host_is_stopped_started_restarted_and_removed(herd, visit):
     herd.create_on(0, "web")
     host = herd.hosts[0]

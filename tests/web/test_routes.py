@@ -4,6 +4,8 @@ import pathlib
 import subprocess
 from collections.abc import Callable
 
+import pytest
+
 from browser import Browser, Function
 from page import Page
 from routed_herd import routed_herd
@@ -20,6 +22,7 @@ def fingerprint_of(pem: bytes) -> str:
     return subprocess.run(script, shell=True, input=pem, capture_output=True, check=True).stdout.decode().strip()
 
 
+@pytest.mark.long  # e2e/ingress/test_https.py has a failed order without the browser.
 def test_a_failed_order_is_shown_and_tried_again_and_then_a_browser_gets_https(visit: Callable[..., Page], tmp_path: pathlib.Path) -> None:
     with routed_herd(tmp_path) as routed:
         routed.serve(routed.hosts[0], "shop", "shop.example.org", sticky="true")

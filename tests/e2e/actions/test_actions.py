@@ -20,6 +20,7 @@ def one(reply, status=200):
 
 @pytest.mark.parametrize("through", NODES)
 @pytest.mark.parametrize("owner", [0, *(pytest.param(owner, marks=pytest.mark.long) for owner in NODES[1:])])  # All nodes are alike.
+@pytest.mark.main
 def test_a_container_lives_its_life_through_any_node(herd, through, owner):
     agent, host = herd[through], herd.hosts[owner]
     container = herd.create_on(owner, name=f"life-{through}-{owner}", start=False)

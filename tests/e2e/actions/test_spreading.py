@@ -14,6 +14,7 @@ def spread_of(herd):
 
 
 @pytest.mark.parametrize("through", (0, *(pytest.param(other, marks=pytest.mark.long) for other in (1, 2))))
+@pytest.mark.main
 def test_a_bulk_of_thirty_gives_each_host_ten(herd, through):
     reply = herd[through].action("create-container", template="test", instances=30, start=True)
     assert reply.status == 200, reply

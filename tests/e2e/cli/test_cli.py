@@ -30,6 +30,7 @@ def test_create_takes_the_options_of_docker_run(dockherd, herd):
     assert refused.code != 0 and "--publish" in refused.err and "8080:80" in refused.err
 
 
+@pytest.mark.main
 def test_a_bulk_is_created_seen_stopped_and_removed(dockherd, herd):
     plan = dockherd("create", "-n", 4, "--dry-run", *SLEEP)
     assert sum(int(line.split()[1]) for line in plan.lines[1:]) == 4 and herd.counts() == [0, 0, 0]

@@ -48,7 +48,7 @@ def test_a_container_beyond_its_disk_is_warned_and_then_stopped(moving: Moving) 
     assert containers(moving.old) == ["full exited", "small running", "warned running"]
 
 
-@pytest.mark.long  # The usual run has it on the old Docker.
+@pytest.mark.long  # The full run has it on the old Docker.
 def test_bandwidth_is_limited_in_both_directions_and_for_that_container_only(moving: Moving) -> None:
     serves = "head -c 4000000 /dev/zero > /tmp/file; exec httpd -f -p 80 -h /tmp"
     moving.docker("network", "create", "shop")

@@ -17,6 +17,7 @@ def is_in_pool(moving: Moving) -> bool:
     return moving.herd[2].nodes()["host1"]["in_pool"]
 
 
+@pytest.mark.long  # test_moving.py moves containers, and unit tests check the plan.
 def test_a_rebalance_shows_its_plan_and_interrupts_only_when_allowed(moving: Moving) -> None:
     fill(moving, "web", 3)
     fill(moving, "db", 3, "-v", "/data")

@@ -22,6 +22,7 @@ LOOK = "find {0} | sort | while read -r f; do stat -c '%N %F %u:%g %a' \"$f\"; [
 
 
 @pytest.mark.old_docker
+@pytest.mark.main
 def test_a_container_moves_with_its_files_and_volumes_and_back(moving: Moving) -> None:
     moving.docker("volume", "create", "--label", "kind=rows", "data")
     moving.run("db", "-v", "data:/data", "-v", "/data/within", "--mount", "type=volume,dst=/etc", "-l", "app=shop",

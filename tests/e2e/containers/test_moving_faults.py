@@ -39,7 +39,7 @@ def is_as_before(moving: Moving, files: str) -> None:
 
 
 def long(side: str, fault: str) -> object:
-    """The usual run has some faults here, and all of them in the simulation."""
+    """The full run has some faults here, and all of them in the simulation."""
     return pytest.param(side, fault, marks=pytest.mark.long)
 
 
@@ -215,7 +215,7 @@ def test_what_one_of_a_group_has_written_is_kept_when_another_fails(moving: Movi
     moving.new.docker("run", "--rm", "--network", "none", "-v", "data:/data", "busybox", "ls", "/data/newer")
 
 
-@pytest.mark.long  # A fault at these moments is in the usual run for one container.
+@pytest.mark.long  # A fault at these moments is in the full run for one container.
 @pytest.mark.parametrize("side, fault", [("old", "agent"), ("old", "host"), ("new", "link")])
 @pytest.mark.parametrize("is_started", [False, True])
 def test_a_group_ends_on_one_host_whatever_breaks(moving: Moving, side: str, fault: str, is_started: bool) -> None:

@@ -3,6 +3,8 @@
 import json
 from typing import Any
 
+import pytest
+
 from herdlab import until
 from moving_herd import Moving, moving, three  # noqa: F401
 
@@ -53,6 +55,7 @@ def settings_of(inspection: dict[str, Any]) -> dict[str, Any]:
     return fields
 
 
+@pytest.mark.long  # test_moving.py, test_updates.py and test_rescheduling.py each have one of these.
 def test_all_settings_outlast_a_move_an_update_and_the_loss_of_the_host(moving: Moving) -> None:
     moving.docker("network", "create", "front")
     moving.docker("network", "create", "--subnet", "10.201.9.0/24", "back")

@@ -48,7 +48,7 @@ def test_a_web_server_is_updated_without_a_lost_request(moving: Moving, tmp_path
     moving.comes_to(["web running"], [], [])
 
 
-@pytest.mark.long  # The usual run has it on the old Docker.
+@pytest.mark.long  # The full run has it on the old Docker.
 def test_all_whose_tag_has_moved_are_updated_with_their_volumes_and_ports(moving: Moving) -> None:
     release(moving, "shop:1", 1, Volumes={"/data": {}})
     shop(moving, "db", "-p", "9400:80", "--restart", "always")

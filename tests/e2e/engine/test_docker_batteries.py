@@ -93,7 +93,7 @@ def outcome_of(lab, herd_and_plain):
     return functools.cache(functools.partial(compare_script, lab, *herd_and_plain))
 
 
-# For the other scripts the usual run has test_docker_differential.py and test_docker_compose.py.
+# For the other scripts the full run has test_docker_differential.py and test_docker_compose.py.
 @pytest.mark.parametrize("name", [name if name == "containers" else pytest.param(name, marks=pytest.mark.long) for name in SCRIPTS])
 def test_a_herd_is_one_daemon_to_those_who_type(outcome_of, name):
     report, _ = outcome_of(name)

@@ -8,7 +8,7 @@ import pytest
 from docker_cli import Cli
 from herdlab import until
 
-# Compose 1 is the old Docker's client. On the new Docker the usual run has it in test_linked_compose.py, and
+# Compose 1 is the old Docker's client. On the new Docker the full run has it in test_linked_compose.py, and
 # Compose 2 in test_docker_batteries.py and test_mixed_docker.py.
 pytestmark = pytest.mark.long
 

@@ -31,6 +31,7 @@ def is_gone(docker, name):
 # run ----------------------------------------------------------------------------------------------
 
 @pytest.mark.old_docker
+@pytest.mark.main
 def test_run_shows_both_outputs_apart_and_keeps_the_container(docker, herd):
     ended = docker(*run_arguments(herd, "--name", "speaks"), "busybox", "sh", "-c",
                    "echo to out; echo to err >&2")

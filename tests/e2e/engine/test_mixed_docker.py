@@ -82,6 +82,7 @@ def image_on_each(herd, name, script="cat /made"):
             for host in herd.hosts]
 
 
+@pytest.mark.long  # test_docker_build_spread.py spreads builds among equal daemons.
 def test_a_build_through_any_node_is_on_every_host_when_it_ends(mixed, clients, tmp_path):
     for number, docker in enumerate(clients):
         write(tmp_path / "app", Dockerfile=f"FROM busybox\nRUN echo {number} > /made\n")

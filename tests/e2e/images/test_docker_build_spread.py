@@ -27,6 +27,7 @@ def ids(herd, name):
     return [host.docker("images", "-q", "--no-trunc", name) for host in herd.hosts]
 
 
+@pytest.mark.main
 def test_a_built_image_is_on_every_host_by_all_of_its_names(docker, herd, context):
     built = docker("build", "-t", "made/here:v1", "-t", "also", context(HELLO, hello="hi"))
     others = [f"[{host.name}] image loaded" for host in herd.hosts]

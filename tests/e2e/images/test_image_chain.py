@@ -44,6 +44,7 @@ def sent_by(herd: Herd, work: Callable[[], object]) -> list[int]:
     return [round((host.sent() - earlier) / SIZE) for host, earlier in zip(herd.hosts, before)]
 
 
+@pytest.mark.long  # test_a_host_is_sent_only_the_layers_that_it_lacks copies images, too.
 def test_each_host_sends_an_image_once(chain: Herd, tmp_path: pathlib.Path) -> None:
     dockherd = asking(chain[2], tmp_path)
     chain.hosts[0].daemon.load(image_archive("shop:1", random_layer(SIZE)))

@@ -32,6 +32,7 @@ def routed(whole: RoutedHerd) -> RoutedHerd:
     return whole
 
 
+@pytest.mark.main
 def test_a_label_gives_https_on_every_host_by_one_order(routed: RoutedHerd) -> None:
     first, second, third = routed.hosts
     orders = routed.pebble.orders()
@@ -199,7 +200,7 @@ def test_a_backup_brings_certificates_to_a_herd_with_another_key(routed: RoutedH
 STEPS = ("/dir", "/sign-me-up", "/order-plz", "/authZ", "/chalZ", "/finalize-order", "/certZ")
 
 
-# The usual run has the step at which the most is lost.
+# The full run has the step at which the most is lost.
 @pytest.mark.parametrize("step", [step if step == "/certZ" else pytest.param(step, marks=pytest.mark.long) for step in STEPS])
 def test_another_host_goes_on_when_the_ordering_one_loses_power(routed: RoutedHerd, step: str) -> None:
     first, second, third = routed.hosts

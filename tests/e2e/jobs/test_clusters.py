@@ -41,6 +41,7 @@ def nodes_by_host(work: WorkingHerd, user: str = "bob") -> dict[str, str]:
     return {node["host"]: f"lab/{node['name']}" for node in work.cluster("lab", "ready", user)["nodes"]}
 
 
+@pytest.mark.main
 def test_a_cluster_from_its_creation_to_its_deletion(work: WorkingHerd, bob: Cli, tmp_path: pathlib.Path) -> None:
     ann = command_of("ann", work, tmp_path)
     made = ann(*LAB, "-n", 3)
@@ -124,6 +125,7 @@ def test_the_herds_own_storage_is_used_where_there_is_one(work: WorkingHerd, bob
         assert [each.read_text() for each in storage.glob("lab.bob-*/note")] == ["kept\n"]
 
 
+@pytest.mark.long  # test_a_cluster_from_its_creation_to_its_deletion has the main case of clusters.
 def test_ssh_and_scp_need_no_port(work: WorkingHerd, bob: Cli, tmp_path: pathlib.Path) -> None:
     work.hosts[0].daemon.load(package_image("sshd:latest", "openssh-server"))
     bob("cluster", "create", "lab", "--image", "sshd", "--host", "host1", "--wait")

@@ -12,6 +12,7 @@ from working import bob, command_of, work, workers  # noqa: F401
 from working_herd import TOKENS, WorkingHerd
 
 
+@pytest.mark.main
 def test_results_and_logs_outlive_their_containers_and_a_prune(work: WorkingHerd, bob: Cli, tmp_path: pathlib.Path) -> None:
     script = "echo says {n}; mkdir /out/deep; echo $((DOCKHERD_TASK * {n})) > '/out/deep/ä b'"
     run = bob("job", "run", "squares", "--image", "busybox", "--array", "1-6,10", "--results", "/out", "--wait", "--", "sh", "-c", script)

@@ -39,6 +39,7 @@ def running_demo(*arguments):
         demo_process.stdout.close()
 
 
+@pytest.mark.main
 def test_the_tour_runs_every_command_of_the_readme():
     with running_demo("--tour") as running:
         output, _ = running.communicate(timeout=600)

@@ -65,6 +65,7 @@ def gossip(seeds, port=5671):
             f'    bind: "0.0.0.0:{port}"\n    seeds: [{quoted}]\n')
 
 
+@pytest.mark.main
 def test_by_beacon(network, start):
     all_see(start(network.hosts))
 

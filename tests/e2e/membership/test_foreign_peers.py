@@ -66,6 +66,7 @@ GARBAGE = [
 ]
 
 
+@pytest.mark.long  # The wire tests and the fuzz targets send garbage, too.
 def test_peers_that_come_and_go_and_send_garbage_harm_nobody(breakable_herd):
     herd = breakable_herd
     with ForeignPeer(herd.hosts[0]) as peer:

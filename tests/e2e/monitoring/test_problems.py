@@ -36,6 +36,7 @@ def first_words(messages: list[str]) -> list[str]:
     return [message.split()[1].rstrip(":") for message in messages]
 
 
+@pytest.mark.main
 def test_each_channel_hears_once_that_a_problem_has_started_and_once_that_it_is_resolved(tmp_path: pathlib.Path) -> None:
     with notified_shop(1, tmp_path, *CHANNELS, "heartbeat") as (shop, receivers):
         refused = shop.dockherd("notify", "add", "typo", receivers.url("nowhere"), check=False)

@@ -30,6 +30,7 @@ def get(client: Host, url: str, *options: str) -> str | None:
     return ended.stdout.strip() if ended.returncode == 0 else None
 
 
+@pytest.mark.long  # The other tests of this file connect hosts through NAT.
 def test_containers_in_two_homes_reach_each_other_by_way_of_a_third_host(herd: InternetHerd) -> None:
     herd.finds("client", "http://web/", "web")
     assert "1 packets received" in herd.docker("exec", "client", "ping", "-c", "1", "-s", "3000", "web").out

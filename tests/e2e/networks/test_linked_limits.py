@@ -75,7 +75,7 @@ def test_a_network_that_is_made_while_the_agents_start_leads_to_all_hosts(linked
 
 
 @pytest.mark.old_docker
-@pytest.mark.long  # The usual run has it on the old Docker.
+@pytest.mark.long  # The full run has it on the old Docker.
 def test_any_address_of_a_subnet_can_be_had_on_any_host(linked: LinkedHerd) -> None:
     linked.docker("network", "create", "--subnet", "10.201.8.0/27", "shop")
     first, second, _ = linked.hosts
@@ -127,7 +127,7 @@ def test_the_first_look_up_after_a_boot_is_answered(linked: LinkedHerd) -> None:
     assert until(lambda: linked.hosts[0].docker("logs", "client").splitlines()[1:], 60) == ["web"]
 
 
-@pytest.mark.long  # The usual run has it on the old Docker.
+@pytest.mark.long  # The full run has it on the old Docker.
 def test_a_silent_container_is_reached_when_it_is_back_on_its_first_host(linked: LinkedHerd) -> None:
     linked.docker("network", "create", "--subnet", "10.201.8.0/24", "shop")
     linked.run(linked.hosts[0], "client")

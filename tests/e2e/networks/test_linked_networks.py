@@ -42,6 +42,7 @@ def test_a_network_gives_each_host_a_range_of_its_own(linked):
 
 
 @pytest.mark.old_docker
+@pytest.mark.main
 def test_containers_reach_each_other_from_host_to_host(linked):
     linked.docker("network", "create", "shop")
     address = linked.serve(linked.hosts[0], "web")

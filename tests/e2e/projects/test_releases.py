@@ -64,6 +64,7 @@ def application(version: str, migration: str = "") -> dict[str, Any]:
     }
 
 
+@pytest.mark.main
 def test_a_release_succeeds_or_goes_back_as_a_whole(shop: Shop) -> None:
     assert "shop: ready, 3 containers run" in shop.up(application("1"))
     assert shop.dockherd("ls", "--format", "{{.Running}}").text == "3/3"

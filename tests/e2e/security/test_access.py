@@ -42,6 +42,7 @@ def cli_of(guarded, user, directory, through=0):
 
 @pytest.mark.parametrize("authorization", [None, "Bearer dht_" + 64 * "0", "Bearer ", "Basic YTpi",
                                            "Bearer x" * 500])
+@pytest.mark.main
 def test_a_call_without_a_good_token_is_refused(guarded, authorization):
     stranger = Asked(guarded.agents[0], None,
                      {"Authorization": authorization} if authorization else None)

@@ -32,6 +32,7 @@ def test_a_lost_host_s_tasks_run_elsewhere_but_one_with_a_volume_waits(swarm: Sw
     until(lambda: len(swarm.containers()) == 4, 60, interval=0.3)
 
 
+@pytest.mark.long  # test_moving.py moves a container with its volumes.
 def test_a_drain_takes_a_task_s_volume_and_secrets_along(swarm: Swarm) -> None:
     swarm.docker("secret", "create", "key", "-", stdin="word")
     swarm.create("db", "--mount", "type=volume,src=moved,dst=/data", "--secret", "key", "--update-monitor", "1s")

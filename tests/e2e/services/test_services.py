@@ -114,6 +114,7 @@ def test_constraints_and_global_services_follow_the_nodes(swarm: Swarm) -> None:
 
 
 @pytest.mark.old_docker
+@pytest.mark.main
 def test_a_stack_has_names_secrets_and_configs_and_a_changed_secret_rolls_it(swarm: Swarm, tmp_path: pathlib.Path) -> None:
     def deploy(word: str) -> None:
         (tmp_path / "word").write_text(word)

@@ -49,6 +49,7 @@ def break_a_restore(herd: Standbys, volume: str, second: str) -> None:
 
 
 @pytest.mark.old_docker
+@pytest.mark.main
 def test_a_backup_is_of_one_moment_and_is_restored_when_its_host_is_lost(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
     standbys.write("db", user="bob", **{"dockherd.standby": "0", "dockherd.backup": "@yearly"})
     assert "there is no secret dockherd-backup" in standbys.dockherd("volume", "backup", "db", check=False).err

@@ -59,7 +59,7 @@ def test_doctor_tells_of_two_contents_and_one_command_chooses(moving: Moving) ->
     assert not any(host.docker("volume", "ls", "-q") for host in moving.herd.hosts)
 
 
-@pytest.mark.long  # The usual run has it on the old Docker.
+@pytest.mark.long  # The full run has it on the old Docker.
 def test_a_drain_takes_along_shared_volumes_unused_ones_and_networks(moving: Moving) -> None:
     moving.run("writer", "-v", "shared:/d", script="while :; do echo line >> /d/log; sleep 0.1; done")
     moving.run("reader", "-v", "shared:/d:ro")

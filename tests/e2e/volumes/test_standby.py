@@ -35,6 +35,7 @@ def task_of(herd: Standbys) -> str:
 
 
 @pytest.mark.old_docker
+@pytest.mark.main
 def test_a_container_starts_on_a_copy_of_one_moment_and_its_old_host_keeps_its_data(standbys: Standbys) -> None:  # noqa: F811
     old = standbys.hosts["host1"]
     standbys.docker("network", "create", "back", user="bob")

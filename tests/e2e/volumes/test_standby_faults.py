@@ -1,4 +1,4 @@
-"""Each fault at each step of a round and of a failover, on real daemons. The simulation has more of them, and in the usual run."""
+"""Each fault at each step of a round and of a failover, on real daemons. The simulation has more of them, and in the full run."""
 
 import contextlib
 import pathlib
